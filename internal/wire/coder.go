@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"encoding/binary"
 	"errors"
 	"iter"
 	"math"
@@ -23,6 +24,8 @@ type coder struct {
 	out []byte
 
 	reading bool
+	// in is the outermost message that is read.
+	in []byte
 	reader
 	// err is the first error. No field follows it.
 	err error
@@ -30,17 +33,17 @@ type coder struct {
 	unknown protowire.Number
 }
 
-// reader is the message that a coder reads.
+// reader is the message that a coder reads. It has offsets into coder.in instead of slices: they change with
+// each field, and each write of a pointer would be work for the garbage collector.
 type reader struct {
 	// key has the number and the wire type of the next field. It is 0 at the end.
 	key uint64
-	// value is that of a varint or of a fixed64, and bytes that of a length-delimited field.
+	// value is that of a varint or of a fixed64, or the length of a length-delimited field.
 	value uint64
-	bytes []byte
-	// rest follows the field.
-	rest []byte
-	// left is the length of rest at the last call of more.
-	left int
+	// after is where the field ends, and end where the message ends.
+	after, end int
+	// visited is the value of after at the last call of more.
+	visited int
 }
 
 var (
@@ -49,13 +52,12 @@ var (
 	errTime    = errors.New("a time is before the year 1678 or after 2261")
 )
 
-// appendVarint is protowire.AppendVarint, without a call for the small numbers that keys and most
-// lengths are.
-func appendVarint(b []byte, value uint64) []byte {
-	if value < 0x80 {
-		return append(b, byte(value))
+// varint writes a number. Unlike protowire.AppendVarint it is inlined.
+func (c *coder) varint(value uint64) {
+	for ; value >= 0x80; value >>= 7 {
+		c.out = append(c.out, byte(value)|0x80)
 	}
-	return protowire.AppendVarint(b, value)
+	c.out = append(c.out, byte(value))
 }
 
 func keyOf(n protowire.Number, wire protowire.Type) uint64 { return uint64(n)<<3 | uint64(wire) }
@@ -65,18 +67,30 @@ func (c *coder) is(n protowire.Number, wire protowire.Type) bool { return c.key 
 
 // read begins to read a message. The caller visits its fields as long as more returns true.
 func (c *coder) read(message []byte) {
-	c.reading, c.rest, c.left = true, message, -1
+	c.reading, c.in = true, message
+	c.after, c.end, c.visited = 0, len(message), -1
 	c.advance()
 }
+
+// descend is read for the message in the next field. It returns the argument for leave.
+func (c *coder) descend() (outerEnd int) {
+	outerEnd = c.end
+	c.after, c.end, c.visited = c.after-int(c.value), c.after, -1
+	c.advance()
+	return outerEnd
+}
+
+// bytes returns the value of the next field, which is length-delimited. An append to it copies it.
+func (c *coder) bytes() []byte { return c.in[c.after-int(c.value) : c.after : c.after] }
 
 // more reports whether there are fields to read. A visit reads a run of fields in ascending order. If
 // the last one read nothing, the next field is unknown, and more skips it.
 func (c *coder) more() bool {
-	if c.key != 0 && len(c.rest) == c.left {
+	if c.key != 0 && c.after == c.visited {
 		c.unread()
 		c.advance()
 	}
-	c.left = len(c.rest)
+	c.visited = c.after
 	return c.key != 0
 }
 
@@ -88,8 +102,8 @@ func (c *coder) unread() {
 }
 
 // leave returns to the message around the one that was read.
-func (c *coder) leave(outer reader) {
-	c.reader = outer
+func (c *coder) leave(outerEnd int) {
+	c.after, c.end, c.visited = c.end, outerEnd, -1
 	c.advance()
 }
 
@@ -102,35 +116,41 @@ func (c *coder) fail(err error) {
 
 // advance moves on to the next field.
 func (c *coder) advance() {
-	if len(c.rest) == 0 || c.err != nil {
+	rest := c.in[c.after:c.end]
+	if len(rest) == 0 || c.err != nil {
 		c.key = 0
 		return
 	}
-	key, n := uint64(c.rest[0]), 1
+	key, keyBytes := uint64(rest[0]), 1
 	if key >= 0x80 {
-		key, n = protowire.ConsumeVarint(c.rest)
+		key, keyBytes = protowire.ConsumeVarint(rest)
 	}
 	number := protowire.Number(key >> 3)
-	if n < 0 || key>>3 > uint64(protowire.MaxValidNumber) || number < protowire.MinValidNumber {
+	if keyBytes < 0 || key>>3 > uint64(protowire.MaxValidNumber) || number < protowire.MinValidNumber {
 		c.fail(errField)
 		return
 	}
-	c.key, c.rest = key, c.rest[n:]
-	switch wire := protowire.Type(key & 7); wire {
-	case protowire.BytesType:
-		c.bytes, n = protowire.ConsumeBytes(c.rest)
-	case protowire.VarintType:
-		c.value, n = protowire.ConsumeVarint(c.rest)
-	case protowire.Fixed64Type:
-		c.value, n = protowire.ConsumeFixed64(c.rest)
+	c.key, rest = key, rest[keyBytes:]
+	var n int
+	wire := protowire.Type(key & 7)
+	switch {
+	case wire == protowire.Fixed64Type:
+		c.value, n = protowire.ConsumeFixed64(rest)
+	case wire != protowire.BytesType && wire != protowire.VarintType:
+		n = protowire.ConsumeFieldValue(number, wire, rest)
+	case len(rest) > 0 && rest[0] < 0x80:
+		c.value, n = uint64(rest[0]), 1
 	default:
-		n = protowire.ConsumeFieldValue(number, wire, c.rest)
+		c.value, n = protowire.ConsumeVarint(rest)
 	}
-	if n < 0 {
+	if n < 0 || wire == protowire.BytesType && c.value > uint64(len(rest)-n) {
 		c.fail(errField)
 		return
 	}
-	c.rest = c.rest[n:]
+	if wire == protowire.BytesType {
+		n += int(c.value)
+	}
+	c.after += keyBytes + n
 }
 
 // The functions below write or read field n. Zero values are not written unless a function says so.
@@ -142,11 +162,12 @@ func text[T ~string](c *coder, n protowire.Number, value *T) {
 			putBytes(c, n, *value)
 		}
 	case c.is(n, protowire.BytesType):
-		if !utf8.Valid(c.bytes) {
+		encoded := c.bytes()
+		if !utf8.Valid(encoded) {
 			c.fail(errNotUTF8)
 			return
 		}
-		*value = T(unsafe.String(unsafe.SliceData(c.bytes), len(c.bytes)))
+		*value = T(unsafe.String(unsafe.SliceData(encoded), len(encoded)))
 		c.advance()
 	}
 }
@@ -173,14 +194,14 @@ func payload(c *coder, n protowire.Number, value *[]byte) {
 			putBytes(c, n, *value)
 		}
 	case c.is(n, protowire.BytesType):
-		*value = c.bytes[:len(c.bytes):len(c.bytes)] // an append to it must not overwrite its neighbour
+		*value = c.bytes()
 		c.advance()
 	}
 }
 
 func putBytes[T ~string | ~[]byte](c *coder, n protowire.Number, value T) {
-	c.out = appendVarint(c.out, keyOf(n, protowire.BytesType))
-	c.out = appendVarint(c.out, uint64(len(value)))
+	c.varint(keyOf(n, protowire.BytesType))
+	c.varint(uint64(len(value)))
 	c.out = append(c.out, value...)
 }
 
@@ -222,8 +243,8 @@ func flag(c *coder, n protowire.Number, value *bool) {
 }
 
 func putVarint(c *coder, n protowire.Number, value uint64) {
-	c.out = appendVarint(c.out, keyOf(n, protowire.VarintType))
-	c.out = appendVarint(c.out, value)
+	c.varint(keyOf(n, protowire.VarintType))
+	c.varint(value)
 }
 
 // instant is a time in nanoseconds. It is written unless it is absent.
@@ -231,7 +252,7 @@ func instant(c *coder, n protowire.Number, value *tidemark.Time, absent tidemark
 	switch {
 	case !c.reading:
 		if *value != absent {
-			c.out = appendVarint(c.out, keyOf(n, protowire.Fixed64Type))
+			c.varint(keyOf(n, protowire.Fixed64Type))
 			c.out = protowire.AppendFixed64(c.out, uint64(*value))
 		}
 	case c.is(n, protowire.Fixed64Type):
@@ -247,7 +268,7 @@ func digest(c *coder, n protowire.Number, value *tidemark.Digest) {
 			putBytes(c, n, value[:])
 		}
 	case c.is(n, protowire.BytesType):
-		copy(value[:], c.bytes)
+		copy(value[:], c.bytes())
 		c.advance()
 	}
 }
@@ -256,16 +277,18 @@ func digest(c *coder, n protowire.Number, value *tidemark.Digest) {
 func messages[M any](c *coder, n protowire.Number, values *[]M) iter.Seq[*M] {
 	return func(yield func(*M) bool) {
 		if !c.reading {
+			size := 0 // most are about as long as the one before
 			for i := range *values {
-				start := c.enter(n)
+				start := c.enterLong(n, size)
 				yield(&(*values)[i])
+				size = len(c.out) - start.start
 				c.close(start)
 			}
 		}
 		for c.reading && c.is(n, protowire.BytesType) {
 			*values = append(*values, *new(M))
-			value, outer := &(*values)[len(*values)-1], c.reader
-			for c.read(c.bytes); c.more(); {
+			value, outer := &(*values)[len(*values)-1], c.descend()
+			for c.more() {
 				yield(value)
 			}
 			c.leave(outer)
@@ -287,8 +310,8 @@ func message[M any](c *coder, n protowire.Number, value **M) iter.Seq[*M] {
 			if *value == nil {
 				*value = new(M)
 			}
-			outer := c.reader
-			for c.read(c.bytes); c.more(); {
+			outer := c.descend()
+			for c.more() {
 				yield(*value)
 			}
 			c.leave(outer)
@@ -314,8 +337,8 @@ func timestamp(c *coder, n protowire.Number, value *tidemark.Time) {
 		return
 	}
 	var seconds, nanos uint64
-	outer := c.reader
-	for c.read(c.bytes); c.more(); {
+	outer := c.descend()
+	for c.more() {
 		timestampFields(c, &seconds, &nanos)
 	}
 	const most = math.MaxInt64/second - 1
@@ -348,7 +371,7 @@ func hash(c *coder, n protowire.Number, value []byte) {
 	case !c.reading:
 		putBytes(c, n, value)
 	case c.is(n, protowire.BytesType):
-		copy(value, c.bytes)
+		copy(value, c.bytes())
 		c.advance()
 	}
 }
@@ -361,8 +384,8 @@ func (c *coder) enter(n protowire.Number) mark { return c.enterLong(n, 0) }
 
 // enterLong is enter for a message of about that many bytes, so that close need not move it.
 func (c *coder) enterLong(n protowire.Number, size int) mark {
-	c.out = appendVarint(c.out, keyOf(n, protowire.BytesType))
-	c.out = appendVarint(c.out, uint64(size))
+	c.varint(keyOf(n, protowire.BytesType))
+	c.varint(uint64(size))
 	return mark{len(c.out), protowire.SizeVarint(uint64(size))}
 }
 
@@ -376,7 +399,7 @@ func (c *coder) close(m mark) {
 		copy(c.out[m.start+shift:], c.out[m.start:m.start+length])
 		c.out = c.out[:m.start+shift+length]
 	}
-	appendVarint(c.out[:m.start-m.room], uint64(length))
+	binary.AppendUvarint(c.out[:m.start-m.room], uint64(length))
 }
 
 // generated is a message that few others have. The generated code writes and reads it.
@@ -401,7 +424,7 @@ func generated[M any, P interface {
 		if *value == nil {
 			*value = new(M)
 		}
-		if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(c.bytes, *value); err != nil {
+		if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(c.bytes(), *value); err != nil {
 			c.fail(err)
 			return
 		}

@@ -70,8 +70,8 @@ func (a *Append) DecodeCommand(command []byte) (unknown int, err error) {
 	var c coder
 	for c.read(command); c.more(); {
 		if c.is(commandField, protowire.BytesType) {
-			outer := c.reader
-			for c.read(c.bytes); c.more(); {
+			outer := c.descend()
+			for c.more() {
 				appendFields(&c, a)
 			}
 			c.leave(outer)
@@ -106,20 +106,21 @@ func commands(c *coder, n protowire.Number, values *[][]byte) {
 		for _, command := range *values {
 			size += len(command)
 		}
-		c.out = appendVarint(c.out, keyOf(n, protowire.BytesType))
-		c.out = appendVarint(c.out, uint64(size))
+		c.varint(keyOf(n, protowire.BytesType))
+		c.varint(uint64(size))
 		for _, command := range *values {
 			c.out = append(c.out, command...)
 		}
 	case c.is(n, protowire.BytesType):
-		frame, outer := bytes.Clone(c.bytes), c.reader
-		for c.read(frame); c.is(commandField, protowire.BytesType); c.advance() {
-			end := len(frame) - len(c.rest)
+		frame := bytes.Clone(c.bytes())
+		outer := c.descend()
+		for ; c.is(commandField, protowire.BytesType); c.advance() {
+			end := len(frame) - (c.end - c.after)
 			if *values == nil { // the others are mostly as long as the first
 				*values = make([][]byte, 0, min(len(frame)/end+1, tidemark.MaxBatchMessages))
 			}
 			*values = append(*values, frame[:end:end])
-			frame = c.rest
+			frame = frame[end:]
 		}
 		c.unread()
 		c.leave(outer)
