@@ -29,7 +29,7 @@ func refuseUnknownFields(req proto.Message) error {
 			return nil
 		}
 	}
-	if field := unknownField(m, ""); field != "" {
+	if field := unknownField(m); field != "" {
 		return unknownError(field)
 	}
 	return nil
@@ -50,25 +50,27 @@ func isPlain(req *tidemarkv1.AppendRequest) bool {
 }
 
 // unknownField returns the name of the first unknown field of m or of what it holds, or "".
-func unknownField(m protoreflect.Message, prefix string) (found string) {
+func unknownField(m protoreflect.Message) string {
 	if raw := m.GetUnknown(); len(raw) > 0 {
 		number, _, _ := protowire.ConsumeTag(raw)
-		return prefix + nameOfUnknown(int(number))
+		return nameOfUnknown(int(number))
 	}
-	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
-		name := prefix + string(field.Name())
-		switch {
-		case field.IsMap() || field.Message() == nil:
+	fields := m.Descriptor().Fields()
+	for i := range fields.Len() {
+		switch field := fields.Get(i); {
+		case field.Message() == nil || field.IsMap() || !m.Has(field):
 		case field.IsList():
-			for i := range value.List().Len() {
-				if found = unknownField(value.List().Get(i).Message(), fmt.Sprintf("%s[%d].", name, i)); found != "" {
-					break
+			list := m.Get(field).List()
+			for j := range list.Len() {
+				if found := unknownField(list.Get(j).Message()); found != "" {
+					return fmt.Sprintf("%s[%d].%s", field.Name(), j, found)
 				}
 			}
 		default:
-			found = unknownField(value.Message(), name+".")
+			if found := unknownField(m.Get(field).Message()); found != "" {
+				return fmt.Sprintf("%s.%s", field.Name(), found)
+			}
 		}
-		return found == ""
-	})
-	return found
+	}
+	return ""
 }
