@@ -15,9 +15,11 @@ import (
 	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/experimental"
 	"google.golang.org/grpc/keepalive"
 
 	"tidemark"
+	"tidemark/internal/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -122,6 +124,7 @@ func dialOptions(o *options) []grpc.DialOption {
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReplyBytes)),
 		grpc.WithStaticStreamWindowSize(streamWindow),
 		grpc.WithStaticConnWindowSize(connectionWindow),
+		experimental.WithBufferPool(wire.Buffers),
 		grpc.WithReadBufferSize(readBufferBytes),
 		// A node that restarts should be found within a second, not after the two minutes that gRPC
 		// waits by default.

@@ -37,14 +37,14 @@ func (c messageReplyCodec) Marshal(v any) (mem.BufferSlice, error) {
 	if !ok {
 		return c.CodecV2.Marshal(v)
 	}
-	buffer := messageBuffers.Get(request.Size())
+	buffer := wire.Buffers.Get(request.Size())
 	encoded, err := request.Encode((*buffer)[:0])
 	if err != nil {
-		messageBuffers.Put(buffer)
+		wire.Buffers.Put(buffer)
 		return nil, err
 	}
 	*buffer = encoded
-	return mem.BufferSlice{mem.NewBuffer(buffer, messageBuffers)}, nil
+	return mem.BufferSlice{mem.NewBuffer(buffer, wire.Buffers)}, nil
 }
 
 // Unmarshal implements encoding.CodecV2.
@@ -53,22 +53,9 @@ func (c messageReplyCodec) Unmarshal(data mem.BufferSlice, v any) error {
 	if !ok {
 		return c.CodecV2.Unmarshal(data, v)
 	}
-	buffer := data.MaterializeToBuffer(messageBuffers)
+	buffer := data.MaterializeToBuffer(wire.Buffers)
 	defer buffer.Free()
 	return reply.decode(buffer.ReadOnlyData())
-}
-
-// messageBuffers hold frames of appends, and join replies that arrive in several pieces. gRPC's own
-// pool has no size between 32 KiB and 1 MiB, and many pages are slightly larger than 32 KiB. The
-// numbers are powers of two.
-var messageBuffers = newMessageBuffers(12, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24)
-
-func newMessageBuffers(exponents ...uint8) mem.BufferPool {
-	pool, err := mem.NewBinaryTieredBufferPool(exponents...)
-	if err != nil {
-		panic(err) // only for a size beyond the address space
-	}
-	return pool
 }
 
 // appendReply is an AppendStreamResponse. The outcome of a single append is in Outcomes too.

@@ -218,14 +218,14 @@ type appendReplies struct {
 }
 
 func (r *appendReplies) marshal(pooledCodec) (mem.BufferSlice, error) {
-	buffer := buffers.Get(r.Size())
+	buffer := wire.Buffers.Get(r.Size())
 	encoded, err := r.Encode((*buffer)[:0])
 	if err != nil {
-		buffers.Put(buffer)
+		wire.Buffers.Put(buffer)
 		return nil, err
 	}
 	*buffer = encoded
-	return mem.BufferSlice{mem.NewBuffer(buffer, buffers)}, nil
+	return mem.BufferSlice{mem.NewBuffer(buffer, wire.Buffers)}, nil
 }
 
 // appendRequest is an AppendStreamRequest as it was received.
@@ -239,7 +239,7 @@ type appendRequest struct {
 }
 
 func (r *appendRequest) unmarshal(data mem.BufferSlice) error {
-	buffer := data.MaterializeToBuffer(buffers)
+	buffer := data.MaterializeToBuffer(wire.Buffers)
 	defer buffer.Free()
 	r.bytes = int64(buffer.Len())
 	r.unknown, r.err = r.Decode(buffer.ReadOnlyData())

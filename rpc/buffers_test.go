@@ -8,17 +8,18 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/wire"
 	"tidemark/rpc/tidemarkv1"
 )
 
 // TestBuffersFit holds the memory of a request to about what admission counts for it.
 func TestBuffersFit(t *testing.T) {
 	for size := 4097; size <= maxRequestBytes; size = size*3/2 + 1 {
-		buffer := buffers.Get(size)
+		buffer := wire.Buffers.Get(size)
 		if len(*buffer) != size || cap(*buffer) > 4*size || size > 16<<10 && cap(*buffer) > 2*size {
 			t.Errorf("a buffer for %d bytes has %d and room for %d", size, len(*buffer), cap(*buffer))
 		}
-		buffers.Put(buffer)
+		wire.Buffers.Put(buffer)
 	}
 }
 

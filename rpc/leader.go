@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/cluster"
+	"tidemark/internal/wire"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -67,7 +68,7 @@ func newLeaderConnections(dial func(context.Context, cluster.Leader) (net.Conn, 
 		// A leader that vanished without a word is noticed within the time of an election or two.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxRequestBytes), grpc.ForceCodecV2(newPooledCodec())),
-		experimental.WithBufferPool(buffers),
+		experimental.WithBufferPool(wire.Buffers),
 		grpc.WithStaticStreamWindowSize(streamWindow),
 		grpc.WithStaticConnWindowSize(connectionWindow),
 		// Nodes reach each other directly, whatever proxy the environment names.

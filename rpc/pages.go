@@ -32,7 +32,7 @@ func setMessages(
 func ownRoom(size int) []byte { return make([]byte, 0, size) }
 
 // sentRoom is for what is sent as it is, by pooledCodec, which gives the room back.
-func sentRoom(size int) []byte { return (*buffers.Get(size))[:0] }
+func sentRoom(size int) []byte { return (*wire.Buffers.Get(size))[:0] }
 
 // tailBatch is a TailResponse in the making. Its pages are encoded as they come, each into a buffer
 // that gRPC sends as it is.
@@ -58,7 +58,7 @@ func (b *tailBatch) AddPage(tag uint64, page *query.Page) error {
 		b.Events, b.encoded = nil, append(b.encoded, mem.SliceBuffer(before))
 	}
 	out := wire.AppendTailPage(sentRoom(wire.TailPageSize(page.Messages)), tag, page.Messages, page.PreviousDigest)
-	b.encoded = append(b.encoded, mem.NewBuffer(&out, buffers))
+	b.encoded = append(b.encoded, mem.NewBuffer(&out, wire.Buffers))
 	return nil
 }
 

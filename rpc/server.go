@@ -20,6 +20,7 @@ import (
 	"tidemark"
 	"tidemark/internal/cluster"
 	"tidemark/internal/repeats"
+	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -147,7 +148,7 @@ func (s *Server) serverOptions() []grpc.ServerOption {
 		grpc.ChainUnaryInterceptor(s.callUnary),
 		grpc.ChainStreamInterceptor(s.callStream),
 		grpc.ForceServerCodecV2(newCodec()),
-		experimental.BufferPool(buffers),
+		experimental.BufferPool(wire.Buffers),
 		grpc.WriteBufferSize(writeBufferBytes),
 		grpc.NumStreamWorkers(callWorkers),
 		grpc.MaxRecvMsgSize(maxRequestBytes),
