@@ -147,6 +147,9 @@ const (
 	maxPeerMessageBytes = 1 << 20
 	// maxPeerCalls bounds the concurrent calls of one peer.
 	maxPeerCalls = 1024
+	// callWorkers is how many goroutines are kept for calls, with the stacks that they have grown. Each of up
+	// to four followers asks for one read index at a time. Further calls get goroutines of their own.
+	callWorkers = 4
 	// windowBytes is the flow-control window, larger than all bytes in flight. Without a fixed
 	// window, gRPC measures the bandwidth with a ping for each single message: a call would take
 	// six messages, not two.
@@ -164,6 +167,7 @@ func NewServer(m *Mux, svc Service) *grpc.Server {
 		grpc.MaxRecvMsgSize(maxPeerMessageBytes),
 		grpc.MaxSendMsgSize(maxPeerMessageBytes),
 		grpc.MaxConcurrentStreams(maxPeerCalls),
+		grpc.NumStreamWorkers(callWorkers),
 		grpc.StaticStreamWindowSize(windowBytes),
 		grpc.StaticConnWindowSize(windowBytes),
 		grpc.ConnectionTimeout(m.cfg.HandshakeTimeout),
