@@ -95,6 +95,7 @@ func formatRecord(l *Layout) []byte { return binary.BigEndian.AppendUint32(nil, 
 // openGeneration opens an existing database, which must hold the log index durable. What it holds
 // when it was opened is durable.
 func openGeneration(dir string, number, durable uint64, o *Options, e *events, fsys FS) (*generation, error) {
+	defer e.pace.hurry()() // Pebble's Open waits for each compaction that starts meanwhile
 	found, err := inspect(fsys, dir, durable, o, e)
 	if err != nil {
 		return nil, err

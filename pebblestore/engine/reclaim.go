@@ -72,6 +72,7 @@ func (db *DB) Reclaim(ctx context.Context) error {
 		return err
 	}
 	defer g.release()
+	defer g.events.pace.hurry()() // a node without room refuses writes meanwhile
 	g.flushAll(&g.writer)
 	for i, r := range ranges {
 		if err := g.compact(ctx, r); err != nil {
