@@ -97,6 +97,7 @@ func (s *Store) NewBatch() *Batch {
 	if err != nil {
 		return &Batch{store: s, err: err}
 	}
+	s.shared.withdraw()
 	w := &s.writer
 	w.heads.trim()
 	w.sent.trim()
@@ -325,11 +326,12 @@ func (b *Batch) Commit() error {
 	if b.nextNumber != 0 {
 		b.engine.Set(keyNextNumber, binary.BigEndian.AppendUint64(b.value[:0], b.nextNumber))
 	}
-	level := b.Level()
-	if err := b.engine.Commit(b.applied.Index, appendApplied(nil, b.applied)); err != nil {
+	level, record := b.Level(), appendApplied(nil, b.applied)
+	if err := b.engine.Commit(b.applied.Index, record); err != nil {
 		return err
 	}
 	b.store.level.Store(level)
+	b.store.shared.share(&b.store.writer.heads, record)
 	b.end()
 	return nil
 }

@@ -30,6 +30,9 @@ func (r *headRow) set(h *tidemark.Head) {
 	r.number, r.first, r.last, r.bytes = h.Number, h.First, h.Last, h.Bytes
 	r.createdTime, r.lastTime = h.CreatedTime, h.LastTime
 	r.digest, r.trimmedDigest, r.deleted = h.Digest, h.TrimmedDigest, h.Deleted
+	if !hasTrimmedDigest(h) {
+		r.trimmedDigest = tidemark.Digest{} // a row says exactly what the record says
+	}
 }
 
 // residentHead is the row of a timeline. It is good until the batch ends.

@@ -277,7 +277,7 @@ func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID,
 	}
 	h, found, err := v.head(c.Timeline)
 	if err == nil && !found {
-		err = damaged(v.key, "record is missing")
+		err = damaged(appendHeadKey(nil, c.Timeline), "record is missing")
 	}
 	if err != nil {
 		return err

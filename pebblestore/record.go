@@ -199,7 +199,7 @@ func (d *decoder) history() (h tidemark.History) {
 }
 
 func appendHead(b []byte, h *tidemark.Head) []byte {
-	trimmed := h.First > 1 || h.Deleted
+	trimmed := hasTrimmedDigest(h)
 	version := byte(recordVersion)
 	if trimmed {
 		version = headVersion
@@ -221,6 +221,9 @@ func appendHead(b []byte, h *tidemark.Head) []byte {
 	}
 	return append(append(b, flags), h.TrimmedDigest[:]...)
 }
+
+// hasTrimmedDigest reports whether the record of a head has that field.
+func hasTrimmedDigest(h *tidemark.Head) bool { return h.First > 1 || h.Deleted }
 
 func decodeHead(key, record []byte) (tidemark.Head, error) {
 	d := decoder{rest: record}

@@ -12,7 +12,7 @@ import (
 // old one is forgotten. A row that is used moves to the young table, so what is used again stays. If
 // all rows in use fit into half of the limit, none is ever forgotten.
 //
-// It is not safe for concurrent use.
+// Only calls of peek may be concurrent, and only with each other.
 type resident[R any] struct {
 	// limit is the memory of one table, in bytes.
 	limit      int
@@ -46,6 +46,14 @@ func (c *resident[R]) find(key string) *R {
 	row := c.young.add(key, hash)
 	*row = *before
 	return row
+}
+
+// peek is find, but changes nothing: the row does not count as used.
+func (c *resident[R]) peek(key string) *R {
+	if row := c.young.find(key, c.young.hash(key)); row != nil {
+		return row
+	}
+	return c.old.find(key, c.old.hash(key))
 }
 
 // add returns a new row for a key that find did not find. The key is copied.

@@ -77,6 +77,7 @@ func (s *Store) Install(in *Incoming) error {
 	if err := s.db.Install(in.Incoming); err != nil {
 		return err
 	}
+	s.shared.withdraw()
 	s.writer.forget()
 	if err := s.loadLevel(); err != nil && !errors.Is(err, tidemark.ErrStopping) {
 		return fmt.Errorf("install snapshot: %w", err)

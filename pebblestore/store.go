@@ -23,6 +23,8 @@ type Store struct {
 	level atomic.Uint32
 	// writer is used by the one batch, and by Install, which excludes it.
 	writer writer
+	// shared offers the writer's heads to reads between batches.
+	shared sharedHeads
 }
 
 type decodedApplied struct {

@@ -15,6 +15,8 @@ type view struct {
 	// engine is nil if somebody else closes it.
 	engine *engine.View
 	iter   *engine.Iterator
+	// shared is nil for a view that reads all heads from the store, as checks must.
+	shared *sharedHeads
 	// index is the applied index.
 	index uint64
 	key   []byte // scratch
@@ -31,7 +33,7 @@ func (s *Store) view() (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &view{engine: opened, iter: opened.Iterator(), index: opened.Index()}, nil
+	return &view{engine: opened, iter: opened.Iterator(), shared: &s.shared, index: opened.Index()}, nil
 }
 
 func (v *view) close() {
@@ -84,6 +86,11 @@ func (v *view) head(id tidemark.TimelineID) (h tidemark.Head, found bool, err er
 
 // anyHead is head, and also returns the heads of deleted timelines.
 func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err error) {
+	if v.shared != nil {
+		if h, found = v.shared.find(id, v.engine.Record()); found {
+			return h, true, nil
+		}
+	}
 	v.key = appendHeadKey(v.key[:0], id)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
