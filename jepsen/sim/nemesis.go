@@ -88,8 +88,9 @@ var (
 	logFaults = []fault{
 		{"kill-in-write", func(n *nemesis) (string, func()) { return n.crashInWrite(false) }},
 		{"power-in-write", func(n *nemesis) (string, func()) { return n.crashInWrite(true) }},
-		{"sync-fails", (*nemesis).failSync},
+		syncFault,
 	}
+	syncFault = fault{"sync-fails", (*nemesis).failSync}
 )
 
 // mostClockStep is much more than the age at which something is trimmed.

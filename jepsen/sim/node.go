@@ -333,6 +333,10 @@ func newFiles(rng *rand.Rand) *crashfs.FS {
 
 func newCluster(options Options, dir string, rng *rand.Rand) *Cluster {
 	c := &Cluster{Network: NewNetwork(rng), options: options, initial: map[string]string{}, campaigns: map[string]int{}}
+	segments := segmentBytes
+	if options.FailingSyncs {
+		segments = segments[:1]
+	}
 	for i := range options.Nodes {
 		id := fmt.Sprintf("n%d", i+1)
 		n := &Node{
@@ -345,7 +349,7 @@ func newCluster(options Options, dir string, rng *rand.Rand) *Cluster {
 		}
 		logRNG := rand.New(rand.NewPCG(rng.Uint64(), 5))
 		if n.log = newLogDisk(logRNG, n.faults); options.LogStore {
-			n.log = newLogFiles(logRNG, n.faults, n.dir, segmentBytes[rng.IntN(len(segmentBytes))])
+			n.log = newLogFiles(logRNG, n.faults, n.dir, segments[rng.IntN(len(segments))])
 		}
 		c.initial[id] = n.address
 		c.Network.AddHost(id, n.address)

@@ -48,6 +48,9 @@ func TestPlantedBuild(t *testing.T) {
 	}[bug]
 	o.LogStore = bug == planted.SettleLate || bug == planted.EarlyAck
 	o.Identity = bug == planted.FormsAlone || bug == planted.RolledBackUnseen
+	if bug == planted.SettleLate {
+		o.FailingSyncs, o.Duration = true, 3*time.Minute
+	}
 	if bug == planted.EarlyAck {
 		// It shows only when a majority loses power within a quarter of a second of an acknowledgement.
 		o.Duration = 3 * time.Minute

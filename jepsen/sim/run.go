@@ -47,6 +47,9 @@ type Options struct {
 	SnapshotInterval, TrailingTime time.Duration
 	// LogStore keeps the Raft log with package logstore, on real files, in place of logDisk.
 	LogStore bool
+	// FailingSyncs makes failed syncs of the log the only fault, with the smallest segments. Among all faults, few
+	// of them hit the append that fills a segment. It needs LogStore.
+	FailingSyncs bool
 	// Transfers has followers fall so far behind that they need snapshots, whose transfer takes minutes, and
 	// nothing else be done to the cluster. A round takes some four minutes.
 	Transfers bool
@@ -190,6 +193,9 @@ func (r *run) work() {
 	}
 	if r.cluster.options.Transfers {
 		nemeses = [][]fault{transferFaults}
+	}
+	if r.cluster.options.FailingSyncs {
+		nemeses = [][]fault{{syncFault}}
 	}
 	for _, faults := range nemeses {
 		n := r.nemesis()
