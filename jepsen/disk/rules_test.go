@@ -67,6 +67,7 @@ func TestRulesFailWhatTheyNameAndNothingElse(t *testing.T) {
 		OpReaddir:  func() error { _, err := os.ReadDir(dir); return err },
 		OpLookup:   func() error { _, err := os.Stat(log); return err },
 	}
+	hits := 0
 	for op, operate := range operations {
 		pattern := "*.log"
 		if op == OpSyncDir || op == OpReaddir {
@@ -74,15 +75,20 @@ func TestRulesFailWhatTheyNameAndNothingElse(t *testing.T) {
 		}
 		rule, err := d.Fail(Rule{Ops: op, Path: pattern}, syscall.EIO)
 		must(t, err)
-		if err := operate(); !errors.Is(err, syscall.EIO) || rule.Hits() == 0 {
-			t.Errorf("operation %#x: %v, %d hits", op, err, rule.Hits())
+		if err := operate(); !errors.Is(err, syscall.EIO) {
+			t.Errorf("operation %#x: %v", op, err)
 		}
 		must(t, appendTo(other, op != OpSyncDir))
 		rule.Heal()
+		// The kernel asks twice for a name that is in its cache: to revalidate it, and to look it up.
+		// Whether it is still there depends on the kernel.
+		if n := rule.Hits(); n != 1 && (op != OpLookup || n != 2) {
+			t.Errorf("operation %#x: %d hits", op, n)
+		}
+		hits += rule.Hits()
 	}
-	// The kernel asks for a name again when it is told of an error.
-	if failed := d.Stats().Failed; failed != len(operations)+1 {
-		t.Errorf("%d failures counted, want %d", failed, len(operations)+1)
+	if failed := d.Stats().Failed; failed != hits {
+		t.Errorf("%d failures counted, want %d", failed, hits)
 	}
 	must(t, appendTo(log, true))
 }
