@@ -33,6 +33,8 @@ type DB struct {
 
 	// swapping is held by Install and Close.
 	swapping progress.Mutex
+	// retiring are the goroutines that remove replaced generations. It is used under swapping.
+	retiring sync.WaitGroup
 	// inForce is the content of CURRENT. currentMu guards it.
 	currentMu progress.Mutex
 	inForce   current
@@ -162,8 +164,8 @@ func (db *DB) removeLeftovers() error {
 	return nil
 }
 
-// Close waits for views to be closed and closes the store. It syncs what was committed. It fails while
-// a batch is open.
+// Close waits for views to be closed and for replaced states to be removed, and closes the store. It
+// syncs what was committed. It fails while a batch is open.
 func (db *DB) Close() error {
 	db.swapping.Lock()
 	defer db.swapping.Unlock()
@@ -176,8 +178,9 @@ func (db *DB) Close() error {
 	g := db.generation
 	g.end()
 	g.readers.Wait()
-	err := errors.Join(db.sync(g), g.close(), db.releaseFS())
-	if err != nil {
+	err := errors.Join(db.sync(g), g.close())
+	db.retiring.Wait()
+	if err := errors.Join(err, db.releaseFS()); err != nil {
 		return fmt.Errorf("close store %s: %w", db.dir, err)
 	}
 	return nil

@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"tidemark/internal/planted"
 )
@@ -30,7 +31,8 @@ func (g *generation) markInstalled(announced []byte) error {
 
 // Install replaces the present state with one that was received and finished. A crash at any point
 // leaves the one or the other: the swap is one atomic rename of CURRENT. Views that are open keep the
-// old state, and Install waits for them before it removes that. No batch may be open.
+// old state, and Install waits for them. The old state is then closed and removed in the background. No
+// batch may be open.
 //
 // The received state may be of an earlier index than the present one. What lies between is then
 // dropped.
@@ -61,11 +63,20 @@ func (db *DB) Install(in *Incoming) error {
 	old.replaced.Store(true)
 	old.end()
 	old.readers.Wait()
-	// The old state is not in force any more. If it cannot be removed, it costs room until the next Open.
+	db.retiring.Go(func() { db.retire(old) })
+	return nil
+}
+
+// retire closes and removes a generation that is no longer in force and has no readers. On a slow disk
+// that takes minutes, because Pebble's Close waits for running compactions. If it fails, the generation
+// takes up space until the next Open.
+func (db *DB) retire(old *generation) {
+	start := time.Now()
 	if err := errors.Join(old.close(), db.removeGeneration(old.dir)); err != nil {
 		db.log.Warn("cannot remove the state before the snapshot", "path", old.dir, "error", err)
+		return
 	}
-	return nil
+	db.log.Info("removed the state before the snapshot", "generation", old.number, "took", time.Since(start))
 }
 
 // swap replaces CURRENT and the generation in force, and returns the old one. The caller holds
