@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tidemark"
 	"tidemark/raftnode/logstore"
 )
 
@@ -163,6 +165,21 @@ func TestOwnSnapshotBesideAnInstall(t *testing.T) {
 	if n := installs(); n != 1 {
 		t.Errorf("it took %v snapshots to catch up", n)
 	}
+}
+
+// A node that installs a snapshot applies nothing, for minutes on a slow disk. It is not ready meanwhile.
+func TestNotReadyDuringAnInstall(t *testing.T) {
+	c, away := behind(t, time.Hour)
+	during := make(chan error, 1)
+	away.machine.mu.Lock()
+	away.machine.afterInstall = sync.OnceFunc(func() { during <- away.Ready() })
+	away.machine.mu.Unlock()
+	c.network.heal(away.id)
+	c.agree()
+	if err := <-during; !errors.Is(err, tidemark.ErrNotCaughtUp) || !strings.Contains(err.Error(), "snapshot") {
+		t.Errorf("during the install Ready returns %v", err)
+	}
+	eventually(t, "it is ready after the install", func() bool { return away.Ready() == nil })
 }
 
 // If an install overtakes an operator's snapshot, the snapshot is taken of the installed state.

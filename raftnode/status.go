@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -22,9 +23,9 @@ func (n *Node) role() string {
 	return "stopped"
 }
 
-// Ready returns nil if the node can serve: it knows a leader and reaches it, and since its start it
-// has caught up once with everything committed then. The error wraps tidemark.ErrStopping,
-// ErrNoLeader or ErrNotCaughtUp, or is a *Standstill.
+// Ready returns nil if the node can serve: it knows a leader and reaches it, it is not receiving or
+// installing a snapshot, and since its start it has caught up once with everything committed then.
+// The error wraps tidemark.ErrStopping, ErrNoLeader or ErrNotCaughtUp, or is a *Standstill.
 func (n *Node) Ready() error {
 	// First, because the other checks take locks.
 	if standing := n.watchdog.current.Load(); standing != nil {
@@ -35,6 +36,10 @@ func (n *Node) Ready() error {
 	}
 	if err := n.notMember(); err != nil {
 		return err
+	}
+	// Raft passes on no entry meanwhile, so each linearizable read would wait until its deadline.
+	if receiving, _ := n.watchdog.receive.Read(); receiving {
+		return fmt.Errorf("%w: it is receiving or installing a snapshot", tidemark.ErrNotCaughtUp)
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
 		return n.noLeader()
