@@ -209,7 +209,7 @@ func TestCreateCrash(t *testing.T) {
 }
 
 // TestInstallCrash loses power at every writing operation from the first byte of a
-// snapshot to the end of its installation. What is left is the old state or the
+// snapshot to the removal of the old state. What is left is the old state or the
 // new one, whole; and nothing but it, once the store was opened.
 func TestInstallCrash(t *testing.T) {
 	c := chance{rand.New(rand.NewPCG(4, 4))}
@@ -233,11 +233,13 @@ func TestInstallCrash(t *testing.T) {
 	fs.setEvery(1)
 	installed := sent.clone()
 	installed.applied = transfer(t, source, s)
-	fs.setEvery(0)
+	afterInstall := fs.mem.CrashClone(vfs.CrashCloneCfg{})
 	if installed.applied.InstalledIndex != sent.applied.Index {
 		t.Errorf("installed index is %d, want %d", installed.applied.InstalledIndex, sent.applied.Index)
 	}
 	installed.same(t, s)
+	mustClose(t, s) // waits until the old state is removed
+	fs.setEvery(0)
 
 	history := map[uint64]*model{before.applied.Index: before, installed.applied.Index: installed}
 	var left []uint64
@@ -249,7 +251,7 @@ func TestInstallCrash(t *testing.T) {
 	if old < 10 || slices.Contains(left[:old], installed.applied.Index) || !slices.Contains(left, before.applied.Index) {
 		t.Errorf("the crashes led to %v", left)
 	}
-	afterCrash(t, fs.mem.CrashClone(vfs.CrashCloneCfg{}), map[uint64]*model{installed.applied.Index: installed}, 0)
+	afterCrash(t, afterInstall, map[uint64]*model{installed.applied.Index: installed}, 0)
 }
 
 func onlyOneGeneration(t *testing.T, fs vfs.FS) {

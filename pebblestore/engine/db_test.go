@@ -142,7 +142,7 @@ func (c chance) write(b *Batch, m model) {
 // TestModel makes random writes to a store and to a map, with flushes, discarded batches and new starts
 // in between, and reads both in all ways. Views stay as they were.
 func TestModel(t *testing.T) {
-	for seed := range uint64(15) {
+	for seed := range uint64(40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := chance{rand.New(rand.NewPCG(seed, 77))}
 			o := testOptions(t, vfs.NewMem())
