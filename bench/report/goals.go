@@ -47,7 +47,8 @@ var goals = []goal{
 	{work: "append-256", figure: memory, peer: "nats", ratio: 1},
 	{work: "append-256", figure: perSecond, peer: "redis-wait", ratio: 1.3},
 	{work: "fanout", figure: perSecond, value: 350_000},
-	{work: "append-1m", figure: perSecond, base: "append-256", ratio: 0.6},
+	// The base lasts as long. In the short round of append-256 nothing is merged.
+	{work: "append-1m", figure: perSecond, base: "append-1k", ratio: 0.6},
 	{work: "day", figure: p99, value: 20 * millisecond},
 	{work: "day", figure: processor, value: 250 * microsecond},
 	{work: "day-closed", figure: perSecond, value: 12_000},

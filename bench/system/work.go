@@ -109,6 +109,9 @@ func Works() []Work {
 			Name: "pipelined", Title: "Append, 4,096 in flight", Kind: Pipelined, Callers: 4096,
 			Timelines: few, Duration: round,
 		}, {
+			Name: "append-1k", Title: "Append, 256 callers, 1,000 timelines", Kind: Append, Callers: 256,
+			Timelines: few, Backlog: 1, Duration: longRound, Long: true, Only: []string{"tidemark", "nats"},
+		}, {
 			Name: "append-200k", Title: "Append, 256 callers, 200,000 timelines", Kind: Append, Callers: 256,
 			Timelines: 200_000, Backlog: 1, Duration: longRound, Long: true,
 		}, {
