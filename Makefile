@@ -20,7 +20,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 
 .DEFAULT_GOAL := help
 .PHONY: help build demo run test coverage bench check verify-format verify-tidy verify-vet verify-staticcheck \
-	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-snapshot-1gib \
+	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs jepsen-smoke jepsen jepsen-scripts \
 	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-growth bench-peers clean
 
@@ -107,6 +107,13 @@ test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and c
 
 test-search: ## index DATA=file.jsonl.gz (default: the sample) by the search example while the leader is killed, and check the index
 	cd examples/search && go vet . && TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) go test -count=1 -v -timeout 15m .
+
+test-older: ## build commit 287ade4, and use its client with today's nodes and today's client with its nodes
+	rm -rf build/older && mkdir -p build/older
+	git archive 287ade4 | tar -x -C build/older
+	go build -C build/older -o ../tidemark-287ade4 ./cmd/tidemark
+	rm -rf build/older
+	TIDEMARK_OLDER=$(abspath build/tidemark-287ade4) go test -count=1 -v -run TestClientAndNodesOfOlderVersion ./internal/e2e
 
 test-snapshot-1gib: ## have a follower catch up by a snapshot of more than 1 GiB during appends
 	TIDEMARK_LONG=1 go test -count=1 -v -timeout 30m -run TestSnapshotStream ./internal/e2e

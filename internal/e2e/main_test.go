@@ -59,6 +59,12 @@ type testCluster struct {
 // describe describes a cluster without starting it.
 func describe(t *testing.T, n int, args ...string) *testCluster {
 	t.Helper()
+	return describeWith(t, program, n, args...)
+}
+
+// describeWith is describe for nodes that run another binary.
+func describeWith(t *testing.T, binary string, n int, args ...string) *testCluster {
+	t.Helper()
 	dir := t.TempDir()
 	if keep := os.Getenv("TIDEMARK_KEEP"); keep != "" {
 		var err error
@@ -66,7 +72,7 @@ func describe(t *testing.T, n int, args ...string) *testCluster {
 			t.Fatal(err)
 		}
 	}
-	cluster, err := localcluster.New(program, dir, n, 0)
+	cluster, err := localcluster.New(binary, dir, n, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,7 +214,13 @@ type result struct {
 // tidemark runs one command line.
 func tidemark(t *testing.T, stdin string, args ...string) result {
 	t.Helper()
-	cmd := exec.CommandContext(testContext(t, 5*time.Minute), program, args...)
+	return execute(t, program, stdin, args...)
+}
+
+// execute runs one command line of a binary.
+func execute(t *testing.T, binary, stdin string, args ...string) result {
+	t.Helper()
+	cmd := exec.CommandContext(testContext(t, 5*time.Minute), binary, args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &stdout, &stderr
 	err := cmd.Run()
