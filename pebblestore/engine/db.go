@@ -33,7 +33,7 @@ type DB struct {
 
 	// swapping is held by Install and Close.
 	swapping progress.Mutex
-	// retiring are the goroutines that remove replaced generations. It is used under swapping.
+	// retiring is the goroutine that removes the replaced generation. It is used under swapping.
 	retiring sync.WaitGroup
 	// inForce is the content of CURRENT. currentMu guards it.
 	currentMu progress.Mutex
@@ -164,7 +164,7 @@ func (db *DB) removeLeftovers() error {
 	return nil
 }
 
-// Close waits for views to be closed and for replaced states to be removed, and closes the store. It
+// Close waits for views to be closed and for a replaced state to be removed, and closes the store. It
 // syncs what was committed. It fails while a batch is open.
 func (db *DB) Close() error {
 	db.swapping.Lock()

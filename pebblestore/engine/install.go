@@ -31,8 +31,8 @@ func (g *generation) markInstalled(announced []byte) error {
 
 // Install replaces the present state with one that was received and finished. A crash at any point
 // leaves the one or the other: the swap is one atomic rename of CURRENT. Views that are open keep the
-// old state, and Install waits for them. The old state is then closed and removed in the background. No
-// batch may be open.
+// old state, and Install waits for them. The old state is then closed and removed in the background, and
+// the next Install waits for that. No batch may be open.
 //
 // The received state may be of an earlier index than the present one. What lies between is then
 // dropped.
@@ -50,6 +50,7 @@ func (db *DB) Install(in *Incoming) error {
 	db.swapping.Lock()
 	defer db.swapping.Unlock()
 
+	db.retiring.Wait() // replaced states must not pile up
 	old, err := db.swap(in)
 	if err != nil {
 		return fmt.Errorf("install snapshot: %w", err)
