@@ -87,3 +87,7 @@ func (b *boltBackend) fileOf(uint64) string { return b.path }
 
 // deleteStep is small because appends wait for a deletion.
 func (b *boltBackend) deleteStep() uint64 { return 1024 }
+
+func (b *boltBackend) cutPrefix(from, to uint64) (unused []string, err error) {
+	return nil, b.DeleteRange(from, to)
+}

@@ -25,6 +25,8 @@ type log struct {
 	cache *cache
 	// changed wakes syncMark.
 	changed chan struct{}
+	// removeFile is os.Remove, which tests replace.
+	removeFile func(path string) error
 
 	// write is held by everything except reads and prefix deletions.
 	write writeLock

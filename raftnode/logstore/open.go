@@ -176,7 +176,7 @@ func openChecked(o Options, path string, s slot) (_ *Store, err error) {
 	stop := &failStop{slow: o.SlowCall, fatal: o.Fatal}
 	l := &log{
 		o: o, stop: stop, cache: newCache(o.CacheEntries, o.CacheBytes), changed: make(chan struct{}, 1),
-		first: c.log.first, last: c.log.last, sum: c.log.sum,
+		first: c.log.first, last: c.log.last, sum: c.log.sum, removeFile: os.Remove,
 	}
 	// The stable store comes first: it gives up when another process has the file open. raft-wal
 	// would wait for ever.

@@ -10,36 +10,45 @@ import (
 // which the state machine is durable. Raft deletes a suffix because it conflicts with the leader's
 // log; the suffix must therefore start after that index.
 func (l *log) DeleteRange(from, to uint64) error {
+	unused, err := l.deleteRange(from, to)
+	if err != nil {
+		return err
+	}
+	return l.removeUnused(unused)
+}
+
+// deleteRange is DeleteRange without the removal of the files that a prefix leaves unused.
+func (l *log) deleteRange(from, to uint64) (unused []string, err error) {
 	l.prune.Lock()
 	defer l.prune.Unlock()
 	first, last := l.bounds()
 	durable := l.o.Durable()
 	switch {
 	case first == 0 || from > to || to < first || from > last:
-		return l.stop.failed()
+		return nil, l.stop.failed()
 	case from <= first && to >= last && (first > durable || last <= durable):
 		l.write.Lock()
 		defer l.write.Unlock()
-		return l.drop("delete all entries")
+		return nil, l.drop("delete all entries")
 	case from <= first:
 		return l.deletePrefix(min(to, durable))
 	case to < last:
-		return l.stop.fail(fmt.Errorf("raft log: delete entries %d to %d: not a prefix or suffix of %d to %d",
+		return nil, l.stop.fail(fmt.Errorf("raft log: delete entries %d to %d: not a prefix or suffix of %d to %d",
 			from, to, first, last))
 	case from <= durable:
-		return l.stop.fail(fmt.Errorf("raft log: delete conflicting entries %d to %d:"+
+		return nil, l.stop.fail(fmt.Errorf("raft log: delete conflicting entries %d to %d:"+
 			" the state machine has applied entries up to %d, which cannot conflict", from, last, durable))
 	}
-	return l.deleteSuffix(from)
+	return nil, l.deleteSuffix(from)
 }
 
 // deletePrefix deletes the entries up to an index, which is not the last one. It deletes deleteStep
 // entries at a time, because appends may wait for each deletion.
-func (l *log) deletePrefix(to uint64) error {
+func (l *log) deletePrefix(to uint64) (unused []string, err error) {
 	for {
 		first, _ := l.bounds()
 		if first > to {
-			return l.stop.failed()
+			return unused, l.stop.failed()
 		}
 		end := to
 		if step := l.inner.deleteStep(); to-first >= step {
@@ -54,12 +63,31 @@ func (l *log) deletePrefix(to uint64) error {
 			l.first = end + 1
 			l.mu.Unlock()
 			l.cache.forgetTo(end)
-			return l.inner.DeleteRange(first, end)
+			paths, err := l.inner.cutPrefix(first, end)
+			unused = append(unused, paths...)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// removeUnused removes segments that the log no longer names. There may be hundreds, so the caller holds
+// no lock. Nothing depends on the removal: the library removes what is left at the next start.
+func (l *log) removeUnused(paths []string) error {
+	for _, path := range paths {
+		err := l.stop.run("remove a segment", path, func() error {
+			if err := l.removeFile(path); err != nil {
+				l.o.Logger.Warn("raft log: cannot remove an unused segment", "error", err)
+			}
+			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
+	return nil
 }
 
 func (l *log) deleteSuffix(from uint64) error {

@@ -21,7 +21,7 @@ import (
 	"tidemark/internal/planted"
 )
 
-// backend is the log store of a library, with two methods that this package needs.
+// backend is the log store of a library, with three methods that this package needs.
 type backend interface {
 	raft.LogStore
 	io.Closer
@@ -29,6 +29,9 @@ type backend interface {
 	fileOf(index uint64) string
 	// deleteStep returns how many entries a prefix deletion removes in one call.
 	deleteStep() uint64
+	// cutPrefix is DeleteRange for the oldest entries. It leaves the files that are now unused to its
+	// caller, and returns their paths.
+	cutPrefix(from, to uint64) (unused []string, err error)
 }
 
 // walBackend is a log in segment files of a fixed size (hashicorp/raft-wal).
@@ -63,6 +66,14 @@ func openWAL(o Options, t walTail, stop *failStop) (*walBackend, error) {
 }
 
 func (b *walBackend) deleteStep() uint64 { return 1 << 62 }
+
+// cutPrefix keeps the library from removing segments. It would hold its lock for writes meanwhile, and
+// sync the directory after each.
+func (b *walBackend) cutPrefix(from, to uint64) (unused []string, err error) {
+	b.files.deferDeletions()
+	err = b.DeleteRange(from, to)
+	return b.files.takeDeletions(), err
+}
 
 func (b *walBackend) fileOf(index uint64) string {
 	files, err := os.ReadDir(b.dir)

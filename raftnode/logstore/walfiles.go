@@ -3,6 +3,7 @@ package logstore
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 
@@ -40,8 +41,12 @@ type walFiles struct {
 	// flush. All later ones return it, because the data it did not sync stays unsynced.
 	flushing sync.Mutex
 	failed   error
-	mu       sync.Mutex
-	unsynced map[*walFile]bool
+
+	// mu guards the fields below. deletions are the paths that Delete has noted while deferring was set.
+	mu        sync.Mutex
+	unsynced  map[*walFile]bool
+	deferring bool
+	deletions []string
 }
 
 func newWALFiles(disk Disk, progress func()) *walFiles {
@@ -72,10 +77,33 @@ func (w *walFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 	return &walFile{WritableFile: opened, files: w, file: file, size: stat.Size()}, nil
 }
 
-// Delete removes a segment durably.
+// Delete removes a segment durably. From deferDeletions to takeDeletions it only notes the segment.
 func (w *walFiles) Delete(dir, name string) error {
 	defer w.progress()
+	w.mu.Lock()
+	deferring := w.deferring
+	if deferring {
+		w.deletions = append(w.deletions, filepath.Join(dir, name))
+	}
+	w.mu.Unlock()
+	if deferring {
+		return nil
+	}
 	return w.FS.Delete(dir, name)
+}
+
+func (w *walFiles) deferDeletions() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.deferring = true
+}
+
+// takeDeletions ends deferDeletions, and returns the paths of the segments that are still to be removed.
+func (w *walFiles) takeDeletions() (paths []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	paths, w.deletions, w.deferring = w.deletions, nil, false
+	return paths
 }
 
 // flush syncs the files that were noted while deferSyncs was set.

@@ -1,0 +1,63 @@
+package logstore
+
+import (
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+)
+
+func segmentFiles(t *testing.T, o Options) int {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(o.logPath(), "*.wal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return len(paths)
+}
+
+// A slow disk takes half a minute to remove some hundred segments. Raft's main loop appends and resolves
+// conflicts meanwhile, and a crash in between leaves a log that opens.
+func TestWritesDoNotWaitForTheRemovalOfSegments(t *testing.T) {
+	o := testOptions(t, WAL)
+	o.Durable = func() uint64 { return 950 }
+	s := mustOpen(t, o)
+	mustAppend(t, s, 1, 1000, 1)
+	before := segmentFiles(t, o)
+	reached, release := make(chan struct{}), make(chan struct{})
+	slowDisk := sync.OnceFunc(func() {
+		close(reached)
+		<-release
+	})
+	s.log.removeFile = func(path string) error {
+		slowDisk()
+		return os.Remove(path)
+	}
+	deleted := make(chan error, 1)
+	go func() { deleted <- s.Log().DeleteRange(1, 950) }()
+	select {
+	case <-reached:
+	case err := <-deleted:
+		t.Fatalf("the library has removed the segments, under its lock for writes: %v", err)
+	}
+
+	crashed := o
+	func() {
+		defer close(release)
+		mustAppend(t, s, 1001, 1020, 1)
+		if err := s.Log().DeleteRange(1011, 1020); err != nil {
+			t.Fatal(err)
+		}
+		crashed.Dir = copyDir(t, o.Dir)
+	}()
+	if err := <-deleted; err != nil {
+		t.Fatal(err)
+	}
+	mustHold(t, s, 951, 1010, term(1))
+	mustHold(t, mustOpen(t, crashed), 951, 1010, term(1))
+	for _, o := range []Options{o, crashed} {
+		if left := segmentFiles(t, o); left > 3 || before < 6 {
+			t.Errorf("%s has %d segments of %d", o.Dir, left, before)
+		}
+	}
+}
