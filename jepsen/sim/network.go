@@ -328,6 +328,9 @@ type conn struct {
 	out, in         *pipe
 	readBy, writeBy *deadline
 	once            sync.Once
+	// dead says that the process has ended. Its goroutines go on for a moment, with a disk that is no
+	// longer the node's, so nobody may hear them.
+	dead atomic.Bool
 }
 
 func (c *conn) Read(b []byte) (int, error) {
@@ -336,6 +339,9 @@ func (c *conn) Read(b []byte) (int, error) {
 }
 
 func (c *conn) Write(b []byte) (int, error) {
+	if c.dead.Load() {
+		return 0, c.wrap("write", net.ErrClosed)
+	}
 	n, err := c.out.write(b, c.writeBy)
 	return n, c.wrap("write", err)
 }
@@ -386,6 +392,7 @@ func (c *conn) breakOff(reason syscall.Errno) {
 // gets there, and behind it the end of the stream, or a reset if the process had not read all that
 // came. Without power the other end learns nothing until it gives up.
 func (c *conn) die(power bool) {
+	c.dead.Store(true)
 	c.forget()
 	unread := c.in.leave()
 	switch {

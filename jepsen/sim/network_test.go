@@ -110,3 +110,19 @@ func TestNetworkErrors(t *testing.T) {
 		})
 	}
 }
+
+// The goroutines of a process go on for a moment after its end. If they were heard, a node would
+// acknowledge entries that are not on the disk that it starts with.
+func TestNobodyHearsADeadProcess(t *testing.T) {
+	for _, power := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newTwoHosts(t)
+			h.accepted.Write([]byte("before"))
+			h.network.Down("n2", power)
+			h.accepted.Write([]byte("after"))
+			if heard, _ := io.ReadAll(h.dialed); string(heard) != "before" {
+				t.Errorf("loss of power: %v; the other host has heard %q", power, heard)
+			}
+		})
+	}
+}
