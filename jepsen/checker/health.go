@@ -70,7 +70,7 @@ func healedAt(h *history.History) (time.Duration, bool) {
 }
 
 // ResourceLimits say how much a node may hold after healing: the median of what it
-// held before the first fault, times Factor, and the slack on top. A store that
+// held before the first fault (see firstCalm), times Factor, and the slack on top. A store that
 // grew holds more open files and cache, so they are wide: they find leaks, not fat.
 type ResourceLimits struct {
 	Factor                                        float64
@@ -90,20 +90,35 @@ func Resources(limits ResourceLimits) Checker {
 	return direct{"resources", func(x *index, f *findings) { resources(x.h, limits, f) }}
 }
 
+// firstCalm returns the time that shows what a node normally holds: until the first fault. A run with an
+// upgrade starts with another program, which holds other amounts. There it is the time from the end of
+// the upgrade to the next fault, and empty if there is none.
+func firstCalm(faults []history.Fault, healed time.Duration) (from, to time.Duration) {
+	for _, fault := range faults {
+		if fault.Name == "rolling-upgrade" {
+			from = fault.To
+		}
+	}
+	to = healed
+	for _, fault := range faults {
+		if fault.From >= from {
+			to = min(to, fault.From)
+		}
+	}
+	return from, to
+}
+
 func resources(h *history.History, limits ResourceLimits, f *findings) {
 	healed, ok := healedAt(h)
 	if len(h.Faults) == 0 || !ok {
 		return
 	}
-	begun := h.Faults[0].From
-	for _, fault := range h.Faults {
-		begun = min(begun, fault.From)
-	}
+	from, to := firstCalm(h.Faults, healed)
 	before, after := make(map[string][]history.Sample), make(map[string][]history.Sample)
 	var nodes []string
 	for _, s := range h.Samples {
 		switch {
-		case s.At < begun:
+		case s.At >= from && s.At < to:
 			before[s.Node] = append(before[s.Node], s)
 		case s.At > healed:
 			if after[s.Node] == nil {
