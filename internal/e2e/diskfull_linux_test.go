@@ -108,6 +108,28 @@ func fill(t *testing.T, node *localcluster.Node, leave uint64) (remove func()) {
 	}
 }
 
+// takeAllRoom shrinks the node's file system to what it holds, and returns a function that gives the room
+// back. That takes no time, whereas fill takes seconds on a busy machine.
+func takeAllRoom(t *testing.T, node *localcluster.Node) (giveBack func()) {
+	t.Helper()
+	dir := filepath.Dir(node.DataDir)
+	var stat syscall.Statfs_t
+	resize := func(blocks uint64) error {
+		return syscall.Mount("", dir, "", syscall.MS_REMOUNT, fmt.Sprint("size=", blocks*uint64(stat.Bsize)))
+	}
+	eventually(t, patience, func() error { // the node may write between the two calls
+		if err := syscall.Statfs(dir, &stat); err != nil {
+			return err
+		}
+		return resize(stat.Blocks - stat.Bfree)
+	})
+	return func() {
+		if err := resize(stat.Blocks); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // The leader's disk fills up. The leader steps aside before the disk is full and reports it, the
 // others continue, and it returns by itself when there is space.
 func TestFullDiskStepsAside(t *testing.T) {
@@ -262,7 +284,8 @@ func TestFullClusterHelpsItself(t *testing.T) {
 // processing deletions, and accept appends again when there is space.
 func TestFullDisksEverywhere(t *testing.T) {
 	t.Parallel()
-	c := describe(t, 3, "--disk-reserve", "64MiB", "--log-segment-bytes", "4MiB")
+	// A node looks at its disk once a second. A snapshot before that look would find no room, and end it.
+	c := describe(t, 3, "--disk-reserve", "64MiB", "--log-segment-bytes", "4MiB", "--snapshot-interval", "1h")
 	for _, node := range c.Nodes {
 		smallDisk(t, node, 384)
 	}
@@ -272,11 +295,17 @@ func TestFullDisksEverywhere(t *testing.T) {
 	pids := make(map[string]int)
 	for _, node := range c.Nodes {
 		pids[node.ID] = node.PID()
-		eventually(t, patience, func() error { _, err := os.Stat(filepath.Join(node.DataDir, "ballast")); return err })
+		eventually(t, patience, func() error {
+			ballast, err := os.Stat(filepath.Join(node.DataDir, "ballast"))
+			if err == nil && ballast.Size() == 0 {
+				err = errors.New("the ballast has no room yet")
+			}
+			return err
+		})
 	}
 	var removals []func()
 	for _, node := range c.Nodes {
-		removals = append(removals, fill(t, node, 0))
+		removals = append(removals, takeAllRoom(t, node))
 	}
 	eventually(t, patience, func() error {
 		if r := c.tryCLI("", "append", "note", "too much", "--timeout", "1s"); !strings.Contains(r.stderr, "disk is full") {
