@@ -316,9 +316,11 @@ func (s *Store) Timelines(prefix string, after tidemark.TimelineID, limit int) (
 	if after != "" && strings.Compare(string(after)+"\x00", prefix) > 0 {
 		from = string(after) + "\x00"
 	}
-	err = v.scan(appendHeadKey(nil,
-		tidemark.TimelineID(prefix)), appendHeadKey(nil, tidemark.TimelineID(from)), func(key, record []byte) (bool,
-		error) {
+	if !strings.HasPrefix(from, prefix) {
+		return page, nil // all of them come before it
+	}
+	first, next := appendHeadKey(nil, tidemark.TimelineID(prefix)), appendHeadKey(nil, tidemark.TimelineID(from))
+	err = v.scan(first, next, func(key, record []byte) (bool, error) {
 		h, err := decodeHead(key, record)
 		if err != nil || h.Deleted {
 			return true, err
