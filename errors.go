@@ -58,6 +58,19 @@ var (
 	// ErrMembershipUnsafe is returned when a membership change would leave the cluster without a
 	// quorum.
 	ErrMembershipUnsafe = errors.New("membership change would endanger the quorum")
+	// ErrUnauthenticated is returned when a call has no credentials, or ones that are not valid. It
+	// does not say which: the node's log does.
+	ErrUnauthenticated = errors.New("credentials are missing or not valid")
+	// ErrPermissionDenied is returned when the grants of the caller do not allow the call. It does
+	// not depend on whether a timeline exists.
+	ErrPermissionDenied = errors.New("permission denied")
+	// ErrLastAdmin is returned for a change that would lock the last admin out.
+	ErrLastAdmin = errors.New("change would lock the last admin out")
+	// ErrAccessRecordNotFound is returned when the grant, role assignment or key to be changed does
+	// not exist.
+	ErrAccessRecordNotFound = errors.New("no such grant, role assignment or key")
+	// ErrKeyExists is returned when another API key has the name or the hash.
+	ErrKeyExists = errors.New("key exists already")
 )
 
 // Temporary: nothing was changed, and the same call may succeed later or on another node.
@@ -77,6 +90,9 @@ var (
 	ErrUpgradeIncomplete = errors.New("not all members run a version that can do this")
 	// ErrNotCaughtUp is returned when a node did not apply a position before the deadline.
 	ErrNotCaughtUp = errors.New("node has not applied the position yet")
+	// ErrCredentialsEnded is returned when the credentials of a call or stream expired or were
+	// revoked after it began. Another one, with current credentials, may succeed.
+	ErrCredentialsEnded = errors.New("credentials are no longer valid")
 )
 
 // ErrOutcomeUnknown is returned when a write may or may not take effect, now or later. A retry with

@@ -11,6 +11,22 @@ import (
 // By convention "/" separates its parts, as in conv/42 and inbox/alice.
 type TimelineID string
 
+// reservedPrefix begins the ids of the cluster's own timelines.
+const reservedPrefix = "_"
+
+// AuditTrail is the timeline in which a cluster with authentication records administrative acts.
+const AuditTrail TimelineID = "_audit/admin"
+
+// Reserved reports whether the id begins with "_". Only the cluster writes such a timeline.
+func (id TimelineID) Reserved() bool { return strings.HasPrefix(string(id), reservedPrefix) }
+
+// SelectedBy reports whether a listing, a change feed or a policy with the prefix includes the
+// timeline. The empty prefix selects all but the audit trail: an export must not carry it into
+// another cluster, and a policy for all messages must not shorten it.
+func (id TimelineID) SelectedBy(prefix string) bool {
+	return strings.HasPrefix(string(id), prefix) && (prefix != "" || id != AuditTrail)
+}
+
 // MessageID is the client's name for a message, unique within its timeline: 1 to MaxMessageIDBytes
 // bytes of UTF-8 without control characters. An append with a message id that the timeline already
 // holds is a retry, never a second message.

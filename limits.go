@@ -69,6 +69,20 @@ const (
 	// timeline. MaxPolicyReaders bounds the readers that one policy names.
 	MaxPolicies      = 256
 	MaxPolicyReaders = 16
+	// MaxPrincipalBytes equals MaxReaderIDBytes because a principal is also a reader. MaxRoleBytes
+	// and MaxKeyNameBytes fit any name that a person chooses.
+	MaxPrincipalBytes = MaxReaderIDBytes
+	MaxRoleBytes      = 128
+	MaxKeyNameBytes   = 128
+	// MaxSubjectGrants bounds the grants of one principal or role, and MaxRoles the roles of one
+	// principal: each connection collects its principal's grants again after a change.
+	MaxSubjectGrants = 1000
+	MaxRoles         = 16
+	// MaxAccessRecords bounds grants, role assignments, keys and revocations together, because each
+	// node keeps them in memory.
+	MaxAccessRecords = 1_000_000
+	// MaxKeyLifetime keeps the expiry of an API key within the range of a Time.
+	MaxKeyLifetime = 20 * 365 * 24 * time.Hour
 	// MaxClockSkew is how far a machine's wall clock may differ from the cluster clock before its
 	// node logs a warning. It also bounds how far an imported server time may be ahead of the
 	// cluster clock.

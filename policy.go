@@ -11,7 +11,7 @@ import (
 // compact revision entries. If several policies match a timeline, only the one with the longest
 // prefix applies.
 type Policy struct {
-	// Prefix matches every timeline if it is empty.
+	// Prefix matches every timeline but the audit trail if it is empty.
 	Prefix string
 	// MaxAge allows messages whose server time is more than MaxAge before the cluster clock.
 	MaxAge time.Duration

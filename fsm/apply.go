@@ -231,6 +231,10 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.deleteCursors(&c.deleteCursors))
 	case kindTidy:
 		return boxed(t.tidy(&c.tidy))
+	case kindChangeAccess:
+		return boxed(t.changeAccess(c.changeAccess))
+	case kindAct:
+		return t.act(c.act)
 	default:
 		return nil, fmt.Errorf("%w: command has the unknown kind %d", tidemark.ErrNewerFormat, c.kind)
 	}
@@ -259,7 +263,9 @@ func (t *transition) nameCluster(c *NameCluster) (result NameClusterResult, err 
 	before := a.History
 	nameCluster(&a.History, c.ID)
 	if a.History != before && a.Parent.Index > 0 {
-		err = t.batch.ForkFeed(restoredFeedID(a.Parent, c.ID), a.Parent.Index+1)
+		if err = t.batch.ForkFeed(restoredFeedID(a.Parent, c.ID), a.Parent.Index+1); err == nil {
+			err = t.recordRestore()
+		}
 	}
 	return NameClusterResult{a.History}, err
 }

@@ -97,6 +97,22 @@ var (
 	someLeave  = DeleteCursors{Cursors: []CursorName{{"conv/1", "bob#phone"}, {"conv/2", "bob#phone"}}, IdleSince: tidemark.NoTime}
 	someIdle   = DeleteCursors{Cursors: []CursorName{{"conv/1", "bob"}}, IdleSince: 1_700_000_000_000_000_001}
 	someTidy   = Tidy{Timeline: "conv/7", First: 300, Last: 1299, Compact: true}
+	someGrant  = ChangeAccess{AccessChange: tidemark.AccessChange{Action: tidemark.GrantVerbs, Grant: tidemark.Grant{
+		Subject: "role:staff", Verbs: tidemark.VerbRead | tidemark.VerbChanges, Scope: "inbox/{sub}", Exact: true,
+		Deny: true,
+	}}, FirstAdmin: "admin"}
+	someKey = ChangeAccess{AccessChange: tidemark.AccessChange{
+		Action: tidemark.RotateKey, Principal: "alice", Name: "laptop", Hash: tidemark.KeyHash{1, 31: 2},
+		Lifetime: time.Hour, Overlap: time.Minute,
+	}}
+	someRevocation = ChangeAccess{
+		AccessChange: tidemark.AccessChange{Action: tidemark.RevokePrincipal, Principal: "eve"},
+		Author:       Author{Principal: "root", Issued: 5, Key: tidemark.KeyHash{3, 31: 4}}, WallTime: 6,
+	}
+	someAct = Act{
+		ID: "a1", Who: "alice", How: "key", From: "10.0.0.9:4711", Node: "n1", Action: "trim", Detail: "conv/7",
+		Outcome: "done", Command: someTrim.Encode(),
+	}
 	goldenTime = time.Unix(1_800_000_000, 5)
 )
 
@@ -136,6 +152,11 @@ var golden = []struct {
 	{"delete-cursors", someLeave.Encode(), command{kind: kindDeleteCursors, deleteCursors: someLeave}},
 	{"delete-cursors-idle", someIdle.Encode(), command{kind: kindDeleteCursors, deleteCursors: someIdle}},
 	{"tidy", someTidy.Encode(), command{kind: kindTidy, tidy: someTidy}},
+	{"change-access-grant", someGrant.Encode(), command{kind: kindChangeAccess, changeAccess: &someGrant}},
+	{"change-access-key", someKey.Encode(), command{kind: kindChangeAccess, changeAccess: &someKey}},
+	{"change-access-revocation", someRevocation.Encode(),
+		command{kind: kindChangeAccess, changeAccess: &someRevocation}},
+	{"act", someAct.Encode(), command{kind: kindAct, act: &someAct}},
 	{"set-recipients-change", someChange.Encode(), command{kind: kindSetRecipients, setRecipients: someChange}},
 }
 

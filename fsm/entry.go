@@ -122,13 +122,21 @@ func decodeCommand(data []byte, cmd *command) error {
 
 // Grows reports whether an encoded command adds to the stored data. A node with a full disk refuses
 // such a command. An Ack counts as one that does not: it mostly overwrites a cursor, and lets
-// policies trim.
+// policies trim. Neither do changes of access and the audit trail: a full disk must not delay a
+// revocation.
 func Grows(command []byte) bool {
 	kind, _, _ := protowire.ConsumeTag(command)
 	switch kind {
 	case kindAck, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
-		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy:
+		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindChangeAccess:
 		return false
+	case kindAct:
+		return actGrows(command)
 	}
 	return true
+}
+
+func actGrows(encoded []byte) bool {
+	var c command
+	return decodeCommand(encoded, &c) != nil || len(c.act.Command) > 0 && Grows(c.act.Command)
 }

@@ -29,6 +29,8 @@ const (
 	kindNameCluster   = 15
 	kindDeleteCursors = 16
 	kindTidy          = 17
+	kindChangeAccess  = 18
+	kindAct           = 19
 )
 
 // kindNames has the name of each kind, for errors.
@@ -49,6 +51,8 @@ var kindNames = [...]string{
 	kindNameCluster:   "name_cluster",
 	kindDeleteCursors: "delete_cursors",
 	kindTidy:          "tidy",
+	kindChangeAccess:  "change_access",
+	kindAct:           "act",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -72,6 +76,10 @@ func (d DeleteCursors) Encode() []byte {
 	return encode(&command{kind: kindDeleteCursors, deleteCursors: d})
 }
 func (t Tidy) Encode() []byte { return encode(&command{kind: kindTidy, tidy: t}) }
+func (c ChangeAccess) Encode() []byte {
+	return encode(&command{kind: kindChangeAccess, changeAccess: &c})
+}
+func (a Act) Encode() []byte { return encode(&command{kind: kindAct, act: &a}) }
 
 // command is one command. Only the field that kind names is set. Decoded texts and payloads share
 // memory with the encoded command. Whoever keeps one for long must copy it, or it keeps the whole
@@ -93,6 +101,9 @@ type command struct {
 	nameCluster    NameCluster
 	deleteCursors  DeleteCursors
 	tidy           Tidy
+	// These are large and rare. As values they would make every append clear more memory.
+	changeAccess *ChangeAccess
+	act          *Act
 }
 
 func (cmd *command) fields(c *coder) {
@@ -127,7 +138,19 @@ func (cmd *command) fields(c *coder) {
 		cmd.deleteCursors.fields(c)
 	case kindTidy:
 		cmd.tidy.fields(c)
+	case kindChangeAccess:
+		allocated(&cmd.changeAccess).fields(c)
+	case kindAct:
+		allocated(&cmd.act).fields(c)
 	}
+}
+
+// allocated returns what a pointer points to, which it allocates if there is nothing.
+func allocated[T any](pointer **T) *T {
+	if *pointer == nil {
+		*pointer = new(T)
+	}
+	return *pointer
 }
 
 func (a *Append) fields(c *coder) {
@@ -289,4 +312,35 @@ func (t *Tidy) fields(c *coder) {
 	number(c, 2, &t.First)
 	number(c, 3, &t.Last)
 	flag(c, 4, &t.Compact)
+}
+
+func (a *ChangeAccess) fields(c *coder) {
+	number(c, 1, &a.Action)
+	text(c, 2, &a.Grant.Subject)
+	number(c, 3, &a.Grant.Verbs)
+	text(c, 4, &a.Grant.Scope)
+	flag(c, 5, &a.Grant.Exact)
+	flag(c, 6, &a.Grant.Deny)
+	text(c, 7, &a.Principal)
+	text(c, 8, &a.Name)
+	hash(c, 9, a.Hash[:])
+	number(c, 10, &a.Lifetime)
+	number(c, 11, &a.Overlap)
+	text(c, 12, &a.FirstAdmin)
+	text(c, 13, &a.Author.Principal)
+	number(c, 14, &a.Author.Issued)
+	hash(c, 15, a.Author.Key[:])
+	number(c, 16, &a.WallTime)
+}
+
+func (a *Act) fields(c *coder) {
+	text(c, 1, &a.ID)
+	text(c, 2, &a.Who)
+	text(c, 3, &a.How)
+	text(c, 4, &a.From)
+	text(c, 5, &a.Node)
+	text(c, 6, &a.Action)
+	text(c, 7, &a.Detail)
+	text(c, 8, &a.Outcome)
+	payload(c, 9, &a.Command)
 }

@@ -39,7 +39,10 @@ const (
 	LevelMessageCounts uint32 = 9
 	// LevelTidy adds Tidy, and policies that compact revision entries.
 	LevelTidy uint32 = 9
+
+	// LevelAccess adds grants, roles, API keys, revocations, and the audit trail.
+	LevelAccess uint32 = 10
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 9
+const Level uint32 = 10

@@ -42,6 +42,13 @@ const (
 	rule9CursorLife      = tidemark.Time(24 * time.Hour)
 	rule9TimelineIDBytes = 320
 	rule9NameBytes       = 255
+
+	// Since feature level 10.
+	rule10Verbs         = 1<<17 - 1
+	rule10SubjectGrants = 1000
+	rule10Roles         = 16
+	rule10AccessRecords = 1_000_000
+	rule10KeyLifetime   = 20 * 365 * 24 * time.Hour
 )
 
 // nameRules bound the names in a command, in bytes.
@@ -82,6 +89,12 @@ const (
 	_ uint = rule9TidyEntries - raftlog.MaxTidyEntries
 	_ uint = rule9DeleteCursors - tidemark.MaxDeleteCursors
 	_ uint = uint(tidemark.CursorLifeInterval) - uint(rule9CursorLife)
+	_ uint = rule9NameBytes - tidemark.MaxPrincipalBytes
+	_ uint = rule10Verbs - uint(tidemark.AllVerbs)
+	_ uint = rule10SubjectGrants - tidemark.MaxSubjectGrants
+	_ uint = rule10Roles - tidemark.MaxRoles
+	_ uint = rule10AccessRecords - tidemark.MaxAccessRecords
+	_ uint = uint(rule10KeyLifetime - tidemark.MaxKeyLifetime)
 )
 
 // checkDraft reports the first broken rule. item is the draft's index in its command.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"strings"
 	"time"
 
 	"tidemark"
@@ -30,7 +29,7 @@ func (k *Keeper) retain(ctx context.Context, last *memory) error {
 	for i := range policies {
 		prefix := policies[i].Prefix
 		if err := query.EachTimeline(k.Store, prefix, func(id tidemark.TimelineID) error {
-			if longest(policies, id).Prefix != prefix {
+			if longest(policies, id) != &policies[i] {
 				return ctx.Err() // it has its turn with its own policy
 			}
 			// Cursors first: a trim may wait for them.
@@ -55,7 +54,7 @@ func (k *Keeper) retain(ctx context.Context, last *memory) error {
 func longest(policies []tidemark.Policy, id tidemark.TimelineID) (longest *tidemark.Policy) {
 	for i := range policies {
 		p := &policies[i]
-		if strings.HasPrefix(string(id), p.Prefix) && (longest == nil || len(p.Prefix) > len(longest.Prefix)) {
+		if id.SelectedBy(p.Prefix) && (longest == nil || len(p.Prefix) > len(longest.Prefix)) {
 			longest = p
 		}
 	}

@@ -104,6 +104,15 @@ func TestTrimsGoTogether(t *testing.T) {
 	}
 }
 
+func TestAPolicyForAllSparesTheAuditTrail(t *testing.T) {
+	if got := longest([]tidemark.Policy{{Prefix: ""}}, tidemark.AuditTrail); got != nil {
+		t.Errorf("got %+v", got)
+	}
+	if got := longest([]tidemark.Policy{{Prefix: ""}, {Prefix: "_audit/"}}, tidemark.AuditTrail); got == nil {
+		t.Error("a policy that names the trail does not hold")
+	}
+}
+
 func TestTheLongestPrefixHolds(t *testing.T) {
 	policies := []tidemark.Policy{{Prefix: ""}, {Prefix: "group/"}, {Prefix: "group/big/"}}
 	for id, want := range map[tidemark.TimelineID]string{"a": "", "group/1": "group/", "group/big/1": "group/big/"} {

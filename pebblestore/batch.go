@@ -8,6 +8,7 @@ import (
 	"iter"
 
 	"tidemark"
+	"tidemark/internal/access"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"
@@ -31,6 +32,8 @@ type Batch struct {
 	applied *raftlog.Applied
 	// level is the feature level, or 0 if the batch does not change it.
 	level uint32
+	// access has the access rules, or is nil if the batch does not change them.
+	access *access.Rules
 	// heads are the heads that the batch has changed. They are written at its commit, however often they
 	// changed. found is the one that was looked for last.
 	heads []residentHead
@@ -327,7 +330,10 @@ func (b *Batch) Commit() error {
 		b.engine.Set(keyNextNumber, binary.BigEndian.AppendUint64(b.value[:0], b.nextNumber))
 	}
 	level, record := b.Level(), appendApplied(nil, b.applied)
+	// The rules come first: whoever sees what followed a revocation must see the revocation.
+	rules := b.store.access.Swap(b.Access())
 	if err := b.engine.Commit(b.applied.Index, record); err != nil {
+		b.store.access.Store(rules)
 		return err
 	}
 	b.store.level.Store(level)

@@ -45,7 +45,7 @@ type CheckReport struct {
 //   - each message that was revised has its revision entry, which says what it has become;
 //     delivery lists name references to their message, the index of redactions counts
 //     the redacted messages and no others, and that of gone references none whose message is there;
-//   - recipient sets, attributes and policies are well formed, and a timeline that was
+//   - recipient sets, attributes, policies and access records are well formed, and a timeline that was
 //     deleted has none, and no cursors;
 //   - the change feed holds entries from its start to the applied index alone, and what
 //     they name is there or was;
@@ -107,6 +107,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
+		c.checkAccess,
 	} {
 		if err := step(); err != nil {
 			return err

@@ -38,6 +38,7 @@
 //	0x12  number u64  length u8  user  0x01  block u64
 //	                                      count uvarint of redacted messages in the block
 //	0x13  …                               the same of references whose message is gone
+//	0x14  name, see access.NameOf         access record, see access.go
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.

@@ -74,7 +74,14 @@ func (in *Incoming) Finish() (raftlog.Applied, error) {
 // After an error the old state is in force, and the Incoming is to be aborted. If it is unknown which of the
 // two a crash would leave, Options.Fatal is called instead.
 func (s *Store) Install(in *Incoming) error {
+	rules, err := readAccess(in.View())
+	if err != nil {
+		return err
+	}
+	// The rules come first, as in Batch.Commit.
+	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {
+		s.access.Store(rules)
 		return err
 	}
 	s.shared.withdraw()

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"tidemark"
+	"tidemark/internal/access"
 	"tidemark/internal/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"
@@ -21,6 +22,8 @@ type Store struct {
 	applied atomic.Pointer[decodedApplied]
 	// level is the feature level that the last commit left.
 	level atomic.Uint32
+	// access has the records of tableAccess that the last commit left.
+	access atomic.Pointer[access.Rules]
 	// writer is used by the one batch, and by Install, which excludes it.
 	writer writer
 	// shared offers the writer's heads to reads between batches.
@@ -42,10 +45,20 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{db: db, dir: dir, writer: newWriter(&o)}
-	if err := s.loadLevel(); err != nil {
+	if err := s.load(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", dir, joined(err, db.Close()))
 	}
 	return s, nil
+}
+
+// load reads what the store keeps in memory.
+func (s *Store) load() error {
+	rules, err := readAccess(s.db.View())
+	if err != nil {
+		return err
+	}
+	s.access.Store(rules)
+	return s.loadLevel()
 }
 
 // layout describes the keys and records of the package comment to the engine.

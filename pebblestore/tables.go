@@ -29,6 +29,7 @@ const (
 	tableDelivery
 	tableRedacted
 	tableGone
+	tableAccess
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -93,6 +94,7 @@ func tables() [tableEnd]table {
 		tableGone: {
 			Table: filtered, numbered: true, deleted: true, describe: describeMarkKey, check: (*checker).checkGone,
 		},
+		tableAccess: {describe: named("access record %q")},
 	}
 }
 

@@ -57,7 +57,13 @@ var reasons = []reason{
 	{err: tidemark.ErrMemberNotFound, name: "MEMBER_NOT_FOUND", code: codes.NotFound},
 	{err: tidemark.ErrMemberNotReady, name: "MEMBER_NOT_READY", code: codes.FailedPrecondition},
 	{err: tidemark.ErrMembershipUnsafe, name: "MEMBERSHIP_UNSAFE", code: codes.FailedPrecondition},
+	{err: tidemark.ErrUnauthenticated, name: "UNAUTHENTICATED", code: codes.Unauthenticated},
+	{err: tidemark.ErrPermissionDenied, name: "PERMISSION_DENIED", code: codes.PermissionDenied},
+	{err: tidemark.ErrLastAdmin, name: "LAST_ADMIN", code: codes.FailedPrecondition},
+	{err: tidemark.ErrAccessRecordNotFound, name: "ACCESS_RECORD_NOT_FOUND", code: codes.NotFound},
+	{err: tidemark.ErrKeyExists, name: "KEY_EXISTS", code: codes.AlreadyExists},
 
+	{err: tidemark.ErrCredentialsEnded, name: "CREDENTIALS_ENDED", code: codes.Unauthenticated},
 	{
 		err: tidemark.ErrUpgradeIncomplete, name: "UPGRADE_INCOMPLETE", code: codes.FailedPrecondition,
 		retryAfter: time.Second,

@@ -120,6 +120,8 @@ type Command struct {
 	//	*Command_NameCluster
 	//	*Command_DeleteCursors
 	//	*Command_Tidy
+	//	*Command_ChangeAccess
+	//	*Command_Act
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -306,6 +308,24 @@ func (x *Command) GetTidy() *Tidy {
 	return nil
 }
 
+func (x *Command) GetChangeAccess() *ChangeAccess {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ChangeAccess); ok {
+			return x.ChangeAccess
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetAct() *Act {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Act); ok {
+			return x.Act
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -374,6 +394,14 @@ type Command_Tidy struct {
 	Tidy *Tidy `protobuf:"bytes,17,opt,name=tidy,proto3,oneof"`
 }
 
+type Command_ChangeAccess struct {
+	ChangeAccess *ChangeAccess `protobuf:"bytes,18,opt,name=change_access,json=changeAccess,proto3,oneof"`
+}
+
+type Command_Act struct {
+	Act *Act `protobuf:"bytes,19,opt,name=act,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -405,6 +433,10 @@ func (*Command_NameCluster) isCommand_Kind() {}
 func (*Command_DeleteCursors) isCommand_Kind() {}
 
 func (*Command_Tidy) isCommand_Kind() {}
+
+func (*Command_ChangeAccess) isCommand_Kind() {}
+
+func (*Command_Act) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -1886,6 +1918,292 @@ func (x *Tidy) GetCompact() bool {
 	return false
 }
 
+// ChangeAccess changes who may do what. The action says which other fields count.
+type ChangeAccess struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 grant, 2 revoke, 3 assign a role, 4 unassign it, 5 create a key, 6 rotate it, 7 revoke it,
+	// 8 revoke a principal.
+	Action  uint32 `protobuf:"varint,1,opt,name=action,proto3" json:"action,omitempty"`
+	Subject []byte `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
+	// One bit for each verb.
+	Verbs     uint32 `protobuf:"varint,3,opt,name=verbs,proto3" json:"verbs,omitempty"`
+	Scope     []byte `protobuf:"bytes,4,opt,name=scope,proto3" json:"scope,omitempty"`
+	Exact     bool   `protobuf:"varint,5,opt,name=exact,proto3" json:"exact,omitempty"`
+	Deny      bool   `protobuf:"varint,6,opt,name=deny,proto3" json:"deny,omitempty"`
+	Principal []byte `protobuf:"bytes,7,opt,name=principal,proto3" json:"principal,omitempty"`
+	// Of a role or a key.
+	Name []byte `protobuf:"bytes,8,opt,name=name,proto3" json:"name,omitempty"`
+	// The SHA-256 of an API key.
+	Hash []byte `protobuf:"bytes,9,opt,name=hash,proto3" json:"hash,omitempty"`
+	// In nanoseconds, as the next field.
+	Lifetime uint64 `protobuf:"varint,10,opt,name=lifetime,proto3" json:"lifetime,omitempty"`
+	Overlap  uint64 `protobuf:"varint,11,opt,name=overlap,proto3" json:"overlap,omitempty"`
+	// Becomes an admin if the cluster has none.
+	FirstAdmin []byte `protobuf:"bytes,12,opt,name=first_admin,json=firstAdmin,proto3" json:"first_admin,omitempty"`
+	// The admin who asks for the change, with the issue time of its certificate or token, or the hash
+	// of its key.
+	Author       []byte `protobuf:"bytes,13,opt,name=author,proto3" json:"author,omitempty"`
+	AuthorIssued uint64 `protobuf:"varint,14,opt,name=author_issued,json=authorIssued,proto3" json:"author_issued,omitempty"`
+	AuthorKey    []byte `protobuf:"bytes,15,opt,name=author_key,json=authorKey,proto3" json:"author_key,omitempty"`
+	// The leader's wall clock, in nanoseconds since 1970.
+	WallTime      uint64 `protobuf:"varint,16,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangeAccess) Reset() {
+	*x = ChangeAccess{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeAccess) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeAccess) ProtoMessage() {}
+
+func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
+func (*ChangeAccess) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *ChangeAccess) GetAction() uint32 {
+	if x != nil {
+		return x.Action
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetSubject() []byte {
+	if x != nil {
+		return x.Subject
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetVerbs() uint32 {
+	if x != nil {
+		return x.Verbs
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetScope() []byte {
+	if x != nil {
+		return x.Scope
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetExact() bool {
+	if x != nil {
+		return x.Exact
+	}
+	return false
+}
+
+func (x *ChangeAccess) GetDeny() bool {
+	if x != nil {
+		return x.Deny
+	}
+	return false
+}
+
+func (x *ChangeAccess) GetPrincipal() []byte {
+	if x != nil {
+		return x.Principal
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetName() []byte {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetHash() []byte {
+	if x != nil {
+		return x.Hash
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetLifetime() uint64 {
+	if x != nil {
+		return x.Lifetime
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetOverlap() uint64 {
+	if x != nil {
+		return x.Overlap
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetFirstAdmin() []byte {
+	if x != nil {
+		return x.FirstAdmin
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetAuthor() []byte {
+	if x != nil {
+		return x.Author
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetAuthorIssued() uint64 {
+	if x != nil {
+		return x.AuthorIssued
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetAuthorKey() []byte {
+	if x != nil {
+		return x.AuthorKey
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetWallTime() uint64 {
+	if x != nil {
+		return x.WallTime
+	}
+	return 0
+}
+
+// Act appends an administrative act to the audit trail.
+type Act struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	MessageId []byte                 `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
+	Who       []byte                 `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
+	How       []byte                 `protobuf:"bytes,3,opt,name=how,proto3" json:"how,omitempty"`
+	From      []byte                 `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
+	Node      []byte                 `protobuf:"bytes,5,opt,name=node,proto3" json:"node,omitempty"`
+	Action    []byte                 `protobuf:"bytes,6,opt,name=action,proto3" json:"action,omitempty"`
+	Detail    []byte                 `protobuf:"bytes,7,opt,name=detail,proto3" json:"detail,omitempty"`
+	// Only without a command.
+	Outcome []byte `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"`
+	// An encoded Command, which is applied first. Its result decides the outcome.
+	Command       []byte `protobuf:"bytes,9,opt,name=command,proto3" json:"command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Act) Reset() {
+	*x = Act{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Act) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Act) ProtoMessage() {}
+
+func (x *Act) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Act.ProtoReflect.Descriptor instead.
+func (*Act) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *Act) GetMessageId() []byte {
+	if x != nil {
+		return x.MessageId
+	}
+	return nil
+}
+
+func (x *Act) GetWho() []byte {
+	if x != nil {
+		return x.Who
+	}
+	return nil
+}
+
+func (x *Act) GetHow() []byte {
+	if x != nil {
+		return x.How
+	}
+	return nil
+}
+
+func (x *Act) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *Act) GetNode() []byte {
+	if x != nil {
+		return x.Node
+	}
+	return nil
+}
+
+func (x *Act) GetAction() []byte {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *Act) GetDetail() []byte {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
+}
+
+func (x *Act) GetOutcome() []byte {
+	if x != nil {
+		return x.Outcome
+	}
+	return nil
+}
+
+func (x *Act) GetCommand() []byte {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -1895,7 +2213,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xcb\a\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xbb\b\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -1915,7 +2233,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ftrim_changes\x18\x0e \x01(\v2\x1c.tidemark.fsm.v1.TrimChangesH\x00R\vtrimChanges\x12A\n" +
 	"\fname_cluster\x18\x0f \x01(\v2\x1c.tidemark.fsm.v1.NameClusterH\x00R\vnameCluster\x12G\n" +
 	"\x0edelete_cursors\x18\x10 \x01(\v2\x1e.tidemark.fsm.v1.DeleteCursorsH\x00R\rdeleteCursors\x12+\n" +
-	"\x04tidy\x18\x11 \x01(\v2\x15.tidemark.fsm.v1.TidyH\x00R\x04tidyB\x06\n" +
+	"\x04tidy\x18\x11 \x01(\v2\x15.tidemark.fsm.v1.TidyH\x00R\x04tidy\x12D\n" +
+	"\rchange_access\x18\x12 \x01(\v2\x1d.tidemark.fsm.v1.ChangeAccessH\x00R\fchangeAccess\x12(\n" +
+	"\x03act\x18\x13 \x01(\v2\x14.tidemark.fsm.v1.ActH\x00R\x03actB\x06\n" +
 	"\x04kind\"\xfb\x03\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -2059,7 +2379,38 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
 	"firstSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x18\n" +
-	"\acompact\x18\x04 \x01(\bR\acompactB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\acompact\x18\x04 \x01(\bR\acompact\"\xac\x03\n" +
+	"\fChangeAccess\x12\x16\n" +
+	"\x06action\x18\x01 \x01(\rR\x06action\x12\x18\n" +
+	"\asubject\x18\x02 \x01(\fR\asubject\x12\x14\n" +
+	"\x05verbs\x18\x03 \x01(\rR\x05verbs\x12\x14\n" +
+	"\x05scope\x18\x04 \x01(\fR\x05scope\x12\x14\n" +
+	"\x05exact\x18\x05 \x01(\bR\x05exact\x12\x12\n" +
+	"\x04deny\x18\x06 \x01(\bR\x04deny\x12\x1c\n" +
+	"\tprincipal\x18\a \x01(\fR\tprincipal\x12\x12\n" +
+	"\x04name\x18\b \x01(\fR\x04name\x12\x12\n" +
+	"\x04hash\x18\t \x01(\fR\x04hash\x12\x1a\n" +
+	"\blifetime\x18\n" +
+	" \x01(\x04R\blifetime\x12\x18\n" +
+	"\aoverlap\x18\v \x01(\x04R\aoverlap\x12\x1f\n" +
+	"\vfirst_admin\x18\f \x01(\fR\n" +
+	"firstAdmin\x12\x16\n" +
+	"\x06author\x18\r \x01(\fR\x06author\x12#\n" +
+	"\rauthor_issued\x18\x0e \x01(\x04R\fauthorIssued\x12\x1d\n" +
+	"\n" +
+	"author_key\x18\x0f \x01(\fR\tauthorKey\x12\x1b\n" +
+	"\twall_time\x18\x10 \x01(\x04R\bwallTime\"\xd4\x01\n" +
+	"\x03Act\x12\x1d\n" +
+	"\n" +
+	"message_id\x18\x01 \x01(\fR\tmessageId\x12\x10\n" +
+	"\x03who\x18\x02 \x01(\fR\x03who\x12\x10\n" +
+	"\x03how\x18\x03 \x01(\fR\x03how\x12\x12\n" +
+	"\x04from\x18\x04 \x01(\fR\x04from\x12\x12\n" +
+	"\x04node\x18\x05 \x01(\fR\x04node\x12\x16\n" +
+	"\x06action\x18\x06 \x01(\fR\x06action\x12\x16\n" +
+	"\x06detail\x18\a \x01(\fR\x06detail\x12\x18\n" +
+	"\aoutcome\x18\b \x01(\fR\aoutcome\x12\x18\n" +
+	"\acommand\x18\t \x01(\fR\acommandB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -2073,7 +2424,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),          // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),        // 1: tidemark.fsm.v1.Command
@@ -2099,6 +2450,8 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*DeleteCursors)(nil),  // 21: tidemark.fsm.v1.DeleteCursors
 	(*CursorName)(nil),     // 22: tidemark.fsm.v1.CursorName
 	(*Tidy)(nil),           // 23: tidemark.fsm.v1.Tidy
+	(*ChangeAccess)(nil),   // 24: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),            // 25: tidemark.fsm.v1.Act
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -2117,21 +2470,23 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	20, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
 	21, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
 	23, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	3,  // 16: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 17: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 18: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	3,  // 19: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	15, // 20: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 21: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	16, // 22: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	17, // 23: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 24: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	22, // 25: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	24, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	25, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	3,  // 18: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 19: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 20: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	3,  // 21: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	15, // 22: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 23: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	16, // 24: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	17, // 25: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 26: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	22, // 27: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -2156,6 +2511,8 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_NameCluster)(nil),
 		(*Command_DeleteCursors)(nil),
 		(*Command_Tidy)(nil),
+		(*Command_ChangeAccess)(nil),
+		(*Command_Act)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -2174,7 +2531,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -29,6 +29,15 @@ func (g *generation) markInstalled(announced []byte) error {
 	return nil
 }
 
+// View returns a view of a state that was received and finished. It must be closed before Install or Abort.
+func (in *Incoming) View() (*View, error) {
+	if in.generation == nil || in.err != nil || in.installed {
+		return nil, errors.New("install snapshot: it is not one that this store received and finished")
+	}
+	in.generation.readers.Add(1)
+	return in.generation.view(), nil
+}
+
 // Install replaces the present state with one that was received and finished. A crash at any point
 // leaves the one or the other: the swap is one atomic rename of CURRENT. Views that are open keep the
 // old state, and Install waits for them. The old state is then closed and removed in the background, and

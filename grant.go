@@ -1,0 +1,188 @@
+package tidemark
+
+import (
+	"math/bits"
+	"slices"
+	"strings"
+)
+
+// Principal names a caller: 1 to MaxPrincipalBytes bytes of UTF-8 without control characters and
+// without "#". It does not begin with "_" or "role:". Certificates, API keys and tokens share one
+// namespace of principals.
+type Principal string
+
+// Validate returns an *InvalidError that names field unless the name is valid.
+func (p Principal) Validate(field string) error {
+	if err := validateName(field, string(p), MaxPrincipalBytes); err != nil {
+		return err
+	}
+	switch {
+	case strings.Contains(string(p), "#"):
+		return Invalid(field, `must not contain "#", which separates a user from a device`)
+	case strings.HasPrefix(string(p), reservedPrefix), strings.HasPrefix(string(p), rolePrefix):
+		return Invalid(field, "must not begin with %q or %q", reservedPrefix, rolePrefix)
+	}
+	return nil
+}
+
+// Owns reports whether a reader or sender belongs to the principal: alice owns alice and alice#phone.
+func (p Principal) Owns(name string) bool { return p != "" && UserOf(name) == string(p) }
+
+// Role names a set of principals: 1 to MaxRoleBytes bytes of UTF-8 without control characters.
+type Role string
+
+// Everyone is the role of every authenticated principal. It cannot be assigned.
+const Everyone Role = "everyone"
+
+// Validate returns an *InvalidError that names field unless the name is valid.
+func (r Role) Validate(field string) error { return validateName(field, string(r), MaxRoleBytes) }
+
+// Subject is who a grant is for: a principal, or "role:" and a role.
+type Subject string
+
+const rolePrefix = "role:"
+
+// Subject returns the subject of the role's grants.
+func (r Role) Subject() Subject { return Subject(rolePrefix + r) }
+
+// Role returns the role that the subject names, or false if it names a principal.
+func (s Subject) Role() (Role, bool) {
+	role, ok := strings.CutPrefix(string(s), rolePrefix)
+	return Role(role), ok
+}
+
+// Validate returns an *InvalidError that names field unless the subject is valid.
+func (s Subject) Validate(field string) error {
+	if role, ok := s.Role(); ok {
+		return role.Validate(field)
+	}
+	return Principal(s).Validate(field)
+}
+
+// Verbs is a set of things that a principal may do. docs/security.md says which call needs which.
+// The values are stored: never renumber them.
+type Verbs uint32
+
+// The verbs on timelines.
+const (
+	VerbRead Verbs = 1 << iota
+	VerbTail
+	VerbAppend
+	VerbAppendAs
+	VerbAck
+	VerbAckAny
+	VerbRevise
+	VerbTrim
+	VerbDelete
+	VerbRecipients
+	VerbPolicy
+	VerbImport
+	VerbChanges
+)
+
+// The verbs on the cluster. VerbAdmin includes all other verbs.
+const (
+	VerbBackup Verbs = 1 << (iota + 13)
+	VerbAudit
+	VerbMember
+	VerbAdmin
+)
+
+// ClusterVerbs are granted on the whole cluster only. AllVerbs has every verb.
+const (
+	ClusterVerbs = VerbBackup | VerbAudit | VerbMember | VerbAdmin
+	AllVerbs     = VerbAdmin<<1 - 1
+)
+
+// verbNames has the name of the verb 1<<i at index i.
+var verbNames = [...]string{
+	"read", "tail", "append", "append-as", "ack", "ack-any", "revise", "trim", "delete", "recipients", "policy",
+	"import", "changes", "backup", "audit", "member", "admin",
+}
+
+// ParseVerbs returns the verbs with these names, or an *InvalidError that names field.
+func ParseVerbs(field string, names []string) (Verbs, error) {
+	var verbs Verbs
+	for _, name := range names {
+		i := slices.Index(verbNames[:], name)
+		if i < 0 {
+			return 0, Invalid(field, "has %q, which is none of %v", name, AllVerbs)
+		}
+		verbs |= 1 << i
+	}
+	return verbs, nil
+}
+
+// Has reports whether the set has all of the verbs.
+func (v Verbs) Has(verbs Verbs) bool { return v&verbs == verbs }
+
+// Names returns the names of the verbs, in the order of their values.
+func (v Verbs) Names() (names []string) {
+	for rest := v & AllVerbs; rest != 0; rest &= rest - 1 {
+		names = append(names, verbNames[bits.TrailingZeros32(uint32(rest))])
+	}
+	return names
+}
+
+// String returns the names of the verbs, separated by commas.
+func (v Verbs) String() string { return strings.Join(v.Names(), ",") }
+
+// CallerPlaceholder stands for the caller's principal in the scope of a grant.
+const CallerPlaceholder = "{sub}"
+
+// Grant allows or denies verbs to a subject. Everything is denied unless a grant allows it, and a
+// grant that denies wins over all that allow.
+type Grant struct {
+	Subject Subject
+	Verbs   Verbs
+	// Scope is a prefix of timeline ids; empty for the whole cluster. It matches whole parts only,
+	// which "/" separates: inbox/al matches inbox/al and inbox/al/x, but not inbox/alice. A part may
+	// be CallerPlaceholder.
+	Scope string
+	// Exact makes Scope match one timeline, and nothing below it.
+	Exact bool
+	Deny  bool
+}
+
+// Validate returns an *InvalidError that names the API field unless the grant is valid.
+func (g *Grant) Validate() error {
+	if err := g.Subject.Validate("subject"); err != nil {
+		return err
+	}
+	switch {
+	case g.Verbs == 0 || g.Verbs&^AllVerbs != 0:
+		return Invalid("verbs", "must be one or more of %v", AllVerbs)
+	case g.Verbs.Has(VerbAdmin) && g.Subject == Everyone.Subject():
+		return Invalid("verbs", "must not have admin for %s", g.Subject)
+	case g.Scope == "" && !g.Exact:
+		return nil
+	case g.Verbs&ClusterVerbs != 0:
+		return Invalid("scope", "must be empty with %v: that is about the whole cluster", g.Verbs&ClusterVerbs)
+	}
+	if err := TimelineID(g.Scope).Validate("scope"); err != nil {
+		return err
+	}
+	for part := range strings.SplitSeq(g.Scope, "/") {
+		// With inbox/{sub}x, alice would get the inbox of alicex.
+		if part != CallerPlaceholder && strings.ContainsAny(part, "{}*") {
+			return Invalid("scope", `has the part %q; a part is a name without "{", "}" and "*", or %s alone`,
+				part, CallerPlaceholder)
+		}
+	}
+	return nil
+}
+
+// String describes the grant, as in "allow read,tail below conv/ to alice".
+func (g *Grant) String() string {
+	effect, where := "allow ", " below "+g.Scope
+	if g.Deny {
+		effect = "deny "
+	}
+	switch {
+	case g.Exact:
+		where = " on " + g.Scope
+	case g.Scope == "":
+		where = " everywhere"
+	}
+	return effect + g.Verbs.String() + where + " to " + string(g.Subject)
+}
