@@ -71,9 +71,10 @@ type Config struct {
 	InitialCluster map[string]string
 	// AwaitJoinOnly keeps a node that has no cluster from joining one before JoinOnly is called.
 	AwaitJoinOnly bool
-	// TLS secures the connections between nodes; nil means plain TCP. Listener and DialContext, if
-	// set, replace RaftListen and a net.Dialer.
-	TLS         peer.TLS
+	// TLS returns what secures the connections between nodes; nil means plain TCP. Its argument
+	// returns the Raft addresses of the members by their ids, for certificates that name hosts.
+	TLS func(members func() map[string]string) peer.TLS
+	// Listener and DialContext, if set, replace RaftListen and a net.Dialer.
 	Listener    net.Listener
 	DialContext func(ctx context.Context, network, address string) (net.Conn, error)
 

@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,10 +23,10 @@ type memberView struct {
 	mu sync.Mutex
 	// applied is the configuration in the state machine.
 	applied raft.Configuration
-	// learned holds the members that other members reported. A node that was away during a
-	// membership change must let them connect. Otherwise a leader that it does not know yet could
-	// never send it that change.
-	learned map[string]bool
+	// learned holds the members that other members reported, with their addresses. A node that was
+	// away during a membership change must let them connect. Otherwise a leader that it does not
+	// know yet could never send it that change.
+	learned map[string]string
 }
 
 func newMemberView(a raftlog.Applied) (*memberView, error) {
@@ -75,7 +76,20 @@ func (v *memberView) contains(id string) bool {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.learned[id]
+	_, learned := v.learned[id]
+	return learned
+}
+
+// addresses returns the Raft address of each member that may connect, by its id.
+func (v *memberView) addresses() map[string]string {
+	c, addresses := v.configuration(), map[string]string{}
+	v.mu.Lock()
+	maps.Copy(addresses, v.learned)
+	v.mu.Unlock()
+	for _, s := range c.Servers {
+		addresses[string(s.ID)] = string(s.Address)
+	}
+	return addresses
 }
 
 // refresh makes learn ask the members soon.
@@ -114,13 +128,13 @@ func (v *memberView) update(infos map[string]peer.Info, machine StateMachine) {
 	defer v.mu.Unlock()
 	// Read under the lock: if a removal is applied later, replace deletes that member from learned.
 	applied := machine.Applied().Index
-	v.learned = map[string]bool{}
+	v.learned = map[string]string{}
 	for _, info := range infos {
 		if info.AppliedIndex < applied {
 			continue
 		}
 		for _, m := range info.Members {
-			v.learned[m.ID] = true
+			v.learned[m.ID] = m.RaftAddress
 		}
 	}
 }

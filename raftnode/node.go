@@ -197,6 +197,10 @@ func (n *Node) openStores() error {
 }
 
 func (n *Node) listen() error {
+	var secured peer.TLS
+	if n.cfg.TLS != nil {
+		secured = n.cfg.TLS(n.members.addresses)
+	}
 	mux, err := peer.Listen(peer.Config{
 		NodeID:      n.cfg.NodeID,
 		Incarnation: n.dir.id.Incarnation,
@@ -213,7 +217,7 @@ func (n *Node) listen() error {
 		OnAddress:   n.addresses.claimed,
 		OnDialed:    n.dialed,
 		Locate:      n.addresses.locate,
-		TLS:         n.cfg.TLS,
+		TLS:         secured,
 		Listener:    n.cfg.Listener,
 		DialContext: n.cfg.DialContext,
 		Logger:      n.logger,

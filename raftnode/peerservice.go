@@ -106,7 +106,8 @@ func (n *Node) survey(ctx context.Context, c raft.Configuration) map[string]peer
 // refused is called for each connection that this node or a peer refused.
 func (n *Node) refused(r peer.Refusal) {
 	n.metrics.refusals.WithLabelValues(r.Reason.String()).Inc()
-	if r.Inbound && r.Reason == peer.ReasonNotMember {
+	// A certificate that names only a host is refused until that host is known as a member's.
+	if r.Inbound && (r.Reason == peer.ReasonNotMember || r.Reason == peer.ReasonTLS) {
 		n.members.refresh()
 	}
 	if r.OwnDataRolledBack() {

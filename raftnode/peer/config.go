@@ -89,7 +89,8 @@ type TLS interface {
 	// node with this id.
 	Client(conn net.Conn, id string) (net.Conn, error)
 	// Server secures an accepted connection and returns the node id that the other side has proved.
-	// The Mux refuses the connection if the preface names another id.
+	// The Mux refuses the connection if the preface names another id. The id is empty for a connection
+	// that is let in without TLS, while a cluster moves to TLS.
 	Server(conn net.Conn) (secured net.Conn, id string, err error)
 }
 

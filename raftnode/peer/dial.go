@@ -49,6 +49,9 @@ func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Co
 	}
 	if err != nil {
 		raw.Close()
+		if conn != nil {
+			conn.Close()
+		}
 		var refused *RefusedError
 		if errors.As(err, &refused) {
 			m.refused(refused.Refusal)
@@ -59,7 +62,7 @@ func (m *Mux) DialAt(ctx context.Context, kind Kind, id, address string) (net.Co
 	raw.SetDeadline(time.Time{})
 	c, err := m.conns.add(conn, id, kind, false)
 	if err != nil {
-		raw.Close()
+		conn.Close()
 		return nil, fmt.Errorf("connect to node %q: %w", id, net.ErrClosed)
 	}
 	m.cfg.OnAccepted(id, kind, false)
@@ -81,7 +84,7 @@ func (m *Mux) Refused(ctx context.Context, id, address string) bool {
 }
 
 // dialHandshake performs the TLS handshake and the preface as the dialer.
-func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (net.Conn, error) {
+func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, err error) {
 	var theirs clusterInfo
 	refuse := func(reason Reason, detail string) error {
 		r := Refusal{Peer: id, Reason: reason, Detail: detail}
@@ -97,6 +100,7 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (net.Conn, erro
 		}
 		conn = secured
 	}
+	defer closeIfFailed(conn, &err)
 	known, _ := m.cfg.Registry.Known(id)
 	own := m.clusterInfo()
 	h := hello{
@@ -141,3 +145,11 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (net.Conn, erro
 // errOvertaken is returned when a node's age arrives after a higher one that the node sent on
 // another connection. Nothing is wrong, and another attempt succeeds.
 var errOvertaken = errors.New("a newer connection has overtaken this one")
+
+// closeIfFailed is for a deferred call. It closes what TLS has made of a connection: to close the one below
+// it may not release everything.
+func closeIfFailed(conn net.Conn, err *error) {
+	if *err != nil {
+		conn.Close()
+	}
+}

@@ -60,7 +60,7 @@ func (r Refusal) because(err error) Refusal {
 // acceptHandshake performs the TLS handshake and the preface as the acceptor. If it returns an
 // error, it also returns the refusal. It has sent the refusal to the dialer if the dialer speaks
 // the preface.
-func (m *Mux) acceptHandshake(conn net.Conn) (*Conn, Refusal, error) {
+func (m *Mux) acceptHandshake(conn net.Conn) (_ *Conn, _ Refusal, err error) {
 	refusal := Refusal{Inbound: true}
 	proved := ""
 	if m.cfg.TLS != nil {
@@ -71,6 +71,7 @@ func (m *Mux) acceptHandshake(conn net.Conn) (*Conn, Refusal, error) {
 		}
 		conn, proved = secured, id
 	}
+	defer closeIfFailed(conn, &err)
 	h, err := readHello(conn)
 	if err != nil {
 		var version versionError
@@ -138,7 +139,7 @@ func (m *Mux) check(h hello, proved string) (Reason, string) {
 		return ReasonOtherCluster, otherClusterDetail(m.cfg.NodeID, own, h.fromID, h.cluster)
 	case h.toID != m.cfg.NodeID:
 		return ReasonWrongNode, fmt.Sprintf("this is node %q, not %q: check the Raft addresses", m.cfg.NodeID, h.toID)
-	case m.cfg.TLS != nil && proved != h.fromID:
+	case proved != "" && proved != h.fromID:
 		return ReasonIdentity, fmt.Sprintf("the certificate is of %q, the preface says %q", proved, h.fromID)
 	case h.fromID == m.cfg.NodeID:
 		return ReasonIdentity, fmt.Sprintf("two nodes have the id %q: give one of them another", h.fromID)

@@ -1,0 +1,114 @@
+package authn
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/access"
+)
+
+// Caller is an authenticated caller. Its methods are safe for concurrent use.
+type Caller struct {
+	Credential
+	authenticator *Authenticator
+	// keys are those of the issuer with which a token was verified.
+	keys   *keySet
+	judged atomic.Pointer[judgement]
+}
+
+// judgement is what one set of rules says of a credential.
+type judgement struct {
+	rules       *access.Rules
+	permissions *access.Permissions
+	// asFirstAdmin, if not nil, replaces permissions while the rules are current. Old rules lack an admin on
+	// every node that has just joined, and know of no revocation.
+	asFirstAdmin *access.Permissions
+	expires      tidemark.Time
+	// refusal is empty unless the rules refuse the credential.
+	refusal Reason
+}
+
+// Permissions returns what the caller may do now. The error is tidemark.ErrCredentialsEnded if its
+// credential has expired or was revoked. While the rules stay the same, so does the result, and the call
+// allocates nothing.
+func (c *Caller) Permissions() (*access.Permissions, error) {
+	permissions, refusal := c.standing()
+	if refusal != "" {
+		return nil, tidemark.ErrCredentialsEnded
+	}
+	return permissions, nil
+}
+
+func (c *Caller) standing() (*access.Permissions, Reason) {
+	rules, j := c.authenticator.Rules(), c.judged.Load()
+	if j == nil || j.rules != rules {
+		j = c.judge(rules)
+		c.judged.Store(j)
+	}
+	if j.refusal == "" && j.expires != 0 && tidemark.Time(time.Now().UnixNano()) >= j.expires {
+		return nil, Expired
+	}
+	if j.asFirstAdmin != nil && c.authenticator.current() {
+		return j.asFirstAdmin, ""
+	}
+	return j.permissions, j.refusal
+}
+
+func (c *Caller) judge(rules *access.Rules) *judgement {
+	j := &judgement{rules: rules, permissions: access.None, expires: c.Expires}
+	principal, issued := tidemark.Principal(c.Name), c.Issued
+	switch c.Method {
+	case Anonymous:
+		j.permissions = access.Unrestricted
+		return j
+	case Joiner, Member:
+		return j
+	case Key:
+		key, version := rules.Key(c.Hash)
+		if key == nil || key.Principal != principal {
+			j.refusal = UnknownKey
+			return j
+		}
+		issued, j.expires = version.Issued, version.Expires
+	}
+	if rules.Revoked(principal, issued) {
+		j.refusal = Revoked
+		return j
+	}
+	j.permissions = rules.Permissions(principal)
+	if c.IsFirstAdmin() && rules != noRules && !rules.HasAdmin("") {
+		j.asFirstAdmin = rules.Permissions(principal, tidemark.Grant{Verbs: tidemark.VerbAdmin})
+	}
+	return j
+}
+
+// IsFirstAdmin reports whether the caller is an admin as long as the cluster has none.
+func (c *Caller) IsFirstAdmin() bool {
+	return c.Method == Certificate && tidemark.Principal(c.Name) == c.authenticator.options.FirstAdmin
+}
+
+// Who returns the caller's name in the audit trail. Those that are not principals begin with "_".
+func (c *Credential) Who() string {
+	switch c.Method {
+	case Anonymous:
+		return "_anonymous"
+	case Joiner, Member:
+		return "_node/" + c.Name
+	}
+	return c.Name
+}
+
+type callerKey struct{}
+
+// WithCaller returns the context of a call that the caller makes.
+func WithCaller(ctx context.Context, c *Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+// CallerOf returns who makes a call, or nil if nobody was authenticated.
+func CallerOf(ctx context.Context) *Caller {
+	c, _ := ctx.Value(callerKey{}).(*Caller)
+	return c
+}

@@ -1,0 +1,166 @@
+package pki
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+)
+
+// Files are the PEM files of a node or a client.
+type Files struct {
+	// Cert has the own certificate, then those of intermediate authorities. Key has its private key.
+	Cert, Key string
+	// CA has the certificates of all authorities that are trusted.
+	CA string
+	// CRL has revocation lists. It is optional, and only nodes read it.
+	CRL string
+}
+
+// ClientConfig returns the TLS configuration of a client. Without CA it trusts the authorities of the
+// system, and without Cert it shows no certificate.
+func (f Files) ClientConfig() (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS13}
+	if f.CA != "" {
+		authorities, err := ReadCertificates(f.CA)
+		if err != nil {
+			return nil, err
+		}
+		config.RootCAs = poolOf(authorities)
+	}
+	if f.Cert != "" || f.Key != "" {
+		pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
+		if err != nil {
+			return nil, fmt.Errorf("%s and %s: %w", f.Cert, f.Key, err)
+		}
+		config.GetClientCertificate = always(&pair)
+	}
+	return config, nil
+}
+
+// always shows a certificate even to a node that does not trust its authority. The node then says so,
+// where it would take a client without a certificate for an anonymous one.
+func always(c *tls.Certificate) func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+	return func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return c, nil }
+}
+
+// contents are the texts of Files.
+type contents struct{ cert, key, ca, crl string }
+
+func (f Files) read() (c contents, err error) {
+	for _, file := range []struct {
+		name string
+		to   *string
+	}{{f.Cert, &c.cert}, {f.Key, &c.key}, {f.CA, &c.ca}, {f.CRL, &c.crl}} {
+		if file.name == "" {
+			continue
+		}
+		text, err := os.ReadFile(file.name)
+		if err != nil {
+			return c, err
+		}
+		*file.to = string(text)
+	}
+	return c, nil
+}
+
+// material is what a node has read from its files at one moment. It never changes.
+type material struct {
+	contents    contents
+	own         tls.Certificate
+	authorities *x509.CertPool
+	revoked     map[serial]bool
+	// cluster is that of the own certificate; empty if it has no tidemark URI.
+	cluster string
+	// expires is when the own certificate, or one above it, expires.
+	expires time.Time
+}
+
+// serial identifies a certificate in revocation lists.
+type serial struct{ issuer, number string }
+
+// parse returns the material of a node, or why the other nodes would refuse it.
+func (f Files) parse(c contents, nodeID string) (m *material, err error) {
+	m = &material{contents: c, revoked: make(map[serial]bool)}
+	chain, err := parseAll([]byte(c.cert), certificateBlock, x509.ParseCertificate)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Cert, err)
+	}
+	if m.own, err = tls.X509KeyPair([]byte(c.cert), []byte(c.key)); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Key, err)
+	}
+	authorities, err := parseAll([]byte(c.ca), certificateBlock, x509.ParseCertificate)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.CA, err)
+	}
+	m.authorities = poolOf(authorities)
+	if f.CRL != "" {
+		// Signatures are not checked: the file is trusted as much as that of the authorities.
+		lists, err := parseAll([]byte(c.crl), revocationsBlock, x509.ParseRevocationList)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.CRL, err)
+		}
+		for _, list := range lists {
+			for _, entry := range list.RevokedCertificateEntries {
+				m.revoked[serial{string(list.RawIssuer), entry.SerialNumber.String()}] = true
+			}
+		}
+	}
+	if err := m.checkOwn(chain, nodeID); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Cert, err)
+	}
+	return m, nil
+}
+
+func (m *material) checkOwn(chain []*x509.Certificate, nodeID string) error {
+	claimed, err := claimOf(chain[0])
+	switch {
+	case err != nil:
+		return err
+	case claimed == claim{} && len(chain[0].DNSNames) == 0:
+		return fmt.Errorf("the certificate needs the URI tidemark://CLUSTER/node/%s, or a DNS name", nodeID)
+	case claimed != claim{} && (!claimed.node || claimed.name != nodeID):
+		return fmt.Errorf("the certificate is that of %s, not of the node %s", claimed.uri(), nodeID)
+	}
+	m.cluster, m.expires = claimed.cluster, chain[0].NotAfter
+	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
+		verified, err := m.verify(chain, usage)
+		if err != nil {
+			return err
+		}
+		for _, c := range verified {
+			if c.NotAfter.Before(m.expires) {
+				m.expires = c.NotAfter
+			}
+		}
+	}
+	return nil
+}
+
+var errRevoked = errors.New("the certificate is revoked")
+
+// verify returns the chain from the first of the shown certificates to an authority.
+func (m *material) verify(shown []*x509.Certificate, usage x509.ExtKeyUsage) ([]*x509.Certificate, error) {
+	if len(shown) == 0 {
+		return nil, errors.New("there is no certificate")
+	}
+	chains, err := shown[0].Verify(x509.VerifyOptions{
+		Roots: m.authorities, Intermediates: poolOf(shown[1:]), KeyUsages: []x509.ExtKeyUsage{usage},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(chains, m.revokes) {
+		return nil, errRevoked
+	}
+	return chains[0], nil
+}
+
+func (m *material) revokes(chain []*x509.Certificate) bool {
+	return slices.ContainsFunc(chain, func(c *x509.Certificate) bool {
+		return m.revoked[serial{string(c.RawIssuer), c.SerialNumber.String()}]
+	})
+}
