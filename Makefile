@@ -7,6 +7,7 @@ DURATION ?= 5m
 SEEDS ?= 100
 PARALLEL ?= 3
 SMOKE_MIXES ?= kill+partition,power,members
+SECURE ?= false
 TIMES ?= 20
 SPIKES ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),20m)
 SOAK ?= 45m
@@ -133,9 +134,9 @@ sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./jepsen/sim -run TestPlantedBuild || exit 1; \
 	done
 
-jepsen-smoke: ## inject faults into real processes for less than three minutes
+jepsen-smoke: ## inject faults into real processes for less than three minutes; SECURE=true with TLS and keys
 	rm -rf build/jepsen/smoke
-	go run ./jepsen/cmd/jepsen suite --mixes $(SMOKE_MIXES) --duration 20s --porcupine 5s --out build/jepsen/smoke
+	go run ./jepsen/cmd/jepsen suite --mixes $(SMOKE_MIXES) --duration 20s --porcupine 5s --secure=$(SECURE) --out build/jepsen/smoke
 
 jepsen: ## run each mix of faults for DURATION on three and on five nodes, PARALLEL runs at a time; continue where it stopped
 	go run ./jepsen/cmd/jepsen suite --nodes 3,5 --parallel $(PARALLEL) --duration $(DURATION) --out build/jepsen/suite

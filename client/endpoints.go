@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc"
 	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/connectivity"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/experimental"
 	"google.golang.org/grpc/keepalive"
 
@@ -45,6 +44,7 @@ type endpoint struct {
 	conn      *grpc.ClientConn
 	timelines pb.TimelineServiceClient
 	cluster   pb.ClusterServiceClient
+	access    pb.AccessServiceClient
 
 	// endpoints.mu guards the fields below.
 
@@ -118,8 +118,7 @@ func newEndpoints(addresses []string, o *options) (*endpoints, error) {
 }
 
 func dialOptions(o *options) []grpc.DialOption {
-	return append([]grpc.DialOption{
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+	return slices.Concat(o.credentials(), []grpc.DialOption{
 		grpc.WithUserAgent(userAgent),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReplyBytes)),
 		grpc.WithStaticStreamWindowSize(streamWindow),
@@ -137,7 +136,7 @@ func dialOptions(o *options) []grpc.DialOption {
 		// Detects a dead node under an idle stream. Ten seconds is the shortest time that gRPC
 		// allows.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
-	}, o.dialOptions...)
+	}, o.dialOptions)
 }
 
 // connect creates an endpoint. gRPC connects when it is first used.
@@ -151,6 +150,7 @@ func (e *endpoints) connect(address string) (*endpoint, error) {
 		conn:      conn,
 		timelines: pb.NewTimelineServiceClient(conn),
 		cluster:   pb.NewClusterServiceClient(conn),
+		access:    pb.NewAccessServiceClient(conn),
 	}, nil
 }
 
@@ -266,7 +266,8 @@ func (e *endpoints) succeeded(node *endpoint) {
 // failed records a failed attempt. It does not blame the node for an answer that any node would
 // have given.
 func (e *endpoints) failed(node *endpoint, f *failure) {
-	if f.verdict == final || errors.Is(f.err, tidemark.ErrOverloaded) {
+	if f.verdict == final || errors.Is(f.err, tidemark.ErrOverloaded) ||
+		errors.Is(f.err, tidemark.ErrCredentialsEnded) {
 		return
 	}
 	e.mu.Lock()

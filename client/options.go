@@ -1,6 +1,7 @@
 package client
 
 import (
+	"crypto/tls"
 	"log/slog"
 	"time"
 
@@ -15,6 +16,8 @@ type Option func(*options)
 type options struct {
 	logger           *slog.Logger
 	dialOptions      []grpc.DialOption
+	tls              *tls.Config
+	tokens           TokenSource
 	observer         func(Attempt)
 	consistency      Consistency
 	discovery        bool
@@ -55,8 +58,7 @@ func WithLogger(logger *slog.Logger) Option {
 	return func(o *options) { o.logger = logger }
 }
 
-// WithDialOptions adds gRPC options for every connection, after the client's own. Connections are
-// not encrypted unless one of the options sets transport credentials.
+// WithDialOptions adds gRPC options for every connection, after the client's own.
 func WithDialOptions(dial ...grpc.DialOption) Option {
 	return func(o *options) { o.dialOptions = append(o.dialOptions, dial...) }
 }
@@ -155,6 +157,8 @@ func (o *options) validate() error {
 		return tidemark.Invalid("WithMaxInFlight messages", "must be positive; it is %d", o.inFlightMessages)
 	case o.inFlightBytes <= 0:
 		return tidemark.Invalid("WithMaxInFlight bytes", "must be positive; it is %d", o.inFlightBytes)
+	case o.tokens != nil && o.tls == nil:
+		return tidemark.Invalid("WithToken", "needs WithTLS: a token is never sent without encryption")
 	case o.logger == nil:
 		return tidemark.Invalid("WithLogger", "must not be nil")
 	}

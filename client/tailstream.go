@@ -40,12 +40,12 @@ func (t *Tail) awaitSubscription() bool {
 	return false
 }
 
-// refused handles the failure of a node that calls a request invalid. That ends the tail, unless
-// the node only does not know digests: then the next stream to it goes without them.
+// refused handles the failure of a node that calls a request or the credentials invalid. That ends
+// the tail, unless the node only does not know digests: then the next stream to it goes without them.
 func (t *Tail) refused(node *endpoint, f *failure) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if f.verdict != final || f.code != codes.InvalidArgument {
+	if f.verdict != final || f.code != codes.InvalidArgument && f.code != codes.Unauthenticated {
 		t.withoutDigests = nil // the node may be upgraded before it is asked again
 		return false
 	}

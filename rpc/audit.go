@@ -30,15 +30,15 @@ func toAuditResponse(applied uint64) *tidemarkv1.AuditResponse {
 }
 
 // auditStep arms or ends an audit.
-func auditStep(s *service.Service, _ context.Context, req *tidemarkv1.AuditRequest) (applied uint64, err error) {
+func auditStep(s *service.Service, ctx context.Context, req *tidemarkv1.AuditRequest) (applied uint64, err error) {
 	switch step := req.GetStep().(type) {
 	case *tidemarkv1.AuditRequest_Arm:
-		return s.ArmAudit(req.GetAuditId(), step.Arm)
+		return s.ArmAudit(ctx, req.GetAuditId(), step.Arm)
 	case *tidemarkv1.AuditRequest_End:
 		if err := refuseFalse("end", step.End); err != nil {
 			return 0, err
 		}
-		return s.EndAudit(req.GetAuditId())
+		return s.EndAudit(ctx, req.GetAuditId())
 	}
 	return 0, tidemark.Invalid("step", "must be given: arm, advance, part or end")
 }

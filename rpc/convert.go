@@ -3,6 +3,7 @@ package rpc
 import (
 	"time"
 
+	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
@@ -87,6 +88,14 @@ func parseTime(field string, stamp *timestamppb.Timestamp) (tidemark.Time, error
 		instant = instant.Add(time.Nanosecond) // as much out of range, but not "not given"
 	}
 	return tidemark.TimeOf(field, instant)
+}
+
+// parseDuration returns 0 for a duration that is missing.
+func parseDuration(field string, given *durationpb.Duration) (time.Duration, error) {
+	if given != nil && given.CheckValid() != nil {
+		return 0, tidemark.Invalid(field, "is not a valid duration")
+	}
+	return given.AsDuration(), nil
 }
 
 // earliest and latest are the bounds of a valid time.

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/authn"
 	"tidemark/internal/cluster"
 	"tidemark/rpc/service"
 )
@@ -100,8 +101,11 @@ func (s *Server) connect(leader cluster.Leader) (*leaderConnection, error) {
 	return connection, err
 }
 
-// marked returns ctx for a call to the leader.
+// marked returns ctx for a call to the leader, with who has made the call.
 func (s *Server) marked(ctx context.Context) context.Context {
+	if caller := authn.CallerOf(ctx); caller != nil {
+		ctx = onBehalfOf(ctx, &caller.Credential)
+	}
 	return metadata.AppendToOutgoingContext(ctx, forwardedKey, s.options.NodeID)
 }
 

@@ -58,6 +58,9 @@ func (s *Server) callUnary(
 func (s *Server) callStream(
 	srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
 ) (err error) {
+	if err := refusalOf(stream.Context()); err != nil {
+		return err
+	}
 	if !isOurs(info.FullMethod) {
 		return s.untilStopped(srv, stream, handler)
 	}

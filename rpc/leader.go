@@ -44,6 +44,7 @@ func addressOf(leader cluster.Leader) leaderAddress {
 type leaderConnection struct {
 	tidemarkv1.TimelineServiceClient
 	tidemarkv1.ClusterServiceClient
+	tidemarkv1.AccessServiceClient
 
 	address leaderAddress
 	conn    *grpc.ClientConn
@@ -98,6 +99,7 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 		l.current = &leaderConnection{
 			TimelineServiceClient: tidemarkv1.NewTimelineServiceClient(conn),
 			ClusterServiceClient:  tidemarkv1.NewClusterServiceClient(conn),
+			AccessServiceClient:   tidemarkv1.NewAccessServiceClient(conn),
 			address:               address, conn: conn, users: 1,
 		}
 	}

@@ -39,7 +39,9 @@ type methodMetrics struct {
 var latencies = []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30}
 
 // services are those that the metrics, the limits and the health are kept for.
-var services = []grpc.ServiceDesc{tidemarkv1.TimelineService_ServiceDesc, tidemarkv1.ClusterService_ServiceDesc}
+var services = []grpc.ServiceDesc{
+	tidemarkv1.TimelineService_ServiceDesc, tidemarkv1.ClusterService_ServiceDesc, tidemarkv1.AccessService_ServiceDesc,
+}
 
 func newMetrics() *metrics {
 	m := &metrics{

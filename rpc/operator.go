@@ -21,6 +21,9 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 	status, saving := s.service.Status(ctx)
 	reply := toStatusResponse(&status)
 	reply.StoreFormatVersion = s.options.StoreFormat
+	if s.options.Warnings != nil {
+		reply.Warnings = s.options.Warnings()
+	}
 	if saving != nil {
 		reply.SparingReason = saving.Error()
 	}

@@ -37,13 +37,9 @@ func parsePolicy(req *tidemarkv1.SetPolicyRequest) (p tidemark.Policy, err error
 		{"cursor_max_idle", given.GetCursorMaxIdle(), &p.CursorMaxIdle},
 		{"compact_revisions_after", given.GetCompactRevisionsAfter(), &p.CompactRevisionsAfter},
 	} {
-		if duration.given == nil {
-			continue
+		if *duration.to, err = parseDuration("policy."+duration.field, duration.given); err != nil {
+			return p, err
 		}
-		if err := duration.given.CheckValid(); err != nil {
-			return p, tidemark.Invalid("policy."+duration.field, "is not a valid duration")
-		}
-		*duration.to = duration.given.AsDuration()
 	}
 	p.Prefix = given.GetPrefix()
 	p.MaxMessages = given.GetMaxMessages()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,7 +28,8 @@ import (
 
 // Options are what a Server is made of.
 type Options struct {
-	// Options are those of the service behind the door. The server sets its Remote, Meter and Recovered.
+	// Options are those of the service behind the door. The server sets its Remote, RecordAt, Meter and
+	// Recovered. With Auth, listeners for clients should be those of package pki.
 	service.Options
 	// Transport bounds connections; a zero field takes its value from DefaultTransport.
 	Transport Transport
@@ -46,9 +48,10 @@ type Options struct {
 	Disk func() (used, free uint64, err error)
 	// StoreFormat is the format version of the store, for Status.
 	StoreFormat uint32
+	// Warnings returns what Status says about the security of the node; may be nil.
+	Warnings func() []string
 
-	// ServerOptions come after the server's own: the seam for transport credentials and authorisation
-	// (chained interceptors run inside the server's own).
+	// ServerOptions come after the server's own. Chained interceptors run inside the server's own.
 	ServerOptions []grpc.ServerOption
 }
 
@@ -56,6 +59,7 @@ type Options struct {
 type Server struct {
 	tidemarkv1.UnimplementedTimelineServiceServer
 	tidemarkv1.UnimplementedClusterServiceServer
+	tidemarkv1.UnimplementedAccessServiceServer
 
 	options Options
 	service *service.Service
@@ -65,6 +69,7 @@ type Server struct {
 
 	health     *health.Server
 	healthDone chan struct{}
+	strangers  strangers
 
 	// failures are log lines about what this node cannot do, which may come with every call.
 	failures repeats.Lines[string]
@@ -91,7 +96,7 @@ func New(o Options) (*Server, error) {
 		draining:   make(chan struct{}),
 	}
 	inner := o.Options
-	inner.Remote, inner.Meter, inner.Recovered = remote{s}, s.metrics, s.recovered
+	inner.Remote, inner.RecordAt, inner.Meter, inner.Recovered = remote{s}, s.recordAt, s.metrics, s.recovered
 	var err error
 	if s.service, err = service.New(inner); err != nil {
 		return nil, err
@@ -105,9 +110,10 @@ func New(o Options) (*Server, error) {
 			return nil, err
 		}
 	}
-	s.grpc = grpc.NewServer(append(s.serverOptions(), o.ServerOptions...)...)
-	tidemarkv1.RegisterTimelineServiceServer(s.grpc, s)
-	tidemarkv1.RegisterClusterServiceServer(s.grpc, s)
+	s.grpc = grpc.NewServer(slices.Concat(s.serverOptions(), s.authenticating(), o.ServerOptions)...)
+	tidemarkv1.RegisterTimelineServiceServer(guarded{s.grpc}, s)
+	tidemarkv1.RegisterClusterServiceServer(guarded{s.grpc}, s)
+	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())
@@ -152,6 +158,7 @@ func (s *Server) serverOptions() []grpc.ServerOption {
 		grpc.WriteBufferSize(writeBufferBytes),
 		grpc.NumStreamWorkers(callWorkers),
 		grpc.MaxRecvMsgSize(maxRequestBytes),
+		grpc.MaxHeaderListSize(maxHeaderBytes),
 		grpc.MaxConcurrentStreams(transport.MaxConnectionCalls),
 		grpc.StaticStreamWindowSize(streamWindow),
 		grpc.StaticConnWindowSize(connectionWindow),

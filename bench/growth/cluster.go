@@ -113,8 +113,8 @@ func until(ctx context.Context, every time.Duration, ask func(context.Context) (
 }
 
 // number returns a metric of the node at the HTTP address.
-func number(ctx context.Context, address, name string) (float64, error) {
-	m, err := measure.ReadMetrics(ctx, address)
+func (g *growing) number(ctx context.Context, address, name string) (float64, error) {
+	m, err := g.ReadMetrics(ctx, address)
 	if err != nil {
 		return 0, err
 	}
@@ -130,13 +130,13 @@ const (
 func (g *growing) waitApplied(ctx context.Context, leader measure.Node, addresses ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, longTimeout)
 	defer cancel()
-	index, err := number(ctx, leader.HTTP, metricApplied)
+	index, err := g.number(ctx, leader.HTTP, metricApplied)
 	if err != nil {
 		return err
 	}
 	for _, address := range addresses {
 		if err := until(ctx, growthPoll, func(ctx context.Context) (bool, error) {
-			applied, err := number(ctx, address, metricApplied)
+			applied, err := g.number(ctx, address, metricApplied)
 			return applied >= index, err
 		}); err != nil {
 			return fmt.Errorf("%s has not caught up: %w", address, err)

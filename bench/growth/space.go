@@ -60,11 +60,11 @@ func bytesBelow(dir string) (bytes int64, err error) {
 // memory reads the memory of the largest node, before and after a garbage collection.
 func (g *growing) memory(ctx context.Context, space *Space) error {
 	for _, address := range g.HTTP {
-		resident, err := number(ctx, address, measure.MetricResident)
+		resident, err := g.number(ctx, address, measure.MetricResident)
 		if err != nil {
 			return err
 		}
-		collected, err := measure.ReadMemory(ctx, address)
+		collected, err := g.ReadMemory(ctx, address)
 		if err != nil {
 			return err
 		}

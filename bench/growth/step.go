@@ -109,7 +109,7 @@ func (g *growing) grow(ctx context.Context, s size) (f Fill, err error) {
 	if err := g.settle(ctx); err != nil {
 		return f, err
 	}
-	before, err := measure.Sample(ctx, g.HTTP)
+	before, err := g.Sample(ctx)
 	if err != nil {
 		return f, err
 	}
@@ -124,7 +124,7 @@ func (g *growing) grow(ctx context.Context, s size) (f Fill, err error) {
 	if err := g.settle(ctx); err != nil {
 		return f, err
 	}
-	after, err := measure.Sample(ctx, g.HTTP)
+	after, err := g.Sample(ctx)
 	if err != nil {
 		return f, err
 	}

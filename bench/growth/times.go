@@ -194,7 +194,7 @@ func (g *growing) join(ctx context.Context, t *Times, leader measure.Node) error
 		return err
 	}
 	t.Join = time.Since(begin)
-	installed, err := number(ctx, node.HTTPListen, metricInstalled)
+	installed, err := g.number(ctx, node.HTTPListen, metricInstalled)
 	if err != nil {
 		return err
 	}

@@ -119,6 +119,33 @@ func TestDevLeavesNothingRunning(t *testing.T) {
 	wantGone(t, pids)
 }
 
+// The lines that a secure local cluster prints are all that a command needs, also after a restart.
+func TestDevSecure(t *testing.T) {
+	dir, port := t.TempDir(), strconv.Itoa(10_000+30*rand.IntN(300))
+	for range 2 {
+		cmd := exec.Command(program, "dev", "--secure", "--nodes", "1", "--data-dir", dir, "--base-port", port)
+		lines := bufio.NewScanner(must(cmd.StdoutPipe()))
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		script := ""
+		for lines.Scan() && !strings.Contains(lines.Text(), "Ctrl-C") {
+			if strings.HasPrefix(lines.Text(), "export ") {
+				script += lines.Text() + "\n"
+			}
+		}
+		out, err := exec.Command("sh", "-c",
+			script+program+" can admin && unset TIDEMARK_TOKEN_FILE && ! "+program+" timelines").CombinedOutput()
+		if err != nil || !strings.HasPrefix(string(out), "yes\n") ||
+			!strings.Contains(string(out), "credentials are missing") {
+			t.Errorf("%s%s%v", script, out, err)
+		}
+		if err := errors.Join(cmd.Process.Signal(syscall.SIGINT), cmd.Wait()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // A local cluster that was created with other options is not started: its members would never find
 // each other.
 func TestDevKnowsHowItsClusterWasMade(t *testing.T) {

@@ -23,6 +23,8 @@ type load struct {
 	sent    *history.Sent
 	stop    chan struct{}
 	writers sync.WaitGroup
+	// count counts its writers and those before them.
+	count int
 	// position is the newest acknowledged position. unknown counts the appends whose outcome
 	// remained unknown.
 	position, unknown atomic.Uint64
@@ -42,13 +44,18 @@ const (
 
 // startLoad starts n writers that share a few clients.
 func startLoad(c *testCluster, n int) *load {
-	l := &load{t: c.t, sent: history.NewSent(), stop: make(chan struct{}), last: time.Now()}
+	return startLoadAfter(c, n, &load{sent: history.NewSent()})
+}
+
+// startLoadAfter is startLoad for other writers that go on with the timelines of a load that has ended.
+func startLoadAfter(c *testCluster, n int, before *load) *load {
+	l := &load{t: c.t, sent: before.sent, count: before.count + n, stop: make(chan struct{}), last: time.Now()}
 	clients := make([]*client.Client, 4)
 	for i := range clients {
 		clients[i] = c.client()
 	}
 	for i := range n {
-		l.writers.Go(func() { l.write(clients[i%len(clients)], i) })
+		l.writers.Go(func() { l.write(clients[i%len(clients)], before.count+i) })
 	}
 	return l
 }

@@ -9,12 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"tidemark/client"
 	"tidemark/internal/localcluster"
+	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -54,6 +56,10 @@ type testCluster struct {
 	*localcluster.Cluster
 	t   *testing.T
 	dir string
+	// credentials and options are those of its clients, and flags those of its commands.
+	credentials signin.Credentials
+	options     []client.Option
+	flags       []string
 }
 
 // describe describes a cluster without starting it.
@@ -76,7 +82,7 @@ func describeWith(t *testing.T, binary string, n int, args ...string) *testClust
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &testCluster{cluster, t, dir}
+	c := &testCluster{Cluster: cluster, t: t, dir: dir}
 	for _, node := range c.Nodes {
 		node.Args = append(node.Args, args...)
 	}
@@ -126,13 +132,21 @@ func (c *testCluster) printLogs() {
 // client returns a client of the whole cluster.
 func (c *testCluster) client(options ...client.Option) *client.Client {
 	c.t.Helper()
-	return newClient(c.t, c.Endpoints(), options...)
+	return c.clientOf(c.Endpoints(), options...)
 }
 
 // only returns a client that uses a single node.
 func (c *testCluster) only(node *localcluster.Node) *client.Client {
 	c.t.Helper()
-	return newClient(c.t, []string{node.Listen}, client.WithoutDiscovery())
+	return c.clientOf([]string{node.Listen}, client.WithoutDiscovery())
+}
+
+func (c *testCluster) clientOf(endpoints []string, options ...client.Option) *client.Client {
+	c.t.Helper()
+	if c.credentials.TLS != nil {
+		options = append(options, client.WithTLS(c.credentials.TLS), client.WithToken(c.credentials.Token))
+	}
+	return newClient(c.t, endpoints, append(options, c.options...)...)
 }
 
 func newClient(t *testing.T, endpoints []string, options ...client.Option) *client.Client {
@@ -242,7 +256,8 @@ func (c *testCluster) cli(stdin string, args ...string) string {
 
 func (c *testCluster) tryCLI(stdin string, args ...string) result {
 	c.t.Helper()
-	return tidemark(c.t, stdin, append(args, "--endpoints", strings.Join(c.Endpoints(), ","))...)
+	return tidemark(c.t, stdin,
+		slices.Concat(args, c.flags, []string{"--endpoints", strings.Join(c.Endpoints(), ",")})...)
 }
 
 // wantFailure fails the test unless the command ended with the status and wrote all the texts to

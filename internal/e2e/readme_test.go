@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"tidemark/internal/localcluster"
 )
 
 // root is the module's directory, as seen from this package.
@@ -63,20 +65,25 @@ func TestReadmeConsole(t *testing.T) {
 	}
 }
 
-// readmeShell returns a function that runs a command of README.md against the cluster, with the
-// program under test, and returns its output.
-func (c *testCluster) readmeShell() func(line string) (string, error) {
-	c.t.Helper()
-	// -n prints where grpcurl is, after it was downloaded and built, about which go writes to standard error.
+// grpcurlPath downloads and builds grpcurl, and returns where it is.
+func grpcurlPath(t *testing.T) string {
+	t.Helper()
 	grpcurl := exec.Command("go", "tool", "-modfile=tools/go.mod", "-n", "grpcurl")
 	grpcurl.Dir = root
 	path, err := grpcurl.Output()
 	if err != nil {
-		c.t.Fatalf("build grpcurl: %v", err)
+		t.Fatalf("build grpcurl: %v", err)
 	}
+	return strings.TrimSpace(string(path))
+}
+
+// readmeShell returns a function that runs a command of README.md against the cluster, with the
+// program under test, and returns its output.
+func (c *testCluster) readmeShell() func(line string) (string, error) {
+	c.t.Helper()
 	replace := []string{
 		"bin/tidemark", program,
-		"grpcurl ", strings.TrimSpace(string(path)) + " ",
+		"grpcurl ", grpcurlPath(c.t) + " ",
 		"make ", "make --silent --old-file=build BIN=" + program + " ", // the program is built already
 	}
 	for i, node := range c.Nodes {
@@ -103,7 +110,7 @@ func TestReadmeServe(t *testing.T) {
 	var serve string
 	for _, command := range transcripts(readRoot(t, "README.md")) {
 		if strings.HasPrefix(command.line, serveCommand) {
-			serve = strings.ReplaceAll(command.line, "\\\n", " ")
+			serve = command.line
 		}
 	}
 	if serve == "" {
@@ -111,24 +118,13 @@ func TestReadmeServe(t *testing.T) {
 	}
 	c := describe(t, 3)
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
+	certs := t.TempDir() + "/"
+	c.Certificates = must(localcluster.OpenCertificates(certs))
 	for i, node := range c.Nodes {
-		own := strings.NewReplacer(
-			"--node-id n1", "--node-id "+node.ID,
-			"/var/lib/tidemark", node.DataDir,
-			"listen 10.0.0.1:", fmt.Sprintf("listen %s%d:", network, i+1),
-			"10.0.0.", network,
-		)
-		node.Args = strings.Fields(strings.TrimPrefix(own.Replace(serve), serveCommand))
-		for i, arg := range node.Args {
-			switch arg {
-			case "--listen":
-				node.Listen = node.Args[i+1]
-			case "--http-listen":
-				node.HTTPListen = node.Args[i+1]
-			}
-		}
+		must(c.Certificates.NodeArgs(node.ID, fmt.Sprint(network, i+1)))
 	}
-	c.startAll()
+	c.serveLike(serve, network, certs)
+	c.useKey()
 	c.cli("", "append", "conv/1", "hello")
 }
 

@@ -40,6 +40,8 @@ var varying = []struct {
 }{
 	{regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`), "TIME"},
 	{regexp.MustCompile(`127\.0\.0\.1:\d+`), "ADDRESS"},
+	{regexp.MustCompile(`10\.0\.0\.\d:7400: `), "NODE: "}, // the one that has answered
+	{regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`), "UUID"},
 	{regexp.MustCompile(`"(digest|position)": +"[^"]+"`), `"$1": "BYTES"`},
 	// The demo's times, its leaders, and how far the import was when it killed the first one.
 	{regexp.MustCompile(`\d+\.\d ?s\b`), "SECONDS"},

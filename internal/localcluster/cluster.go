@@ -13,6 +13,8 @@ import (
 // Cluster is a set of nodes. The first nodes know each other from their command lines.
 type Cluster struct {
 	Nodes []*Node
+	// Certificates are nil before Secure.
+	Certificates *Certificates
 
 	binary, dir string
 }
@@ -54,6 +56,9 @@ func (c *Cluster) Join() (*Node, error) {
 	join := strings.Join(c.Endpoints(), ",")
 	node := c.add(addresses)
 	node.Args = []string{"--join", join}
+	if c.Certificates != nil {
+		return node, c.secure(node)
+	}
 	return node, nil
 }
 

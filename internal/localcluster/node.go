@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tidemark/internal/child"
+	"tidemark/internal/signin"
 )
 
 // Node is one member's identity and addresses and, while it runs, its process. Its methods must not
@@ -29,6 +30,8 @@ type Node struct {
 	Listen, RaftListen, HTTPListen string
 	// Args follow the arguments that every node gets. They may be changed between starts.
 	Args []string
+	// Credentials sign in at the HTTP port.
+	Credentials signin.Credentials
 
 	binary string
 }
@@ -56,7 +59,7 @@ func (n *Node) WaitReady(ctx context.Context) error {
 	return n.Process.WaitReady(ctx, func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, getTimeout)
 		defer cancel()
-		return Ready(ctx, http.DefaultClient, n.HTTPListen)
+		return Ready(ctx, n.Credentials.HTTPClient(nil), n.HTTPListen)
 	})
 }
 
@@ -67,7 +70,7 @@ const getTimeout = 5 * time.Second
 func (n *Node) HTTPGet(ctx context.Context, path string) (int, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, getTimeout)
 	defer cancel()
-	status, body, err := Get(ctx, http.DefaultClient, n.HTTPListen, path)
+	status, body, err := Get(ctx, n.Credentials.HTTPClient(nil), n.HTTPListen, path)
 	return status, string(body), err
 }
 

@@ -41,7 +41,7 @@ func (p *Plan) AwaitCompactions(ctx context.Context, limit time.Duration) error 
 // compactions returns how many run on all nodes.
 func (p *Plan) compactions(ctx context.Context) (running float64, err error) {
 	for _, address := range p.HTTP {
-		m, err := ReadMetrics(ctx, address)
+		m, err := p.ReadMetrics(ctx, address)
 		if err != nil {
 			return 0, err
 		}

@@ -67,7 +67,7 @@ func (p *Plan) Fill(
 // FillAll appends messages of payload bytes to each of the first timelines, and returns the leader
 // and a follower.
 func (p *Plan) FillAll(ctx context.Context, timelines, messages, payload int) ([]Node, error) {
-	writer, err := client.New(p.Endpoints)
+	writer, err := p.Credentials.Client(p.Endpoints)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (p *Plan) FillAll(ctx context.Context, timelines, messages, payload int) ([
 // Reader returns a client of one node that has all messages of the first timelines. The client's
 // session has seen them: session reads are like those of the writer.
 func (p *Plan) Reader(ctx context.Context, node Node, timelines int) (*client.Client, error) {
-	c, err := client.New([]string{node.Endpoint}, client.WithoutDiscovery())
+	c, err := p.Credentials.Client([]string{node.Endpoint}, client.WithoutDiscovery())
 	if err != nil {
 		return nil, err
 	}

@@ -18,16 +18,16 @@ type Memory struct {
 const collections = 2
 
 // ReadMemory has the node at the HTTP address collect its garbage, and reads its metrics.
-func ReadMemory(ctx context.Context, address string) (Memory, error) {
+func (t *Target) ReadMemory(ctx context.Context, address string) (Memory, error) {
 	for range collections {
-		if err := get(ctx, address, "/debug/pprof/heap?gc=1", func(r io.Reader) error {
+		if err := t.get(ctx, address, "/debug/pprof/heap?gc=1", func(r io.Reader) error {
 			_, err := io.Copy(io.Discard, r)
 			return err
 		}); err != nil {
 			return Memory{}, err
 		}
 	}
-	m, err := ReadMetrics(ctx, address)
+	m, err := t.ReadMetrics(ctx, address)
 	if err != nil {
 		return Memory{}, err
 	}

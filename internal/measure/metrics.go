@@ -16,8 +16,8 @@ import (
 type Metrics map[string]*dto.MetricFamily
 
 // ReadMetrics reads the metrics of the node at the HTTP address.
-func ReadMetrics(ctx context.Context, address string) (m Metrics, err error) {
-	err = get(ctx, address, "/metrics", func(r io.Reader) (err error) {
+func (t *Target) ReadMetrics(ctx context.Context, address string) (m Metrics, err error) {
+	err = t.get(ctx, address, "/metrics", func(r io.Reader) (err error) {
 		parser := expfmt.NewTextParser(model.UTF8Validation)
 		m, err = parser.TextToMetricFamilies(r)
 		return err
@@ -58,14 +58,14 @@ func (m Metrics) sum(names ...string) (sum float64, err error) {
 }
 
 // get requests a path from a node's HTTP port, and passes the body to use.
-func get(ctx context.Context, address, path string, use func(io.Reader) error) error {
+func (t *Target) get(ctx context.Context, address, path string, use func(io.Reader) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
 	if err != nil {
 		return err
 	}
-	reply, err := http.DefaultClient.Do(request)
+	reply, err := t.Credentials.HTTPClient(nil).Do(request)
 	if err != nil {
 		return err
 	}

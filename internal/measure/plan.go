@@ -66,7 +66,7 @@ func (p *Plan) MeasureKinds(
 	var before, after Samples
 	sample := func(s *Samples) func() error {
 		return func() (err error) {
-			*s, err = Sample(ctx, p.HTTP)
+			*s, err = p.Sample(ctx)
 			return err
 		}
 	}

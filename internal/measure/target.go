@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/signin"
 )
 
 // Target is the cluster that is measured.
@@ -17,6 +18,8 @@ type Target struct {
 	Endpoints, HTTP []string
 	// Prefix begins the names of all timelines. No timeline may have it before.
 	Prefix string
+	// Credentials sign in at all ports.
+	Credentials signin.Credentials `json:"-"`
 }
 
 // Validate returns an error unless there is an HTTP address for each endpoint.

@@ -50,10 +50,10 @@ type Usage struct {
 // Samples has what each node had used at one moment, since it was started.
 type Samples []Usage
 
-// Sample reads the metrics of the nodes at the HTTP addresses.
-func Sample(ctx context.Context, addresses []string) (s Samples, err error) {
-	for _, address := range addresses {
-		node, err := sampleNode(ctx, address)
+// Sample reads the metrics of all nodes.
+func (t *Target) Sample(ctx context.Context) (s Samples, err error) {
+	for _, address := range t.HTTP {
+		node, err := t.sampleNode(ctx, address)
 		if err != nil {
 			return nil, err
 		}
@@ -62,8 +62,8 @@ func Sample(ctx context.Context, addresses []string) (s Samples, err error) {
 	return s, nil
 }
 
-func sampleNode(ctx context.Context, address string) (u Usage, err error) {
-	m, err := ReadMetrics(ctx, address)
+func (t *Target) sampleNode(ctx context.Context, address string) (u Usage, err error) {
+	m, err := t.ReadMetrics(ctx, address)
 	if err != nil {
 		return u, err
 	}

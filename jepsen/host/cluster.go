@@ -19,6 +19,8 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/client"
+	"tidemark/internal/localcluster"
+	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -30,6 +32,10 @@ type Host struct {
 	// why is the reason why the nodes are on loopback although Options did not ask for it.
 	why  error
 	http *http.Client
+	// certificates are nil unless the cluster is secure. observer signs in to look at nodes: by a
+	// certificate, which also works at a node without data. clients is set by Form.
+	certificates      *localcluster.Certificates
+	observer, clients signin.Credentials
 
 	// mu guards the fields below and serializes changes of the network.
 	mu     sync.Mutex
@@ -59,15 +65,22 @@ func New(options Options) (*Host, error) {
 	if h.logger == nil {
 		h.logger = slog.New(slog.DiscardHandler)
 	}
+	if options.Secure {
+		dir := filepath.Join(dir, "certs-"+cmp.Or(options.Prefix, "n"))
+		if h.certificates, err = localcluster.OpenCertificates(dir); err != nil {
+			return nil, err
+		}
+		h.observer = h.certificates.AsAdmin
+	}
 	if err := h.connect(); err != nil {
 		return nil, err
 	}
-	h.http = &http.Client{Transport: &http.Transport{
+	h.http = h.observer.HTTPClient(&http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return h.network.observe(ctx, address)
 		},
-	}}
+	})
 	members := make([]string, options.Nodes)
 	for i := range members {
 		n, err := h.describe()
@@ -130,8 +143,11 @@ func (h *Host) describe() (*node, error) {
 	return n, nil
 }
 
+// Credentials returns how clients sign in after Form.
+func (h *Host) Credentials() signin.Credentials { return h.clients }
+
 // Form starts all nodes that are not running and waits until all nodes are ready.
-func (h *Host) Form(ctx context.Context) error {
+func (h *Host) Form(ctx context.Context) (err error) {
 	for _, n := range h.Nodes() {
 		if n.Running() {
 			continue
@@ -145,7 +161,11 @@ func (h *Host) Form(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	if h.certificates != nil {
+		h.clients, err = h.certificates.FirstKey(ctx, h.Endpoints(),
+			client.WithDialOptions(grpc.WithContextDialer(h.Dial)))
+	}
+	return err
 }
 
 // Close kills all nodes, closes their disks and releases the network. It may be called twice.
@@ -386,7 +406,7 @@ func (h *Host) client() (*client.Client, error) {
 	for _, n := range h.nodes {
 		endpoints = append(endpoints, n.addresses.listen)
 	}
-	asker, err := client.New(endpoints, client.WithoutDiscovery(),
+	asker, err := h.observer.Client(endpoints, client.WithoutDiscovery(),
 		client.WithDialOptions(grpc.WithContextDialer(h.network.observe)))
 	h.asker = asker
 	return asker, err

@@ -194,6 +194,9 @@ type Options struct {
 	// Loopback puts the nodes on loopback, with relays between them, even if network namespaces are
 	// available.
 	Loopback bool
+	// Secure gives the nodes certificates, and has clients sign in with an API key. Without it, nodes
+	// that are not on loopback run with --insecure.
+	Secure bool
 	// NewDisk mounts a disk for a node over dir, an existing directory for this node alone. If it
 	// is nil, the nodes use the file system of Dir.
 	NewDisk func(id NodeID, dir string) (Disk, error)

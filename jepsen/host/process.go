@@ -6,9 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -36,7 +38,11 @@ func (n *node) Start() error {
 	if n.runningLocked() != nil {
 		return fmt.Errorf("node %s runs already", n.id)
 	}
-	cmd := exec.Command(n.binary, n.commandLine()...)
+	secure, err := n.tlsArgs()
+	if err != nil {
+		return err
+	}
+	cmd := exec.Command(n.binary, append(n.commandLine(), secure...)...)
 	cmd.Env = append(n.environment(), "TIDEMARK_CLOCK_OFFSET_FILE="+n.clockFile())
 	log := filepath.Join(n.dir, fmt.Sprintf("start-%d.log", len(n.processes)+1))
 	started, err := child.Start("node "+string(n.id), log, cmd, func(cmd *exec.Cmd) error {
@@ -51,7 +57,26 @@ func (n *node) Start() error {
 
 // environment returns the environment of the node's program. The caller holds mu.
 func (n *node) environment() []string {
-	return append(append(os.Environ(), n.host.options.Env...), n.env...)
+	// In the environment, because older versions do not know the flag.
+	access := []string{"TIDEMARK_INSECURE=true"}
+	if c := n.host.certificates; c != nil {
+		admin := c.AdminFiles
+		access = []string{"TIDEMARK_CA=" + admin.CA, "TIDEMARK_CERT=" + admin.Cert, "TIDEMARK_CERT_KEY=" + admin.Key}
+	}
+	return slices.Concat(os.Environ(), access, n.host.options.Env, n.env)
+}
+
+// tlsArgs issues the certificate of a node of a secure cluster, and returns the flags that name it. The caller
+// holds mu.
+func (n *node) tlsArgs() ([]string, error) {
+	if n.host.certificates == nil {
+		return nil, nil
+	}
+	host, _, err := net.SplitHostPort(n.addresses.advertise)
+	if err != nil {
+		return nil, err
+	}
+	return n.host.certificates.NodeArgs(string(n.id), host)
 }
 
 func (n *node) commandLine() []string {

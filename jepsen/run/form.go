@@ -14,7 +14,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"tidemark/client"
 	"tidemark/jepsen/checker"
@@ -40,7 +39,7 @@ const (
 func (r *run) form(ctx context.Context) error {
 	options := host.Options{
 		Binary: r.Binary, OldBinary: r.OldBinary, Dir: r.path("nodes"), Nodes: r.Nodes,
-		Args: r.nodeArgs(), Env: r.Env, Loopback: r.Loopback, Logger: r.Logger,
+		Args: r.nodeArgs(), Env: r.Env, Loopback: r.Loopback, Secure: r.Secure, Logger: r.Logger,
 	}
 	if r.wantsDisk() {
 		if err := disk.Supported(); err != nil {
@@ -217,8 +216,7 @@ func (r *run) doorTo(n host.Node) (*workload.Door, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := grpc.NewClient("passthrough:///"+n.Endpoint(),
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+	conn, err := r.host.Credentials().Dial("passthrough:///"+n.Endpoint(),
 		grpc.WithContextDialer(r.host.Dial),
 		// A node that was away is found again as soon as it is back.
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -241,7 +239,7 @@ func (r *run) newClient(h *host.Host, endpoints []string, options ...client.Opti
 		client.WithDialOptions(grpc.WithContextDialer(h.Dial)),
 		// At the end, what was given up is not waited for.
 		client.WithDrainTimeout(time.Second))
-	c, err := client.New(endpoints, options...)
+	c, err := h.Credentials().Client(endpoints, options...)
 	if err == nil {
 		r.clients = append(r.clients, c)
 	}

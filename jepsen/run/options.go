@@ -57,6 +57,8 @@ type Options struct {
 	Env, Args []string
 	// Loopback does without network namespaces, NoDisk without the disks that nemeses can harm.
 	Loopback, NoDisk bool
+	// Secure turns mutual TLS on, and has the clients sign in with an API key.
+	Secure bool
 	// Porcupine bounds the time of the second opinion; 0 does without.
 	Porcupine time.Duration
 	// KeepData keeps the nodes' data after a run that passed.
@@ -101,6 +103,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("--rate must be at least 1; it is %d", o.Rate)
 	case o.Hot < 1 || o.Cold < 0:
 		return errors.New("--hot must be at least 1, --cold not negative")
+	case o.Secure && o.OldBinary != "":
+		return errors.New("--secure does not go with an older version, which knows no TLS")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

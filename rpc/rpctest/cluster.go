@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"tidemark/housekeeping"
+	"tidemark/internal/authn"
+	"tidemark/internal/localcluster"
 	"tidemark/raftnode"
 	"tidemark/rpc"
 )
@@ -28,6 +30,10 @@ type Options struct {
 	// Housekeeping changes what a node does by itself while it leads, before it starts; may be nil. Unless it
 	// sets an Interval, a round comes after a minute.
 	Housekeeping func(id string, o *housekeeping.Options)
+	// Secure gives the nodes certificates, and has callers sign in. Auth then changes how a node
+	// authenticates them; it may be nil.
+	Secure bool
+	Auth   func(id string, o *authn.Options)
 	// StoreCacheBytes is the size of each store's block cache; 0 for a small one, which reads from the files.
 	StoreCacheBytes int64
 	// Logger gets the log of all nodes; nil discards it, unless the environment
@@ -38,6 +44,9 @@ type Options struct {
 // Cluster is some nodes, n1, n2, …, which are members from the start, and those
 // added by Join.
 type Cluster struct {
+	// Certificates are nil unless the cluster is secure.
+	Certificates *localcluster.Certificates
+
 	tb      testing.TB
 	options Options
 	links   *links
@@ -58,6 +67,12 @@ func Start(tb testing.TB, n int, o Options) *Cluster {
 	}
 	c := &Cluster{tb: tb, options: o, links: newLinks(), initial: map[string]string{}}
 	dir := tb.TempDir()
+	if o.Secure {
+		var err error
+		if c.Certificates, err = localcluster.OpenCertificates(filepath.Join(dir, "certs")); err != nil {
+			tb.Fatal(err)
+		}
+	}
 	for i := range n {
 		id := fmt.Sprintf("n%d", i+1)
 		node := c.newNode(id, filepath.Join(dir, id))

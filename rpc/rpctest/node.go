@@ -91,13 +91,8 @@ func (n *Node) start(initial map[string]string) {
 	tails := service.NewTails()
 	machine := fsm.New(n.Store, fsm.Options{Logger: cfg.Logger, Fatal: fatal, Changed: tails.Changed})
 	cfg.Directory, cfg.Machine = directory, machine
-	cfg.Levels = raftnode.Levels{
-		Supported: fsm.Level, InForce: machine.Level,
-		Raise: func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },
-		Name: func(id tidemark.ClusterID) []byte {
-			return fsm.NameCluster{ID: id}.Encode()
-		}, NamedFrom: fsm.LevelClusterNames,
-	}
+	cfg.Levels = levelsOf(machine)
+	listener, auth := n.secure(&cfg)
 	if n.Raft, err = raftnode.Open(cfg); err != nil {
 		tb.Fatalf("start %s: %v", n.ID, errors.Join(err, n.Store.Close(), directory.Close()))
 	}
@@ -113,7 +108,7 @@ func (n *Node) start(initial map[string]string) {
 	options := rpc.Options{
 		Options: service.Options{
 			NodeID: n.ID, Node: n.Raft, Store: n.Store, Tails: tails, OpenSnapshot: machine.OpenSnapshot,
-			Housekeeper: keeper, Logger: cfg.Logger,
+			Housekeeper: keeper, Auth: auth, Logger: cfg.Logger,
 		},
 		DialLeader: n.Raft.DialLeader, StoreFormat: pebblestore.FormatVersion,
 	}
@@ -129,10 +124,19 @@ func (n *Node) start(initial map[string]string) {
 		stop()
 		<-ended
 	}
-	served, server, listener, members := make(chan error, 2), n.Server, n.listener, n.Raft.APIListener()
+	served, server, members := make(chan error, 2), n.Server, n.Raft.APIListener()
 	go func() { served <- server.Serve(listener) }()
 	go func() { served <- server.Serve(members) }()
 	n.served = served
+}
+
+func levelsOf(machine *fsm.Machine) raftnode.Levels {
+	return raftnode.Levels{
+		Supported: fsm.Level, InForce: machine.Level,
+		Raise:     func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },
+		Name:      func(id tidemark.ClusterID) []byte { return fsm.NameCluster{ID: id}.Encode() },
+		NamedFrom: fsm.LevelClusterNames,
+	}
 }
 
 // raftConfig has timeouts that are short, but long enough for a machine under load.

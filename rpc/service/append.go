@@ -38,6 +38,9 @@ func (s *Service) prepareAppend(ctx context.Context, a *fsm.Append) error {
 	if err := validateAppend(a); err != nil {
 		return err
 	}
+	if err := s.authorize(ctx, appends(a)); err != nil {
+		return err
+	}
 	if !needsFanOut(a) {
 		return nil
 	}

@@ -142,6 +142,11 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	if err == nil {
 		err = Within("append", validateAppend(received.Append))
 	}
+	if err == nil {
+		if err = Within("append", a.service.authorize(a.ctx, appends(received.Append))); err != nil && !IsFinal(err) {
+			return a.endAfter(err)
+		}
+	}
 	if err != nil {
 		a.next.refuse(received.Tag, err)
 		return received.More || a.propose(true)
@@ -220,6 +225,9 @@ func (a *appendStream) end(err error) bool {
 	return false
 }
 
+// endAfter is end after the appends that were taken so far.
+func (a *appendStream) endAfter(err error) bool { return a.propose(false) && a.end(err) }
+
 // pass passes the group to the answering goroutine. It reports false if that is gone.
 func (a *appendStream) pass(group *appendGroup) bool {
 	select {
@@ -266,7 +274,7 @@ func (a *appendStream) clamp(bytes int64) int64 { return min(bytes, a.service.li
 func (a *appendStream) answer() error {
 	patience := time.NewTimer(a.service.limits.CallTimeout)
 	defer patience.Stop()
-	for {
+	for recheck := a.service.rechecks(); ; {
 		if len(a.queue) == 0 {
 			if err := a.flush(); err != nil {
 				return err
@@ -279,6 +287,11 @@ func (a *appendStream) answer() error {
 			}
 			if err := a.reply(group, patience); err != nil {
 				return err
+			}
+		case <-recheck:
+			// The receiver ends a busy stream in its place. Here, it may have proposed more.
+			if _, err := a.service.permissions(a.ctx); err != nil && len(a.queue) == 0 {
+				return errors.Join(tidemark.ErrOutcomeUnknown, err)
 			}
 		case <-a.service.stopping:
 			// What is queued is answered. The receiver, which may wait for a client that sends

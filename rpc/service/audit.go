@@ -19,16 +19,17 @@ const (
 	maxAuditIDBytes = 64
 )
 
-func validateAuditID(id string) error {
+// admitAudit validates the id of an audit, and authorizes one of its steps.
+func (s *Service) admitAudit(ctx context.Context, id string) error {
 	if n := len(id); n == 0 || n > maxAuditIDBytes {
 		return tidemark.Invalid("audit_id", "has %d bytes; limit is 1 to %d bytes", n, maxAuditIDBytes)
 	}
-	return nil
+	return s.authorize(ctx, onCluster(tidemark.VerbAudit))
 }
 
 // ArmAudit has this node pin its state after a log entry that it has not applied yet.
-func (s *Service) ArmAudit(id string, at uint64) (applied uint64, err error) {
-	if err := validateAuditID(id); err != nil {
+func (s *Service) ArmAudit(ctx context.Context, id string, at uint64) (applied uint64, err error) {
+	if err := s.admitAudit(ctx, id); err != nil {
 		return 0, err
 	}
 	if at == 0 {
@@ -50,7 +51,7 @@ type AuditAdvance struct {
 
 // AdvanceAudit proposes commands that change nothing until the leader has applied more than an index.
 func (s *Service) AdvanceAudit(ctx context.Context, a AuditAdvance) (applied uint64, err error) {
-	if err := validateAuditID(a.ID); err != nil {
+	if err := s.admitAudit(ctx, a.ID); err != nil {
 		return 0, err
 	}
 	beyond := a.Beyond
@@ -72,7 +73,7 @@ func (s *Service) AdvanceAudit(ctx context.Context, a AuditAdvance) (applied uin
 func (s *Service) AuditPart(
 	ctx context.Context, id string, after []byte, maxRecords int,
 ) (part query.StatePart, applied uint64, err error) {
-	if err := validateAuditID(id); err != nil {
+	if err := s.admitAudit(ctx, id); err != nil {
 		return part, 0, err
 	}
 	if maxRecords == 0 || maxRecords > maxAuditRecords {
@@ -83,8 +84,8 @@ func (s *Service) AuditPart(
 }
 
 // EndAudit releases the pinned state.
-func (s *Service) EndAudit(id string) (applied uint64, err error) {
-	if err := validateAuditID(id); err != nil {
+func (s *Service) EndAudit(ctx context.Context, id string) (applied uint64, err error) {
+	if err := s.admitAudit(ctx, id); err != nil {
 		return 0, err
 	}
 	s.store.Unpin(id)

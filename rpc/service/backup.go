@@ -21,6 +21,26 @@ const backupChunk = 256 << 10
 // the position at which an earlier backup ends. One runs at a time on a node, because the copy that
 // it reads from keeps disk space from being reclaimed.
 func (s *Service) Backup(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
+	allowed := onCluster(tidemark.VerbBackup)
+	if err := s.authorize(ctx, allowed); err != nil {
+		return err
+	}
+	detail := "full"
+	if after != nil {
+		detail = fmt.Sprintf("incremental, after index %d", after.Index)
+	}
+	return s.recorded(ctx, "backup", detail, func() error {
+		s.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
+		return s.runBackup(ctx, after, func(chunk []byte) error {
+			if err := s.authorize(ctx, allowed); err != nil {
+				return err
+			}
+			return send(chunk)
+		})
+	})
+}
+
+func (s *Service) runBackup(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
 	open, err := s.backupSource(ctx, after)
 	if err != nil {
 		return err

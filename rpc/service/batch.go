@@ -39,6 +39,9 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 	if err != nil {
 		return BatchResult{}, err
 	}
+	if err := s.authorizeBatch(ctx, b, errs); err != nil {
+		return BatchResult{}, err
+	}
 	var command []byte
 	if b.Atomic {
 		command = fsm.AppendBatch{Items: b.Items}.Encode()

@@ -3,10 +3,12 @@ package service
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/access"
 	"tidemark/internal/query"
 )
 
@@ -38,6 +40,9 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 		if err := tidemark.TimelineID(r.Prefix).Validate("prefix"); err != nil {
 			return err
 		}
+	}
+	if err := s.authorize(ctx, followsChanges(r.Prefix)); err != nil {
+		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -124,8 +129,22 @@ func (f *changesStream) read(ctx context.Context) (query.ChangesPage, error) {
 	}
 	defer release()
 	page, err := f.service.store.Changes(f.next)
+	if err != nil {
+		return page, err
+	}
 	f.next.From = page.Next
-	return page, err
+	return page, f.hide(ctx, &page)
+}
+
+// hide takes the changes that the caller may not see out of a page. It fails if the caller may no longer follow
+// the feed.
+func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error {
+	return f.service.authorize(ctx, func(p *access.Permissions) error {
+		page.Changes = slices.DeleteFunc(page.Changes, func(c query.Change) bool {
+			return !c.Timeline.SelectedBy(f.next.Prefix) || !p.On(c.Timeline).Has(tidemark.VerbChanges)
+		})
+		return followsChanges(f.next.Prefix)(p)
+	})
 }
 
 // respond sends a page or, if it has no changes, a heartbeat if there is something to say.
@@ -146,9 +165,14 @@ func (f *changesStream) respond(page *query.ChangesPage) error {
 	return nil
 }
 
-// wait returns nil when there may be something new, or when a heartbeat is due.
+// wait returns nil when there may be something new, when a heartbeat is due, or when it is time to
+// authorize the caller again.
 func (f *changesStream) wait(ctx context.Context) error {
-	waiting, cancel := context.WithDeadline(ctx, f.sent.Add(f.service.limits.TailHeartbeat))
+	patience := time.Until(f.sent.Add(f.service.limits.TailHeartbeat))
+	if f.service.options.Auth != nil {
+		patience = min(patience, recheckInterval)
+	}
+	waiting, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	err := f.service.node.WaitApplied(waiting, f.next.From.Index)
 	if err != nil && waiting.Err() != nil && ctx.Err() == nil {

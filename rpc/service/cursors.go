@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -49,6 +50,11 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 	if len(failed) > 0 && !a.Partial {
 		return Acked{}, failed[0].Err
 	}
+	denied, err := s.authorizeAcks(ctx, &a)
+	if err != nil {
+		return Acked{}, err
+	}
+	failed = slices.Concat(failed, denied)
 	if len(a.Items) == 0 {
 		return Acked{Failed: failed}, nil
 	}
@@ -162,6 +168,9 @@ func (s *Service) DeleteCursors(
 	if err := validateTimelines("timelines", r.Timelines); err != nil {
 		return w, err
 	}
+	if err := s.authorize(ctx, r.allowed); err != nil {
+		return w, err
+	}
 	if err := s.needLevel(ctx, fsm.LevelIdleCursors); err != nil {
 		return w, err
 	}
@@ -215,7 +224,7 @@ type CursorList struct {
 	query.CursorPage
 	// Count is the answer to CountOnly.
 	Count uint64
-	// Missing are the asked-for Timelines that do not exist.
+	// Missing are the asked-for Timelines that do not exist, or that the caller may not read.
 	Missing       []tidemark.TimelineID
 	NextPageToken string
 	Shown
@@ -227,7 +236,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	if err != nil {
 		return list, err
 	}
-	age, err := s.await(ctx, &r.Consistency)
+	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return list, err
 	}
@@ -237,11 +246,12 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 		list.Count, page.Applied, err = s.store.CountCursors(r.Timeline, r.ReadAtLeast)
 	case r.Timelines != nil:
 		*page, err = s.store.CursorsIn(r.Reader, r.Timelines)
+		hideCursors(page, p, r.Reader)
 		list.Missing = missing(r.Timelines, page.Heads)
 	case r.ByActivity:
-		*page, err = s.store.Conversations(r.Reader, after.activity, r.PageSize)
+		*page, err = visibleCursors(ctx, p, r.Reader, r.PageSize, s.conversations(r.Reader, after.activity))
 	case r.Reader != "":
-		*page, err = s.store.CursorsByReader(r.Reader, after.number, r.PageSize)
+		*page, err = visibleCursors(ctx, p, r.Reader, r.PageSize, s.cursorsOf(r.Reader, after.number))
 	default:
 		*page, err = s.store.CursorsByTimeline(r.Timeline, r.ReadAtLeast, after.reader, r.PageSize)
 	}
@@ -253,6 +263,29 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	}
 	list.Shown = s.shown(&r.Consistency, page.Applied, age)
 	return list, nil
+}
+
+// cursorReader returns up to limit cursors that follow a timeline, or the first ones of a listing for nil.
+type cursorReader func(after *tidemark.Head, limit int) (query.CursorPage, error)
+
+// cursorsOf reads the cursors of a reader in the timelines after the one with a number.
+func (s *Service) cursorsOf(reader tidemark.ReaderID, number uint64) cursorReader {
+	return func(after *tidemark.Head, limit int) (query.CursorPage, error) {
+		if after != nil {
+			number = after.Number
+		}
+		return s.store.CursorsByReader(reader, number, limit)
+	}
+}
+
+// conversations reads the cursors of a reader by activity, after a place in that order.
+func (s *Service) conversations(reader tidemark.ReaderID, place *query.Activity) cursorReader {
+	return func(after *tidemark.Head, limit int) (query.CursorPage, error) {
+		if after != nil {
+			place = &query.Activity{Time: after.LastTime, Number: after.Number}
+		}
+		return s.store.Conversations(reader, place, limit)
+	}
 }
 
 // missing returns the timelines without a head. Both are in the same order.

@@ -1,6 +1,6 @@
 // Package service is the logic behind every door of a node: words in, words out.
 //
-// It validates requests, admits them, waits until a read may be answered at its
+// It validates requests, authorizes them (rules.go), admits them, waits until a read may be answered at its
 // consistency, has writes applied on the leader or names it, and serves tails, the change
 // feed and backups. A door such as package rpc translates: it turns a request of its
 // protocol into the words, calls a method of Service, and turns the answer or the error

@@ -28,6 +28,8 @@ var finalErrors = []error{
 	tidemark.ErrChangesTrimmed, tidemark.ErrLogTrimmed, tidemark.ErrHistoryChanged, tidemark.ErrDiverged,
 	tidemark.ErrMemberExists, tidemark.ErrMemberNotFound, tidemark.ErrMemberNotReady, tidemark.ErrMembershipUnsafe,
 	tidemark.ErrUpgradeIncomplete,
+	tidemark.ErrUnauthenticated, tidemark.ErrPermissionDenied, tidemark.ErrLastAdmin, tidemark.ErrAccessRecordNotFound,
+	tidemark.ErrKeyExists,
 }
 
 // IsFinal reports whether the same call would fail again with this error. An item of a stream

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"slices"
 
 	"tidemark"
 	"tidemark/internal/cluster"
@@ -40,12 +41,16 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err := r.validate(); err != nil {
 		return e, err
 	}
-	if _, err := s.await(ctx, &Consistency{}); err != nil {
+	p, _, err := s.awaitAllowed(ctx, &Consistency{}, reads(r.Timeline))
+	if err != nil {
 		return e, err
 	}
 	if e.Explained, err = s.store.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
 		return e, err
 	}
+	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
+		return !p.On(entry.Inbox).Has(tidemark.VerbRead)
+	})
 	e.Shown = s.shown(&Consistency{}, e.Applied, 0)
 	e.Replicas = replicas(s.node.Status(ctx).Members, e.Index, e.Applied)
 	e.shorten(r.MaxBytes)

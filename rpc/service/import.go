@@ -17,8 +17,14 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if err := s.validateImport(c); err != nil {
 		return w, err
 	}
-	encoded := c.Encode()
-	if limit := raftlog.MaxEntryBytes - entryOverhead; len(encoded) > limit {
+	if err := s.authorize(ctx, writes(tidemark.VerbImport, c.Timeline)); err != nil {
+		return w, err
+	}
+	encoded, limit := c.Encode(), raftlog.MaxEntryBytes-entryOverhead
+	if s.options.Auth != nil {
+		limit -= actOverhead
+	}
+	if len(encoded) > limit {
 		return w, tidemark.Invalid("items", "take %d bytes when encoded; limit is %d bytes", len(encoded), limit)
 	}
 	revised := slices.ContainsFunc(c.Items,
@@ -31,7 +37,8 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		return w, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.ImportResult], error) {
-		w, err := propose[fsm.ImportResult](ctx, s, encoded)
+		w, err := proposeAct[fsm.ImportResult](ctx, s, encoded, "import",
+			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))
 		if err == nil {
 			err = w.Result.Err
 		}

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"strings"
@@ -34,7 +35,11 @@ func (s *Service) AddMember(ctx context.Context, m NewMember) ([]cluster.Member,
 	if err := validateAddress(m.RaftAddress); err != nil {
 		return nil, err
 	}
-	return s.changeMembers(ctx, func(ctx context.Context) error { return s.node.AddMember(ctx, m.ID, m.RaftAddress) })
+	if err := s.authorizeMember(ctx, m.ID); err != nil {
+		return nil, err
+	}
+	return s.changeMembers(ctx, "member.add", m.ID+" at "+m.RaftAddress,
+		func(ctx context.Context) error { return s.node.AddMember(ctx, m.ID, m.RaftAddress) })
 }
 
 // RemoveMember removes a member, and returns the others.
@@ -42,7 +47,13 @@ func (s *Service) RemoveMember(ctx context.Context, id string) ([]cluster.Member
 	if err := validateNodeID(id); err != nil {
 		return nil, err
 	}
-	return s.changeMembers(ctx, func(ctx context.Context) error { return s.node.RemoveMember(ctx, id) })
+	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+		return nil, err
+	}
+	return s.changeMembers(ctx, "member.remove", id, func(ctx context.Context) error {
+		s.record(ctx, "member.remove", id, outcomeBegun) // a leader that has removed itself can record nothing
+		return s.node.RemoveMember(ctx, id)
+	})
 }
 
 // PromoteMember makes a member a voter, and returns the members.
@@ -50,12 +61,18 @@ func (s *Service) PromoteMember(ctx context.Context, id string) ([]cluster.Membe
 	if err := validateNodeID(id); err != nil {
 		return nil, err
 	}
-	return s.changeMembers(ctx, func(ctx context.Context) error { return s.node.PromoteMember(ctx, id) })
+	if err := s.authorizeMember(ctx, id); err != nil {
+		return nil, err
+	}
+	return s.changeMembers(ctx, "member.promote", id,
+		func(ctx context.Context) error { return s.node.PromoteMember(ctx, id) })
 }
 
-func (s *Service) changeMembers(ctx context.Context, change func(context.Context) error) ([]cluster.Member, error) {
+func (s *Service) changeMembers(
+	ctx context.Context, action, detail string, change func(context.Context) error,
+) ([]cluster.Member, error) {
 	return onLeader(ctx, s, func(ctx context.Context) ([]cluster.Member, error) {
-		if err := change(ctx); err != nil {
+		if err := s.recorded(ctx, action, detail, func() error { return change(ctx) }); err != nil {
 			return nil, err
 		}
 		return s.node.Status(ctx).Members, nil
@@ -70,7 +87,16 @@ func (s *Service) TransferLeadership(ctx context.Context, id string) (leader str
 			return "", err
 		}
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (string, error) { return s.node.TransferLeadership(ctx, id) })
+	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+		return "", err
+	}
+	return onLeader(ctx, s, func(ctx context.Context) (leader string, err error) {
+		err = s.recorded(ctx, "leader.transfer", "to "+cmp.Or(id, "any voter"), func() (err error) {
+			leader, err = s.node.TransferLeadership(ctx, id)
+			return err
+		})
+		return leader, err
+	})
 }
 
 // ClockReset is the outcome of ResetClock.
@@ -84,8 +110,15 @@ type ClockReset struct {
 
 // ResetClock sets the cluster clock to the median of the voters' wall clocks.
 func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
+	if err := s.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+		return ClockReset{}, err
+	}
 	return onLeader(ctx, s, func(ctx context.Context) (r ClockReset, err error) {
-		if r.Moved, err = s.node.ResetClock(ctx); err == nil {
+		err = s.recorded(ctx, "clock.reset", "the cluster clock", func() (err error) {
+			r.Moved, err = s.node.ResetClock(ctx)
+			return err
+		})
+		if err == nil {
 			r.Now, r.Doubt = s.node.AgreedTime()
 		}
 		return r, err
@@ -94,6 +127,9 @@ func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
 
 // TakeSnapshot makes this node's state durable and shortens its log.
 func (s *Service) TakeSnapshot(ctx context.Context) (index, term uint64, err error) {
+	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+		return 0, 0, err
+	}
 	return s.node.TakeSnapshot(ctx)
 }
 

@@ -3,6 +3,8 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -15,6 +17,9 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if err := Within("policy", p.Validate()); err != nil {
 		return w, err
 	}
+	if err := s.authorize(ctx, setsPolicy(p.Prefix)); err != nil {
+		return w, err
+	}
 	level := fsm.LevelPolicies
 	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
 		level = fsm.LevelTidy
@@ -23,7 +28,8 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 		return w, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
-		w, err := propose[fsm.SetPolicyResult](ctx, s, fsm.SetPolicy{Policy: p}.Encode())
+		w, err := proposeAct[fsm.SetPolicyResult](ctx, s, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
+			fmt.Sprintf("%+v", p))
 		if err == nil {
 			err = w.Result.Err
 		}
@@ -51,10 +57,13 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 	if err := Within("policy", p.Validate()); err != nil {
 		return trial, err
 	}
-	if _, err := s.await(ctx, &Consistency{}); err != nil {
+	if _, _, err := s.awaitAllowed(ctx, &Consistency{}, setsPolicy(p.Prefix)); err != nil {
 		return trial, err
 	}
 	err = query.EachTimeline(s.store, p.Prefix, func(id tidemark.TimelineID) error {
+		if !id.SelectedBy(p.Prefix) {
+			return nil
+		}
 		if trial.TimelinesSeen == maxTried {
 			trial.Truncated = true
 			return errEnough
@@ -85,9 +94,9 @@ type PolicyList struct {
 	Shown
 }
 
-// ListPolicies returns all retention policies, in byte order of their prefixes.
+// ListPolicies returns the retention policies that the caller may set, in byte order of their prefixes.
 func (s *Service) ListPolicies(ctx context.Context, c Consistency) (list PolicyList, err error) {
-	age, err := s.await(ctx, &c)
+	p, age, err := s.awaitAllowed(ctx, &c, anybody)
 	if err != nil {
 		return list, err
 	}
@@ -95,6 +104,8 @@ func (s *Service) ListPolicies(ctx context.Context, c Consistency) (list PolicyL
 	if list.Policies, applied, err = s.store.Policies(); err != nil {
 		return list, err
 	}
+	list.Policies = slices.DeleteFunc(list.Policies,
+		func(policy tidemark.Policy) bool { return !coversPolicy(p, policy.Prefix) })
 	list.Shown = s.shown(&c, applied, age)
 	return list, nil
 }

@@ -46,6 +46,9 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if r.Ack == nil {
 		return s.readPage(ctx, r)
 	}
+	if err := s.authorize(ctx, r.allowed); err != nil {
+		return page, err
+	}
 	if err := s.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
@@ -83,7 +86,7 @@ func (r *ReadRequest) validate() error {
 
 // readPage reads one page at its consistency.
 func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err error) {
-	age, err := s.await(ctx, &r.Consistency)
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
@@ -142,7 +145,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	if err != nil {
 		return m, err
 	}
-	age, err := s.await(ctx, &r.Consistency)
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
 	if err != nil {
 		return m, err
 	}

@@ -15,10 +15,16 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if command.SeqID == 0 {
 		return w, tidemark.Invalid("seq_id", "must not be 0")
 	}
+	if err := s.authorize(ctx, revises(command)); err != nil {
+		return w, err
+	}
 	if err := s.needLevel(ctx, fsm.LevelRevisions); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
+		if err := s.authorizeTarget(ctx, command); err != nil {
+			return w, err
+		}
 		// The revision reaches all inboxes that the message was delivered to.
 		count, err := s.store.CountDeliveries(command.Draft.Timeline, command.SeqID)
 		if err != nil {

@@ -10,7 +10,11 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/authn"
+	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/repeats"
 )
 
 // Options are what a Service is made of. Node and NodeID are required.
@@ -24,6 +28,11 @@ type Options struct {
 	// Remote acknowledges on the leader; nil fails a read on another node that carries an
 	// acknowledgement with a *NotLeaderError.
 	Remote Remote
+	// Auth turns authorization and the audit trail on. Doors authenticate each call with it, and put the
+	// caller into the call's context (authn.WithCaller). Nil lets everybody do everything.
+	Auth *authn.Authenticator
+	// RecordAt does on the leader what Record does; nil has acts wait until this node leads.
+	RecordAt func(context.Context, cluster.Leader, *fsm.Act) error
 	// Tails learns from the state machine what it applies; nil refuses Tail.
 	Tails *Tails
 	// OpenSnapshot opens a consistent copy of the state for Backup; nil refuses full backups.
@@ -65,6 +74,10 @@ type Service struct {
 	levelMissed atomic.Pointer[time.Time]
 	// backup is held while one Backup runs.
 	backup sync.Mutex
+	// acts wait for the audit trail, and acting counts those that will.
+	acts     chan queuedAct
+	acting   atomic.Int64
+	failures repeats.Lines[string]
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -96,6 +109,10 @@ func New(o Options) (*Service, error) {
 	go s.watchLeader()
 	if o.Tails != nil {
 		go o.Tails.run(s.stopping)
+	}
+	if o.Auth != nil {
+		s.acts = make(chan queuedAct, maxQueuedActs)
+		go s.keepTrail()
 	}
 	return s, nil
 }
@@ -134,6 +151,9 @@ type Call struct {
 // a success the call runs with the returned context, and end must follow with its error,
 // before the caller gets the answer.
 func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end func(error), err error) {
+	if err := s.authorize(ctx, anybody); err != nil {
+		return nil, nil, err
+	}
 	if s.store == nil && !c.Always {
 		return nil, nil, cmp.Or(s.node.Ready(), tidemark.ErrNotCaughtUp)
 	}
@@ -161,6 +181,9 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 
 // BeginStream is Begin for a stream, which has no deadline but its client's.
 func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err error) {
+	if err := s.authorize(ctx, anybody); err != nil {
+		return nil, err
+	}
 	if err := s.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
 		return nil, err // the stream would never hear of anything new
 	}

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 
 	"tidemark"
+	"tidemark/internal/access"
 	"tidemark/internal/query"
 )
 
@@ -48,6 +49,9 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	}
 	if len(r.Acks.Items)+len(failed) == 0 {
 		return s.readSync(ctx, r)
+	}
+	if err := s.authorize(ctx, r.allowed); err != nil {
+		return page, err
 	}
 	if err := s.refuseHistory(&r.Consistency); err != nil {
 		return page, err
@@ -132,7 +136,7 @@ const syncPositionBytes = 1 << 10
 
 // readSync reads what is new.
 func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, err error) {
-	age, err := s.await(ctx, &r.Consistency)
+	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
@@ -153,7 +157,7 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 		}
 	}()
 	if ofReader {
-		if page.NextPageToken, err = s.takePositions(r); err != nil {
+		if page.NextPageToken, err = s.takePositions(ctx, r, p); err != nil {
 			return page, err
 		}
 	}
@@ -175,17 +179,17 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
-func (s *Service) takePositions(r *SyncRequest) (next string, err error) {
-	page, err := s.store.CursorsByReader(r.Reader, r.after, tidemark.MaxSyncPositions)
+func (s *Service) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
+	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, s.cursorsOf(r.Reader, r.after))
 	if err != nil {
 		return "", err
+	}
+	if n := len(page.Heads); page.More && n > 0 {
+		next = s.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
 	}
 	r.Positions = make([]query.SyncPosition, len(page.Cursors))
 	for i := range page.Cursors {
 		r.Positions[i] = query.SyncPosition{Timeline: page.Cursors[i].Timeline, FromCursor: true}
-	}
-	if n := len(page.Heads); page.More && n > 0 {
-		next = s.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
 	}
 	return next, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/access"
 	"tidemark/internal/query"
 )
 
@@ -132,6 +133,8 @@ type tailStream struct {
 	received chan error
 	// seen is the applied index of the newest page. It belongs to the sender.
 	seen uint64
+	// permissions are those that all subscriptions were last compared with. They belong to the sender.
+	permissions *access.Permissions
 	// woken says that Tails is about to wake the sender. Tails.topicsMu guards it.
 	woken bool
 
@@ -168,8 +171,11 @@ func (t *tailStream) run() error {
 	heartbeat := time.NewTicker(t.service.limits.TailHeartbeat)
 	defer heartbeat.Stop()
 	// A client that has sent everything still gets what it follows.
-	received := t.received
+	received, recheck := t.received, t.service.rechecks()
 	for {
+		if err := t.reauthorize(); err != nil {
+			return err
+		}
 		response, err := t.gather()
 		if err != nil {
 			return err
@@ -178,6 +184,8 @@ func (t *tailStream) run() error {
 		if response.count == 0 {
 			select {
 			case <-t.wake:
+				continue
+			case <-recheck:
 				continue
 			case <-heartbeat.C:
 				beat = true
@@ -252,8 +260,18 @@ func (t *tailStream) take(request *TailRequest) error {
 		t.note(t.unsubscribe(tag))
 	}
 	for i := range request.Subscribe {
-		if err := t.subscribe(&request.Subscribe[i]); err != nil {
-			t.note(TailEvent{Tag: request.Subscribe[i].Tag, Kind: TailFailed, Err: err})
+		asked := &request.Subscribe[i]
+		err := asked.validate()
+		if err == nil {
+			if err = t.service.authorize(t.ctx, follows(asked.Timeline)); err != nil && !IsFinal(err) {
+				return err
+			}
+		}
+		if err == nil {
+			err = t.subscribe(asked)
+		}
+		if err != nil {
+			t.note(TailEvent{Tag: asked.Tag, Kind: TailFailed, Err: err})
 		}
 	}
 	signal(t.wake)
@@ -303,9 +321,6 @@ func (t *tailStream) note(event TailEvent) {
 }
 
 func (t *tailStream) subscribe(asked *TailSubscription) error {
-	if err := asked.validate(); err != nil {
-		return err
-	}
 	s := &subscription{
 		stream: t, tag: asked.Tag, priority: asked.Priority, notifyOnly: asked.NotifyOnly,
 		position: asked.After, fromNewest: asked.Newest, known: asked.Digests,

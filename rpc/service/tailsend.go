@@ -84,6 +84,10 @@ func (t *tailStream) advance(s *subscription, credit uint64, response *tailBatch
 	if err != nil {
 		return 0, err
 	}
+	// After the read, so that no message is sent that came after a revocation.
+	if allowed, err := t.stillAllowed(s); !allowed {
+		return 0, err
+	}
 	if s.fromNewest {
 		s.fromNewest, s.position = false, page.Head.Last
 		page.Messages, page.More = nil, false

@@ -24,7 +24,7 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return t, err
 	}
-	age, err := s.await(ctx, &r.Consistency)
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
 	if err != nil {
 		return t, err
 	}
@@ -55,8 +55,8 @@ type TimelineList struct {
 // name is what page tokens of the listing are bound to.
 func (r *ListTimelinesRequest) name() string { return "timelines " + r.Prefix }
 
-// ListTimelines returns one page of timelines, in byte order of their ids. A page has fewer than
-// PageSize if their attributes are large.
+// ListTimelines returns one page of the timelines that the caller may read, in byte order of their ids.
+// A page has fewer than PageSize if their attributes are large.
 func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (list TimelineList, err error) {
 	if r.Prefix != "" {
 		if err := tidemark.TimelineID(r.Prefix).Validate("prefix"); err != nil {
@@ -70,17 +70,18 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	if err != nil {
 		return list, err
 	}
-	age, err := s.await(ctx, &r.Consistency)
+	p, age, err := s.awaitAllowed(ctx, &r.Consistency, anybody)
 	if err != nil {
 		return list, err
 	}
+	visible := visibleTimelines{s.store, p, r.Prefix}
 	var applied uint64
 	if r.CountOnly {
-		list.Count, applied, err = s.store.CountTimelines(r.Prefix)
+		list.Count, applied, err = visible.count(ctx)
 		list.Shown = s.shown(&r.Consistency, applied, age)
 		return list, err
 	}
-	page, err := s.store.Timelines(r.Prefix, after, r.PageSize)
+	page, err := visible.page(ctx, after, r.PageSize)
 	if err != nil {
 		return list, err
 	}

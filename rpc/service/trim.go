@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"tidemark"
@@ -35,6 +36,9 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	if err != nil {
 		return w, err
 	}
+	if err := s.authorize(ctx, writes(tidemark.VerbTrim, r.Timeline)); err != nil {
+		return w, err
+	}
 	if err := s.needLevel(ctx, level); err != nil {
 		return w, err
 	}
@@ -50,7 +54,8 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 				return w, err
 			}
 		}
-		if w, err = propose[fsm.TrimResult](ctx, s, command.Encode()); err == nil {
+		detail := fmt.Sprintf("%s before SeqId %d", r.Timeline, command.First)
+		if w, err = proposeAct[fsm.TrimResult](ctx, s, command.Encode(), "trim", detail); err == nil {
 			err = w.Result.Err
 		}
 		if err == nil {
@@ -79,6 +84,9 @@ func (s *Service) DeleteTimeline(
 	if err := command.Timeline.Validate("timeline"); err != nil {
 		return w, err
 	}
+	if err := s.authorize(ctx, writes(tidemark.VerbDelete, command.Timeline)); err != nil {
+		return w, err
+	}
 	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {
 		return w, err
 	}
@@ -88,7 +96,7 @@ func (s *Service) DeleteTimeline(
 			return w, err
 		}
 		defer leave()
-		w, err = propose[fsm.DeleteTimelineResult](ctx, s, command.Encode())
+		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s, command.Encode(), "delete", string(command.Timeline))
 		if err != nil || w.Result.Left {
 			s.options.Housekeeper.ReferencesLeft() // or may have been left, if the outcome is unknown
 		}
@@ -134,6 +142,9 @@ func (s *Service) UpdateTimeline(
 	ctx context.Context, command *fsm.UpdateTimeline,
 ) (w Written[fsm.UpdateTimelineResult], err error) {
 	if err := validateUpdate(command); err != nil {
+		return w, err
+	}
+	if err := s.authorize(ctx, writes(tidemark.VerbRecipients, command.Timeline)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {

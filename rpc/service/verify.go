@@ -33,7 +33,7 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 	if err := validatePoints("points", r.Points); err != nil {
 		return v, err
 	}
-	age, err := s.await(ctx, &r.Consistency)
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
 	if err != nil {
 		return v, err
 	}

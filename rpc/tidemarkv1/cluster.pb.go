@@ -276,6 +276,9 @@ type StatusResponse struct {
 	// Why the node, when it leads, takes only writes that free room or hardly need any; empty if it
 	// takes all.
 	SparingReason string `protobuf:"bytes,24,opt,name=sparing_reason,json=sparingReason,proto3" json:"sparing_reason,omitempty"`
+	// What is wrong with the security of the node: that it runs with --insecure, that new certificates or
+	// keys for tokens are not usable, or that its certificate expires within two weeks.
+	Warnings      []string `protobuf:"bytes,25,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -476,6 +479,13 @@ func (x *StatusResponse) GetSparingReason() string {
 		return x.SparingReason
 	}
 	return ""
+}
+
+func (x *StatusResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // LogPlace is the state after a log entry of a cluster.
@@ -1477,7 +1487,7 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	" \x01(\v2\x19.google.protobuf.DurationR\vclockOffset\x12:\n" +
 	"\vclock_error\x18\v \x01(\v2\x19.google.protobuf.DurationR\n" +
 	"clockError\"\x0f\n" +
-	"\rStatusRequest\"\xae\a\n" +
+	"\rStatusRequest\"\xca\a\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x12\n" +
@@ -1505,7 +1515,8 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\x06parent\x18\x17 \x01(\v2\x15.tidemark.v1.LogPlaceR\x06parent\x12=\n" +
 	"\fcluster_time\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampR\vclusterTime\x122\n" +
 	"\x15retention_held_reason\x18\x16 \x01(\tR\x13retentionHeldReason\x12%\n" +
-	"\x0esparing_reason\x18\x18 \x01(\tR\rsparingReason\"U\n" +
+	"\x0esparing_reason\x18\x18 \x01(\tR\rsparingReason\x12\x1a\n" +
+	"\bwarnings\x18\x19 \x03(\tR\bwarnings\"U\n" +
 	"\bLogPlace\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +

@@ -76,6 +76,7 @@ func flagsOf(flags *pflag.FlagSet, o *run.Options) {
 	flags.StringSliceVar(&o.Args, "node-arg", o.Args, "more `arguments` for all nodes")
 	flags.BoolVar(&o.Loopback, "loopback", false,
 		"nodes on loopback with relays, even where network namespaces can be had")
+	flags.BoolVar(&o.Secure, "secure", false, "mutual TLS between the nodes, and an API key for the clients")
 	flags.BoolVar(&o.NoDisk, "no-disk", false, "nodes on the ordinary file system, even where the mix can harm disks")
 	flags.BoolVar(&o.KeepData, "keep-data", false, "keep the nodes' data also after a run that passed")
 }

@@ -12,12 +12,15 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/signin"
 )
 
 // Config selects what to compare.
 type Config struct {
 	// Endpoints are the client addresses of at least two nodes.
 	Endpoints []string
+	// Credentials sign in at each of them.
+	Credentials signin.Credentials
 	// Prefix selects the timelines whose ids start with it.
 	Prefix string
 	// Cursors also compares the cursors of each timeline. This takes a listing for each.
@@ -72,7 +75,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	}
 	a := &audit{Config: cfg, report: &Report{Endpoints: cfg.Endpoints}}
 	for _, endpoint := range cfg.Endpoints {
-		c, err := client.New([]string{endpoint}, client.WithoutDiscovery())
+		c, err := cfg.Credentials.Client([]string{endpoint}, client.WithoutDiscovery())
 		if err != nil {
 			return nil, err
 		}

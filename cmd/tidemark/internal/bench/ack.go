@@ -95,7 +95,7 @@ type ackBench struct {
 }
 
 func (b *ackBench) measure(ctx context.Context) (m AckMeasure, err error) {
-	sdk, err := client.New(b.Endpoints)
+	sdk, err := b.Credentials.Client(b.Endpoints)
 	if err != nil {
 		return m, err
 	}

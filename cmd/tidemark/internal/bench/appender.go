@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/uuid"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"tidemark"
 	"tidemark/client"
@@ -27,7 +26,7 @@ type appender struct {
 }
 
 func newAppender(c *AppendConfig) (*appender, error) {
-	sdk, err := client.New(c.Endpoints)
+	sdk, err := c.Credentials.Client(c.Endpoints)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +126,7 @@ func (a *appender) connect(ctx context.Context) (apis []tidemarkv1.TimelineServi
 		return nil, err
 	}
 	for len(apis)*connectionCallers < a.Callers {
-		connection, err := grpc.NewClient(leader, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		connection, err := a.Credentials.Dial(leader)
 		if err != nil {
 			return nil, err
 		}

@@ -59,7 +59,7 @@ func FanOut(ctx context.Context, c FanOutConfig) (*FanOutReport, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	writer, err := client.New(c.Endpoints)
+	writer, err := c.Credentials.Client(c.Endpoints)
 	if err != nil {
 		return nil, err
 	}

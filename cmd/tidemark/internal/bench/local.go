@@ -8,14 +8,25 @@ import (
 	"time"
 
 	"tidemark/internal/localcluster"
+	"tidemark/internal/measure"
+	"tidemark/internal/pki"
 )
 
 // stopTimeout is more than a node takes to stop in order.
 const stopTimeout = 30 * time.Second
 
-// Local starts n nodes of the binary on loopback, calls measure, and stops them. It removes the
+// How a local cluster is secured.
+const (
+	SecureNone = "none"
+	// SecureTLS encrypts all connections, and lets anonymous callers in.
+	SecureTLS = "tls"
+	// SecureKeys also has the load sign in with an API key.
+	SecureKeys = "keys"
+)
+
+// Local starts n nodes of the binary on loopback, calls run, and stops them. It removes the
 // nodes' data unless something fails: then the error says where the data is.
-func Local(ctx context.Context, binary string, n int, measure func(endpoints, http []string) error) error {
+func Local(ctx context.Context, binary string, n int, secure string, run func(measure.Target) error) error {
 	dir, err := os.MkdirTemp("", "tidemark-bench-")
 	if err != nil {
 		return err
@@ -24,12 +35,9 @@ func Local(ctx context.Context, binary string, n int, measure func(endpoints, ht
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}
-	if err = cluster.Start(ctx); err == nil {
-		var http []string
-		for _, node := range cluster.Nodes {
-			http = append(http, node.HTTPListen)
-		}
-		err = measure(cluster.Endpoints(), http)
+	target, err := start(ctx, cluster, secure)
+	if err == nil {
+		err = run(target)
 	}
 	stopping, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
@@ -37,4 +45,27 @@ func Local(ctx context.Context, binary string, n int, measure func(endpoints, ht
 		return fmt.Errorf("%w\nthe nodes' logs and data are kept in %s", err, dir)
 	}
 	return os.RemoveAll(dir)
+}
+
+func start(ctx context.Context, cluster *localcluster.Cluster, secure string) (target measure.Target, err error) {
+	if secure != SecureNone {
+		if err := cluster.Secure(); err != nil {
+			return target, err
+		}
+	}
+	target.Endpoints = cluster.Endpoints()
+	for _, node := range cluster.Nodes {
+		target.HTTP = append(target.HTTP, node.HTTPListen)
+		if secure == SecureTLS {
+			node.Args = append(node.Args, "--allow-anonymous")
+		}
+	}
+	switch err = cluster.Start(ctx); {
+	case err != nil:
+	case secure == SecureTLS:
+		target.Credentials.TLS, err = pki.Files{CA: cluster.Certificates.Files().CA}.ClientConfig()
+	case secure == SecureKeys:
+		target.Credentials, err = cluster.Certificates.FirstKey(ctx, target.Endpoints)
+	}
+	return target, err
 }

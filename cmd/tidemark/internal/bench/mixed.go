@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/bench/imday"
 	"tidemark/internal/load"
 	"tidemark/internal/measure"
@@ -88,7 +87,7 @@ func Mixed(ctx context.Context, c MixedConfig) (*MixedReport, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	sdk, err := client.New(c.Endpoints)
+	sdk, err := c.Credentials.Client(c.Endpoints)
 	if err != nil {
 		return nil, err
 	}

@@ -119,7 +119,7 @@ func Tail(ctx context.Context, c TailConfig) (*TailReport, error) {
 		Machine: measure.Machine(),
 	}}
 	var err error
-	if b.writer, err = client.New(c.Endpoints); err != nil {
+	if b.writer, err = c.Credentials.Client(c.Endpoints); err != nil {
 		return nil, err
 	}
 	defer b.writer.Close()
@@ -199,7 +199,7 @@ func (b *tailBench) appendAll(
 // measure measures one node.
 func (b *tailBench) measure(ctx context.Context, turn int, asked measure.Node) error {
 	node := TailOnNode{Endpoint: asked.Endpoint, Leads: asked.Leads}
-	c, err := client.New([]string{node.Endpoint}, client.WithoutDiscovery())
+	c, err := b.Credentials.Client([]string{node.Endpoint}, client.WithoutDiscovery())
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func (b *tailBench) measure(ctx context.Context, turn int, asked measure.Node) e
 	if err := b.catchUp(ctx, c, &node); err != nil {
 		return err
 	}
-	if node.Before, err = measure.ReadMemory(ctx, asked.HTTP); err != nil {
+	if node.Before, err = b.ReadMemory(ctx, asked.HTTP); err != nil {
 		return err
 	}
 	tail, err := c.Tail()
@@ -218,7 +218,7 @@ func (b *tailBench) measure(ctx context.Context, turn int, asked measure.Node) e
 	if err := b.subscribe(ctx, tail, &node); err != nil {
 		return err
 	}
-	if node.With, err = measure.ReadMemory(ctx, asked.HTTP); err != nil {
+	if node.With, err = b.ReadMemory(ctx, asked.HTTP); err != nil {
 		return err
 	}
 	node.BytesEach = float64(node.With.Live-node.Before.Live) / float64(b.Subscriptions)
@@ -302,7 +302,7 @@ func (b *tailBench) live(ctx context.Context, tail *client.Tail, node *TailOnNod
 	b.say("%s: appending %d messages at %.0f a second", node.Endpoint, n, b.Rate)
 	ctx, cancel := context.WithTimeout(ctx, b.Duration+settle)
 	defer cancel()
-	before, err := measure.Sample(ctx, b.HTTP)
+	before, err := b.Sample(ctx)
 	if err != nil {
 		return err
 	}
@@ -324,7 +324,7 @@ func (b *tailBench) live(ctx context.Context, tail *client.Tail, node *TailOnNod
 	if err := <-appended; err != nil {
 		return err
 	}
-	after, err := measure.Sample(ctx, b.HTTP)
+	after, err := b.Sample(ctx)
 	if err != nil {
 		return err
 	}

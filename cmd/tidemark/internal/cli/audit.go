@@ -33,7 +33,11 @@ the indexes of message ids, senders and redactions, and the change feed. Every m
 			if state {
 				return a.auditState(cmd.Context())
 			}
-			cfg.Endpoints = a.global.endpoints
+			credentials, unread := a.global.credentials.read()
+			if unread != nil {
+				return unread
+			}
+			cfg.Endpoints, cfg.Credentials = a.global.endpoints, credentials
 			var report *audit.Report
 			err := a.watch(cmd.Context(), func(ctx context.Context, progress func()) (err error) {
 				cfg.Progress = progress

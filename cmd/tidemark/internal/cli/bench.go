@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -49,6 +51,7 @@ the number of calls in each second.`,
 // benchFlags say which cluster is measured.
 type benchFlags struct {
 	local  int
+	secure string
 	http   []string
 	prefix string
 }
@@ -56,8 +59,9 @@ type benchFlags struct {
 func (b *benchFlags) register(flags *pflag.FlagSet) {
 	flags.IntVar(&b.local, "local", 0,
 		"start this many `nodes` on loopback in place of --endpoints, and stop them at the end")
-	flags.StringSliceVar(&b.http, "http", nil,
-		"addresses of the nodes' metrics, in the order of --endpoints; client port + 2 by default")
+	flags.StringVar(&b.secure, "secure", bench.SecureNone,
+		"`how` the nodes of --local are secured: none, tls, or keys for TLS and an API key")
+	flags.StringSliceVar(&b.http, "http", nil, httpUsage)
 	flags.StringVar(&b.prefix, "prefix", "", "`prefix` of the timelines; a new one by default")
 }
 
@@ -127,31 +131,31 @@ func commandLine(cmd *cobra.Command) string {
 // withTarget calls run with the cluster at --endpoints, or with a local one that it starts and stops.
 func (a *app) withTarget(cmd *cobra.Command, of *benchFlags, run func(context.Context, measure.Target) error) error {
 	ctx := cmd.Context()
-	target := measure.Target{Endpoints: a.global.endpoints, HTTP: of.http, Prefix: of.prefix}
-	if target.Prefix == "" {
-		target.Prefix = "bench/" + uuid.NewString()
-	}
-	if of.local > 0 {
-		if len(of.http) > 0 || cmd.Flags().Changed("endpoints") {
-			return exit.Usagef("--local goes without --endpoints and --http")
-		}
+	prefix := cmp.Or(of.prefix, "bench/"+uuid.NewString())
+	switch {
+	case !slices.Contains([]string{bench.SecureNone, bench.SecureTLS, bench.SecureKeys}, of.secure):
+		return exit.Usagef("--secure must be none, tls or keys; it is %q", of.secure)
+	case of.local > 0 && (len(of.http) > 0 || cmd.Flags().Changed("endpoints")):
+		return exit.Usagef("--local goes without --endpoints and --http")
+	case of.local > 0:
 		binary, err := os.Executable()
 		if err != nil {
 			return err
 		}
-		return bench.Local(ctx, binary, of.local, func(endpoints, http []string) error {
-			target.Endpoints, target.HTTP = endpoints, http
+		return bench.Local(ctx, binary, of.local, of.secure, func(target measure.Target) error {
+			target.Prefix = prefix
 			return run(ctx, target)
 		})
+	case of.secure != bench.SecureNone:
+		return exit.Usagef("--secure goes with --local")
 	}
-	if len(target.HTTP) == 0 {
-		for _, endpoint := range target.Endpoints {
-			address, err := offsetPort(endpoint, httpOffset)
-			if err != nil {
-				return err
-			}
-			target.HTTP = append(target.HTTP, address)
-		}
+	target := measure.Target{Endpoints: a.global.endpoints, Prefix: prefix}
+	var err error
+	if target.HTTP, err = a.httpAddresses(of.http); err != nil {
+		return err
+	}
+	if target.Credentials, err = a.global.credentials.read(); err != nil {
+		return err
 	}
 	return run(ctx, target)
 }

@@ -131,7 +131,13 @@ func statusRows(t *table, replies []*tidemarkv1.StatusResponse) {
 		}
 	}
 	memberRows(t, best.GetMembers())
-	if alarms := clockAlarms(best); len(alarms) > 0 {
+	alarms := clockAlarms(best)
+	for _, r := range replies {
+		for _, warning := range r.GetWarnings() {
+			alarms = append(alarms, r.GetNodeId()+": "+warning)
+		}
+	}
+	if len(alarms) > 0 {
 		t.row("")
 		for _, alarm := range alarms {
 			t.row(alarm)

@@ -25,12 +25,15 @@ const stopTimeout = 30 * time.Second
 func (a *app) devCommand() *cobra.Command {
 	var nodes, basePort int
 	var dataDir string
+	var secure bool
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a local cluster for development",
 		Long: `Run a cluster of separate processes on this machine until Ctrl-C or SIGTERM, which stop all of them.
 Node i, counted from 0, listens for clients at port --base-port + 10·i, for the other nodes at the
-next port, and for HTTP at the one after that. Data and logs stay in --data-dir.`,
+next port, and for HTTP at the one after that. Data and logs stay in --data-dir.
+
+With --secure, the nodes get certificates, and you get an API key of an admin.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
@@ -41,13 +44,14 @@ next port, and for HTTP at the one after that. Data and logs stay in --data-dir.
 			case dataDir == "":
 				return exit.Usagef("--data-dir must be given")
 			}
-			return a.runDev(cmd.Context(), nodes, basePort, dataDir)
+			return a.runDev(cmd.Context(), nodes, basePort, dataDir, secure)
 		},
 	}
 	flags := cmd.Flags()
 	flags.IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 99")
 	flags.StringVar(&dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
 	flags.IntVar(&basePort, "base-port", 7400, "client port of the first node")
+	flags.BoolVar(&secure, "secure", false, "use TLS, and require callers to sign in")
 	return cmd
 }
 
@@ -55,7 +59,7 @@ next port, and for HTTP at the one after that. Data and logs stay in --data-dir.
 // members know each other by their number and ports.
 const madeWithName = "made-with"
 
-func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string) (err error) {
+func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string, secure bool) (err error) {
 	made := filepath.Join(dataDir, madeWithName)
 	flags := fmt.Sprintf("--nodes %d --base-port %d", n, basePort)
 	if with, err := os.ReadFile(made); err == nil && string(with) != flags {
@@ -69,6 +73,11 @@ func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string) (err 
 	cluster, err := localcluster.New(binary, dataDir, n, basePort)
 	if err != nil {
 		return err
+	}
+	if secure {
+		if err := cluster.Secure(); err != nil {
+			return err
+		}
 	}
 	for _, node := range cluster.Nodes {
 		// All nodes share one disk with each other and with other programs.
@@ -91,17 +100,33 @@ func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string) (err 
 	if err := os.WriteFile(made, []byte(flags), 0o644); err != nil {
 		return err
 	}
+	if err := a.printDev(starting, cluster); err != nil {
+		return err
+	}
+	return a.watchNodes(ctx, cluster)
+}
+
+// printDev prints the nodes, and the environment with which other commands reach them.
+func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster) error {
+	scheme, exports := "http://", "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
+	if certificates := cluster.Certificates; certificates != nil {
+		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {
+			return err
+		}
+		scheme = "https://"
+		exports += fmt.Sprintf("\nexport TIDEMARK_CA=%q TIDEMARK_TOKEN_FILE=%q",
+			certificates.Files().CA, certificates.KeyFile())
+	}
 	if err := a.printTable(func(t *table) {
 		t.row("NODE", "CLIENTS", "HTTP", "DATA", "LOG", "PID")
 		for _, node := range cluster.Nodes {
-			t.row(node.ID, node.Listen, "http://"+node.HTTPListen, node.DataDir, node.LogPath, node.PID())
+			t.row(node.ID, node.Listen, scheme+node.HTTPListen, node.DataDir, node.LogPath, node.PID())
 		}
 	}); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.Out, "\nexport TIDEMARK_ENDPOINTS=%s\n\nCtrl-C stops all nodes.\n",
-		strings.Join(cluster.Endpoints(), ","))
-	return a.watchNodes(ctx, cluster)
+	_, err := fmt.Fprintf(a.Out, "\n%s\n\nCtrl-C stops all nodes.\n", exports)
+	return err
 }
 
 // watchNodes returns when ctx ends, or when all nodes have ended. It reports a node that ends by

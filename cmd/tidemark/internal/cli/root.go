@@ -40,6 +40,8 @@ type globalFlags struct {
 	timeout   time.Duration
 	logLevel  string
 	logFormat string
+
+	credentials credentialFlags
 }
 
 // Run runs one command line and returns the exit status. The command stops when ctx ends.
@@ -99,6 +101,7 @@ unknown outcome, 130 ended by a signal. docs/operating.md lists the statuses of 
 		&cobra.Group{ID: groupRun, Title: "Run nodes:"},
 		&cobra.Group{ID: groupUse, Title: "Use a cluster:"},
 		&cobra.Group{ID: groupOperate, Title: "Operate a cluster:"},
+		&cobra.Group{ID: groupSecure, Title: "Decide who may do what:"},
 		&cobra.Group{ID: groupOffline, Title: "Repair a stopped node:"},
 	)
 	add := func(group string, commands ...*cobra.Command) {
@@ -113,7 +116,9 @@ unknown outcome, 130 ended by a signal. docs/operating.md lists the statuses of 
 		a.cursorsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(), a.trimCommand(),
 		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand())
 	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
-		a.backupCommand(), a.auditCommand(), a.benchCommand())
+		a.backupCommand(), a.auditCommand(), a.diagnoseCommand(), a.benchCommand())
+	add(groupSecure, a.certCommand(), a.keyCommand(), a.grantCommand(), a.revokeCommand(), a.grantsCommand(),
+		a.roleCommand(), a.whoAmICommand(), a.canCommand())
 	add(groupOffline, a.checkCommand(), a.logCommand(), a.restoreCommand(), a.recoverCommand(), a.rebuildCommand())
 	root.AddCommand(a.versionCommand())
 	wrapArgs(root)
@@ -124,6 +129,7 @@ const (
 	groupRun     = "run"
 	groupUse     = "use"
 	groupOperate = "operate"
+	groupSecure  = "secure"
 	groupOffline = "offline"
 )
 
@@ -162,6 +168,7 @@ func (g *globalFlags) register(root *cobra.Command) {
 	flags.DurationVar(&g.timeout, "timeout", 10*time.Second, "time limit of one call to the cluster, including retries")
 	flags.StringVar(&g.logLevel, "log-level", "info", "lowest level to log: debug, info, warn or error")
 	flags.StringVar(&g.logFormat, "log-format", "text", "log format: text or json")
+	g.credentials.register(flags)
 	complete(root, "output", outputTable, outputJSON, outputJSONLines)
 	complete(root, "log-level", "debug", "info", "warn", "error")
 	complete(root, "log-format", "text", "json")
@@ -192,11 +199,20 @@ func hide(cmd *cobra.Command, flag string) {
 
 // client connects to the cluster. The caller closes it.
 func (a *app) client(options ...client.Option) (*client.Client, error) {
+	return a.clientOf(a.global.endpoints, options...)
+}
+
+// clientOf is client for other nodes than those of --endpoints.
+func (a *app) clientOf(endpoints []string, options ...client.Option) (*client.Client, error) {
 	logger, err := a.logger()
 	if err != nil {
 		return nil, err
 	}
-	return client.New(a.global.endpoints, append([]client.Option{client.WithLogger(logger)}, options...)...)
+	credentials, err := a.global.credentials.read()
+	if err != nil {
+		return nil, err
+	}
+	return credentials.Client(endpoints, append([]client.Option{client.WithLogger(logger)}, options...)...)
 }
 
 // call makes one call to the cluster, with the time limit --timeout.

@@ -24,11 +24,15 @@ Start the first members of a cluster with the same --initial-cluster, in any ord
 later members with --join: the node asks to be added, catches up as a non-voter, and then
 becomes a voter. A node that has data ignores both flags.
 
+With certificates, all ports speak TLS and all callers must sign in. Without them, the node
+listens on loopback only, unless you confirm with --insecure.
+
 Exit status: 0 stopped on request, 1 could not start, 2 wrong configuration, 3 unusable data
 or a failed disk, 4 disk full, 5 the node ended itself and can be started again, 130 ended by
 a second signal.`,
 		Example: `  tidemark serve --node-id n1 --data-dir /var/lib/tidemark \
       --listen 10.0.0.1:7400 --raft-listen 10.0.0.1:7401 \
+      --tls-cert certs/node-n1.crt --tls-key certs/node-n1.key --tls-ca certs/ca.crt \
       --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -54,7 +58,9 @@ a second signal.`,
 	flags.StringSliceVar(&members, "initial-cluster", nil, initialClusterUsage)
 	flags.StringSliceVar(&cfg.Join, "join", nil, "client addresses of members that add this node, `HOST:PORT`,…")
 	registerAddresses(flags, &cfg)
+	registerSecurity(flags, &cfg.Security)
 	registerLimits(flags, &cfg)
+	complete(cmd, "tls-rollout", server.RolloutAccept, server.RolloutSend)
 	complete(cmd, "log-store", "wal", "boltdb")
 	// These are for fault injection, not for operators.
 	flags.StringVar(&cfg.ClockOffsetFile, "clock-offset-file", "",
@@ -80,13 +86,37 @@ const initialClusterUsage = "first members of the cluster with their Raft addres
 func registerAddresses(flags *pflag.FlagSet, cfg *server.Config) {
 	flags.StringVar(&cfg.Listen, "listen", cfg.Listen, "`HOST:PORT` that serves clients (gRPC)")
 	flags.StringVar(&cfg.RaftListen, "raft-listen", cfg.RaftListen,
-		"`HOST:PORT` that serves the other nodes; only they may have access")
+		"`HOST:PORT` that serves the other nodes")
 	flags.StringVar(&cfg.HTTPListen, "http-listen", cfg.HTTPListen,
 		"`HOST:PORT` that serves health checks, metrics and profiles")
 	flags.StringVar(&cfg.Advertise, "advertise", cfg.Advertise,
 		"`HOST:PORT` at which clients reach --listen, if different")
 	flags.StringVar(&cfg.RaftAdvertise, "raft-advertise", cfg.RaftAdvertise,
 		"`HOST:PORT` at which the other nodes reach --raft-listen, if different")
+}
+
+// registerSecurity adds the flags that decide who gets in.
+func registerSecurity(flags *pflag.FlagSet, s *server.Security) {
+	flags.StringVar(&s.TLS.Cert, "tls-cert", "", "`file` with the node's certificate; read again when it changes")
+	flags.StringVar(&s.TLS.Key, "tls-key", "", "`file` with the private key of --tls-cert")
+	flags.StringVar(&s.TLS.CA, "tls-ca", "", "`file` with the authorities of nodes and clients")
+	flags.StringVar(&s.TLS.CRL, "tls-crl", "", "`file` with lists of revoked certificates")
+	flags.StringVar(&s.Rollout, "tls-rollout", "",
+		"`stage` of a move to TLS, accept or send; in both, connections without TLS still work")
+	flags.BoolVar(&s.AllowAnonymous, "allow-anonymous", false,
+		"encrypt, but let callers without credentials do everything except change access")
+	flags.BoolVar(&s.Insecure, "insecure", false,
+		"confirm that a node which lets anybody in may listen beyond loopback")
+	flags.StringVar(&s.FirstAdmin, "first-admin", s.FirstAdmin,
+		"`principal` whose certificate is that of an admin while the cluster has none")
+	t := &s.Tokens
+	flags.StringVar(&t.Keys, "jwt-keys", "",
+		"public keys for JSON Web Tokens: a `file` with a JWK set or PEM, or the https address of a JWK set")
+	flags.StringVar(&t.SecretFile, "jwt-secret-file", "", "`file` with the secret for HS256, at least 32 bytes")
+	flags.StringVar(&t.Issuer, "jwt-issuer", "", "required claim iss of tokens")
+	flags.StringVar(&t.Audience, "jwt-audience", "", "required claim aud of tokens")
+	flags.StringSliceVar(&t.Algorithms, "jwt-algorithms", t.Algorithms, "allowed ones of EdDSA, ES256, RS256 and HS256")
+	flags.DurationVar(&t.Leeway, "jwt-leeway", t.Leeway, "how far the clock of the issuer may be off, at most 5m")
 }
 
 // registerLimits adds the flags for time, memory and disk space.

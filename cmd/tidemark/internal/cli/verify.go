@@ -149,7 +149,7 @@ func (a *app) verifyAt(
 	ctx context.Context, endpoint string, timeline tidemark.TimelineID, points []client.Digest,
 	position tidemark.Position,
 ) (client.Verified, error) {
-	c, err := client.New([]string{endpoint}, client.WithoutDiscovery())
+	c, err := a.clientOf([]string{endpoint}, client.WithoutDiscovery())
 	if err != nil {
 		return client.Verified{}, err
 	}

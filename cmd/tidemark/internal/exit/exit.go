@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"syscall"
 
 	"tidemark"
@@ -108,6 +109,11 @@ var nextSteps = []struct {
 		"The cluster no longer holds what was read, as after a restore of older data. " +
 			"Delete every message after the last equal one from your copy, and continue from there; " +
 			"`tidemark read` shows the current messages."},
+	{tidemark.ErrUnauthenticated,
+		"Sign in with --token-file, or with --cert and --cert-key. The node's log says why it refuses credentials."},
+	{tidemark.ErrPermissionDenied,
+		"`tidemark whoami` and `tidemark can` show what you may do. An admin can grant more."},
+	{tidemark.ErrAccessRecordNotFound, "`tidemark grants`, `role list` and `key list` show what there is."},
 	{tidemark.ErrMemberNotReady,
 		"The member is still catching up. Try again when `tidemark member list` shows little lag."},
 	{tidemark.ErrStale, "Raise --max-staleness, or ask other nodes with --endpoints."},
@@ -131,6 +137,14 @@ func NextStep(err error) string {
 	if _, standstill := errors.AsType[*raftnode.Standstill](err); standstill {
 		return "Start the node again. " +
 			"Send the file standstill.txt in its data directory to the developers: it has the stacks."
+	}
+	// Of a connection that failed, gRPC passes on nothing but a text.
+	switch text := err.Error(); {
+	case strings.Contains(text, "tls: "):
+		return "TLS failed. Check that the node has certificates, that --ca trusts them and that they name the host " +
+			"in --endpoints, and that --cert is valid."
+	case strings.Contains(text, "server preface"):
+		return "The node closed the connection. If it has certificates, connect with --ca."
 	}
 	for _, step := range nextSteps {
 		if errors.Is(err, step.err) {

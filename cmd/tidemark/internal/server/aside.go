@@ -25,8 +25,10 @@ import (
 func (s *server) standAside(kept *floors) (end func(), err error) {
 	node := asideNode{server: s, since: time.Now(), staleness: func() time.Duration { return raftnode.Never }}
 	options := rpc.Options{
-		Options: service.Options{NodeID: s.cfg.NodeID, OnCorrupt: s.fatal, Logger: s.logger.With("floor", "rpc")},
-		Disk:    remembered(withDiskTimeout(s.disk.usage)), StoreFormat: pebblestore.FormatVersion,
+		Options: service.Options{
+			NodeID: s.cfg.NodeID, Auth: s.guard.auth, OnCorrupt: s.fatal, Logger: s.logger.With("floor", "rpc"),
+		},
+		Disk: remembered(withDiskTimeout(s.disk.usage)), StoreFormat: pebblestore.FormatVersion, Warnings: s.warnings,
 	}
 	if kept != nil {
 		node.store = kept.store

@@ -29,6 +29,8 @@ type Config struct {
 	InitialCluster map[string]string
 	// Join has client addresses of members that add this node to their cluster.
 	Join []string
+	// Security decides who gets in.
+	Security Security
 	// LogStore is wal or boltdb. It cannot change once the data directory exists.
 	LogStore string
 	// SnapshotInterval is the shortest time between two snapshots.
@@ -86,6 +88,7 @@ func DefaultConfig() Config {
 		RaftListen: "127.0.0.1:7401",
 		HTTPListen: "127.0.0.1:7402",
 		LogStore:   string(raft.LogStore),
+		Security:   defaultSecurity(),
 		// See package raftnode for the reasons.
 		SnapshotInterval: raft.SnapshotInterval,
 		TrailingTime:     raft.TrailingTime,
@@ -169,10 +172,15 @@ func (c *Config) check() error {
 	return c.checkPorts()
 }
 
+// ports returns the flag and the address of each listener.
+func (c *Config) ports() [][2]string {
+	return [][2]string{{"--listen", c.Listen}, {"--raft-listen", c.RaftListen}, {"--http-listen", c.HTTPListen}}
+}
+
 // checkPorts rejects two listeners of this process at one address. The system would blame another
 // process.
 func (c *Config) checkPorts() error {
-	ports := [][2]string{{"--listen", c.Listen}, {"--raft-listen", c.RaftListen}, {"--http-listen", c.HTTPListen}}
+	ports := c.ports()
 	for i, port := range ports {
 		for _, other := range ports[:i] {
 			if overlap(other[1], port[1]) {

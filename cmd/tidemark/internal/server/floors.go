@@ -71,6 +71,7 @@ func (s *server) open() (f *floors, err error) {
 	if f.store, err = pebblestore.Open(storeDir(s.cfg.DataDir), options); err != nil {
 		return f, err
 	}
+	s.guard.store.Store(f.store)
 	f.tails = service.NewTails()
 	f.machine = fsm.New(f.store,
 		fsm.Options{Logger: s.logger.With("floor", "fsm"), Fatal: s.fatal, Changed: f.tails.Changed})
@@ -82,6 +83,7 @@ func (s *server) open() (f *floors, err error) {
 	if f.node, err = raftnode.Open(s.nodeConfig(f)); err != nil {
 		return f, err
 	}
+	s.guard.node.Store(f.node)
 	keeper := housekeeping.New(s.housekeepingOptions(f))
 	if f.api, err = rpc.New(s.apiOptions(f, keeper)); err != nil {
 		return f, err
@@ -102,7 +104,7 @@ func (s *server) nodeConfig(f *floors) raftnode.Config {
 	cfg.RaftListen, cfg.RaftAdvertise = s.cfg.RaftListen, s.cfg.RaftAdvertise
 	cfg.ClientAddress, cfg.HTTPAddress, cfg.Version = s.cfg.Advertise, s.cfg.HTTPListen, s.cfg.Version
 	cfg.InitialCluster, cfg.AwaitJoinOnly = s.cfg.InitialCluster, len(s.cfg.Join) > 0
-	cfg.Directory = f.directory
+	cfg.Directory, cfg.TLS = f.directory, s.peerTLS()
 	cfg.LogStore, cfg.LogSegmentBytes = logstore.Kind(s.cfg.LogStore), int(s.cfg.LogSegmentBytes)
 	cfg.SnapshotInterval = s.cfg.SnapshotInterval
 	cfg.TrailingTime, cfg.TrailingBytes = s.cfg.TrailingTime, s.cfg.TrailingBytes
@@ -141,6 +143,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 		Options: service.Options{
 			NodeID:       s.cfg.NodeID,
 			Node:         f.node,
+			Auth:         s.guard.auth,
 			Full:         s.refusesGrowth,
 			Store:        f.store,
 			OnCorrupt:    s.fatal,
@@ -154,6 +157,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 		HandOver:    s.handOver(f),
 		Disk:        remembered(withDiskTimeout(s.disk.usage)),
 		StoreFormat: pebblestore.FormatVersion,
+		Warnings:    s.warnings,
 	}
 }
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -11,52 +12,47 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"tidemark/internal/authn"
 )
 
 // httpPort is the port for operators. It is open as long as the process runs, even while the node
 // waits for disk space.
 type httpPort struct {
-	server   *http.Server
-	listener net.Listener
-	done     chan error
+	server *http.Server
+	done   chan error
 }
 
-// openHTTP listens, and serves in the background. ready returns why the node cannot serve, or nil
-// and remarks about other members. metrics returns the current metrics.
-func openHTTP(
-	address string, ready func() (remarks []string, err error), metrics func() prometheus.Gatherer, logger *slog.Logger,
-) (*httpPort, error) {
-	listener, err := net.Listen("tcp", address)
+// These bound what one request may take of the HTTP port. No request has a body.
+const (
+	maxHTTPHeaderBytes = 2 * authn.MaxTokenBytes
+	maxHTTPBodyBytes   = 1 << 10
+	httpReadTimeout    = 10 * time.Second
+	// Package pprof adds the duration of a profile to httpWriteTimeout.
+	httpWriteTimeout = time.Minute
+	httpIdleTimeout  = 2 * time.Minute
+)
+
+const httpsOnly = "HTTP/1.1 400 Bad Request\r\nContent-Length: 33\r\nConnection: close\r\n\r\n" +
+	"This port speaks TLS: use https.\n"
+
+// openHTTP listens, and serves in the background.
+func (s *server) openHTTP() (*httpPort, error) {
+	listener, err := net.Listen("tcp", s.cfg.HTTPListen)
 	if err != nil {
-		return nil, fmt.Errorf("--http-listen %s: %w", address, err)
+		return nil, fmt.Errorf("--http-listen %s: %w", s.cfg.HTTPListen, err)
 	}
-	listener = limitConnections(listener, shareOf(openFiles(), 8, maxHTTPConnections), logger)
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		remarks, err := ready()
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-			return
-		}
-		fmt.Fprintln(w, strings.Join(append([]string{"ok"}, remarks...), "\n"))
-	})
-	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
-		options := promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}
-		promhttp.HandlerFor(metrics(), options).ServeHTTP(w, r)
-	})
-	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
-	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
-	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+	listener = limitConnections(listener, shareOf(openFiles(), 8, maxHTTPConnections), s.logger)
+	listener = s.secured(listener, "http/1.1", httpsOnly)
 	port := &httpPort{
-		// Profiles take as long as they are asked to, so writes have no timeout.
-		server:   &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute},
-		listener: listener,
-		done:     make(chan error, 1),
+		server: &http.Server{
+			Handler: http.MaxBytesHandler(s.httpRoutes(), maxHTTPBodyBytes), ConnContext: withConnection,
+			MaxHeaderBytes: maxHTTPHeaderBytes,
+			ReadTimeout:    httpReadTimeout, WriteTimeout: httpWriteTimeout, IdleTimeout: httpIdleTimeout,
+			ErrorLog: slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
+		},
+		done: make(chan error, 1),
 	}
 	go func() {
 		err := port.server.Serve(listener)
@@ -66,6 +62,52 @@ func openHTTP(
 		port.done <- err
 	}()
 	return port, nil
+}
+
+func (s *server) httpRoutes() *http.ServeMux {
+	mux, metrics := http.NewServeMux(), s.gatherer()
+	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
+	mux.HandleFunc("GET /readyz", s.serveReadiness)
+	mux.HandleFunc("GET /metrics", s.signedIn(func(w http.ResponseWriter, r *http.Request) {
+		options := promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}
+		promhttp.HandlerFor(metrics(), options).ServeHTTP(w, r)
+	}))
+	for path, handler := range map[string]http.HandlerFunc{
+		"pprof/": pprof.Index, "pprof/cmdline": pprof.Cmdline, "pprof/profile": pprof.Profile,
+		"pprof/symbol": pprof.Symbol, "pprof/trace": pprof.Trace,
+		"config": s.serveConfig,
+		"log":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, s.recent.String()) },
+	} {
+		mux.HandleFunc("GET /debug/"+path, s.adminOnly(handler))
+	}
+	return mux
+}
+
+// serveReadiness answers everybody, because probes have no credentials. Only those who have some learn why, and
+// about the other members.
+func (s *server) serveReadiness(w http.ResponseWriter, r *http.Request) {
+	remarks, err := s.readiness()
+	remarks = append(remarks, s.warnings()...)
+	if !s.isKnown(r) {
+		if remarks = nil; err != nil {
+			err = errors.New("not ready")
+		}
+	}
+	if err != nil {
+		http.Error(w, strings.Join(append([]string{err.Error()}, remarks...), "\n"), http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprintln(w, strings.Join(append([]string{"ok"}, remarks...), "\n"))
+}
+
+// serveConfig shows the settings. They name the files that hold secrets, and hold none themselves.
+func (s *server) serveConfig(w http.ResponseWriter, _ *http.Request) {
+	cfg := s.cfg
+	cfg.Security.Tokens.Keys, _, _ = strings.Cut(cfg.Security.Tokens.Keys, "?") // some issuers take a key there
+	w.Header().Set("Content-Type", "application/json")
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	_ = encoder.Encode(cfg) // fails only if the client is gone
 }
 
 // close finishes the calls in progress until ctx ends, and then cuts them off.

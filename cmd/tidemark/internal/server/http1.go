@@ -9,9 +9,11 @@ import (
 	"sync"
 )
 
-// forClients limits the connections of the client port, and answers clients that speak HTTP/1.
+// forClients limits and secures the connections of the client port, and answers clients that speak
+// HTTP/1.
 func (s *server) forClients(l net.Listener) net.Listener {
-	return http1Refuser{limitConnections(l, shareOf(openFiles(), 4, maxClientConnections), s.logger)}
+	l = limitConnections(l, shareOf(openFiles(), 4, maxClientConnections), s.logger)
+	return s.secured(http1Refuser{l}, "h2", "")
 }
 
 // http1Refuser tells a browser or curl what the port is for. gRPC would send HTTP/2 frames before

@@ -29,7 +29,7 @@ func (s *server) join(ctx context.Context, f *floors) {
 	if len(s.cfg.Join) == 0 {
 		return
 	}
-	c, err := client.New(s.cfg.Join, client.WithLogger(s.logger.With("floor", "join")))
+	c, err := client.New(s.cfg.Join, s.joinOptions()...)
 	if err != nil {
 		s.logger.Error("cannot join", "error", err)
 		return
@@ -85,6 +85,11 @@ func (s *server) joinStep(ctx context.Context, home *client.Cluster, f *floors) 
 	if err != nil {
 		return false, err
 	}
+	named := make(map[string]string, len(members))
+	for _, member := range members {
+		named[member.GetNodeId()] = member.GetRaftAddress()
+	}
+	s.guard.named.Store(&named)
 	if err := joinOnly(ctx, home, f); err != nil {
 		return false, err
 	}

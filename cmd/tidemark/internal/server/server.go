@@ -35,6 +35,8 @@ type server struct {
 	logger, base *slog.Logger
 	disk         *disk
 	clock        func() time.Time
+	guard        guard
+	recent       *recentLog
 
 	mu sync.Mutex
 	// floors is nil while the node does not serve. reason then says why.
@@ -56,7 +58,13 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	if err := cfg.check(); err != nil {
 		return err
 	}
+	if err := cfg.checkSecurity(); err != nil {
+		return err
+	}
+	recent := new(recentLog)
+	logger = slog.New(slog.NewMultiHandler(slog.NewTextHandler(recent, nil), logger.Handler()))
 	s := &server{
+		recent: recent,
 		cfg:    cfg,
 		logger: logger.With("node_id", cfg.NodeID),
 		base:   logger,
@@ -67,7 +75,12 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	if s.clock, err = openClock(cfg.ClockOffsetFile, s.logger); err != nil {
 		return err
 	}
-	port, err := openHTTP(cfg.HTTPListen, s.readiness, s.gatherer(), s.logger)
+	closeGuard, err := s.openGuard()
+	if err != nil {
+		return err
+	}
+	defer closeGuard()
+	port, err := s.openHTTP()
 	if err != nil {
 		return err
 	}
@@ -261,6 +274,7 @@ func (s *server) gatherer() func() prometheus.Gatherer {
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
 	guardedRegisterer{process}.MustRegister(&diskCollector{s.disk})
+	process.MustRegister(guardCollector{s})
 	return func() prometheus.Gatherer {
 		s.mu.Lock()
 		defer s.mu.Unlock()

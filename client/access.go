@@ -1,0 +1,169 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Access has the operations on grants, roles and API keys. All but WhoAmI and Can need the verb admin.
+//
+// A change is repeated only after an attempt that certainly changed nothing, because a late one could undo
+// what came after it. After any other failed attempt the error wraps [tidemark.ErrOutcomeUnknown], and
+// [Access.Records] shows whether it took effect. A change that would lock the last admin out fails with
+// [tidemark.ErrLastAdmin].
+type Access struct{ c *Client }
+
+// Access returns the operations on who may do what.
+func (c *Client) Access() *Access { return &Access{c} }
+
+// AccessChanged is the outcome of a change of access.
+type AccessChanged struct {
+	// Unconfirmed are the ids of the members that are down, cut off or behind. Each goes by its old rules
+	// until it has caught up. On all others the change is in force.
+	Unconfirmed []string
+	// Key is the new API key, of CreateKey and RotateKey. Nobody can show it again. It is also set if the
+	// outcome is unknown.
+	Key string
+}
+
+// Grant adds the verbs of g to the grant with the same subject, scope and effect.
+func (a *Access) Grant(ctx context.Context, g tidemark.Grant) (AccessChanged, error) {
+	if err := g.Validate(); err != nil {
+		return AccessChanged{}, err
+	}
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_Grant{Grant: grantMessage(&g)}})
+}
+
+// Revoke undoes Grant. Its error wraps [tidemark.ErrAccessRecordNotFound] unless that grant has all the verbs.
+func (a *Access) Revoke(ctx context.Context, g tidemark.Grant) (AccessChanged, error) {
+	if err := g.Validate(); err != nil {
+		return AccessChanged{}, err
+	}
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_Revoke{Revoke: grantMessage(&g)}})
+}
+
+func grantMessage(g *tidemark.Grant) *pb.Grant {
+	return &pb.Grant{Subject: string(g.Subject), Verbs: g.Verbs.Names(), Scope: g.Scope, Exact: g.Exact, Deny: g.Deny}
+}
+
+// AssignRole gives a principal the grants of a role.
+func (a *Access) AssignRole(ctx context.Context, p tidemark.Principal, role tidemark.Role) (AccessChanged, error) {
+	assignment := &pb.RoleAssignment{Principal: string(p), Role: string(role)}
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_AssignRole{AssignRole: assignment}})
+}
+
+// UnassignRole undoes AssignRole. Its error wraps [tidemark.ErrAccessRecordNotFound] if there is nothing to undo.
+func (a *Access) UnassignRole(ctx context.Context, p tidemark.Principal, role tidemark.Role) (AccessChanged, error) {
+	assignment := &pb.RoleAssignment{Principal: string(p), Role: string(role)}
+	change := &pb.ChangeAccessRequest_UnassignRole{UnassignRole: assignment}
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: change})
+}
+
+// CreateKey makes an API key for a principal, which is valid for lifetime, or for ever if that is 0. The key
+// is made in this process, and the cluster gets only its hash. The error wraps [tidemark.ErrKeyExists] if
+// the name is taken.
+func (a *Access) CreateKey(
+	ctx context.Context, name string, p tidemark.Principal, lifetime time.Duration,
+) (AccessChanged, error) {
+	return a.changeSecret(ctx, func(hash []byte) *pb.ChangeAccessRequest {
+		key := &pb.CreateKey{Name: name, Principal: string(p), Hash: hash, Lifetime: optionalDuration(lifetime)}
+		return &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_CreateKey{CreateKey: key}}
+	})
+}
+
+// RotateKey gives a key a new secret, as CreateKey does. The old one works for overlap. One that is older
+// still stops working at once.
+func (a *Access) RotateKey(ctx context.Context, name string, lifetime, overlap time.Duration) (AccessChanged, error) {
+	return a.changeSecret(ctx, func(hash []byte) *pb.ChangeAccessRequest {
+		key := &pb.RotateKey{
+			Name: name, Hash: hash, Lifetime: optionalDuration(lifetime), Overlap: optionalDuration(overlap),
+		}
+		return &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_RotateKey{RotateKey: key}}
+	})
+}
+
+// RevokeKey removes a key. Streams that use it end.
+func (a *Access) RevokeKey(ctx context.Context, name string) (AccessChanged, error) {
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: &pb.ChangeAccessRequest_RevokeKey{RevokeKey: name}})
+}
+
+// RevokePrincipal refuses all certificates, keys and tokens that were issued to a principal so far, and ends
+// their streams. Its grants stay, and so do credentials that it gets later.
+func (a *Access) RevokePrincipal(ctx context.Context, p tidemark.Principal) (AccessChanged, error) {
+	change := &pb.ChangeAccessRequest_RevokePrincipal{RevokePrincipal: string(p)}
+	return a.change(ctx, &pb.ChangeAccessRequest{Change: change})
+}
+
+func (a *Access) changeSecret(
+	ctx context.Context, request func(hash []byte) *pb.ChangeAccessRequest,
+) (AccessChanged, error) {
+	key := tidemark.NewAPIKey()
+	hash := tidemark.HashAPIKey(key)
+	changed, err := a.change(ctx, request(hash[:]))
+	if err == nil || errors.Is(err, tidemark.ErrOutcomeUnknown) {
+		changed.Key = key
+	}
+	return changed, err
+}
+
+func (a *Access) change(ctx context.Context, request *pb.ChangeAccessRequest) (AccessChanged, error) {
+	reply, err := do(ctx, a.c, call{name: "ChangeAccess", write: true},
+		func(ctx context.Context, node *endpoint) (*pb.ChangeAccessResponse, error) {
+			return node.access.ChangeAccess(ctx, request)
+		})
+	return AccessChanged{Unconfirmed: reply.GetUnconfirmedMembers()}, err
+}
+
+// Records yields the records of a kind, as messages of the generated API. If owner is not empty, it yields only
+// the grants of that subject, the key with that name, or the records of that principal. An error ends the
+// sequence.
+func (a *Access) Records(ctx context.Context, kind pb.AccessKind, owner string) iter.Seq2[*pb.AccessRecord, error] {
+	return func(yield func(*pb.AccessRecord, error) bool) {
+		request := &pb.ListAccessRequest{Kind: kind, Owner: owner, PageSize: tidemark.MaxListItems}
+		for {
+			reply, err := do(ctx, a.c, call{name: "ListAccess"},
+				func(ctx context.Context, node *endpoint) (*pb.ListAccessResponse, error) {
+					return node.access.ListAccess(ctx, request)
+				})
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for _, record := range reply.GetRecords() {
+				if !yield(record, nil) {
+					return
+				}
+			}
+			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
+				return
+			}
+		}
+	}
+}
+
+// WhoAmI returns who the cluster takes this client for.
+func (a *Access) WhoAmI(ctx context.Context) (*pb.WhoAmIResponse, error) {
+	return do(ctx, a.c, call{name: "WhoAmI"}, func(ctx context.Context, node *endpoint) (*pb.WhoAmIResponse, error) {
+		return node.access.WhoAmI(ctx, &pb.WhoAmIRequest{})
+	})
+}
+
+// Can returns the verbs that a principal has on a timeline. An empty principal is this client's own, and only
+// an admin may ask about another one. An empty timeline stands for the whole cluster.
+func (a *Access) Can(ctx context.Context, p tidemark.Principal, id tidemark.TimelineID) (tidemark.Verbs, error) {
+	request := &pb.CanRequest{Principal: string(p), Timeline: string(id)}
+	reply, err := do(ctx, a.c, call{name: "Can"}, func(ctx context.Context, node *endpoint) (*pb.CanResponse, error) {
+		return node.access.Can(ctx, request)
+	})
+	var verbs tidemark.Verbs
+	for _, name := range reply.GetVerbs() {
+		verb, _ := tidemark.ParseVerbs("verbs", []string{name}) // 0 for a verb of a newer version
+		verbs |= verb
+	}
+	return verbs, err
+}

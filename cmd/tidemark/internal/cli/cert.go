@@ -1,0 +1,144 @@
+package cli
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/pki"
+)
+
+const year = 365 * 24 * time.Hour
+
+func (a *app) certCommand() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "cert",
+		Short: "Make certificates for a cluster",
+		Long: `Make an authority, and certificates for nodes and clients, if you have no other source of them.
+These commands work on files, and need no cluster. Keep ca.key away from the nodes: with it, anybody
+can become a node or an admin.`,
+		Example: `  tidemark cert ca --cluster chat
+  tidemark cert node n1 --host 10.0.0.1 --host n1.example.com
+  tidemark cert client admin`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.PersistentFlags().StringVar(&dir, "dir", "certs", "`directory` of the authority, and of what it issues")
+	cmd.AddCommand(a.certCACommand(&dir), a.certNodeCommand(&dir), a.certClientCommand(&dir), a.certRevokeCommand(&dir))
+	return cmd
+}
+
+func (a *app) certCACommand(dir *string) *cobra.Command {
+	var cluster string
+	var lifetime time.Duration
+	cmd := &cobra.Command{
+		Use: "ca", Short: "Make an authority", Args: cobra.NoArgs,
+		Long: "Write ca.crt, ca.key and the revocation list ca.crl. An authority that exists is never replaced.",
+		RunE: func(*cobra.Command, []string) error {
+			if cluster == "" {
+				return exit.Usagef("--cluster must be given: a name for the cluster in its certificates, such as chat")
+			}
+			authority, err := pki.NewAuthority(*dir, cluster, lifetime)
+			if err != nil {
+				return err
+			}
+			return a.printIssued(authority.Files())
+		},
+	}
+	cmd.Flags().StringVar(&cluster, "cluster", "",
+		"`name` of the cluster; it stays the same when the authority changes")
+	cmd.Flags().DurationVar(&lifetime, "lifetime", 10*year, "how long the authority is valid")
+	return cmd
+}
+
+func (a *app) certNodeCommand(dir *string) *cobra.Command {
+	var hosts []string
+	cmd := a.issueCommand(dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+		if len(hosts) == 0 {
+			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which clients reach the node")
+		}
+		return ca.IssueNode(name, hosts, lifetime)
+	})
+	cmd.Use, cmd.Short = "node NODE-ID", "Issue the certificate of a node"
+	cmd.Long = "Write node-NODE-ID.crt and .key, in place of older ones. A running node reads them by itself."
+	cmd.Flags().StringArrayVar(&hosts, "host", nil,
+		"DNS `name` or IP address by which clients reach the node; may be repeated")
+	return cmd
+}
+
+func (a *app) certClientCommand(dir *string) *cobra.Command {
+	cmd := a.issueCommand(dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+		return ca.IssueClient(tidemark.Principal(name), lifetime)
+	})
+	cmd.Use, cmd.Short = "client PRINCIPAL", "Issue the certificate of a principal"
+	cmd.Long = `Write client-PRINCIPAL.crt and .key, in place of older ones. The principal may do what its grants
+allow. In a cluster without an admin, the certificate of "admin" is that of the first one.`
+	return cmd
+}
+
+func (a *app) issueCommand(
+	dir *string, issue func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error),
+) *cobra.Command {
+	var lifetime time.Duration
+	cmd := &cobra.Command{
+		Args: cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			authority, err := pki.OpenAuthority(*dir)
+			if err != nil {
+				return err
+			}
+			files, err := issue(authority, args[0], lifetime)
+			if err != nil {
+				return err
+			}
+			return a.printIssued(files)
+		},
+	}
+	cmd.Flags().DurationVar(&lifetime, "lifetime", year, "how long the certificate is valid")
+	return cmd
+}
+
+func (a *app) printIssued(files pki.Files) error {
+	issued, err := pki.ReadCertificates(files.Cert)
+	if err != nil {
+		return err
+	}
+	document := struct {
+		Name    string    `json:"name"`
+		Cert    string    `json:"cert"`
+		Key     string    `json:"key"`
+		Expires time.Time `json:"expires"`
+	}{issued[0].URIs[0].String(), files.Cert, files.Key, issued[0].NotAfter}
+	return a.printOne(document, func(t *table) {
+		t.row("NAME", "CERTIFICATE", "KEY", "EXPIRES")
+		t.row(document.Name, document.Cert, document.Key, document.Expires)
+	})
+}
+
+func (a *app) certRevokeCommand(dir *string) *cobra.Command {
+	return &cobra.Command{
+		Use: "revoke FILE", Short: "Add a certificate to the revocation list", Args: cobra.ExactArgs(1),
+		Long: `Add the certificate in FILE to ca.crl. Then copy ca.crl to the --tls-crl of every node. The nodes
+close the connections of that certificate, and refuse new ones.`,
+		RunE: func(_ *cobra.Command, args []string) error {
+			authority, err := pki.OpenAuthority(*dir)
+			if err != nil {
+				return err
+			}
+			certificates, err := pki.ReadCertificates(args[0])
+			if err != nil {
+				return err
+			}
+			if err := authority.Revoke(certificates[0]); err != nil {
+				return err
+			}
+			list := authority.Files().CRL
+			return a.printOne(map[string]string{"crl": list}, func(t *table) {
+				t.row("Copy " + list + " to every node.")
+			})
+		},
+	}
+}

@@ -1,0 +1,296 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/rpc/tidemarkv1"
+)
+
+const grantHelp = `SUBJECT is a principal, or role:NAME. Every principal has the role everyone.
+
+VERBS are separated by commas. On timelines: read, tail, append, append-as, ack, ack-any, revise, trim,
+delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit, member, admin.
+
+SCOPE is a prefix of timeline ids. It matches whole parts only: inbox/al matches inbox/al and inbox/al/x,
+but not inbox/alice. The part {sub} stands for the caller.`
+
+// grantFlags are the flags of grant and revoke.
+type grantFlags struct{ exact, deny, everywhere bool }
+
+func (f *grantFlags) register(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.exact, "exact", false, "SCOPE is one timeline, and nothing below it")
+	cmd.Flags().BoolVar(&f.deny, "deny", false, "the grant denies; it wins over all that allow")
+	cmd.Flags().BoolVar(&f.everywhere, "everywhere", false, "all timelines, in place of a SCOPE")
+}
+
+// parse returns the grant of SUBJECT VERBS [SCOPE]. A scope that a shell has dropped must not grant everything.
+func (f *grantFlags) parse(args []string) (g tidemark.Grant, err error) {
+	g = tidemark.Grant{Subject: tidemark.Subject(args[0]), Exact: f.exact, Deny: f.deny}
+	if len(args) < 2 {
+		return g, exit.Usagef("VERBS must be given")
+	}
+	if len(args) > 2 {
+		g.Scope = args[2]
+	}
+	if g.Verbs, err = tidemark.ParseVerbs("VERBS", strings.Split(args[1], ",")); err == nil {
+		err = g.Validate()
+	}
+	switch {
+	case err != nil:
+		return g, &exit.UsageError{Err: err}
+	case g.Scope != "" && f.everywhere:
+		return g, exit.Usagef("--everywhere goes without a SCOPE")
+	case g.Scope == "" && !f.everywhere && g.Verbs&^tidemark.ClusterVerbs != 0:
+		return g, exit.Usagef("a SCOPE or --everywhere must be given")
+	}
+	return g, nil
+}
+
+func (a *app) grantCommand() *cobra.Command {
+	var flags grantFlags
+	cmd := &cobra.Command{
+		Use: "grant SUBJECT VERBS [SCOPE]", Short: "Allow or deny verbs to a principal or a role",
+		Long: "Add verbs to a grant. Everything is denied unless a grant allows it.\n\n" + grantHelp,
+		Example: `  tidemark grant role:everyone read,tail,ack 'inbox/{sub}'
+  tidemark grant alice read,append conv/
+  tidemark grant alice read conv/board --deny
+  tidemark grant carol admin`,
+		Args: cobra.RangeArgs(2, 3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			g, err := flags.parse(args)
+			if err != nil {
+				return err
+			}
+			return a.changeAccess(cmd, "granted: "+g.String(),
+				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) { return c.Grant(ctx, g) })
+		},
+	}
+	flags.register(cmd)
+	return cmd
+}
+
+func (a *app) revokeCommand() *cobra.Command {
+	var flags grantFlags
+	var credentials bool
+	cmd := &cobra.Command{
+		Use: "revoke SUBJECT [VERBS] [SCOPE]", Short: "Take verbs, or all credentials, from a principal",
+		Long: `Remove verbs from a grant: name it as you did for "tidemark grant". With --credentials, refuse all
+certificates, keys and tokens that a principal has now. Both reach open streams.
+
+` + grantHelp,
+		Example: "  tidemark revoke alice append conv/\n  tidemark revoke alice --credentials",
+		Args:    cobra.RangeArgs(1, 3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if credentials && (len(args) > 1 || flags != grantFlags{}) {
+				return exit.Usagef("--credentials goes with a principal alone")
+			}
+			if credentials {
+				return a.changeAccess(cmd, "revoked: all credentials of "+args[0],
+					func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
+						return c.RevokePrincipal(ctx, tidemark.Principal(args[0]))
+					})
+			}
+			g, err := flags.parse(args)
+			if err != nil {
+				return err
+			}
+			return a.changeAccess(cmd, "revoked: "+g.String(),
+				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) { return c.Revoke(ctx, g) })
+		},
+	}
+	flags.register(cmd)
+	cmd.Flags().BoolVar(&credentials, "credentials", false, "refuse all credentials that the principal has now")
+	return cmd
+}
+
+// changeAccess makes one change, and says that it is done. Of a new key it prints the key alone, so that a shell
+// can write it into a file.
+func (a *app) changeAccess(
+	cmd *cobra.Command, done string, change func(context.Context, *client.Access) (client.AccessChanged, error),
+) error {
+	return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		changed, err := change(ctx, c.Access())
+		if err != nil && changed.Key == "" {
+			return err
+		}
+		if len(changed.Unconfirmed) > 0 {
+			fmt.Fprintf(a.Err, "not confirmed by %s: a node goes by its old rules until it has caught up\n",
+				strings.Join(changed.Unconfirmed, ", "))
+		}
+		document := struct {
+			Key         string   `json:"key,omitempty"`
+			Unconfirmed []string `json:"unconfirmed_members,omitempty"`
+		}{changed.Key, changed.Unconfirmed}
+		return cmp.Or(err, a.printOne(document, func(t *table) { t.row(cmp.Or(changed.Key, done)) }))
+	})
+}
+
+func (a *app) grantsCommand() *cobra.Command {
+	var revoked bool
+	cmd := &cobra.Command{
+		Use: "grants [SUBJECT]", Short: "List grants", Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if revoked {
+				return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_REVOCATIONS, args, "PRINCIPAL", "NOT BEFORE")
+			}
+			return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_GRANTS, args, "SUBJECT", "EFFECT", "VERBS",
+				"SCOPE")
+		},
+	}
+	cmd.Flags().BoolVar(&revoked, "revoked", false, "list the principals whose credentials were revoked instead")
+	return cmd
+}
+
+// listAccess prints the records of a kind: all, or those of the owner in args.
+func (a *app) listAccess(cmd *cobra.Command, kind tidemarkv1.AccessKind, args []string, heads ...any) error {
+	return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		documents, rows := []json.RawMessage{}, [][]any{heads}
+		for record, err := range c.Access().Records(ctx, kind, strings.Join(args, "")) {
+			if err != nil {
+				return err
+			}
+			message, row := accessRow(record)
+			document, err := jsonOf(message)
+			if err != nil {
+				return err
+			}
+			documents, rows = append(documents, document), append(rows, row)
+		}
+		return printList(a, documents, documents, func(t *table) {
+			for _, row := range rows {
+				t.row(row...)
+			}
+		})
+	})
+}
+
+func accessRow(r *tidemarkv1.AccessRecord) (proto.Message, []any) {
+	if g := r.GetGrant(); g != nil {
+		effect, scope := "allow", cmp.Or(g.GetScope(), "(everywhere)")
+		if g.GetDeny() {
+			effect = "deny"
+		}
+		if g.GetExact() {
+			scope += " (exact)"
+		}
+		return g, []any{g.GetSubject(), effect, strings.Join(g.GetVerbs(), ","), scope}
+	}
+	if k := r.GetKey(); k != nil {
+		return k, []any{
+			k.GetName(), k.GetPrincipal(), optionalTime(k.GetIssuedAt()), optionalTime(k.GetExpiresAt()),
+			optionalTime(k.GetPreviousExpiresAt()),
+		}
+	}
+	if assigned := r.GetRoleAssignment(); assigned != nil {
+		return assigned, []any{assigned.GetPrincipal(), assigned.GetRole()}
+	}
+	return r.GetRevocation(), []any{r.GetRevocation().GetPrincipal(), optionalTime(r.GetRevocation().GetNotBefore())}
+}
+
+// optionalTime returns the zero time for one that is missing, which a table shows as a dash.
+func optionalTime(t *timestamppb.Timestamp) time.Time {
+	if t == nil {
+		return time.Time{}
+	}
+	return t.AsTime()
+}
+
+func (a *app) roleCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "role", Short: "Assign roles to principals", Args: cobra.NoArgs,
+		Long: `A principal has the grants of its roles. A role exists by being named: grant to role:NAME.`,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	type change func(*client.Access, context.Context, tidemark.Principal, tidemark.Role) (client.AccessChanged, error)
+	run := func(done string, do change) func(*cobra.Command, []string) error {
+		return func(cmd *cobra.Command, args []string) error {
+			return a.changeAccess(cmd, fmt.Sprintf(done, args[0], args[1]),
+				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
+					return do(c, ctx, tidemark.Principal(args[0]), tidemark.Role(args[1]))
+				})
+		}
+	}
+	cmd.AddCommand(
+		&cobra.Command{
+			Use: "assign PRINCIPAL ROLE", Short: "Give a principal a role", Args: cobra.ExactArgs(2),
+			RunE: run("%s has the role %s", (*client.Access).AssignRole),
+		},
+		&cobra.Command{
+			Use: "unassign PRINCIPAL ROLE", Short: "Take a role from a principal", Args: cobra.ExactArgs(2),
+			RunE: run("%s no longer has the role %s", (*client.Access).UnassignRole),
+		},
+		&cobra.Command{
+			Use: "list [PRINCIPAL]", Short: "List who has which role", Args: cobra.MaximumNArgs(1),
+			RunE: func(cmd *cobra.Command, args []string) error {
+				return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_ROLE_ASSIGNMENTS, args, "PRINCIPAL", "ROLE")
+			},
+		},
+	)
+	return cmd
+}
+
+func (a *app) whoAmICommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "whoami", Short: "Show who the cluster takes you for", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				me, err := c.Access().WhoAmI(ctx)
+				if err != nil {
+					return err
+				}
+				verbs := strings.Join(me.GetVerbs(), ",")
+				if len(me.GetVerbs()) == len(tidemark.AllVerbs.Names()) {
+					verbs = "all"
+				}
+				return a.printMessage(me, func(t *table) {
+					t.row("PRINCIPAL", "SIGNED IN BY", "EXPIRES", "ROLES", "VERBS EVERYWHERE")
+					t.row(me.GetPrincipal(), strings.TrimSpace(me.GetMethod()+" "+me.GetKey()),
+						optionalTime(me.GetExpiresAt()),
+						cmp.Or(strings.Join(me.GetRoles(), ","), "-"), cmp.Or(verbs, "-"))
+				})
+			})
+		},
+	}
+}
+
+func (a *app) canCommand() *cobra.Command {
+	var principal string
+	cmd := &cobra.Command{
+		Use: "can VERBS [TIMELINE]", Short: "Check whether the grants allow something", Args: cobra.RangeArgs(1, 2),
+		Long:    "Print yes, or print no and end with status 1. Without a TIMELINE, ask about the whole cluster.",
+		Example: "  tidemark can read inbox/alice\n  tidemark can append,ack conv/42 --principal bob",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			wanted, err := tidemark.ParseVerbs("VERBS", strings.Split(args[0], ","))
+			if err != nil {
+				return &exit.UsageError{Err: err}
+			}
+			timeline := tidemark.TimelineID(strings.Join(args[1:], ""))
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				verbs, err := c.Access().Can(ctx, tidemark.Principal(principal), timeline)
+				if err != nil {
+					return err
+				}
+				answer := "yes"
+				if !verbs.Has(wanted) {
+					answer, err = "no", fmt.Errorf("the grants do not allow %v", wanted&^verbs)
+				}
+				document := map[string]any{"allowed": err == nil, "verbs": append([]string{}, verbs.Names()...)}
+				return cmp.Or(a.printOne(document, func(t *table) { t.row(answer) }), err)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&principal, "principal", "", "ask about this principal's `name`; it needs the verb admin")
+	return cmd
+}

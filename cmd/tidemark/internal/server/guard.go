@@ -1,0 +1,217 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/access"
+	"tidemark/internal/authn"
+	"tidemark/internal/pki"
+	"tidemark/pebblestore"
+	"tidemark/raftnode"
+	"tidemark/raftnode/peer"
+)
+
+// guard is what decides who gets in, for the lifetime of the process. The zero value lets everybody in.
+type guard struct {
+	// certificates and auth are nil without TLS. tokens is nil unless the node takes JSON Web Tokens.
+	certificates *pki.Keeper
+	auth         *authn.Authenticator
+	tokens       *authn.Verifier
+
+	// store and node are the last ones that were open, so a node that waits for disk space still knows its
+	// callers.
+	store atomic.Pointer[pebblestore.Store]
+	node  atomic.Pointer[raftnode.Node]
+	// members are those that the node knows, and named those that it was told of before it knew any.
+	members atomic.Pointer[pki.Members]
+	named   atomic.Pointer[map[string]string]
+}
+
+// issuerKeysName is the file in the data directory with the last keys that the issuer of tokens published.
+const issuerKeysName = "issuer-keys"
+
+// openGuard reads the certificates and keys, and follows them until the returned function is called.
+func (s *server) openGuard() (end func(), err error) {
+	g, cfg := &s.guard, s.cfg.Security
+	if warning := s.insecurity(); warning != "" {
+		s.logger.Warn(warning)
+	}
+	if !cfg.hasTLS() {
+		return func() {}, nil
+	}
+	g.named.Store(&s.cfg.InitialCluster)
+	g.certificates, err = pki.Open(pki.Options{
+		Files: cfg.TLS, NodeID: s.cfg.NodeID, Members: g.memberAddresses, Logger: s.logger,
+	})
+	if err == nil && cfg.takesTokens() {
+		cfg.Tokens.Logger, cfg.Tokens.CacheFile = s.logger, filepath.Join(s.cfg.DataDir, issuerKeysName)
+		g.tokens, err = authn.NewVerifier(cfg.Tokens)
+	}
+	if err != nil {
+		return nil, &exit.UsageError{Err: err}
+	}
+	g.auth = authn.New(authn.Options{
+		Rules: g.rules, Current: g.current, Tokens: g.tokens, FirstAdmin: tidemark.Principal(cfg.FirstAdmin),
+		AllowAnonymous: cfg.AllowAnonymous || cfg.Rollout != "",
+	})
+	ctx, stop := context.WithCancel(context.Background())
+	var watchers sync.WaitGroup
+	watchers.Go(func() { g.certificates.Watch(ctx) })
+	if g.tokens != nil {
+		watchers.Go(func() { g.tokens.Watch(ctx) })
+	}
+	return func() { stop(); watchers.Wait() }, nil
+}
+
+func (g *guard) rules() *access.Rules {
+	if store := g.store.Load(); store != nil {
+		return store.Access()
+	}
+	return nil
+}
+
+// maxRulesAge is longer than an election takes, so that one does not turn refusals into retries.
+const maxRulesAge = 3 * time.Second
+
+func (g *guard) current() bool {
+	node := g.node.Load()
+	return node != nil && node.Staleness() < maxRulesAge
+}
+
+func (g *guard) memberAddresses() map[string]string {
+	if members := g.members.Load(); members != nil {
+		if known := (*members)(); len(known) > 0 {
+			return known
+		}
+	}
+	return maps.Clone(*g.named.Load())
+}
+
+func (g *guard) refusedHandshake(from net.Addr, err error) {
+	g.auth.Refusals.Add(authn.BadHandshake, from.String(), err)
+}
+
+// peerTLS returns raftnode.Config.TLS.
+func (s *server) peerTLS() func(func() map[string]string) peer.TLS {
+	if s.guard.certificates == nil {
+		return nil
+	}
+	return func(members func() map[string]string) peer.TLS {
+		s.guard.members.Store((*pki.Members)(&members))
+		rollout := s.cfg.Security.Rollout
+		return s.guard.certificates.Peers(rollout != "", rollout == RolloutAccept, s.guard.refusedHandshake)
+	}
+}
+
+// secured returns a listener that speaks TLS, if the node has certificates.
+func (s *server) secured(l net.Listener, protocol, plaintextAnswer string) net.Listener {
+	if s.guard.certificates == nil {
+		return l
+	}
+	return s.guard.certificates.Acceptor(pki.Port{
+		Protocols: []string{protocol}, Plaintext: s.cfg.Security.Rollout != "", PlaintextAnswer: plaintextAnswer,
+		Refused: s.guard.refusedHandshake,
+	}).Listener(l)
+}
+
+// joinOptions are how the node signs in to ask for its membership.
+func (s *server) joinOptions() []client.Option {
+	options := []client.Option{client.WithLogger(s.logger.With("floor", "join"))}
+	if s.guard.certificates != nil && s.cfg.Security.Rollout != RolloutAccept {
+		options = append(options, client.WithTLS(s.guard.certificates.ClientConfig()))
+	}
+	return options
+}
+
+// insecurity returns the warning of a node that lets anybody in and was told to, or "". A node without
+// certificates on loopback is how development goes, and needs none.
+func (s *server) insecurity() string {
+	cfg := &s.cfg.Security
+	if why := cfg.openness(); why != "" && (cfg.Insecure || cfg.hasTLS()) {
+		return "insecure: " + why + "; anybody who reaches a port can read and delete everything"
+	}
+	return ""
+}
+
+// expiryWarning is how long before its certificate expires a node says so.
+const expiryWarning = 14 * 24 * time.Hour
+
+// warnings returns what is wrong with the security of the node.
+func (s *server) warnings() (warnings []string) {
+	if warning := s.insecurity(); warning != "" {
+		warnings = append(warnings, warning)
+	}
+	g := &s.guard
+	if g.certificates == nil {
+		return warnings
+	}
+	if err := g.certificates.Broken(); err != nil {
+		warnings = append(warnings,
+			fmt.Sprintf("the new TLS files are not usable; the old ones stay in force: %v", err))
+	}
+	if expires := g.certificates.Expires(); time.Until(expires) < expiryWarning {
+		warnings = append(warnings, "the certificate expires at "+expires.UTC().Format(time.RFC3339))
+	}
+	if g.tokens != nil && g.tokens.Broken() != nil {
+		warnings = append(warnings, "cannot read the keys for tokens; the last ones stay in force")
+	}
+	return warnings
+}
+
+// guardCollector exports the state of a node's security.
+type guardCollector struct{ *server }
+
+var (
+	insecureDesc = prometheus.NewDesc("tidemark_insecure",
+		"1 if the node was told to let callers without credentials in.", nil, nil)
+	expiryDesc = prometheus.NewDesc("tidemark_tls_expiry_timestamp_seconds",
+		"When the node's certificate, or one above it, expires.", nil, nil)
+	filesBrokenDesc = prometheus.NewDesc("tidemark_tls_files_broken",
+		"1 while the TLS files are not usable, and older ones are in force.", nil, nil)
+	keysBrokenDesc = prometheus.NewDesc("tidemark_auth_token_keys_broken",
+		"1 while the keys for tokens cannot be read, and older ones are in force.", nil, nil)
+	refusalsDesc = prometheus.NewDesc("tidemark_auth_refusals_total",
+		"Connections and calls that were refused for their credentials or grants, by reason.", []string{"reason"}, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (guardCollector) Describe(out chan<- *prometheus.Desc) {
+	for _, desc := range []*prometheus.Desc{insecureDesc, expiryDesc, filesBrokenDesc, keysBrokenDesc, refusalsDesc} {
+		out <- desc
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c guardCollector) Collect(out chan<- prometheus.Metric) {
+	flag := func(desc *prometheus.Desc, set bool) {
+		value := 0.0
+		if set {
+			value = 1
+		}
+		out <- prometheus.MustNewConstMetric(desc, gauge, value)
+	}
+	flag(insecureDesc, c.insecurity() != "")
+	g := &c.guard
+	if g.certificates == nil {
+		return
+	}
+	out <- prometheus.MustNewConstMetric(expiryDesc, gauge, float64(g.certificates.Expires().Unix()))
+	flag(filesBrokenDesc, g.certificates.Broken() != nil)
+	flag(keysBrokenDesc, g.tokens != nil && g.tokens.Broken() != nil)
+	tallies := g.auth.Refusals.Tallies()
+	for _, reason := range authn.Reasons {
+		out <- prometheus.MustNewConstMetric(refusalsDesc, counter, float64(tallies[reason].Count), string(reason))
+	}
+}

@@ -1,0 +1,206 @@
+package rpc
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/access"
+	"tidemark/internal/authn"
+	"tidemark/internal/cluster"
+	"tidemark/rpc/service"
+	"tidemark/rpc/tidemarkv1"
+)
+
+// ChangeAccess implements tidemarkv1.AccessServiceServer.
+func (s *Server) ChangeAccess(
+	ctx context.Context, req *tidemarkv1.ChangeAccessRequest,
+) (*tidemarkv1.ChangeAccessResponse, error) {
+	return write(ctx, s, req, parseAccessChange, (*service.Service).ChangeAccess, toChangeAccessResponse,
+		(*leaderConnection).ChangeAccess)
+}
+
+func parseAccessChange(req *tidemarkv1.ChangeAccessRequest) (c *tidemark.AccessChange, err error) {
+	c = &tidemark.AccessChange{}
+	switch change := req.GetChange().(type) {
+	case *tidemarkv1.ChangeAccessRequest_Grant:
+		c.Action = tidemark.GrantVerbs
+		c.Grant, err = parseGrant(change.Grant)
+	case *tidemarkv1.ChangeAccessRequest_Revoke:
+		c.Action = tidemark.RevokeVerbs
+		c.Grant, err = parseGrant(change.Revoke)
+	case *tidemarkv1.ChangeAccessRequest_AssignRole:
+		c.Action, c.Name = tidemark.AssignRole, change.AssignRole.GetRole()
+		c.Principal = tidemark.Principal(change.AssignRole.GetPrincipal())
+	case *tidemarkv1.ChangeAccessRequest_UnassignRole:
+		c.Action, c.Name = tidemark.UnassignRole, change.UnassignRole.GetRole()
+		c.Principal = tidemark.Principal(change.UnassignRole.GetPrincipal())
+	case *tidemarkv1.ChangeAccessRequest_CreateKey:
+		c.Action, c.Principal = tidemark.CreateKey, tidemark.Principal(change.CreateKey.GetPrincipal())
+		err = parseSecret(change.CreateKey, c)
+	case *tidemarkv1.ChangeAccessRequest_RotateKey:
+		c.Action = tidemark.RotateKey
+		if c.Overlap, err = parseDuration("overlap", change.RotateKey.GetOverlap()); err == nil {
+			err = parseSecret(change.RotateKey, c)
+		}
+	case *tidemarkv1.ChangeAccessRequest_RevokeKey:
+		c.Action, c.Name = tidemark.RevokeKey, change.RevokeKey
+	case *tidemarkv1.ChangeAccessRequest_RevokePrincipal:
+		c.Action, c.Principal = tidemark.RevokePrincipal, tidemark.Principal(change.RevokePrincipal)
+	}
+	return c, err
+}
+
+func parseGrant(given *tidemarkv1.Grant) (tidemark.Grant, error) {
+	verbs, err := tidemark.ParseVerbs("verbs", given.GetVerbs())
+	return tidemark.Grant{
+		Subject: tidemark.Subject(given.GetSubject()), Verbs: verbs, Scope: given.GetScope(), Exact: given.GetExact(),
+		Deny: given.GetDeny(),
+	}, err
+}
+
+// newSecret is a change that gives a key a secret.
+type newSecret interface {
+	GetName() string
+	GetHash() []byte
+	GetLifetime() *durationpb.Duration
+}
+
+func parseSecret(given newSecret, c *tidemark.AccessChange) (err error) {
+	if n := len(given.GetHash()); n != len(c.Hash) {
+		return tidemark.Invalid("hash", "has %d bytes; a SHA-256 has %d", n, len(c.Hash))
+	}
+	c.Name, c.Hash = given.GetName(), tidemark.KeyHash(given.GetHash())
+	c.Lifetime, err = parseDuration("lifetime", given.GetLifetime())
+	return err
+}
+
+func toChangeAccessResponse(changed service.AccessChanged) *tidemarkv1.ChangeAccessResponse {
+	return &tidemarkv1.ChangeAccessResponse{UnconfirmedMembers: changed.Unconfirmed, Position: changed.Position.Token()}
+}
+
+// ListAccess implements tidemarkv1.AccessServiceServer.
+func (s *Server) ListAccess(
+	ctx context.Context, req *tidemarkv1.ListAccessRequest,
+) (*tidemarkv1.ListAccessResponse, error) {
+	return read(ctx, s, req, parseListAccess, (*service.Service).ListAccess, toListAccessResponse)
+}
+
+var accessKindOf = map[tidemarkv1.AccessKind]access.Kind{
+	tidemarkv1.AccessKind_ACCESS_KIND_GRANTS:           access.Grants,
+	tidemarkv1.AccessKind_ACCESS_KIND_ROLE_ASSIGNMENTS: access.Assignments,
+	tidemarkv1.AccessKind_ACCESS_KIND_KEYS:             access.Keys,
+	tidemarkv1.AccessKind_ACCESS_KIND_REVOCATIONS:      access.Revocations,
+}
+
+func parseListAccess(req *tidemarkv1.ListAccessRequest) (r *service.ListAccessRequest, err error) {
+	r = &service.ListAccessRequest{Kind: accessKindOf[req.GetKind()], Owner: req.GetOwner()}
+	if r.Kind == 0 {
+		return r, tidemark.Invalid("kind", "is %d; it must be one of 1 to 4", req.GetKind())
+	}
+	r.Listing, err = parseListing(req)
+	return r, err
+}
+
+func toListAccessResponse(list service.AccessList) *tidemarkv1.ListAccessResponse {
+	reply := &tidemarkv1.ListAccessResponse{NextPageToken: list.NextPageToken, Position: list.Position.Token()}
+	for _, record := range list.Records {
+		reply.Records = append(reply.Records, toAccessRecord(record))
+	}
+	return reply
+}
+
+func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
+	out := &tidemarkv1.AccessRecord{}
+	switch {
+	case r.Grant != nil:
+		out.Record = &tidemarkv1.AccessRecord_Grant{Grant: &tidemarkv1.Grant{
+			Subject: string(r.Grant.Subject), Verbs: r.Grant.Verbs.Names(), Scope: r.Grant.Scope, Exact: r.Grant.Exact,
+			Deny: r.Grant.Deny,
+		}}
+	case r.Assignment != nil:
+		out.Record = &tidemarkv1.AccessRecord_RoleAssignment{RoleAssignment: &tidemarkv1.RoleAssignment{
+			Principal: string(r.Assignment.Principal), Role: string(r.Assignment.Role),
+		}}
+	case r.Key != nil:
+		out.Record = &tidemarkv1.AccessRecord_Key{Key: &tidemarkv1.ApiKey{
+			Name: r.Key.Name, Principal: string(r.Key.Principal), IssuedAt: toTimestamp(r.Key.Current.Issued),
+			ExpiresAt: toExpiry(r.Key.Current.Expires), PreviousExpiresAt: toExpiry(r.Key.Previous.Expires),
+		}}
+	case r.Revocation != nil:
+		out.Record = &tidemarkv1.AccessRecord_Revocation{Revocation: &tidemarkv1.Revocation{
+			Principal: string(r.Revocation.Principal), NotBefore: toTimestamp(r.Revocation.NotBefore),
+		}}
+	}
+	return out
+}
+
+// toExpiry leaves out 0, which stands for never.
+func toExpiry(t tidemark.Time) *timestamppb.Timestamp {
+	if t == 0 {
+		return nil
+	}
+	return toTimestamp(t)
+}
+
+// WhoAmI implements tidemarkv1.AccessServiceServer.
+func (s *Server) WhoAmI(ctx context.Context, req *tidemarkv1.WhoAmIRequest) (*tidemarkv1.WhoAmIResponse, error) {
+	return read(ctx, s, req, parseNothing, whoAmI, toWhoAmIResponse)
+}
+
+func whoAmI(s *service.Service, ctx context.Context, _ struct{}) (service.Identity, error) {
+	return s.WhoAmI(ctx)
+}
+
+func toWhoAmIResponse(id service.Identity) *tidemarkv1.WhoAmIResponse {
+	reply := &tidemarkv1.WhoAmIResponse{
+		Principal: id.Name, Method: id.Method.String(), Key: id.Key, ExpiresAt: toExpiry(id.Expires),
+		Verbs: id.Verbs.Names(),
+	}
+	for _, role := range id.Roles {
+		reply.Roles = append(reply.Roles, string(role))
+	}
+	return reply
+}
+
+// Can implements tidemarkv1.AccessServiceServer.
+func (s *Server) Can(ctx context.Context, req *tidemarkv1.CanRequest) (*tidemarkv1.CanResponse, error) {
+	return read(ctx, s, req, parseCan, (*service.Service).Can, toCanResponse)
+}
+
+func parseCan(req *tidemarkv1.CanRequest) (service.CanRequest, error) {
+	return service.CanRequest{
+		Principal: tidemark.Principal(req.GetPrincipal()), Timeline: tidemark.TimelineID(req.GetTimeline()),
+	}, nil
+}
+
+func toCanResponse(verbs tidemark.Verbs) *tidemarkv1.CanResponse {
+	return &tidemarkv1.CanResponse{Verbs: verbs.Names()}
+}
+
+// Record implements tidemarkv1.AccessServiceServer. It is not passed on: the member asks the next leader itself.
+func (s *Server) Record(ctx context.Context, req *tidemarkv1.RecordRequest) (*tidemarkv1.RecordResponse, error) {
+	return read(ctx, s, req, parseAct, (*service.Service).Record,
+		func(struct{}) *tidemarkv1.RecordResponse { return &tidemarkv1.RecordResponse{} })
+}
+
+func parseAct(req *tidemarkv1.RecordRequest) (*fsm.Act, error) {
+	return &fsm.Act{
+		ID: tidemark.MessageID(req.GetMessageId()), Who: req.GetWho(), How: req.GetHow(), From: req.GetFrom(),
+		Action: req.GetAction(), Detail: req.GetDetail(), Outcome: req.GetOutcome(),
+	}, nil
+}
+
+// recordAt is service.Options.RecordAt.
+func (s *Server) recordAt(ctx context.Context, leader cluster.Leader, act *fsm.Act) error {
+	req := &tidemarkv1.RecordRequest{
+		MessageId: string(act.ID), Who: act.Who, How: act.How, From: act.From, Action: act.Action, Detail: act.Detail,
+		Outcome: act.Outcome,
+	}
+	own := authn.Credential{Method: authn.Member, Name: s.options.NodeID}
+	_, err := forwardTo(onBehalfOf(ctx, &own), s, leader, "Record", req, (*leaderConnection).Record)
+	return err
+}

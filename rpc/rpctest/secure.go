@@ -1,0 +1,65 @@
+package rpctest
+
+import (
+	"context"
+	"net"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark/internal/access"
+	"tidemark/internal/authn"
+	"tidemark/internal/localcluster"
+	"tidemark/internal/pki"
+	"tidemark/internal/signin"
+	"tidemark/raftnode"
+	"tidemark/raftnode/peer"
+)
+
+// secure gives a node that is about to open its certificates. It returns the listener for clients, and what
+// authenticates them.
+func (n *Node) secure(cfg *raftnode.Config) (net.Listener, *authn.Authenticator) {
+	c := n.cluster
+	if c.Certificates == nil {
+		return n.listener, nil
+	}
+	files, err := c.Certificates.IssueNode(n.ID, []string{"127.0.0.1"}, time.Hour)
+	if err != nil {
+		c.tb.Fatal(err)
+	}
+	keeper, err := pki.Open(pki.Options{
+		Files: files, NodeID: n.ID, Members: func() map[string]string { return nil }, Logger: cfg.Logger,
+	})
+	if err != nil {
+		c.tb.Fatal(err)
+	}
+	cfg.TLS = func(func() map[string]string) peer.TLS { return keeper.Peers(false, false, nil) }
+	store := n.Store
+	options := authn.Options{Rules: func() *access.Rules { return store.Access() }, FirstAdmin: localcluster.Admin}
+	if c.options.Auth != nil {
+		c.options.Auth(n.ID, &options)
+	}
+	return keeper.Acceptor(pki.Port{Protocols: []string{"h2"}}).Listener(n.listener), authn.New(options)
+}
+
+// Dial returns a connection to the node's API that signs in with the credentials. It ends with the test.
+func (n *Node) Dial(c signin.Credentials, options ...grpc.DialOption) *grpc.ClientConn {
+	tb := n.cluster.tb
+	tb.Helper()
+	conn, err := c.Dial("passthrough:///"+n.Address,
+		append(options, grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)))...)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(func() { conn.Close() })
+	return conn
+}
+
+// DialAsMember returns a connection to the leader's API through the port between members, as this node
+// makes one to pass calls on.
+func (n *Node) DialAsMember() *grpc.ClientConn {
+	leader, _ := n.Raft.Leader()
+	return n.Dial(signin.Credentials{}, grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+		return n.Raft.DialLeader(ctx, leader)
+	}))
+}

@@ -1,0 +1,217 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/access"
+	"tidemark/internal/authn"
+)
+
+// errNobody refuses anonymous callers what only a principal may do. Otherwise anybody could make a key that
+// outlasts the move to a secure cluster.
+var errNobody = fmt.Errorf("%w: this call needs TLS and a principal", tidemark.ErrUnauthenticated)
+
+// authorizeAdmin returns the caller if it is a principal with the verb admin.
+func (s *Service) authorizeAdmin(ctx context.Context) (*authn.Caller, error) {
+	caller := authn.CallerOf(ctx)
+	if s.options.Auth == nil || caller == nil || caller.Method == authn.Anonymous {
+		return nil, errNobody
+	}
+	return caller, s.authorize(ctx, onCluster(tidemark.VerbAdmin))
+}
+
+// AccessChanged is the outcome of ChangeAccess.
+type AccessChanged struct {
+	// Unconfirmed are the members that have not said that the change is in force on them.
+	Unconfirmed []string
+	Position    tidemark.Position
+}
+
+// ChangeAccess changes who may do what. It returns when the change is in force on all members that the leader
+// reaches, or confirmWait has passed.
+func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (changed AccessChanged, err error) {
+	caller, err := s.authorizeAdmin(ctx)
+	if err != nil {
+		return changed, err
+	}
+	if err := c.Validate(); err != nil {
+		return changed, err
+	}
+	if locksOut(s.options.Auth.Rules(), caller, c) {
+		return changed, fmt.Errorf("%w: this is its only key; rotate the key, or create another one first",
+			tidemark.ErrLastAdmin)
+	}
+	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+		return changed, err
+	}
+	command := fsm.ChangeAccess{
+		AccessChange: *c, WallTime: tidemark.Time(max(0, time.Now().UnixNano())),
+		Author: fsm.Author{Principal: tidemark.Principal(caller.Name), Issued: caller.Issued, Key: caller.Hash},
+	}
+	if caller.IsFirstAdmin() {
+		command.FirstAdmin = tidemark.Principal(caller.Name)
+	}
+	return onLeader(ctx, s, func(ctx context.Context) (changed AccessChanged, err error) {
+		w, err := proposeAct[fsm.ChangeAccessResult](ctx, s, command.Encode(), c.Action.String(), c.String())
+		if err == nil {
+			err = w.Result.Err
+		}
+		if err != nil {
+			return changed, err
+		}
+		return AccessChanged{s.confirm(ctx, w.Position.Index), w.Position}, nil
+	})
+}
+
+// locksOut reports whether the only admin revokes the key that it calls with, and has no other one. The state
+// machine cannot see that: it does not know how a principal signs in.
+func locksOut(rules *access.Rules, caller *authn.Caller, c *tidemark.AccessChange) bool {
+	own, _ := rules.Key(caller.Hash)
+	if c.Action != tidemark.RevokeKey || own == nil || own.Name != c.Name || rules.HasAdmin(own.Principal) {
+		return false
+	}
+	now := tidemark.Time(time.Now().UnixNano())
+	for record := range rules.Records(access.Prefix(access.Keys, ""), "") {
+		k := record.Key
+		if k.Principal == own.Principal && k.Name != own.Name && (k.Current.Expires == 0 || k.Current.Expires > now) {
+			return false
+		}
+	}
+	return true
+}
+
+const (
+	// confirmWait leaves a client with the default timeouts time to get the answer. A healthy follower needs
+	// milliseconds.
+	confirmWait  = time.Second
+	confirmPause = 5 * time.Millisecond
+)
+
+// confirm waits until the members that answer have applied an index, and returns those that have not.
+func (s *Service) confirm(ctx context.Context, index uint64) (unconfirmed []string) {
+	for deadline := time.Now().Add(confirmWait); ; {
+		waiting := false
+		unconfirmed = nil
+		for _, m := range s.node.Status(ctx).Members {
+			if !m.Reachable || m.AppliedIndex < index {
+				unconfirmed, waiting = append(unconfirmed, m.ID), waiting || m.Reachable
+			}
+		}
+		if !waiting || time.Now().After(deadline) || !pause(ctx, confirmPause) {
+			return unconfirmed
+		}
+	}
+}
+
+// ListAccessRequest asks for the access records of one kind.
+type ListAccessRequest struct {
+	Kind access.Kind
+	// Owner selects the records of one subject, key or principal; empty for all.
+	Owner string
+	Listing
+}
+
+// AccessList is the answer to a ListAccessRequest. Doors must not show the hashes of keys.
+type AccessList struct {
+	Records       []tidemark.AccessRecord
+	NextPageToken string
+	Shown
+}
+
+// ListAccess returns one page of access records, in byte order of their owners.
+func (s *Service) ListAccess(ctx context.Context, r *ListAccessRequest) (list AccessList, err error) {
+	if _, err := s.authorizeAdmin(ctx); err != nil {
+		return list, err
+	}
+	prefix := access.Prefix(r.Kind, r.Owner)
+	after, err := r.prepare("access "+prefix, "records")
+	if err != nil {
+		return list, err
+	}
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, onCluster(tidemark.VerbAdmin))
+	if err != nil {
+		return list, err
+	}
+	for record := range s.options.Auth.Rules().Records(prefix, string(after)) {
+		if n := len(list.Records); n == r.PageSize {
+			list.NextPageToken = s.pageToken("access "+prefix, []byte(access.NameOf(list.Records[n-1])))
+			break
+		}
+		list.Records = append(list.Records, record)
+	}
+	list.Shown = s.shown(&r.Consistency, s.store.Applied().Index, age)
+	return list, nil
+}
+
+// Identity is the answer of WhoAmI.
+type Identity struct {
+	// Name is a principal, or begins with "_".
+	Name   string
+	Method authn.Method
+	// Key is the name of the API key, if the caller has shown one.
+	Key string
+	// Expires is 0 for never.
+	Expires tidemark.Time
+	Roles   []tidemark.Role
+	// Verbs are those that the caller has on the whole cluster.
+	Verbs tidemark.Verbs
+}
+
+// WhoAmI returns who this node takes the caller for.
+func (s *Service) WhoAmI(ctx context.Context) (Identity, error) {
+	p, err := s.permissions(ctx)
+	if err != nil {
+		return Identity{}, err
+	}
+	var credential authn.Credential
+	if caller := authn.CallerOf(ctx); caller != nil {
+		credential = caller.Credential
+	}
+	id := Identity{Name: credential.Who(), Method: credential.Method, Expires: credential.Expires, Verbs: p.OnCluster()}
+	if p.Principal() != "" {
+		rules := s.options.Auth.Rules()
+		id.Roles = rules.Roles(p.Principal())
+		if key, version := rules.Key(credential.Hash); key != nil {
+			id.Key, id.Expires = key.Name, version.Expires
+		}
+	}
+	return id, nil
+}
+
+// CanRequest asks what a principal may do.
+type CanRequest struct {
+	// Principal is empty for the caller. Only an admin may ask about another one.
+	Principal tidemark.Principal
+	// Timeline is empty for the whole cluster.
+	Timeline tidemark.TimelineID
+}
+
+// Can returns the verbs that the grants allow.
+func (s *Service) Can(ctx context.Context, r CanRequest) (tidemark.Verbs, error) {
+	if r.Timeline != "" {
+		if err := r.Timeline.Validate("timeline"); err != nil {
+			return 0, err
+		}
+	}
+	p, _, err := s.awaitAllowed(ctx, &Consistency{}, anybody)
+	if err != nil {
+		return 0, err
+	}
+	if r.Principal != "" && r.Principal != p.Principal() {
+		if _, err := s.authorizeAdmin(ctx); err != nil {
+			return 0, err
+		}
+		if err := r.Principal.Validate("principal"); err != nil {
+			return 0, err
+		}
+		p = s.options.Auth.Rules().Permissions(r.Principal)
+	}
+	if r.Timeline == "" {
+		return p.OnCluster(), nil
+	}
+	return p.On(r.Timeline) &^ tidemark.ClusterVerbs, nil
+}

@@ -1,0 +1,211 @@
+package service
+
+import (
+	"fmt"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/access"
+)
+
+// This file says what each call needs; docs/security.md has the same as a table. The rules look at the
+// request and the grants alone, never at the store, so a refusal tells nothing about what exists.
+
+// rule returns nil if the permissions allow a call.
+type rule func(*access.Permissions) error
+
+func lacks(verbs tidemark.Verbs, where string) error {
+	return fmt.Errorf("%w: it needs %v %s", tidemark.ErrPermissionDenied, verbs, where)
+}
+
+// need is the rule of most calls.
+func need(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) error {
+	if missing := verbs &^ p.On(id); missing != 0 {
+		return &tidemark.TimelineError{Timeline: id, Err: lacks(missing, "on the timeline")}
+	}
+	return nil
+}
+
+// needToWrite is need for calls that change a timeline. It holds without authentication too, or anybody could
+// prepare an audit trail before that is turned on.
+func needToWrite(p *access.Permissions, verbs tidemark.Verbs, field string, id tidemark.TimelineID) error {
+	if id.Reserved() {
+		return tidemark.Invalid(field, `must not begin with "_": only the cluster writes such timelines`)
+	}
+	return need(p, verbs, id)
+}
+
+func reads(id tidemark.TimelineID) rule {
+	return func(p *access.Permissions) error { return need(p, tidemark.VerbRead, id) }
+}
+
+func follows(id tidemark.TimelineID) rule {
+	return func(p *access.Permissions) error { return need(p, tidemark.VerbTail, id) }
+}
+
+func writes(verb tidemark.Verbs, id tidemark.TimelineID) rule {
+	return func(p *access.Permissions) error { return needToWrite(p, verb, "timeline", id) }
+}
+
+func onCluster(verb tidemark.Verbs) rule {
+	return func(p *access.Permissions) error {
+		if !p.OnCluster().Has(verb) {
+			return lacks(verb, "on the cluster")
+		}
+		return nil
+	}
+}
+
+// anybody is the rule of calls that show each caller its own part.
+func anybody(*access.Permissions) error { return nil }
+
+// toRead returns the verbs for reading a timeline with the cursor of a reader, which may be empty.
+func toRead(p *access.Permissions, reader tidemark.ReaderID) tidemark.Verbs {
+	if reader == "" || p.Principal().Owns(string(reader)) {
+		return tidemark.VerbRead
+	}
+	return tidemark.VerbRead | tidemark.VerbAckAny
+}
+
+// needCursor is the rule for moving or removing the cursor of a reader.
+func needCursor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) error {
+	if p.Principal().Owns(string(reader)) && !p.On(id).Has(tidemark.VerbAckAny) {
+		return need(p, tidemark.VerbAck, id)
+	}
+	return need(p, tidemark.VerbAckAny, id)
+}
+
+// needSender is the rule for writing under the name of a sender. An empty one is nobody's own: readers may
+// take its messages for those of the system.
+func needSender(p *access.Permissions, sender string, id tidemark.TimelineID) error {
+	if p.Principal().Owns(sender) || p.On(id).Has(tidemark.VerbAppendAs) {
+		return nil
+	}
+	return &tidemark.TimelineError{
+		Timeline: id, Err: lacks(tidemark.VerbAppendAs, "on the timeline, or the caller itself as the sender"),
+	}
+}
+
+// needInboxes is the rule for making timelines receive references.
+func needInboxes(p *access.Permissions, field string, inboxes []tidemark.TimelineID) error {
+	for _, inbox := range inboxes {
+		if err := needToWrite(p, tidemark.VerbAppend, field, inbox); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func appends(a *fsm.Append) rule {
+	return func(p *access.Permissions) error {
+		d := &a.Draft
+		if err := needToWrite(p, tidemark.VerbAppend, "timeline", d.Timeline); err != nil {
+			return err
+		}
+		if err := needSender(p, d.Sender, d.Timeline); err != nil {
+			return err
+		}
+		if a.AdvanceSender {
+			if err := needCursor(p, tidemark.ReaderID(d.Sender), d.Timeline); err != nil {
+				return err
+			}
+		}
+		return needInboxes(p, "fan_out.inboxes", a.FanOut.Inboxes)
+	}
+}
+
+// revises covers the revision itself. Service.authorizeTarget covers the message that it changes.
+func revises(c *fsm.Revise) rule {
+	return func(p *access.Permissions) error {
+		if err := needToWrite(p, tidemark.VerbRevise, "timeline", c.Draft.Timeline); err != nil {
+			return err
+		}
+		return needSender(p, c.Draft.Sender, c.Draft.Timeline)
+	}
+}
+
+func setsRecipients(c *fsm.SetRecipients) rule {
+	return func(p *access.Permissions) error {
+		if err := needToWrite(p, tidemark.VerbRecipients, "timeline", c.Timeline); err != nil {
+			return err
+		}
+		return needInboxes(p, "add", c.Change.Add)
+	}
+}
+
+// setsPolicy needs the verb on every timeline that the policy could ever trim. Only a principal may have the
+// cluster's own trimmed, or anybody could prepare the loss of an audit trail before authentication is turned on.
+func setsPolicy(prefix string) rule {
+	return func(p *access.Permissions) error {
+		if !coversPolicy(p, prefix) || tidemark.TimelineID(prefix).Reserved() && p.Principal() == "" {
+			return lacks(tidemark.VerbPolicy, "on all timelines with the prefix, and admin for the cluster's own")
+		}
+		return nil
+	}
+}
+
+func coversPolicy(p *access.Permissions, prefix string) bool {
+	if tidemark.TimelineID(prefix).Reserved() && !p.OnCluster().Has(tidemark.VerbAdmin) {
+		return false
+	}
+	allowed, exceptions := p.Below(prefix)
+	return (allowed &^ exceptions).Has(tidemark.VerbPolicy)
+}
+
+// followsChanges needs the verb on the whole prefix: a consumer must not take a part of the feed for all of it.
+// Only timelines that a grant denies are left out.
+func followsChanges(prefix string) rule {
+	return func(p *access.Permissions) error {
+		if prefix == string(tidemark.AuditTrail) {
+			return need(p, tidemark.VerbChanges, tidemark.AuditTrail)
+		}
+		if allowed, _ := p.Below(prefix); !allowed.Has(tidemark.VerbChanges) {
+			return lacks(tidemark.VerbChanges, "on all timelines with the prefix")
+		}
+		return nil
+	}
+}
+
+func (r *ReadRequest) allowed(p *access.Permissions) error {
+	return need(p, toRead(p, r.Reader), r.Timeline)
+}
+
+func (r *SyncRequest) allowed(p *access.Permissions) error {
+	if len(r.Positions) == 0 {
+		return needReader(p, r.Reader)
+	}
+	for i := range r.Positions {
+		if err := need(p, toRead(p, r.Reader), r.Positions[i].Timeline); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *ListRecipientsRequest) allowed(p *access.Permissions) error {
+	return need(p, tidemark.VerbRecipients, r.Timeline)
+}
+
+func (r *ListCursorsRequest) allowed(p *access.Permissions) error {
+	if r.Reader == "" {
+		return need(p, tidemark.VerbRead, r.Timeline)
+	}
+	return needReader(p, r.Reader)
+}
+
+func (r *DeleteCursorsRequest) allowed(p *access.Permissions) error {
+	for _, id := range r.Timelines {
+		if err := needCursor(p, r.Reader, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// needReader is the rule for listing the timelines of a reader. The list shows those that toRead allows.
+func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
+	if !p.Principal().Owns(string(reader)) && !p.Somewhere().Has(tidemark.VerbAckAny) {
+		return lacks(tidemark.VerbAckAny, "for a reader other than the caller")
+	}
+	return nil
+}

@@ -1,0 +1,217 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/authn"
+	"tidemark/internal/repeats"
+)
+
+// A node with authentication records administrative acts in tidemark.AuditTrail. An act that is a command is
+// recorded in the same step as it is applied. Other acts, such as a backup, must also work without a leader:
+// their records go to the node's log, and wait in a queue until a leader takes them.
+
+const (
+	// maxQueuedActs bounds the queue.
+	maxQueuedActs = 1024
+	// recordWait is how long a call waits for its record before it goes on.
+	recordWait = time.Second
+	// recordPause is the time between two attempts to record an act.
+	recordPause = 500 * time.Millisecond
+	// maxActText bounds each text of a record that a caller has a say in.
+	maxActText = 1 << 10
+	// actOverhead is more than a record adds to its command.
+	actOverhead = 4 << 10
+)
+
+// The outcomes of acts that are not commands, beside fsm.Done and fsm.Refused.
+const (
+	outcomeBegun   = "begun"
+	outcomeUnknown = "unknown"
+	outcomeFailed  = "failed"
+)
+
+// queuedAct is an act that waits for a leader. recorded is closed when it has left the queue.
+type queuedAct struct {
+	fsm.Act
+	recorded chan struct{}
+}
+
+func (s *Service) newAct(by *authn.Credential, action, detail string) fsm.Act {
+	return fsm.Act{
+		ID: tidemark.MessageID(uuid.NewString()), Who: by.Who(), How: by.Method.String(), From: actText(by.From),
+		Node: s.nodeID, Action: action, Detail: actText(detail),
+	}
+}
+
+func actText(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxActText)], "?") }
+
+// proposeAct is propose for a command that belongs in the audit trail.
+func proposeAct[T any](ctx context.Context, s *Service, command []byte, action, detail string) (Written[T], error) {
+	caller := authn.CallerOf(ctx)
+	// Anonymous callers go on working during an upgrade, while the cluster cannot keep a trail yet.
+	if caller == nil || caller.Method == authn.Anonymous && s.store.Level() < fsm.LevelAccess {
+		return propose[T](ctx, s, command)
+	}
+	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+		return Written[T]{}, err
+	}
+	act := s.newAct(&caller.Credential, action, detail)
+	act.Command = command
+	return propose[T](ctx, s, act.Encode())
+}
+
+// recorded does an act that is not a command, and records its outcome. It does not record one that another node
+// will do, nor the refusals that a joining node gets until it has caught up.
+//
+// The act may record that it has begun. It is refused unless the queue has room for both records.
+func (s *Service) recorded(ctx context.Context, action, detail string, do func() error) error {
+	defer s.acting.Add(-1)
+	if acting := int(s.acting.Add(1)); s.options.Auth != nil && 2*acting+len(s.acts) > maxQueuedActs/2 {
+		return fmt.Errorf("%w: too many acts wait for the audit trail", tidemark.ErrOverloaded)
+	}
+	err := do()
+	switch {
+	case err == nil:
+		s.record(ctx, action, detail, fsm.Done)
+	case errors.Is(err, tidemark.ErrOutcomeUnknown):
+		s.record(ctx, action, detail, outcomeUnknown)
+	case errors.Is(err, tidemark.ErrNotLeader), errors.Is(err, tidemark.ErrMemberNotReady):
+	case IsFinal(err):
+		s.record(ctx, action, detail, fsm.Refused)
+	default:
+		s.record(ctx, action, detail, outcomeFailed)
+	}
+	return err
+}
+
+// record queues an act of the caller, and waits a moment for it.
+func (s *Service) record(ctx context.Context, action, detail, outcome string) {
+	caller := authn.CallerOf(ctx)
+	if caller == nil {
+		return
+	}
+	act := s.newAct(&caller.Credential, action, detail)
+	act.Outcome = outcome
+	s.logger.Info("administrative act", "action", action, "detail", act.Detail, "outcome", outcome, "who", act.Who,
+		"from", act.From)
+	select {
+	case <-s.enqueue(act):
+	case <-ctx.Done():
+	case <-time.After(recordWait):
+	}
+}
+
+func (s *Service) enqueue(act fsm.Act) (recorded <-chan struct{}) {
+	queued := queuedAct{act, make(chan struct{})}
+	select {
+	case s.acts <- queued:
+	default:
+		s.logger.Error("an act is not in the audit trail: too many wait for a leader", "action", act.Action)
+		close(queued.recorded)
+	}
+	return queued.recorded
+}
+
+// keepTrail records the queued acts, in order, until the service stops.
+func (s *Service) keepTrail() {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		defer cancel()
+		s.reportRefusals()
+	}()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case queued := <-s.acts:
+			for err := s.recordAnywhere(ctx, &queued.Act); err != nil; err = s.recordAnywhere(ctx, &queued.Act) {
+				s.failures.Warn(s.logger, "trail", "an act waits for the audit trail", "action", queued.Action, "error",
+					err)
+				if !pause(ctx, recordPause) {
+					return
+				}
+			}
+			close(queued.recorded)
+		}
+	}
+}
+
+// recordAnywhere has the leader record an act. Its id makes it safe to repeat.
+func (s *Service) recordAnywhere(ctx context.Context, act *fsm.Act) error {
+	ctx, cancel := context.WithTimeout(ctx, s.limits.LeaderWait)
+	defer cancel()
+	err := s.recordHere(ctx, act)
+	if elsewhere, ok := err.(*NotLeaderError); ok && s.options.RecordAt != nil {
+		return s.options.RecordAt(ctx, elsewhere.Leader, act)
+	}
+	return err
+}
+
+func (s *Service) recordHere(ctx context.Context, act *fsm.Act) error {
+	if s.store == nil {
+		return tidemark.ErrDiskFull
+	}
+	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+		return err
+	}
+	_, err := onLeader(ctx, s, func(ctx context.Context) (Written[fsm.ActResult], error) {
+		w, err := propose[fsm.ActResult](ctx, s, act.Encode())
+		if err == nil && w.Result.Err != nil { // no retry would help, and the acts after it must go on
+			s.logger.Error("an act is not in the audit trail", "action", act.Action, "error", w.Result.Err)
+		}
+		return w, err
+	})
+	return err
+}
+
+// Record appends an act of another member to the audit trail. Only members may call it.
+func (s *Service) Record(ctx context.Context, act *fsm.Act) (struct{}, error) {
+	caller := authn.CallerOf(ctx)
+	if caller == nil || caller.Method != authn.Member {
+		return struct{}{}, fmt.Errorf("%w: only members record acts", tidemark.ErrPermissionDenied)
+	}
+	act.Node, act.Command = caller.Name, nil
+	return struct{}{}, s.recordHere(ctx, act)
+}
+
+// refusalsLook is how soon the first refusal of its kind is reported.
+const refusalsLook = time.Second
+
+// reportRefusals reports those who were turned away until the service stops: for each reason at most one line in
+// the log and one record a minute, with their number.
+func (s *Service) reportRefusals() {
+	reported := make(map[authn.Reason]time.Time)
+	for look := time.Tick(refusalsLook); ; {
+		select {
+		case <-s.stopping:
+			return
+		case <-look:
+		}
+		for _, reason := range authn.Reasons {
+			// Refusals never fill the queue: strangers must not crowd the acts of admins out.
+			if time.Since(reported[reason]) < repeats.Interval || len(s.acts) > maxQueuedActs/4 {
+				continue
+			}
+			tally := s.options.Auth.Refusals.Unreported(reason)
+			if tally.Count == 0 {
+				continue
+			}
+			reported[reason] = time.Now()
+			s.logger.Warn("refused callers", "reason", reason, "count", tally.Count, "last_from", tally.From,
+				"last_error", actText(tally.Cause.Error()))
+			act := s.newAct(&authn.Credential{From: tally.From}, "refused."+string(reason),
+				fmt.Sprintf("%d times; last: %v", tally.Count, tally.Cause))
+			act.Outcome = fsm.Refused
+			s.enqueue(act)
+		}
+	}
+}
