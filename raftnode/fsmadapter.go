@@ -52,6 +52,8 @@ type applied struct {
 	halted bool
 	// history is the history of the state after this entry or a later one.
 	history tidemark.History
+	// began and ended are the times of the state machine's batch.
+	began, ended tidemark.Time
 }
 
 // executed reports whether the state machine has executed the entry as it was proposed.
@@ -130,12 +132,15 @@ func (f *fsmAdapter) ApplyBatch(logs []*raft.Log) []any {
 	}
 	start := time.Now()
 	results := f.machine.ApplyBatch(entries)
-	history := f.machine.Applied().History
+	took := time.Since(start)
+	answer := applied{history: f.machine.Applied().History, began: tidemark.Time(start.UnixNano())}
+	answer.ended = answer.began + tidemark.Time(took)
 	for i := range results {
-		answers[i] = applied{results: results[i], void: answers[i].(applied).void, history: history}
+		answer.results, answer.void = results[i], answers[i].(applied).void
+		answers[i] = answer
 	}
 	f.applied.Store(logs[len(logs)-1].Index)
-	f.metrics.applySeconds.Observe(time.Since(start).Seconds())
+	f.metrics.applySeconds.Observe(took.Seconds())
 	f.retention.observe(logs[len(logs)-1].Index, bytes)
 	f.announce()
 	for _, l := range logs {

@@ -93,6 +93,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		"Leader changes that this node saw, including the loss of a leader.")
 	m.campaigns = counters("campaigns_total", "Elections that this node started early, "+
 		"by why the leader was gone: dead, resigned, silent or leaderless.", "cause")
+	for _, cause := range []string{causeDead, causeResigned, causeSilent, causeLeaderless} {
+		m.campaigns.WithLabelValues(cause) // Prometheus sees no increase in the first sample of a series
+	}
 	m.canvasses = counters("canvasses_total", "Times that this node asked the voters to support an election, "+
 		"by whether a majority agreed: true or false.", "agreed")
 	m.resignations = counter("resignations_total",

@@ -345,12 +345,15 @@ func (p *proposer) settle(f flight, err error) {
 		}
 		return
 	}
-	position := tidemark.Position{History: answer.history, Index: f.future.Index()}
+	proposal := raftlog.Proposal{
+		Position: tidemark.Position{History: answer.history, Index: f.future.Index()},
+		Sent:     tidemark.Time(f.sent.UnixNano()), Committed: answer.began, Applied: answer.ended,
+	}
 	results := answer.results
 	for _, pending := range f.batch {
 		n := len(pending.commands)
-		pending.resolve(raftlog.Proposal{Position: position, Results: results[:n:n]}, nil)
-		results = results[n:]
+		proposal.Results, results = results[:n:n], results[n:]
+		pending.resolve(proposal, nil)
 	}
 }
 

@@ -6,6 +6,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	sdktrace "go.opentelemetry.io/otel/sdk/trace"
+	"go.opentelemetry.io/otel/trace"
+
+	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -33,6 +37,23 @@ func BenchmarkAppend(b *testing.B) {
 			test.append(b, node)
 			b.StopTimer()
 			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "appends/s")
+		})
+	}
+}
+
+// BenchmarkTracing is the unary append on the leader without a tracer, and with one that samples none or all.
+func BenchmarkTracing(b *testing.B) {
+	tracer := func(ratio float64) trace.Tracer {
+		return sdktrace.NewTracerProvider(sdktrace.WithSampler(sdktrace.TraceIDRatioBased(ratio))).Tracer("")
+	}
+	for i, tracer := range []trace.Tracer{nil, tracer(0), tracer(1)} {
+		b.Run([]string{"off", "unsampled", "sampled"}[i], func(b *testing.B) {
+			c := rpctest.Start(b, 3, rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Tracer = tracer }})
+			leader := c.Leader()
+			b.ReportAllocs()
+			b.ResetTimer()
+			unaryAppends(b, leader)
+			b.StopTimer()
 		})
 	}
 }

@@ -101,12 +101,12 @@ func (s *Server) connect(leader cluster.Leader) (*leaderConnection, error) {
 	return connection, err
 }
 
-// marked returns ctx for a call to the leader, with who has made the call.
+// marked returns ctx for a call to the leader, with who has made the call, and its trace.
 func (s *Server) marked(ctx context.Context) context.Context {
 	if caller := authn.CallerOf(ctx); caller != nil {
 		ctx = onBehalfOf(ctx, &caller.Credential)
 	}
-	return metadata.AppendToOutgoingContext(ctx, forwardedKey, s.options.NodeID)
+	return metadata.AppendToOutgoingContext(s.withTraceContext(ctx), forwardedKey, s.options.NodeID)
 }
 
 // relayError is the error of a forwarded write for its caller. What the leader itself said passes

@@ -81,6 +81,9 @@ func newMetrics() *metrics {
 		}),
 		methods: make(map[string]*methodMetrics),
 	}
+	for _, limit := range service.LimitNames {
+		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
+	}
 	for _, service := range services {
 		for _, method := range service.Methods {
 			m.addMethod(service.ServiceName, method.MethodName).seconds = m.seconds.WithLabelValues(method.MethodName)

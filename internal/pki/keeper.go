@@ -28,6 +28,8 @@ type Keeper struct {
 	options Options
 	current atomic.Pointer[material]
 	lines   repeats.Lines[string]
+	// reloading keeps older contents from replacing newer ones.
+	reloading sync.Mutex
 
 	mu sync.Mutex
 	// broken says why the files are not in force; nil if they are.
@@ -71,8 +73,10 @@ func (k *Keeper) Watch(ctx context.Context) {
 }
 
 // Reload puts the files in force if they have changed. If one is broken, all of the old ones stay in
-// force, and Broken says why. Only one goroutine at a time may call it.
+// force, and Broken says why.
 func (k *Keeper) Reload() {
+	k.reloading.Lock()
+	defer k.reloading.Unlock()
 	err := k.load()
 	k.mu.Lock()
 	k.broken = err

@@ -85,6 +85,9 @@ type Proposal struct {
 	Position tidemark.Position
 	// Results are what the state machine answered to the commands, in their order.
 	Results []any
+	// Sent is when the entry left the queue for the log. Committed and Applied are when the state machine began
+	// and finished the batch that held it. All three are of this node's wall clock, and are for traces only.
+	Sent, Committed, Applied tidemark.Time
 }
 
 // Result returns the result of a command that was proposed alone, or nil if it has none.

@@ -34,6 +34,18 @@ const (
 	inboxPatience = time.Second
 )
 
+// The names of the limits on what is in flight, in errors and for Meter.Refused.
+const (
+	limitCalls         = "calls"
+	limitBytes         = "bytes"
+	limitStreams       = "streams"
+	limitDeliveries    = "deliveries to inboxes"
+	limitSubscriptions = "tail subscriptions"
+)
+
+// LimitNames are all that Meter.Refused is called with.
+var LimitNames = []string{limitCalls, limitBytes, limitStreams, limitDeliveries, limitSubscriptions}
+
 func newAdmission(limits Limits, meter Meter) *admission {
 	return &admission{
 		limits: limits, meter: meter,
@@ -55,11 +67,11 @@ func (a *admission) enterCall(size int64) error {
 	a.asked.Add(1)
 	if a.calls.Add(1) > int64(a.limits.MaxCalls) {
 		a.calls.Add(-1)
-		return a.refuse("calls", int64(a.limits.MaxCalls))
+		return a.refuse(limitCalls, int64(a.limits.MaxCalls))
 	}
 	if !a.bytes.TryAcquire(a.clamp(size)) {
 		a.calls.Add(-1)
-		return a.refuse("bytes", a.limits.MaxBytes)
+		return a.refuse(limitBytes, a.limits.MaxBytes)
 	}
 	a.held.Add(size)
 	return nil
@@ -74,7 +86,7 @@ func (a *admission) leaveCall(size int64) {
 func (a *admission) enterStream() error {
 	if a.streams.Add(1) > int64(a.limits.MaxStreams) {
 		a.streams.Add(-1)
-		return a.refuse("streams", int64(a.limits.MaxStreams))
+		return a.refuse(limitStreams, int64(a.limits.MaxStreams))
 	}
 	return nil
 }
@@ -92,7 +104,7 @@ func (a *admission) waitBytes(ctx context.Context, items, size int64) error {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			return a.refuse("bytes", a.limits.MaxBytes)
+			return a.refuse(limitBytes, a.limits.MaxBytes)
 		}
 	}
 	a.held.Add(size)
@@ -128,7 +140,7 @@ func (a *admission) enterInboxes(ctx context.Context, n int64) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		return a.refuse("deliveries to inboxes", maxInboxesInFlight)
+		return a.refuse(limitDeliveries, maxInboxesInFlight)
 	}
 	return nil
 }

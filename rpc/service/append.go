@@ -28,6 +28,7 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		if err != nil {
 			return w, err
 		}
+		s.traceSteps(ctx, start, &proposal)
 		w.Position = proposal.Position
 		w.Result, err = s.appended(proposal.Result(), time.Since(start))
 		return w, err

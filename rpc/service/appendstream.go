@@ -316,6 +316,7 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 			return failure
 		}
 	}
+	a.traceGroup(group, &proposal)
 	took := time.Since(group.proposed)
 	refused, results := group.refused, proposal.Results
 	w := Written[fsm.AppendResult]{Position: proposal.Position}

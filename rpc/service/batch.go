@@ -156,6 +156,9 @@ func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []
 		if err == nil {
 			var proposal raftlog.Proposal
 			if proposal, err = pending[i].Wait(ctx); err == nil {
+				if proposal.Position != result.Position { // once for each entry
+					s.traceSteps(ctx, start, &proposal)
+				}
 				result.Position = result.Position.Later(proposal.Position)
 				w.Position = proposal.Position
 				w.Result, err = s.appended(proposal.Result(), time.Since(start))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -23,10 +24,12 @@ func propose[T any](ctx context.Context, s *Service, command []byte) (w Written[
 	if err := beforeProposing(ctx); err != nil {
 		return w, err
 	}
+	start := time.Now()
 	proposal, err := s.node.Propose(ctx, command)
 	if err != nil {
 		return w, err
 	}
+	s.traceSteps(ctx, start, &proposal)
 	w.Position = proposal.Position
 	w.Result, err = resultOf[T](proposal)
 	return w, err

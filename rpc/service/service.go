@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/authn"
@@ -33,6 +35,8 @@ type Options struct {
 	Auth *authn.Authenticator
 	// RecordAt does on the leader what Record does; nil has acts wait until this node leads.
 	RecordAt func(context.Context, cluster.Leader, *fsm.Act) error
+	// Tracer records a span for each call, and for the steps of a write; nil records none.
+	Tracer trace.Tracer
 	// Tails learns from the state machine what it applies; nil refuses Tail.
 	Tails *Tails
 	// OpenSnapshot opens a consistent copy of the state for Backup; nil refuses full backups.

@@ -334,7 +334,7 @@ func (t *tailStream) subscribe(asked *TailSubscription) error {
 	}
 	most, tails := t.service.limits.MaxTailSubscriptions, t.service.options.Tails
 	if !tails.enter(s, asked.Timeline, most) {
-		return t.service.admission.refuse("tail subscriptions", most)
+		return t.service.admission.refuse(limitSubscriptions, most)
 	}
 	// Only the receiver adds, so the tag is still free. The stream may have ended.
 	t.mu.Lock()

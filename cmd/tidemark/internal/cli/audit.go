@@ -68,7 +68,7 @@ the indexes of message ids, senders and redactions, and the change feed. Every m
 	for _, other := range []string{"prefix", "cursors", "settings"} {
 		cmd.MarkFlagsMutuallyExclusive("state", other)
 	}
-	return cmd
+	return addVerdictFile(cmd, errNodesDiffer)
 }
 
 type auditDocument struct {

@@ -58,6 +58,13 @@ func Run(ctx context.Context, args []string, streams Streams, version string) in
 	return a.finish(ctx, cmd, err)
 }
 
+// Commands returns the tree of all commands, for manuals and completions. They cannot be run.
+func Commands() *cobra.Command {
+	root := new(app).root()
+	addCobraCommands(root)
+	return root
+}
+
 // finish prints the error of a command and the next step, and returns the exit status.
 func (a *app) finish(ctx context.Context, cmd *cobra.Command, err error) int {
 	if err == nil {
@@ -116,7 +123,7 @@ unknown outcome, 130 ended by a signal. docs/operating.md lists the statuses of 
 		a.cursorsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(), a.trimCommand(),
 		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand())
 	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
-		a.backupCommand(), a.auditCommand(), a.diagnoseCommand(), a.benchCommand())
+		a.backupCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(), a.benchCommand())
 	add(groupSecure, a.certCommand(), a.keyCommand(), a.grantCommand(), a.revokeCommand(), a.grantsCommand(),
 		a.roleCommand(), a.whoAmICommand(), a.canCommand())
 	add(groupOffline, a.checkCommand(), a.logCommand(), a.restoreCommand(), a.recoverCommand(), a.rebuildCommand())

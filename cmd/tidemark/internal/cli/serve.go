@@ -18,7 +18,7 @@ func (a *app) serveCommand() *cobra.Command {
 		Short: "Run a node",
 		Long: `Run a node until SIGTERM or Ctrl-C. Both shut it down gracefully: the node hands over
 leadership, finishes the calls in progress and closes its files. A second signal ends it at
-once.
+once. SIGHUP has it read its TLS files, as it does every second.
 
 Start the first members of a cluster with the same --initial-cluster, in any order. Start
 later members with --join: the node asks to be added, catches up as a non-voter, and then
@@ -60,6 +60,10 @@ a second signal.`,
 	registerAddresses(flags, &cfg)
 	registerSecurity(flags, &cfg.Security)
 	registerLimits(flags, &cfg)
+	flags.StringVar(&cfg.Traces.Endpoint, "otlp-endpoint", "",
+		"`URL` of a receiver of OpenTelemetry traces over gRPC, such as http://127.0.0.1:4317")
+	flags.Float64Var(&cfg.Traces.Ratio, "trace-ratio", cfg.Traces.Ratio,
+		"`share` of the calls to trace, 0 to 1; a call with a trace context decides for itself")
 	complete(cmd, "tls-rollout", server.RolloutAccept, server.RolloutSend)
 	complete(cmd, "log-store", "wal", "boltdb")
 	// These are for fault injection, not for operators.

@@ -33,7 +33,7 @@ each of the --endpoints whether its digests are the same. The exit status is 0 o
 		},
 	}
 	consistency.register(cmd)
-	return cmd
+	return addVerdictFile(cmd, errTimelineDiffers)
 }
 
 // verifyDocument is the answer of one node.

@@ -31,6 +31,8 @@ type Config struct {
 	Join []string
 	// Security decides who gets in.
 	Security Security
+	// Traces says where traces go.
+	Traces Traces
 	// LogStore is wal or boltdb. It cannot change once the data directory exists.
 	LogStore string
 	// SnapshotInterval is the shortest time between two snapshots.
@@ -89,6 +91,8 @@ func DefaultConfig() Config {
 		HTTPListen: "127.0.0.1:7402",
 		LogStore:   string(raft.LogStore),
 		Security:   defaultSecurity(),
+		// At full load, this is some dozens of traces a second.
+		Traces: Traces{Ratio: 0.001},
 		// See package raftnode for the reasons.
 		SnapshotInterval: raft.SnapshotInterval,
 		TrailingTime:     raft.TrailingTime,

@@ -30,18 +30,27 @@ func newDisk(dir string, reserve uint64) *disk {
 	return &disk{dir: dir, reserve: reserve, free: freeBytes}
 }
 
-// freeBytes returns how much a process without privileges can still write. The directory need not
-// exist yet.
+// freeBytes returns how much a process without privileges can still write.
 func freeBytes(dir string) (uint64, error) {
-	var stat unix.Statfs_t
+	stat, err := fileSystemOf(dir)
+	return stat.Bavail * uint64(stat.Bsize), err
+}
+
+// sizeBytes returns what is used plus what freeBytes returns, so that both give the percentage that df(1) shows.
+func sizeBytes(dir string) (uint64, error) {
+	stat, err := fileSystemOf(dir)
+	return (stat.Blocks - stat.Bfree + stat.Bavail) * uint64(stat.Bsize), err
+}
+
+// fileSystemOf describes the file system of a directory that need not exist yet.
+func fileSystemOf(dir string) (stat unix.Statfs_t, err error) {
 	for {
-		err := unix.Statfs(dir, &stat)
-		if err == nil {
-			return stat.Bavail * uint64(stat.Bsize), nil
+		if err = unix.Statfs(dir, &stat); err == nil {
+			return stat, nil
 		}
 		parent := filepath.Dir(dir)
 		if !errors.Is(err, fs.ErrNotExist) || parent == dir {
-			return 0, fmt.Errorf("free space of %s: %w", dir, err)
+			return unix.Statfs_t{}, fmt.Errorf("free space of %s: %w", dir, err)
 		}
 		dir = parent
 	}

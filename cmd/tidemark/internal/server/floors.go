@@ -144,6 +144,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 			NodeID:       s.cfg.NodeID,
 			Node:         f.node,
 			Auth:         s.guard.auth,
+			Tracer:       s.tracer,
 			Full:         s.refusesGrowth,
 			Store:        f.store,
 			OnCorrupt:    s.fatal,

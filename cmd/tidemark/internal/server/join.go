@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"net"
 	"slices"
 	"time"
+
+	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/client"
@@ -29,18 +33,12 @@ func (s *server) join(ctx context.Context, f *floors) {
 	if len(s.cfg.Join) == 0 {
 		return
 	}
-	c, err := client.New(s.cfg.Join, s.joinOptions()...)
-	if err != nil {
-		s.logger.Error("cannot join", "error", err)
-		return
-	}
-	defer c.Close()
 	var lastError string
 	var reported time.Time
 	ticker := time.NewTicker(joinInterval)
 	defer ticker.Stop()
 	for {
-		done, err := s.joinStep(ctx, c.Cluster(), f)
+		done, err := s.joinStepAnew(ctx, f)
 		if done {
 			return
 		}
@@ -54,6 +52,34 @@ func (s *server) join(ctx context.Context, f *floors) {
 		case <-ticker.C:
 		}
 	}
+}
+
+// joinStepAnew takes a step over new connections, so that no address of a name is the only one to be asked.
+func (s *server) joinStepAnew(ctx context.Context, f *floors) (done bool, err error) {
+	options := append(s.joinOptions(), client.WithDialOptions(grpc.WithContextDialer(dialAny)))
+	c, err := client.New(s.cfg.Join, options...)
+	if err != nil {
+		return false, err
+	}
+	defer c.Close()
+	return s.joinStep(ctx, c.Cluster(), f)
+}
+
+// dialAny connects to one of the addresses of a name, at random. Package net would prefer the one that is most like
+// this machine's (RFC 6724), and a name for all nodes includes the one that wants to join.
+func dialAny(ctx context.Context, address string) (conn net.Conn, err error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	hosts, err := net.DefaultResolver.LookupHost(ctx, host)
+	dialer := net.Dialer{Timeout: joinCallTimeout / 4}
+	for _, i := range rand.Perm(len(hosts)) {
+		if conn, err = dialer.DialContext(ctx, "tcp", net.JoinHostPort(hosts[i], port)); err == nil {
+			break
+		}
+	}
+	return conn, err
 }
 
 // joinOnly makes the node reject every cluster except the one at cfg.Join. If the node's address

@@ -19,8 +19,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"go.opentelemetry.io/otel/trace"
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
@@ -37,6 +39,9 @@ type server struct {
 	clock        func() time.Time
 	guard        guard
 	recent       *recentLog
+	// tracer is nil unless the node exports traces.
+	tracer     trace.Tracer
+	hasStarted atomic.Bool
 
 	mu sync.Mutex
 	// floors is nil while the node does not serve. reason then says why.
@@ -80,6 +85,12 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 		return err
 	}
 	defer closeGuard()
+	defer s.reloadOnHangup()()
+	closeTraces, err := s.openTraces(ctx)
+	if err != nil {
+		return err
+	}
+	defer closeTraces()
 	port, err := s.openHTTP()
 	if err != nil {
 		return err
@@ -128,6 +139,7 @@ func (s *server) asideUntil(ctx context.Context, want uint64) (more bool, err er
 			return false, err
 		}
 		defer end()
+		s.started()
 	}
 	return s.waitForRoom(ctx, want) == nil, nil
 }
@@ -174,6 +186,7 @@ func (s *server) serve(ctx context.Context) (full bool, err error) {
 		return false, err
 	}
 	s.setFloors(f)
+	s.started()
 	stopping, stop := context.WithCancel(ctx)
 	defer stop()
 	var background sync.WaitGroup
@@ -191,6 +204,7 @@ func (s *server) serve(ctx context.Context) (full bool, err error) {
 	select {
 	case <-ctx.Done():
 		s.setReason(errors.New("stopping"))
+		s.notify(daemon.SdNotifyStopping)
 		s.logger.Info("stopping", "timeout", s.cfg.ShutdownTimeout)
 	case lowErr := <-low:
 		full = true
