@@ -2,6 +2,9 @@
 
 # Tools live in a module of their own, so that the product does not depend on them.
 TOOL := go tool -modfile=tools/go.mod
+# These two bring the libraries of Kubernetes and of three clouds, in versions of their own.
+PROMTOOL ?= go tool -modfile=tools/promtool/go.mod promtool
+HELM ?= go tool -modfile=tools/helm/go.mod helm
 BIN := bin/tidemark
 DURATION ?= 5m
 SEEDS ?= 100
@@ -23,7 +26,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .PHONY: help build demo run test coverage bench check verify-format verify-tidy verify-vet verify-staticcheck \
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs jepsen-smoke jepsen jepsen-scripts \
-	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-growth bench-peers clean
+	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-growth bench-peers clean \
+	dist test-packages test-deploy fix-chart verify-deploy
 
 help: ## print the targets
 	@grep -hE '^[a-z0-9%-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-22s %s\n", $$1, $$2}'
@@ -36,6 +40,10 @@ demo: build ## import real chat into three nodes, kill the leader in the middle,
 
 run: build ## run a local cluster of three nodes until Ctrl-C
 	$(BIN) dev --nodes 3 --data-dir build/dev --base-port 7400
+
+dist: ## build binaries, packages, images and their checksums into build/dist
+	rm -rf build/dist
+	go run -C deploy ./cmd/dist
 
 # The test cache is off, because some tests build and run programs that it does not know. Packages that
 # start many clusters of real processes run one after the other: in parallel they take so much processor
@@ -66,7 +74,7 @@ fuzz: ## run each fuzz test for 20 seconds
 		done; \
 	done
 
-check: verify-format verify-tidy verify-vet verify-staticcheck verify-generated verify-bench ## run all checks that are not tests
+check: verify-format verify-tidy verify-vet verify-staticcheck verify-generated verify-bench verify-deploy ## run all checks that are not tests
 
 verify-format: ## fail if gofmt would change a file
 	@unformatted=$$(git ls-files '*.go' | xargs gofmt -l); \
@@ -75,8 +83,8 @@ verify-format: ## fail if gofmt would change a file
 fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
 
-# Each directory with a go.mod but bench/servers, which is built from as it is.
-MODULES := . bench examples/search tools
+# Each directory with a go.mod but bench/servers and those below tools, which are built from as they are.
+MODULES := . bench deploy examples/search tools
 verify-tidy: ## fail if go mod tidy would change a module
 	@for module in $(MODULES); do go mod tidy -C $$module -diff || { echo "run make fix-tidy"; exit 1; }; done
 
@@ -100,6 +108,10 @@ verify-bench: ## vet the module bench, and run its quick tests
 	go vet -C bench ./...
 	go test -C bench -short ./...
 
+verify-deploy: ## vet the module deploy, and run its quick tests
+	go vet -C deploy ./...
+	go test -C deploy -short ./...
+
 fix-generated: ## generate code from the .proto files
 	$(TOOL) buf generate
 
@@ -115,6 +127,23 @@ test-older: ## build commit 287ade4, and use its client with today's nodes and t
 	go build -C build/older -o ../tidemark-287ade4 ./cmd/tidemark
 	rm -rf build/older
 	TIDEMARK_OLDER=$(abspath build/tidemark-287ade4) go test -count=1 -v -run TestClientAndNodesOfOlderVersion ./internal/e2e
+
+test-packages: ## build twice and compare; as root with debootstrap, also run the image, and install, upgrade and remove the deb
+	go test -C deploy -count=1 -v -timeout 30m ./...
+
+CHART := deploy/helm/tidemark
+CHART_CASES := $(basename $(basename $(wildcard deploy/helm/testdata/*.values.yaml)))
+RENDER = $(HELM) template chat $(CHART) --namespace im --kube-version 1.33.0 --values $$case.values.yaml
+test-deploy: ## test the alerts with promtool; lint the chart, and compare what it renders with the golden files
+	$(PROMTOOL) check config deploy/prometheus/compose.yaml
+	$(PROMTOOL) test rules deploy/prometheus/rules_test.yaml
+	@for case in $(CHART_CASES); do \
+		$(HELM) lint --strict --quiet $(CHART) --kube-version 1.33.0 --values $$case.values.yaml || exit 1; \
+		$(RENDER) | diff -u $$case.golden.yaml - || { echo "run make fix-chart"; exit 1; }; \
+	done
+
+fix-chart: ## write the golden files of the chart
+	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
 test-snapshot-1gib: ## have a follower catch up by a snapshot of more than 1 GiB during appends
 	TIDEMARK_LONG=1 go test -count=1 -v -timeout 30m -run TestSnapshotStream ./internal/e2e

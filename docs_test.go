@@ -207,7 +207,7 @@ func TestNamedCommandsExist(t *testing.T) {
 	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
 	command := regexp.MustCompile("(?m)(?:^ +|[`$] ?)(?:bin/)?tidemark ([a-z]+)")
 	// Flags of another program, and texts that go into hashes.
-	foreign := regexp.MustCompile(`flock --.*?/|tidemark [a-z]+ 1\\n`)
+	foreign := regexp.MustCompile(`flock --.*?/|--from-file|--set |tidemark [a-z]+ 1\\n`)
 	for path, page := range pages(t) {
 		if strings.Contains(path, "/") && !strings.HasPrefix(path, "docs/") {
 			continue
@@ -265,12 +265,13 @@ func sources(t *testing.T) string {
 
 // The oldest version that can be upgraded is the one that the harness builds.
 func TestOldestVersion(t *testing.T) {
-	commit := regexp.MustCompile("The\\s+oldest\\s+one\\s+is\\s+commit\\s+`([0-9a-f]{7})`").FindStringSubmatch(pages(t)["docs/operating.md"])
+	commit := regexp.MustCompile("The\\s+oldest\\s+one\\s+is\\s+commit\\s+`([0-9a-f]{7})`").FindStringSubmatch(pages(t)["docs/upgrading.md"])
 	if commit == nil {
-		t.Fatal("docs/operating.md does not name the oldest version that can be upgraded")
+		t.Fatal("docs/upgrading.md does not name the oldest version that can be upgraded")
 	}
 	if !strings.Contains(sources(t), `commit:    "`+commit[1]) {
-		t.Errorf("docs/operating.md says that commit %s can be upgraded; jepsen/cmd/jepsen/oldest.go has another one", commit[1])
+		t.Errorf("docs/upgrading.md says that commit %s can be upgraded; jepsen/cmd/jepsen/oldest.go has another one",
+			commit[1])
 	}
 }
 

@@ -25,7 +25,7 @@ const (
 // lower them when you shorten something.
 const (
 	longTestFunctions = 18
-	longTestLines     = 1260
+	longTestLines     = 1259
 )
 
 // Functions, files and lines stay short.

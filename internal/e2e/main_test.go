@@ -144,7 +144,10 @@ func (c *testCluster) only(node *localcluster.Node) *client.Client {
 func (c *testCluster) clientOf(endpoints []string, options ...client.Option) *client.Client {
 	c.t.Helper()
 	if c.credentials.TLS != nil {
-		options = append(options, client.WithTLS(c.credentials.TLS), client.WithToken(c.credentials.Token))
+		options = append(options, client.WithTLS(c.credentials.TLS))
+	}
+	if c.credentials.Token != "" {
+		options = append(options, client.WithToken(c.credentials.Token))
 	}
 	return newClient(c.t, endpoints, append(options, c.options...)...)
 }

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/goreleaser/nfpm/v2"
+	_ "github.com/goreleaser/nfpm/v2/deb" // registers the format, as does the next one
+	"github.com/goreleaser/nfpm/v2/files"
+	_ "github.com/goreleaser/nfpm/v2/rpm"
+)
+
+// distribution is what differs between the systems of the two formats.
+type distribution struct {
+	// useradd is the package with that program, and zsh the directory of completions.
+	useradd, zsh string
+}
+
+var distributions = map[string]distribution{
+	"deb": {"passwd", "/usr/share/zsh/vendor-completions"},
+	"rpm": {"shadow-utils", "/usr/share/zsh/site-functions"},
+}
+
+// writePackage writes a deb or an rpm of a binary into a directory, and returns its path.
+func (r *release) writePackage(dir, format, binary string, p platform) (string, error) {
+	packager, err := nfpm.Get(format)
+	if err != nil {
+		return "", err
+	}
+	contents, err := r.packageContents(binary, distributions[format])
+	if err != nil {
+		return "", err
+	}
+	info := nfpm.WithDefaults(&nfpm.Info{
+		Name: "tidemark", Version: r.version, VersionSchema: "none", Release: "1", Platform: p.os(), Arch: p.arch(),
+		Description: "A replicated timeline database for instant messaging", Section: "database",
+		Maintainer: "The Tidemark authors", License: "Apache-2.0", MTime: r.time,
+		Overridables: nfpm.Overridables{
+			Contents: contents, Depends: []string{distributions[format].useradd},
+			Scripts: nfpm.Scripts{
+				PreInstall: r.packaged("preinstall.sh"), PostInstall: r.packaged("reload.sh"),
+				PreRemove: r.packaged("preremove.sh"), PostRemove: r.packaged("reload.sh"),
+			},
+			RPM: nfpm.RPM{BuildHost: "localhost"},
+		},
+	})
+	var content bytes.Buffer
+	path := filepath.Join(dir, packager.ConventionalFileName(info))
+	if err := packager.Package(info, &content); err != nil {
+		return "", fmt.Errorf("%s: %w", format, err)
+	}
+	return path, os.WriteFile(path, content.Bytes(), 0o644)
+}
+
+func (r *release) packaged(name string) string {
+	return filepath.Join(r.source, "deploy", "package", name)
+}
+
+func (r *release) packageContents(binary string, d distribution) (contents files.Contents, err error) {
+	add := func(kind, source, destination, owner, group string, mode fs.FileMode) {
+		contents = append(contents, &files.Content{
+			Type: kind, Source: source, Destination: destination,
+			FileInfo: &files.ContentFileInfo{Owner: owner, Group: group, Mode: mode, MTime: r.time},
+		})
+	}
+	file := func(source, destination string) { add(files.TypeFile, source, destination, "root", "root", 0o644) }
+
+	add(files.TypeFile, binary, "/usr/bin/tidemark", "root", "root", 0o755)
+	// The node's private key goes into its directory of settings.
+	add(files.TypeDir, "", "/etc/tidemark", "root", "tidemark", 0o750)
+	add(files.TypeConfigNoReplace, r.packaged("tidemark.yaml"), "/etc/tidemark/tidemark.yaml", "root", "root", 0o644)
+	add(files.TypeDir, "", "/var/lib/tidemark", "tidemark", "tidemark", 0o750)
+	file(r.packaged("tidemark.service"), "/usr/lib/systemd/system/tidemark.service")
+	file(filepath.Join(r.source, "LICENSE"), "/usr/share/doc/tidemark/copyright")
+	file(filepath.Join(r.source, "docs", "runbooks.md"), "/usr/share/doc/tidemark/runbooks.md")
+
+	manuals, err := r.manuals()
+	if err != nil {
+		return nil, err
+	}
+	file(filepath.Join(manuals, "tidemark.bash"), "/usr/share/bash-completion/completions/tidemark")
+	file(filepath.Join(manuals, "tidemark.fish"), "/usr/share/fish/vendor_completions.d/tidemark.fish")
+	file(filepath.Join(manuals, "tidemark.zsh"), d.zsh+"/_tidemark")
+	pages, err := filepath.Glob(filepath.Join(manuals, "*.1.gz"))
+	for _, page := range pages {
+		file(page, "/usr/share/man/man1/"+filepath.Base(page))
+	}
+	return contents, err
+}
+
+// manuals returns a directory with the completions and the compressed man pages. It writes them once.
+func (r *release) manuals() (dir string, err error) {
+	dir = filepath.Join(r.scratch, "manuals")
+	if err := os.Mkdir(dir, 0o755); errors.Is(err, fs.ErrExist) {
+		return dir, nil
+	} else if err != nil {
+		return "", err
+	}
+	// These settings share most of the compiled packages with those of a binary.
+	settings := []string{fmt.Sprint("SOURCE_DATE_EPOCH=", r.time.Unix()), "TZ=UTC", "CGO_ENABLED=0"}
+	if _, err := r.run(settings, "go", "run", "-trimpath", "./cmd/tidemark/manuals", dir); err != nil {
+		return "", err
+	}
+	pages, err := filepath.Glob(filepath.Join(dir, "*.1"))
+	for _, page := range pages {
+		err = errors.Join(err, compress(page))
+	}
+	return dir, err
+}
+
+// compress writes a file's content to the one with ".gz" after its name.
+func compress(path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, err = w.Write(content)
+	return errors.Join(err, w.Close(), os.WriteFile(path+".gz", compressed.Bytes(), 0o644))
+}

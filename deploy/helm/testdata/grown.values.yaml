@@ -1,0 +1,6 @@
+image: {repository: registry.example/tidemark, tag: 1.0.0, pullSecrets: [{name: registry}]}
+tls: {secretName: chat-tls}
+formed: true
+replicas: 5
+storage: {className: fast}
+serviceMonitor: {enabled: true, tokenSecretName: chat-metrics, labels: {release: prometheus}}

@@ -1,0 +1,30 @@
+{{- if .Values.serviceMonitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{- include "tidemark.labels" . | nindent 4 }}
+    {{- with .Values.serviceMonitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "tidemark.selector" . | nindent 6 }}
+      app.kubernetes.io/component: nodes
+  endpoints:
+    - port: http
+      interval: {{ .Values.serviceMonitor.interval }}
+      {{- if not .Values.insecure }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ include "tidemark.host" . }}
+        ca:
+          secret: {name: {{ .Values.tls.secretName }}, key: ca.crt}
+      authorization:
+        credentials:
+          name: {{ required "serviceMonitor.tokenSecretName must name a secret with an API key" .Values.serviceMonitor.tokenSecretName }}
+          key: token
+      {{- end }}
+{{- end }}

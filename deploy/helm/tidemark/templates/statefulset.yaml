@@ -1,0 +1,137 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{- include "tidemark.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ .Release.Name }}-nodes
+  replicas: {{ .Values.replicas }}
+  # The first pod cannot become ready without the others.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels:
+      {{- include "tidemark.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "tidemark.labels" . | nindent 8 }}
+      annotations:
+        checksum/settings: {{ include "tidemark.settings" . | sha256sum }}
+    spec:
+      automountServiceAccountToken: false
+      # These variables would have the prefix TIDEMARK_ of the node's own.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{ toJson . }}
+      {{- end }}
+      {{- if .Values.antiAffinityKey }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: {{ .Values.antiAffinityKey }}
+              labelSelector:
+                matchLabels:
+                  {{- include "tidemark.selector" . | nindent 18 }}
+      {{- end }}
+      containers:
+        - name: tidemark
+          image: {{ required "image.repository must name the image" .Values.image.repository }}:{{ required "image.tag must name the version" .Values.image.tag }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          args:
+            - serve
+            - --config=/etc/tidemark/settings/tidemark.yaml
+            - --node-id=$(POD)
+            - --data-dir=/var/lib/tidemark/data
+            - --listen=:7400
+            - --raft-listen=:7401
+            - --http-listen=:7402
+            - --advertise=$(POD).{{ include "tidemark.domain" . }}:7400
+            - --raft-advertise=$(POD).{{ include "tidemark.domain" . }}:7401
+            {{- if .Values.formed }}
+            - --join={{ include "tidemark.host" . }}:7400
+            {{- else }}
+            - --initial-cluster={{ include "tidemark.members" . }}
+            {{- end }}
+            {{- if .Values.insecure }}
+            - --insecure
+            {{- else }}
+            - --tls-cert=/etc/tidemark/tls/node-$(POD).crt
+            - --tls-key=/etc/tidemark/tls/node-$(POD).key
+            - --tls-ca=/etc/tidemark/tls/ca.crt
+            {{- if .Values.tls.crl }}
+            - --tls-crl=/etc/tidemark/tls/ca.crl
+            {{- end }}
+            {{- end }}
+          ports:
+            - {name: grpc, containerPort: 7400}
+            - {name: raft, containerPort: 7401}
+            - {name: http, containerPort: 7402}
+          # The HTTP port answers before the store is open. Readiness must not count here: a cluster without a
+          # majority would have its remaining pods killed.
+          startupProbe:
+            httpGet: {path: /livez, port: http, scheme: {{ include "tidemark.scheme" . }}}
+            periodSeconds: 2
+            failureThreshold: 150
+          livenessProbe:
+            httpGet: {path: /livez, port: http, scheme: {{ include "tidemark.scheme" . }}}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: http, scheme: {{ include "tidemark.scheme" . }}}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          lifecycle:
+            preStop:
+              sleep: {seconds: {{ .Values.preStopSeconds }}}
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/tidemark}
+            - {name: settings, mountPath: /etc/tidemark/settings, readOnly: true}
+            {{- if not .Values.insecure }}
+            - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: settings
+          configMap: {name: {{ .Release.Name }}}
+        {{- if not .Values.insecure }}
+        - name: tls
+          secret:
+            secretName: {{ required "tls.secretName must name a secret with certificates, unless insecure is set" .Values.tls.secretName }}
+            defaultMode: 0440
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

@@ -1,0 +1,82 @@
+# docs/installing.md#kubernetes says how to install, grow and repair a cluster.
+
+image:
+  # Required: where you have pushed the image of `make dist`, and its tag.
+  repository: ""
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Three or five.
+replicas: 3
+# Set this once the cluster has formed. A pod without data then joins the cluster, where it would otherwise wait to
+# form one. Growing, and replacing a volume, need it.
+formed: false
+
+tls:
+  # Required unless insecure: a secret with ca.crt and ca.crl, and with node-POD.crt and node-POD.key for each pod.
+  secretName: ""
+  # Whether the secret has ca.crl.
+  crl: true
+# Runs without TLS, and lets anybody who reaches a pod read and delete everything.
+insecure: false
+
+# Flags of `tidemark serve`; any other one can be added. These values are its defaults.
+server:
+  changes-max-age: 168h0m0s
+  changes-max-entries: 50000000
+  disk-reserve: 256MiB
+  first-admin: admin
+  id-filter: 32MiB
+  log-format: text
+  log-level: info
+  log-store: wal
+  retention-interval: 1m0s
+  retention-share: 20
+  shutdown-timeout: 15s
+  snapshot-interval: 10s
+  standstill-limit: 30s
+  store-buffer: 20MiB
+  store-cache: 256MiB
+  store-heads: 512MiB
+  trace-ratio: 0.001
+  trailing-bytes: 4GiB
+  trailing-time: 10m0s
+
+storage:
+  size: 50Gi
+  # Empty for the default class.
+  className: ""
+
+resources:
+  requests:
+    cpu: "1"
+    memory: 2Gi
+
+# A pod that is deleted serves this long, until all services have dropped it. Then it drains.
+preStopSeconds: 5
+# More than preStopSeconds, server.shutdown-timeout and 10 seconds together.
+terminationGracePeriodSeconds: 60
+
+# No two pods run with the same value of this label of machines. Empty lets them, for trials.
+antiAffinityKey: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+clusterDomain: cluster.local
+
+networkPolicy:
+  enabled: true
+  # Who may reach the client port, and the HTTP port, as peers of a NetworkPolicy. The default is all pods of the
+  # namespace. Add Prometheus to monitors if it runs in another one.
+  clients:
+    - podSelector: {}
+  monitors:
+    - podSelector: {}
+
+serviceMonitor:
+  # Needs the Prometheus operator.
+  enabled: false
+  interval: 15s
+  labels: {}
+  # Required unless insecure: a secret whose key "token" is an API key. Its principal needs no grant.
+  tokenSecretName: ""

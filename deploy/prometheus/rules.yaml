@@ -1,0 +1,155 @@
+# Rules for Prometheus. Scrape each cluster as a job of its own. docs/runbooks.md has a section for each alert,
+# and `make test-deploy` runs rules_test.yaml.
+#
+# Every node exports tidemark_insecure, even one without a leader or disk space. So it also stands for "a node".
+groups:
+  - name: tidemark
+    rules:
+      - record: instance:tidemark_raft_log_append_seconds:p99_5m
+        expr: histogram_quantile(0.99, rate(tidemark_raft_log_append_seconds_bucket[5m]))
+      - record: instance:tidemark_disk_used:ratio
+        expr: 1 - tidemark_disk_free_bytes / tidemark_disk_size_bytes
+      - record: job:tidemark_rpc_messages_appended:rate5m
+        expr: sum by (namespace, job) (rate(tidemark_rpc_messages_appended_total[5m]))
+      - record: job:tidemark_rpc_append_seconds:p99_5m
+        expr: histogram_quantile(0.99, sum by (namespace, job, le) (rate(tidemark_rpc_append_seconds_bucket[5m])))
+
+      - alert: TidemarkNodeDown
+        expr: up == 0 and on (namespace, job) count by (namespace, job) (last_over_time(tidemark_insecure[1d]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: A node does not answer.
+          runbook: docs/runbooks.md#tidemarknodedown
+
+      - alert: TidemarkNoLeader
+        expr: |-
+          count by (namespace, job) (tidemark_insecure)
+          unless max by (namespace, job) (tidemark_raft_is_leader) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster has no leader, and takes no writes.
+          runbook: docs/runbooks.md#tidemarknoleader
+
+      - alert: TidemarkLeaderChanges
+        expr: max by (namespace, job) (increase(tidemark_raft_leader_changes_total[15m])) > 6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The leader changes again and again.
+          runbook: docs/runbooks.md#tidemarkleaderchanges
+
+      - alert: TidemarkFollowerLags
+        expr: tidemark_raft_staleness_seconds > 10 and on (namespace, job) tidemark_raft_is_leader == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A node is more than ten seconds behind the leader.
+          runbook: docs/runbooks.md#tidemarkfollowerlags
+
+      - alert: TidemarkStandstill
+        expr: max by (namespace, job, instance) (tidemark_raft_standstill_seconds) > 5
+        labels: {severity: critical}
+        annotations:
+          summary: A node has work, and makes no progress.
+          runbook: docs/runbooks.md#tidemarkstandstill
+
+      - alert: TidemarkFsyncSlow
+        expr: instance:tidemark_raft_log_append_seconds:p99_5m > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: One in a hundred syncs of the log takes more than 100 ms.
+          runbook: docs/runbooks.md#tidemarkfsyncslow
+
+      - alert: TidemarkDiskFilling
+        expr: instance:tidemark_disk_used:ratio > 0.8 <= 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A disk is more than 80 % full.
+          runbook: docs/runbooks.md#tidemarkdiskfilling
+
+      - alert: TidemarkDiskAlmostFull
+        expr: |-
+          instance:tidemark_disk_used:ratio > 0.9
+          or tidemark_disk_free_bytes < 4 * tidemark_disk_reserve_bytes
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A disk is more than 90 % full, or close to the reserve of its node.
+          runbook: docs/runbooks.md#tidemarkdiskalmostfull
+
+      - alert: TidemarkCertificateExpires
+        expr: tidemark_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of a node expires within 14 days.
+          runbook: docs/runbooks.md#tidemarkcertificateexpires
+
+      - alert: TidemarkKeysUnusable
+        expr: tidemark_tls_files_broken == 1 or tidemark_auth_token_keys_broken == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A node cannot use its new TLS files, or read the keys for tokens.
+          runbook: docs/runbooks.md#tidemarkkeysunusable
+
+      - alert: TidemarkInsecure
+        expr: tidemark_insecure == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Anybody who reaches a node can read and delete everything.
+          runbook: docs/runbooks.md#tidemarkinsecure
+
+      - alert: TidemarkCallsRefused
+        expr: sum by (namespace, job, instance, limit) (rate(tidemark_rpc_calls_refused_total[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A node refuses calls because too much is in flight.
+          runbook: docs/runbooks.md#tidemarkcallsrefused
+
+      - alert: TidemarkNodesDiffer
+        expr: tidemark_comparison_difference == 1
+        labels: {severity: critical}
+        annotations:
+          summary: An audit or a verification of digests has found a difference between nodes.
+          runbook: docs/runbooks.md#tidemarknodesdiffer
+
+      - alert: TidemarkClocksApart
+        expr: |-
+          max by (namespace, job, node_id) (abs(tidemark_raft_clock_offset_seconds) - tidemark_raft_clock_error_seconds) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of a member is more than 500 ms off.
+          runbook: docs/runbooks.md#tidemarkclocksapart
+
+      - alert: TidemarkRetentionHeldBack
+        expr: tidemark_raft_clock_agreed == 0 and tidemark_raft_is_leader == 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: Nothing is deleted by age, because the clocks disagree.
+          runbook: docs/runbooks.md#tidemarkretentionheldback
+
+      - alert: TidemarkSnapshotInstallsRepeat
+        expr: increase(tidemark_raft_snapshots_installed_total[1h]) > 2.5
+        labels: {severity: warning}
+        annotations:
+          summary: A node needs one snapshot after the other.
+          runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
+
+      - alert: TidemarkBackupTooOld
+        expr: |-
+          sum by (namespace, job) (increase(tidemark_rpc_calls_total{method="Backup", code="OK"}[26h])) == 0
+          and count by (namespace, job) (tidemark_insecure offset 26h)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: No node has delivered a backup for 26 hours.
+          runbook: docs/runbooks.md#tidemarkbackuptooold
