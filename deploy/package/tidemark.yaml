@@ -3,7 +3,8 @@
 # As it is, this file runs a cluster of one node on loopback. For a real cluster, change it before the first
 # start: a node keeps its name and its cluster for good.
 node-id: n1
-data-dir: /var/lib/tidemark
+# Below the user's own directory, so that `tidemark rebuild` can move it aside.
+data-dir: /var/lib/tidemark/data
 initial-cluster: n1=127.0.0.1:7401
 
 # initial-cluster: n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401

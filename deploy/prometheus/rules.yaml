@@ -2,6 +2,7 @@
 # and `make test-deploy` runs rules_test.yaml.
 #
 # Every node exports tidemark_insecure, even one without a leader or disk space. So it also stands for "a node".
+# Scrape with a certificate: API keys are in the store, which a new node or one without disk space does not have.
 groups:
   - name: tidemark
     rules:
@@ -14,6 +15,14 @@ groups:
       - record: job:tidemark_rpc_append_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (namespace, job, le) (rate(tidemark_rpc_append_seconds_bucket[5m])))
 
+      - alert: TidemarkNotScraped
+        expr: absent(tidemark_insecure)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus has no metrics of any node, so no other alert can fire.
+          runbook: docs/runbooks.md#tidemarknotscraped
+
       - alert: TidemarkNodeDown
         expr: up == 0 and on (namespace, job) count by (namespace, job) (last_over_time(tidemark_insecure[1d]))
         for: 2m
@@ -21,6 +30,21 @@ groups:
         annotations:
           summary: A node does not answer.
           runbook: docs/runbooks.md#tidemarknodedown
+
+      - alert: TidemarkMemberUnreachable
+        expr: max by (namespace, job, node_id) (tidemark_raft_unreachable_member) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A member is not reached by another one.
+          runbook: docs/runbooks.md#tidemarkmemberunreachable
+
+      - alert: TidemarkNodeRestarts
+        expr: changes(process_start_time_seconds[30m]) > 2 and last_over_time(tidemark_insecure[30m]) >= 0
+        labels: {severity: warning}
+        annotations:
+          summary: A node ends and starts again and again.
+          runbook: docs/runbooks.md#tidemarknoderestarts
 
       - alert: TidemarkNoLeader
         expr: |-
@@ -33,7 +57,7 @@ groups:
           runbook: docs/runbooks.md#tidemarknoleader
 
       - alert: TidemarkLeaderChanges
-        expr: max by (namespace, job) (increase(tidemark_raft_leader_changes_total[15m])) > 6
+        expr: max by (namespace, job) (increase(tidemark_raft_leader_changes_total[15m])) > 12
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -49,7 +73,7 @@ groups:
           runbook: docs/runbooks.md#tidemarkfollowerlags
 
       - alert: TidemarkStandstill
-        expr: max by (namespace, job, instance) (tidemark_raft_standstill_seconds) > 5
+        expr: max by (namespace, job, instance) (max_over_time(tidemark_raft_standstill_seconds[5m])) > 5
         labels: {severity: critical}
         annotations:
           summary: A node has work, and makes no progress.
@@ -119,6 +143,14 @@ groups:
         annotations:
           summary: An audit or a verification of digests has found a difference between nodes.
           runbook: docs/runbooks.md#tidemarknodesdiffer
+
+      - alert: TidemarkComparisonTooOld
+        expr: time() - tidemark_comparison_timestamp_seconds > 50 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The nodes have not been compared for two days.
+          runbook: docs/runbooks.md#tidemarkcomparisontooold
 
       - alert: TidemarkClocksApart
         expr: |-

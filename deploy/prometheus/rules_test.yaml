@@ -1,6 +1,22 @@
 # Each alert fires in one case, and stays quiet in a similar one. Samples are a minute apart.
 rule_files: [rules.yaml]
 tests:
+  - name: TidemarkNotScraped fires
+    input_series:
+      - {series: 'up{job="tidemark", instance="n1"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: TidemarkNotScraped
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: Prometheus has no metrics of any node, so no other alert can fire.
+              runbook: docs/runbooks.md#tidemarknotscraped
+  - name: TidemarkNotScraped is quiet
+    input_series:
+      - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x30'}
+    alert_rule_test: [{alertname: TidemarkNotScraped, eval_time: 25m, exp_alerts: []}]
+
   - name: TidemarkNodeDown fires
     input_series:
       - {series: 'up{job="tidemark", instance="n1"}', values: '1 0x29'}
@@ -19,6 +35,40 @@ tests:
       - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x30'}
       - {series: 'up{job="other", instance="x"}', values: '0x30'}
     alert_rule_test: [{alertname: TidemarkNodeDown, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkMemberUnreachable fires
+    input_series:
+      - {series: 'tidemark_raft_unreachable_member{job="tidemark", instance="n1", node_id="n2"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: TidemarkMemberUnreachable
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, node_id: n2, severity: critical}
+            exp_annotations:
+              summary: A member is not reached by another one.
+              runbook: docs/runbooks.md#tidemarkmemberunreachable
+  - name: TidemarkMemberUnreachable is quiet
+    input_series:
+      - {series: 'tidemark_raft_unreachable_member{job="tidemark", instance="n1", node_id="n2"}', values: '0x22 1 0x7'}
+    alert_rule_test: [{alertname: TidemarkMemberUnreachable, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkNodeRestarts fires
+    input_series:
+      - {series: 'process_start_time_seconds{job="tidemark", instance="n1"}', values: '1x9 2x4 3x4 4x10'}
+      - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: TidemarkNodeRestarts
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: warning}
+            exp_annotations:
+              summary: A node ends and starts again and again.
+              runbook: docs/runbooks.md#tidemarknoderestarts
+  - name: TidemarkNodeRestarts is quiet
+    input_series:
+      - {series: 'process_start_time_seconds{job="tidemark", instance="n1"}', values: '1x9 2x20'}
+      - {series: 'tidemark_insecure{job="tidemark", instance="n1"}', values: '0x30'}
+    alert_rule_test: [{alertname: TidemarkNodeRestarts, eval_time: 25m, exp_alerts: []}]
 
   - name: TidemarkNoLeader fires
     input_series:
@@ -41,7 +91,7 @@ tests:
 
   - name: TidemarkLeaderChanges fires
     input_series:
-      - {series: 'tidemark_raft_leader_changes_total{job="tidemark", instance="n1"}', values: '0+1x30'}
+      - {series: 'tidemark_raft_leader_changes_total{job="tidemark", instance="n1"}', values: '0+2x30'}
     alert_rule_test:
       - alertname: TidemarkLeaderChanges
         eval_time: 25m
@@ -52,7 +102,7 @@ tests:
               runbook: docs/runbooks.md#tidemarkleaderchanges
   - name: TidemarkLeaderChanges is quiet
     input_series:
-      - {series: 'tidemark_raft_leader_changes_total{job="tidemark", instance="n1"}', values: '0x15 4x15'}
+      - {series: 'tidemark_raft_leader_changes_total{job="tidemark", instance="n1"}', values: '0x15 10x15'}
     alert_rule_test: [{alertname: TidemarkLeaderChanges, eval_time: 25m, exp_alerts: []}]
 
   - name: TidemarkFollowerLags fires
@@ -75,7 +125,7 @@ tests:
 
   - name: TidemarkStandstill fires
     input_series:
-      - {series: 'tidemark_raft_standstill_seconds{job="tidemark", instance="n1"}', values: '0x19 9x10'}
+      - {series: 'tidemark_raft_standstill_seconds{job="tidemark", instance="n1"}', values: '0x22 9 0x7'}
     alert_rule_test:
       - alertname: TidemarkStandstill
         eval_time: 25m
@@ -226,6 +276,22 @@ tests:
     input_series:
       - {series: 'tidemark_comparison_difference{job="tidemark", instance="n1", command="audit"}', values: '0x30'}
     alert_rule_test: [{alertname: TidemarkNodesDiffer, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkComparisonTooOld fires
+    input_series:
+      - {series: 'tidemark_comparison_timestamp_seconds{job="tidemark", instance="n1", command="audit"}', values: '-200000x30'}
+    alert_rule_test:
+      - alertname: TidemarkComparisonTooOld
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, command: audit, severity: warning}
+            exp_annotations:
+              summary: The nodes have not been compared for two days.
+              runbook: docs/runbooks.md#tidemarkcomparisontooold
+  - name: TidemarkComparisonTooOld is quiet
+    input_series:
+      - {series: 'tidemark_comparison_timestamp_seconds{job="tidemark", instance="n1", command="audit"}', values: '-100000x30'}
+    alert_rule_test: [{alertname: TidemarkComparisonTooOld, eval_time: 25m, exp_alerts: []}]
 
   - name: TidemarkClocksApart fires
     input_series:

@@ -105,9 +105,10 @@ func TestPodsOfTheChart(t *testing.T) {
 	p.Certificates = must(localcluster.OpenCertificates(dir))
 	for i, node := range p.Nodes {
 		args, settings := rendered(t, []string{"new", "new", "new", "grown"}[i])
-		writeFile(t, filepath.Join(dir, "tidemark.yaml"), []byte(settings))
+		own := t.TempDir()
+		writeFile(t, filepath.Join(own, "tidemark.yaml"), []byte(settings))
 		node.ID, node.Args, node.Credentials = fmt.Sprint("chat-", i), nil, p.Certificates.AsAdmin
-		mounted := strings.NewReplacer("$(POD)", node.ID, "/etc/tidemark/settings", dir, "/etc/tidemark/tls", dir)
+		mounted := strings.NewReplacer("$(POD)", node.ID, "/etc/tidemark/settings", own, "/etc/tidemark/tls", dir)
 		for _, arg := range args {
 			node.Args = append(node.Args, mounted.Replace(arg))
 		}

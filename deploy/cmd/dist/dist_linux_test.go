@@ -20,6 +20,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 	spdxjson "github.com/spdx/tools-golang/json"
 	"github.com/spdx/tools-golang/spdx"
@@ -121,7 +122,7 @@ func TestDockerfileSaysWhatTheImageHas(t *testing.T) {
 	list := func(words []string) string { return string(must(json.Marshal(words))) }
 	keys := func(set map[string]struct{}) string { return strings.Join(slices.Sorted(maps.Keys(set)), " ") }
 	want := strings.Join([]string{
-		"COPY --from=build --chown=" + c.User + " /image/" + imageDataDir + " /" + imageDataDir,
+		"COPY --from=build --chown=" + c.User + " /image/" + imageVolume + " /" + imageVolume,
 		"USER " + c.User, "ENV " + strings.Join(c.Env, " "),
 		"VOLUME " + keys(c.Volumes), "EXPOSE " + keys(c.ExposedPorts),
 		fmt.Sprintf("HEALTHCHECK --interval=%v --timeout=%v --start-period=%v --retries=%d CMD %s",
@@ -178,7 +179,11 @@ func (j jail) serving(serve, ready []string, do func()) {
 func TestImageRuns(t *testing.T) {
 	needRoot(t)
 	r, unpacked, root := open(t, repository), t.TempDir(), t.TempDir()
-	run(t, exec.Command("tar", "-xf", written(t, r, "*.oci.tar"), "-C", unpacked))
+	archive := written(t, r, "*.oci.tar")
+	if err := validate.Image(must(tarball.ImageFromPath(archive, nil))); err != nil {
+		t.Errorf("as an archive of Docker: %v", err)
+	}
+	run(t, exec.Command("tar", "-xf", archive, "-C", unpacked))
 	index := must(layout.ImageIndexFromPath(unpacked))
 	if err := cmp.Or(validate.Index(index), os.Chmod(root, 0o755)); err != nil {
 		t.Fatal(err)
@@ -262,5 +267,5 @@ func TestDebIsInstalledUpgradedAndRemoved(t *testing.T) {
 	}
 
 	system.run("/usr/bin/apt-get", "purge", "--yes", "tidemark")
-	system.run("/bin/sh", "-c", "! test -e /usr/bin/tidemark && ! test -e "+unit+" && test -d /var/lib/tidemark/store")
+	system.run("/bin/sh", "-c", "! test -e /usr/bin/tidemark && ! test -e "+unit+" && test -d /var/lib/tidemark/data")
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -22,17 +23,18 @@ import (
 )
 
 const (
-	// imageUser is the user "nonroot" of the distroless images. It can write to imageDataDir only.
-	imageUser    = 65532
-	imageDataDir = "var/lib/tidemark"
-	imageBinary  = "usr/bin/tidemark"
+	// imageUser is the user "nonroot" of the distroless images. It can write to imageVolume only.
+	// The data is in a directory below that, which `tidemark rebuild` can move aside.
+	imageUser   = 65532
+	imageVolume = "var/lib/tidemark"
+	imageBinary = "usr/bin/tidemark"
 )
 
 // imageConfig is how the image runs. The Dockerfile says the same; a test compares them.
 var imageConfig = v1.Config{
 	User:         fmt.Sprintf("%d:%d", imageUser, imageUser),
-	Env:          []string{"PATH=/usr/bin", "TIDEMARK_DATA_DIR=/" + imageDataDir},
-	Volumes:      map[string]struct{}{"/" + imageDataDir: {}},
+	Env:          []string{"PATH=/usr/bin", "TIDEMARK_DATA_DIR=/" + imageVolume + "/data"},
+	Volumes:      map[string]struct{}{"/" + imageVolume: {}},
 	ExposedPorts: map[string]struct{}{"7400/tcp": {}, "7401/tcp": {}, "7402/tcp": {}},
 	Healthcheck: &v1.HealthConfig{
 		Test:     []string{"CMD", "/" + imageBinary, "health"},
@@ -59,13 +61,13 @@ func fillRoot(dir, binary string) error {
 	for name, content := range map[string][]byte{
 		imageBinary:                         program,
 		"etc/ssl/certs/ca-certificates.crt": authorities(),
-		"etc/passwd":                        fmt.Appendf(nil, "tidemark:x:%d:%[1]d::/%s:\n", imageUser, imageDataDir),
+		"etc/passwd":                        fmt.Appendf(nil, "tidemark:x:%d:%[1]d::/%s:\n", imageUser, imageVolume),
 		"etc/group":                         fmt.Appendf(nil, "tidemark:x:%d:\n", imageUser),
 	} {
 		path := filepath.Join(dir, name)
 		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, modeOf(name, false)))
 	}
-	return errors.Join(err, os.MkdirAll(filepath.Join(dir, imageDataDir), 0o755))
+	return errors.Join(err, os.MkdirAll(filepath.Join(dir, imageVolume), 0o755))
 }
 
 func modeOf(name string, isDir bool) fs.FileMode {
@@ -104,11 +106,31 @@ func (r *release) writeImage(path, binary string, p platform) error {
 	if err != nil {
 		return err
 	}
+	if err := r.addDockerManifest(dir, image); err != nil {
+		return err
+	}
 	archive, err := r.archive(string(dir))
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(path, archive, 0o644)
+}
+
+// addDockerManifest names the same blobs in the file that Docker's classic image store looks for.
+func (r *release) addDockerManifest(dir layout.Path, image v1.Image) error {
+	manifest, err := image.Manifest()
+	if err != nil {
+		return err
+	}
+	blob := func(d v1.Descriptor) string { return "blobs/" + d.Digest.Algorithm + "/" + d.Digest.Hex }
+	encoded, err := json.Marshal(tarball.Manifest{{
+		Config: blob(manifest.Config), RepoTags: []string{"tidemark:" + r.version},
+		Layers: []string{blob(manifest.Layers[0])},
+	}})
+	if err != nil {
+		return err
+	}
+	return dir.WriteFile("manifest.json", encoded, 0o644)
 }
 
 func (r *release) image(binary string, p platform) (v1.Image, error) {
@@ -145,7 +167,7 @@ func (r *release) archive(dir string) ([]byte, error) {
 			return err
 		}
 		header := &tar.Header{Name: name, Mode: int64(modeOf(name, entry.IsDir())), ModTime: r.time}
-		if name == imageDataDir {
+		if name == imageVolume {
 			header.Uid, header.Gid = imageUser, imageUser
 		}
 		if entry.IsDir() {

@@ -3,4 +3,4 @@ tls: {secretName: chat-tls}
 formed: true
 replicas: 5
 storage: {className: fast}
-serviceMonitor: {enabled: true, tokenSecretName: chat-metrics, labels: {release: prometheus}}
+serviceMonitor: {enabled: true, certSecretName: chat-metrics, labels: {release: prometheus}}

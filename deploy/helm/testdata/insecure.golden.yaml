@@ -46,6 +46,8 @@ data:
     trace-ratio: 0.001
     trailing-bytes: "4GiB"
     trailing-time: "10m0s"
+    # Only a pod without data reads this, so a change restarts none.
+    initial-cluster: chat-0=chat-0.chat-nodes.im.svc.cluster.local:7401,chat-1=chat-1.chat-nodes.im.svc.cluster.local:7401,chat-2=chat-2.chat-nodes.im.svc.cluster.local:7401
 
 ---
 # Source: tidemark/templates/services.yaml
@@ -102,6 +104,7 @@ spec:
   # The first pod cannot become ready without the others.
   podManagementPolicy: Parallel
   minReadySeconds: 10
+  updateStrategy: {type: RollingUpdate}
   selector:
     matchLabels:
       app.kubernetes.io/name: tidemark
@@ -143,7 +146,6 @@ spec:
             - --http-listen=:7402
             - --advertise=$(POD).chat-nodes.im.svc.cluster.local:7400
             - --raft-advertise=$(POD).chat-nodes.im.svc.cluster.local:7401
-            - --initial-cluster=chat-0=chat-0.chat-nodes.im.svc.cluster.local:7401,chat-1=chat-1.chat-nodes.im.svc.cluster.local:7401,chat-2=chat-2.chat-nodes.im.svc.cluster.local:7401
             - --insecure
           ports:
             - {name: grpc, containerPort: 7400}

@@ -12,6 +12,9 @@ replicas: 3
 # Set this once the cluster has formed. A pod without data then joins the cluster, where it would otherwise wait to
 # form one. Growing, and replacing a volume, need it.
 formed: false
+# RollingUpdate restarts the pods in turn when their image or settings change, even if another one is down, which can
+# take the majority away. With OnDelete, you delete each pod yourself.
+updateStrategy: RollingUpdate
 
 tls:
   # Required unless insecure: a secret with ca.crt and ca.crl, and with node-POD.crt and node-POD.key for each pod.
@@ -78,5 +81,5 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
-  # Required unless insecure: a secret whose key "token" is an API key. Its principal needs no grant.
-  tokenSecretName: ""
+  # Required unless insecure: a secret with tls.crt and tls.key of a client. Its principal needs no grant.
+  certSecretName: ""

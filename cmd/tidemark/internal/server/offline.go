@@ -187,7 +187,10 @@ func Rebuild(ctx context.Context, dataDir, nodeID string, c *client.Client, now 
 		return "", fmt.Errorf("remove member %s: %w", nodeID, err)
 	}
 	moved = filepath.Clean(dataDir) + ".damaged-" + now.UTC().Format("20060102T150405Z")
-	return moved, os.Rename(dataDir, moved)
+	if err := os.Rename(dataDir, moved); err != nil { // as for a mount point
+		return "", fmt.Errorf("the member is removed; move all files out of its directory yourself: %w", err)
+	}
+	return moved, nil
 }
 
 // lockForMove keeps the node from starting meanwhile. A directory whose NODE file is damaged cannot

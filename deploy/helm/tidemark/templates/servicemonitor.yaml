@@ -22,9 +22,8 @@ spec:
         serverName: {{ include "tidemark.host" . }}
         ca:
           secret: {name: {{ .Values.tls.secretName }}, key: ca.crt}
-      authorization:
-        credentials:
-          name: {{ required "serviceMonitor.tokenSecretName must name a secret with an API key" .Values.serviceMonitor.tokenSecretName }}
-          key: token
+        cert:
+          secret: {name: {{ required "serviceMonitor.certSecretName must name a secret with a client certificate" .Values.serviceMonitor.certSecretName }}, key: tls.crt}
+        keySecret: {name: {{ .Values.serviceMonitor.certSecretName }}, key: tls.key}
       {{- end }}
 {{- end }}

@@ -10,6 +10,7 @@ spec:
   # The first pod cannot become ready without the others.
   podManagementPolicy: Parallel
   minReadySeconds: 10
+  updateStrategy: {type: {{ .Values.updateStrategy }}}
   selector:
     matchLabels:
       {{- include "tidemark.selector" . | nindent 6 }}
@@ -66,11 +67,6 @@ spec:
             - --http-listen=:7402
             - --advertise=$(POD).{{ include "tidemark.domain" . }}:7400
             - --raft-advertise=$(POD).{{ include "tidemark.domain" . }}:7401
-            {{- if .Values.formed }}
-            - --join={{ include "tidemark.host" . }}:7400
-            {{- else }}
-            - --initial-cluster={{ include "tidemark.members" . }}
-            {{- end }}
             {{- if .Values.insecure }}
             - --insecure
             {{- else }}
