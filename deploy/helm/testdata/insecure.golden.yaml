@@ -65,6 +65,7 @@ spec:
     app.kubernetes.io/instance: chat
   ports:
     - {name: grpc, port: 7400, targetPort: grpc}
+
 ---
 # Source: tidemark/templates/services.yaml
 apiVersion: v1
