@@ -9,6 +9,7 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -24,7 +25,7 @@ type Port struct {
 	Plaintext bool
 	// PlaintextAnswer is sent to a connection without TLS before it is refused.
 	PlaintextAnswer string
-	// Refused, if not nil, is called when a handshake fails after the peer has sent something.
+	// Refused, if not nil, is called when a handshake fails, unless the peer has only hung up.
 	Refused func(from net.Addr, err error)
 }
 
@@ -134,7 +135,7 @@ func (a *Acceptor) handshake(c *Conn) (err error) {
 		return err
 	}
 	defer func() {
-		if err != nil && a.port.Refused != nil {
+		if err != nil && !hungUp(err) && a.port.Refused != nil {
 			a.port.Refused(c.RemoteAddr(), err)
 		}
 	}()
@@ -159,6 +160,11 @@ func (a *Acceptor) handshake(c *Conn) (err error) {
 	})
 	config.NextProtos, config.ClientAuth = a.port.Protocols, tls.RequestClientCert
 	return c.secure(tls.Server(whole, config))
+}
+
+func hungUp(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
 func (a *Acceptor) waitForTurn() error {

@@ -315,3 +315,18 @@ func FuzzCertificate(f *testing.F) {
 		}
 	})
 }
+
+// Every short command hangs up on the connections that it has not needed. That must not look like an attack.
+func TestHangingUpIsNoRefusal(t *testing.T) {
+	keeper := node(newAuthority(t, "chat"), "n1")
+	for sent, want := range map[string]bool{"\x16\x03\x01": false, "\x16garbage": true, "GET /": true} {
+		refused := false
+		port := keeper.Acceptor(Port{Refused: func(net.Addr, error) { refused = true }})
+		dialed, accepted := connected(t)
+		must(io.WriteString(dialed, sent))
+		dialed.Close()
+		if _, err := port.accept(accepted).Handshake(); err == nil || refused != want {
+			t.Errorf("after %q: %v, and refused is %v", sent, err, refused)
+		}
+	}
+}
