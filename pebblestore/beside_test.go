@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -26,6 +27,12 @@ const besideLimit = time.Minute
 func received(t *testing.T, s *pebblestore.Store, index uint64) *pebblestore.Incoming {
 	t.Helper()
 	source := storetest.Open(t, nil)
+	b := source.NewBatch()
+	b.PutAccess(tidemark.AccessRecord{Revocation: &tidemark.Revocation{Principal: "eve", NotBefore: 5}})
+	b.SetApplied(raftlog.Applied{Index: index - 1, Term: 1})
+	if err := b.Commit(); err != nil {
+		t.Fatal(err)
+	}
 	commit(t, source, index, draft("a", "m1", "x"))
 	snapshot, err := source.OpenSnapshot()
 	if err != nil {
@@ -103,6 +110,9 @@ func TestSnapshotBesideInstall(t *testing.T) {
 	go func() { installed <- s.Install(in) }()
 	for s.Applied().Index != 7 { // the new state is in force, and Install waits for readers of the old one
 		runtime.Gosched()
+	}
+	if !s.Access().Revoked("eve", 4) {
+		t.Error("the new state can be read under the access rules of the old one")
 	}
 	release()
 	if err := errors.Join(ends(t, "OpenSnapshot", opened), ends(t, "Install", installed)); err != nil {

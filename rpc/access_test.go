@@ -346,6 +346,10 @@ func TestOpenClustersKeepNoAccess(t *testing.T) {
 		`{"timeline": "_audit/admin", "message_id": "m"}`); got != "INVALID_ARGUMENT" {
 		t.Errorf("an append to the trail: %s", got)
 	}
+	if got := invoke(t, conn, methods["SetPolicy"],
+		`{"policy": {"prefix": "_", "max_messages": 1}}`); got != "PERMISSION_DENIED" {
+		t.Errorf("a policy that would trim the trail: %s", got)
+	}
 	if got := invoke(t, conn, methods["WhoAmI"], `{}`); !strings.Contains(got, "_anonymous") {
 		t.Errorf("got %s", got)
 	}

@@ -1,0 +1,30 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"testing"
+
+	"tidemark"
+	"tidemark/internal/authn"
+)
+
+// While no leader takes records, acts are refused before one of them would be done without a record.
+func TestNoActWithoutRoomForItsRecord(t *testing.T) {
+	s := &Service{
+		options: Options{Auth: authn.New(authn.Options{})}, logger: slog.New(slog.DiscardHandler),
+		acts: make(chan queuedAct, maxQueuedActs),
+	}
+	ctx, cancel := context.WithCancel(authn.WithCaller(t.Context(), &authn.Caller{}))
+	cancel() // nobody waits for a record
+	done, refused := 0, 0
+	for range 2 * maxQueuedActs {
+		if errors.Is(s.recorded(ctx, "backup", "", func() error { done++; return nil }), tidemark.ErrOverloaded) {
+			refused++
+		}
+	}
+	if done == 0 || done != len(s.acts) || done+refused != 2*maxQueuedActs {
+		t.Errorf("%d acts were done and %d refused; %d records wait", done, refused, len(s.acts))
+	}
+}
