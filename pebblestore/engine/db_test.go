@@ -141,8 +141,13 @@ func (c chance) write(b *Batch, m model) {
 
 // TestModel makes random writes to a store and to a map, with flushes, discarded batches and new starts
 // in between, and reads both in all ways. Views stay as they were.
-func TestModel(t *testing.T) {
-	for seed := range uint64(40) {
+func TestModel(t *testing.T) { testModel(t, 0, seedsWithRaceDetector) }
+
+// seedsWithRaceDetector are few, because Pebble then checks itself at each step. TestModelOfManySeeds has the rest.
+const seedsWithRaceDetector = 4
+
+func testModel(t *testing.T, firstSeed, endSeed uint64) {
+	for seed := firstSeed; seed < endSeed; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := chance{rand.New(rand.NewPCG(seed, 77))}
 			o := testOptions(t, vfs.NewMem())

@@ -1,0 +1,7 @@
+//go:build !race
+
+package engine
+
+import "testing"
+
+func TestModelOfManySeeds(t *testing.T) { testModel(t, seedsWithRaceDetector, 40) }
