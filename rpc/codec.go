@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/wire"
 )
 
 // codec is that of requests. It is gRPC's own for protobuf, but a request of this API that cannot be decoded,
@@ -19,28 +20,39 @@ type codec struct{ pooledCodec }
 
 func newCodec() codec { return codec{newPooledCodec()} }
 
-// undecodable is the mark: an unknown field, because those are what a message can hold
+// undecodable and tooManyParts are the marks: unknown fields, because those are what a message can hold
 // beside its own.
-var undecodable = protowire.AppendString(protowire.AppendTag(nil, protowire.MaxValidNumber, protowire.BytesType),
-	"undecodable")
+var undecodable, tooManyParts = markOf("undecodable"), markOf("too many parts")
+
+func markOf(text string) []byte {
+	return protowire.AppendString(protowire.AppendTag(nil, protowire.MaxValidNumber, protowire.BytesType), text)
+}
 
 func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
-	err := c.pooledCodec.Unmarshal(data, v)
-	if err == nil {
-		return nil
-	}
 	m, ok := v.(proto.Message)
 	if !ok || !strings.HasPrefix(string(m.ProtoReflect().Descriptor().FullName()), "tidemark.") {
-		return err
+		return c.pooledCodec.Unmarshal(data, v)
 	}
-	proto.Reset(m)
-	m.ProtoReflect().SetUnknown(undecodable)
+	whole := data.MaterializeToBuffer(wire.Buffers)
+	defer whole.Free()
+	if HasTooManyParts(whole.ReadOnlyData(), m.ProtoReflect().Descriptor()) {
+		m.ProtoReflect().SetUnknown(tooManyParts)
+	} else if proto.Unmarshal(whole.ReadOnlyData(), m) != nil {
+		proto.Reset(m)
+		m.ProtoReflect().SetUnknown(undecodable)
+	}
 	return nil
 }
 
-// isUndecodable says that the request was marked by codec.
-func isUndecodable(req proto.Message) bool {
-	return bytes.Equal(req.ProtoReflect().GetUnknown(), undecodable)
+// refusalOfCodec returns why codec has marked a request, or nil.
+func refusalOfCodec(req proto.Message) error {
+	switch mark := req.ProtoReflect().GetUnknown(); {
+	case bytes.Equal(mark, undecodable):
+		return errUndecodable
+	case bytes.Equal(mark, tooManyParts):
+		return ErrTooManyParts
+	}
+	return nil
 }
 
 var errUndecodable = tidemark.Invalid("request", "cannot be decoded; is it of this API, and all text UTF-8?")

@@ -15,8 +15,8 @@ import (
 // know: a newer client's wish must not be ignored in silence. The decoder drops unknown fields of a map's
 // entries, so those are not seen here. Items of a batch that is not atomic fail one by one, in parseBatch.
 func refuseUnknownFields(req proto.Message) error {
-	if isUndecodable(req) {
-		return errUndecodable
+	if err := refusalOfCodec(req); err != nil {
+		return err
 	}
 	m := req.ProtoReflect()
 	switch req := req.(type) {
