@@ -101,7 +101,7 @@ verify-staticcheck: ## run staticcheck
 verify-generated: ## fail if the generated code differs from the .proto files
 	$(TOOL) buf lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go'); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 verify-bench: ## vet the module bench, and run its quick tests
@@ -112,8 +112,9 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 	go vet -C deploy ./...
 	go test -C deploy -short ./...
 
-fix-generated: ## generate code from the .proto files
+fix-generated: ## generate code and the OpenAPI description from the .proto files
 	$(TOOL) buf generate
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/openapi docs/openapi.json
 
 test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
 	TIDEMARK_CHAT=$(abspath $(CHAT)) go test -count=1 -v -timeout 15m -run 'TestChat$$' ./internal/e2e

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
+	"tidemark/internal/retryafter"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -26,7 +27,7 @@ type reason struct {
 	err  error
 	name string
 	code codes.Code
-	// retryAfter is sent as RetryInfo unless it is 0.
+	// retryAfter is the least time that is sent as RetryInfo; 0 sends none.
 	retryAfter time.Duration
 	// opaque hides the error's own text, which may name files or addresses of this
 	// node; the sentinel's is sent and the text logged.
@@ -123,10 +124,15 @@ func shortened(text string) string {
 	return strings.ToValidUTF8(text[:maxTextBytes], "") + "…"
 }
 
-// toStatus turns an error into what a client is told. An error that is a status
-// already passes unchanged: the leader's is the truth about what the leader did, and
+// toStatus is StatusOf with the least time to come again that the reason has.
+func toStatus(err error) *status.Status { return StatusOf(err, nil) }
+
+// StatusOf turns an error into what a client is told; docs/errors.md lists the reasons. If the client should
+// come again later, retries says when; it may be nil.
+//
+// An error that is a status already passes unchanged: the leader's is the truth about what the leader did, and
 // that of an interceptor in Options.ServerOptions is meant for the client.
-func toStatus(err error) *status.Status {
+func StatusOf(err error, retries *retryafter.Scheduler) *status.Status {
 	if err == nil {
 		return status.New(codes.OK, "")
 	}
@@ -141,7 +147,7 @@ func toStatus(err error) *status.Status {
 		}})
 	}
 	if r.retryAfter > 0 {
-		details = append(details, &errdetails.RetryInfo{RetryDelay: durationpb.New(r.retryAfter)})
+		details = append(details, &errdetails.RetryInfo{RetryDelay: durationpb.New(retries.Next(r.retryAfter))})
 	}
 	plain := status.New(r.code, r.text(err))
 	full, err := plain.WithDetails(details...)
@@ -237,7 +243,7 @@ func metadataOf(err error) map[string]string {
 	return nil
 }
 
-// hasReason says that a status was made by toStatus, here or on another node, and
+// hasReason says that a status was made by StatusOf, here or on another node, and
 // not by the machinery in between.
 func hasReason(s *status.Status) bool {
 	for _, detail := range s.Details() {

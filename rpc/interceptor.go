@@ -142,7 +142,7 @@ func (s *Server) toldError(method string, err error) error {
 	if err == nil {
 		return nil
 	}
-	told := toStatus(err)
+	told := StatusOf(err, s.options.Retries)
 	switch told.Code() {
 	case codes.Internal, codes.DataLoss:
 		if omitted, due := s.failures.Due(method + " " + reasonOf(err).name); due {

@@ -21,6 +21,7 @@ import (
 	"tidemark"
 	"tidemark/internal/cluster"
 	"tidemark/internal/repeats"
+	"tidemark/internal/retryafter"
 	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
@@ -35,6 +36,9 @@ type Options struct {
 	Transport Transport
 	// Registerer takes the metrics; nil leaves them unregistered.
 	Registerer prometheus.Registerer
+
+	// Retries spreads the times at which refused callers are told to come again; nil tells all the same.
+	Retries *retryafter.Scheduler
 
 	// HandOver is called by Shutdown after new calls are refused and before calls in flight are waited
 	// for: the place to hand leadership over. May be nil.
@@ -67,6 +71,8 @@ type Server struct {
 	metrics *metrics
 	leader  *leaderConnections
 
+	inProcess *inProcess
+
 	health     *health.Server
 	healthDone chan struct{}
 	strangers  strangers
@@ -95,6 +101,7 @@ func New(o Options) (*Server, error) {
 		healthDone: make(chan struct{}),
 		draining:   make(chan struct{}),
 	}
+	s.inProcess = newInProcess(s)
 	inner := o.Options
 	inner.Remote, inner.RecordAt, inner.Meter, inner.Recovered = remote{s}, s.recordAt, s.metrics, s.recovered
 	var err error
@@ -202,6 +209,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 	go func() {
 		defer close(drained)
 		s.grpc.GracefulStop()
+		s.inProcess.drain()
 	}()
 	var handedOver error
 	if s.options.HandOver != nil {
@@ -213,6 +221,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 	case <-drained:
 	case <-ctx.Done():
 		cut = fmt.Errorf("rpc: calls in flight were cut off: %w", ctx.Err())
+		s.inProcess.cutOff()
 		s.grpc.Stop()
 		<-drained
 	}

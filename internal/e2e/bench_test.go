@@ -93,10 +93,10 @@ func TestBenchAppend(t *testing.T) {
 		} `json:"runs"`
 	}
 	parse(t, measured.stdout, &report)
-	if len(report.Runs) != 4 {
+	if len(report.Runs) != 5 {
 		t.Fatalf("%s", measured.stdout)
 	}
-	for i, mode := range []string{"sdk", "unary", "stream", "batch"} {
+	for i, mode := range []string{"sdk", "unary", "stream", "batch", "http"} {
 		r := report.Runs[i]
 		if r.Mode != mode || r.Calls == 0 || r.Messages <= 0 || r.Latency.P50 <= 0 {
 			t.Errorf("%+v", r)

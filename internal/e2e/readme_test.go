@@ -21,7 +21,7 @@ const root = "../.."
 // readmeAddresses are the client addresses that README.md names: those of `make run`.
 var readmeAddresses = []string{"127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420"}
 
-var updateReadme = flag.Bool("update", false, "write what the commands of README.md print into it")
+var updateReadme = flag.Bool("update", false, "write what the commands of a page print into it")
 
 func readRoot(t *testing.T, name string) string {
 	t.Helper()
@@ -35,13 +35,16 @@ func readRoot(t *testing.T, name string) string {
 // TestReadmeConsole runs each command of README.md's console blocks, in order, on one cluster,
 // and compares what it prints with what the README shows. Only values that differ in each run
 // may differ, such as times and addresses; see varying.
-func TestReadmeConsole(t *testing.T) {
-	readme := readRoot(t, "README.md")
-	commands := transcripts(readme)
-	if len(commands) < 7 {
-		t.Fatalf("README.md has only %d commands", len(commands))
+func TestReadmeConsole(t *testing.T) { start(t, 3).runConsole("README.md", 7) }
+
+// runConsole runs the commands of a page, of which there must be at least some.
+func (c *testCluster) runConsole(name string, least int) {
+	t := c.t
+	page := readRoot(t, name)
+	commands := transcripts(page)
+	if len(commands) < least {
+		t.Fatalf("%s has only %d commands", name, len(commands))
 	}
-	c := start(t, 3)
 	shell := c.readmeShell()
 	for _, command := range commands {
 		if strings.HasPrefix(command.line, serveCommand) {
@@ -52,14 +55,15 @@ func TestReadmeConsole(t *testing.T) {
 			t.Errorf("%s: %v\n%s", command.line, err, printed)
 		} else if settled(printed) != settled(command.output) {
 			if *updateReadme {
-				readme = strings.Replace(readme, command.text(), "$ "+command.line+"\n"+printed, 1)
+				page = strings.Replace(page, command.text(), "$ "+command.line+"\n"+printed, 1)
 				continue
 			}
-			t.Errorf("$ %s\nprints\n%s\nand README.md shows\n%s\nRun this test with -update.", command.line, printed, command.output)
+			t.Errorf("$ %s\nprints\n%s\nand %s shows\n%s\nRun this test with -update.", command.line, printed, name,
+				command.output)
 		}
 	}
 	if *updateReadme {
-		if err := os.WriteFile(filepath.Join(root, "README.md"), []byte(readme), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(root, name), []byte(page), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -87,7 +91,7 @@ func (c *testCluster) readmeShell() func(line string) (string, error) {
 		"make ", "make --silent --old-file=build BIN=" + program + " ", // the program is built already
 	}
 	for i, node := range c.Nodes {
-		replace = append(replace, readmeAddresses[i], node.Listen)
+		replace = append(replace, readmeAddresses[i], node.Listen, fmt.Sprintf("127.0.0.1:74%d2", i), node.HTTPListen)
 	}
 	return func(line string) (string, error) {
 		cmd := exec.CommandContext(testContext(c.t, 3*patience), "sh", "-c", strings.NewReplacer(replace...).Replace(line))

@@ -214,6 +214,9 @@ func TestScan(t *testing.T) {
 	for _, path := range append(debug, "/metrics") {
 		check(path, get(stranger, path), "401 "+refusal)
 	}
+	for _, path := range []string{"/v1/timelines", "/v1/nothing", "/tidemark.v1.ClusterService/Status"} {
+		check(path, get(stranger, path), refusal)
+	}
 	conn := must(stranger.Dial(node.Listen))
 	defer conn.Close()
 	health, err := grpc_health_v1.NewHealthClient(conn).Check(ctx, &grpc_health_v1.HealthCheckRequest{})

@@ -42,7 +42,9 @@ var varying = []struct {
 	{regexp.MustCompile(`127\.0\.0\.1:\d+`), "ADDRESS"},
 	{regexp.MustCompile(`10\.0\.0\.\d:7400: `), "NODE: "}, // the one that has answered
 	{regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`), "UUID"},
-	{regexp.MustCompile(`"(digest|position)": +"[^"]+"`), `"$1": "BYTES"`},
+	{regexp.MustCompile(`"(digest|previous_digest|position)": *"[^"]+"`), `"$1": "BYTES"`},
+	{regexp.MustCompile(`("applied_index":"|retry: |"staleness_millis":")\d+`), "${1}N"},
+	{regexp.MustCompile(`(id: \d+\.)[\w-]+`), "${1}DIGEST"},
 	// The demo's times, its leaders, and how far the import was when it killed the first one.
 	{regexp.MustCompile(`\d+\.\d ?s\b`), "SECONDS"},
 	{regexp.MustCompile(`\bn\d (leads|with SIGKILL|is back)`), "NODE $1"},

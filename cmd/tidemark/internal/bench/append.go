@@ -20,10 +20,14 @@ const (
 	AppendStream = "stream"
 	// AppendBatch is one AppendBatch of AppendConfig.Batch messages by each caller.
 	AppendBatch = "batch"
+	// AppendHTTP is one POST of JSON by each caller, on a connection of its own to the leader.
+	AppendHTTP = "http"
 )
 
 // AppendModes returns all modes, in the order in which they are measured.
-func AppendModes() []string { return []string{AppendSDK, AppendUnary, AppendStream, AppendBatch} }
+func AppendModes() []string {
+	return []string{AppendSDK, AppendUnary, AppendStream, AppendBatch, AppendHTTP}
+}
 
 // AppendConfig says how to measure appends.
 type AppendConfig struct {

@@ -54,6 +54,8 @@ func (a *appender) call(ctx context.Context, mode string) (func(context.Context,
 		return a.unary(ctx)
 	case AppendStream:
 		return a.stream(ctx)
+	case AppendHTTP:
+		return a.http(ctx)
 	case AppendBatch:
 		return a.batch, nil
 	default:

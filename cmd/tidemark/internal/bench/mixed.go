@@ -29,7 +29,7 @@ type MixedReport struct {
 	measure.Origin
 	measure.Conditions
 	Users   int       `json:"users"`
-	Seed    uint64    `json:"seed"`
+	Seed    uint64    `json:"seed,string"`
 	Mix     imday.Mix `json:"mix"`
 	History int       `json:"messages_per_conversation_before"`
 	Payload int       `json:"payload_bytes"`

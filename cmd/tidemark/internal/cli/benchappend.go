@@ -23,6 +23,7 @@ func (a *app) benchAppendCommand() *cobra.Command {
   stream  one append by each caller on a stream of its own to the leader, by the generated
           API; the next one follows the reply
   batch   one AppendBatch by each caller
+  http    one POST of JSON by each caller, on a connection of its own to the leader
 
 "tidemark bench --help" explains closed and open loops.`,
 		Example: `  tidemark bench append --local 3 --callers 256

@@ -92,7 +92,10 @@ func registerAddresses(flags *pflag.FlagSet, cfg *server.Config) {
 	flags.StringVar(&cfg.RaftListen, "raft-listen", cfg.RaftListen,
 		"`HOST:PORT` that serves the other nodes")
 	flags.StringVar(&cfg.HTTPListen, "http-listen", cfg.HTTPListen,
-		"`HOST:PORT` that serves health checks, metrics and profiles")
+		"`HOST:PORT` that serves the HTTP API, health checks, metrics and profiles")
+	flags.BoolVar(&cfg.HTTPAPI, "http-api", cfg.HTTPAPI, "serve the API at --http-listen too")
+	flags.StringSliceVar(&cfg.HTTPOrigins, "http-origins", nil,
+		"other sites whose pages may call the HTTP API, `https://HOST`,…")
 	flags.StringVar(&cfg.Advertise, "advertise", cfg.Advertise,
 		"`HOST:PORT` at which clients reach --listen, if different")
 	flags.StringVar(&cfg.RaftAdvertise, "raft-advertise", cfg.RaftAdvertise,

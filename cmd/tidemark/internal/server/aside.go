@@ -29,6 +29,7 @@ func (s *server) standAside(kept *floors) (end func(), err error) {
 			NodeID: s.cfg.NodeID, Auth: s.guard.auth, OnCorrupt: s.fatal, Logger: s.logger.With("floor", "rpc"),
 		},
 		Disk: remembered(withDiskTimeout(s.disk.usage)), StoreFormat: pebblestore.FormatVersion, Warnings: s.warnings,
+		Retries: s.retries,
 	}
 	if kept != nil {
 		node.store = kept.store
@@ -44,6 +45,7 @@ func (s *server) standAside(kept *floors) (end func(), err error) {
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
+	s.api.Store(api)
 	served := make(chan error, 1)
 	go func() {
 		served <- api.Serve(s.forClients(listener))

@@ -18,9 +18,11 @@ type Config struct {
 	NodeID string
 	// DataDir is the node's own directory. It is created if it does not exist.
 	DataDir string
-	// Listen, RaftListen and HTTPListen serve clients, other nodes and operators, each as
-	// HOST:PORT.
+	// Listen, RaftListen and HTTPListen serve gRPC, other nodes and HTTP, each as HOST:PORT.
 	Listen, RaftListen, HTTPListen string
+	// HTTPAPI serves the API at HTTPListen too, and HTTPOrigins are the other sites whose pages may call it.
+	HTTPAPI     bool
+	HTTPOrigins []string
 	// Advertise and RaftAdvertise are the addresses at which others reach Listen and RaftListen;
 	// empty if they are the same.
 	Advertise, RaftAdvertise string
@@ -89,6 +91,7 @@ func DefaultConfig() Config {
 		Listen:     "127.0.0.1:7400",
 		RaftListen: "127.0.0.1:7401",
 		HTTPListen: "127.0.0.1:7402",
+		HTTPAPI:    true,
 		LogStore:   string(raft.LogStore),
 		Security:   defaultSecurity(),
 		// At full load, this is some dozens of traces a second.

@@ -18,8 +18,8 @@ const (
 	// maxClientConnections leaves room for thousands of frontends, which need one connection each.
 	// A connection takes about 70 KiB.
 	maxClientConnections = 4096
-	// maxHTTPConnections is enough for probes, scrapers and a person with a profiler.
-	maxHTTPConnections = 256
+	// maxHTTPConnections bounds the calls in flight too, because each takes a connection of HTTP/1.1.
+	maxHTTPConnections = 2048
 	// enoughFiles is the number of open files that a node may need: see shareOf.
 	enoughFiles = 4 * maxClientConnections
 )

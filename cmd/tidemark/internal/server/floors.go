@@ -159,6 +159,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 		Disk:        remembered(withDiskTimeout(s.disk.usage)),
 		StoreFormat: pebblestore.FormatVersion,
 		Warnings:    s.warnings,
+		Retries:     s.retries,
 	}
 }
 

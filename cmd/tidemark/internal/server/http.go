@@ -17,14 +17,14 @@ import (
 	"tidemark/internal/authn"
 )
 
-// httpPort is the port for operators. It is open as long as the process runs, even while the node
-// waits for disk space.
+// httpPort is the port for operators and for the HTTP API. It is open as long as the process runs, even while
+// the node waits for disk space.
 type httpPort struct {
 	server *http.Server
 	done   chan error
 }
 
-// These bound what one request may take of the HTTP port. No request has a body.
+// These bound what one request may take of the HTTP port. Only the API takes bodies, and bounds them itself.
 const (
 	maxHTTPHeaderBytes = 2 * authn.MaxTokenBytes
 	maxHTTPBodyBytes   = 1 << 10
@@ -39,6 +39,10 @@ const httpsOnly = "HTTP/1.1 400 Bad Request\r\nContent-Length: 33\r\nConnection:
 
 // openHTTP listens, and serves in the background.
 func (s *server) openHTTP() (*httpPort, error) {
+	handler, err := s.withAPI(http.MaxBytesHandler(s.httpRoutes(), maxHTTPBodyBytes))
+	if err != nil {
+		return nil, err
+	}
 	listener, err := net.Listen("tcp", s.cfg.HTTPListen)
 	if err != nil {
 		return nil, fmt.Errorf("--http-listen %s: %w", s.cfg.HTTPListen, err)
@@ -47,9 +51,8 @@ func (s *server) openHTTP() (*httpPort, error) {
 	listener = s.secured(listener, "http/1.1", httpsOnly)
 	port := &httpPort{
 		server: &http.Server{
-			Handler: http.MaxBytesHandler(s.httpRoutes(), maxHTTPBodyBytes), ConnContext: withConnection,
-			MaxHeaderBytes: maxHTTPHeaderBytes,
-			ReadTimeout:    httpReadTimeout, WriteTimeout: httpWriteTimeout, IdleTimeout: httpIdleTimeout,
+			Handler: handler, ConnContext: withConnection, MaxHeaderBytes: maxHTTPHeaderBytes,
+			ReadTimeout: httpReadTimeout, WriteTimeout: httpWriteTimeout, IdleTimeout: httpIdleTimeout,
 			ErrorLog: slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
 		},
 		done: make(chan error, 1),

@@ -38,7 +38,7 @@ type greetedConn struct {
 }
 
 const http1Text = "This port speaks gRPC: use the tidemark command or an SDK. " +
-	"Health and metrics are at the port of --http-listen.\n"
+	"The HTTP API, health and metrics are at the port of --http-listen.\n"
 
 // greet reads the first bytes. For HTTP/1 this is usually the whole request. It has to be: if a
 // connection is closed with unread data, the client loses the answer.

@@ -27,7 +27,9 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/ending"
+	"tidemark/internal/retryafter"
 	"tidemark/raftnode"
+	"tidemark/rpc"
 )
 
 // server is a node over the lifetime of its process.
@@ -42,6 +44,9 @@ type server struct {
 	// tracer is nil unless the node exports traces.
 	tracer     trace.Tracer
 	hasStarted atomic.Bool
+	// api is the one that was opened last, or nil. Once it is shut down it refuses all calls.
+	api     atomic.Pointer[rpc.Server]
+	retries *retryafter.Scheduler
 
 	mu sync.Mutex
 	// floors is nil while the node does not serve. reason then says why.
@@ -75,6 +80,8 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 		base:   logger,
 		disk:   newDisk(cfg.DataDir, cfg.DiskReserve),
 		reason: errors.New("starting"),
+
+		retries: retryafter.New(retriesPerSecond, retryHorizon),
 	}
 	var err error
 	if s.clock, err = openClock(cfg.ClockOffsetFile, s.logger); err != nil {
@@ -185,6 +192,7 @@ func (s *server) serve(ctx context.Context) (full bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	s.api.Store(f.api)
 	s.setFloors(f)
 	s.started()
 	stopping, stop := context.WithCancel(ctx)

@@ -1,0 +1,213 @@
+// Package web is the HTTP door: every unary call as Connect and gRPC-Web, a few routes that are easy to type,
+// and Server-Sent Events. docs/http.md describes it.
+//
+// It only translates. Each request becomes a call of the gRPC API, which validates, authorizes and admits it.
+// The door itself bounds what it reads, and keeps other sites' pages out.
+package web
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
+	"tidemark"
+	"tidemark/docs"
+	"tidemark/internal/retryafter"
+)
+
+// Options are what a Door is made of. API is required.
+type Options struct {
+	// API does the calls.
+	API grpc.ClientConnInterface
+	// Authenticate returns the context for the calls of a request, given the value of its Authorization header.
+	// It runs before the body is read. Nil lets every request through to API.
+	Authenticate func(r *http.Request, authorization string) (context.Context, error)
+	// Origins are those of other sites whose pages may call, such as https://chat.example.com.
+	Origins []string
+	// LocalOnly refuses requests that name the host by other than an IP address or localhost. Set it if only
+	// loopback protects the API: any site can make its own name resolve to 127.0.0.1 (DNS rebinding).
+	LocalOnly bool
+	// Retries says when refused clients should come again; may be nil.
+	Retries *retryafter.Scheduler
+}
+
+const (
+	// maxBodyBytes has room for the largest batch as JSON, whose payloads are in base64.
+	maxBodyBytes = 2 * tidemark.MaxBatchBytes
+	// maxHeldBytes bounds the bodies of all requests in flight.
+	maxHeldBytes = 16 * maxBodyBytes
+	// tokenCookie signs a GET in. A browser's EventSource cannot send a header, and an address ends up in logs.
+	tokenCookie = "tidemark_token"
+	// ifHistoryOf binds a call to the history of a position, as the gRPC metadata of that name does.
+	ifHistoryOf = "Tidemark-If-History-Of-Bin"
+
+	routePrefix   = "/v1/"
+	connectPrefix = "/tidemark.v1."
+	errorsPage    = "/docs/errors.md"
+	openAPIPage   = routePrefix + "openapi.json"
+)
+
+// Door is the http.Handler of the API.
+type Door struct {
+	options Options
+	browser *browserGuard
+	connect *connectHandler
+	// held counts the bytes of requests in flight, unsent those of answers, and streams the open event streams.
+	held, unsent, streams atomic.Int64
+}
+
+// New returns a door. The error names an origin that is not valid.
+func New(o Options) (*Door, error) {
+	browser, err := newBrowserGuard(o.Origins, o.LocalOnly)
+	if err != nil {
+		return nil, err
+	}
+	d := &Door{options: o, browser: browser}
+	d.connect = newConnectHandler(d)
+	return d, nil
+}
+
+// Serves reports whether a request is for a door. Do not let an http.ServeMux decide that: it redirects a path with
+// "//" or "..", which may be parts of a timeline's id, to another timeline.
+func Serves(r *http.Request) bool {
+	path := r.URL.Path
+	return strings.HasPrefix(path, routePrefix) || strings.HasPrefix(path, connectPrefix) || path == errorsPage
+}
+
+// ServeHTTP implements http.Handler.
+func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	d.browser.cors.ServeHTTP(meteredWriter{w, &d.unsent}, r, func(w http.ResponseWriter, r *http.Request) {
+		switch err := d.serve(w, r); {
+		case err == nil:
+		case strings.HasPrefix(r.URL.Path, connectPrefix):
+			d.connect.refuse(w, r, err)
+		default:
+			d.refuse(w, r, err)
+		}
+	})
+}
+
+// serve answers a request, or returns why not without having written anything.
+func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
+	if err := d.browser.check(r); err != nil {
+		return err
+	}
+	switch r.Method + " " + r.URL.Path {
+	case "GET " + errorsPage:
+		write(w, http.StatusOK, "text/plain; charset=utf-8", []byte(docs.Errors))
+		return nil
+	case "GET " + openAPIPage:
+		write(w, http.StatusOK, jsonType, []byte(docs.OpenAPI))
+		return nil
+	}
+	ctx, err := d.callContext(r)
+	if err != nil {
+		return err
+	}
+	metered := &meteredReader{from: r.Body, all: &d.held}
+	defer metered.release()
+	body, err := readBody(r, metered)
+	if err != nil {
+		return err
+	}
+	r = r.WithContext(ctx)
+	if !strings.HasPrefix(r.URL.Path, connectPrefix) {
+		return d.route(w, r, body)
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	d.connect.ServeHTTP(w, r)
+	return nil
+}
+
+// callContext authenticates a request, and turns its headers into metadata. It passes on only those that it names,
+// so no client can pose as a node.
+func (d *Door) callContext(r *http.Request) (ctx context.Context, err error) {
+	ctx = r.Context()
+	if d.options.Authenticate != nil {
+		// A header that is given twice becomes one that is not valid.
+		authorization := strings.Join(r.Header.Values("Authorization"), ",")
+		if cookie, err := r.Cookie(tokenCookie); err == nil && authorization == "" && r.Method == http.MethodGet {
+			authorization = "Bearer " + cookie.Value
+		}
+		if ctx, err = d.options.Authenticate(r, authorization); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range []string{"Traceparent", "Tracestate", ifHistoryOf} {
+		for _, value := range r.Header[name] {
+			if name == ifHistoryOf {
+				position, err := parseBytes(name, value)
+				if err != nil {
+					return nil, err
+				}
+				value = string(position)
+			}
+			ctx = metadata.AppendToOutgoingContext(ctx, name, value)
+		}
+	}
+	return ctx, nil
+}
+
+// parseBytes reads base64 of either alphabet, with or without padding. A space is a "+" that was not escaped.
+func parseBytes(name, text string) ([]byte, error) {
+	standard := strings.NewReplacer("-", "+", " ", "+", "_", "/").Replace(strings.TrimRight(text, "="))
+	decoded, err := base64.RawStdEncoding.DecodeString(standard)
+	if err != nil {
+		return nil, tidemark.Invalid(name, "must be base64")
+	}
+	return decoded, nil
+}
+
+var errBodyTooLarge = withStatus{
+	http.StatusRequestEntityTooLarge, tidemark.Invalid("body", "must be at most %d bytes", maxBodyBytes),
+}
+
+func readBody(r *http.Request, from io.Reader) ([]byte, error) {
+	switch encoding := r.Header.Get("Content-Encoding"); {
+	case r.ContentLength == 0:
+		return nil, nil
+	case r.Method != http.MethodPost: // that of an event stream would stay counted
+		return nil, tidemark.Invalid("body", "must be empty unless the method is POST")
+	case r.ContentLength > maxBodyBytes:
+		return nil, errBodyTooLarge
+	case encoding != "" && encoding != "identity":
+		return nil, withStatus{
+			http.StatusUnsupportedMediaType, tidemark.Invalid("Content-Encoding", "must not be given"),
+		}
+	}
+	return io.ReadAll(from)
+}
+
+// meteredReader counts bytes when they arrive. If it went by Content-Length, a few clients that announce much and
+// send nothing would take all the room.
+type meteredReader struct {
+	from io.Reader
+	all  *atomic.Int64
+	own  int64
+}
+
+func (m *meteredReader) Read(p []byte) (int, error) {
+	n, err := m.from.Read(p)
+	m.own += int64(n)
+	switch all := m.all.Add(int64(n)); {
+	case m.own > maxBodyBytes:
+		return n, errBodyTooLarge
+	case all > maxHeldBytes:
+		return n, fmt.Errorf("%w: %d bytes of HTTP bodies are in flight", tidemark.ErrOverloaded, maxHeldBytes)
+	case err != nil && err != io.EOF:
+		return n, withStatus{http.StatusRequestTimeout, tidemark.Invalid("body", "did not arrive whole and in time")}
+	}
+	return n, err
+}
+
+func (m *meteredReader) release() { m.all.Add(-m.own) }

@@ -1,0 +1,74 @@
+package web
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/rpc"
+)
+
+const jsonType = "application/json"
+
+// toJSON returns a message on one line. Fields have the names of the .proto files, as on the command line, and are
+// there even if they are zero. 64-bit numbers are strings.
+func toJSON(m proto.Message) ([]byte, error) {
+	encoded, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(m)
+	if err != nil {
+		return nil, err
+	}
+	// protojson adds spaces that differ from build to build, which would change an ETag.
+	compact := bytes.NewBuffer(make([]byte, 0, len(encoded)+1))
+	err = json.Compact(compact, encoded)
+	return compact.Bytes(), err
+}
+
+// fromJSON refuses unknown fields, as the API does.
+func fromJSON(body []byte, m proto.Message) error {
+	if countObjects(body) > rpc.MaxRequestParts {
+		return rpc.ErrTooManyParts
+	}
+	if err := protojson.Unmarshal(body, m); err != nil {
+		cause := strings.TrimSpace(strings.TrimPrefix(err.Error(), "proto:"))
+		return tidemark.Invalid("body", "is no %s in JSON: %s", m.ProtoReflect().Descriptor().Name(),
+			strings.ToValidUTF8(cause, "?"))
+	}
+	return nil
+}
+
+// countObjects counts the braces that open outside of strings.
+func countObjects(text []byte) (objects int) {
+	quoted := false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case c == '{' && !quoted:
+			objects++
+		}
+	}
+	return objects
+}
+
+func writeJSON(w http.ResponseWriter, status int, contentType string, m proto.Message) error {
+	body, err := toJSON(m)
+	if err == nil {
+		write(w, status, contentType, append(body, '\n'))
+	}
+	return err
+}
+
+func write(w http.ResponseWriter, status int, contentType string, body []byte) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	w.WriteHeader(status)
+	_, _ = w.Write(body) // fails only if the client is gone
+}

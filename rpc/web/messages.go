@@ -1,0 +1,149 @@
+package web
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// KeyHeader has the message id of an append (draft-ietf-httpapi-idempotency-key-header).
+	KeyHeader = "Idempotency-Key"
+	// positionHeader and lastSeqIDHeader have what a page leaves out of its body.
+	positionHeader  = "Tidemark-Position"
+	lastSeqIDHeader = "Tidemark-Last-Seq-Id"
+
+	// closedPageAge is how long a client may show a closed page without asking again. It is short, because a
+	// message on it can still be edited or redacted.
+	closedPageAge = time.Minute
+)
+
+// PayloadTypes are the content types of a body that is the payload itself.
+var PayloadTypes = []string{"application/octet-stream", "text/plain"}
+
+func (d *Door) serveAppend(x *exchange) error {
+	request, reply := &pb.AppendRequest{}, &pb.AppendResponse{}
+	// curl sends a form unless it is told otherwise. Such a body may be meant as either, so it is refused.
+	switch x.contentType() {
+	case jsonType:
+		if err := fromJSON(x.body, request); err != nil {
+			return err
+		}
+	case PayloadTypes[0], PayloadTypes[1]:
+		request.Payload = x.body
+	default:
+		return unsupportedType(fmt.Sprintf("%s for an AppendRequest, or %s for the payload alone", jsonType,
+			strings.Join(PayloadTypes, " or ")))
+	}
+	if err := setMessageID(request, x.r.Header.Values(KeyHeader)); err != nil {
+		return err
+	}
+	if err := d.call(x, request, reply); err != nil {
+		return err
+	}
+	x.w.Header().Set("Location", timelinePath(x.timeline)+"/message?seq_id="+strconv.FormatUint(reply.GetSeqId(), 10))
+	if reply.GetDuplicate() {
+		return writeJSON(x.w, http.StatusOK, jsonType, reply)
+	}
+	return writeJSON(x.w, http.StatusCreated, jsonType, reply)
+}
+
+// setMessageID takes a key with or without the quotes that the draft asks for.
+func setMessageID(request *pb.AppendRequest, keys []string) error {
+	switch {
+	case len(keys) == 0 && request.GetMessageId() != "":
+		return nil
+	case len(keys) != 1:
+		return tidemark.Invalid(KeyHeader, "must be given once: it is the message id, and makes a retry safe")
+	}
+	key := keys[0]
+	if unquoted, err := strconv.Unquote(key); err == nil && key[0] == '"' {
+		key = unquoted
+	}
+	if request.GetMessageId() != "" && request.GetMessageId() != key {
+		return tidemark.Invalid(KeyHeader, "differs from message_id in the body")
+	}
+	request.MessageId = key
+	return tidemark.MessageID(key).Validate(KeyHeader)
+}
+
+func (d *Door) servePage(x *exchange) error {
+	request, reply := &pb.ReadRequest{}, &pb.ReadResponse{}
+	if err := d.call(x, request, reply); err != nil {
+		return err
+	}
+	body, err := toJSON(&pb.MessagePage{
+		Messages: reply.GetMessages(), FirstSeqId: reply.GetFirstSeqId(), LastSeqId: reply.GetLastSeqId(),
+		HasMore: reply.GetHasMore(), PreviousDigest: reply.GetPreviousDigest(),
+	})
+	if err != nil {
+		return err
+	}
+	header := x.w.Header()
+	header.Set(positionHeader, base64.RawURLEncoding.EncodeToString(reply.GetPosition()))
+	header.Set(lastSeqIDHeader, strconv.FormatUint(reply.GetTimeline().GetLastSeqId(), 10))
+	header.Set("ETag", etagOf(reply, body))
+	header.Add("Vary", "Authorization, Cookie")
+	header.Set("Cache-Control", "private, no-cache")
+	if isClosed(request, reply) {
+		header.Set("Cache-Control", fmt.Sprintf("private, max-age=%.0f", closedPageAge.Seconds()))
+	}
+	if reply.GetHasMore() {
+		header.Set("Link", fmt.Sprintf(`<%s>; rel="next"`, x.nextPage(request, reply)))
+	}
+	// The header is a list, and a proxy may have made our tag a weak one.
+	if strings.Contains(x.r.Header.Get("If-None-Match"), header.Get("ETag")) {
+		x.w.WriteHeader(http.StatusNotModified)
+	} else {
+		write(x.w, http.StatusOK, jsonType, append(body, '\n'))
+	}
+	return nil
+}
+
+// etagOf returns the digest of the page's last message, and a hash of the body. The digest alone would not do: it
+// stays the same when a message is edited, redacted or trimmed.
+func etagOf(page *pb.ReadResponse, body []byte) string {
+	digest, hash := page.GetPreviousDigest(), sha256.Sum256(body)
+	if messages := page.GetMessages(); len(messages) > 0 {
+		digest = messages[len(messages)-1].GetDigest()
+	}
+	return fmt.Sprintf(`"%x.%x"`, digest, hash[:8])
+}
+
+func isBackward(request *pb.ReadRequest) bool {
+	return request.GetBeforeSeqId() != 0 || request.GetNewest() ||
+		request.GetDirection() == pb.Direction_DIRECTION_BACKWARD
+}
+
+// isClosed reports whether no append, and no move of a reader's floor, can change what a request returns.
+func isClosed(request *pb.ReadRequest, page *pb.ReadResponse) bool {
+	switch {
+	case request.GetReader() != "" || request.GetNewest() || request.GetFromTime() != nil:
+		return false
+	case request.GetBeforeSeqId() != 0:
+		return request.GetBeforeSeqId()-1 <= page.GetTimeline().GetLastSeqId()
+	}
+	return page.GetHasMore() && !isBackward(request)
+}
+
+// nextPage returns the address of the page after this one, in the direction of the read.
+func (x *exchange) nextPage(request *pb.ReadRequest, page *pb.ReadResponse) string {
+	query := maps.Clone(x.query)
+	for _, start := range []string{"from_seq_id", "before_seq_id", "newest", "from_time", "direction"} {
+		query.Del(start)
+	}
+	if isBackward(request) {
+		query.Set("before_seq_id", strconv.FormatUint(page.GetFirstSeqId(), 10))
+	} else {
+		query.Set("from_seq_id", strconv.FormatUint(page.GetLastSeqId()+1, 10))
+	}
+	return timelinePath(x.timeline) + "/messages?" + query.Encode()
+}

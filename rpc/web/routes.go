@@ -1,0 +1,172 @@
+package web
+
+import (
+	"mime"
+	"net/http"
+	"net/url"
+	"strings"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Route is an address below /v1. The OpenAPI description is made of the same table that serves them.
+type Route struct {
+	// Name is that of the operation in the description.
+	Name string
+	// Method and Path match a request. In Path, "{id}" stands for a timeline id, which may contain slashes.
+	Method, Path string
+	Summary      string
+	// Request is the message that the route fills, and Response the one that it answers with. They are empty,
+	// and only stand for their types. A POST has Request as its body. An event stream has no Response.
+	Request, Response proto.Message
+	// Query names the fields of Request that are parameters, by their paths.
+	Query []string
+	// Reads adds the parameters ReadParameters.
+	Reads bool
+
+	// call is the method of the API.
+	call  string
+	serve func(*Door, *exchange) error
+}
+
+// Routes returns all routes.
+func Routes() []Route { return routes }
+
+var routes = []Route{{
+	Name: "postMessage", Method: http.MethodPost, Path: "/v1/timelines/{id}/messages",
+	Summary: "Append a message. The header Idempotency-Key is its message id.",
+	Request: &pb.AppendRequest{}, Response: &pb.AppendResponse{},
+	Query: []string{
+		"sender", "type", "client_time", "expected_last_seq_id", "fan_out.recipients", "fan_out.inboxes",
+		"advance_sender_cursor",
+	},
+	call: pb.TimelineService_Append_FullMethodName, serve: (*Door).serveAppend,
+}, {
+	Name: "getMessages", Method: http.MethodGet, Path: "/v1/timelines/{id}/messages",
+	Summary: "Read a page of a timeline.",
+	Request: &pb.ReadRequest{}, Response: &pb.MessagePage{}, Reads: true,
+	Query: []string{"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader"},
+	call:  pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
+}, {
+	Name: "getMessage", Method: http.MethodGet, Path: "/v1/timelines/{id}/message",
+	Summary: "Find one message by its message id or its SeqId.",
+	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true, Query: []string{"message_id", "seq_id"},
+	call: pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "followTimeline", Method: http.MethodGet, Path: "/v1/timelines/{id}/events",
+	Summary: "Follow a timeline as Server-Sent Events.",
+	Request: &pb.TailSubscription{}, Query: []string{"after_seq_id", "newest", "notify_only"},
+	serve: (*Door).serveEvents,
+}, {
+	Name: "followTimelines", Method: http.MethodGet, Path: "/v1/events",
+	Summary: "Follow up to 32 timelines as Server-Sent Events. Repeat timeline, and after_seq_id if it is given.",
+	Request: &pb.TailSubscription{}, Query: []string{"timeline", "after_seq_id", "newest", "notify_only"},
+	serve: (*Door).serveEvents,
+}, {
+	Name: "getTimelines", Method: http.MethodGet, Path: "/v1/timelines",
+	Summary: "Find timelines by the beginning of their ids.",
+	Request: &pb.ListTimelinesRequest{}, Response: &pb.ListTimelinesResponse{}, Reads: true,
+	Query: []string{"prefix", "count_only", "page_size", "page_token"},
+	call:  pb.TimelineService_ListTimelines_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",
+	Request: &pb.AckRequest{}, Response: &pb.AckResponse{},
+	call: pb.TimelineService_Ack_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postSync", Method: http.MethodPost, Path: "/v1/sync", Summary: "Get what is new in many timelines.",
+	Request: &pb.SyncRequest{}, Response: &pb.SyncResponse{},
+	call: pb.TimelineService_Sync_FullMethodName, serve: (*Door).servePlain,
+}}
+
+// exchange is one request on a route.
+type exchange struct {
+	route *Route
+	w     http.ResponseWriter
+	r     *http.Request
+	// timeline is the id in the path, or empty.
+	timeline string
+	query    url.Values
+	body     []byte
+}
+
+func (d *Door) route(w http.ResponseWriter, r *http.Request, body []byte) error {
+	var allowed []string
+	for i := range routes {
+		timeline, ok := routes[i].match(r.URL.Path)
+		switch {
+		case !ok:
+		case routes[i].Method != r.Method:
+			allowed = append(allowed, routes[i].Method)
+		case !utf8.ValidString(timeline):
+			return tidemark.Invalid("timeline", "must be UTF-8")
+		default:
+			query, err := parseQuery(&routes[i], r.URL.RawQuery)
+			if err != nil {
+				return err
+			}
+			return routes[i].serve(d, &exchange{&routes[i], w, r, timeline, query, body})
+		}
+	}
+	if len(allowed) == 0 {
+		return withStatus{http.StatusNotFound, tidemark.Invalid("path", "is no route; %s lists them", openAPIPage)}
+	}
+	w.Header().Set("Allow", strings.Join(allowed, ", "))
+	return withStatus{
+		http.StatusMethodNotAllowed, tidemark.Invalid("method", "must be %s", strings.Join(allowed, " or ")),
+	}
+}
+
+// match reports whether a path is that of the route, and returns the id in it.
+func (r *Route) match(path string) (timeline string, ok bool) {
+	before, after, hasID := strings.Cut(r.Path, "{id}")
+	if !hasID {
+		return "", path == r.Path
+	}
+	rest, begins := strings.CutPrefix(path, before)
+	timeline, ends := strings.CutSuffix(rest, after)
+	return timeline, begins && ends && timeline != ""
+}
+
+// timelinePath returns the path below which a timeline is. No client or proxy simplifies it.
+func timelinePath(id string) string {
+	return "/v1/timelines/" + url.PathEscape(id)
+}
+
+func (x *exchange) contentType() string {
+	given, _, _ := mime.ParseMediaType(x.r.Header.Get("Content-Type"))
+	return given
+}
+
+func unsupportedType(allowed string) error {
+	return withStatus{http.StatusUnsupportedMediaType, tidemark.Invalid("Content-Type", "must be %s", allowed)}
+}
+
+// call adds the path and the query to a request, and sends it to the API.
+func (d *Door) call(x *exchange, request, reply proto.Message) error {
+	if err := x.fill(request.ProtoReflect()); err != nil {
+		return err
+	}
+	return d.options.API.Invoke(x.r.Context(), x.route.call, request, reply)
+}
+
+// servePlain serves a route that is a call of the API as it is.
+func (d *Door) servePlain(x *exchange) error {
+	request := x.route.Request.ProtoReflect().New().Interface()
+	if x.r.Method == http.MethodPost {
+		if x.contentType() != jsonType {
+			return unsupportedType(jsonType)
+		}
+		if err := fromJSON(x.body, request); err != nil {
+			return err
+		}
+	}
+	reply := x.route.Response.ProtoReflect().New().Interface()
+	if err := d.call(x, request, reply); err != nil {
+		return err
+	}
+	return writeJSON(x.w, http.StatusOK, jsonType, reply)
+}
