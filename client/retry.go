@@ -45,6 +45,8 @@ type call struct {
 	// repeatable reports whether a write may be sent again although an earlier attempt may have
 	// been applied.
 	repeatable bool
+	// blameless says that the request itself may make a node fail or wait, which then is not held against the node.
+	blameless bool
 	// node is the only node to ask, or nil for any.
 	node *endpoint
 }
@@ -178,7 +180,7 @@ func once[T any](
 		r.timeouts++
 	}
 	// Neither a short deadline nor a caller that gives up is the fault of the node.
-	if ctx.Err() == nil && r.call.node == nil && (!timeout || time.Since(begin) >= minBlame) {
+	if ctx.Err() == nil && r.call.node == nil && !r.call.blameless && (!timeout || time.Since(begin) >= minBlame) {
 		r.c.nodes.failed(node, f)
 	}
 	return result, f

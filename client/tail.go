@@ -83,6 +83,8 @@ type TailEvent struct {
 	// whenever the subscription has caught up again after falling behind, and when another node
 	// takes over.
 	CaughtUp bool
+	// Last comes with CaughtUp. It is the SeqID after which the subscription goes on.
+	Last tidemark.SeqID
 	// Err is why the subscription has ended. It wraps
 	//   - [tidemark.ErrInvalid] or [tidemark.ErrOverloaded] if the node refuses the subscription;
 	//   - [tidemark.ErrDiverged] if the timeline no longer has the messages that were delivered, as

@@ -229,6 +229,7 @@ func (s *Subscription) advance(node *endpoint, history tidemark.History, reply *
 		if !s.known {
 			s.moveTo(tidemark.SeqID(reply.CaughtUp.GetLastSeqId()), tidemark.Digest{})
 		}
+		event.Last = s.position
 	case *pb.TailEvent_Trimmed:
 		event.Trimmed = tidemark.SeqID(reply.Trimmed.GetFirstSeqId())
 		s.moveTo(event.Trimmed-1, tidemark.Digest{})
