@@ -93,6 +93,10 @@ var direct = []floor{
 		{pebblePath, "rpc does not know Pebble"},
 		{raftPath, "rpc does not know hashicorp/raft; raftnode translates"},
 	}},
+	{"tidemark/gateway", []ban{
+		{"tidemark/rpc/service", "a gateway is a client of the cluster: the nodes decide what a device may do"},
+		{"tidemark/fsm", "a gateway knows only the messages of the API"},
+	}},
 	{"tidemark/rpc/web", []ban{
 		{"tidemark/rpc/service", "the HTTP door calls the API, so that no rule of the API can be left out"},
 		{"tidemark/fsm", "the HTTP door knows only the messages of the API"},

@@ -93,6 +93,10 @@ func (c *testCluster) readmeShell() func(line string) (string, error) {
 	for i, node := range c.Nodes {
 		replace = append(replace, readmeAddresses[i], node.Listen, fmt.Sprintf("127.0.0.1:74%d2", i), node.HTTPListen)
 	}
+	for i, g := range c.Gateways {
+		replace = append(replace,
+			fmt.Sprintf("127.0.0.1:74%d5", i), g.Listen, fmt.Sprintf("127.0.0.1:74%d6", i), g.AdminListen)
+	}
 	return func(line string) (string, error) {
 		cmd := exec.CommandContext(testContext(c.t, 3*patience), "sh", "-c", strings.NewReplacer(replace...).Replace(line))
 		cmd.Dir = root

@@ -13,6 +13,8 @@ import (
 // Cluster is a set of nodes. The first nodes know each other from their command lines.
 type Cluster struct {
 	Nodes []*Node
+	// Gateways are those that StartGateway has added.
+	Gateways []*Gateway
 	// Certificates are nil before Secure.
 	Certificates *Certificates
 
@@ -131,11 +133,14 @@ func (c *Cluster) KillAll() error {
 	return errors.Join(errs...)
 }
 
-// Stop sends SIGTERM to all nodes at once and waits until they have ended. It kills those that are
+// Stop sends SIGTERM to all nodes and gateways at once and waits until they have ended. It kills those that are
 // still running when ctx is done.
 func (c *Cluster) Stop(ctx context.Context) error {
-	errs := make([]error, len(c.Nodes))
+	errs := make([]error, len(c.Nodes)+len(c.Gateways))
 	var group sync.WaitGroup
+	for i, g := range c.Gateways {
+		group.Go(func() { errs[len(c.Nodes)+i] = g.Stop(ctx) })
+	}
 	for i, node := range c.Nodes {
 		group.Go(func() { errs[i] = node.Stop(ctx) })
 	}

@@ -45,13 +45,17 @@ func newBrowserGuard(origins []string, localOnly bool) (*browserGuard, error) {
 	return g, nil
 }
 
-func (g *browserGuard) check(r *http.Request) error {
+// check refuses what a page of another site must not do. asWrite judges a GET like a POST.
+func (g *browserGuard) check(r *http.Request, asWrite bool) error {
 	if g.localOnly && !isLocalName(r.Host) {
 		return fmt.Errorf("%w: a node that lets anybody in must be called by its IP address or as localhost",
 			tidemark.ErrPermissionDenied)
 	}
+	if asWrite {
+		r = &http.Request{Method: http.MethodPost, Host: r.Host, URL: r.URL, Header: r.Header}
+	}
 	if g.forgery.Check(r) != nil {
-		return fmt.Errorf("%w: pages of this origin may not call; see --http-origins", tidemark.ErrPermissionDenied)
+		return fmt.Errorf("%w: this origin is not among those that may call", tidemark.ErrPermissionDenied)
 	}
 	return nil
 }

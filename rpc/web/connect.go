@@ -45,7 +45,7 @@ type connectHandler struct {
 func newConnectHandler(d *Door) *connectHandler {
 	options := []connecthttp.Option{
 		connecthttp.WithCodecs(
-			codec{connect.CodecNameProto, proto.Marshal, fromProtobuf}, codec{connect.CodecNameJSON, toJSON, fromJSON}),
+			codec{connect.CodecNameProto, proto.Marshal, FromProtobuf}, codec{connect.CodecNameJSON, ToJSON, FromJSON}),
 		// A compressed body would take more memory than was counted.
 		connecthttp.WithCompressors(), connecthttp.WithReadMaxBytes(maxBodyBytes),
 	}
@@ -137,7 +137,8 @@ func (c codec) UnmarshalRead(_ context.Context, from io.Reader, into any) error 
 	return err
 }
 
-func fromProtobuf(body []byte, m proto.Message) error {
+// FromProtobuf decodes a request. Its error wraps tidemark.ErrInvalid.
+func FromProtobuf(body []byte, m proto.Message) error {
 	if rpc.HasTooManyParts(body, m.ProtoReflect().Descriptor()) {
 		return rpc.ErrTooManyParts
 	}

@@ -37,6 +37,12 @@ type Options struct {
 	LocalOnly bool
 	// Retries says when refused clients should come again; may be nil.
 	Retries *retryafter.Scheduler
+
+	// Events serves the event streams in place of a Tail of API; may be nil. It also gets the parameters "user" and
+	// "device". Others serves more routes, each by its method and path, as in "POST /v1/push". Both run after the
+	// door's checks. They answer, or return an error for a problem without having written anything.
+	Events func(http.ResponseWriter, *http.Request, Subscriptions) error
+	Others map[string]func(w http.ResponseWriter, r *http.Request, body []byte) error
 }
 
 const (
@@ -99,7 +105,7 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // serve answers a request, or returns why not without having written anything.
 func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
-	if err := d.browser.check(r); err != nil {
+	if err := d.browser.check(r, d.beginsSession(r)); err != nil {
 		return err
 	}
 	switch r.Method + " " + r.URL.Path {
@@ -121,12 +127,20 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	r = r.WithContext(ctx)
+	if other := d.options.Others[r.Method+" "+r.URL.Path]; other != nil {
+		return other(w, r, body)
+	}
 	if !strings.HasPrefix(r.URL.Path, connectPrefix) {
 		return d.route(w, r, body)
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	d.connect.ServeHTTP(w, r)
 	return nil
+}
+
+// beginsSession reports whether a GET has an effect, or an answer that CORS does not guard.
+func (d *Door) beginsSession(r *http.Request) bool {
+	return r.Header.Get("Upgrade") != "" || d.options.Events != nil && strings.HasSuffix(r.URL.Path, "/events")
 }
 
 // callContext authenticates a request, and turns its headers into metadata. It passes on only those that it names,
@@ -151,6 +165,8 @@ func (d *Door) callContext(r *http.Request) (ctx context.Context, err error) {
 					return nil, err
 				}
 				value = string(position)
+			} else if strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r > '~' }) {
+				continue // gRPC would not send it, and a broken trace context fails no call
 			}
 			ctx = metadata.AppendToOutgoingContext(ctx, name, value)
 		}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net/http"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -13,9 +11,6 @@ import (
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-// EventsType is the content type of Server-Sent Events (WHATWG HTML, section 9.2).
-const EventsType = "text/event-stream"
 
 const (
 	// maxStreams leaves half of a node's streams to the frontends.
@@ -28,14 +23,16 @@ const (
 	// writePatience is how long a client may take to read one response of the tail, of up to a few hundred KiB.
 	// If it is slower, it resumes on a new connection.
 	writePatience = time.Minute
-	// A client whose connection breaks comes again after a random time between these.
-	leastReconnect, mostReconnect = 500 * time.Millisecond, 3 * time.Second
 )
 
 func (d *Door) serveEvents(x *exchange) error {
 	following, err := x.subscriptions()
 	if err != nil {
 		return err
+	}
+	if d.options.Events != nil {
+		// It bounds what it sends by itself, and keeps its own deadline.
+		return d.options.Events(x.w.(meteredWriter).ResponseWriter, x.r, following)
 	}
 	defer d.streams.Add(-1)
 	if d.streams.Add(1) > maxStreams {
@@ -44,28 +41,30 @@ func (d *Door) serveEvents(x *exchange) error {
 	if err := d.probe(x.r.Context(), following); err != nil {
 		return err
 	}
-	out := newEventWriter(x.w)
-	// An id without data is no event, but a client resumes from it.
-	out.pending = fmt.Appendf(nil, "retry: %d\nid: %s\n\n",
-		(leastReconnect + rand.N(mostReconnect-leastReconnect)).Milliseconds(), following.eventID())
-	if err = out.flush(); err == nil {
+	out := NewEventWriter(x.w)
+	out.Begin(following)
+	broken := out.Flush(writePatience)
+	if broken == nil {
 		err = d.tail(x.r.Context(), following, func(response *pb.TailResponse) (bool, error) {
-			return true, out.send(response, following)
+			if err := out.addResponse(response, following); err != nil {
+				return false, err
+			}
+			broken = out.Flush(writePatience)
+			return true, broken
 		})
 	}
-	if !out.broken && x.r.Context().Err() == nil {
-		problem, _ := d.problemOf(err)
-		out.end(problem, nil)
+	if broken == nil && x.r.Context().Err() == nil {
+		out.End(d.Problem(err), nil)
 	}
 	return nil
 }
 
 // probe subscribes once without messages, while the status of the answer can still tell of a refusal. It gives
 // those that begin with the newest message a SeqId, so that even the first event can be resumed from.
-func (d *Door) probe(ctx context.Context, following subscriptions) error {
+func (d *Door) probe(ctx context.Context, following Subscriptions) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	probes, unheard := make(subscriptions, len(following)), map[uint64]bool{}
+	probes, unheard := make(Subscriptions, len(following)), map[uint64]bool{}
 	for i, s := range following {
 		probes[i], unheard[s.GetTag()] = proto.CloneOf(s), true
 		probes[i].NotifyOnly = true
@@ -78,7 +77,7 @@ func (d *Door) probe(ctx context.Context, following subscriptions) error {
 			}
 			if s.GetNewest() {
 				last := max(event.GetCaughtUp().GetLastSeqId(), event.GetNotice().GetLastSeqId())
-				following.move(s.GetTag(), last, nil)
+				following.Move(s.GetTag(), last, nil)
 			}
 			delete(unheard, s.GetTag())
 		}
@@ -87,7 +86,7 @@ func (d *Door) probe(ctx context.Context, following subscriptions) error {
 }
 
 // tail passes the responses of a Tail to take, as long as that asks for more.
-func (d *Door) tail(ctx context.Context, s subscriptions, take func(*pb.TailResponse) (more bool, err error)) error {
+func (d *Door) tail(ctx context.Context, s Subscriptions, take func(*pb.TailResponse) (more bool, err error)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := pb.NewTimelineServiceClient(d.options.API).Tail(ctx)
@@ -112,52 +111,38 @@ func (d *Door) tail(ctx context.Context, s subscriptions, take func(*pb.TailResp
 	}
 }
 
-// eventWriter writes an event stream.
-type eventWriter struct {
-	w       http.ResponseWriter
-	pending []byte
-	// broken says that the client is gone, or too slow.
-	broken bool
-}
-
-func newEventWriter(w http.ResponseWriter) *eventWriter {
-	w.Header().Set("Content-Type", EventsType)
-	w.Header().Set("X-Accel-Buffering", "no") // or nginx holds events back
-	return &eventWriter{w: w}
-}
-
-// send writes the events of a response, and moves the subscriptions past them. A heartbeat becomes a comment.
-func (e *eventWriter) send(response *pb.TailResponse, following subscriptions) error {
+// addResponse adds the events of a response, and moves the subscriptions past them.
+func (e *EventWriter) addResponse(response *pb.TailResponse, following Subscriptions) error {
 	if len(response.GetEvents()) == 0 {
-		e.pending = append(e.pending, ":\n\n"...)
+		e.Heartbeat()
 	}
 	for _, event := range response.GetEvents() {
 		if err := e.addAll(event, following); err != nil {
 			return err
 		}
 	}
-	return e.flush()
+	return nil
 }
 
-func (e *eventWriter) addAll(event *pb.TailEvent, following subscriptions) error {
+func (e *EventWriter) addAll(event *pb.TailEvent, following Subscriptions) error {
 	tag := event.GetTag()
 	timeline := following[tag].GetTimeline()
 	mark := func(name string, seq uint64) error {
-		return e.add(name, following.eventID(), &pb.TimelineMark{Timeline: timeline, SeqId: seq})
+		return e.Add(name, following.EventID(), &pb.TimelineMark{Timeline: timeline, SeqId: seq})
 	}
 	switch event := event.GetEvent().(type) {
 	case *pb.TailEvent_Messages:
 		for _, message := range event.Messages.GetMessages() {
-			following.move(tag, message.GetSeqId(), message.GetDigest())
-			if err := e.add("message", following.eventID(), message); err != nil {
+			following.Move(tag, message.GetSeqId(), message.GetDigest())
+			if err := e.Add("message", following.EventID(), message); err != nil {
 				return err
 			}
 		}
 	case *pb.TailEvent_Notice:
-		following.move(tag, event.Notice.GetLastSeqId(), nil)
+		following.Move(tag, event.Notice.GetLastSeqId(), nil)
 		return mark("notice", event.Notice.GetLastSeqId())
 	case *pb.TailEvent_Trimmed:
-		following.move(tag, event.Trimmed.GetFirstSeqId()-1, nil)
+		following.Move(tag, event.Trimmed.GetFirstSeqId()-1, nil)
 		return mark("trimmed", event.Trimmed.GetFirstSeqId())
 	case *pb.TailEvent_CaughtUp:
 		return mark("caught_up", event.CaughtUp.GetLastSeqId())
@@ -165,42 +150,4 @@ func (e *eventWriter) addAll(event *pb.TailEvent, following subscriptions) error
 		return errorOfItem(event.Error, timeline)
 	}
 	return nil
-}
-
-// add appends an event. Its id comes last: a client that takes ids line by line must not resume after an event
-// whose data it has not got.
-func (e *eventWriter) add(name string, id []byte, data proto.Message) error {
-	encoded, err := toJSON(data)
-	if err != nil {
-		return err
-	}
-	e.pending = fmt.Appendf(e.pending, "event: %s\ndata: %s\n", name, encoded)
-	if len(id) > 0 {
-		e.pending = fmt.Appendf(e.pending, "id: %s\n", id)
-	}
-	e.pending = append(e.pending, '\n')
-	return nil
-}
-
-// end writes what is pending, why the stream ends, and when to come again. id may be empty.
-func (e *eventWriter) end(p *pb.Problem, id []byte) {
-	if p.RetryAfterMillis != nil {
-		e.pending = fmt.Appendf(e.pending, "retry: %d\n", p.GetRetryAfterMillis())
-	}
-	if e.add("problem", id, p) == nil {
-		_ = e.flush() // fails only if the client is gone
-	}
-}
-
-func (e *eventWriter) flush() error {
-	control := http.NewResponseController(e.w)
-	err := control.SetWriteDeadline(time.Now().Add(writePatience))
-	if err == nil {
-		_, err = e.w.Write(e.pending)
-	}
-	if err == nil {
-		err = control.Flush()
-	}
-	e.pending, e.broken = nil, err != nil
-	return err
 }

@@ -126,13 +126,13 @@ func FuzzEventID(f *testing.F) {
 	f.Add("1,2.AAAAAAAAAAAAAAAAAAAAAA")
 	f.Add("18446744073709551616,.")
 	f.Fuzz(func(t *testing.T, id string) {
-		first, second := subscriptions{{}, {}}, subscriptions{{}, {}}
+		first, second := Subscriptions{{}, {}}, Subscriptions{{}, {}}
 		if first.resume(id) != nil {
 			return
 		}
-		err := second.resume(string(first.eventID()))
-		if err != nil || !slices.Equal(first.eventID(), second.eventID()) {
-			t.Errorf("%q becomes %q, and then %q: %v", id, first.eventID(), second.eventID(), err)
+		err := second.resume(string(first.EventID()))
+		if err != nil || !slices.Equal(first.EventID(), second.EventID()) {
+			t.Errorf("%q becomes %q, and then %q: %v", id, first.EventID(), second.EventID(), err)
 		}
 	})
 }

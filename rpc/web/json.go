@@ -16,9 +16,9 @@ import (
 
 const jsonType = "application/json"
 
-// toJSON returns a message on one line. Fields have the names of the .proto files, as on the command line, and are
+// ToJSON returns a message on one line. Fields have the names of the .proto files, as on the command line, and are
 // there even if they are zero. 64-bit numbers are strings.
-func toJSON(m proto.Message) ([]byte, error) {
+func ToJSON(m proto.Message) ([]byte, error) {
 	encoded, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(m)
 	if err != nil {
 		return nil, err
@@ -29,8 +29,8 @@ func toJSON(m proto.Message) ([]byte, error) {
 	return compact.Bytes(), err
 }
 
-// fromJSON refuses unknown fields, as the API does.
-func fromJSON(body []byte, m proto.Message) error {
+// FromJSON decodes a request. It refuses unknown fields, as the API does. Its error wraps tidemark.ErrInvalid.
+func FromJSON(body []byte, m proto.Message) error {
 	if countObjects(body) > rpc.MaxRequestParts {
 		return rpc.ErrTooManyParts
 	}
@@ -58,8 +58,9 @@ func countObjects(text []byte) (objects int) {
 	return objects
 }
 
+// writeJSON answers with a message, or writes nothing and returns why not.
 func writeJSON(w http.ResponseWriter, status int, contentType string, m proto.Message) error {
-	body, err := toJSON(m)
+	body, err := ToJSON(m)
 	if err == nil {
 		write(w, status, contentType, append(body, '\n'))
 	}

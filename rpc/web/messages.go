@@ -34,7 +34,7 @@ func (d *Door) serveAppend(x *exchange) error {
 	// curl sends a form unless it is told otherwise. Such a body may be meant as either, so it is refused.
 	switch x.contentType() {
 	case jsonType:
-		if err := fromJSON(x.body, request); err != nil {
+		if err := FromJSON(x.body, request); err != nil {
 			return err
 		}
 	case PayloadTypes[0], PayloadTypes[1]:
@@ -43,21 +43,26 @@ func (d *Door) serveAppend(x *exchange) error {
 		return unsupportedType(fmt.Sprintf("%s for an AppendRequest, or %s for the payload alone", jsonType,
 			strings.Join(PayloadTypes, " or ")))
 	}
-	if err := setMessageID(request, x.r.Header.Values(KeyHeader)); err != nil {
+	if err := SetMessageID(request, x.r.Header.Values(KeyHeader)); err != nil {
 		return err
 	}
 	if err := d.call(x, request, reply); err != nil {
 		return err
 	}
-	x.w.Header().Set("Location", timelinePath(x.timeline)+"/message?seq_id="+strconv.FormatUint(reply.GetSeqId(), 10))
-	if reply.GetDuplicate() {
-		return writeJSON(x.w, http.StatusOK, jsonType, reply)
-	}
-	return writeJSON(x.w, http.StatusCreated, jsonType, reply)
+	return WriteAppended(x.w, x.timeline, reply)
 }
 
-// setMessageID takes a key with or without the quotes that the draft asks for.
-func setMessageID(request *pb.AppendRequest, keys []string) error {
+// WriteAppended answers an append, or writes nothing and returns why not.
+func WriteAppended(w http.ResponseWriter, timeline string, reply *pb.AppendResponse) error {
+	w.Header().Set("Location", timelinePath(timeline)+"/message?seq_id="+strconv.FormatUint(reply.GetSeqId(), 10))
+	if reply.GetDuplicate() {
+		return writeJSON(w, http.StatusOK, jsonType, reply)
+	}
+	return writeJSON(w, http.StatusCreated, jsonType, reply)
+}
+
+// SetMessageID takes the message id from the values of KeyHeader, with or without the quotes that the draft asks for.
+func SetMessageID(request *pb.AppendRequest, keys []string) error {
 	switch {
 	case len(keys) == 0 && request.GetMessageId() != "":
 		return nil
@@ -80,7 +85,7 @@ func (d *Door) servePage(x *exchange) error {
 	if err := d.call(x, request, reply); err != nil {
 		return err
 	}
-	body, err := toJSON(&pb.MessagePage{
+	body, err := ToJSON(&pb.MessagePage{
 		Messages: reply.GetMessages(), FirstSeqId: reply.GetFirstSeqId(), LastSeqId: reply.GetLastSeqId(),
 		HasMore: reply.GetHasMore(), PreviousDigest: reply.GetPreviousDigest(),
 	})

@@ -46,6 +46,12 @@ func (e withStatus) Unwrap() error { return e.error }
 // of HTTP may know only this one.
 const leastRetry = 500 * time.Millisecond
 
+// Problem returns what a client is told of an error, with its time to come again if that can help.
+func (d *Door) Problem(err error) *pb.Problem {
+	p, _ := d.problemOf(err)
+	return p
+}
+
 // problemOf returns what a client is told of an error, also as a status.
 func (d *Door) problemOf(err error) (*pb.Problem, *status.Status) {
 	told := rpc.StatusOf(err, d.options.Retries)
@@ -88,11 +94,11 @@ func headersOf(p *pb.Problem, set func(name, value string)) {
 
 // refuse answers a request on a route with a problem.
 func (d *Door) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	p, _ := d.problemOf(err)
+	p := d.Problem(err)
 	// An EventSource gives up for good at any status but 200.
 	if p.RetryAfterMillis != nil && isEventSource(r) {
 		// By the standard, an event without an id on a new connection would make the client forget its last one.
-		newEventWriter(w).end(p, []byte(r.Header.Get(ResumeHeader)))
+		NewEventWriter(w).End(p, []byte(r.Header.Get(ResumeHeader)))
 		return
 	}
 	headersOf(p, w.Header().Set)

@@ -23,13 +23,14 @@ var ReadParameters = map[string]string{
 }
 
 // parseQuery refuses parameters that the route does not have: a mistyped one must not be ignored in silence.
-func parseQuery(route *Route, raw string) (url.Values, error) {
+func (d *Door) parseQuery(route *Route, raw string) (url.Values, error) {
 	query, err := url.ParseQuery(raw)
 	if err != nil {
 		return nil, tidemark.Invalid("query", "must be NAME=VALUE&…, with %%, ; and & escaped")
 	}
 	for name, values := range query {
-		if !slices.Contains(route.Query, name) && (!route.Reads || ReadParameters[name] == "") {
+		ofSession := d.options.Events != nil && route.Response == nil && (name == "user" || name == "device")
+		if !ofSession && !slices.Contains(route.Query, name) && (!route.Reads || ReadParameters[name] == "") {
 			return nil, tidemark.Invalid("query", "has %+.40q, which is no parameter of this route", name)
 		}
 		if slices.ContainsFunc(values, func(v string) bool { return !utf8.ValidString(v) }) {

@@ -104,7 +104,7 @@ func (d *Door) route(w http.ResponseWriter, r *http.Request, body []byte) error 
 		case !utf8.ValidString(timeline):
 			return tidemark.Invalid("timeline", "must be UTF-8")
 		default:
-			query, err := parseQuery(&routes[i], r.URL.RawQuery)
+			query, err := d.parseQuery(&routes[i], r.URL.RawQuery)
 			if err != nil {
 				return err
 			}
@@ -160,7 +160,7 @@ func (d *Door) servePlain(x *exchange) error {
 		if x.contentType() != jsonType {
 			return unsupportedType(jsonType)
 		}
-		if err := fromJSON(x.body, request); err != nil {
+		if err := FromJSON(x.body, request); err != nil {
 			return err
 		}
 	}

@@ -17,13 +17,13 @@ const (
 	maxTimelines = 32
 )
 
-// subscriptions are those of an event stream, each with its index as the tag. They move with what is sent, so
+// Subscriptions are those of an event stream, each with its index as the tag. They move with what is sent, so
 // they always say where another stream would have to begin.
-type subscriptions []*pb.TailSubscription
+type Subscriptions []*pb.TailSubscription
 
 // subscriptions returns what a request asks for. A client that resumes sends its first address again, so its
 // last event overrides the start in there.
-func (x *exchange) subscriptions() (subscriptions, error) {
+func (x *exchange) subscriptions() (Subscriptions, error) {
 	timelines, starts := x.query["timeline"], x.query["after_seq_id"]
 	if x.timeline != "" {
 		timelines = []string{x.timeline}
@@ -34,7 +34,7 @@ func (x *exchange) subscriptions() (subscriptions, error) {
 	case len(starts) > 0 && len(starts) != len(timelines):
 		return nil, tidemark.Invalid("after_seq_id", "must be given once for each timeline, or not at all")
 	}
-	all := make(subscriptions, len(timelines))
+	all := make(Subscriptions, len(timelines))
 	for i, timeline := range timelines {
 		if slices.Contains(timelines[:i], timeline) {
 			return nil, tidemark.Invalid("timeline", "must name each timeline once")
@@ -58,17 +58,17 @@ func (x *exchange) subscriptions() (subscriptions, error) {
 	return all, nil
 }
 
-// move says that the client has a timeline up to a message. Its digest may be nil.
-func (s subscriptions) move(tag, seq uint64, digest []byte) {
+// Move says that the client has a timeline up to a message. Its digest may be nil.
+func (s Subscriptions) Move(tag, seq uint64, digest []byte) {
 	s[tag].Start, s[tag].Digests = &pb.TailSubscription_AfterSeqId{AfterSeqId: seq}, nil
 	if len(digest) > 0 {
 		s[tag].Digests = []*pb.VerifyPoint{{SeqId: seq, Digest: digest}}
 	}
 }
 
-// eventID returns SEQ or SEQ.DIGEST for each timeline, with commas between them. By the digest a node finds out
+// EventID returns SEQ or SEQ.DIGEST for each timeline, with commas between them. By the digest a node finds out
 // that the client has other messages than the timeline, as after a restore.
-func (s subscriptions) eventID() []byte {
+func (s Subscriptions) EventID() []byte {
 	var id []byte
 	for i, one := range s {
 		if i > 0 {
@@ -82,8 +82,8 @@ func (s subscriptions) eventID() []byte {
 	return id
 }
 
-// resume is the inverse of eventID.
-func (s subscriptions) resume(id string) error {
+// resume is the inverse of EventID.
+func (s Subscriptions) resume(id string) error {
 	invalid := tidemark.Invalid(ResumeHeader, "must be the id of an event of this address")
 	places := strings.Split(id, ",")
 	if len(places) != len(s) {
@@ -96,7 +96,7 @@ func (s subscriptions) resume(id string) error {
 		if err != nil || digestErr != nil || hasDigest && len(digest) != len(tidemark.Digest{}) {
 			return invalid
 		}
-		s.move(uint64(i), seq, digest)
+		s.Move(uint64(i), seq, digest)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 
 	"tidemark/internal/measure"
 	"tidemark/rpc/tidemarkv1"
@@ -31,7 +32,7 @@ func (a *appender) http(ctx context.Context) (func(context.Context, int) error, 
 	return func(ctx context.Context, _ int) error { return postAppend(ctx, client, address, a.request()) }, nil
 }
 
-func postAppend(ctx context.Context, client *http.Client, address string, message *tidemarkv1.AppendRequest) error {
+func postAppend(ctx context.Context, client *http.Client, address string, message proto.Message) error {
 	body, err := protojson.Marshal(message)
 	if err != nil {
 		return err
@@ -49,7 +50,7 @@ func postAppend(ctx context.Context, client *http.Client, address string, messag
 	if body, err = io.ReadAll(response.Body); err != nil {
 		return err
 	}
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated {
 		return fmt.Errorf("%s: %.200s", response.Status, body)
 	}
 	return protojson.Unmarshal(body, &tidemarkv1.AppendResponse{})

@@ -43,7 +43,7 @@ the number of calls in each second.`,
 	}
 	cmd.AddCommand(
 		a.benchAppendCommand(), a.benchReadCommand(), a.benchSyncCommand(), a.benchTailCommand(),
-		a.benchFanOutCommand(), a.benchAckCommand(), a.benchMixedCommand(),
+		a.benchFanOutCommand(), a.benchAckCommand(), a.benchMixedCommand(), a.benchDevicesCommand(),
 	)
 	return cmd
 }

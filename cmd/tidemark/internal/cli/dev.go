@@ -19,11 +19,14 @@ import (
 // takes a few seconds of it.
 const startTimeout = 60 * time.Second
 
+// gatewayOffset is how far above the client port of a node the gateway with the same number serves devices.
+const gatewayOffset = 5
+
 // stopTimeout is longer than the graceful shutdown of a node takes.
 const stopTimeout = 30 * time.Second
 
 func (a *app) devCommand() *cobra.Command {
-	var nodes, basePort int
+	var nodes, gateways, basePort int
 	var dataDir string
 	var secure bool
 	cmd := &cobra.Command{
@@ -31,7 +34,8 @@ func (a *app) devCommand() *cobra.Command {
 		Short: "Run a local cluster for development",
 		Long: `Run a cluster of separate processes on this machine until Ctrl-C or SIGTERM, which stop all of them.
 Node i, counted from 0, listens for clients at port --base-port + 10·i, for the other nodes at the
-next port, and for HTTP at the one after that. Data and logs stay in --data-dir.
+next port, and for HTTP at the one after that. Gateway i listens for devices at port
+--base-port + 10·i + 5, and for operators at the next. Data and logs stay in --data-dir.
 
 With --secure, the nodes get certificates, and you get an API key of an admin.`,
 		Args: cobra.NoArgs,
@@ -39,16 +43,19 @@ With --secure, the nodes get certificates, and you get an API key of an admin.`,
 			switch {
 			case nodes < 1 || nodes > 99:
 				return exit.Usagef("--nodes must be 1 to 99; it is %d", nodes)
-			case basePort < 1 || basePort+10*nodes > 65535:
+			case gateways < 0 || gateways > 99:
+				return exit.Usagef("--gateways must be 0 to 99; it is %d", gateways)
+			case basePort < 1 || basePort+10*max(nodes, gateways) > 65535:
 				return exit.Usagef("--base-port must leave room for the nodes' ports below 65536; it is %d", basePort)
 			case dataDir == "":
 				return exit.Usagef("--data-dir must be given")
 			}
-			return a.runDev(cmd.Context(), nodes, basePort, dataDir, secure)
+			return a.runDev(cmd.Context(), nodes, gateways, basePort, dataDir, secure)
 		},
 	}
 	flags := cmd.Flags()
 	flags.IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 99")
+	flags.IntVar(&gateways, "gateways", 0, "number of gateways for devices, 0 to 99")
 	flags.StringVar(&dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
 	flags.IntVar(&basePort, "base-port", 7400, "client port of the first node")
 	flags.BoolVar(&secure, "secure", false, "use TLS, and require callers to sign in")
@@ -59,7 +66,7 @@ With --secure, the nodes get certificates, and you get an API key of an admin.`,
 // members know each other by their number and ports.
 const madeWithName = "made-with"
 
-func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string, secure bool) (err error) {
+func (a *app) runDev(ctx context.Context, n, gateways, basePort int, dataDir string, secure bool) (err error) {
 	made := filepath.Join(dataDir, madeWithName)
 	flags := fmt.Sprintf("--nodes %d --base-port %d", n, basePort)
 	if with, err := os.ReadFile(made); err == nil && string(with) != flags {
@@ -100,6 +107,14 @@ func (a *app) runDev(ctx context.Context, n, basePort int, dataDir string, secur
 	if err := os.WriteFile(made, []byte(flags), 0o644); err != nil {
 		return err
 	}
+	for i := range gateways {
+		port := basePort + 10*i + gatewayOffset
+		_, err := cluster.StartGateway(starting, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1),
+			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+		if err != nil {
+			return err
+		}
+	}
 	if err := a.printDev(starting, cluster); err != nil {
 		return err
 	}
@@ -121,6 +136,9 @@ func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster) error
 		t.row("NODE", "CLIENTS", "HTTP", "DATA", "LOG", "PID")
 		for _, node := range cluster.Nodes {
 			t.row(node.ID, node.Listen, scheme+node.HTTPListen, node.DataDir, node.LogPath, node.PID())
+		}
+		for _, g := range cluster.Gateways {
+			t.row(g.Name, scheme+g.Listen, "http://"+g.AdminListen, "-", g.LogPath, g.PID())
 		}
 	}); err != nil {
 		return err

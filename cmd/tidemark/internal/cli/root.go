@@ -117,7 +117,7 @@ unknown outcome, 130 ended by a signal. docs/operating.md lists the statuses of 
 			root.AddCommand(command)
 		}
 	}
-	add(groupRun, a.serveCommand(), a.devCommand())
+	add(groupRun, a.serveCommand(), a.gatewayCommand(), a.devCommand())
 	add(groupUse, a.appendCommand(), a.reviseCommand(), a.redactCommand(), a.readCommand(), a.tailCommand(),
 		a.changesCommand(), a.syncCommand(), a.getCommand(), a.explainCommand(), a.ackCommand(), a.leaveCommand(),
 		a.cursorsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(), a.trimCommand(),

@@ -1,0 +1,105 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark/cmd/tidemark/internal/server"
+)
+
+func (a *app) gatewayCommand() *cobra.Command {
+	cfg := server.DefaultGatewayConfig()
+	cmd := &cobra.Command{
+		Use:   "gateway",
+		Short: "Run a gateway that pushes messages to devices",
+		Long: `Hold the connections of devices, by WebSocket or Server-Sent Events, and push to them what the
+cluster at --endpoints commits. A gateway keeps nothing: run as many as you like, and send a device to any.
+
+Devices sign in with their own tokens, and the cluster decides what they may do. The gateway's own
+credentials need the verb audit, and tail on all timelines that devices follow.
+
+SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the gateway.`,
+		Example: `  tidemark gateway --endpoints 10.0.0.1:7400 --ca certs/ca.crt --token-file gateway.key \
+      --device-listen :443 --device-cert chat.crt --device-key chat.key --origins https://chat.example.com`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			cfg.Endpoints, cfg.StartTimeout = a.global.endpoints, a.global.timeout
+			if cfg.Credentials, err = a.global.credentials.read(); err != nil {
+				return err
+			}
+			logger, err := a.logger()
+			if err != nil {
+				return err
+			}
+			collectEarly()
+			return server.RunGateway(cmd.Context(), cfg, logger)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&cfg.Listen, "device-listen", cfg.Listen, "`HOST:PORT` that serves devices and pushes")
+	flags.StringVar(&cfg.AdminListen, "admin-listen", cfg.AdminListen, adminListenUsage)
+	flags.StringVar(&cfg.Cert, "device-cert", "", "`file` with the certificate for devices; read again when it changes")
+	flags.StringVar(&cfg.Key, "device-key", "", "`file` with the private key of --device-cert")
+	flags.BoolVar(&cfg.Insecure, "insecure", false,
+		"confirm that devices beyond loopback may come without TLS, or into a cluster that lets anybody in")
+	flags.StringSliceVar(&cfg.Origins, "origins", nil, "other sites whose pages may connect, `https://HOST`,…")
+	flags.IntVar(&cfg.MaxConnections, "max-connections", cfg.MaxConnections,
+		"most connections, as far as the limit of open files allows")
+	flags.IntVar(&cfg.MaxPerAddress, "max-per-network", 0, "most connections from one /24 or /48; 0 for no limit")
+	flags.IntVar(&cfg.MaxDevices, "max-devices", cfg.MaxDevices, "most sessions of one user; the oldest is closed")
+	flags.IntVar(&cfg.SessionRate, "session-rate", cfg.SessionRate, "most sessions that begin in a second")
+	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
+	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
+	cmd.AddCommand(a.drainCommand())
+	return cmd
+}
+
+const adminListenUsage = "`HOST:PORT` at which the gateway serves health checks, metrics and drain"
+
+func (a *app) drainCommand() *cobra.Command {
+	cfg := server.DefaultGatewayConfig()
+	cmd := &cobra.Command{
+		Use:   "drain",
+		Short: "Send the devices of a gateway on this machine elsewhere",
+		Long: `Have a gateway refuse new sessions, and close its open ones evenly over a time. Each device is told to
+connect to another gateway. The command returns when the last one is closed. The gateway is not ready
+from then on; start it again to use it.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.drain(cmd.Context(), cfg.AdminListen, cfg.DrainTime)
+		},
+	}
+	cmd.Flags().StringVar(&cfg.AdminListen, "admin-listen", cfg.AdminListen, adminListenUsage)
+	cmd.Flags().DurationVar(&cfg.DrainTime, "over", cfg.DrainTime, "time over which the sessions are closed")
+	return cmd
+}
+
+func (a *app) drain(ctx context.Context, address string, over time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, over+a.global.timeout)
+	defer cancel()
+	target := fmt.Sprintf("http://%s%s?over=%dms", address, server.DrainPath, over.Milliseconds())
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target, nil)
+	if err != nil {
+		return err
+	}
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return fmt.Errorf("--admin-listen %s: %w", address, err)
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, 1<<10))
+	said := printable(strings.TrimSpace(string(text)))
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s answers %s: %s", address, response.Status, said)
+	}
+	if err == nil {
+		_, err = fmt.Fprintln(a.Out, said)
+	}
+	return err
+}

@@ -1,0 +1,224 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// callTimeout is longer than an election, so a device does not notice one.
+	callTimeout = 10 * time.Second
+	// maxAnswerBytes bounds what waits for a device that asks and does not read.
+	maxAnswerBytes = 256 << 10
+	// maxCalls leaves some of the 4,096 streams of a connection to the questions about access. maxCallsOfToken is
+	// enough for a business system that pushes.
+	maxCalls, maxCallsOfToken = 3072, 256
+	// probeInterval is how often the gateway asks whether the cluster has a leader.
+	probeInterval = time.Second
+)
+
+// cluster makes calls in the name of the gateway, or in that of a device.
+type cluster struct {
+	// own has the tails. It is apart, so that nothing a device asks makes it distrust a node or wait for a stream.
+	own, devices *client.Client
+	// secure says that callers sign in.
+	secure    bool
+	available atomic.Bool
+	// count is told of each call that was passed on.
+	count func(request proto.Message, err error)
+
+	// mu guards the calls that are passed on now: all, and by token.
+	mu      sync.Mutex
+	calls   int
+	byToken map[string]int
+}
+
+func connect(o Options) (c *cluster, err error) {
+	c = &cluster{secure: o.Credentials.TLS != nil, byToken: map[string]int{}}
+	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
+	if c.secure {
+		options = append(options, client.WithTLS(o.Credentials.TLS),
+			client.WithDialOptions(grpc.WithPerRPCCredentials(bearer{own: o.Credentials.Token})))
+	}
+	if c.own, err = client.New(o.Endpoints, options...); err != nil {
+		return nil, err
+	}
+	if c.devices, err = client.New(o.Endpoints, options...); err != nil {
+		return nil, errors.Join(err, c.own.Close())
+	}
+	return c, nil
+}
+
+func (c *cluster) close() { _, _ = c.own.Close(), c.devices.Close() } // both always return nil
+
+// enter counts a call that is passed on, unless there are too many. leave must follow a success.
+func (c *cluster) enter(token string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.calls >= maxCalls || c.secure && c.byToken[token] >= maxCallsOfToken {
+		return fmt.Errorf("%w: too many calls are in flight at this gateway", tidemark.ErrOverloaded)
+	}
+	c.calls++
+	c.byToken[token]++
+	return nil
+}
+
+func (c *cluster) leave(token string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.calls--
+	if c.byToken[token]--; c.byToken[token] == 0 {
+		delete(c.byToken, token)
+	}
+}
+
+type tokenKey struct{}
+
+// withToken returns the context of calls in the name of a token's holder. The token may be empty.
+func withToken(ctx context.Context, token string) context.Context {
+	return context.WithValue(ctx, tokenKey{}, token)
+}
+
+func tokenOf(ctx context.Context) string {
+	token, _ := ctx.Value(tokenKey{}).(string)
+	return token
+}
+
+// bearer implements credentials.PerRPCCredentials.
+type bearer struct{ own string }
+
+func (bearer) RequireTransportSecurity() bool { return true }
+
+// GetRequestMetadata always sends the header for a device. Without one, a node would go by the gateway's certificate.
+func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	token, ofDevice := ctx.Value(tokenKey{}).(string)
+	if !ofDevice {
+		if token = b.own; token == "" {
+			return nil, nil
+		}
+	}
+	return map[string]string{"authorization": "Bearer " + token}, nil
+}
+
+// Invoke implements grpc.ClientConnInterface. It passes on a call with the token of ctx.
+func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+	switch request := request.(type) {
+	case *pb.SyncRequest:
+		request.MaxBytes = boundAnswer(request.GetMaxBytes())
+	case *pb.ReadRequest:
+		request.MaxBytes = boundAnswer(request.GetMaxBytes())
+	}
+	token := tokenOf(ctx)
+	if err := c.enter(token); err != nil {
+		return err
+	}
+	defer c.leave(token)
+	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	defer cancel()
+	err := c.devices.Forward(ctx, method, request.(proto.Message), reply.(proto.Message))
+	c.count(request.(proto.Message), err)
+	return told(err)
+}
+
+func boundAnswer(asked uint32) uint32 {
+	if asked == 0 {
+		return maxAnswerBytes
+	}
+	return min(asked, maxAnswerBytes)
+}
+
+// NewStream implements grpc.ClientConnInterface. The door opens no stream, because the hub serves its events.
+func (c *cluster) NewStream(context.Context, *grpc.StreamDesc, string, ...grpc.CallOption) (grpc.ClientStream, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// whoIs asks the cluster who holds a token.
+func (c *cluster) whoIs(ctx context.Context, token string) (*pb.WhoAmIResponse, error) {
+	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	defer cancel()
+	who, err := c.devices.Access().WhoAmI(ctx)
+	return who, told(err)
+}
+
+// mayFollow returns nil if the holder of a token may follow a timeline, by all changes of access so far. Without a
+// timeline it only asks whether the token still holds.
+func (c *cluster) mayFollow(ctx context.Context, token string, id tidemark.TimelineID) error {
+	if !c.secure {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	defer cancel()
+	verbs, err := c.devices.Access().Can(ctx, "", id)
+	if err == nil && id != "" && !verbs.Has(tidemark.VerbTail) {
+		return errMayNotFollow
+	}
+	return told(err)
+}
+
+var (
+	errMayNotFollow = fmt.Errorf("%w: it needs tail on the timeline", tidemark.ErrPermissionDenied)
+	errUnreachable  = fmt.Errorf("%w that the gateway can reach", tidemark.ErrNoLeader)
+)
+
+// nodeError is an answer of a node within an error of the SDK.
+type nodeError interface {
+	error
+	GRPCStatus() *status.Status
+}
+
+// told returns an error of the SDK without the addresses of nodes, which are not for devices.
+func told(err error) error {
+	gaveUp := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
+		errors.Is(err, client.ErrClosed)
+	answer, answered := errors.AsType[nodeError](err)
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, tidemark.ErrOutcomeUnknown):
+		return tidemark.ErrOutcomeUnknown
+	case gaveUp:
+		for _, last := range []error{tidemark.ErrOverloaded, tidemark.ErrDiskFull} {
+			if errors.Is(err, last) {
+				return last
+			}
+		}
+		return errUnreachable
+	case !answered: // the SDK's own
+		return err
+	case len(answer.GRPCStatus().Details()) == 0 && errors.Unwrap(answer) != nil: // that of a subscription
+		return errors.Unwrap(answer)
+	}
+	return answer.GRPCStatus().Err()
+}
+
+// watch keeps available up to date until ctx ends.
+func (c *cluster) watch(ctx context.Context) {
+	for tick := time.Tick(probeInterval); ; c.probe(ctx) {
+		select {
+		case <-tick:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// probe asks for a linearizable read, which only a cluster with a leader and a quorum answers. An election does not
+// count as an outage: readiness would fail on all gateways at once.
+func (c *cluster) probe(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout/2)
+	defer cancel()
+	_, err := c.own.Access().Can(ctx, "", "")
+	c.available.Store(err == nil)
+}

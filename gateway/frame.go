@@ -1,0 +1,133 @@
+package gateway
+
+import (
+	"sync"
+	"time"
+
+	"github.com/gobwas/ws"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/wire"
+	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/rpc/web"
+)
+
+// frame is something to send. Many sessions may share one: each encoding is made once, by the first that needs it.
+// It must not be changed.
+type frame struct {
+	// content is nil for a control frame of a WebSocket, whose encodings are given.
+	content *pb.GatewayFrame
+	// size is about the memory that the frame holds.
+	size int
+	// appended is the server time of the first message of a live frame, and else zero.
+	appended time.Time
+
+	encodings [encodings]struct {
+		once  sync.Once
+		parts [][]byte
+		err   error
+	}
+}
+
+type encoding uint8
+
+const (
+	// asProtobuf and asJSON are one whole message of a WebSocket, with its header.
+	asProtobuf encoding = iota
+	asJSON
+	// asEvents is the JSON of each message in the frame.
+	asEvents
+	encodings
+)
+
+// frameOverhead is about what an empty frame takes.
+const frameOverhead = 512
+
+func newFrame(content *pb.GatewayFrame) *frame {
+	return &frame{content: content, size: frameOverhead + proto.Size(content)}
+}
+
+// controlFrame returns a frame of the WebSocket protocol itself.
+func controlFrame(code ws.OpCode, payload []byte) *frame {
+	f := &frame{size: frameOverhead}
+	for i := range f.encodings {
+		e := &f.encodings[i]
+		e.once.Do(func() { e.parts, e.err = compile(code, payload) })
+	}
+	return f
+}
+
+func compile(code ws.OpCode, payload []byte) ([][]byte, error) {
+	compiled, err := ws.CompileFrame(ws.NewFrame(code, true, payload))
+	return [][]byte{compiled}, err
+}
+
+func (f *frame) encoded(as encoding) ([][]byte, error) {
+	e := &f.encodings[as]
+	e.once.Do(func() { e.parts, e.err = f.encode(as) })
+	return e.parts, e.err
+}
+
+func (f *frame) encode(as encoding) (parts [][]byte, err error) {
+	if as == asEvents {
+		for _, message := range f.content.GetMessages().GetMessages() {
+			data, err := web.ToJSON(message)
+			if err != nil {
+				return nil, err
+			}
+			parts = append(parts, data)
+		}
+		return parts, nil
+	}
+	code, marshal := ws.OpBinary, proto.Marshal
+	if as == asJSON {
+		code, marshal = ws.OpText, web.ToJSON
+	}
+	payload, err := marshal(f.content)
+	if err != nil {
+		return nil, err
+	}
+	return compile(code, payload)
+}
+
+// messagesFrame returns messages as the API has them. previous is the digest before them, or zero if it is not known.
+func messagesFrame(messages []client.Message, previous tidemark.Digest) (*frame, error) {
+	words := make([]tidemark.Message, len(messages))
+	for i := range messages {
+		m := &messages[i]
+		draft, err := m.Tidemark()
+		if err != nil {
+			return nil, err
+		}
+		words[i] = tidemark.Message{
+			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
+			Source: m.Source, Revision: m.Revision, Revises: m.Revises,
+		}
+	}
+	page := &pb.TailMessages{}
+	if err := proto.Unmarshal(wire.AppendMessages(nil, wire.TailPageMessages, words), page); err != nil {
+		return nil, err
+	}
+	if previous != (tidemark.Digest{}) {
+		page.PreviousDigest = previous[:]
+	}
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}}), nil
+}
+
+func markOf(id tidemark.TimelineID, seq tidemark.SeqID) *pb.TimelineMark {
+	return &pb.TimelineMark{Timeline: string(id), SeqId: uint64(seq)}
+}
+
+func caughtUpFrame(id tidemark.TimelineID, last tidemark.SeqID) *frame {
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_CaughtUp{CaughtUp: markOf(id, last)}})
+}
+
+func headFrame(id tidemark.TimelineID, last tidemark.SeqID) *frame {
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Head{Head: markOf(id, last)}})
+}
+
+func trimmedFrame(id tidemark.TimelineID, first tidemark.SeqID) *frame {
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Trimmed{Trimmed: markOf(id, first)}})
+}

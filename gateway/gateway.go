@@ -1,0 +1,266 @@
+// Package gateway holds the connections of devices, and pushes to them what the cluster commits. It keeps nothing:
+// a device may come back to any gateway. docs/gateway.md describes it for its users.
+//
+// A session is one connection of one device, by WebSocket or Server-Sent Events. Its requests go to the cluster
+// with the device's own token, so the nodes decide what it may do. Its subscriptions ride on the few tails of the
+// hub, which has the gateway's rights: the session asks the cluster before each, and again when access changes.
+//
+// An idle session has one goroutine, which waits for the device. Writers and workers exist while they have work.
+// Locks are taken in the order shard, session. None is held during I/O.
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
+
+	"tidemark"
+	"tidemark/internal/retryafter"
+	"tidemark/internal/signin"
+	"tidemark/rpc/web"
+)
+
+// Options are what a Gateway is made of. Start from DefaultOptions.
+type Options struct {
+	// Endpoints are client addresses of nodes.
+	Endpoints []string
+	// Credentials are the gateway's own. They need the verb audit, and tail on all that devices follow.
+	// Without TLS the cluster lets everybody in, and a device says itself who its user is.
+	Credentials signin.Credentials
+	// Origins and LocalOnly are those of web.Options.
+	Origins   []string
+	LocalOnly bool
+
+	// MaxConnections bounds the connections of a Listener, and MaxPerAddress those from one network of the size /24
+	// or /48. 0 is no bound for the second: behind a proxy, all devices have one address.
+	MaxConnections, MaxPerAddress int
+	// MaxDevices bounds the sessions of one user. Beyond it the oldest one is closed.
+	MaxDevices int
+	// SessionRate is how many sessions may begin in a second. Others are told when to come again.
+	SessionRate int
+	// Heartbeat is how often a device must send something.
+	Heartbeat time.Duration
+
+	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
+	Registerer prometheus.Registerer
+	Logger     *slog.Logger
+}
+
+// DefaultOptions returns the defaults.
+func DefaultOptions() Options {
+	return Options{
+		MaxConnections: 100_000,
+		MaxDevices:     16,
+		// Each session begins with three or more calls of the cluster.
+		SessionRate: 1000,
+		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
+		Heartbeat: 25 * time.Second,
+	}
+}
+
+// retryHorizon is the longest that a refused device waits for its slot.
+const retryHorizon = time.Minute
+
+// Gateway is an http.Handler for devices and for those who push to them. Its methods are safe for concurrent use.
+type Gateway struct {
+	options Options
+	cluster *cluster
+	hub     *hub
+	door    *web.Door
+	metrics *metrics
+	begins  *rate.Limiter
+	// accessChanges counts the changes of access that the gateway has heard of.
+	accessChanges atomic.Uint64
+
+	// ctx ends with Close, or when the gateway cannot go on.
+	ctx        context.Context
+	stop       context.CancelCauseFunc
+	background sync.WaitGroup
+
+	mu sync.Mutex // guards the fields below
+	// sessions are all that are open. users has those that are signed in, the oldest first.
+	sessions map[*session]struct{}
+	users    map[string][]*session
+	draining bool
+}
+
+// New connects to the cluster. It fails if it cannot follow the audit trail of a cluster with certificates before
+// ctx ends: it would not hear of revocations.
+func New(ctx context.Context, o Options) (_ *Gateway, err error) {
+	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {
+		return nil, tidemark.Invalid("limits", "of connections, devices, sessions and the heartbeat must be positive")
+	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	g := &Gateway{
+		options: o, sessions: map[*session]struct{}{}, users: map[string][]*session{},
+		begins: rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
+	}
+	if g.cluster, err = connect(o); err != nil {
+		return nil, err
+	}
+	g.ctx, g.stop = context.WithCancelCause(context.Background())
+	defer func() {
+		if err != nil {
+			g.Close()
+		}
+	}()
+	if g.metrics, err = newMetrics(g); err != nil {
+		return nil, err
+	}
+	g.door, err = web.New(web.Options{
+		API: g.cluster, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
+		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents,
+		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
+			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if g.hub, err = newHub(g); err != nil {
+		return nil, err
+	}
+	if err := g.watchAccess(ctx); err != nil {
+		return nil, err
+	}
+	g.cluster.probe(ctx)
+	g.background.Go(func() { g.cluster.watch(g.ctx) })
+	return g, nil
+}
+
+// ServeHTTP implements http.Handler.
+func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) { g.door.ServeHTTP(w, r) }
+
+// drainingError is tidemark.ErrStopping in the words of a gateway.
+type drainingError struct{}
+
+func (drainingError) Error() string { return "this gateway is draining; connect to another one" }
+func (drainingError) Unwrap() error { return tidemark.ErrStopping }
+
+var errDraining error = drainingError{}
+
+// Ready returns why the gateway should get no new devices, or nil.
+func (g *Gateway) Ready() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch {
+	case g.draining || g.ctx.Err() != nil:
+		return errDraining
+	case !g.cluster.available.Load():
+		return errUnreachable
+	}
+	return nil
+}
+
+// Failed returns a context that ends when the gateway cannot go on, as when it has lost its own rights. Its cause
+// says why. It also ends with Close.
+func (g *Gateway) Failed() context.Context { return g.ctx }
+
+// Drain refuses new sessions for good, and closes the open ones at even intervals over a time. When ctx ends it
+// closes the rest at once. It returns their number.
+func (g *Gateway) Drain(ctx context.Context, over time.Duration) int {
+	g.mu.Lock()
+	g.draining = true
+	g.mu.Unlock()
+	sessions, began := g.allSessions(), time.Now()
+	for i, s := range sessions {
+		if wait := time.Until(began.Add(over / time.Duration(len(sessions)) * time.Duration(i))); wait > 0 {
+			select {
+			case <-time.After(wait):
+			case <-ctx.Done():
+			}
+		}
+		s.close(g.goodbyeOf(errDraining))
+	}
+	return len(sessions)
+}
+
+// Close closes all sessions, waits a moment for their goodbyes to leave, and disconnects from the cluster.
+func (g *Gateway) Close() {
+	g.Drain(context.Background(), 0)
+	g.stop(errors.New("the gateway is closed"))
+	g.background.Wait()
+	g.cluster.close()
+}
+
+func (g *Gateway) allSessions() []*session {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Collect(maps.Keys(g.sessions))
+}
+
+// admit counts a new session, or returns why it may not begin now. release must follow a success.
+func (g *Gateway) admit(s *session) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch {
+	case g.draining || g.ctx.Err() != nil:
+		g.metrics.refused.WithLabelValues(refusedDraining).Inc()
+		return errDraining
+	case !g.begins.Allow():
+		g.metrics.refused.WithLabelValues(refusedRate).Inc()
+		return fmt.Errorf("%w: too many devices are connecting", tidemark.ErrOverloaded)
+	}
+	g.sessions[s] = struct{}{}
+	g.background.Add(1)
+	g.metrics.sessions.WithLabelValues(s.link.name()).Inc()
+	return nil
+}
+
+// release forgets a session whose goodbye was written.
+func (g *Gateway) release(s *session) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if _, admitted := g.sessions[s]; !admitted {
+		return
+	}
+	delete(g.sessions, s)
+	g.setDevices(s.user, slices.DeleteFunc(g.users[s.user], func(other *session) bool { return other == s }))
+	g.metrics.sessions.WithLabelValues(s.link.name()).Dec()
+	g.background.Done()
+}
+
+func (g *Gateway) setDevices(user string, sessions []*session) {
+	if len(sessions) == 0 {
+		delete(g.users, user)
+	} else {
+		g.users[user] = sessions
+	}
+}
+
+// register makes a session one of a user. It closes an earlier one of the same device, or else the user's oldest
+// if there are too many.
+func (g *Gateway) register(s *session, user, device string) {
+	g.mu.Lock()
+	if _, open := g.sessions[s]; !open {
+		g.mu.Unlock()
+		return
+	}
+	s.user, s.device = user, device
+	devices := g.users[user]
+	out, why := slices.IndexFunc(devices, func(other *session) bool { return other.device == device }), replaced
+	if out < 0 && len(devices) >= g.options.MaxDevices {
+		out, why = 0, tooManyDevices
+	}
+	var closed *session
+	if out >= 0 {
+		closed = devices[out]
+		devices = slices.Delete(devices, out, out+1)
+	}
+	g.setDevices(user, append(devices, s))
+	g.mu.Unlock()
+	if closed != nil {
+		closed.close(why)
+	}
+}

@@ -1,0 +1,71 @@
+package gateway
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/gobwas/ws"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// goodbye says why a session ends, and whether and when to come again. It must not be changed.
+type goodbye struct {
+	code    ws.StatusCode
+	problem *pb.Problem
+}
+
+// The close codes of docs/gateway.md that RFC 6455 does not have. The first two are in IANA's registry.
+const (
+	closeRestart         ws.StatusCode = 1012
+	closeTryLater        ws.StatusCode = 1013
+	closeReplaced        ws.StatusCode = 4000
+	closeTooManyDevices  ws.StatusCode = 4001
+	closeUnauthenticated ws.StatusCode = 4002
+	closeSilent          ws.StatusCode = 4003
+)
+
+var (
+	replaced       = ownGoodbye(closeReplaced, "REPLACED", "the device has connected again")
+	tooManyDevices = ownGoodbye(closeTooManyDevices, "TOO_MANY_DEVICES", "the user has connected with newer devices")
+)
+
+// ownGoodbye returns a goodbye for a reason that only gateways have.
+func ownGoodbye(code ws.StatusCode, reason, detail string) *goodbye {
+	return &goodbye{code, &pb.Problem{
+		Type: "/docs/errors.md#" + strings.ToLower(reason), Title: reason, Status: http.StatusConflict, Detail: detail,
+	}}
+}
+
+// goodbyeOf returns the goodbye for an error of the API.
+func (g *Gateway) goodbyeOf(err error) *goodbye {
+	p := g.door.Problem(err)
+	switch {
+	case p.GetTitle() == "STOPPING":
+		return &goodbye{closeRestart, p}
+	case p.RetryAfterMillis != nil:
+		return &goodbye{closeTryLater, p}
+	case p.GetStatus() == http.StatusUnauthorized:
+		return &goodbye{closeUnauthenticated, p}
+	case p.GetStatus() >= http.StatusInternalServerError:
+		return &goodbye{ws.StatusInternalServerError, p}
+	}
+	return &goodbye{ws.StatusPolicyViolation, p}
+}
+
+// silent returns the goodbye for a device that was not heard of in time.
+func (g *Gateway) silent() *goodbye {
+	bye := ownGoodbye(closeSilent, "SILENT", "the device has sent no whole frame in time")
+	bye.problem.RetryAfterMillis = g.door.Problem(errUnreachable).RetryAfterMillis
+	return bye
+}
+
+// closeFrame repeats the reason and the time for clients that show only the close frame.
+func (b *goodbye) closeFrame() *frame {
+	text := b.problem.GetTitle()
+	if b.problem.GetRetryAfterMillis() > 0 {
+		text += fmt.Sprint(" retry_after_millis=", b.problem.GetRetryAfterMillis())
+	}
+	return controlFrame(ws.OpClose, ws.NewCloseFrameBody(b.code, text))
+}

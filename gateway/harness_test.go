@@ -1,0 +1,257 @@
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/signin"
+	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The devices of these tests use coder/websocket, which shares no code with the gateway.
+
+// patience bounds each wait of a test.
+const patience = time.Minute
+
+func within(t *testing.T) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func eventually(t *testing.T, what string, condition func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); !condition(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("still not after %v: %s", patience, what)
+		}
+	}
+}
+
+// world is a cluster, and a client that may do everything.
+type world struct {
+	*rpctest.Cluster
+	t           *testing.T
+	credentials signin.Credentials
+	sdk         *client.Client
+}
+
+func newWorld(t *testing.T, nodes int, o rpctest.Options) *world {
+	w := &world{Cluster: rpctest.Start(t, nodes, o), t: t}
+	if o.Secure {
+		must(w.Certificates.FirstKey(within(t), w.Addresses()))
+		w.credentials = w.Certificates.AsAdmin
+	}
+	w.sdk = must(w.credentials.Client(w.Addresses()))
+	t.Cleanup(func() { w.sdk.Close() })
+	return w
+}
+
+// append appends messages with payloads of a size.
+func (w *world) append(id tidemark.TimelineID, messages, size int) (last *client.AppendResult) {
+	ctx, pending := within(w.t), make([]*client.Pending, messages)
+	for i := range pending {
+		pending[i] = must(w.sdk.AppendAsync(ctx, client.Draft{Timeline: id, Payload: make([]byte, size)}))
+	}
+	for _, p := range pending {
+		last = must(p.Wait(ctx))
+	}
+	return last
+}
+
+// site is a gateway behind a real HTTP server.
+type site struct {
+	*Gateway
+	t      *testing.T
+	server *httptest.Server
+}
+
+// gateway starts one. change may be nil.
+func (w *world) gateway(change func(*Options)) *site {
+	o := DefaultOptions()
+	o.Endpoints, o.Credentials = w.Addresses(), w.credentials
+	if change != nil {
+		change(&o)
+	}
+	s := &site{Gateway: must(New(within(w.t), o)), t: w.t}
+	s.server = httptest.NewUnstartedServer(s)
+	s.server.Listener = s.Listener(s.server.Listener)
+	s.server.Start()
+	w.t.Cleanup(func() {
+		s.Close()
+		s.server.Close()
+		if n, feeds := len(s.allSessions()), s.feeds(); n+len(s.users) > 0 {
+			w.t.Errorf("%d sessions of %d users and %d feeds are left", n, len(s.users), feeds)
+		}
+	})
+	return s
+}
+
+// feeds counts the gateway's subscriptions in the cluster.
+func (s *site) feeds() (n int) {
+	for i := range s.hub.shards {
+		shard := &s.hub.shards[i]
+		shard.mu.Lock()
+		n += len(shard.feeds)
+		shard.mu.Unlock()
+	}
+	return n
+}
+
+// request sends a request such as "POST /v1/push" with headers such as "Accept: text/plain".
+func (s *site) request(line, body string, headers ...string) *http.Response {
+	method, path, _ := strings.Cut(line, " ")
+	request := must(http.NewRequestWithContext(within(s.t), method, s.server.URL+path, strings.NewReader(body)))
+	request.Header = headerOf(append(headers, "Content-Type: application/json"))
+	return must(s.server.Client().Do(request))
+}
+
+func (s *site) want(status int, line, body string, headers ...string) string {
+	s.t.Helper()
+	response := s.request(line, body, headers...)
+	defer response.Body.Close()
+	text := string(must(io.ReadAll(response.Body)))
+	if response.StatusCode != status {
+		s.t.Errorf("%s %s: got %s %s, want %d", line, body, response.Status, text, status)
+	}
+	return text
+}
+
+func headerOf(lines []string) http.Header {
+	header := http.Header{}
+	for _, line := range lines {
+		name, value, _ := strings.Cut(line, ": ")
+		header.Add(name, value)
+	}
+	return header
+}
+
+// device is one WebSocket.
+type device struct {
+	t    *testing.T
+	ctx  context.Context
+	conn *websocket.Conn
+	// news came while the device waited for an answer.
+	news []*pb.GatewayFrame
+}
+
+func (s *site) dial(protocol string, headers ...string) *device {
+	d := &device{t: s.t, ctx: within(s.t)}
+	conn, _, err := websocket.Dial(d.ctx, s.server.URL+connectPath,
+		&websocket.DialOptions{Subprotocols: []string{protocol}, HTTPHeader: headerOf(headers)})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	d.conn = conn
+	conn.SetReadLimit(-1)
+	s.t.Cleanup(func() { conn.CloseNow() })
+	return d
+}
+
+// connect says hello with the fields of a JSON object, and waits for the welcome.
+func (s *site) connect(hello string, args ...any) *device {
+	s.t.Helper()
+	d := s.dial(ProtobufProtocol)
+	if answer := d.ask(`"hello": {`+hello+`}`, args...); answer.GetWelcome() == nil {
+		s.t.Fatalf("the answer to a hello is %v", answer)
+	}
+	return d
+}
+
+// send sends a frame with the fields of a JSON object.
+func (d *device) send(fields string, args ...any) {
+	encoded, kind := []byte(`{"id": 7, `+fmt.Sprintf(fields, args...)+"}"), websocket.MessageText
+	if d.conn.Subprotocol() == ProtobufProtocol {
+		request := &pb.DeviceFrame{}
+		must(0, protojson.Unmarshal(encoded, request))
+		encoded, kind = must(proto.Marshal(request)), websocket.MessageBinary
+	}
+	_ = d.conn.Write(d.ctx, kind, encoded) // the next read says more
+}
+
+func (d *device) read() *pb.GatewayFrame {
+	d.t.Helper()
+	kind, encoded, err := d.conn.Read(d.ctx)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	f, unmarshal := &pb.GatewayFrame{}, proto.Unmarshal
+	if kind == websocket.MessageText {
+		unmarshal = protojson.Unmarshal
+	}
+	return must(f, unmarshal(encoded, f))
+}
+
+// ask returns the answer to a request, or a goodbye.
+func (d *device) ask(fields string, args ...any) *pb.GatewayFrame {
+	d.t.Helper()
+	for d.send(fields, args...); ; {
+		f := d.read()
+		if f.GetId() == 7 || f.GetGoodbye() != nil {
+			return f
+		}
+		d.news = append(d.news, f)
+	}
+}
+
+// next returns the next news, but for the beginning of the broadcasts.
+func (d *device) next() (f *pb.GatewayFrame) {
+	d.t.Helper()
+	for f == nil || f.GetCaughtUp().GetTimeline() == broadcastTimeline {
+		if len(d.news) > 0 {
+			f, d.news = d.news[0], d.news[1:]
+		} else {
+			f = d.read()
+		}
+	}
+	return f
+}
+
+// receive reads the messages of one timeline between two SeqIds. Each must come once, and in order.
+func (d *device) receive(after, last uint64) {
+	d.t.Helper()
+	for after < last {
+		f := d.next()
+		if f.GetMessages() == nil && f.GetCaughtUp().GetSeqId() != after || f.GetEnded() != nil {
+			d.t.Fatalf("after message %d comes %v", after, f)
+		}
+		for _, m := range f.GetMessages().GetMessages() {
+			if after++; m.GetSeqId() != after {
+				d.t.Fatalf("got message %d, want %d", m.GetSeqId(), after)
+			}
+		}
+	}
+}
+
+// goodbye reads to the end of the session.
+func (d *device) goodbye(reason string, code int) (p *pb.Problem) {
+	d.t.Helper()
+	for p == nil {
+		p = d.next().GetGoodbye()
+	}
+	_, _, err := d.conn.Read(d.ctx)
+	if p.GetTitle() != reason || int(websocket.CloseStatus(err)) != code || !strings.Contains(err.Error(), reason) {
+		d.t.Errorf("the session ends with %v and %v, want %s and %d", p, err, reason, code)
+	}
+	return p
+}

@@ -1,0 +1,235 @@
+package gateway
+
+import (
+	"hash/maphash"
+	"slices"
+	"sync"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// shards is the number of tails. Each follows up to 100,000 timelines.
+const shards = 8
+
+// hub serves the subscriptions of all sessions from a few tails of the cluster.
+//
+// A feed is one subscription of a tail, with the sessions' subscriptions that it serves. Each of those begins on a
+// feed of its own, at its own position. When that has caught up and stands at the same SeqId as the timeline's
+// shared feed, its member moves over. A subscription therefore gets exactly what a tail of the cluster would send.
+// The hub keeps no messages, and never decides what is missing.
+type hub struct {
+	seed   maphash.Seed
+	shards [shards]shard
+}
+
+// shard is one tail. All feeds of a timeline are on the same one, so they read the same node.
+type shard struct {
+	tail *client.Tail
+
+	// mu guards the maps, the feeds, and the fields of subscriptions that say so.
+	mu     sync.Mutex
+	feeds  map[*client.Subscription]*feed
+	shared map[tidemark.TimelineID]*feed
+}
+
+// place is a position in a timeline. digest is zero if it is not known.
+type place struct {
+	seq    tidemark.SeqID
+	digest tidemark.Digest
+}
+
+type feed struct {
+	upstream *client.Subscription
+	// at is what all members have been offered.
+	at      place
+	members []*subscription
+	// live says that the feed has caught up. Before that it has one member.
+	live bool
+	// joining are, of a shared feed, the other live feeds of its timeline. Those without members have ended.
+	joining []*feed
+}
+
+// subscription is one timeline that a session follows.
+type subscription struct {
+	session  *session
+	timeline tidemark.TimelineID
+
+	// shard.mu guards these. The subscription is feed.members[index], or else waits at from, or ended.
+	feed   *feed
+	index  int
+	from   place
+	newest bool
+	ended  bool
+
+	// session.mu guards these. Unless head is 0, messages up to it were left out, and the device has yet to be told.
+	catchingUp bool
+	head       tidemark.SeqID
+}
+
+func newHub(g *Gateway) (*hub, error) {
+	h := &hub{seed: maphash.MakeSeed()}
+	for i := range h.shards {
+		tail, err := g.cluster.own.Tail()
+		if err != nil {
+			return nil, err
+		}
+		s := &h.shards[i]
+		s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[tidemark.TimelineID]*feed{}
+		g.background.Go(func() {
+			for {
+				event, err := tail.Next(g.ctx)
+				if err != nil {
+					g.stop(err)
+					return
+				}
+				s.dispatch(&event)
+			}
+		})
+	}
+	return h, nil
+}
+
+func (h *hub) shardOf(id tidemark.TimelineID) *shard {
+	return &h.shards[maphash.String(h.seed, string(id))%shards]
+}
+
+// start begins to serve a subscription that is new or paused.
+func (h *hub) start(sub *subscription) {
+	s := h.shardOf(sub.timeline)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if sub.ended {
+		return
+	}
+	// A digest that the shared feed cannot confirm is left to the node.
+	if f := s.shared[sub.timeline]; f != nil && (sub.newest || sub.from == f.at || sub.from == place{seq: f.at.seq}) {
+		f.add(sub)
+		sub.session.caughtUp(sub, f.at.seq)
+		return
+	}
+	from := client.AfterDigest(client.Digest{SeqID: sub.from.seq, Digest: sub.from.digest})
+	if sub.newest {
+		from = client.FromNow()
+	}
+	upstream, err := s.tail.Follow(sub.timeline, from)
+	if err != nil { // the id is valid, so the tail is full or closed
+		sub.ended = true
+		sub.session.ended(sub, tidemark.ErrOverloaded)
+		return
+	}
+	f := &feed{upstream: upstream, at: sub.from}
+	s.feeds[upstream] = f
+	f.add(sub)
+}
+
+// end ends a subscription for good. Nothing is offered to it afterwards.
+func (h *hub) end(sub *subscription) {
+	s := h.shardOf(sub.timeline)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	sub.ended = true
+	s.detach(sub)
+}
+
+func (f *feed) add(sub *subscription) {
+	sub.feed, sub.index = f, len(f.members)
+	f.members = append(f.members, sub)
+}
+
+// detach takes a subscription from its feed, and ends the feed if it was the last member. The last member takes
+// its index.
+func (s *shard) detach(sub *subscription) {
+	f := sub.feed
+	if f == nil {
+		return
+	}
+	last := len(f.members) - 1
+	f.members[sub.index], f.members[last].index = f.members[last], sub.index
+	f.members[last], sub.feed = nil, nil
+	if f.members = f.members[:last]; last > 0 {
+		return
+	}
+	id := f.upstream.Timeline
+	f.upstream.Unfollow()
+	delete(s.feeds, f.upstream)
+	if s.shared[id] != f {
+		return
+	}
+	delete(s.shared, id)
+	if others := slices.DeleteFunc(f.joining, hasEnded); len(others) > 0 {
+		s.shared[id], others[0].joining = others[0], others[1:]
+	}
+}
+
+func hasEnded(f *feed) bool { return len(f.members) == 0 }
+
+func (s *shard) dispatch(event *client.TailEvent) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f, id, err := s.feeds[event.Subscription], event.Subscription.Timeline, event.Err
+	switch {
+	case f == nil: // it has ended, and the event was on its way
+		return
+	case len(event.Messages) > 0:
+		var news *frame
+		if news, err = messagesFrame(event.Messages, f.at.digest); err == nil {
+			if f.live {
+				news.appended = event.Messages[0].ServerTime
+			}
+			last := &event.Messages[len(event.Messages)-1]
+			s.publish(f, news, place{last.SeqID, last.Digest})
+		}
+	case event.Trimmed != 0:
+		s.publish(f, trimmedFrame(id, event.Trimmed), place{seq: event.Trimmed - 1})
+	case event.CaughtUp && !f.live:
+		f.live, f.at.seq = true, event.Last
+		f.members[0].session.caughtUp(f.members[0], event.Last)
+		if shared := s.shared[id]; shared == nil {
+			s.shared[id] = f
+		} else if !s.merge(f, shared) {
+			shared.joining = append(shared.joining, f)
+		}
+	}
+	for err != nil && len(f.members) > 0 {
+		sub := f.members[len(f.members)-1]
+		sub.ended = true
+		s.detach(sub)
+		sub.session.ended(sub, told(err))
+	}
+}
+
+// publish offers a frame to the members of a feed, and moves the feed past it.
+func (s *shard) publish(f *feed, news *frame, after place) {
+	if !f.live {
+		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
+		if sub := f.members[0]; !sub.session.offerBacklog(sub, news) {
+			sub.from, sub.newest = f.at, false
+			s.detach(sub)
+		}
+		f.at = after
+		return
+	}
+	for _, sub := range f.members {
+		sub.session.offerLive(sub, news, after.seq)
+	}
+	f.at = after
+	if shared := s.shared[f.upstream.Timeline]; shared != f {
+		s.merge(f, shared)
+	} else {
+		f.joining = slices.DeleteFunc(f.joining, func(other *feed) bool { return hasEnded(other) || s.merge(other, f) })
+	}
+}
+
+// merge moves the members of a live feed to the shared one if both have come equally far, and reports whether it did.
+func (s *shard) merge(f, shared *feed) bool {
+	if f.at.seq != shared.at.seq {
+		return false
+	}
+	for len(f.members) > 0 {
+		sub := f.members[0]
+		s.detach(sub)
+		shared.add(sub)
+	}
+	return true
+}

@@ -1,0 +1,69 @@
+package gateway
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/rpc/web"
+)
+
+const (
+	// broadcastTimeline is followed by every session that may. A gateway follows it once.
+	broadcastTimeline = "broadcast"
+	// pushTimeline keeps the messages to users and devices. Their inboxes have references to them.
+	pushTimeline = "push"
+	inboxPrefix  = "inbox/"
+)
+
+// servePush turns a push into one append, so it is durable and idempotent as that is.
+func (g *Gateway) servePush(w http.ResponseWriter, r *http.Request, body []byte) error {
+	push, reply := &pb.PushRequest{}, &pb.AppendResponse{}
+	if err := web.FromJSON(body, push); err != nil {
+		return err
+	}
+	request, err := appendOf(push)
+	if err == nil {
+		err = web.SetMessageID(request, r.Header.Values(web.KeyHeader))
+	}
+	if err == nil {
+		err = g.cluster.Invoke(r.Context(), pb.TimelineService_Append_FullMethodName, request, reply)
+	}
+	if err != nil {
+		return err
+	}
+	return web.WriteAppended(w, request.GetTimeline(), reply)
+}
+
+func appendOf(push *pb.PushRequest) (*pb.AppendRequest, error) {
+	request := &pb.AppendRequest{
+		Timeline: push.GetTimeline(), MessageId: push.GetMessageId(), Sender: push.GetSender(), Type: push.GetType(),
+		Payload: push.GetPayload(), Attributes: push.GetAttributes(),
+	}
+	var inboxes []string
+	for _, user := range push.GetUsers() {
+		if err := tidemark.Principal(user).Validate("users"); err != nil {
+			return nil, err
+		}
+		inboxes = append(inboxes, inboxPrefix+user)
+	}
+	for _, name := range push.GetDevices() {
+		user, device, _ := strings.Cut(name, "#")
+		if tidemark.Principal(user).Validate("devices") != nil || device == "" {
+			return nil, tidemark.Invalid("devices", "must each be USER#DEVICE")
+		}
+		inboxes = append(inboxes, inboxPrefix+user+"/"+device)
+	}
+	switch addressed := len(inboxes) > 0 || push.GetTimeline() != ""; {
+	case push.GetBroadcast() == addressed:
+		return nil, tidemark.Invalid("broadcast", "must be given unless timeline, users or devices are, and only then")
+	case push.GetBroadcast():
+		request.Timeline = broadcastTimeline
+	default:
+		request.Timeline = cmp.Or(request.Timeline, pushTimeline)
+		request.FanOut = &pb.FanOut{Inboxes: inboxes, Recipients: len(inboxes) == 0}
+	}
+	return request, nil
+}

@@ -1,0 +1,260 @@
+package gateway
+
+import (
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// maxRequests and maxAskedBytes bound the requests of a session that are not answered yet.
+	maxRequests   = 32
+	maxAskedBytes = 1 << 20
+	// maxSubscriptions bounds those of one session.
+	maxSubscriptions = 1024
+)
+
+// request is a frame of a device, with the size in which it came.
+type request struct {
+	*pb.DeviceFrame
+	size int
+}
+
+// ask takes a request from the device. An error ends the session: to refuse one request and do the next would
+// change their order.
+func (s *session) ask(r request) error {
+	if r.GetPing() != nil {
+		pong := &pb.Pong{ClusterAvailable: s.gateway.cluster.available.Load()}
+		s.sendIfRoom(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Pong{Pong: pong}}))
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.requests) >= maxRequests || s.asked+r.size > maxAskedBytes {
+		return tidemark.Invalid("frame", "must wait: %d requests or %d bytes are unanswered",
+			maxRequests, maxAskedBytes)
+	}
+	if !s.closed {
+		s.requests, s.asked = append(s.requests, r), s.asked+r.size
+		s.startWorker()
+	}
+	return nil
+}
+
+// startWorker is called with mu held. Requests wait while the device has much to read, which bounds their answers.
+func (s *session) startWorker() {
+	if !s.working && s.hasWork() {
+		s.working = true
+		go s.work()
+	}
+}
+
+func (s *session) hasWork() bool {
+	return !s.closed && (s.doubted || len(s.requests) > 0 && s.hasRoom())
+}
+
+// work does one request after the other, until none can be done now.
+func (s *session) work() {
+	for {
+		next, ok := s.takeWork()
+		switch {
+		case !ok:
+			return
+		case next == nil:
+			s.recheck()
+		default:
+			s.answer(next)
+		}
+	}
+}
+
+// takeWork returns the next request, or nil for a doubt.
+func (s *session) takeWork() (next *pb.DeviceFrame, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch s.working = s.hasWork(); {
+	case !s.working:
+		return nil, false
+	case s.doubted:
+		s.doubted = false
+		return nil, true
+	}
+	first := s.requests[0]
+	if s.requests, s.asked = slices.Delete(s.requests, 0, 1), s.asked-first.size; len(s.requests) == 0 {
+		s.requests = nil
+	}
+	return first.DeviceFrame, true
+}
+
+func (s *session) answer(r *pb.DeviceFrame) {
+	if s.user == "" {
+		if err := s.greet(r); err != nil {
+			s.close(s.gateway.goodbyeOf(err))
+		}
+		return
+	}
+	answer := &pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Done{Done: &pb.Done{}}}
+	if err := s.do(r, answer); err != nil {
+		answer.Content = &pb.GatewayFrame_Problem{Problem: s.gateway.door.Problem(err)}
+	}
+	s.send(newFrame(answer))
+}
+
+// greet does the first request.
+func (s *session) greet(r *pb.DeviceFrame) error {
+	hello := r.GetHello()
+	if hello == nil {
+		return tidemark.Invalid("frame", "must be a hello first")
+	}
+	if hello.GetToken() != "" {
+		s.token = hello.GetToken()
+	}
+	welcome, err := s.signIn(hello.GetUser(), hello.GetDevice())
+	if err != nil {
+		return err
+	}
+	s.send(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Welcome{Welcome: welcome}}))
+	if err := s.subscribeAll(hello.GetSubscribe()); err != nil {
+		return err
+	}
+	return s.subscribeToBroadcast()
+}
+
+// do does a request after the first, and fills in the answer unless it is "done".
+func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
+	call := func(method string, request, reply proto.Message) error {
+		return s.gateway.cluster.Invoke(withToken(s.gateway.ctx, s.token), method, request, reply)
+	}
+	switch r := r.GetRequest().(type) {
+	case *pb.DeviceFrame_Renew:
+		welcome, err := s.renew(r.Renew)
+		answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
+		return err
+	case *pb.DeviceFrame_Subscribe:
+		return s.subscribeAll(r.Subscribe.GetTimelines())
+	case *pb.DeviceFrame_Unsubscribe:
+		s.unsubscribe(tidemark.TimelineID(r.Unsubscribe))
+		return nil
+	case *pb.DeviceFrame_Append:
+		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{}}
+		return call(pb.TimelineService_Append_FullMethodName, r.Append, answer.GetAppend())
+	case *pb.DeviceFrame_Ack:
+		answer.Content = &pb.GatewayFrame_Ack{Ack: &pb.AckResponse{}}
+		return call(pb.TimelineService_Ack_FullMethodName, r.Ack, answer.GetAck())
+	case *pb.DeviceFrame_Sync:
+		answer.Content = &pb.GatewayFrame_Sync{Sync: &pb.SyncResponse{}}
+		return call(pb.TimelineService_Sync_FullMethodName, r.Sync, answer.GetSync())
+	case *pb.DeviceFrame_Revise:
+		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{}}
+		return call(pb.TimelineService_Revise_FullMethodName, r.Revise, answer.GetRevise())
+	case *pb.DeviceFrame_Read:
+		answer.Content = &pb.GatewayFrame_Read{Read: &pb.ReadResponse{}}
+		return call(pb.TimelineService_Read_FullMethodName, r.Read, answer.GetRead())
+	case *pb.DeviceFrame_Verify:
+		answer.Content = &pb.GatewayFrame_Verify{Verify: &pb.VerifyResponse{}}
+		return call(pb.TimelineService_Verify_FullMethodName, r.Verify, answer.GetVerify())
+	}
+	return tidemark.Invalid("frame", "has no request that this gateway knows, or a second hello")
+}
+
+// subscribeAll answers each subscription that is refused with a frame of its own. It returns an error for all of
+// them if one is not valid, or for the rest if the cluster does not answer.
+func (s *session) subscribeAll(asked []*pb.Follow) error {
+	if len(asked) > maxSubscriptions {
+		return tidemark.Invalid("timelines", "has %d items; limit is %d", len(asked), maxSubscriptions)
+	}
+	subscriptions := make([]*subscription, len(asked))
+	for i, follow := range asked {
+		var err error
+		if subscriptions[i], err = s.newSubscription(follow); err != nil {
+			return err
+		}
+	}
+	for _, sub := range subscriptions {
+		switch err := s.subscribe(sub); {
+		case isRefusal(err):
+			s.send(s.endedFrame(string(sub.timeline), err))
+		case err != nil:
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *session) newSubscription(asked *pb.Follow) (*subscription, error) {
+	sub := &subscription{
+		session: s, timeline: tidemark.TimelineID(asked.GetTimeline()), newest: asked.GetNewest(),
+		from: place{seq: tidemark.SeqID(asked.GetAfterSeqId())},
+	}
+	switch digest := asked.GetDigest(); {
+	case len(digest) > 0 && (len(digest) != len(sub.from.digest) || sub.from.seq == 0):
+		return nil, tidemark.Invalid("digest", "must be the %d bytes of after_seq_id, or empty", len(sub.from.digest))
+	case sub.newest && sub.from.seq != 0:
+		return nil, tidemark.Invalid("newest", "must not be given with after_seq_id")
+	}
+	copy(sub.from.digest[:], asked.GetDigest())
+	return sub, sub.timeline.Validate("timeline")
+}
+
+var errTooManySubscriptions = fmt.Errorf("%w: a session has at most %d subscriptions",
+	tidemark.ErrPermissionDenied, maxSubscriptions)
+
+// subscribe replaces any subscription to the same timeline, so a request can be repeated.
+func (s *session) subscribe(sub *subscription) error {
+	g := s.gateway
+	s.unsubscribe(sub.timeline)
+	defer s.doubtIfChanged(g.accessChanges.Load())
+	if err := g.cluster.mayFollow(g.ctx, s.token, sub.timeline); err != nil {
+		return err
+	}
+	if sub.from.seq > 0 {
+		g.metrics.resumes.Inc()
+	}
+	s.mu.Lock()
+	closed, full := s.closed, len(s.subscriptions) >= maxSubscriptions
+	if !closed && !full {
+		s.subscriptions, s.waiting = append(s.subscriptions, sub), append(s.waiting, sub)
+		s.startWriter()
+	}
+	s.mu.Unlock()
+	switch {
+	case closed:
+		return tidemark.ErrStopping
+	case full:
+		return errTooManySubscriptions
+	}
+	return nil
+}
+
+func (s *session) subscriptionTo(id tidemark.TimelineID) *subscription {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if at := slices.IndexFunc(s.subscriptions, func(sub *subscription) bool { return sub.timeline == id }); at >= 0 {
+		return s.subscriptions[at]
+	}
+	return nil
+}
+
+func (s *session) unsubscribe(id tidemark.TimelineID) {
+	if sub := s.subscriptionTo(id); sub != nil {
+		s.gateway.hub.end(sub)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.forget(sub)
+	}
+}
+
+// subscribeToBroadcast follows broadcasts from now on, unless the device follows them already or may not.
+func (s *session) subscribeToBroadcast() error {
+	if s.subscriptionTo(broadcastTimeline) != nil {
+		return nil
+	}
+	if err := s.subscribe(&subscription{session: s, timeline: broadcastTimeline, newest: true}); !isRefusal(err) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,277 @@
+package gateway
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"github.com/gobwas/ws"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/rpc/web"
+)
+
+// The subprotocols of a WebSocket. Without one, frames are JSON.
+const (
+	ProtobufProtocol = "tidemark.v1.proto"
+	JSONProtocol     = "tidemark.v1.json"
+)
+
+const (
+	connectPath = "/v1/connect"
+	// helloTime and maxHelloBytes bound what a stranger gets.
+	helloTime     = 10 * time.Second
+	maxHelloBytes = 64 << 10
+	// maxMessageBytes has room for the largest append as JSON.
+	maxMessageBytes = 512 << 10
+	// maxFragments bounds the fragments of a message, and the control frames before and between them.
+	maxFragments = 256
+)
+
+// socket is the link of a WebSocket (RFC 6455). It keeps no buffer while it is idle, and offers no compression.
+type socket struct {
+	conn     net.Conn
+	encoding encoding
+	// early is what the device has sent behind its handshake. It belongs to the reader.
+	early []byte
+	// done waits for the reader.
+	done sync.WaitGroup
+}
+
+func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) error {
+	if r.Header.Get("Upgrade") == "" {
+		return tidemark.Invalid("Upgrade", "must be websocket; /v1/events needs none")
+	}
+	upgrader := ws.HTTPUpgrader{
+		Timeout:  helloTime,
+		Protocol: func(name string) bool { return name == ProtobufProtocol || name == JSONProtocol },
+	}
+	conn, buffers, handshake, err := upgrader.Upgrade(r, w)
+	if err != nil { // the library has answered
+		if conn != nil {
+			conn.Close()
+		}
+		return nil
+	}
+	c := &socket{conn: conn, encoding: asJSON}
+	if handshake.Protocol == ProtobufProtocol {
+		c.encoding = asProtobuf
+	}
+	if early, _ := buffers.Peek(buffers.Reader.Buffered()); len(early) > 0 {
+		c.early = bytes.Clone(early)
+	}
+	s := &session{gateway: g, link: c, token: tokenOf(r.Context())}
+	c.done.Add(1)
+	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.
+	if err := g.admit(s); err != nil {
+		s.close(g.goodbyeOf(err))
+	}
+	go c.read(s, true)
+	return nil
+}
+
+// read takes one message, and leaves the next to a new goroutine. Decoding makes a stack grow, which an idle session
+// would keep.
+func (c *socket) read(s *session, first bool) {
+	g := s.gateway
+	patience := 2 * g.options.Heartbeat
+	if first {
+		patience = helloTime
+	}
+	s.mu.Lock()
+	closed := s.closed
+	if !closed { // or hurry would be undone
+		_ = c.conn.SetReadDeadline(time.Now().Add(patience)) // fails only if the next read does
+	}
+	s.mu.Unlock()
+	if !closed {
+		text, message, err := c.readMessage(s)
+		if err == nil {
+			err = c.take(s, text, message, first)
+		}
+		if err == nil {
+			go c.read(s, false)
+			return
+		}
+		s.close(g.goodbyeOfReader(err))
+	}
+	// To close with unread data would reset the connection, and the device might lose the goodbye.
+	_, _ = io.Copy(io.Discard, c.conn)
+	c.done.Done()
+}
+
+func (c *socket) take(s *session, text bool, message []byte, first bool) error {
+	unmarshal := web.FromProtobuf
+	switch {
+	case text && !utf8.Valid(message):
+		return violation{ws.StatusInvalidFramePayloadData, tidemark.Invalid("frame", "must be UTF-8")}
+	case text != (c.encoding == asJSON):
+		return violation{ws.StatusUnsupportedData, tidemark.Invalid("frame", "must be text for JSON, and else binary")}
+	case text:
+		unmarshal = web.FromJSON
+	}
+	r := request{&pb.DeviceFrame{}, len(message)}
+	if err := unmarshal(message, r.DeviceFrame); err != nil {
+		return violation{ws.StatusInvalidFramePayloadData, err}
+	}
+	if first && r.GetHello() == nil {
+		return violation{ws.StatusPolicyViolation, tidemark.Invalid("frame", "must be a hello first")}
+	}
+	s.gateway.metrics.received.Add(float64(len(message)))
+	if err := s.ask(r); err != nil {
+		return violation{ws.StatusPolicyViolation, err}
+	}
+	return nil
+}
+
+// violation is what a device has done wrong, with its close code.
+type violation struct {
+	code ws.StatusCode
+	error
+}
+
+// errClosed says that the device has sent a close frame.
+var errClosed = errors.New("closed by the device")
+
+func (g *Gateway) goodbyeOfReader(err error) *goodbye {
+	if v, ok := errors.AsType[violation](err); ok {
+		return &goodbye{v.code, g.door.Problem(v.error)}
+	}
+	if broken, ok := errors.AsType[ws.ProtocolError](err); ok {
+		err := tidemark.Invalid("frame", "breaks RFC 6455: %v", broken)
+		return &goodbye{ws.StatusProtocolError, g.door.Problem(err)}
+	}
+	switch {
+	case errors.Is(err, errClosed):
+		return &goodbye{code: ws.StatusNormalClosure}
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		return g.silent()
+	}
+	return nil
+}
+
+// Read implements io.Reader.
+func (c *socket) Read(p []byte) (int, error) {
+	if len(c.early) == 0 {
+		return c.conn.Read(p)
+	}
+	n := copy(p, c.early)
+	if c.early = c.early[n:]; len(c.early) == 0 {
+		c.early = nil
+	}
+	return n, nil
+}
+
+// messageLimit returns the most bytes that a message may have now.
+func (s *session) messageLimit() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.signedIn {
+		return maxMessageBytes
+	}
+	return maxHelloBytes
+}
+
+// readMessage returns the next message, and answers the control frames on the way. It takes
+// memory as bytes arrive, not as they are announced.
+func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
+	var message bytes.Buffer
+	state := ws.StateServerSide
+	for range maxFragments {
+		header, err := ws.ReadHeader(c)
+		if errors.Is(err, ws.ErrHeaderLengthMSB) {
+			err = ws.ProtocolError(err.Error())
+		} else if err == nil {
+			err = ws.CheckHeader(header, state)
+		}
+		switch limit := s.messageLimit(); {
+		case err != nil:
+		case header.OpCode.IsControl():
+			err = c.control(s, header)
+		case header.Length > int64(limit-message.Len()):
+			err = violation{ws.StatusMessageTooBig, tidemark.Invalid("frame", "must be at most %d bytes", limit)}
+		default:
+			before := message.Len()
+			_, err = io.CopyN(&message, c, header.Length)
+			ws.Cipher(message.Bytes()[before:], header.Mask, 0)
+			if text = text || header.OpCode == ws.OpText; header.Fin {
+				return text, message.Bytes(), err
+			}
+			state = state.Set(ws.StateFragmented)
+		}
+		if err != nil {
+			return false, nil, err
+		}
+	}
+	return false, nil, violation{ws.StatusPolicyViolation,
+		tidemark.Invalid("frame", "must come within %d fragments and control frames", maxFragments)}
+}
+
+func (c *socket) control(s *session, header ws.Header) error {
+	payload := make([]byte, header.Length)
+	if _, err := io.ReadFull(c, payload); err != nil {
+		return err
+	}
+	ws.Cipher(payload, header.Mask, 0)
+	switch {
+	case header.OpCode == ws.OpPing:
+		s.sendIfRoom(controlFrame(ws.OpPong, payload))
+		return nil
+	case header.OpCode == ws.OpPong:
+		return nil
+	case len(payload) > 0: // one byte gives the code 0, which is refused
+		if err := ws.CheckCloseFrameData(ws.ParseCloseFrameData(payload)); err != nil {
+			return err
+		}
+	}
+	return errClosed
+}
+
+func (c *socket) name() string { return "websocket" }
+
+// write sends all frames by one system call.
+func (c *socket) write(frames []*frame) (int, error) {
+	parts, err := frames[0].encoded(c.encoding)
+	if err != nil {
+		return 0, err
+	}
+	if len(frames) == 1 {
+		return c.conn.Write(parts[0])
+	}
+	joined := joinBuffers.Get().(*bytes.Buffer)
+	defer joinBuffers.Put(joined)
+	joined.Reset()
+	for _, f := range frames {
+		if parts, err = f.encoded(c.encoding); err != nil {
+			return 0, err
+		}
+		joined.Write(parts[0])
+	}
+	return c.conn.Write(joined.Bytes())
+}
+
+var joinBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+func (c *socket) hurry() { _ = c.conn.SetDeadline(time.Now().Add(goodbyeTime)) }
+
+func (c *socket) finish(bye *goodbye) {
+	if bye != nil {
+		frames := []*frame{bye.closeFrame()}
+		if bye.problem != nil {
+			last := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Goodbye{Goodbye: bye.problem}})
+			frames = []*frame{last, frames[0]}
+		}
+		_, err := c.write(frames)
+		if half, ok := c.conn.(interface{ CloseWrite() error }); err == nil && ok && half.CloseWrite() == nil {
+			c.done.Wait()
+		}
+	}
+	c.conn.Close()
+}

@@ -1,0 +1,67 @@
+package localcluster
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"tidemark/internal/child"
+	"tidemark/internal/signin"
+)
+
+// Gateway is the process of a gateway.
+type Gateway struct {
+	*child.Process
+	// Listen serves devices, and AdminListen health and metrics without TLS.
+	Listen, AdminListen string
+}
+
+// StartGateway starts a gateway of the binary, and waits until it is ready. Its name is that of its log in dir.
+// The arguments must name the cluster. After an error it does not run.
+func StartGateway(ctx context.Context, binary, dir, name, listen, admin string, args ...string) (*Gateway, error) {
+	cmd := exec.Command(binary, append([]string{"gateway", "--device-listen", listen, "--admin-listen", admin,
+		"--drain-time", "1s"}, args...)...)
+	process, err := child.Start(name, filepath.Join(dir, name+".log"), cmd, nil)
+	if err != nil {
+		return nil, err
+	}
+	err = process.WaitReady(ctx, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, getTimeout)
+		defer cancel()
+		return Ready(ctx, signin.Credentials{}.HTTPClient(nil), admin)
+	})
+	if err != nil {
+		_ = process.Kill() // the first error says more
+		return nil, err
+	}
+	return &Gateway{Process: process, Listen: listen, AdminListen: admin}, nil
+}
+
+// gatewayCertificateLife is longer than anybody develops without a restart.
+const gatewayCertificateLife = 365 * 24 * time.Hour
+
+// StartGateway adds a gateway g1, g2, … to the running cluster. In a secure cluster it has the key of the admin, and
+// serves devices with a certificate of the cluster's authority.
+func (c *Cluster) StartGateway(ctx context.Context, listen, admin string, args ...string) (*Gateway, error) {
+	name := fmt.Sprint("g", len(c.Gateways)+1)
+	own := []string{"--endpoints", strings.Join(c.Endpoints(), ",")}
+	if certificates := c.Certificates; certificates != nil {
+		if _, err := certificates.FirstKey(ctx, c.Endpoints()); err != nil {
+			return nil, err
+		}
+		files, err := certificates.IssueNode(name, []string{"127.0.0.1", "localhost"}, gatewayCertificateLife)
+		if err != nil {
+			return nil, err
+		}
+		own = append(own, "--ca", files.CA, "--token-file", certificates.KeyFile(),
+			"--device-cert", files.Cert, "--device-key", files.Key)
+	}
+	g, err := StartGateway(ctx, c.binary, c.dir, name, listen, admin, append(own, args...)...)
+	if err == nil {
+		c.Gateways = append(c.Gateways, g)
+	}
+	return g, err
+}
