@@ -103,7 +103,8 @@ func (h *hub) start(sub *subscription) {
 		return
 	}
 	// A digest that the shared feed cannot confirm is left to the node.
-	if f := s.shared[sub.timeline]; f != nil && (sub.newest || sub.from == f.at || sub.from == place{seq: f.at.seq}) {
+	if f := s.shared[sub.timeline]; f != nil &&
+		(sub.newest || sub.from == f.at || sub.from == place{seq: f.at.seq} || plantedGatewaySkip(sub, f)) {
 		f.add(sub)
 		sub.session.caughtUp(sub, f.at.seq)
 		return

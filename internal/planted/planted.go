@@ -102,6 +102,8 @@ const (
 	BackupCutShort Bug = "backup-cut-short"
 	// IncrementOneShort omits the first entry from an incremental backup (raftnode).
 	IncrementOneShort Bug = "increment-one-short"
+	// GatewaySkip skips what a device has missed when it resumes at a gateway that follows the timeline (gateway).
+	GatewaySkip Bug = "gateway-skip"
 )
 
 // All returns all planted bugs in a fixed order.
@@ -113,7 +115,7 @@ func All() []Bug {
 		TrimOneTooFar, SessionForgets, TailSkip, ChangesSkip, UnreadRedacted, FalseConflict, PinAmidBatch,
 		DeleteRestarts, ImportUnchecked, AttributesReplaced, ExplainNext, BackupCutShort,
 		SnapshotBesideInstall, SettleLate, SnapshotBehindInstall, HoldOneShort, FormsAlone,
-		RolledBackUnseen, IncrementOneShort,
+		RolledBackUnseen, IncrementOneShort, GatewaySkip,
 	}
 }
 

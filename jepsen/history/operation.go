@@ -118,6 +118,8 @@ const (
 	ViaUnary = "unary"
 	// ViaStream is the SDK's stream, which may have sent the append more than once.
 	ViaStream = "stream"
+	// ViaGateway is one request to a gateway, which may have sent the append more than once.
+	ViaGateway = "gateway"
 	// ViaBatch is a batch whose items stand for themselves.
 	ViaBatch = "batch"
 	// ViaAtomic is a batch of all or nothing.
@@ -175,7 +177,7 @@ type Operation struct {
 	// Node is the endpoint that was asked, or "" if the client was free to choose.
 	Node string `json:"node,omitempty"`
 	Kind Kind   `json:"kind"`
-	// Via is how an append was sent: ViaUnary, ViaStream, ViaBatch or ViaAtomic.
+	// Via is how an append was sent: ViaUnary, ViaStream, ViaGateway, ViaBatch or ViaAtomic.
 	Via string `json:"via,omitempty"`
 	// Level is that of a read.
 	Level string `json:"level,omitempty"`

@@ -178,6 +178,10 @@ var Searches = []Search{
 		Bug: planted.TailSkip, Mix: []string{"kill"}, Checkers: []string{"tail-continuity"},
 		Duration: 12 * time.Second, Adjust: hasty,
 	},
+	{
+		Bug: planted.GatewaySkip, Mix: []string{"none"}, Checkers: []string{"tail-continuity"},
+		Duration: 12 * time.Second, Adjust: throughGateways,
+	},
 
 	{
 		Bug: planted.IncrementOneShort, Mix: []string{"kill", "partition"}, Checkers: lost,
@@ -234,6 +238,12 @@ func only(workloads ...string) func(*run.Options) {
 // crowd has them do that without much rest, so that nodes apply many entries at a time.
 func crowd(workloads ...string) func(*run.Options) {
 	return func(o *run.Options) { o.Workloads, o.Rate = workloads, 5*o.Rate }
+}
+
+// throughGateways has devices follow at two gateways, which fail often.
+func throughGateways(o *run.Options) {
+	hasty(o)
+	o.Gateways, o.Workloads = 2, []string{"stream"}
 }
 
 // keepLogs has nodes keep their whole logs, in which to look.

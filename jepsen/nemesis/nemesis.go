@@ -24,6 +24,7 @@ const (
 	Links     Lane = "links"
 	Leaders   Lane = "leaders"
 	Clocks    Lane = "clocks"
+	Gateways  Lane = "gateways"
 )
 
 // World is what a nemesis works on. It is used by one goroutine at a time.

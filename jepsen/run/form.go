@@ -80,6 +80,9 @@ func (r *run) form(ctx context.Context) error {
 	if err := r.connect(); err != nil {
 		return err
 	}
+	if err := r.startGateways(); err != nil {
+		return err
+	}
 	return r.awaitFeed(forming)
 }
 
@@ -260,6 +263,7 @@ func (r *run) leave() error {
 	for _, c := range r.conns {
 		errs = append(errs, c.Close())
 	}
+	r.stopGateways()
 	if r.host != nil {
 		r.troubles.exits(r)
 		errs = append(errs, r.host.Close())

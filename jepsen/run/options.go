@@ -57,6 +57,8 @@ type Options struct {
 	Env, Args []string
 	// Loopback does without network namespaces, NoDisk without the disks that nemeses can harm.
 	Loopback, NoDisk bool
+	// Gateways is how many gateways run. They bring their own workloads and nemeses, beside those that are named.
+	Gateways int
 	// Secure turns mutual TLS on, and has the clients sign in with an API key.
 	Secure bool
 	// Porcupine bounds the time of the second opinion; 0 does without.
@@ -105,6 +107,8 @@ func (o *Options) validate() error {
 		return errors.New("--hot must be at least 1, --cold not negative")
 	case o.Secure && o.OldBinary != "":
 		return errors.New("--secure does not go with an older version, which knows no TLS")
+	case o.Gateways < 0 || o.Gateways > 0 && (o.Secure || o.Trials > 0 || o.Spikes || o.Soak):
+		return errors.New("--gateways must not be negative, and goes only with a run or a suite without --secure")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

@@ -24,6 +24,7 @@ import (
 type run struct {
 	Options
 	host     *host.Host
+	gateways []*host.Gateway
 	operator *client.Client
 	machine  string
 
@@ -98,6 +99,9 @@ func (r *run) live(ctx context.Context) error {
 	workloads, err := workload.Named(r.Workloads...)
 	if err != nil {
 		return err
+	}
+	if r.Gateways > 0 {
+		workloads = append(workloads, workload.ThroughGateways()...)
 	}
 	stop := make(chan struct{})
 	r.env.Stop = stop

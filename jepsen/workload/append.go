@@ -64,8 +64,8 @@ func fill(item *history.Item, result *client.AppendResult) {
 	item.Position = result.Position.Index
 }
 
-// appendOne begins and ends one append. via is history.ViaStream or history.ViaUnary;
-// for the latter the door needs a node. It returns how the append ended.
+// appendOne begins and ends one append. via is history.ViaStream, ViaGateway or ViaUnary;
+// for the last the door needs a node. It returns how the append ended.
 func (t *Thread) appendOne(
 	ctx context.Context, via string, draft client.Draft, expected *uint64,
 ) (history.Outcome, string) {
@@ -77,9 +77,12 @@ func (t *Thread) appendOne(
 		Timeline: string(draft.Timeline), Items: []history.Item{itemOf(draft, expected)},
 	})
 	var result *client.AppendResult
-	if via == history.ViaUnary {
-		result, op.Outcome, op.Error = t.unary(ctx, draft, expected)
-	} else {
+	switch via {
+	case history.ViaUnary:
+		result, op.Outcome, op.Error = t.unary(ctx, t.door.Unary, draft, expected)
+	case history.ViaGateway:
+		result, op.Outcome, op.Error = t.unary(ctx, t.gatewayAPI(), draft, expected)
+	default:
 		result, op.Outcome, op.Error = t.stream(ctx, draft, expected)
 	}
 	item := &op.Items[0]
@@ -104,9 +107,9 @@ func (t *Thread) stream(
 	return result, outcome, reason
 }
 
-// unary makes one attempt at one node, and draws its own conclusions.
+// unary makes one attempt at one node or gateway, and draws its own conclusions.
 func (t *Thread) unary(
-	ctx context.Context, draft client.Draft, expected *uint64,
+	ctx context.Context, api pb.TimelineServiceClient, draft client.Draft, expected *uint64,
 ) (*client.AppendResult, history.Outcome, string) {
 	request := &pb.AppendRequest{
 		Timeline: string(draft.Timeline), MessageId: string(draft.ID), Sender: draft.Sender, Type: draft.Type,
@@ -115,7 +118,7 @@ func (t *Thread) unary(
 	if !draft.ClientTime.IsZero() {
 		request.ClientTime = timestamppb.New(draft.ClientTime)
 	}
-	reply, err := t.door.Unary.Append(ctx, request)
+	reply, err := api.Append(ctx, request)
 	outcome, reason := unaryOutcome(err)
 	if err != nil {
 		return nil, outcome, reason

@@ -40,7 +40,15 @@ func (tails) Run(ctx context.Context, t *Thread) {
 
 // tail follows the timelines until the load ends, and records operations of the kinds.
 func (t *Thread) tail(ctx context.Context, timelines []string, kind, end history.Kind) {
-	w := &tailing{Thread: t, kind: kind, end: end, timelines: map[string]*followed{}}
+	t.tailBy(ctx, timelines, kind, end, (*tailing).throughDoor)
+}
+
+// way follows the timelines until done says so.
+type way func(w *tailing, ctx context.Context, done func() bool)
+
+// tailBy is tail by any way.
+func (t *Thread) tailBy(ctx context.Context, timelines []string, kind, end history.Kind, through way) {
+	w := &tailing{Thread: t, kind: kind, end: end, through: through, timelines: map[string]*followed{}}
 	for _, name := range timelines {
 		w.timelines[name] = &followed{
 			process: t.Recorder.NewProcess("tail"), digest: tidemark.InitialDigest(tidemark.TimelineID(name)),
@@ -49,7 +57,7 @@ func (t *Thread) tail(ctx context.Context, timelines []string, kind, end history
 	for !t.Stopped() && ctx.Err() == nil {
 		t.enterAny(anyDoor)
 		until := time.Now().Add(tailStay/2 + time.Duration(t.rand.Int64N(int64(tailStay))))
-		w.through(ctx, func() bool { return t.Stopped() || time.Now().After(until) || !t.isOpen() })
+		w.through(w, ctx, func() bool { return t.Stopped() || time.Now().After(until) || !t.isOpen() })
 	}
 	w.finish(ctx)
 }
@@ -68,11 +76,12 @@ func (t *Thread) isOpen() bool {
 type tailing struct {
 	*Thread
 	kind, end history.Kind
+	through   way
 	timelines map[string]*followed
 }
 
-// through follows through the thread's door until done says so.
-func (w *tailing) through(ctx context.Context, done func() bool) {
+// throughDoor is the way through the thread's door.
+func (w *tailing) throughDoor(ctx context.Context, done func() bool) {
 	tail, err := w.door.SDK.Tail()
 	if err != nil {
 		return
@@ -89,27 +98,26 @@ func (w *tailing) through(ctx context.Context, done func() bool) {
 		cancel()
 		switch {
 		case err == nil && len(event.Messages) > 0:
-			w.got(&event)
+			w.got(string(event.Subscription.Timeline), w.door.Node, event.Messages)
 		case err != nil && !errors.Is(err, context.DeadlineExceeded):
 			return
 		}
 	}
 }
 
-// got records messages of one timeline.
-func (w *tailing) got(event *client.TailEvent) {
-	name := string(event.Subscription.Timeline)
+// got records messages of one timeline. node is empty unless it is known which one has sent them.
+func (w *tailing) got(name, node string, messages []client.Message) {
 	f := w.timelines[name]
-	op := f.process.Begin(history.Operation{Node: w.door.Node, Kind: w.kind, Timeline: name, From: f.last})
-	words := make([]tidemark.Message, len(event.Messages))
-	for i := range event.Messages {
+	op := f.process.Begin(history.Operation{Node: node, Kind: w.kind, Timeline: name, From: f.last})
+	words := make([]tidemark.Message, len(messages))
+	for i := range messages {
 		var seen history.Seen
-		seen, words[i] = seenOf(&event.Messages[i])
+		seen, words[i] = seenOf(&messages[i])
 		op.Messages = append(op.Messages, seen)
 	}
 	op.BadDigest = history.FirstBadDigest(f.digest, words)
 	op.Outcome = history.OK
-	newest := &event.Messages[len(event.Messages)-1]
+	newest := &messages[len(messages)-1]
 	f.last, f.digest = uint64(newest.SeqID), newest.Digest
 	f.process.End(op)
 	w.Tally.count(op)
@@ -139,7 +147,7 @@ func (w *tailing) finish(ctx context.Context) {
 		}
 		return true
 	}
-	w.through(ctx, complete)
+	w.through(w, ctx, complete)
 	for name, last := range heads {
 		f := w.timelines[name]
 		op := f.process.Begin(history.Operation{Node: w.door.Node, Kind: w.end, Timeline: name, From: f.last})

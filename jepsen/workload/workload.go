@@ -82,6 +82,8 @@ type Environment struct {
 	LoadRate atomic.Int64
 	// Archive gets the backups of the workload restore.
 	Archive Archive
+	// Gateways are for the workloads of ThroughGateways.
+	Gateways Gateways
 	// Tally counts what has ended.
 	Tally Tally
 

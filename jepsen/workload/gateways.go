@@ -1,0 +1,173 @@
+package workload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
+	"connectrpc.com/connect/v2/connectproto"
+	"github.com/coder/websocket"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/jepsen/history"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Gateways are the ways to the gateways of a run.
+type Gateways struct {
+	// Addresses are their HOST:PORTs for devices, which Client reaches.
+	Addresses []string
+	Client    *http.Client
+}
+
+// ThroughGateways returns the workloads that need Environment.Gateways.
+func ThroughGateways() []Workload { return []Workload{sockets{}, posts{}} }
+
+func (t *Thread) anyGateway() string {
+	return "http://" + t.Gateways.Addresses[t.rand.IntN(len(t.Gateways.Addresses))]
+}
+
+// sockets are devices that follow all timelines by WebSocket. They come and go, each time at any gateway, and are
+// judged as tails.
+type sockets struct{}
+
+func (sockets) Name() string { return "device" }
+func (sockets) Threads() int { return 4 }
+
+const (
+	devicePing = time.Second
+	// deviceSilence is how long a device waits for any frame before it turns to another gateway.
+	deviceSilence = 3 * devicePing
+)
+
+func (sockets) Run(ctx context.Context, t *Thread) {
+	t.tailBy(ctx, t.Board.Timelines(), history.KindTail, history.KindTailEnd, (*tailing).throughGateways)
+}
+
+// throughGateways follows until done says so.
+func (w *tailing) throughGateways(ctx context.Context, done func() bool) {
+	for !done() && ctx.Err() == nil {
+		w.session(ctx, done)
+		select {
+		case <-time.After(tailLook):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// session follows on one connection. It sends no digests, so that only the checker stands between a wrong gateway
+// and a run that passes.
+func (w *tailing) session(ctx context.Context, done func() bool) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	silence := time.AfterFunc(deviceSilence, cancel)
+	defer silence.Stop()
+	conn, _, err := websocket.Dial(ctx, w.anyGateway()+"/v1/connect",
+		&websocket.DialOptions{HTTPClient: w.Gateways.Client, Subprotocols: []string{"tidemark.v1.proto"}})
+	if err != nil {
+		return
+	}
+	defer conn.CloseNow()
+	conn.SetReadLimit(-1)
+	hello := &pb.Hello{User: "jepsen", Device: fmt.Sprint(w.number)}
+	for name, f := range w.timelines {
+		hello.Subscribe = append(hello.Subscribe, &pb.Follow{Timeline: name, AfterSeqId: f.last})
+	}
+	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
+	for !done() {
+		silence.Reset(deviceSilence)
+		frame := &pb.GatewayFrame{}
+		_, encoded, err := conn.Read(ctx)
+		// After a head the device gets what it has missed on its next connection.
+		if err != nil || proto.Unmarshal(encoded, frame) != nil || frame.GetHead() != nil || frame.GetEnded() != nil {
+			return
+		}
+		if messages := frame.GetMessages().GetMessages(); len(messages) > 0 {
+			w.got(messages[0].GetTimeline(), "", plainMessages(messages))
+		}
+	}
+}
+
+func sendAndPing(ctx context.Context, conn *websocket.Conn, request *pb.DeviceFrame) {
+	for tick := time.Tick(devicePing); ; request = (&pb.DeviceFrame{Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}}) {
+		encoded, err := proto.Marshal(request)
+		if err != nil || conn.Write(ctx, websocket.MessageBinary, encoded) != nil {
+			return
+		}
+		select {
+		case <-tick:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// plainMessages converts messages that are neither references nor revised.
+func plainMessages(list []*pb.Message) []client.Message {
+	messages := make([]client.Message, len(list))
+	for i, m := range list {
+		messages[i] = client.Message{
+			Draft: client.Draft{
+				Timeline: tidemark.TimelineID(m.GetTimeline()), ID: tidemark.MessageID(m.GetMessageId()),
+				Sender: m.GetSender(), Type: m.GetType(), Payload: m.GetPayload(), Attributes: m.GetAttributes(),
+			},
+			SeqID: tidemark.SeqID(m.GetSeqId()), ServerTime: m.GetServerTime().AsTime(),
+		}
+		if m.GetClientTime() != nil {
+			messages[i].ClientTime = m.GetClientTime().AsTime()
+		}
+		copy(messages[i].Digest[:], m.GetDigest())
+	}
+	return messages
+}
+
+// posts appends by HTTP to any gateway, and tries again at another. It relies on docs/errors.md alone.
+type posts struct{}
+
+func (posts) Name() string { return "post" }
+func (posts) Threads() int { return 4 }
+
+func (posts) Run(ctx context.Context, t *Thread) {
+	for t.enterAny(func(d *Door) bool { return d.Node == "" }); t.pause(ctx); {
+		draft := t.draft(t.Board.choose(t.rand))
+		for range unaryAttempts {
+			if outcome, _ := t.appendOne(ctx, history.ViaGateway, draft, nil); outcome == history.OK || !t.pause(ctx) {
+				break
+			}
+		}
+	}
+}
+
+// gatewayAPI returns the unary calls of the API at any gateway.
+func (t *Thread) gatewayAPI() pb.TimelineServiceClient {
+	transport := connecthttp.NewTransport(t.Gateways.Client, t.anyGateway())
+	return pb.NewTimelineServiceClient(connectCalls{client: connect.NewClient(transport)})
+}
+
+// connectCalls makes the unary calls of gRPC by the protocol Connect.
+type connectCalls struct {
+	grpc.ClientConnInterface
+	client *connect.Client
+}
+
+func (c connectCalls) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+	err := c.client.CallUnary(ctx, connect.Spec{Procedure: method}, request, reply)
+	told, ok := errors.AsType[*connect.Error](err)
+	if !ok {
+		return err
+	}
+	converted := status.New(codes.Code(told.Code()), told.Message()).Proto()
+	for _, detail := range told.Details() {
+		converted.Details = append(converted.Details, connectproto.ErrorDetailToAny(detail))
+	}
+	return status.ErrorProto(converted)
+}
