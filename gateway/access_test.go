@@ -60,10 +60,10 @@ func TestDevicesHaveOnlyTheirOwnRights(t *testing.T) {
 			t.Errorf("%s: got %v", request, f)
 		}
 	}
+	d.next() // her inbox has caught up
 	for _, id := range []tidemark.TimelineID{"inbox/bob", broadcastTimeline, "inbox/alice"} {
 		w.append(id, 1, 1)
 	}
-	d.next()
 	if got := d.next().GetMessages().GetMessages(); len(got) != 1 || got[0].GetTimeline() != "inbox/alice" {
 		t.Errorf("got %v", got)
 	}
@@ -126,7 +126,7 @@ func TestTokensExpireUnlessRenewed(t *testing.T) {
 	t.Parallel()
 	w := secureWorld(t, 1)
 	s, lasting, bob := w.gateway(nil), w.key("lasting", "alice", 0), w.key("b", "bob", 0)
-	const hello, lifetime = `"token": %q, "device": %q`, 5 * time.Second
+	const hello, lifetime = `"token": %q, "device": %q`, 15 * time.Second
 	renewed := s.connect(hello, w.key("first", "alice", lifetime), "1")
 	if f := renewed.ask(`"renew": %q`, bob); f.GetProblem().GetTitle() != "PERMISSION_DENIED" {
 		t.Errorf("another user's token gives %v", f)

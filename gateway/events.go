@@ -51,7 +51,9 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 		resumed: r.Header.Get(web.ResumeHeader),
 	}
 	// This goroutine is the worker until the session has begun.
-	s := &session{gateway: g, link: link, token: tokenOf(r.Context()), working: true}
+	s := &session{
+		gateway: g, link: link, token: tokenOf(r.Context()), unnamed: r.URL.Query().Get("device") == "", working: true,
+	}
 	if err := g.admit(s); err != nil {
 		return err
 	}
@@ -93,6 +95,9 @@ func (g *Gateway) renewal() *goodbye {
 
 // begin does for an event stream what a hello does for a WebSocket. Any refusal is that of the whole stream.
 func (s *session) begin(r *http.Request, following web.Subscriptions) error {
+	if r.Header.Get(web.HistoryHeader) != "" {
+		return tidemark.Invalid(web.HistoryHeader, "is not served by gateways for events; their ids have digests")
+	}
 	subscriptions := make([]*subscription, len(following))
 	for i, asked := range following {
 		if asked.GetNotifyOnly() {

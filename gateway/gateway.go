@@ -251,7 +251,8 @@ func (g *Gateway) register(s *session, user, device string) {
 	devices := g.users[user]
 	out, why := slices.IndexFunc(devices, func(other *session) bool { return other.device == device }), replaced
 	if out < 0 && len(devices) >= g.options.MaxDevices {
-		out, why = 0, tooManyDevices
+		// A stream without a name may be what is left of an earlier connection of the same device.
+		out, why = max(0, slices.IndexFunc(devices, func(other *session) bool { return other.unnamed })), tooManyDevices
 	}
 	var closed *session
 	if out >= 0 {

@@ -24,7 +24,7 @@ func TestRequestsInBothEncodings(t *testing.T) {
 		for i := range 10 { // unanswered requests keep their order
 			d.send(`"append": {"timeline": %q, "message_id": "m%d"}`, protocol, i)
 		}
-		if f := d.next(); f.GetWelcome().GetUser() != "alice" || f.GetWelcome().GetHeartbeatMillis() != 25_000 {
+		if f := d.next(); f.GetWelcome().GetUser() != "alice" || f.GetWelcome().GetHeartbeatMillis() != 3_600_000 {
 			t.Errorf("got %v", f)
 		}
 		for seq := range uint64(10) {
@@ -143,6 +143,13 @@ func TestSessionsOfAUserAreBounded(t *testing.T) {
 	if again.ask(`"ping": {}`).GetPong() == nil {
 		t.Error("a newer device was closed")
 	}
+	named := s.connect(`"user": "bob", "device": "1"`)
+	for range 3 { // each takes the place of the one before
+		events(t, bufio.NewScanner(s.request("GET /v1/events?timeline=a&user=bob", "").Body), "retry: ")
+	}
+	if named.ask(`"ping": {}`).GetPong() == nil {
+		t.Error("streams without a name have closed a device")
+	}
 }
 
 func TestSilentDeviceIsDropped(t *testing.T) {
@@ -233,7 +240,6 @@ func TestClusterWithoutALeader(t *testing.T) {
 		node.Heal()
 	}
 	w.WaitReady()
-	d.ctx = within(t)
 	if f := d.ask(`"append": {"timeline": "a", "message_id": "m"}`); f.GetAppend().GetSeqId() != 2 {
 		t.Errorf("got %v", f)
 	}

@@ -89,7 +89,7 @@ type site struct {
 // gateway starts one. change may be nil.
 func (w *world) gateway(change func(*Options)) *site {
 	o := DefaultOptions()
-	o.Endpoints, o.Credentials = w.Addresses(), w.credentials
+	o.Endpoints, o.Credentials, o.Heartbeat = w.Addresses(), w.credentials, time.Hour
 	if change != nil {
 		change(&o)
 	}
@@ -149,15 +149,14 @@ func headerOf(lines []string) http.Header {
 // device is one WebSocket.
 type device struct {
 	t    *testing.T
-	ctx  context.Context
 	conn *websocket.Conn
 	// news came while the device waited for an answer.
 	news []*pb.GatewayFrame
 }
 
 func (s *site) dial(protocol string, headers ...string) *device {
-	d := &device{t: s.t, ctx: within(s.t)}
-	conn, _, err := websocket.Dial(d.ctx, s.server.URL+connectPath,
+	d := &device{t: s.t}
+	conn, _, err := websocket.Dial(within(d.t), s.server.URL+connectPath,
 		&websocket.DialOptions{Subprotocols: []string{protocol}, HTTPHeader: headerOf(headers)})
 	if err != nil {
 		s.t.Fatal(err)
@@ -186,12 +185,12 @@ func (d *device) send(fields string, args ...any) {
 		must(0, protojson.Unmarshal(encoded, request))
 		encoded, kind = must(proto.Marshal(request)), websocket.MessageBinary
 	}
-	_ = d.conn.Write(d.ctx, kind, encoded) // the next read says more
+	_ = d.conn.Write(within(d.t), kind, encoded) // the next read says more
 }
 
 func (d *device) read() *pb.GatewayFrame {
 	d.t.Helper()
-	kind, encoded, err := d.conn.Read(d.ctx)
+	kind, encoded, err := d.conn.Read(within(d.t))
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -249,7 +248,7 @@ func (d *device) goodbye(reason string, code int) (p *pb.Problem) {
 	for p == nil {
 		p = d.next().GetGoodbye()
 	}
-	_, _, err := d.conn.Read(d.ctx)
+	_, _, err := d.conn.Read(within(d.t))
 	if p.GetTitle() != reason || int(websocket.CloseStatus(err)) != code || !strings.Contains(err.Error(), reason) {
 		d.t.Errorf("the session ends with %v and %v, want %s and %d", p, err, reason, code)
 	}

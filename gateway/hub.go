@@ -75,7 +75,7 @@ func newHub(g *Gateway) (*hub, error) {
 			return nil, err
 		}
 		s := &h.shards[i]
-		s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[tidemark.TimelineID]*feed{}
+		s.init(tail)
 		g.background.Go(func() {
 			for {
 				event, err := tail.Next(g.ctx)
@@ -88,6 +88,10 @@ func newHub(g *Gateway) (*hub, error) {
 		})
 	}
 	return h, nil
+}
+
+func (s *shard) init(tail *client.Tail) {
+	s.tail, s.feeds, s.shared = tail, map[*client.Subscription]*feed{}, map[tidemark.TimelineID]*feed{}
 }
 
 func (h *hub) shardOf(id tidemark.TimelineID) *shard {

@@ -71,6 +71,13 @@ func TestBacklogsTakeTurns(t *testing.T) {
 		follows = append(follows, fmt.Sprintf(`{"timeline": "%d"}`, i))
 	}
 	d := s.connect(`"user": "u", "device": "d", "subscribe": [%s]`, strings.Join(follows, ","))
+	// The broadcasts do not wait for their turn.
+	eventually(t, "the broadcasts are followed", func() bool {
+		shard := s.hub.shardOf(broadcastTimeline)
+		shard.mu.Lock()
+		defer shard.mu.Unlock()
+		return shard.shared[broadcastTimeline] != nil
+	})
 	has := map[string]uint64{}
 	for caughtUp := 0; caughtUp < timelines; {
 		if n := s.catchingUp(); n > maxCatchingUp {
@@ -97,7 +104,7 @@ func (s *site) catchingUp() (n int) {
 		shard.mu.Lock()
 		defer shard.mu.Unlock()
 		for _, f := range shard.feeds {
-			if !f.live {
+			if !f.live && f.upstream.Timeline != broadcastTimeline {
 				n++
 			}
 		}

@@ -215,10 +215,12 @@ func (s *session) subscribe(sub *subscription) error {
 		g.metrics.resumes.Inc()
 	}
 	s.mu.Lock()
-	closed, full := s.closed, len(s.subscriptions) >= maxSubscriptions
+	closed, full, fromNow := s.closed, len(s.subscriptions) >= maxSubscriptions, sub.newest
 	if !closed && !full {
-		s.subscriptions, s.waiting = append(s.subscriptions, sub), append(s.waiting, sub)
-		s.startWriter()
+		if s.subscriptions = append(s.subscriptions, sub); !fromNow {
+			s.waiting = append(s.waiting, sub)
+			s.startWriter()
+		}
 	}
 	s.mu.Unlock()
 	switch {
@@ -226,6 +228,8 @@ func (s *session) subscribe(sub *subscription) error {
 		return tidemark.ErrStopping
 	case full:
 		return errTooManySubscriptions
+	case fromNow: // it has no backlog, and would miss what comes while it waits
+		g.hub.start(sub)
 	}
 	return nil
 }

@@ -39,6 +39,8 @@ type session struct {
 	link    link
 	// user and device are set once. Gateway.mu guards them, but the worker that sets them may read them.
 	user, device string
+	// unnamed says that the device has not said which one it is.
+	unnamed bool
 	// token belongs to the worker.
 	token string
 

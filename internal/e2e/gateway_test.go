@@ -95,6 +95,8 @@ func balancer(gateways []devGateway) http.Handler {
 	return &httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.Out.URL.Scheme, r.Out.URL.Host = "http", r.In.Host },
 		Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true},
+		// An EventSource comes again after a broken connection, but not after status 502.
+		ErrorHandler: func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },
 	}
 }
 

@@ -52,8 +52,8 @@ const (
 	maxHeldBytes = 16 * maxBodyBytes
 	// tokenCookie signs a GET in. A browser's EventSource cannot send a header, and an address ends up in logs.
 	tokenCookie = "tidemark_token"
-	// ifHistoryOf binds a call to the history of a position, as the gRPC metadata of that name does.
-	ifHistoryOf = "Tidemark-If-History-Of-Bin"
+	// HistoryHeader binds a call to the history of a position, as the gRPC metadata of that name does.
+	HistoryHeader = "Tidemark-If-History-Of-Bin"
 
 	routePrefix   = "/v1/"
 	connectPrefix = "/tidemark.v1."
@@ -157,9 +157,9 @@ func (d *Door) callContext(r *http.Request) (ctx context.Context, err error) {
 			return nil, err
 		}
 	}
-	for _, name := range []string{"Traceparent", "Tracestate", ifHistoryOf} {
+	for _, name := range []string{"Traceparent", "Tracestate", HistoryHeader} {
 		for _, value := range r.Header[name] {
-			if name == ifHistoryOf {
+			if name == HistoryHeader {
 				position, err := parseBytes(name, value)
 				if err != nil {
 					return nil, err

@@ -91,8 +91,8 @@ func (r recorder) Invoke(ctx context.Context, _ string, _, _ any, _ ...grpc.Call
 func TestOnlyNamedHeadersReachTheAPI(t *testing.T) {
 	api := recorder{calls: make(chan metadata.MD, 1)}
 	serve(t, Options{API: api}).do("POST /v1/acks", "{}", asJSON, "Tidemark-Forwarded: n1", "Tidemark-Caller-Bin: AA",
-		"Authorization: Bearer x", "Traceparent: 00", "Tracestate: é", ifHistoryOf+": YQ==").want(200, nil)
-	if got := <-api.calls; len(got) != 2 || got["traceparent"][0] != "00" || got.Get(ifHistoryOf)[0] != "a" {
+		"Authorization: Bearer x", "Traceparent: 00", "Tracestate: é", HistoryHeader+": YQ==").want(200, nil)
+	if got := <-api.calls; len(got) != 2 || got["traceparent"][0] != "00" || got.Get(HistoryHeader)[0] != "a" {
 		t.Errorf("the API got %v", got)
 	}
 }

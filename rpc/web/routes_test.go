@@ -78,7 +78,7 @@ func TestBadRequestsNameTheirField(t *testing.T) {
 		{415, "Content-Type", "POST " + messages, "x", []string{key}},
 		{415, "Content-Type", "POST /v1/acks", "{}", []string{asText}},
 		{415, "Content-Encoding", "POST " + messages, "x", []string{asText, key, "Content-Encoding: gzip"}},
-		{400, ifHistoryOf, "POST " + messages, "x", []string{asText, key, ifHistoryOf + ": !"}},
+		{400, HistoryHeader, "POST " + messages, "x", []string{asText, key, HistoryHeader + ": !"}},
 		{400, "timeline", "POST /v1/timelines/_audit/admin/messages", "x", []string{asText, key}},
 		{400, "body", "GET /v1/events?timeline=a", "x", nil},
 		{405, "method", "DELETE " + messages, "", nil},
