@@ -26,7 +26,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .PHONY: help build demo run test coverage bench check verify-format verify-tidy verify-vet verify-staticcheck \
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs jepsen-smoke jepsen jepsen-scripts \
-	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-growth bench-peers clean \
+	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-devices bench-growth bench-peers clean \
 	dist test-packages test-deploy fix-chart verify-deploy
 
 help: ## print the targets
@@ -192,6 +192,12 @@ bench-tail: build ## measure tails of three nodes: memory of a subscription, lat
 
 bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: entries per second, bytes of the Raft log
 	$(BIN) bench fanout --local 3 --sets 10,100,500,5000
+
+bench-devices: build ## measure a gateway with 18,000 devices, without and with TLS, and draw docs/gateway.svg
+	mkdir -p build/devices
+	$(BIN) bench devices --local 3 --devices 18000 -o json > build/devices/plain.json
+	$(BIN) bench devices --local 3 --devices 18000 --device-tls -o json > build/devices/tls.json
+	go run -C bench ./cmd/devices ../docs/gateway.svg ../build/devices/plain.json ../build/devices/tls.json
 
 bench-growth: ## measure what growth costs, and write docs/growth.md; GROWTH=flags, such as GROWTH="--dimensions tails"
 	go run -C bench ./cmd/growth --markdown ../docs/growth.md $(GROWTH)

@@ -179,7 +179,7 @@ var Searches = []Search{
 		Duration: 12 * time.Second, Adjust: hasty,
 	},
 	{
-		Bug: planted.GatewaySkip, Mix: []string{"none"}, Checkers: []string{"tail-continuity"},
+		Bug: planted.GatewaySkip, Mix: []string{"kill"}, Checkers: []string{"tail-continuity"},
 		Duration: 12 * time.Second, Adjust: throughGateways,
 	},
 

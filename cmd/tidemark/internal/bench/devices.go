@@ -50,6 +50,8 @@ type DevicesReport struct {
 	// Back is how long the devices took to return after they were dropped. Online counts them at each second of it.
 	Back   time.Duration `json:"back_ns"`
 	Online []int         `json:"online_by_second"`
+	// AppendP99 is that of the appends that ended in each second after the drop, from when each began.
+	AppendP99 []time.Duration `json:"append_p99_by_second_ns"`
 }
 
 // DevicesRun is one run.
@@ -215,16 +217,18 @@ func (b *devicesBench) broadcast(ctx context.Context) error {
 	return nil
 }
 
-// appendToInboxes appends at the fixed rate, and calls acknowledged with the id of each message.
+// appendToInboxes appends at the fixed rate, and calls acknowledged with the id of each message, and
+// the time that it took.
 func (b *devicesBench) appendToInboxes(
-	ctx context.Context, duration time.Duration, acknowledged func(tidemark.MessageID),
+	ctx context.Context, duration time.Duration, acknowledged func(tidemark.MessageID, time.Duration),
 ) (load.Measured, error) {
 	l := load.Load{Callers: 16 * deviceCallers, Rate: b.Rate, Duration: duration}
 	return l.Run(ctx, func(ctx context.Context, _ int) error {
 		inbox := tidemark.TimelineID(inboxOf(b.user(rand.IntN(b.Devices))))
+		began := time.Now()
 		result, err := b.sdk.Append(ctx, measure.Draft(inbox, devicePayload))
 		if err == nil {
-			acknowledged(result.ID)
+			acknowledged(result.ID, time.Since(began))
 		}
 		return err
 	}, nil, nil)
@@ -242,7 +246,7 @@ func (b *devicesBench) deliver(ctx context.Context) error {
 		}
 		latencies.Record(took)
 	})
-	appends, err := b.appendToInboxes(ctx, b.Duration, func(id tidemark.MessageID) {
+	appends, err := b.appendToInboxes(ctx, b.Duration, func(id tidemark.MessageID, _ time.Duration) {
 		acknowledged.Store(id, time.Now())
 		sent.Add(1)
 	})
@@ -264,10 +268,13 @@ func (b *devicesBench) stampede(ctx context.Context) error {
 	var appends load.Measured
 	var appendErr error
 	var appending sync.WaitGroup
-	got, all := b.deliveries(nil), len(b.fleet.devices)
+	got, all, seconds := b.deliveries(nil), len(b.fleet.devices), &bySecond{began: time.Now()}
 	appending.Go(func() {
 		duration := max(b.Duration, time.Duration(all)*time.Millisecond)
-		appends, appendErr = b.appendToInboxes(ctx, duration, func(tidemark.MessageID) { sent.Add(1) })
+		appends, appendErr = b.appendToInboxes(ctx, duration, func(_ tidemark.MessageID, took time.Duration) {
+			sent.Add(1)
+			seconds.record(took)
+		})
 	})
 	defer appending.Wait()
 	began := time.Now()
@@ -284,11 +291,31 @@ func (b *devicesBench) stampede(ctx context.Context) error {
 	if appending.Wait(); appendErr != nil {
 		return appendErr
 	}
+	for _, second := range seconds.latencies {
+		b.report.AppendP99 = append(b.report.AppendP99, second.Latency().P99)
+	}
 	b.record("append in a stampede", appends.PerSecond, appends.Latency)
 	if err := await(ctx, "messages have arrived", got, int(sent.Load())); err != nil || got.Load() == sent.Load() {
 		return err
 	}
 	return fmt.Errorf("%d messages were appended, and %d have arrived", sent.Load(), got.Load())
+}
+
+// bySecond collects latencies by the second in which they are recorded.
+type bySecond struct {
+	began     time.Time
+	mu        sync.Mutex
+	latencies []load.Histogram
+}
+
+func (s *bySecond) record(took time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	second := int(time.Since(s.began) / time.Second)
+	for len(s.latencies) <= second {
+		s.latencies = append(s.latencies, load.NewHistogram())
+	}
+	s.latencies[second].Record(took)
 }
 
 func (b *devicesBench) push(ctx context.Context) error {
