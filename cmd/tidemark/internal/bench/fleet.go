@@ -16,6 +16,7 @@ import (
 	"github.com/gobwas/ws/wsutil"
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	"tidemark/gateway"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -100,14 +101,22 @@ func send(conn net.Conn, request *pb.DeviceFrame) {
 	_ = wsutil.WriteClientBinary(conn, encoded)
 }
 
+func readFrame(in io.Reader) (*pb.GatewayFrame, error) {
+	header, err := ws.ReadHeader(in)
+	if err != nil {
+		return nil, err
+	}
+	payload, frame := make([]byte, min(header.Length, tidemark.MaxPageBytes)), &pb.GatewayFrame{}
+	if _, err := io.ReadFull(in, payload); err != nil {
+		return nil, err
+	}
+	return frame, proto.Unmarshal(payload, frame)
+}
+
 func (f *fleet) receive(d *connected, in io.Reader) (pause time.Duration) {
 	const subscriptions = 2 // the inbox, and the broadcasts
 	for caughtUp := 0; ; {
-		news := &pb.GatewayFrame{}
-		frame, err := ws.ReadFrame(in)
-		if err == nil {
-			err = proto.Unmarshal(frame.Payload, news)
-		}
+		news, err := readFrame(in)
 		if err != nil || news.GetGoodbye() != nil {
 			if caughtUp == subscriptions {
 				f.online.Add(-1)
