@@ -53,7 +53,8 @@ func (r *run) restore(ctx context.Context) (err error) {
 	for _, n := range h.Nodes() {
 		members = append(members, string(n.ID())+"="+n.RaftAddress())
 	}
-	ctx, cancel := context.WithTimeout(ctx, readBackTimeout)
+	// Reading back has its own time for each node.
+	forming, cancel := context.WithTimeout(ctx, readBackTimeout)
 	defer cancel()
 	var group errgroup.Group
 	for _, n := range h.Nodes() {
@@ -62,17 +63,17 @@ func (r *run) restore(ctx context.Context) (err error) {
 				"restore", "--node-id", string(n.ID()), "--data-dir", n.DataDir(), "--initial-cluster",
 				strings.Join(members, ","),
 			}
-			_, err := n.Run(ctx, append(args, archive.Files...)...)
+			_, err := n.Run(forming, append(args, archive.Files...)...)
 			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if err := h.Form(ctx); err != nil {
+	if err := h.Form(forming); err != nil {
 		return err
 	}
-	now, err := r.positionOn(ctx, h)
+	now, err := r.positionOn(forming, h)
 	if err != nil {
 		return err
 	}
