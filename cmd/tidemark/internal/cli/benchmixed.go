@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -50,6 +52,11 @@ closed and open loops.`,
 	set.IntVar(&cfg.Users, "users", 10_000, "users, at most 1000000")
 	set.Uint64Var(&cfg.Seed, "seed", 1, "seed of the day")
 	set.StringToIntVar(&mix, "mix", imday.DefaultMix(), "percentage of each `kind` of operation")
+	// The library writes the map in a random order, which would make the man page differ from build to build.
+	defaults := set.Lookup("mix")
+	shares := strings.Split(strings.Trim(defaults.DefValue, "[]"), ",")
+	slices.Sort(shares)
+	defaults.DefValue = "[" + strings.Join(shares, ",") + "]"
 	set.IntVar(&cfg.History, "history", 4, "mean number of messages in a conversation before the measurement")
 	set.IntVar(&cfg.Payload, "payload", 256, "bytes of each message")
 	return cmd

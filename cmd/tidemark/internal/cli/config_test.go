@@ -156,6 +156,24 @@ func TestEveryCommandIsDescribed(t *testing.T) {
 	walk(a.root())
 }
 
+// The packages hold man pages made of the help, and two builds of them must be identical.
+func TestHelpIsAlwaysTheSame(t *testing.T) {
+	var help func(*cobra.Command) string
+	help = func(cmd *cobra.Command) string {
+		text := cmd.Long + cmd.Flags().FlagUsages()
+		for _, child := range cmd.Commands() {
+			text += help(child)
+		}
+		return text
+	}
+	first := help((&app{}).root())
+	for range 20 {
+		if help((&app{}).root()) != first {
+			t.Fatal("the help differs from one run to the next")
+		}
+	}
+}
+
 func TestByteSize(t *testing.T) {
 	for text, want := range map[string]uint64{"0": 0, "4096": 4096, "12B": 12, "1KiB": 1024, "1.5GiB": 3 << 29, "2 TiB": 2 << 40} {
 		var size byteSize
