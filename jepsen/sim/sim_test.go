@@ -95,7 +95,7 @@ func (s *totals) add(r *Result, acknowledged int, failed bool) {
 func (s *totals) summarize() {
 	wall := time.Since(s.begun)
 	summary.add(fmt.Sprintf("seeds %d to %d: %d green, %d red; %.2f virtual hours in %v, %.1f virtual hours a minute",
-		*first, *first+uint64(*seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
+		*first, *first+uint64(s.seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
 	summary.add(fmt.Sprintf("seeds: %d operations judged, %d appends acknowledged, %d faults, %d processes started, %d of which ended themselves as they must",
 		s.operations, s.acknowledged, s.faults, s.starts, s.selfEnded))
 	summary.add(fmt.Sprintf("seeds: elections begun at once, by cause: %v", s.campaigns))
@@ -105,19 +105,36 @@ func (s *totals) summarize() {
 		s.packets, s.delayed, s.calls, s.lost, s.late, s.doubled, s.overtaken))
 }
 
+// unseen returns the kinds of work that no run has shown.
+func (s *totals) unseen() (kinds []string) {
+	for what, n := range map[string]int{
+		"fan-outs": s.fannedOut, "unread counts": s.counts, "tails": s.tailed, "syncs": s.synced, "trims by a policy": s.trimmed,
+	} {
+		if n == 0 {
+			kinds = append(kinds, what)
+		}
+	}
+	return kinds
+}
+
+// spareSeeds are simulated only if the others show nothing of a kind of work: faults can fill a short run.
+const spareSeeds = 4
+
 func TestSimulation(t *testing.T) {
 	total := &totals{begun: time.Now(), campaigns: map[string]int{}}
-	t.Cleanup(func() {
-		total.summarize()
-		for what, n := range map[string]int{
-			"fan-outs": total.fannedOut, "unread counts": total.counts, "tails": total.tailed, "syncs": total.synced, "trims by a policy": total.trimmed,
-		} {
-			if n == 0 {
-				t.Errorf("the runs show nothing of %s", what)
-			}
-		}
-	})
-	for i := range *seeds {
+	t.Run("asked", func(t *testing.T) { simulateSeeds(t, 0, *seeds, total) })
+	for i := *seeds; i < *seeds+spareSeeds && len(total.unseen()) > 0; i++ {
+		t.Run("spare", func(t *testing.T) { simulateSeeds(t, i, i+1, total) })
+	}
+	total.summarize()
+	for _, what := range total.unseen() {
+		t.Errorf("the runs show nothing of %s", what)
+	}
+}
+
+// simulateSeeds counts from the first seed.
+func simulateSeeds(t *testing.T, from, end int, total *totals) {
+	for i := from; i < end; i++ {
 		o := Options{Seed: *first + uint64(i), Nodes: *nodes, Duration: time.Duration(*minutes * float64(time.Minute))}
 		if o.Nodes == 0 {
 			o.Nodes = 3 + 2*int(o.Seed%2)
