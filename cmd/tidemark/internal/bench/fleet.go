@@ -32,6 +32,8 @@ type fleet struct {
 
 	devices []*connected
 	running sync.WaitGroup
+	// dropping keeps devices from connecting.
+	dropping sync.RWMutex
 }
 
 // connected is one device.
@@ -70,7 +72,10 @@ func (f *fleet) add(ctx context.Context, user, name string) {
 // again at once, which is the worst for the gateway.
 func (f *fleet) connect(ctx context.Context, d *connected) (pause time.Duration) {
 	dialer := ws.Dialer{Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: f.tls}
-	conn, early, _, err := dialer.Dial(ctx, f.address)
+	f.dropping.RLock()
+	address := f.address
+	f.dropping.RUnlock()
+	conn, early, _, err := dialer.Dial(ctx, address)
 	if err != nil {
 		return rand.N(firstRetry)
 	}
@@ -144,8 +149,11 @@ func (f *fleet) receive(d *connected, in io.Reader) (pause time.Duration) {
 	}
 }
 
-// drop breaks all connections.
+// drop breaks all connections, and only then lets the devices come again. Otherwise the first ones would take the
+// processors, and the last ones be dropped many seconds later.
 func (f *fleet) drop() {
+	f.dropping.Lock()
+	defer f.dropping.Unlock()
 	for _, d := range f.devices {
 		if conn := d.conn.Load(); conn != nil {
 			(*conn).Close()
