@@ -14,6 +14,7 @@ type Client struct {
 	nodes   *endpoints
 	appends *pipeline
 	seen    atomic.Pointer[seen]
+	budget  retryBudget
 
 	// closing ends when Close begins. It ends tails and change feeds, which never end by
 	// themselves.

@@ -68,13 +68,14 @@ func do[T any](
 		result, f := once(ctx, &r, node, attempt)
 		if f == nil {
 			c.nodes.succeeded(node)
+			c.budget.successes.Add(1)
 			return result, nil
 		}
 		if err := r.conclude(ctx, node, f); err != nil {
 			return result, err
 		}
-		asked := f.retryAfter
-		if !errors.Is(f.err, tidemark.ErrOverloaded) && call.node == nil && c.nodes.hasOther(node) {
+		asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
+		if !overloaded && call.node == nil && c.nodes.hasOther(node) {
 			// The pause is for this node. Another one may answer at once.
 			asked = 0
 		}
@@ -82,7 +83,9 @@ func do[T any](
 		if call.write {
 			early = c.nodes.otherLeads(node, f, r.wait.failures)
 		}
-		c.sleep(ctx, r.wait.next(asked), early)
+		if c.sleep(ctx, r.wait.next(asked), early); overloaded {
+			c.awaitBudget(ctx, &r.wait)
+		}
 	}
 }
 

@@ -42,7 +42,7 @@ func (s *Server) setHealth(ready error) {
 		leads = serving
 	}
 	s.health.SetServingStatus(leaderService, leads)
-	if ready != nil {
+	if ready != nil || s.service.Draining() {
 		serving = grpc_health_v1.HealthCheckResponse_NOT_SERVING
 	}
 	s.health.SetServingStatus("", serving)

@@ -42,7 +42,7 @@ func (s *Server) callUnary(
 	if call.IfHistoryOf, err = parseIfHistoryOf(ctx); err != nil {
 		return nil, err
 	}
-	bounded, ended, err := s.service.Begin(callContext(ctx), call)
+	bounded, ended, err := s.service.Begin(ofClient(callContext(ctx), method.name), call)
 	if err != nil {
 		return nil, err
 	}
@@ -78,6 +78,7 @@ func (s *Server) callStream(
 	if err != nil {
 		return err
 	}
+	stream = clientStream{stream, ofClient(stream.Context(), method.name)}
 	ended, err := s.service.BeginStream(stream.Context(), service.Call{IfHistoryOf: bound})
 	if err != nil {
 		return err

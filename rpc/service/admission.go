@@ -6,25 +6,31 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"tidemark"
+	"tidemark/internal/overload"
 )
 
-// admission bounds what is in flight. Unary calls beyond a bound are refused at once. Streams
-// wait, because a client that sends on a stream is held back by not being read. Nothing here
-// queues without a bound: a stream holds at most one message while it waits, and streams are
-// bounded.
+// admission bounds what is in flight. Unary calls beyond a bound are refused at once. Those that are in wait for their
+// turn in front of the proposer, the read index and the store, where they may be dropped before any work is done.
+// Streams wait, because a client that sends on a stream is held back by not being read. Nothing here queues without a
+// bound: a stream holds at most one message while it waits, and calls and streams are bounded.
 type admission struct {
-	limits               Limits
-	meter                Meter
-	calls, streams, held atomic.Int64
+	limits Limits
+	meter  Meter
 	// asked counts all unary calls and all items of streams.
-	asked        atomic.Uint64
-	bytes, pages *semaphore.Weighted
+	asked atomic.Uint64
+
+	calls, streams, bytes         limited
+	proposals, readIndexes, pages limited
 	// inboxes bounds the deliveries of appends in flight: all those of one log entry are one
 	// write of the store.
-	inboxes *semaphore.Weighted
+	inboxes limited
+}
+
+// limited is a pool with the name of its limit.
+type limited struct {
+	*overload.Pool
+	name string
 }
 
 const (
@@ -39,108 +45,146 @@ const (
 	limitCalls         = "calls"
 	limitBytes         = "bytes"
 	limitStreams       = "streams"
+	limitProposals     = "proposals"
+	limitReadIndexes   = "linearizable reads"
+	limitPages         = "bytes of pages"
 	limitDeliveries    = "deliveries to inboxes"
 	limitSubscriptions = "tail subscriptions"
 )
 
 // LimitNames are all that Meter.Refused is called with.
-var LimitNames = []string{limitCalls, limitBytes, limitStreams, limitDeliveries, limitSubscriptions}
+var LimitNames = []string{
+	limitCalls, limitBytes, limitStreams, limitProposals, limitReadIndexes, limitPages, limitDeliveries,
+	limitSubscriptions,
+}
 
-func newAdmission(limits Limits, meter Meter) *admission {
+func newAdmission(l Limits, meter Meter) *admission {
+	// A queue needs no shares: it serves principals in turn.
+	queue := func(name string, size int64) limited { return limited{overload.NewPool(size, overload.Shares{}), name} }
+	shared := func(name string, size int64) limited { return limited{overload.NewPool(size, l.Shares), name} }
 	return &admission{
-		limits: limits, meter: meter,
-		bytes:   semaphore.NewWeighted(limits.MaxBytes),
-		pages:   semaphore.NewWeighted(limits.MaxPageBytes),
-		inboxes: semaphore.NewWeighted(maxInboxesInFlight),
+		limits: l, meter: meter,
+		calls:       shared(limitCalls, int64(l.MaxCalls)),
+		streams:     shared(limitStreams, int64(l.MaxStreams)),
+		bytes:       shared(limitBytes, l.MaxBytes),
+		proposals:   queue(limitProposals, int64(l.MaxProposals)),
+		readIndexes: queue(limitReadIndexes, int64(l.MaxReadIndexes)),
+		pages:       queue(limitPages, l.MaxPageBytes),
+		inboxes:     queue(limitDeliveries, maxInboxesInFlight),
 	}
 }
 
-// refuse counts a refusal, and returns its error.
-func (a *admission) refuse(limit string, most int64) error {
-	a.meter.Refused(limit)
-	return fmt.Errorf("%w: %d %s are in flight, the limit of this node", tidemark.ErrOverloaded, most, limit)
+type clientKey struct{}
+
+// WithClient returns the context of a call of a client. Doors use it for each call and stream. Any other call counts
+// as the node's own.
+func WithClient(ctx context.Context, c overload.Client) context.Context {
+	return context.WithValue(ctx, clientKey{}, c)
 }
+
+func clientOf(ctx context.Context) overload.Client {
+	c, _ := ctx.Value(clientKey{}).(overload.Client)
+	return c
+}
+
+// refuse counts a refusal for a reason of package overload, and returns its error.
+func (a *admission) refuse(limit string, most int64, why error) error {
+	a.meter.Refused(limit)
+	return fmt.Errorf("%w: no more %s, of at most %d: %v", tidemark.ErrOverloaded, limit, most, why)
+}
+
+// try takes n of a pool without waiting.
+func (a *admission) try(ctx context.Context, pool limited, n int64) error {
+	if why := pool.TryTake(clientOf(ctx), n); why != nil {
+		return a.refuse(pool.name, pool.Size(), why)
+	}
+	return nil
+}
+
+// queue waits for the turn of a unary call.
+func (a *admission) queue(ctx context.Context, pool limited, n int64) error {
+	err := pool.Take(ctx, clientOf(ctx), n)
+	if err == overload.ErrLate {
+		return a.refuse(pool.name, pool.Size(), err)
+	}
+	return err
+}
+
+// await waits for n of a pool, but no longer than patience.
+func (a *admission) await(ctx context.Context, pool limited, n int64, patience time.Duration) error {
+	patient, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if pool.Await(patient, clientOf(ctx), n) == nil {
+		return nil
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return a.refuse(pool.name, pool.Size(), overload.ErrFull)
+}
+
+// release gives back what a call has taken.
+func (l limited) release(ctx context.Context, n int64) { l.Release(clientOf(ctx), n) }
 
 // enterCall admits a unary call with a request of size bytes. leaveCall must follow a success,
 // with the same size.
-func (a *admission) enterCall(size int64) error {
+func (a *admission) enterCall(ctx context.Context, size int64) error {
 	a.asked.Add(1)
-	if a.calls.Add(1) > int64(a.limits.MaxCalls) {
-		a.calls.Add(-1)
-		return a.refuse(limitCalls, int64(a.limits.MaxCalls))
+	if err := a.try(ctx, a.calls, 1); err != nil {
+		return err
 	}
-	if !a.bytes.TryAcquire(a.clamp(size)) {
-		a.calls.Add(-1)
-		return a.refuse(limitBytes, a.limits.MaxBytes)
+	err := a.try(ctx, a.bytes, size)
+	if err != nil {
+		a.calls.release(ctx, 1)
 	}
-	a.held.Add(size)
-	return nil
+	return err
 }
 
-func (a *admission) leaveCall(size int64) {
-	a.releaseBytes(size)
-	a.calls.Add(-1)
+func (a *admission) leaveCall(ctx context.Context, size int64) {
+	a.bytes.release(ctx, size)
+	a.calls.release(ctx, 1)
 }
-
-// enterStream admits a stream. leaveStream must follow a success.
-func (a *admission) enterStream() error {
-	if a.streams.Add(1) > int64(a.limits.MaxStreams) {
-		a.streams.Add(-1)
-		return a.refuse(limitStreams, int64(a.limits.MaxStreams))
-	}
-	return nil
-}
-
-func (a *admission) leaveStream() { a.streams.Add(-1) }
 
 // waitBytes waits for room for a request of a stream with so many items and bytes, up to
-// StreamPatience. releaseBytes must follow a success.
+// StreamPatience. A release of the bytes must follow a success.
 func (a *admission) waitBytes(ctx context.Context, items, size int64) error {
 	a.asked.Add(uint64(items))
-	if !a.bytes.TryAcquire(a.clamp(size)) {
-		patient, cancel := context.WithTimeout(ctx, a.limits.StreamPatience)
-		defer cancel()
-		if err := a.bytes.Acquire(patient, a.clamp(size)); err != nil {
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			return a.refuse(limitBytes, a.limits.MaxBytes)
-		}
+	if a.bytes.TryTake(clientOf(ctx), size) == nil {
+		return nil
 	}
-	a.held.Add(size)
+	return a.await(ctx, a.bytes, size, a.limits.StreamPatience)
+}
+
+// enterProposer waits for the turn of a unary call with n commands. It is the last moment at which a call can end
+// and be sure that nothing was done. A release of n proposals must follow a success.
+func (a *admission) enterProposer(ctx context.Context, n int64) error {
+	if err := a.queue(ctx, a.proposals, n); err != nil {
+		return fmt.Errorf("nothing was proposed: %w", err)
+	}
 	return nil
 }
-
-func (a *admission) releaseBytes(size int64) {
-	a.held.Add(-size)
-	a.bytes.Release(a.clamp(size))
-}
-
-// clamp admits a single request that is larger than all the room when it is alone.
-func (a *admission) clamp(size int64) int64 { return min(size, a.limits.MaxBytes) }
 
 // waitPage waits for room to read a page of at most size bytes, and returns what releases it.
 func (a *admission) waitPage(ctx context.Context, size int64) (release func(), err error) {
-	size = min(size, a.limits.MaxPageBytes)
-	if err := a.pages.Acquire(ctx, size); err != nil {
-		return nil, err
-	}
-	return func() { a.pages.Release(size) }, nil
+	return func() { a.pages.release(ctx, size) }, a.queue(ctx, a.pages, size)
+}
+
+// waitStreamPage is waitPage for a stream, which is never dropped.
+func (a *admission) waitStreamPage(ctx context.Context, size int64) (release func(), err error) {
+	return func() { a.pages.release(ctx, size) }, a.pages.Await(ctx, clientOf(ctx), size)
 }
 
 // enterInboxes waits a moment for room for n deliveries, or for other changes of many records.
-// A release of n must follow a success.
+// leaveInboxes must follow a success.
 func (a *admission) enterInboxes(ctx context.Context, n int64) error {
-	if n == 0 || a.inboxes.TryAcquire(n) {
+	if n == 0 {
 		return nil
 	}
-	waiting, cancel := context.WithTimeout(ctx, inboxPatience)
-	defer cancel()
-	if err := a.inboxes.Acquire(waiting, n); err != nil {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		return a.refuse(limitDeliveries, maxInboxesInFlight)
+	return a.await(ctx, a.inboxes, n, inboxPatience)
+}
+
+func (a *admission) leaveInboxes(ctx context.Context, n int64) {
+	if n > 0 {
+		a.inboxes.release(ctx, n)
 	}
-	return nil
 }

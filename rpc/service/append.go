@@ -15,14 +15,15 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		return Written[fsm.AppendResult]{}, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
-		if err := beforeProposing(ctx); err != nil {
-			return w, err
-		}
 		inboxes, err := s.admitFanOut(ctx, a)
 		if err != nil {
 			return w, err
 		}
-		defer s.admission.inboxes.Release(inboxes)
+		defer s.admission.leaveInboxes(ctx, inboxes)
+		if err := s.admission.enterProposer(ctx, 1); err != nil {
+			return w, err
+		}
+		defer s.admission.proposals.release(ctx, 1)
 		start := time.Now()
 		proposal, err := s.node.Propose(ctx, a.Encode())
 		if err != nil {

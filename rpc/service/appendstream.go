@@ -179,13 +179,13 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 	group := a.next
 	going := a.propose(!received.More)
 	if group.pending == nil {
-		a.service.admission.inboxes.Release(inboxes)
+		a.service.admission.leaveInboxes(a.ctx, inboxes)
 		return going
 	}
 	// Not with the reply: the client may not be there any more.
 	go func() {
 		<-group.pending.Done()
-		a.service.admission.inboxes.Release(inboxes)
+		a.service.admission.leaveInboxes(a.ctx, inboxes)
 	}()
 	return going
 }
@@ -260,7 +260,7 @@ func (a *appendStream) acquire(items, bytes int64) error {
 
 func (a *appendStream) release(r room) {
 	if r.items > 0 {
-		a.service.admission.releaseBytes(r.bytes)
+		a.service.admission.bytes.release(a.ctx, r.bytes)
 		a.bytes.Release(a.clamp(r.bytes))
 		a.items.Release(r.items)
 	}

@@ -66,7 +66,7 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		if err != nil {
 			return BatchResult{}, err
 		}
-		defer s.admission.inboxes.Release(inboxes)
+		defer s.admission.leaveInboxes(ctx, inboxes)
 		if b.Atomic {
 			return s.appendAtomic(ctx, command)
 		}
@@ -136,9 +136,10 @@ func (s *Service) appendAtomic(ctx context.Context, command []byte) (result Batc
 
 // appendEach proposes the items in order, as separate commands, and waits for all of them.
 func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []error) (result BatchResult, err error) {
-	if err := beforeProposing(ctx); err != nil {
+	if err := s.admission.enterProposer(ctx, int64(len(items))); err != nil {
 		return result, err
 	}
+	defer s.admission.proposals.release(ctx, int64(len(items)))
 	start := time.Now()
 	pipeline, pending := s.node.NewPipeline(), make([]raftlog.Pending, len(items))
 	for i := range items {

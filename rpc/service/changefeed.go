@@ -44,15 +44,8 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 	if err := s.authorize(ctx, followsChanges(r.Prefix)); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	go func() {
-		select {
-		case <-s.stopping:
-			cancel(tidemark.ErrStopping)
-		case <-ctx.Done():
-		}
-	}()
+	ctx, end := s.follow(ctx)
+	defer end()
 	if err := s.beginChanges(ctx, r); err != nil {
 		return orCause(ctx, err)
 	}
@@ -123,7 +116,7 @@ func (f *changesStream) run(ctx context.Context) error {
 }
 
 func (f *changesStream) read(ctx context.Context) (query.ChangesPage, error) {
-	release, err := f.service.admission.waitPage(ctx, int64(f.next.MaxBytes))
+	release, err := f.service.admission.waitStreamPage(ctx, int64(f.next.MaxBytes))
 	if err != nil {
 		return query.ChangesPage{}, err
 	}

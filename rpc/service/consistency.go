@@ -72,15 +72,24 @@ func (s *Service) await(ctx context.Context, c *Consistency) (age time.Duration,
 		}
 		return age, nil
 	default:
-		index, err := s.node.ReadIndex(ctx)
-		if err == nil {
-			err = s.node.WaitApplied(ctx, index)
-		}
-		if err != nil {
+		if err := s.awaitReadIndex(ctx); err != nil {
 			return 0, err
 		}
 		return 0, s.refuseHistory(c)
 	}
+}
+
+// awaitReadIndex waits until this node has applied all that was acknowledged before the call.
+func (s *Service) awaitReadIndex(ctx context.Context) error {
+	if err := s.admission.queue(ctx, s.admission.readIndexes, 1); err != nil {
+		return err
+	}
+	defer s.admission.readIndexes.release(ctx, 1)
+	index, err := s.node.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return s.node.WaitApplied(ctx, index)
 }
 
 // awaitPosition waits until this node has applied the position: up to SessionWait, and never for

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/overload"
 	"tidemark/internal/query"
 )
 
@@ -18,6 +19,11 @@ type Limits struct {
 	MaxBytes int64
 	// MaxPageBytes bounds the pages that are read at the same time. A read waits for room.
 	MaxPageBytes int64
+	// MaxProposals bounds the commands of unary calls that are proposed and have no outcome yet, and MaxReadIndexes
+	// the reads that wait for a read index. Others wait for their turn.
+	MaxProposals, MaxReadIndexes int
+	// Shares bound what one principal and one network have of MaxCalls, MaxStreams and MaxBytes. They have no default.
+	Shares overload.Shares
 
 	// StreamItems and StreamBytes bound what one AppendStream has proposed and not answered. At
 	// the bound the stream is not read further.
@@ -60,6 +66,8 @@ func DefaultLimits() Limits {
 		MaxBytes: 128 << 20,
 		// 32 pages of the largest size.
 		MaxPageBytes: 128 << 20,
+		// More would add delay and no throughput: entries and rounds are large by then.
+		MaxProposals: 1024, MaxReadIndexes: 1024,
 
 		// At 100,000 appends a second and 5 ms of latency 500 are in flight.
 		StreamItems: 4096,
@@ -89,6 +97,8 @@ func (l Limits) withDefaults() Limits {
 	setDefault(&l.MaxStreams, d.MaxStreams)
 	setDefault(&l.MaxBytes, d.MaxBytes)
 	setDefault(&l.MaxPageBytes, d.MaxPageBytes)
+	setDefault(&l.MaxProposals, d.MaxProposals)
+	setDefault(&l.MaxReadIndexes, d.MaxReadIndexes)
 	setDefault(&l.StreamItems, d.StreamItems)
 	setDefault(&l.StreamBytes, d.StreamBytes)
 	setDefault(&l.StreamPatience, d.StreamPatience)

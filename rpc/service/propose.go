@@ -21,9 +21,10 @@ type Written[T any] struct {
 // propose has the cluster apply a command, and returns its result. The caller has asked before
 // whether the cluster understands the command.
 func propose[T any](ctx context.Context, s *Service, command []byte) (w Written[T], err error) {
-	if err := beforeProposing(ctx); err != nil {
+	if err := s.admission.enterProposer(ctx, 1); err != nil {
 		return w, err
 	}
+	defer s.admission.proposals.release(ctx, 1)
 	start := time.Now()
 	proposal, err := s.node.Propose(ctx, command)
 	if err != nil {
@@ -49,12 +50,4 @@ func resultAs[T any](given any) (T, error) {
 			fmt.Errorf("the state machine answered with a %T", given))
 	}
 	return result, nil
-}
-
-// beforeProposing is the last moment at which a call can end and be sure that nothing was done.
-func beforeProposing(ctx context.Context) error {
-	if err := ctx.Err(); err != nil {
-		return fmt.Errorf("nothing was proposed: %w", err)
-	}
-	return nil
 }

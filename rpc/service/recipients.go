@@ -34,7 +34,7 @@ func (s *Service) SetRecipients(
 		if err := s.admission.enterInboxes(ctx, weight); err != nil {
 			return w, err
 		}
-		defer s.admission.inboxes.Release(weight)
+		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.SetRecipientsResult](ctx, s, command.Encode()); err == nil {
 			err = w.Result.Err
 		}

@@ -34,7 +34,7 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		if err := s.admission.enterInboxes(ctx, weight); err != nil {
 			return w, err
 		}
-		defer s.admission.inboxes.Release(weight)
+		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.ReviseResult](ctx, s, command.Encode()); err == nil {
 			err = w.Result.Err
 		}

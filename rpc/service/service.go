@@ -83,6 +83,8 @@ type Service struct {
 	acting   atomic.Int64
 	failures repeats.Lines[string]
 
+	followers followers
+
 	stopOnce sync.Once
 	stopping chan struct{}
 }
@@ -164,7 +166,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 	if s.isStopping() {
 		return nil, nil, tidemark.ErrStopping
 	}
-	if err := s.admission.enterCall(c.Bytes); err != nil {
+	if err := s.admission.enterCall(ctx, c.Bytes); err != nil {
 		return nil, nil, err
 	}
 	cancel := context.CancelFunc(func() {})
@@ -174,7 +176,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 	end = func(err error) {
 		s.checkCorrupt(err)
 		cancel()
-		s.admission.leaveCall(c.Bytes)
+		s.admission.leaveCall(ctx, c.Bytes)
 	}
 	if err := s.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
 		end(err)
@@ -191,15 +193,15 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 	if err := s.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
 		return nil, err // the stream would never hear of anything new
 	}
-	if s.isStopping() {
+	if s.isStopping() || s.Draining() {
 		return nil, tidemark.ErrStopping
 	}
-	if err := s.admission.enterStream(); err != nil {
+	if err := s.admission.try(ctx, s.admission.streams, 1); err != nil {
 		return nil, err
 	}
 	end = func(err error) {
 		s.checkCorrupt(err)
-		s.admission.leaveStream()
+		s.admission.streams.release(ctx, 1)
 	}
 	if err := s.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
 		end(err)
@@ -210,7 +212,7 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 
 // InFlight returns how many unary calls, streams and bytes of requests are in flight.
 func (s *Service) InFlight() (calls, streams, bytes int64) {
-	return s.admission.calls.Load(), s.admission.streams.Load(), s.admission.held.Load()
+	return s.admission.calls.Used(), s.admission.streams.Used(), s.admission.bytes.Used()
 }
 
 // Asked counts everything that clients have asked for so far.

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/access"
+	"tidemark/internal/overload"
 	"tidemark/internal/query"
 )
 
@@ -110,13 +111,15 @@ func (s *Service) Tail(ctx context.Context, client TailClient) error {
 	if s.options.Tails == nil {
 		return errors.New("service: Options.Tails is required for a tail")
 	}
+	ctx, end := s.follow(ctx)
+	defer end()
 	t := &tailStream{
 		service: s, client: client, ctx: ctx, first: true,
 		wake: make(chan struct{}, 1), room: make(chan struct{}, 1), received: make(chan error, 1),
 		subscriptions: make(map[uint64]*subscription),
 	}
 	defer t.close()
-	return t.run()
+	return orCause(ctx, t.run())
 }
 
 // tailStream runs one Tail. One goroutine receives and keeps the subscriptions; the caller's own
@@ -195,8 +198,6 @@ func (t *tailStream) run() error {
 				}
 				received = nil
 				continue
-			case <-t.service.stopping:
-				return tidemark.ErrStopping
 			case <-t.ctx.Done():
 				return t.ctx.Err()
 			}
@@ -204,8 +205,8 @@ func (t *tailStream) run() error {
 		if err := t.client.Send(response.TailResponse, t.status(beat)); err != nil {
 			return errors.Join(context.Canceled, err)
 		}
-		if t.service.isStopping() {
-			return tidemark.ErrStopping
+		if err := t.ctx.Err(); err != nil {
+			return err
 		}
 	}
 }
@@ -334,7 +335,7 @@ func (t *tailStream) subscribe(asked *TailSubscription) error {
 	}
 	most, tails := t.service.limits.MaxTailSubscriptions, t.service.options.Tails
 	if !tails.enter(s, asked.Timeline, most) {
-		return t.service.admission.refuse(limitSubscriptions, most)
+		return t.service.admission.refuse(limitSubscriptions, most, overload.ErrFull)
 	}
 	// Only the receiver adds, so the tag is still free. The stream may have ended.
 	t.mu.Lock()

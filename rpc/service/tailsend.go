@@ -26,7 +26,7 @@ func (t *tailStream) gather() (*tailBatch, error) {
 	size := 0
 	for size < tailResponseBytes && response.count < tailResponseEvents {
 		s, credit := t.next(response)
-		if s == nil || t.service.isStopping() {
+		if s == nil || t.ctx.Err() != nil {
 			break
 		}
 		n, err := t.advance(s, credit, response)
@@ -139,7 +139,7 @@ func (t *tailStream) emit(s *subscription, page *query.Page, response *tailBatch
 
 // readPage reads the next page of a subscription. A timeline that does not exist is empty.
 func (t *tailStream) readPage(s *subscription, limit int, memory *query.PageMemory) (query.Page, error) {
-	release, err := t.service.admission.waitPage(t.ctx, tailPageBytes)
+	release, err := t.service.admission.waitStreamPage(t.ctx, tailPageBytes)
 	if err != nil {
 		return query.Page{}, err
 	}

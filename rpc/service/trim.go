@@ -125,7 +125,7 @@ func (s *Service) enterTrim(
 	if err := s.admission.enterInboxes(ctx, weight); err != nil {
 		return head, nil, err
 	}
-	return head, func() { s.admission.inboxes.Release(weight) }, nil
+	return head, func() { s.admission.leaveInboxes(ctx, weight) }, nil
 }
 
 // countMessages counts the messages of a head that a command left, as they are now.

@@ -155,6 +155,10 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 		"free disk space below which the node steps aside until there is more; 0 to disable")
 	flags.DurationVar(&cfg.StandstillLimit, "standstill-limit", cfg.StandstillLimit,
 		"how long pending work may make no progress before the node ends itself, at least 5s")
+	flags.IntVar(&cfg.Shares.Principal, "principal-share", cfg.Shares.Principal,
+		"`percent` of the calls, streams and bytes in flight that one principal may have")
+	flags.IntVar(&cfg.Shares.Network, "network-share", cfg.Shares.Network,
+		"`percent` of those, and of the connections, that one /24 or /48 may have")
 	flags.DurationVar(&cfg.ShutdownTimeout, "shutdown-timeout", cfg.ShutdownTimeout,
 		"time limit of a graceful shutdown")
 }

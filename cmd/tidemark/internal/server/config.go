@@ -8,6 +8,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/housekeeping"
+	"tidemark/internal/overload"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 )
@@ -62,6 +63,8 @@ type Config struct {
 	ChangesMaxEntries uint64
 	// StandstillLimit is how long pending work may make no progress before the node ends itself.
 	StandstillLimit time.Duration
+	// Shares bound what one principal and one network have of the calls, streams, bytes and connections.
+	Shares overload.Shares
 	// ShutdownTimeout bounds a graceful shutdown.
 	ShutdownTimeout time.Duration
 	// ClockOffsetFile names a file with an offset for the node's clock; empty for the machine's
@@ -118,6 +121,8 @@ func DefaultConfig() Config {
 		ChangesMaxEntries: 50_000_000,
 		// Longer than a transfer of leadership (2 s) and the calls in progress.
 		ShutdownTimeout: 15 * time.Second,
+		// Behind a proxy or a gateway, all callers have one address.
+		Shares: overload.Shares{Principal: 75, Network: 100},
 	}
 }
 
@@ -153,6 +158,9 @@ func (c *Config) check() error {
 		return exit.Usagef("--changes-max-age must not be negative; it is %v", c.ChangesMaxAge)
 	case c.StandstillLimit < minStandstillLimit:
 		return exit.Usagef("--standstill-limit must be at least %v; it is %v", minStandstillLimit, c.StandstillLimit)
+	case min(c.Shares.Principal, c.Shares.Network) < 1 || max(c.Shares.Principal, c.Shares.Network) > 100:
+		return exit.Usagef("--principal-share and --network-share must be 1 to 100 percent; they are %d and %d",
+			c.Shares.Principal, c.Shares.Network)
 	case c.ShutdownTimeout <= 0:
 		return exit.Usagef("--shutdown-timeout must be positive; it is %v", c.ShutdownTimeout)
 	}

@@ -3,11 +3,10 @@ package server
 import (
 	"log/slog"
 	"net"
-	"sync"
-	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 
+	"tidemark/internal/overload"
 	"tidemark/internal/repeats"
 )
 
@@ -47,44 +46,13 @@ func (s *server) checkFiles() {
 	}
 }
 
-// limitedListener accepts up to a number of connections at once, and closes any beyond that. The
-// client then tries another node instead of waiting for this one.
-type limitedListener struct {
-	net.Listener
-	most   int64
-	open   atomic.Int64
-	logger *slog.Logger
-	lines  repeats.Lines[struct{}]
-}
-
-func limitConnections(l net.Listener, most int64, logger *slog.Logger) net.Listener {
-	return &limitedListener{Listener: l, most: most, logger: logger}
-}
-
-func (l *limitedListener) Accept() (net.Conn, error) {
-	for {
-		conn, err := l.Listener.Accept()
-		if err != nil {
-			return nil, err
+// limitConnections accepts up to a number of connections at once, and closes any beyond that.
+func limitConnections(l net.Listener, most int64, shares overload.Shares, logger *slog.Logger) net.Listener {
+	var lines repeats.Lines[error]
+	return overload.Listener(l, overload.NewPool(most, shares), func(why error) {
+		if omitted, due := lines.Due(why); due {
+			logger.Warn("too many open connections; new ones are refused",
+				"listen", l.Addr().String(), "limit", most, "reached", why, "omitted", omitted)
 		}
-		if l.open.Add(1) <= l.most {
-			return &limitedConn{Conn: conn, release: sync.OnceFunc(func() { l.open.Add(-1) })}, nil
-		}
-		l.open.Add(-1)
-		conn.Close()
-		if omitted, due := l.lines.Due(struct{}{}); due {
-			l.logger.Warn("too many open connections; new ones are refused",
-				"listen", l.Addr().String(), "limit", l.most, "omitted", omitted)
-		}
-	}
-}
-
-type limitedConn struct {
-	net.Conn
-	release func()
-}
-
-func (c *limitedConn) Close() error {
-	c.release()
-	return c.Conn.Close()
+	})
 }

@@ -13,6 +13,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+
+	"tidemark/internal/overload"
 )
 
 func TestConnectionsAreBounded(t *testing.T) {
@@ -20,7 +22,7 @@ func TestConnectionsAreBounded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	listener := limitConnections(inner, 2, slog.New(slog.DiscardHandler))
+	listener := limitConnections(inner, 2, overload.Shares{}, slog.New(slog.DiscardHandler))
 	defer listener.Close()
 	accepted := make(chan net.Conn, 8)
 	go func() {

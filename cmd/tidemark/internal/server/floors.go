@@ -151,6 +151,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 			Tails:        f.tails,
 			OpenSnapshot: s.disk.withRoom(2*s.cfg.StoreBuffer, f.machine.OpenSnapshot),
 			Housekeeper:  keeper,
+			Limits:       service.Limits{Shares: s.cfg.Shares},
 			Logger:       s.logger.With("floor", "rpc"),
 		},
 		DialLeader:  f.node.DialLeader,
@@ -195,12 +196,13 @@ func (f *floors) serve() error {
 	return <-failed
 }
 
-// closeFloors closes the floors from the highest down: it refuses new calls, transfers leadership,
-// finishes the calls in progress, stops Raft, and syncs and closes the store unless it is kept.
-// Calls get half of the time. It is no failure to cut off the rest: their clients learn that the
-// outcome is unknown, and ask another node.
+// closeFloors closes the floors from the highest down: it sends tails and change feeds elsewhere,
+// refuses new calls, transfers leadership, finishes the calls in progress, stops Raft, and syncs and
+// closes the store unless it is kept. Streams get a quarter of the time, and calls half. It is no
+// failure to cut off the rest: their clients learn that the outcome is unknown, and ask another node.
 func (s *server) closeFloors(ctx context.Context, f *floors) error {
 	f.stopKeeper()
+	f.api.Service().Drain(ctx, s.cfg.ShutdownTimeout/4)
 	calls, cancel := context.WithTimeout(ctx, s.cfg.ShutdownTimeout/2)
 	defer cancel()
 	err := f.api.Shutdown(calls)

@@ -19,6 +19,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/gateway"
+	"tidemark/internal/overload"
 )
 
 // GatewayConfig holds the settings of a gateway. Start from DefaultGatewayConfig.
@@ -108,7 +109,8 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 	failed := make(chan error, 2)
 	public := serveHTTP(devices, g, logger, failed)
 	defer public.Close()
-	admin := serveHTTP(limitConnections(operators, reservedFiles/4, logger), gatewayAdmin(g, metrics), logger, failed)
+	operators = limitConnections(operators, reservedFiles/4, overload.Shares{}, logger)
+	admin := serveHTTP(operators, gatewayAdmin(g, metrics), logger, failed)
 	defer admin.Close()
 	logger.Info("serving", "devices", cfg.Listen, "admin", cfg.AdminListen, "max_connections", cfg.MaxConnections)
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady) // without systemd there is nobody to tell

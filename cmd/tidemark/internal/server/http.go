@@ -47,7 +47,7 @@ func (s *server) openHTTP() (*httpPort, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--http-listen %s: %w", s.cfg.HTTPListen, err)
 	}
-	listener = limitConnections(listener, shareOf(openFiles(), 8, maxHTTPConnections), s.logger)
+	listener = limitConnections(listener, shareOf(openFiles(), 8, maxHTTPConnections), s.cfg.Shares, s.logger)
 	listener = s.secured(listener, "http/1.1", httpsOnly)
 	port := &httpPort{
 		server: &http.Server{

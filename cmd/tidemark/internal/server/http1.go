@@ -12,7 +12,7 @@ import (
 // forClients limits and secures the connections of the client port, and answers clients that speak
 // HTTP/1.
 func (s *server) forClients(l net.Listener) net.Listener {
-	l = limitConnections(l, shareOf(openFiles(), 4, maxClientConnections), s.logger)
+	l = limitConnections(l, shareOf(openFiles(), 4, maxClientConnections), s.cfg.Shares, s.logger)
 	return s.secured(http1Refuser{l}, "h2", "")
 }
 

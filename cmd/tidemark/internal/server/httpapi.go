@@ -3,10 +3,13 @@ package server
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/peer"
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
@@ -39,11 +42,17 @@ func (s *server) withAPI(others http.Handler) (http.Handler, error) {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if web.Serves(r) {
-			door.ServeHTTP(w, r)
+			door.ServeHTTP(w, withPeer(r))
 		} else {
 			others.ServeHTTP(w, r)
 		}
 	}), nil
+}
+
+// withPeer tells the API where a request comes from.
+func withPeer(r *http.Request) *http.Request {
+	from, _ := netip.ParseAddrPort(r.RemoteAddr)
+	return r.WithContext(peer.NewContext(r.Context(), &peer.Peer{Addr: net.TCPAddrFromAddrPort(from)}))
 }
 
 func (s *server) authenticateHTTP(r *http.Request, authorization string) (context.Context, error) {
