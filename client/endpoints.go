@@ -45,6 +45,7 @@ type endpoint struct {
 	timelines pb.TimelineServiceClient
 	cluster   pb.ClusterServiceClient
 	access    pb.AccessServiceClient
+	sessions  pb.SessionServiceClient
 
 	// endpoints.mu guards the fields below.
 
@@ -151,6 +152,7 @@ func (e *endpoints) connect(address string) (*endpoint, error) {
 		timelines: pb.NewTimelineServiceClient(conn),
 		cluster:   pb.NewClusterServiceClient(conn),
 		access:    pb.NewAccessServiceClient(conn),
+		sessions:  pb.NewSessionServiceClient(conn),
 	}, nil
 }
 

@@ -26,6 +26,9 @@ type Explanation struct {
 	Cursors                                []Cursor
 	// Truncated reports whether Inboxes or Cursors are incomplete.
 	Truncated bool
+	// PushedTo are sessions that are still open, and to which a gateway has pushed the message or an entry of one of
+	// Inboxes. Only callers with the verb audit get them.
+	PushedTo []*pb.Session
 	// Replicas are the members of the cluster.
 	Replicas []Replica
 	Position tidemark.Position
@@ -74,6 +77,7 @@ func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Expla
 			DeliveredCount: reply.GetDeliveredCount(),
 			ReadCount:      reply.GetReadCount(),
 			AppliedIndex:   reply.GetAppliedIndex(),
+			PushedTo:       reply.GetPushedTo(),
 			Truncated:      reply.GetTruncated(),
 		}
 		for _, entry := range reply.GetInboxes() {

@@ -32,6 +32,8 @@ type follower struct {
 	// operation is the method of the API, for the observer and the log.
 	operation string
 	wait      backoff
+	// choose returns the node for the next stream.
+	choose func() *endpoint
 	// serve reads one stream from a node until it fails, and returns how many responses came.
 	serve func(node *endpoint) (answered int, f *failure)
 	// refused handles a failure that is not the node's fault. It reports false for all others.
@@ -40,12 +42,12 @@ type follower struct {
 
 func (c *Client) newFollower(ctx context.Context, operation string) follower {
 	wait := backoff{base: c.options.backoffBase, limit: c.options.backoffMax}
-	return follower{c: c, ctx: ctx, operation: operation, wait: wait}
+	return follower{c: c, ctx: ctx, operation: operation, wait: wait, choose: c.nodes.any}
 }
 
 // attempt serves one stream and then waits until it is time for the next one.
 func (l *follower) attempt() {
-	node := l.c.nodes.any()
+	node := l.choose()
 	begin := time.Now()
 	answered, f := l.serve(node)
 	if l.c.options.observer != nil {

@@ -18,7 +18,6 @@ import (
 )
 
 const (
-	maxDeviceBytes = 64
 	// unverifiedBodyBytes is the largest body that is read before the cluster has confirmed the token.
 	unverifiedBodyBytes = 16 << 10
 	// recheckRate bounds the calls in a second with which all sessions are checked after a change of access.
@@ -53,17 +52,20 @@ func (g *Gateway) authenticate(r *http.Request, authorization string) (context.C
 }
 
 // signIn finds out who the user is, and makes the session one of that user's devices.
-func (s *session) signIn(claimed, device string) (*pb.Welcome, error) {
+func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error) {
 	g := s.gateway
-	if device == "" || len(device) > maxDeviceBytes {
-		return nil, tidemark.Invalid("device", "must be 1 to %d bytes", maxDeviceBytes)
+	if device == "" || len(device) > tidemark.MaxDeviceBytes {
+		return nil, tidemark.Invalid("device", "must be 1 to %d bytes", tidemark.MaxDeviceBytes)
+	}
+	if !validVersion.MatchString(appVersion) {
+		return nil, tidemark.Invalid("app_version", "must match %v", validVersion)
 	}
 	defer s.doubtIfChanged(g.accessChanges.Load())
 	who, err := g.identify(s.token, claimed)
 	if err != nil {
 		return nil, err
 	}
-	g.register(s, who.GetPrincipal(), device)
+	g.register(s, who.GetPrincipal(), device, appVersion)
 	return s.welcome(who), nil
 }
 
@@ -135,7 +137,7 @@ func (s *session) recheck() {
 	s.mu.Lock()
 	subscriptions := slices.Clone(s.subscriptions)
 	s.mu.Unlock()
-	err := g.cluster.mayFollow(g.ctx, s.token, "")
+	err := g.cluster.may(g.ctx, s.token, 0, "")
 	if err == nil { // a rotation with an overlap brings the end of a key nearer
 		var who *pb.WhoAmIResponse
 		if who, err = g.cluster.whoIs(g.ctx, s.token); err == nil {
@@ -144,11 +146,14 @@ func (s *session) recheck() {
 	}
 	for i := 0; err == nil && i < len(subscriptions); i++ {
 		sub := subscriptions[i]
-		if err = g.cluster.mayFollow(g.ctx, s.token, sub.timeline); isRefusal(err) {
+		if err = g.cluster.may(g.ctx, s.token, tidemark.VerbTail, sub.timeline); isRefusal(err) {
 			g.hub.end(sub)
 			s.ended(sub, err)
 			err = nil
 		}
+	}
+	if err == nil && s.wish != nil {
+		err = s.watch(s.wish)
 	}
 	if err != nil {
 		s.close(g.goodbyeOf(err))

@@ -21,7 +21,7 @@ const (
 	// callTimeout is longer than an election, so a device does not notice one.
 	callTimeout = 10 * time.Second
 	// maxAnswerBytes bounds what waits for a device that asks and does not read.
-	maxAnswerBytes = 256 << 10
+	maxAnswerBytes, maxAnswerCursors = 256 << 10, 400
 	// maxCalls leaves some of the 4,096 streams of a connection to the questions about access. maxCallsOfToken is
 	// enough for a business system that pushes.
 	maxCalls, maxCallsOfToken = 3072, 256
@@ -37,7 +37,7 @@ type cluster struct {
 	secure    bool
 	available atomic.Bool
 	// count is told of each call that was passed on.
-	count func(request proto.Message, err error)
+	count func(ctx context.Context, request proto.Message, err error, took time.Duration)
 
 	// mu guards the calls that are passed on now: all, and by token.
 	mu      sync.Mutex
@@ -113,23 +113,24 @@ func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string
 }
 
 // Invoke implements grpc.ClientConnInterface. It passes on a call with the token of ctx.
-func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+func (c *cluster) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) (err error) {
 	switch request := request.(type) {
 	case *pb.SyncRequest:
 		request.MaxBytes = boundAnswer(request.GetMaxBytes())
 	case *pb.ReadRequest:
 		request.MaxBytes = boundAnswer(request.GetMaxBytes())
+	case *pb.ListCursorsRequest:
+		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
 	}
-	token := tokenOf(ctx)
+	token, began := tokenOf(ctx), time.Now()
+	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
 	if err := c.enter(token); err != nil {
 		return err
 	}
 	defer c.leave(token)
-	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
-	err := c.devices.Forward(ctx, method, request.(proto.Message), reply.(proto.Message))
-	c.count(request.(proto.Message), err)
-	return told(err)
+	return told(c.devices.Forward(bounded, method, request.(proto.Message), reply.(proto.Message)))
 }
 
 func boundAnswer(asked uint32) uint32 {
@@ -152,25 +153,30 @@ func (c *cluster) whoIs(ctx context.Context, token string) (*pb.WhoAmIResponse, 
 	return who, told(err)
 }
 
-// mayFollow returns nil if the holder of a token may follow a timeline, by all changes of access so far. Without a
+// presence returns that of the users whom the holder of a token may watch.
+func (c *cluster) presence(ctx context.Context, token string, users []string) (*pb.GetPresenceResponse, error) {
+	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
+	defer cancel()
+	known, err := c.devices.Sessions().Presence(ctx, users...)
+	return known, told(err)
+}
+
+// may returns nil if the holder of a token has a verb on a timeline, by all changes of access so far. Without a
 // timeline it only asks whether the token still holds.
-func (c *cluster) mayFollow(ctx context.Context, token string, id tidemark.TimelineID) error {
+func (c *cluster) may(ctx context.Context, token string, verb tidemark.Verbs, id tidemark.TimelineID) error {
 	if !c.secure {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
 	verbs, err := c.devices.Access().Can(ctx, "", id)
-	if err == nil && id != "" && !verbs.Has(tidemark.VerbTail) {
-		return errMayNotFollow
+	if err == nil && id != "" && !verbs.Has(verb) {
+		return fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
 	}
 	return told(err)
 }
 
-var (
-	errMayNotFollow = fmt.Errorf("%w: it needs tail on the timeline", tidemark.ErrPermissionDenied)
-	errUnreachable  = fmt.Errorf("%w that the gateway can reach", tidemark.ErrNoLeader)
-)
+var errUnreachable = fmt.Errorf("%w that the gateway can reach", tidemark.ErrNoLeader)
 
 // nodeError is an answer of a node within an error of the SDK.
 type nodeError interface {

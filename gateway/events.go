@@ -23,7 +23,7 @@ const (
 	// noRetry is the time to come again for a device that should not: an EventSource always does.
 	noRetry = time.Hour
 	// maxHeldFrames bounds what waits for a stream to begin.
-	maxHeldFrames = 256
+	maxHeldFrames = 256 + tidemark.MaxPresenceUsers
 )
 
 // stream is the link of Server-Sent Events. It writes the events of a node, with the same ids.
@@ -119,12 +119,17 @@ func (s *session) begin(r *http.Request, following web.Subscriptions) error {
 	if user == "" && !s.gateway.cluster.secure {
 		user = uuid.NewString()
 	}
-	if _, err := s.signIn(user, device); err != nil {
+	if _, err := s.signIn(user, device, query.Get("app_version")); err != nil {
 		return err
 	}
 	for _, sub := range subscriptions {
 		if err := s.subscribe(sub); err != nil {
 			return &tidemark.TimelineError{Timeline: sub.timeline, Err: err}
+		}
+	}
+	if wish := (&pb.Watch{Presence: query["presence"], Receipts: query["receipts"]}); proto.Size(wish) > 0 {
+		if err := s.watch(wish); err != nil {
+			return err
 		}
 	}
 	return s.subscribeToBroadcast()
@@ -216,6 +221,12 @@ func (c *stream) add(f *frame) error {
 			c.ended = content.Ended
 			return errStreamEnds
 		}
+	case *pb.GatewayFrame_Signal:
+		return c.out.Add("signal", nil, content.Signal)
+	case *pb.GatewayFrame_Receipt:
+		return c.out.Add("receipt", nil, content.Receipt)
+	case *pb.GatewayFrame_Presence:
+		return c.out.Add("presence", nil, content.Presence)
 	default:
 		c.out.Heartbeat()
 	}

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"sync"
-	"time"
 
 	"github.com/gobwas/ws"
 	"google.golang.org/protobuf/proto"
@@ -21,8 +20,9 @@ type frame struct {
 	content *pb.GatewayFrame
 	// size is about the memory that the frame holds.
 	size int
-	// appended is the server time of the first message of a live frame, and else zero.
-	appended time.Time
+	// appended is the server time of the first message. live says that it is no backlog.
+	appended tidemark.Time
+	live     bool
 
 	encodings [encodings]struct {
 		once  sync.Once
@@ -37,10 +37,16 @@ const (
 	// asProtobuf and asJSON are one whole message of a WebSocket, with its header.
 	asProtobuf encoding = iota
 	asJSON
+	// These are the same with permessage-deflate.
+	asDeflatedProtobuf
+	asDeflatedJSON
 	// asEvents is the JSON of each message in the frame.
 	asEvents
 	encodings
 )
+
+func (e encoding) isText() bool     { return e == asJSON || e == asDeflatedJSON }
+func (e encoding) isDeflated() bool { return e == asDeflatedProtobuf || e == asDeflatedJSON }
 
 // frameOverhead is about what an empty frame takes.
 const frameOverhead = 512
@@ -54,13 +60,13 @@ func controlFrame(code ws.OpCode, payload []byte) *frame {
 	f := &frame{size: frameOverhead}
 	for i := range f.encodings {
 		e := &f.encodings[i]
-		e.once.Do(func() { e.parts, e.err = compile(code, payload) })
+		e.once.Do(func() { e.parts, e.err = compile(ws.NewFrame(code, true, payload)) })
 	}
 	return f
 }
 
-func compile(code ws.OpCode, payload []byte) ([][]byte, error) {
-	compiled, err := ws.CompileFrame(ws.NewFrame(code, true, payload))
+func compile(f ws.Frame) ([][]byte, error) {
+	compiled, err := ws.CompileFrame(f)
 	return [][]byte{compiled}, err
 }
 
@@ -82,14 +88,19 @@ func (f *frame) encode(as encoding) (parts [][]byte, err error) {
 		return parts, nil
 	}
 	code, marshal := ws.OpBinary, proto.Marshal
-	if as == asJSON {
+	if as.isText() {
 		code, marshal = ws.OpText, web.ToJSON
 	}
 	payload, err := marshal(f.content)
 	if err != nil {
 		return nil, err
 	}
-	return compile(code, payload)
+	if !as.isDeflated() || len(payload) < leastDeflated {
+		return compile(ws.NewFrame(code, true, payload))
+	}
+	deflated := ws.NewFrame(code, true, deflate(payload))
+	deflated.Header.Rsv = ws.Rsv(true, false, false)
+	return compile(deflated)
 }
 
 // messagesFrame returns messages as the API has them. previous is the digest before them, or zero if it is not known.
@@ -113,7 +124,16 @@ func messagesFrame(messages []client.Message, previous tidemark.Digest) (*frame,
 	if previous != (tidemark.Digest{}) {
 		page.PreviousDigest = previous[:]
 	}
-	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}}), nil
+	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
+	f.appended = words[0].ServerTime
+	return f, nil
+}
+
+// signalFrame names only one of the signal's timelines: the others are not for its devices to know.
+func signalFrame(id tidemark.TimelineID, s *pb.SignalRequest) *frame {
+	return newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Signal{Signal: &pb.SignalRequest{
+		Timelines: []string{string(id)}, Sender: s.GetSender(), Type: s.GetType(), Payload: s.GetPayload(),
+	}}})
 }
 
 func markOf(id tidemark.TimelineID, seq tidemark.SeqID) *pb.TimelineMark {

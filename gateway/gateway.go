@@ -6,7 +6,9 @@
 // hub, which has the gateway's rights: the session asks the cluster before each, and again when access changes.
 //
 // An idle session has one goroutine, which waits for the device. Writers and workers exist while they have work.
-// Locks are taken in the order shard, session. None is held during I/O.
+// What is never stored, such as signals and presence, passes between gateways by way of the leader: see attachment.
+//
+// The lock of a session is taken last: after that of the gateway, or of a shard. None is held during I/O.
 package gateway
 
 import (
@@ -26,6 +28,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"tidemark"
+	"tidemark/internal/overload"
 	"tidemark/internal/retryafter"
 	"tidemark/internal/signin"
 	"tidemark/rpc/web"
@@ -33,9 +36,11 @@ import (
 
 // Options are what a Gateway is made of. Start from DefaultOptions.
 type Options struct {
+	// Name tells the gateway from the others in lists of sessions.
+	Name string
 	// Endpoints are client addresses of nodes.
 	Endpoints []string
-	// Credentials are the gateway's own. They need the verb audit, and tail on all that devices follow.
+	// Credentials are the gateway's own. docs/gateway.md says which grants they need.
 	// Without TLS the cluster lets everybody in, and a device says itself who its user is.
 	Credentials signin.Credentials
 	// Origins and LocalOnly are those of web.Options.
@@ -45,12 +50,14 @@ type Options struct {
 	// MaxConnections bounds the connections of a Listener, and MaxPerAddress those from one network of the size /24
 	// or /48. 0 is no bound for the second: behind a proxy, all devices have one address.
 	MaxConnections, MaxPerAddress int
-	// MaxDevices bounds the sessions of one user. Beyond it the oldest one is closed.
+	// MaxDevices bounds the sessions of one user, at all gateways. Beyond it the oldest one is closed.
 	MaxDevices int
 	// SessionRate is how many sessions may begin in a second. Others are told when to come again.
 	SessionRate int
 	// Heartbeat is how often a device must send something.
 	Heartbeat time.Duration
+	// Compress accepts permessage-deflate from devices that offer it.
+	Compress bool
 
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
 	Registerer prometheus.Registerer
@@ -60,6 +67,7 @@ type Options struct {
 // DefaultOptions returns the defaults.
 func DefaultOptions() Options {
 	return Options{
+		Name:           "gateway",
 		MaxConnections: 100_000,
 		MaxDevices:     16,
 		// Each session begins with three or more calls of the cluster.
@@ -74,12 +82,15 @@ const retryHorizon = time.Minute
 
 // Gateway is an http.Handler for devices and for those who push to them. Its methods are safe for concurrent use.
 type Gateway struct {
-	options Options
-	cluster *cluster
-	hub     *hub
-	door    *web.Door
-	metrics *metrics
-	begins  *rate.Limiter
+	options     Options
+	cluster     *cluster
+	hub         *hub
+	door        *web.Door
+	metrics     *metrics
+	begins      *rate.Limiter
+	began       time.Time
+	connections *overload.Pool
+	attachment  *attachment
 	// accessChanges counts the changes of access that the gateway has heard of.
 	accessChanges atomic.Uint64
 
@@ -92,7 +103,10 @@ type Gateway struct {
 	// sessions are all that are open. users has those that are signed in, the oldest first.
 	sessions map[*session]struct{}
 	users    map[string][]*session
-	draining bool
+	// registered counts the sessions that have signed in.
+	registered uint64
+	watched    map[string]*watched
+	draining   bool
 }
 
 // New connects to the cluster. It fails if it cannot follow the audit trail of a cluster with certificates before
@@ -101,11 +115,17 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {
 		return nil, tidemark.Invalid("limits", "of connections, devices, sessions and the heartbeat must be positive")
 	}
+	if err := tidemark.TimelineID(o.Name).Validate("name"); err != nil {
+		return nil, err
+	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	g := &Gateway{
 		options: o, sessions: map[*session]struct{}{}, users: map[string][]*session{},
-		begins: rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
+		begins:  rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
+		watched: map[string]*watched{}, began: time.Now(),
+		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
+	g.attachment = &attachment{Gateway: g, wake: make(chan struct{}, 1)}
 	if g.cluster, err = connect(o); err != nil {
 		return nil, err
 	}
@@ -136,6 +156,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	}
 	g.cluster.probe(ctx)
 	g.background.Go(func() { g.cluster.watch(g.ctx) })
+	g.background.Go(func() { g.cluster.own.Sessions().Attach(g.ctx, g.attachment) })
 	return g, nil
 }
 
@@ -226,28 +247,39 @@ func (g *Gateway) release(s *session) {
 		return
 	}
 	delete(g.sessions, s)
-	g.setDevices(s.user, slices.DeleteFunc(g.users[s.user], func(other *session) bool { return other == s }))
+	g.unregister(s)
+	g.setWatches(s, nil)
+	if s.id != 0 {
+		g.metrics.delivery.leave(s.version.Load())
+	}
 	g.metrics.sessions.WithLabelValues(s.link.name()).Dec()
 	g.background.Done()
 }
 
-func (g *Gateway) setDevices(user string, sessions []*session) {
-	if len(sessions) == 0 {
-		delete(g.users, user)
-	} else {
-		g.users[user] = sessions
+// unregister is called with mu held.
+func (g *Gateway) unregister(s *session) {
+	devices := g.users[s.user]
+	at := slices.Index(devices, s)
+	if at < 0 {
+		return
 	}
+	if g.users[s.user] = slices.Delete(devices, at, at+1); len(devices) == 1 {
+		delete(g.users, s.user)
+	}
+	g.attachment.tellSession(s, true)
 }
 
 // register makes a session one of a user. It closes an earlier one of the same device, or else the user's oldest
-// if there are too many.
-func (g *Gateway) register(s *session, user, device string) {
+// if there are too many. The leader does the same for the sessions of all gateways, a moment later.
+func (g *Gateway) register(s *session, user, device, appVersion string) {
 	g.mu.Lock()
 	if _, open := g.sessions[s]; !open {
 		g.mu.Unlock()
 		return
 	}
-	s.user, s.device = user, device
+	g.registered++
+	s.id, s.began, s.user, s.device = g.registered, time.Since(g.began), user, device
+	s.version.Store(g.metrics.delivery.enter(cmp.Or(appVersion, unknownVersion)))
 	devices := g.users[user]
 	out, why := slices.IndexFunc(devices, func(other *session) bool { return other.device == device }), replaced
 	if out < 0 && len(devices) >= g.options.MaxDevices {
@@ -257,9 +289,10 @@ func (g *Gateway) register(s *session, user, device string) {
 	var closed *session
 	if out >= 0 {
 		closed = devices[out]
-		devices = slices.Delete(devices, out, out+1)
+		g.unregister(closed)
 	}
-	g.setDevices(user, append(devices, s))
+	g.users[user] = append(g.users[user], s)
+	g.attachment.tellSession(s, false)
 	g.mu.Unlock()
 	if closed != nil {
 		closed.close(why)

@@ -53,8 +53,9 @@ func TestPushes(t *testing.T) {
 	one, other := w.gateway(nil), w.gateway(nil)
 	must(w.sdk.SetRecipients(within(t), "conv/1", tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/a"}}))
 	var devices []*device
-	for _, s := range []*site{one, other} {
-		d := s.connect(`"user": "a", "device": "d", "subscribe": [{"timeline": "inbox/a"}, {"timeline": "inbox/a/d"}]`)
+	for i, s := range []*site{one, other} {
+		d := s.connect(`"user": "a", "device": "%d",
+			"subscribe": [{"timeline": "inbox/a"}, {"timeline": "inbox/a/d"}]`, i)
 		for caughtUp := 0; caughtUp < 3; caughtUp++ {
 			d.read()
 		}

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // shards is the number of tails. Each follows up to 100,000 timelines.
@@ -65,6 +66,7 @@ type subscription struct {
 	// session.mu guards these. Unless head is 0, messages up to it were left out, and the device has yet to be told.
 	catchingUp bool
 	head       tidemark.SeqID
+	progress   progress
 }
 
 func newHub(g *Gateway) (*hub, error) {
@@ -137,6 +139,36 @@ func (h *hub) end(sub *subscription) {
 	s.detach(sub)
 }
 
+// eachLive calls visit with the sessions that follow a timeline live, until it returns false.
+func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session) bool) {
+	s := h.shardOf(id)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	shared := s.shared[id]
+	if shared == nil {
+		return
+	}
+	for _, f := range append([]*feed{shared}, shared.joining...) {
+		for _, sub := range f.members {
+			if !visit(sub.session) {
+				return
+			}
+		}
+	}
+}
+
+// signal sends a signal to the sessions that follow one of its timelines live, and have room.
+func (h *hub) signal(id tidemark.TimelineID, signal *pb.SignalRequest) {
+	var news *frame
+	h.eachLive(id, func(s *session) bool {
+		if news == nil {
+			news = signalFrame(id, signal)
+		}
+		s.sendIfRoom(news)
+		return true
+	})
+}
+
 func (f *feed) add(sub *subscription) {
 	sub.feed, sub.index = f, len(f.members)
 	f.members = append(f.members, sub)
@@ -179,9 +211,7 @@ func (s *shard) dispatch(event *client.TailEvent) {
 	case len(event.Messages) > 0:
 		var news *frame
 		if news, err = messagesFrame(event.Messages, f.at.digest); err == nil {
-			if f.live {
-				news.appended = event.Messages[0].ServerTime
-			}
+			news.live = f.live
 			last := &event.Messages[len(event.Messages)-1]
 			s.publish(f, news, place{last.SeqID, last.Digest})
 		}

@@ -2,13 +2,9 @@ package gateway
 
 import (
 	"errors"
-	"time"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/protobuf/proto"
-
-	"tidemark"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // The values of the label "limit".
@@ -21,12 +17,11 @@ const (
 
 // metrics are what a gateway counts. docs/gateway.md lists them.
 type metrics struct {
-	connections                     prometheus.Gauge
-	sessions                        *prometheus.GaugeVec
-	refused, goodbyes, sends, acks  *prometheus.CounterVec
-	received, sent, frames, resumes prometheus.Counter
-	pushed, heads                   prometheus.Counter
-	pushSeconds                     prometheus.Histogram
+	attached                               prometheus.Gauge
+	sessions                               *prometheus.GaugeVec
+	refused, goodbyes                      *prometheus.CounterVec
+	received, sent, frames, resumes, heads prometheus.Counter
+	delivery                               *delivery
 }
 
 func newMetrics(g *Gateway) (*metrics, error) {
@@ -41,55 +36,58 @@ func newMetrics(g *Gateway) (*metrics, error) {
 	}
 	counter := func(name, help string) prometheus.Counter { return labelled(name, help).WithLabelValues() }
 	m := &metrics{
-		connections: prometheus.NewGauge(prometheus.GaugeOpts(opts("connections", "Open connections of devices."))),
+		attached: prometheus.NewGauge(prometheus.GaugeOpts(opts("attached", "1 while attached to the leader."))),
 		sessions: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("sessions", "Open sessions, by transport.")),
 			[]string{"transport"}),
 		refused:  labelled("refused", "Connections and sessions that were refused, by limit.", "limit"),
 		goodbyes: labelled("closed", "Sessions that were closed, by reason.", "reason"),
-		sends:    labelled("sends", "Appends and pushes, by outcome: acknowledged, failed or unknown.", "outcome"),
-		acks:     labelled("acks", "Marks that devices have set, by mark: delivered or read.", "mark"),
 		received: counter("received_bytes", "Bytes of the requests on WebSockets."),
 		sent:     counter("sent_bytes", "Bytes that were written to sessions."),
 		frames:   counter("sent_frames", "Frames that were written to sessions."),
 		resumes:  counter("resumes", "Subscriptions that began after a SeqId."),
-		pushed:   counter("pushed_messages", "Messages that were written to sessions, counted for each."),
 		heads:    counter("heads", "Times that a slow device was told the head of a timeline in place of messages."),
-		pushSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "tidemark_gateway_push_seconds",
-			Help:    "Time from the server time of a live message until it was written to a session.",
-			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 10},
-		}),
+		delivery: newDelivery(),
 	}
-	g.cluster.count = m.forwarded
+	g.cluster.count = g.forwarded
 	for _, limit := range []string{refusedConnections, refusedAddress, refusedRate, refusedDraining} {
 		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
 	}
-	users := prometheus.NewGaugeFunc(prometheus.GaugeOpts(opts("users", "Users with a session.")), func() float64 {
+	gauge := func(name, help string, value func() int) {
+		all = append(all,
+			prometheus.NewGaugeFunc(prometheus.GaugeOpts(opts(name, help)), func() float64 { return float64(value()) }))
+	}
+	gauge("connections", "Open connections of devices.", func() int { return int(g.connections.Used()) })
+	gauge("users", "Users with a session.", func() int {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		return float64(len(g.users))
+		return len(g.users)
+	})
+	gauge("slow_sessions", "Sessions that get heads in place of messages now.", func() int {
+		return len(slices.DeleteFunc(g.allSessions(), func(s *session) bool {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			return s.hasRoom()
+		}))
 	})
 	if g.options.Registerer == nil {
 		return m, nil
 	}
 	var errs []error
-	for _, c := range append(all, m.connections, m.sessions, m.pushSeconds, users) {
+	for _, c := range append(all, m.attached, m.sessions, m.delivery.messages, m.delivery.seconds) {
 		errs = append(errs, g.options.Registerer.Register(c))
 	}
 	return m, errors.Join(errs...)
 }
 
-func (m *metrics) written(frames []*frame, bytes int) {
+// written counts frames. The version may be nil if they have no messages.
+func (m *metrics) written(v *version, frames []*frame, bytes int) {
 	if bytes == 0 {
 		return
 	}
 	m.sent.Add(float64(bytes))
 	m.frames.Add(float64(len(frames)))
 	for _, f := range frames {
-		m.pushed.Add(float64(len(f.content.GetMessages().GetMessages())))
-		if !f.appended.IsZero() {
-			m.pushSeconds.Observe(time.Since(f.appended).Seconds())
-		}
+		v.written(f)
 	}
 }
 
@@ -99,30 +97,4 @@ func (m *metrics) closed(bye *goodbye) {
 		reason = bye.problem.GetTitle()
 	}
 	m.goodbyes.WithLabelValues(reason).Inc()
-}
-
-// forwarded counts a call that was passed on to the cluster.
-func (m *metrics) forwarded(request proto.Message, err error) {
-	var acks []*pb.AckItem
-	switch request := request.(type) {
-	case *pb.AppendRequest:
-		outcome := "acknowledged"
-		if errors.Is(err, tidemark.ErrOutcomeUnknown) {
-			outcome = "unknown"
-		} else if err != nil {
-			outcome = "failed"
-		}
-		m.sends.WithLabelValues(outcome).Inc()
-	case *pb.AckRequest:
-		acks = request.GetItems()
-	case *pb.SyncRequest:
-		acks = request.GetAcks()
-	}
-	for _, ack := range acks {
-		if err == nil && ack.ReadSeqId != nil {
-			m.acks.WithLabelValues("read").Inc()
-		} else if err == nil && ack.DeliveredSeqId != nil {
-			m.acks.WithLabelValues("delivered").Inc()
-		}
-	}
 }

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -18,13 +19,16 @@ const (
 	inboxPrefix  = "inbox/"
 )
 
-// servePush turns a push into one append, so it is durable and idempotent as that is.
+// servePush turns a push into one append, so it is durable and idempotent as that is, or else into one signal.
 func (g *Gateway) servePush(w http.ResponseWriter, r *http.Request, body []byte) error {
 	push, reply := &pb.PushRequest{}, &pb.AppendResponse{}
 	if err := web.FromJSON(body, push); err != nil {
 		return err
 	}
 	request, err := appendOf(push)
+	if err == nil && push.GetEphemeral() {
+		return g.serveSignal(w, r, request)
+	}
 	if err == nil {
 		err = web.SetMessageID(request, r.Header.Values(web.KeyHeader))
 	}
@@ -35,6 +39,27 @@ func (g *Gateway) servePush(w http.ResponseWriter, r *http.Request, body []byte)
 		return err
 	}
 	return web.WriteAppended(w, request.GetTimeline(), reply)
+}
+
+// serveSignal sends what would be appended as a signal.
+func (g *Gateway) serveSignal(w http.ResponseWriter, r *http.Request, like *pb.AppendRequest) error {
+	if like.GetMessageId() != "" || len(like.GetAttributes()) > 0 || r.Header.Get(web.KeyHeader) != "" {
+		return tidemark.Invalid("ephemeral", "must not be given with a message id or attributes")
+	}
+	signal, reply := &pb.SignalRequest{
+		Timelines: like.GetFanOut().GetInboxes(), Sender: like.GetSender(), Type: like.GetType(),
+		Payload: like.GetPayload(),
+	}, &pb.SignalResponse{}
+	if len(signal.Timelines) == 0 {
+		signal.Timelines = []string{like.GetTimeline()}
+	}
+	if err := g.cluster.Invoke(r.Context(), pb.SessionService_Signal_FullMethodName, signal, reply); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusAccepted)
+	fmt.Fprintf(w, `{"stored":false,"gateways":%d}`+"\n", reply.GetGateways())
+	return nil
 }
 
 func appendOf(push *pb.PushRequest) (*pb.AppendRequest, error) {

@@ -1,8 +1,10 @@
 package gateway
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -28,7 +30,7 @@ type request struct {
 // change their order.
 func (s *session) ask(r request) error {
 	if r.GetPing() != nil {
-		pong := &pb.Pong{ClusterAvailable: s.gateway.cluster.available.Load()}
+		pong := &pb.Pong{ClusterAvailable: s.gateway.cluster.available.Load(), ClockMillis: time.Now().UnixMilli()}
 		s.sendIfRoom(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Pong{Pong: pong}}))
 		return nil
 	}
@@ -113,7 +115,7 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 	if hello.GetToken() != "" {
 		s.token = hello.GetToken()
 	}
-	welcome, err := s.signIn(hello.GetUser(), hello.GetDevice())
+	welcome, err := s.signIn(hello.GetUser(), hello.GetDevice(), hello.GetAppVersion())
 	if err != nil {
 		return err
 	}
@@ -127,7 +129,8 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 // do does a request after the first, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	call := func(method string, request, reply proto.Message) error {
-		return s.gateway.cluster.Invoke(withToken(s.gateway.ctx, s.token), method, request, reply)
+		ctx := context.WithValue(withToken(s.gateway.ctx, s.token), sessionKey{}, s)
+		return s.gateway.cluster.Invoke(ctx, method, request, reply)
 	}
 	switch r := r.GetRequest().(type) {
 	case *pb.DeviceFrame_Renew:
@@ -157,6 +160,14 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_Verify:
 		answer.Content = &pb.GatewayFrame_Verify{Verify: &pb.VerifyResponse{}}
 		return call(pb.TimelineService_Verify_FullMethodName, r.Verify, answer.GetVerify())
+	case *pb.DeviceFrame_ListCursors:
+		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
+		return call(pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors())
+	case *pb.DeviceFrame_Signal:
+		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
+		return call(pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled())
+	case *pb.DeviceFrame_Watch:
+		return s.watch(r.Watch)
 	}
 	return tidemark.Invalid("frame", "has no request that this gateway knows, or a second hello")
 }
@@ -208,7 +219,7 @@ func (s *session) subscribe(sub *subscription) error {
 	g := s.gateway
 	s.unsubscribe(sub.timeline)
 	defer s.doubtIfChanged(g.accessChanges.Load())
-	if err := g.cluster.mayFollow(g.ctx, s.token, sub.timeline); err != nil {
+	if err := g.cluster.may(g.ctx, s.token, tidemark.VerbTail, sub.timeline); err != nil {
 		return err
 	}
 	if sub.from.seq > 0 {

@@ -3,6 +3,7 @@ package gateway
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -37,12 +38,18 @@ type link interface {
 type session struct {
 	gateway *Gateway
 	link    link
-	// user and device are set once. Gateway.mu guards them, but the worker that sets them may read them.
+	// These are set once, before the session is one of a user or has a subscription. began is since Gateway.began.
+	id           uint64
+	began        time.Duration
 	user, device string
+	version      atomic.Pointer[version]
+	// watches is sorted. Gateway.mu guards it.
+	watches []string
 	// unnamed says that the device has not said which one it is.
 	unnamed bool
-	// token belongs to the worker.
+	// token, and what the device has asked to watch, belong to the worker.
 	token string
+	wish  *pb.Watch
 
 	mu            sync.Mutex // guards the fields below
 	subscriptions []*subscription
@@ -53,6 +60,8 @@ type session struct {
 	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
 	behind, waiting []*subscription
 	catchingUp      int
+	// presence has, by user, what has found no room.
+	presence map[string]*frame
 	// requests wait for the worker. asked is their size.
 	requests []request
 	asked    int
@@ -94,6 +103,7 @@ func (s *session) offerBacklog(sub *subscription, f *frame) bool {
 		return false
 	}
 	s.queue, s.backlog = append(s.queue, f), s.backlog+f.size
+	sub.progress.queued(f)
 	s.startWriter()
 	return true
 }
@@ -124,6 +134,7 @@ func (s *session) offerLive(sub *subscription, f *frame, last tidemark.SeqID) {
 		sub.head = last
 	case s.hasRoom():
 		s.enqueue(f)
+		sub.progress.queued(f)
 	default:
 		sub.head, s.behind = last, append(s.behind, sub)
 	}
@@ -156,7 +167,7 @@ func (s *session) write() {
 		}
 		if written = next.size; len(next.frames) > 0 {
 			n, err := s.link.write(next.frames)
-			g.metrics.written(next.frames, n)
+			g.metrics.written(s.version.Load(), next.frames, n)
 			if err != nil {
 				s.close(nil)
 			}
@@ -190,8 +201,11 @@ func (s *session) takeTurn(written int) (next turn) {
 		}
 		sub.head = 0
 	}
+	for _, f := range s.presence {
+		s.enqueue(f)
+	}
 	next.frames, next.size = s.queue, s.unsent
-	s.queue, s.behind, s.backlog = nil, nil, 0
+	s.queue, s.behind, s.presence, s.backlog = nil, nil, nil, 0
 	for ; len(s.waiting) > 0 && s.catchingUp < maxCatchingUp && !s.closed; s.waiting = s.waiting[1:] {
 		s.waiting[0].catchingUp = true
 		s.catchingUp++

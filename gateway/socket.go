@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/gobwas/ws"
+	"github.com/gobwas/ws/wsflate"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -35,7 +36,7 @@ const (
 	maxFragments = 256
 )
 
-// socket is the link of a WebSocket (RFC 6455). It keeps no buffer while it is idle, and offers no compression.
+// socket is the link of a WebSocket (RFC 6455). It keeps no buffer while it is idle.
 type socket struct {
 	conn     net.Conn
 	encoding encoding
@@ -53,6 +54,10 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 		Timeout:  helloTime,
 		Protocol: func(name string) bool { return name == ProtobufProtocol || name == JSONProtocol },
 	}
+	compression := wsflate.Extension{Parameters: wsflate.DefaultParameters}
+	if g.options.Compress {
+		upgrader.Negotiate = compression.Negotiate
+	}
 	conn, buffers, handshake, err := upgrader.Upgrade(r, w)
 	if err != nil { // the library has answered
 		if conn != nil {
@@ -63,6 +68,9 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	c := &socket{conn: conn, encoding: asJSON}
 	if handshake.Protocol == ProtobufProtocol {
 		c.encoding = asProtobuf
+	}
+	if _, agreed := compression.Accepted(); agreed {
+		c.encoding += asDeflatedProtobuf
 	}
 	if early, _ := buffers.Peek(buffers.Reader.Buffered()); len(early) > 0 {
 		c.early = bytes.Clone(early)
@@ -112,7 +120,7 @@ func (c *socket) take(s *session, text bool, message []byte, first bool) error {
 	switch {
 	case text && !utf8.Valid(message):
 		return violation{ws.StatusInvalidFramePayloadData, tidemark.Invalid("frame", "must be UTF-8")}
-	case text != (c.encoding == asJSON):
+	case text != c.encoding.isText():
 		return violation{ws.StatusUnsupportedData, tidemark.Invalid("frame", "must be text for JSON, and else binary")}
 	case text:
 		unmarshal = web.FromJSON
@@ -183,25 +191,25 @@ func (s *session) messageLimit() int {
 // memory as bytes arrive, not as they are announced.
 func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
 	var message bytes.Buffer
-	state := ws.StateServerSide
+	state, deflated := ws.StateServerSide, false
 	for range maxFragments {
-		header, err := ws.ReadHeader(c)
-		if errors.Is(err, ws.ErrHeaderLengthMSB) {
-			err = ws.ProtocolError(err.Error())
-		} else if err == nil {
-			err = ws.CheckHeader(header, state)
-		}
+		header, compressed, err := c.readHeader(state)
+		deflated = deflated || compressed
 		switch limit := s.messageLimit(); {
 		case err != nil:
 		case header.OpCode.IsControl():
 			err = c.control(s, header)
 		case header.Length > int64(limit-message.Len()):
-			err = violation{ws.StatusMessageTooBig, tidemark.Invalid("frame", "must be at most %d bytes", limit)}
+			err = tooBig(limit)
 		default:
 			before := message.Len()
 			_, err = io.CopyN(&message, c, header.Length)
 			ws.Cipher(message.Bytes()[before:], header.Mask, 0)
-			if text = text || header.OpCode == ws.OpText; header.Fin {
+			text = text || header.OpCode == ws.OpText
+			if header.Fin && deflated && err == nil {
+				inflated, err := inflate(message.Bytes(), limit)
+				return text, inflated, err
+			} else if header.Fin {
 				return text, message.Bytes(), err
 			}
 			state = state.Set(ws.StateFragmented)
@@ -212,6 +220,24 @@ func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
 	}
 	return false, nil, violation{ws.StatusPolicyViolation,
 		tidemark.Invalid("frame", "must come within %d fragments and control frames", maxFragments)}
+}
+
+func (c *socket) readHeader(state ws.State) (header ws.Header, compressed bool, err error) {
+	header, err = ws.ReadHeader(c)
+	if errors.Is(err, ws.ErrHeaderLengthMSB) {
+		err = ws.ProtocolError(err.Error())
+	}
+	if err == nil && c.encoding.isDeflated() {
+		header, compressed, err = wsflate.UnsetBit(header)
+	}
+	if err == nil {
+		err = ws.CheckHeader(header, state)
+	}
+	return header, compressed, err
+}
+
+func tooBig(limit int) error {
+	return violation{ws.StatusMessageTooBig, tidemark.Invalid("frame", "must be at most %d bytes", limit)}
 }
 
 func (c *socket) control(s *session, header ws.Header) error {

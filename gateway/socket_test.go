@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/coder/websocket"
+
 	"tidemark/rpc/rpctest"
 )
 
@@ -39,7 +41,8 @@ func (s *site) exchange(sent string) (pongs string, code int) {
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"+
 		"Sec-WebSocket-Extensions: permessage-deflate\r\n\r\n"+sent))
 	in := bufio.NewReader(conn)
-	if response := must(http.ReadResponse(in, nil)); response.Header.Get("Sec-WebSocket-Extensions") != "" {
+	response := must(http.ReadResponse(in, nil))
+	if agreed := response.Header.Get("Sec-WebSocket-Extensions") != ""; agreed != s.options.Compress {
 		s.t.Errorf("the handshake has %v", response.Header)
 	}
 	for {
@@ -123,4 +126,41 @@ func TestAsksAreBounded(t *testing.T) {
 		d.send(`"read": {"timeline": "a"}`)
 	}
 	eventually(t, "the session is closed", func() bool { return len(s.allSessions()) == 0 && s.feeds() == 0 })
+}
+
+func TestCompressionIsAskedForAndBounded(t *testing.T) {
+	w := newWorld(t, 1, rpctest.Options{})
+	s := w.gateway(func(o *Options) { o.Compress = true })
+	squeezed := func(text string) string { return string(deflate([]byte(text))) }
+	bomb := squeezed(`{"hello": {}}` + strings.Repeat(" ", maxHelloBytes))
+	for _, c := range []struct {
+		name, sent string
+		code       int
+	}{
+		{"a bomb", raw(compressed|text, bomb[:len(bomb)/2]) + raw(fin|continued, bomb[len(bomb)/2:]), 1009},
+		{"no deflate", raw(fin|compressed|text, "\xff\xff"), 1007},
+		{"invalid UTF-8 within", raw(fin|compressed|text, squeezed("\xff")), 1007},
+		{"a compressed ping", raw(fin|compressed|ping, ""), 1002},
+		{"a compressed continuation", raw(text, "{") + raw(fin|compressed|continued, "}"), 1002},
+		{"another reserved bit", raw(fin|compressed>>1|text, "{}"), 1002},
+	} {
+		if _, code := s.exchange(c.sent); code != c.code {
+			t.Errorf("%s: got the code %d, want %d", c.name, code, c.code)
+		}
+	}
+	conn, _, err := websocket.Dial(within(t), s.server.URL+connectPath,
+		&websocket.DialOptions{CompressionMode: websocket.CompressionContextTakeover})
+	asking, plain := &device{t: t, conn: must(conn, err)}, s.dial(JSONProtocol)
+	defer conn.CloseNow()
+	conn.SetReadLimit(-1)
+	const size = 100_000
+	for i, d := range []*device{asking, plain} {
+		d.ask(`"hello": {"user": "a", "device": "%d", "subscribe": [{"timeline": "a"}]}`, i)
+	}
+	asking.ask(`"append": {"timeline": "a", "message_id": "m", "payload": %q}`, strings.Repeat("A", size))
+	asking.receive(0, 1)
+	plain.receive(0, 1)
+	eventually(t, "one device got it whole, and one compressed", func() bool {
+		return valueOf(s.metrics.sent) > size && valueOf(s.metrics.sent) < size*1.1
+	})
 }

@@ -21,10 +21,10 @@ var classes = map[overload.Class][]string{
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
 		"Trim", "DeleteTimeline", "SetPolicy",
 	},
-	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can"},
+	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Signal", "GetPresence"},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
-		"ListAccess",
+		"ListAccess", "ListSessions",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup"},

@@ -11,7 +11,12 @@ import (
 
 // Explain implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Explain(ctx context.Context, req *tidemarkv1.ExplainRequest) (*tidemarkv1.ExplainResponse, error) {
-	return read(ctx, s, req, parseExplain, (*service.Service).Explain, toExplainResponse)
+	return read(ctx, s, req, parseExplain, (*service.Service).Explain,
+		func(e service.Explanation) *tidemarkv1.ExplainResponse {
+			reply := toExplainResponse(e)
+			reply.PushedTo = s.pushesOf(ctx, &e, e.Room)
+			return reply
+		})
 }
 
 func parseExplain(req *tidemarkv1.ExplainRequest) (*service.ExplainRequest, error) {

@@ -25,6 +25,7 @@ func (s *Server) watchHealth() {
 		changed := s.options.Node.LeaderChanged()
 		s.setHealth(s.options.Node.Ready())
 		s.leaveFormerLeader()
+		s.board.SetLeading(s.options.Node.IsLeader())
 		select {
 		case <-changed:
 		case <-tick.C:

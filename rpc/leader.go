@@ -45,6 +45,7 @@ type leaderConnection struct {
 	tidemarkv1.TimelineServiceClient
 	tidemarkv1.ClusterServiceClient
 	tidemarkv1.AccessServiceClient
+	tidemarkv1.SessionServiceClient
 
 	address leaderAddress
 	conn    *grpc.ClientConn
@@ -100,6 +101,7 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 			TimelineServiceClient: tidemarkv1.NewTimelineServiceClient(conn),
 			ClusterServiceClient:  tidemarkv1.NewClusterServiceClient(conn),
 			AccessServiceClient:   tidemarkv1.NewAccessServiceClient(conn),
+			SessionServiceClient:  tidemarkv1.NewSessionServiceClient(conn),
 			address:               address, conn: conn, users: 1,
 		}
 	}

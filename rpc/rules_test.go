@@ -100,6 +100,14 @@ var callRules = []callRule{
 	{"Can", `{"timeline": "conv/1"}`, ""},
 	{"Can", `{"principal": "bob"}`, "admin"},
 	{"Record", `{"message_id": "forged", "who": "bob"}`, "-"},
+
+	{"Signal", `{"timelines": ["open/1", "conv/1"], "sender": "ME#phone"}`, "append"},
+	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
+	{"Attach", `{"gateway": "g"}`, "append append-as"},
+	{"GetPresence", `{"users": ["bob"]}`, ""},
+	{"ListSessions", `{"user": "ME"}`, ""},
+	{"ListSessions", `{"user": "bob"}`, "audit"},
+	{"ListSessions", `{"timelines": ["conv/1"]}`, "audit"},
 }
 
 func (r callRule) allows(verbs tidemark.Verbs) bool {
@@ -217,7 +225,7 @@ func TestEveryCallHasItsRule(t *testing.T) {
 	check("anonymous", c.withToken(""), strangers)
 	check("guesser", c.withToken(tidemark.NewAPIKey()), strangers)
 	check("n9", c.asNode("n9"), func(rule callRule) string {
-		if strings.Contains(rule.request, `"reader"`) { // a node is no reader
+		if strings.Contains(rule.request, `"reader"`) || rule.method == "ListSessions" { // a node is no user
 			return "PERMISSION_DENIED"
 		}
 		return having(0)(rule)

@@ -24,19 +24,22 @@ import (
 	"tidemark/internal/retryafter"
 	"tidemark/internal/wire"
 	"tidemark/rpc/service"
+	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"
 )
 
 // Options are what a Server is made of.
 type Options struct {
-	// Options are those of the service behind the door. The server sets its Remote, RecordAt, Meter and
-	// Recovered. With Auth, listeners for clients should be those of package pki.
+	// Options are those of the service behind the door. The server sets its Remote, RecordAt, OnAck, Meter
+	// and Recovered. With Auth, listeners for clients should be those of package pki.
 	service.Options
 	// Transport bounds connections; a zero field takes its value from DefaultTransport.
 	Transport Transport
 	// Registerer takes the metrics; nil leaves them unregistered.
 	Registerer prometheus.Registerer
 
+	// SettleTime is that of the switchboard; 0 for the default.
+	SettleTime time.Duration
 	// Retries spreads the times at which refused callers are told to come again; nil tells all the same.
 	Retries *retryafter.Scheduler
 
@@ -64,12 +67,14 @@ type Server struct {
 	tidemarkv1.UnimplementedTimelineServiceServer
 	tidemarkv1.UnimplementedClusterServiceServer
 	tidemarkv1.UnimplementedAccessServiceServer
+	tidemarkv1.UnimplementedSessionServiceServer
 
 	options Options
 	service *service.Service
 	grpc    *grpc.Server
 	metrics *metrics
 	leader  *leaderConnections
+	board   *switchboard.Board
 
 	inProcess *inProcess
 
@@ -97,6 +102,7 @@ func New(o Options) (*Server, error) {
 		options:    o,
 		metrics:    newMetrics(),
 		leader:     newLeaderConnections(o.DialLeader),
+		board:      switchboard.New(o.SettleTime),
 		health:     health.NewServer(),
 		healthDone: make(chan struct{}),
 		draining:   make(chan struct{}),
@@ -104,6 +110,7 @@ func New(o Options) (*Server, error) {
 	s.inProcess = newInProcess(s)
 	inner := o.Options
 	inner.Remote, inner.RecordAt, inner.Meter, inner.Recovered = remote{s}, s.recordAt, s.metrics, s.recovered
+	inner.OnAck = s.acked
 	var err error
 	if s.service, err = service.New(inner); err != nil {
 		return nil, err
@@ -121,6 +128,7 @@ func New(o Options) (*Server, error) {
 	tidemarkv1.RegisterTimelineServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterClusterServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)
+	tidemarkv1.RegisterSessionServiceServer(guarded{s.grpc}, s)
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())

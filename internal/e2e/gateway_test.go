@@ -49,7 +49,8 @@ func TestSecureGateway(t *testing.T) {
 		}
 	}
 	c.cli("", "grant", "gateway", "audit")
-	c.cli("", "grant", "gateway", "tail", "--everywhere")
+	c.cli("", "grant", "gateway", "read,tail", "--everywhere")
+	c.cli("", "grant", "gateway", "append,append-as", "presence/")
 	wantFailure(t, c.tryCLI("", "gateway", "--device-listen", "0.0.0.0:1"), 2, "in the clear")
 	wantFailure(t, tidemark(t, "", "gateway", "--device-listen", "0.0.0.0:1"), 2, "any user")
 }

@@ -22,7 +22,8 @@ type Gateway struct {
 // StartGateway starts a gateway of the binary, and waits until it is ready. Its name is that of its log in dir.
 // The arguments must name the cluster. After an error it does not run.
 func StartGateway(ctx context.Context, binary, dir, name, listen, admin string, args ...string) (*Gateway, error) {
-	cmd := exec.Command(binary, append([]string{"gateway", "--device-listen", listen, "--admin-listen", admin,
+	cmd := exec.Command(binary, append([]string{"gateway", "--gateway-name", name,
+		"--device-listen", listen, "--admin-listen", admin,
 		"--drain-time", "1s"}, args...)...)
 	process, err := child.Start(name, filepath.Join(dir, name+".log"), cmd, nil)
 	if err != nil {

@@ -20,6 +20,20 @@ var (
 // Shares are how much of a pool one principal and one network may hold, in percent. 0 is the same as 100.
 type Shares struct{ Principal, Network int }
 
+// Of returns the caps that the shares are of a size.
+func (s Shares) Of(size int64) Caps {
+	of := func(percent int) int64 {
+		if percent <= 0 || percent >= 100 {
+			return 0
+		}
+		return max(1, size*int64(percent)/100)
+	}
+	return Caps{of(s.Principal), of(s.Network)}
+}
+
+// Caps are how much of a pool one principal and one network may hold. 0 is all of it.
+type Caps struct{ Principal, Network int64 }
+
 // agingTurn says which turn goes to the class that has waited longest. No class starves that way.
 const agingTurn = 16
 
@@ -39,10 +53,11 @@ type Pool struct {
 }
 
 // NewPool returns a pool of a size, which must be positive.
-func NewPool(size int64, shares Shares) *Pool {
+func NewPool(size int64, caps Caps) *Pool {
 	return &Pool{
 		size: size, lanes: map[laneKey]*lane{},
-		principals: newShare[string](size, shares.Principal), networks: newShare[netip.Prefix](size, shares.Network),
+		principals: share[string]{caps.Principal, map[string]int64{}},
+		networks:   share[netip.Prefix]{caps.Network, map[netip.Prefix]int64{}},
 	}
 }
 
@@ -216,18 +231,11 @@ type share[K comparable] struct {
 	held map[K]int64
 }
 
-func newShare[K comparable](size int64, percent int) share[K] {
-	if percent <= 0 || percent >= 100 {
-		return share[K]{}
-	}
-	return share[K]{most: size * int64(percent) / 100, held: map[K]int64{}}
-}
-
 func (s *share[K]) allows(holder K, n int64) bool { return fits(s.held[holder], n, s.most) }
 
 func (s *share[K]) add(holder K, n int64) {
 	var nobody K
-	if s.held == nil || holder == nobody {
+	if s.most == 0 || holder == nobody {
 		return
 	}
 	if s.held[holder] += n; s.held[holder] == 0 {

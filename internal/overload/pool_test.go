@@ -16,7 +16,7 @@ import (
 // orderOf has the clients wait for a full pool of 1, and returns the order in which they are served.
 func orderOf(t *testing.T, clients ...Client) (order []string) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPool(1, Shares{})
+		p := NewPool(1, Caps{})
 		_ = p.TryTake(Client{}, 1)
 		for _, c := range clients {
 			go func() {
@@ -60,7 +60,7 @@ func TestReservesAndShares(t *testing.T) {
 		return n, err
 	}
 	here, there := NetworkOf("[::ffff:10.0.0.1]:1"), NetworkOf("10.0.1.1:1")
-	p := NewPool(80, Shares{Principal: 25, Network: 40})
+	p := NewPool(80, Shares{Principal: 25, Network: 40}.Of(80))
 	for _, step := range []struct {
 		client Client
 		n      int
@@ -109,7 +109,7 @@ func (o *outcome) offer(t *testing.T, p *Pool, c Client, gap time.Duration) {
 
 func TestAFloodIsShedAndHarmsNobodyElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPool(1, Shares{})
+		p := NewPool(1, Caps{})
 		var flood, calm outcome
 		var both sync.WaitGroup
 		both.Go(func() { flood.offer(t, p, Client{Principal: "flood"}, 3*time.Millisecond) })
@@ -128,7 +128,7 @@ func TestAFloodIsShedAndHarmsNobodyElse(t *testing.T) {
 func TestShortWaitsAndBurstsAreServedInOrder(t *testing.T) {
 	for _, c := range []struct{ callers, rounds int }{{9, 100}, {100, 1}} {
 		synctest.Test(t, func(t *testing.T) {
-			p, inOrder := NewPool(1, Shares{}), time.Duration(c.callers)*10*time.Millisecond
+			p, inOrder := NewPool(1, Caps{}), time.Duration(c.callers)*10*time.Millisecond
 			var callers sync.WaitGroup
 			for range c.callers {
 				callers.Go(func() {
@@ -151,7 +151,7 @@ func TestShortWaitsAndBurstsAreServedInOrder(t *testing.T) {
 
 func TestALateLaneServesTheNewestFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPool(1, Shares{})
+		p := NewPool(1, Caps{})
 		_ = p.TryTake(Client{}, 1)
 		var served atomic.Int32
 		for i := range int32(150) {
@@ -171,7 +171,7 @@ func TestALateLaneServesTheNewestFirst(t *testing.T) {
 
 func TestNothingLeaksWhenCallersGiveUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPool(10, Shares{Principal: 50, Network: 70})
+		p := NewPool(10, Shares{Principal: 50, Network: 70}.Of(10))
 		var callers sync.WaitGroup
 		for range 200 {
 			callers.Go(func() {

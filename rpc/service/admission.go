@@ -60,8 +60,8 @@ var LimitNames = []string{
 
 func newAdmission(l Limits, meter Meter) *admission {
 	// A queue needs no shares: it serves principals in turn.
-	queue := func(name string, size int64) limited { return limited{overload.NewPool(size, overload.Shares{}), name} }
-	shared := func(name string, size int64) limited { return limited{overload.NewPool(size, l.Shares), name} }
+	queue := func(name string, size int64) limited { return limited{overload.NewPool(size, overload.Caps{}), name} }
+	shared := func(name string, size int64) limited { return limited{overload.NewPool(size, l.Shares.Of(size)), name} }
 	return &admission{
 		limits: l, meter: meter,
 		calls:       shared(limitCalls, int64(l.MaxCalls)),

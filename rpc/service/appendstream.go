@@ -50,8 +50,7 @@ type StreamedAppend struct {
 // which they came. The stream ends at the first append that has to be retried, so a client that
 // goes on with it elsewhere keeps its order.
 func (s *Service) AppendStream(ctx context.Context, client AppendClient) error {
-	_, err := onLeader(ctx, s, func(context.Context) (struct{}, error) { return struct{}{}, nil })
-	if err != nil {
+	if err := s.admitOnLeader(ctx, anybody); err != nil {
 		return err
 	}
 	a := &appendStream{

@@ -14,6 +14,9 @@ import (
 // Ack asks to move cursors of one reader. All items are done or none, unless Partial is set.
 type Ack = fsm.Ack
 
+// AckItem is the part of an Ack that is about one timeline.
+type AckItem = fsm.AckItem
+
 // Acked is the outcome of an Ack.
 type Acked struct {
 	// Cursors and Heads are parallel, in the order of the items, without those that failed.
@@ -75,10 +78,14 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 		if err != nil {
 			return Acked{}, err
 		}
-		return Acked{
+		acked := Acked{
 			Cursors: w.Result.Cursors, Heads: w.Result.Heads, Failed: append(failed, w.Result.Failed...),
 			Position: w.Position,
-		}, nil
+		}
+		if s.options.OnAck != nil {
+			s.options.OnAck(&a, &acked)
+		}
+		return acked, nil
 	})
 }
 

@@ -27,6 +27,8 @@ type Explanation struct {
 	Replicas []Replica
 	// Truncated says that there are more inboxes or cursors than are listed.
 	Truncated bool
+	// Room is how many bytes of MaxBytes are left.
+	Room int
 	Shown
 }
 
@@ -116,5 +118,6 @@ func (e *Explanation) shorten(maxBytes int) {
 			break
 		}
 	}
+	e.Room = room
 	e.Truncated = len(e.Inboxes) < e.InboxCount || uint64(len(e.Cursors)) < e.DeliveredCount
 }

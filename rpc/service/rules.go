@@ -209,3 +209,31 @@ func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
 	}
 	return nil
 }
+
+func (s *Signal) allowed(p *access.Permissions) error {
+	for _, id := range s.Timelines {
+		if err := needToWrite(p, tidemark.VerbAppend, "timelines", id); err != nil {
+			return err
+		}
+		if err := needSender(p, s.Sender, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *SessionsRequest) allowed(p *access.Permissions) error {
+	if r.User != "" && r.User == p.Principal() {
+		return nil
+	}
+	return onCluster(tidemark.VerbAudit)(p)
+}
+
+// attaches is the rule for a gateway, which says of any user whether it is online, and can have its sessions closed.
+func attaches(p *access.Permissions) error {
+	const verbs = tidemark.VerbAppend | tidemark.VerbAppendAs
+	if allowed, exceptions := p.Below(tidemark.PresencePrefix); !(allowed &^ exceptions).Has(verbs) {
+		return lacks(verbs, "on all timelines with the prefix "+tidemark.PresencePrefix)
+	}
+	return nil
+}

@@ -48,6 +48,8 @@ type Options struct {
 	// that cannot trust a file of its store must neither lead nor count for a majority with it.
 	// May be nil.
 	OnCorrupt func(error)
+	// OnAck is told of each acknowledgement that this node has had applied; may be nil. It must not wait.
+	OnAck func(*Ack, *Acked)
 	// Housekeeper is told what its next round has to look at; may be nil.
 	Housekeeper Housekeeper
 	// Limits bound what is in flight; a zero field takes its value from DefaultLimits.

@@ -40,6 +40,9 @@ type DeviceFrame struct {
 	//	*DeviceFrame_Revise
 	//	*DeviceFrame_Read
 	//	*DeviceFrame_Verify
+	//	*DeviceFrame_ListCursors
+	//	*DeviceFrame_Signal
+	//	*DeviceFrame_Watch
 	Request       isDeviceFrame_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -188,6 +191,33 @@ func (x *DeviceFrame) GetVerify() *VerifyRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetListCursors() *ListCursorsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_ListCursors); ok {
+			return x.ListCursors
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetSignal() *SignalRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_Signal); ok {
+			return x.Signal
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetWatch() *Watch {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_Watch); ok {
+			return x.Watch
+		}
+	}
+	return nil
+}
+
 type isDeviceFrame_Request interface {
 	isDeviceFrame_Request()
 }
@@ -241,6 +271,18 @@ type DeviceFrame_Verify struct {
 	Verify *VerifyRequest `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
+type DeviceFrame_ListCursors struct {
+	ListCursors *ListCursorsRequest `protobuf:"bytes,13,opt,name=list_cursors,json=listCursors,proto3,oneof"`
+}
+
+type DeviceFrame_Signal struct {
+	Signal *SignalRequest `protobuf:"bytes,14,opt,name=signal,proto3,oneof"`
+}
+
+type DeviceFrame_Watch struct {
+	Watch *Watch `protobuf:"bytes,15,opt,name=watch,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -263,6 +305,12 @@ func (*DeviceFrame_Read) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Verify) isDeviceFrame_Request() {}
 
+func (*DeviceFrame_ListCursors) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_Signal) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_Watch) isDeviceFrame_Request() {}
+
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// An API key or a JSON Web Token, unless the handshake had one in a header or a cookie.
@@ -272,7 +320,9 @@ type Hello struct {
 	// Tells the devices of a user apart: 1 to 64 bytes. A second connection of a device replaces the first.
 	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
 	// As in Subscribe.
-	Subscribe     []*Follow `protobuf:"bytes,4,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
+	Subscribe []*Follow `protobuf:"bytes,4,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
+	// A label of the metrics of delivery: up to 32 letters, digits and "._+/-".
+	AppVersion    string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -335,6 +385,68 @@ func (x *Hello) GetSubscribe() []*Follow {
 	return nil
 }
 
+func (x *Hello) GetAppVersion() string {
+	if x != nil {
+		return x.AppVersion
+	}
+	return ""
+}
+
+// Watch replaces what the session watches, and is answered by done. What the user may not read is left out.
+type Watch struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Up to 1,024 users. The presence of each comes at once, and after each change. It needs read on presence/USER.
+	Presence []string `protobuf:"bytes,1,rep,name=presence,proto3" json:"presence,omitempty"`
+	// Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them.
+	Receipts      []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Watch) Reset() {
+	*x = Watch{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Watch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Watch) ProtoMessage() {}
+
+func (x *Watch) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Watch.ProtoReflect.Descriptor instead.
+func (*Watch) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Watch) GetPresence() []string {
+	if x != nil {
+		return x.Presence
+	}
+	return nil
+}
+
+func (x *Watch) GetReceipts() []string {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
 type Ping struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -343,7 +455,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -355,7 +467,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -368,7 +480,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{3}
 }
 
 // Subscribe is answered by done. A subscription that is refused gets a frame "ended".
@@ -382,7 +494,7 @@ type Subscribe struct {
 
 func (x *Subscribe) Reset() {
 	*x = Subscribe{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -394,7 +506,7 @@ func (x *Subscribe) String() string {
 func (*Subscribe) ProtoMessage() {}
 
 func (x *Subscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -407,7 +519,7 @@ func (x *Subscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscribe.ProtoReflect.Descriptor instead.
 func (*Subscribe) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Subscribe) GetTimelines() []*Follow {
@@ -433,7 +545,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -445,7 +557,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -458,7 +570,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Follow) GetTimeline() string {
@@ -506,12 +618,17 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Revise
 	//	*GatewayFrame_Read
 	//	*GatewayFrame_Verify
+	//	*GatewayFrame_ListCursors
+	//	*GatewayFrame_Signalled
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
 	//	*GatewayFrame_Trimmed
 	//	*GatewayFrame_Ended
 	//	*GatewayFrame_Goodbye
+	//	*GatewayFrame_Signal
+	//	*GatewayFrame_Receipt
+	//	*GatewayFrame_Presence
 	Content       isGatewayFrame_Content `protobuf_oneof:"content"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -519,7 +636,7 @@ type GatewayFrame struct {
 
 func (x *GatewayFrame) Reset() {
 	*x = GatewayFrame{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -531,7 +648,7 @@ func (x *GatewayFrame) String() string {
 func (*GatewayFrame) ProtoMessage() {}
 
 func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -544,7 +661,7 @@ func (x *GatewayFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatewayFrame.ProtoReflect.Descriptor instead.
 func (*GatewayFrame) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *GatewayFrame) GetId() uint64 {
@@ -651,6 +768,24 @@ func (x *GatewayFrame) GetVerify() *VerifyResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetListCursors() *ListCursorsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ListCursors); ok {
+			return x.ListCursors
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetSignalled() *SignalResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Signalled); ok {
+			return x.Signalled
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -705,6 +840,33 @@ func (x *GatewayFrame) GetGoodbye() *Problem {
 	return nil
 }
 
+func (x *GatewayFrame) GetSignal() *SignalRequest {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Signal); ok {
+			return x.Signal
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetReceipt() *Receipt {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Receipt); ok {
+			return x.Receipt
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetPresence() *Presence {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Presence); ok {
+			return x.Presence
+		}
+	}
+	return nil
+}
+
 type isGatewayFrame_Content interface {
 	isGatewayFrame_Content()
 }
@@ -750,6 +912,14 @@ type GatewayFrame_Verify struct {
 	Verify *VerifyResponse `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
+type GatewayFrame_ListCursors struct {
+	ListCursors *ListCursorsResponse `protobuf:"bytes,13,opt,name=list_cursors,json=listCursors,proto3,oneof"`
+}
+
+type GatewayFrame_Signalled struct {
+	Signalled *SignalResponse `protobuf:"bytes,14,opt,name=signalled,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -780,6 +950,20 @@ type GatewayFrame_Goodbye struct {
 	Goodbye *Problem `protobuf:"bytes,21,opt,name=goodbye,proto3,oneof"`
 }
 
+type GatewayFrame_Signal struct {
+	// These two may be lost, and are left out while the device has much to read. A signal is for one timeline that the
+	// session follows live. A receipt is of a watched timeline, or has a read mark or floor of the user's own.
+	Signal *SignalRequest `protobuf:"bytes,22,opt,name=signal,proto3,oneof"`
+}
+
+type GatewayFrame_Receipt struct {
+	Receipt *Receipt `protobuf:"bytes,23,opt,name=receipt,proto3,oneof"`
+}
+
+type GatewayFrame_Presence struct {
+	Presence *Presence `protobuf:"bytes,24,opt,name=presence,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -800,6 +984,10 @@ func (*GatewayFrame_Read) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Verify) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_ListCursors) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Signalled) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -811,6 +999,12 @@ func (*GatewayFrame_Trimmed) isGatewayFrame_Content() {}
 func (*GatewayFrame_Ended) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Goodbye) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Signal) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Receipt) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_Presence) isGatewayFrame_Content() {}
 
 type Welcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -825,7 +1019,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -837,7 +1031,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -850,7 +1044,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Welcome) GetUser() string {
@@ -878,13 +1072,15 @@ type Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The gateway reaches a cluster that has a leader. Until it does, requests fail and no news comes.
 	ClusterAvailable bool `protobuf:"varint,1,opt,name=cluster_available,json=clusterAvailable,proto3" json:"cluster_available,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The gateway's wall clock, in milliseconds since 1970. A device can measure the offset of its own by it.
+	ClockMillis   int64 `protobuf:"varint,2,opt,name=clock_millis,json=clockMillis,proto3" json:"clock_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -896,7 +1092,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -909,7 +1105,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Pong) GetClusterAvailable() bool {
@@ -917,6 +1113,13 @@ func (x *Pong) GetClusterAvailable() bool {
 		return x.ClusterAvailable
 	}
 	return false
+}
+
+func (x *Pong) GetClockMillis() int64 {
+	if x != nil {
+		return x.ClockMillis
+	}
+	return 0
 }
 
 type Done struct {
@@ -927,7 +1130,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -939,7 +1142,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -952,7 +1155,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
 }
 
 // PushRequest is the body of POST /v1/push. It is one append, with the rights of the caller.
@@ -971,14 +1174,17 @@ type PushRequest struct {
 	Users   []string `protobuf:"bytes,7,rep,name=users,proto3" json:"users,omitempty"`
 	Devices []string `protobuf:"bytes,8,rep,name=devices,proto3" json:"devices,omitempty"`
 	// To the timeline "broadcast", which every session follows if it may. It excludes the three fields above.
-	Broadcast     bool `protobuf:"varint,9,opt,name=broadcast,proto3" json:"broadcast,omitempty"`
+	Broadcast bool `protobuf:"varint,9,opt,name=broadcast,proto3" json:"broadcast,omitempty"`
+	// Makes it a signal in place of an append: never stored, and only for devices that follow the timeline or the inbox
+	// now. It has no message id and no attributes, and reaches no recipient set.
+	Ephemeral     bool `protobuf:"varint,10,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PushRequest) Reset() {
 	*x = PushRequest{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -990,7 +1196,7 @@ func (x *PushRequest) String() string {
 func (*PushRequest) ProtoMessage() {}
 
 func (x *PushRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1003,7 +1209,7 @@ func (x *PushRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushRequest.ProtoReflect.Descriptor instead.
 func (*PushRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PushRequest) GetMessageId() string {
@@ -1069,11 +1275,18 @@ func (x *PushRequest) GetBroadcast() bool {
 	return false
 }
 
+func (x *PushRequest) GetEphemeral() bool {
+	if x != nil {
+		return x.Ephemeral
+	}
+	return false
+}
+
 var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xa0\x04\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc8\x05\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1087,13 +1300,21 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06revise\x18\n" +
 	" \x01(\v2\x1a.tidemark.v1.ReviseRequestH\x00R\x06revise\x12.\n" +
 	"\x04read\x18\v \x01(\v2\x18.tidemark.v1.ReadRequestH\x00R\x04read\x124\n" +
-	"\x06verify\x18\f \x01(\v2\x1a.tidemark.v1.VerifyRequestH\x00R\x06verifyB\t\n" +
-	"\arequest\"|\n" +
+	"\x06verify\x18\f \x01(\v2\x1a.tidemark.v1.VerifyRequestH\x00R\x06verify\x12D\n" +
+	"\flist_cursors\x18\r \x01(\v2\x1f.tidemark.v1.ListCursorsRequestH\x00R\vlistCursors\x124\n" +
+	"\x06signal\x18\x0e \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x12*\n" +
+	"\x05watch\x18\x0f \x01(\v2\x12.tidemark.v1.WatchH\x00R\x05watchB\t\n" +
+	"\arequest\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x121\n" +
-	"\tsubscribe\x18\x04 \x03(\v2\x13.tidemark.v1.FollowR\tsubscribe\"\x06\n" +
+	"\tsubscribe\x18\x04 \x03(\v2\x13.tidemark.v1.FollowR\tsubscribe\x12\x1f\n" +
+	"\vapp_version\x18\x05 \x01(\tR\n" +
+	"appVersion\"?\n" +
+	"\x05Watch\x12\x1a\n" +
+	"\bpresence\x18\x01 \x03(\tR\bpresence\x12\x1a\n" +
+	"\breceipts\x18\x02 \x03(\tR\breceipts\"\x06\n" +
 	"\x04Ping\">\n" +
 	"\tSubscribe\x121\n" +
 	"\ttimelines\x18\x01 \x03(\v2\x13.tidemark.v1.FollowR\ttimelines\"v\n" +
@@ -1102,7 +1323,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xcf\x06\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf0\b\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -1115,22 +1336,28 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06revise\x18\n" +
 	" \x01(\v2\x1b.tidemark.v1.ReviseResponseH\x00R\x06revise\x12/\n" +
 	"\x04read\x18\v \x01(\v2\x19.tidemark.v1.ReadResponseH\x00R\x04read\x125\n" +
-	"\x06verify\x18\f \x01(\v2\x1b.tidemark.v1.VerifyResponseH\x00R\x06verify\x127\n" +
+	"\x06verify\x18\f \x01(\v2\x1b.tidemark.v1.VerifyResponseH\x00R\x06verify\x12E\n" +
+	"\flist_cursors\x18\r \x01(\v2 .tidemark.v1.ListCursorsResponseH\x00R\vlistCursors\x12;\n" +
+	"\tsignalled\x18\x0e \x01(\v2\x1b.tidemark.v1.SignalResponseH\x00R\tsignalled\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
 	"\atrimmed\x18\x13 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\atrimmed\x12,\n" +
 	"\x05ended\x18\x14 \x01(\v2\x14.tidemark.v1.ProblemH\x00R\x05ended\x120\n" +
-	"\agoodbye\x18\x15 \x01(\v2\x14.tidemark.v1.ProblemH\x00R\agoodbyeB\t\n" +
+	"\agoodbye\x18\x15 \x01(\v2\x14.tidemark.v1.ProblemH\x00R\agoodbye\x124\n" +
+	"\x06signal\x18\x16 \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x120\n" +
+	"\areceipt\x18\x17 \x01(\v2\x14.tidemark.v1.ReceiptH\x00R\areceipt\x123\n" +
+	"\bpresence\x18\x18 \x01(\v2\x15.tidemark.v1.PresenceH\x00R\bpresenceB\t\n" +
 	"\acontent\"\x8f\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
 	"\x11expires_in_millis\x18\x03 \x01(\x04H\x00R\x0fexpiresInMillis\x88\x01\x01B\x14\n" +
-	"\x12_expires_in_millis\"3\n" +
+	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
-	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\"\x06\n" +
-	"\x04Done\"\xe5\x02\n" +
+	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
+	"\fclock_millis\x18\x02 \x01(\x03R\vclockMillis\"\x06\n" +
+	"\x04Done\"\x83\x03\n" +
 	"\vPushRequest\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x16\n" +
@@ -1143,7 +1370,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\btimeline\x18\x06 \x01(\tR\btimeline\x12\x14\n" +
 	"\x05users\x18\a \x03(\tR\x05users\x12\x18\n" +
 	"\adevices\x18\b \x03(\tR\adevices\x12\x1c\n" +
-	"\tbroadcast\x18\t \x01(\bR\tbroadcast\x1a=\n" +
+	"\tbroadcast\x18\t \x01(\bR\tbroadcast\x12\x1c\n" +
+	"\tephemeral\x18\n" +
+	" \x01(\bR\tephemeral\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
@@ -1160,69 +1389,84 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
-	(*DeviceFrame)(nil),    // 0: tidemark.v1.DeviceFrame
-	(*Hello)(nil),          // 1: tidemark.v1.Hello
-	(*Ping)(nil),           // 2: tidemark.v1.Ping
-	(*Subscribe)(nil),      // 3: tidemark.v1.Subscribe
-	(*Follow)(nil),         // 4: tidemark.v1.Follow
-	(*GatewayFrame)(nil),   // 5: tidemark.v1.GatewayFrame
-	(*Welcome)(nil),        // 6: tidemark.v1.Welcome
-	(*Pong)(nil),           // 7: tidemark.v1.Pong
-	(*Done)(nil),           // 8: tidemark.v1.Done
-	(*PushRequest)(nil),    // 9: tidemark.v1.PushRequest
-	nil,                    // 10: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),  // 11: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),     // 12: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),    // 13: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),  // 14: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),    // 15: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),  // 16: tidemark.v1.VerifyRequest
-	(*Problem)(nil),        // 17: tidemark.v1.Problem
-	(*AppendResponse)(nil), // 18: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),    // 19: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),   // 20: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil), // 21: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),   // 22: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil), // 23: tidemark.v1.VerifyResponse
-	(*TailMessages)(nil),   // 24: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),   // 25: tidemark.v1.TimelineMark
+	(*DeviceFrame)(nil),         // 0: tidemark.v1.DeviceFrame
+	(*Hello)(nil),               // 1: tidemark.v1.Hello
+	(*Watch)(nil),               // 2: tidemark.v1.Watch
+	(*Ping)(nil),                // 3: tidemark.v1.Ping
+	(*Subscribe)(nil),           // 4: tidemark.v1.Subscribe
+	(*Follow)(nil),              // 5: tidemark.v1.Follow
+	(*GatewayFrame)(nil),        // 6: tidemark.v1.GatewayFrame
+	(*Welcome)(nil),             // 7: tidemark.v1.Welcome
+	(*Pong)(nil),                // 8: tidemark.v1.Pong
+	(*Done)(nil),                // 9: tidemark.v1.Done
+	(*PushRequest)(nil),         // 10: tidemark.v1.PushRequest
+	nil,                         // 11: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),       // 12: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),          // 13: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),         // 14: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),       // 15: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),         // 16: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),       // 17: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),  // 18: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),       // 19: tidemark.v1.SignalRequest
+	(*Problem)(nil),             // 20: tidemark.v1.Problem
+	(*AppendResponse)(nil),      // 21: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),         // 22: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),        // 23: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),      // 24: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),        // 25: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),      // 26: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil), // 27: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),      // 28: tidemark.v1.SignalResponse
+	(*TailMessages)(nil),        // 29: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),        // 30: tidemark.v1.TimelineMark
+	(*Receipt)(nil),             // 31: tidemark.v1.Receipt
+	(*Presence)(nil),            // 32: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
-	2,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
-	3,  // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
-	11, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
-	12, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
-	13, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
-	14, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
-	15, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
-	16, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
-	4,  // 9: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	4,  // 10: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	6,  // 11: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	7,  // 12: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	8,  // 13: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	17, // 14: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	18, // 15: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	19, // 16: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	20, // 17: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	21, // 18: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	22, // 19: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	23, // 20: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	24, // 21: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	25, // 22: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	25, // 23: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	25, // 24: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	17, // 25: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	17, // 26: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	10, // 27: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	3,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
+	4,  // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
+	12, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
+	13, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
+	14, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
+	15, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
+	16, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
+	17, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
+	18, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
+	19, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
+	2,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
+	5,  // 12: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	5,  // 13: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	7,  // 14: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	8,  // 15: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	9,  // 16: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	20, // 17: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	21, // 18: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	22, // 19: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	23, // 20: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	24, // 21: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	25, // 22: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	26, // 23: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	27, // 24: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	28, // 25: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	29, // 26: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	30, // 27: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	30, // 28: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	30, // 29: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	20, // 30: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	20, // 31: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	19, // 32: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	31, // 33: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	32, // 34: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	11, // 35: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1231,6 +1475,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_http_proto_init()
+	file_rpc_tidemarkv1_sessions_proto_init()
 	file_rpc_tidemarkv1_timeline_proto_init()
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[0].OneofWrappers = []any{
 		(*DeviceFrame_Hello)(nil),
@@ -1244,8 +1489,11 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_Revise)(nil),
 		(*DeviceFrame_Read)(nil),
 		(*DeviceFrame_Verify)(nil),
+		(*DeviceFrame_ListCursors)(nil),
+		(*DeviceFrame_Signal)(nil),
+		(*DeviceFrame_Watch)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[5].OneofWrappers = []any{
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
 		(*GatewayFrame_Pong)(nil),
 		(*GatewayFrame_Done)(nil),
@@ -1256,21 +1504,26 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Revise)(nil),
 		(*GatewayFrame_Read)(nil),
 		(*GatewayFrame_Verify)(nil),
+		(*GatewayFrame_ListCursors)(nil),
+		(*GatewayFrame_Signalled)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),
 		(*GatewayFrame_Trimmed)(nil),
 		(*GatewayFrame_Ended)(nil),
 		(*GatewayFrame_Goodbye)(nil),
+		(*GatewayFrame_Signal)(nil),
+		(*GatewayFrame_Receipt)(nil),
+		(*GatewayFrame_Presence)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[7].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_gateway_proto_rawDesc), len(file_rpc_tidemarkv1_gateway_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

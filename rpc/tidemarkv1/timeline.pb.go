@@ -5458,7 +5458,10 @@ type ExplainResponse struct {
 	AppliedIndex uint64 `protobuf:"varint,11,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	// inboxes or cursors has fewer than inbox_count or delivered_count says, because max_items or
 	// max_bytes did not allow more.
-	Truncated     bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	Truncated bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	// Sessions that are still open, and to which a gateway has pushed the message or its entry in one of the listed
+	// inboxes. It is empty if the caller lacks the verb audit, and has only those that gateways name in time.
+	PushedTo      []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5575,6 +5578,13 @@ func (x *ExplainResponse) GetTruncated() bool {
 		return x.Truncated
 	}
 	return false
+}
+
+func (x *ExplainResponse) GetPushedTo() []*Session {
+	if x != nil {
+		return x.PushedTo
+	}
+	return nil
 }
 
 // InboxEntry is the entry of an inbox that refers to a message.
@@ -7155,7 +7165,7 @@ var File_rpc_tidemarkv1_timeline_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
-	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc8\x04\n" +
+	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/sessions.proto\"\xc8\x04\n" +
 	"\aMessage\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -7599,7 +7609,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x1b\n" +
 	"\tmax_items\x18\x04 \x01(\rR\bmaxItems\x12\x1b\n" +
-	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\"\xdd\x03\n" +
+	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\"\x90\x04\n" +
 	"\x0fExplainResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1f\n" +
@@ -7615,7 +7625,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\bposition\x18\n" +
 	" \x01(\fR\bposition\x12#\n" +
 	"\rapplied_index\x18\v \x01(\x04R\fappliedIndex\x12\x1c\n" +
-	"\ttruncated\x18\f \x01(\bR\ttruncated\"M\n" +
+	"\ttruncated\x18\f \x01(\bR\ttruncated\x121\n" +
+	"\tpushed_to\x18\r \x03(\v2\x14.tidemark.v1.SessionR\bpushedTo\"M\n" +
 	"\n" +
 	"InboxEntry\x12\x14\n" +
 	"\x05inbox\x18\x01 \x01(\tR\x05inbox\x12\x15\n" +
@@ -7886,7 +7897,8 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	nil,                              // 93: tidemark.v1.UpdateTimelineRequest.SetEntry
 	nil,                              // 94: tidemark.v1.RevisedContent.AttributesEntry
 	(*timestamppb.Timestamp)(nil),    // 95: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 96: google.protobuf.Duration
+	(*Session)(nil),                  // 96: tidemark.v1.Session
+	(*durationpb.Duration)(nil),      // 97: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	86,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
@@ -7976,77 +7988,78 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	66,  // 84: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
 	52,  // 85: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
 	67,  // 86: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	69,  // 87: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	94,  // 88: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	95,  // 89: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	61,  // 90: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	96,  // 91: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	96,  // 92: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	96,  // 93: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	73,  // 94: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	4,   // 95: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	4,   // 96: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	61,  // 97: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 98: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	73,  // 99: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	61,  // 100: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 101: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	61,  // 102: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 103: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	61,  // 104: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	8,   // 105: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	11,  // 106: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	16,  // 107: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	24,  // 108: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	27,  // 109: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	29,  // 110: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	34,  // 111: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	37,  // 112: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	64,  // 113: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	68,  // 114: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	46,  // 115: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	49,  // 116: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	53,  // 117: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	55,  // 118: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	57,  // 119: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	59,  // 120: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	62,  // 121: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	71,  // 122: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	80,  // 123: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	74,  // 124: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	78,  // 125: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	76,  // 126: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	82,  // 127: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	84,  // 128: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	10,  // 129: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	12,  // 130: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	20,  // 131: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	26,  // 132: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	28,  // 133: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	31,  // 134: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	36,  // 135: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	39,  // 136: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	65,  // 137: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	70,  // 138: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	47,  // 139: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	51,  // 140: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	54,  // 141: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	56,  // 142: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	58,  // 143: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	60,  // 144: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	63,  // 145: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	72,  // 146: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	81,  // 147: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	75,  // 148: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	79,  // 149: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	77,  // 150: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	83,  // 151: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	85,  // 152: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	129, // [129:153] is the sub-list for method output_type
-	105, // [105:129] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	96,  // 87: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	69,  // 88: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	94,  // 89: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	95,  // 90: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	61,  // 91: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	97,  // 92: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	97,  // 93: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	97,  // 94: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	73,  // 95: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	4,   // 96: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	4,   // 97: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	61,  // 98: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 99: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	73,  // 100: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	61,  // 101: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 102: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	61,  // 103: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 104: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	61,  // 105: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	8,   // 106: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	11,  // 107: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	16,  // 108: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	24,  // 109: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	27,  // 110: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	29,  // 111: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	34,  // 112: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	37,  // 113: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	64,  // 114: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	68,  // 115: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	46,  // 116: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	49,  // 117: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	53,  // 118: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	55,  // 119: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	57,  // 120: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	59,  // 121: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	62,  // 122: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	71,  // 123: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	80,  // 124: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	74,  // 125: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	78,  // 126: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	76,  // 127: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	82,  // 128: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	84,  // 129: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	10,  // 130: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	12,  // 131: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	20,  // 132: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	26,  // 133: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	28,  // 134: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	31,  // 135: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	36,  // 136: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	39,  // 137: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	65,  // 138: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	70,  // 139: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	47,  // 140: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	51,  // 141: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	54,  // 142: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	56,  // 143: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	58,  // 144: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	60,  // 145: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	63,  // 146: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	72,  // 147: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	81,  // 148: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	75,  // 149: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	79,  // 150: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	77,  // 151: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	83,  // 152: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	85,  // 153: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	130, // [130:154] is the sub-list for method output_type
+	106, // [106:130] is the sub-list for method input_type
+	106, // [106:106] is the sub-list for extension type_name
+	106, // [106:106] is the sub-list for extension extendee
+	0,   // [0:106] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -8054,6 +8067,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	if File_rpc_tidemarkv1_timeline_proto != nil {
 		return
 	}
+	file_rpc_tidemarkv1_sessions_proto_init()
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[4].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[9].OneofWrappers = []any{
 		(*AppendBatchResult_Response)(nil),

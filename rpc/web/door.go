@@ -38,8 +38,8 @@ type Options struct {
 	// Retries says when refused clients should come again; may be nil.
 	Retries *retryafter.Scheduler
 
-	// Events serves the event streams in place of a Tail of API; may be nil. It also gets the parameters "user" and
-	// "device". Others serves more routes, each by its method and path, as in "POST /v1/push". Both run after the
+	// Events serves the event streams in place of a Tail of API; may be nil. It also gets the parameters of a
+	// session. Others serves more routes, each by its method and path, as in "POST /v1/push". Both run after the
 	// door's checks. They answer, or return an error for a problem without having written anything.
 	Events func(http.ResponseWriter, *http.Request, Subscriptions) error
 	Others map[string]func(w http.ResponseWriter, r *http.Request, body []byte) error

@@ -23,13 +23,16 @@ var ReadParameters = map[string]string{
 }
 
 // parseQuery refuses parameters that the route does not have: a mistyped one must not be ignored in silence.
+// sessionParameters are those of event streams that only Options.Events takes.
+var sessionParameters = []string{"user", "device", "app_version", "presence", "receipts"}
+
 func (d *Door) parseQuery(route *Route, raw string) (url.Values, error) {
 	query, err := url.ParseQuery(raw)
 	if err != nil {
 		return nil, tidemark.Invalid("query", "must be NAME=VALUE&…, with %%, ; and & escaped")
 	}
 	for name, values := range query {
-		ofSession := d.options.Events != nil && route.Response == nil && (name == "user" || name == "device")
+		ofSession := d.options.Events != nil && route.Response == nil && slices.Contains(sessionParameters, name)
 		if !ofSession && !slices.Contains(route.Query, name) && (!route.Reads || ReadParameters[name] == "") {
 			return nil, tidemark.Invalid("query", "has %+.40q, which is no parameter of this route", name)
 		}

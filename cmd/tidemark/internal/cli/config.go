@@ -65,15 +65,15 @@ func (a *app) configure(cmd *cobra.Command) error {
 // the command line only, never from the settings for "tidemark serve".
 var commandLineOnly = map[string]bool{"rebuild": true, "recover": true}
 
-// settings returns the flags that the environment and the file may set: those of serve and the
-// global ones. All other flags say what one call does, such as which messages it reads or that a
+// settings returns the flags that the environment and the file may set: those of serve, of gateway, and
+// the global ones. All other flags say what one call does, such as which messages it reads or that a
 // deletion is meant. They work on the command line only.
 func settings(root *cobra.Command) map[string]bool {
 	names := map[string]bool{}
 	add := func(flag *pflag.Flag) { names[flag.Name] = true }
 	root.PersistentFlags().VisitAll(add)
 	for _, cmd := range root.Commands() {
-		if cmd.Name() == "serve" {
+		if cmd.Name() == "serve" || cmd.Name() == "gateway" {
 			cmd.Flags().VisitAll(add)
 		}
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -203,6 +204,7 @@ func TestSettingsAreInTheDocs(t *testing.T) {
 	_, section, _ = strings.Cut(section, "\n- of all commands:")
 	section, _, _ = strings.Cut(section, "Other commands")
 	var documented []string
+	gateway, _, _ := serve.Root().Find([]string{"gateway"})
 	for _, name := range regexp.MustCompile("`--([a-z-]+)`").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, name[1])
 	}
@@ -213,7 +215,7 @@ func TestSettingsAreInTheDocs(t *testing.T) {
 	}
 	var taken []string
 	for name := range settings(root) {
-		if flag := serve.Flag(name); !flag.Hidden {
+		if flag := cmp.Or(serve.Flag(name), gateway.Flag(name)); !flag.Hidden {
 			taken = append(taken, name)
 		}
 	}

@@ -16,8 +16,8 @@ func (a *app) explainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explain TIMELINE --seq N | --message-id ID",
 		Short: "Trace a message",
-		Long: `Show where a message is in the Raft log, which inboxes have it, which cursors are past it, and which
-nodes have applied it.`,
+		Long: `Show where a message is in the Raft log, which inboxes have it, to which connected devices it was pushed,
+which cursors are past it, and which nodes have applied it.`,
 		Example: "  tidemark explain conv/42 --message-id 0198c3f0-0000-7000-8000-000000000000",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -48,6 +48,7 @@ type explanationDocument struct {
 	LogIndex       uint64               `json:"log_index,omitempty,string"`
 	InboxCount     uint64               `json:"inbox_count,string"`
 	Inboxes        []inboxEntryDocument `json:"inboxes,omitempty"`
+	PushedTo       []pushDocument       `json:"pushed_to,omitempty"`
 	CursorCount    uint64               `json:"cursor_count,string"`
 	DeliveredCount uint64               `json:"delivered_count,string"`
 	ReadCount      uint64               `json:"read_count,string"`
@@ -62,6 +63,13 @@ type inboxEntryDocument struct {
 	Inbox string `json:"inbox"`
 	SeqID uint64 `json:"seq_id,string"`
 	Gone  bool   `json:"gone,omitempty"`
+}
+
+type pushDocument struct {
+	Reader      string `json:"reader"`
+	Gateway     string `json:"gateway"`
+	AppVersion  string `json:"app_version"`
+	UnsentBytes uint64 `json:"unsent_bytes,string"`
 }
 
 type replicaDocument struct {
@@ -85,6 +93,10 @@ func (a *app) printExplanation(e *client.Explanation) error {
 	for _, entry := range e.Inboxes {
 		document.Inboxes = append(document.Inboxes,
 			inboxEntryDocument{string(entry.Inbox), uint64(entry.SeqID), entry.Gone})
+	}
+	for _, s := range e.PushedTo {
+		document.PushedTo = append(document.PushedTo,
+			pushDocument{s.GetUser() + "#" + s.GetDevice(), s.GetGateway(), s.GetAppVersion(), s.GetUnsentBytes()})
 	}
 	for _, cursor := range e.Cursors {
 		document.Cursors = append(document.Cursors, cursorDocumentOf(cursor))
@@ -126,6 +138,9 @@ func explanationRows(t *table, e *client.Explanation) {
 	}
 	if more := e.InboxCount - uint64(len(e.Inboxes)); more > 0 {
 		t.row("  INBOX", "…", "and", more, "more")
+	}
+	for _, s := range e.PushedTo {
+		t.row("PUSHED", s.GetUser()+"#"+s.GetDevice(), "by", s.GetGateway(), "app", s.GetAppVersion())
 	}
 	t.row("CURSORS", e.CursorCount, "delivered", e.DeliveredCount, "read", e.ReadCount)
 	for _, cursor := range e.Cursors {

@@ -22,7 +22,7 @@ func (a *app) gatewayCommand() *cobra.Command {
 cluster at --endpoints commits. A gateway keeps nothing: run as many as you like, and send a device to any.
 
 Devices sign in with their own tokens, and the cluster decides what they may do. The gateway's own
-credentials need the verb audit, and tail on all timelines that devices follow.
+credentials need the grants that docs/gateway.md lists.
 
 SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the gateway.`,
 		Example: `  tidemark gateway --endpoints 10.0.0.1:7400 --ca certs/ca.crt --token-file gateway.key \
@@ -42,6 +42,7 @@ SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the
 		},
 	}
 	flags := cmd.Flags()
+	flags.StringVar(&cfg.Name, "gateway-name", "", "`name` in lists of sessions; by default its host and port")
 	flags.StringVar(&cfg.Listen, "device-listen", cfg.Listen, "`HOST:PORT` that serves devices and pushes")
 	flags.StringVar(&cfg.AdminListen, "admin-listen", cfg.AdminListen, adminListenUsage)
 	flags.StringVar(&cfg.Cert, "device-cert", "", "`file` with the certificate for devices; read again when it changes")
@@ -54,6 +55,7 @@ SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the
 	flags.IntVar(&cfg.MaxPerAddress, "max-per-network", 0, "most connections from one /24 or /48; 0 for no limit")
 	flags.IntVar(&cfg.MaxDevices, "max-devices", cfg.MaxDevices, "most sessions of one user; the oldest is closed")
 	flags.IntVar(&cfg.SessionRate, "session-rate", cfg.SessionRate, "most sessions that begin in a second")
+	flags.BoolVar(&cfg.Compress, "compress", false, "accept permessage-deflate from devices that offer it")
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
 	cmd.AddCommand(a.drainCommand())

@@ -49,7 +49,7 @@ func (s *server) checkFiles() {
 // limitConnections accepts up to a number of connections at once, and closes any beyond that.
 func limitConnections(l net.Listener, most int64, shares overload.Shares, logger *slog.Logger) net.Listener {
 	var lines repeats.Lines[error]
-	return overload.Listener(l, overload.NewPool(most, shares), func(why error) {
+	return overload.Listener(l, overload.NewPool(most, shares.Of(most)), func(why error) {
 		if omitted, due := lines.Due(why); due {
 			logger.Warn("too many open connections; new ones are refused",
 				"listen", l.Addr().String(), "limit", most, "reached", why, "omitted", omitted)

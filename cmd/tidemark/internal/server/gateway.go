@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"os"
 	"sync"
 	"time"
 
@@ -66,6 +67,11 @@ func (c *GatewayConfig) check() error {
 	case !local && !c.Insecure && c.Cert == "":
 		return exit.Usagef("--device-listen %s is not on loopback, and tokens would cross the network in the clear; "+
 			"give --device-cert, or confirm with --insecure if a proxy encrypts", c.Listen)
+	}
+	if c.Name == "" {
+		host, _ := os.Hostname()
+		_, port, _ := net.SplitHostPort(c.Listen)
+		c.Name = net.JoinHostPort(host, port)
 	}
 	c.LocalOnly = local && c.Credentials.TLS == nil
 	if files := openFiles(); files < uint64(max(0, c.MaxConnections))+reservedFiles {

@@ -1,0 +1,146 @@
+package service
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/access"
+)
+
+// This file admits the calls about the sessions of gateways. Each returns nil if the call is valid and allowed, and
+// this node leads. The door then asks its switchboard.
+
+// Signal is sent to those who follow one of its timelines now, and never stored.
+type Signal struct {
+	Timelines    []tidemark.TimelineID
+	Sender, Type string
+	PayloadBytes int
+}
+
+// AdmitSignal admits a signal.
+func (s *Service) AdmitSignal(ctx context.Context, signal *Signal) error {
+	if n := len(signal.Timelines); n == 0 || n > tidemark.MaxSignalTimelines {
+		return tidemark.Invalid("timelines", "has %d timelines; limit is 1 to %d timelines",
+			n, tidemark.MaxSignalTimelines)
+	}
+	if err := validateTimelines("timelines", signal.Timelines); err != nil {
+		return err
+	}
+	if err := AtMost("payload", signal.PayloadBytes, tidemark.MaxSignalBytes, "bytes"); err != nil {
+		return err
+	}
+	like := tidemark.Draft{Timeline: signal.Timelines[0], ID: "signal", Sender: signal.Sender, Type: signal.Type}
+	if err := like.Validate(""); err != nil {
+		return err
+	}
+	return s.admitOnLeader(ctx, signal.allowed)
+}
+
+// AdmitPresence returns those of the users whose presence the caller may know.
+func (s *Service) AdmitPresence(ctx context.Context, users []string) ([]string, error) {
+	if err := AtMost("users", len(users), tidemark.MaxPresenceUsers, "users"); err != nil {
+		return nil, err
+	}
+	for _, user := range users {
+		if err := tidemark.Principal(user).Validate("users"); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.admitOnLeader(ctx, anybody); err != nil {
+		return nil, err
+	}
+	// A gateway goes by the answer until access changes again, so a new leader must have applied all changes.
+	p, _, err := s.awaitAllowed(ctx, &Consistency{}, anybody)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(users), func(user string) bool {
+		return !p.On(tidemark.TimelineID(tidemark.PresencePrefix + user)).Has(tidemark.VerbRead)
+	}), nil
+}
+
+// SessionsRequest asks for the sessions of a user, or those that follow some timelines, or any.
+type SessionsRequest struct {
+	User      tidemark.Principal
+	Timelines []tidemark.TimelineID
+	// Limit is at most tidemark.MaxListedSessions. AdmitSessions sets 0 to the default.
+	Limit int
+}
+
+const defaultListedSessions = 100
+
+// AdmitSessions admits a list of sessions.
+func (s *Service) AdmitSessions(ctx context.Context, r *SessionsRequest) error {
+	if r.User != "" {
+		if err := r.User.Validate("user"); err != nil {
+			return err
+		}
+	}
+	if err := AtMost("timelines", len(r.Timelines), tidemark.MaxSignalTimelines, "timelines"); err != nil {
+		return err
+	}
+	if err := validateTimelines("timelines", r.Timelines); err != nil {
+		return err
+	}
+	if err := setLimit("limit", &r.Limit, defaultListedSessions, tidemark.MaxListedSessions, "sessions"); err != nil {
+		return err
+	}
+	return s.admitOnLeader(ctx, r.allowed)
+}
+
+// SeesAllSessions reports whether AdmitSessions would allow any request. It records no refusal.
+func (s *Service) SeesAllSessions(ctx context.Context) bool {
+	return s.allows(ctx, (&SessionsRequest{}).allowed)
+}
+
+// Has reports whether the caller has verbs on a timeline now.
+func (s *Service) Has(ctx context.Context, verbs tidemark.Verbs, id tidemark.TimelineID) bool {
+	return s.allows(ctx, func(p *access.Permissions) error { return need(p, verbs, id) })
+}
+
+func (s *Service) allows(ctx context.Context, allowed rule) bool {
+	p, err := s.permissions(ctx)
+	return err == nil && allowed(p) == nil
+}
+
+// Attach runs the stream of a gateway by serve. Its context ends, with the reason as its cause, when this node leads
+// no longer or stops, or when the caller may no longer attach.
+func (s *Service) Attach(ctx context.Context, serve func(context.Context) error) error {
+	changed := s.node.LeaderChanged()
+	if err := s.admitOnLeader(ctx, attaches); err != nil {
+		return err
+	}
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	go func() { end(s.whileAttached(ctx, changed, s.rechecks())) }()
+	return serve(ctx)
+}
+
+func (s *Service) whileAttached(ctx context.Context, changed <-chan struct{}, recheck <-chan time.Time) error {
+	for {
+		select {
+		case <-changed:
+			if changed = s.node.LeaderChanged(); !s.node.IsLeader() {
+				return tidemark.ErrNotLeader
+			}
+		case <-recheck:
+			if err := s.authorize(ctx, attaches); err != nil {
+				return err
+			}
+		case <-s.stopping:
+			return tidemark.ErrStopping
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+func (s *Service) admitOnLeader(ctx context.Context, allowed rule) error {
+	if err := s.authorize(ctx, allowed); err != nil {
+		return err
+	}
+	_, err := onLeader(ctx, s, func(context.Context) (struct{}, error) { return struct{}{}, nil })
+	return err
+}

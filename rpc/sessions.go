@@ -1,0 +1,180 @@
+package rpc
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/rpc/service"
+	"tidemark/rpc/switchboard"
+	"tidemark/rpc/tidemarkv1"
+)
+
+// onBoard has the leader's switchboard answer a request as it is.
+func onBoard[Q, R any](
+	ctx context.Context, s *Server, req *Q, answer func(context.Context) (*R, error),
+	forward func(*leaderConnection, context.Context, *Q, ...grpc.CallOption) (*R, error),
+) (*R, error) {
+	do := func(_ *service.Service, ctx context.Context, _ struct{}) (*R, error) { return answer(ctx) }
+	return write(ctx, s, req, parseNothing, do, func(reply *R) *R { return reply }, forward)
+}
+
+// Signal implements tidemarkv1.SessionServiceServer.
+func (s *Server) Signal(ctx context.Context, req *tidemarkv1.SignalRequest) (*tidemarkv1.SignalResponse, error) {
+	return onBoard(ctx, s, req, func(ctx context.Context) (*tidemarkv1.SignalResponse, error) {
+		err := s.service.AdmitSignal(ctx, &service.Signal{
+			Timelines: timelineIDs(req.GetTimelines()), Sender: req.GetSender(), Type: req.GetType(),
+			PayloadBytes: len(req.GetPayload()),
+		})
+		if err != nil {
+			return nil, err
+		}
+		return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
+	}, (*leaderConnection).Signal)
+}
+
+// GetPresence implements tidemarkv1.SessionServiceServer.
+func (s *Server) GetPresence(
+	ctx context.Context, req *tidemarkv1.GetPresenceRequest,
+) (*tidemarkv1.GetPresenceResponse, error) {
+	return onBoard(ctx, s, req, func(ctx context.Context) (*tidemarkv1.GetPresenceResponse, error) {
+		users, err := s.service.AdmitPresence(ctx, req.GetUsers())
+		if err != nil {
+			return nil, err
+		}
+		return s.board.Presence(users), nil
+	}, (*leaderConnection).GetPresence)
+}
+
+// ListSessions implements tidemarkv1.SessionServiceServer.
+func (s *Server) ListSessions(
+	ctx context.Context, req *tidemarkv1.ListSessionsRequest,
+) (*tidemarkv1.ListSessionsResponse, error) {
+	return onBoard(ctx, s, req, func(ctx context.Context) (*tidemarkv1.ListSessionsResponse, error) {
+		asked := &service.SessionsRequest{
+			User: tidemark.Principal(req.GetUser()), Timelines: timelineIDs(req.GetTimelines()),
+			Limit: int(req.GetLimit()),
+		}
+		if err := s.service.AdmitSessions(ctx, asked); err != nil {
+			return nil, err
+		}
+		req.Limit = uint32(asked.Limit)
+		return s.board.ListSessions(ctx, req), nil
+	}, (*leaderConnection).ListSessions)
+}
+
+// pushesTime bounds what an Explain waits for the gateways.
+const pushesTime = time.Second
+
+// pushesOf returns sessions to which a message or an entry of it was pushed, within so many bytes. It returns none if
+// that is not known, or not for the caller to know.
+func (s *Server) pushesOf(ctx context.Context, e *service.Explanation, room int) (sessions []*tidemarkv1.Session) {
+	if !s.service.SeesAllSessions(ctx) {
+		return nil
+	}
+	places := map[string]uint64{string(e.Message.Timeline): uint64(e.Message.SeqID)}
+	asked := &tidemarkv1.ListSessionsRequest{
+		Timelines: []string{string(e.Message.Timeline)}, Limit: tidemark.MaxListedSessions,
+	}
+	for _, entry := range e.Inboxes[:min(len(e.Inboxes), tidemark.MaxSignalTimelines-1)] {
+		places[string(entry.Inbox)] = uint64(entry.SeqID)
+		asked.Timelines = append(asked.Timelines, string(entry.Inbox))
+	}
+	ctx, cancel := context.WithTimeout(ctx, pushesTime)
+	defer cancel()
+	following, _ := s.ListSessions(ctx, asked)
+	for _, session := range following.GetSessions() {
+		session.Subscriptions = slices.DeleteFunc(session.Subscriptions, func(p *tidemarkv1.Pushed) bool {
+			seq := places[p.GetTimeline()]
+			return seq <= p.GetAfterSeqId() || seq > p.GetLastSeqId()
+		})
+		if size := proto.Size(session) + tagAndLength; len(session.Subscriptions) > 0 && size <= room {
+			sessions, room = append(sessions, session), room-size
+		}
+	}
+	return sessions
+}
+
+// tagAndLength is the most that a message takes beside its fields.
+const tagAndLength = 6
+
+// acked is service.Options.OnAck.
+func (s *Server) acked(a *service.Ack, acked *service.Acked) {
+	// What a device has stored is of no concern to the user's other devices.
+	ofUser := slices.ContainsFunc(a.Items, func(item service.AckItem) bool {
+		return item.Read != nil || item.Floor != nil || a.Rewind
+	})
+	for i := range acked.Cursors {
+		s.board.Acked(&acked.Cursors[i], acked.Position.Index, ofUser)
+	}
+}
+
+// Attach implements tidemarkv1.SessionServiceServer.
+func (s *Server) Attach(stream switchboard.Stream) error {
+	ctx := callContext(stream.Context())
+	err := s.service.Attach(ctx, func(ctx context.Context) error {
+		return s.board.Serve(ctx, stream, func(verbs tidemark.Verbs, id tidemark.TimelineID) bool {
+			return s.service.Has(ctx, verbs, id)
+		})
+	})
+	elsewhere, ok := err.(*service.NotLeaderError)
+	if !ok || isForwarded(ctx) {
+		return err
+	}
+	connection, err := s.connect(elsewhere.Leader)
+	if err != nil {
+		return err
+	}
+	defer s.leader.release(connection)
+	s.metrics.forwarded.WithLabelValues("Attach").Inc()
+	return s.relayAttach(stream, connection)
+}
+
+// relayAttach passes the stream of a gateway on to the leader, as it comes.
+func (s *Server) relayAttach(gateway grpc.ServerStream, to *leaderConnection) error {
+	ctx, end := context.WithCancelCause(s.marked(gateway.Context()))
+	defer end(nil)
+	leader, err := to.Attach(ctx)
+	if err != nil {
+		return relayError(ctx, err, false)
+	}
+	go func() { // the leader's reason comes the other way
+		if !pass(gateway, leader).sending {
+			end(context.Canceled)
+		}
+	}()
+	go func() { end(relayError(ctx, pass(leader, gateway).err, false)) }()
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-s.service.Stopping():
+		return tidemark.ErrStopping
+	}
+}
+
+type messageStream interface {
+	SendMsg(any) error
+	RecvMsg(any) error
+}
+
+// passEnd is why messages are no longer passed on.
+type passEnd struct {
+	err     error
+	sending bool
+}
+
+func pass(from, to messageStream) passEnd {
+	for {
+		var message encoded
+		if err := from.RecvMsg(&message); err != nil {
+			return passEnd{err: err}
+		}
+		if err := to.SendMsg(&message); err != nil {
+			return passEnd{err, true}
+		}
+	}
+}

@@ -1,0 +1,160 @@
+// Package switchboard connects the gateways with each other, in the memory of the leader. It knows who is online, and
+// passes on what is never stored: signals, receipts and questions about sessions.
+//
+// All that it knows comes from the streams of the gateways that are attached now, and goes with them. A new leader
+// therefore begins empty, and is whole when each gateway has found it. The package decides nothing about access.
+package switchboard
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// DefaultSettleTime is longer than a gateway takes to give up a leader that has become silent.
+const DefaultSettleTime = 8 * time.Second
+
+// Board is the switchboard of one node. Its methods are safe for concurrent use, and only Serve and ListSessions wait.
+type Board struct {
+	settleTime time.Duration
+	// began is the zero of the clock that gateways go by.
+	began time.Time
+
+	mu sync.Mutex // guards the fields below, and all lines
+	// leading is since when the node leads; zero if it does not.
+	leading time.Time
+	lines   map[*line]struct{}
+	// users has the sessions of each user, the oldest first.
+	users map[string][]session
+	// records counts the sessions and watches of all lines.
+	records int
+	// asked counts the questions, and answers has those that are open.
+	asked   uint64
+	answers map[uint64]chan<- answer
+}
+
+type session struct {
+	line   *line
+	id     uint64
+	device string
+	began  int64
+}
+
+// New returns a board. It calls nobody offline during the first settleTime of a leadership; 0 is DefaultSettleTime.
+func New(settleTime time.Duration) *Board {
+	return &Board{
+		settleTime: cmp.Or(settleTime, DefaultSettleTime), began: time.Now(),
+		lines: map[*line]struct{}{}, users: map[string][]session{}, answers: map[uint64]chan<- answer{},
+	}
+}
+
+// SetLeading says whether the node leads. It may be called again and again.
+func (b *Board) SetLeading(leads bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !leads {
+		b.leading = time.Time{}
+	} else if b.leading.IsZero() {
+		b.leading = time.Now()
+	}
+}
+
+func (b *Board) isSettled() bool { return !b.leading.IsZero() && time.Since(b.leading) >= b.settleTime }
+
+// Signal passes a signal to all gateways that have room for it, and returns their number. It keeps the request.
+func (b *Board) Signal(signal *pb.SignalRequest) (gateways uint32) {
+	size := proto.Size(signal)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for l := range b.lines {
+		if l.reserve(size) {
+			l.next.Signals = append(l.next.Signals, signal)
+			gateways++
+		}
+	}
+	return gateways
+}
+
+// Acked passes a cursor to the gateways that watch its timeline. ofOwnDevices adds those at which its user is.
+func (b *Board) Acked(c *tidemark.Cursor, logIndex uint64, ofOwnDevices bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	own := b.users[tidemark.UserOf(string(c.Reader))]
+	for l := range b.lines {
+		_, wanted := l.watches[string(c.Timeline)]
+		if !wanted && !(ofOwnDevices && slices.ContainsFunc(own, func(s session) bool { return s.line == l })) {
+			continue
+		}
+		receipt := &pb.Receipt{
+			Timeline: string(c.Timeline), Reader: string(c.Reader), LogIndex: logIndex,
+			DeliveredSeqId: uint64(c.Delivered), ReadSeqId: uint64(c.Read), FloorSeqId: uint64(c.Floor),
+		}
+		if l.reserve(proto.Size(receipt)) {
+			l.next.Receipts = append(l.next.Receipts, receipt)
+		}
+	}
+}
+
+// Presence says with how many devices users are online.
+func (b *Board) Presence(users []string) *pb.GetPresenceResponse {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	reply := &pb.GetPresenceResponse{Complete: b.isSettled()}
+	for _, user := range users {
+		reply.Users = append(reply.Users, b.presenceOf(user))
+	}
+	return reply
+}
+
+func (b *Board) presenceOf(user string) *pb.Presence {
+	return &pb.Presence{User: user, Devices: uint32(len(b.users[user]))}
+}
+
+// begin adds a session. Of two with the same device it evicts the older, and else the user's oldest if there are
+// too many.
+func (b *Board) begin(user string, s session) {
+	sessions := append(b.users[user], s)
+	slices.SortStableFunc(sessions, func(x, y session) int { return cmp.Compare(x.began, y.began) })
+	same := func(other session) bool { return other.device == s.device }
+	out, replaced := slices.IndexFunc(sessions, same), true
+	if !slices.ContainsFunc(sessions[out+1:], same) {
+		out, replaced = 0, false
+	}
+	if replaced || len(sessions) > s.line.maxDevices {
+		evicted := sessions[out]
+		evicted.line.next.Evictions = append(evicted.line.next.Evictions,
+			&pb.Eviction{Id: evicted.id, User: user, Replaced: replaced})
+		evicted.line.notify()
+		sessions = slices.Delete(sessions, out, out+1)
+	}
+	b.setSessions(user, sessions)
+}
+
+// end removes sessions of a user.
+func (b *Board) end(user string, ends func(session) bool) {
+	b.setSessions(user, slices.DeleteFunc(b.users[user], ends))
+}
+
+func (b *Board) setSessions(user string, sessions []session) {
+	before := len(b.users[user])
+	if b.users[user] = sessions; len(sessions) == 0 {
+		delete(b.users, user)
+	}
+	if len(sessions) == before {
+		return
+	}
+	b.records += len(sessions) - before
+	topic := tidemark.PresencePrefix + user
+	for l := range b.lines {
+		if _, watched := l.watches[topic]; watched {
+			l.stale[user] = struct{}{}
+			l.notify()
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package switchboard
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// gateway is the other end of a stream. It reads only when a test says so.
+type gateway struct {
+	grpc.ServerStream
+	requests  chan *pb.AttachRequest
+	responses chan *pb.AttachResponse
+	ended     chan error
+	gone      <-chan struct{}
+}
+
+func (g *gateway) Recv() (*pb.AttachRequest, error) {
+	select {
+	case request := <-g.requests:
+		return request, nil
+	case <-g.gone:
+		return nil, context.Canceled
+	}
+}
+
+func (g *gateway) Send(response *pb.AttachResponse) error {
+	select {
+	case g.responses <- response:
+		return nil
+	case <-g.gone:
+		return context.Canceled
+	}
+}
+
+// attach attaches a gateway that may hear of everything but the timeline "secret".
+func attach(t *testing.T, b *Board, first *pb.AttachRequest) *gateway {
+	ctx, cancel := context.WithCancel(t.Context())
+	g := &gateway{
+		requests: make(chan *pb.AttachRequest), responses: make(chan *pb.AttachResponse), ended: make(chan error, 1),
+		gone: ctx.Done(),
+	}
+	go func() {
+		defer cancel()
+		g.ended <- b.Serve(ctx, g, func(_ tidemark.Verbs, id tidemark.TimelineID) bool { return id != "secret" })
+	}()
+	<-g.responses
+	first.Gateway, first.MaxDevices = "g", 2
+	g.requests <- first
+	synctest.Wait()
+	return g
+}
+
+// heard returns all that waits for the gateway.
+func (g *gateway) heard() *pb.AttachResponse {
+	all := &pb.AttachResponse{}
+	for synctest.Wait(); ; synctest.Wait() {
+		select {
+		case r := <-g.responses:
+			all.Signals, all.Receipts = append(all.Signals, r.Signals...), append(all.Receipts, r.Receipts...)
+			all.Presence, all.Evictions = append(all.Presence, r.Presence...), append(all.Evictions, r.Evictions...)
+		default:
+			return all
+		}
+	}
+}
+
+func bobAt(device string, began int64) *pb.AttachRequest {
+	return &pb.AttachRequest{Sessions: []*pb.SessionChange{{Id: 1, User: "bob", Device: device, BeganMicros: began}}}
+}
+
+func TestASessionThatIsReportedLateStaysTheOlderOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(0)
+		newer, older := attach(t, b, bobAt("phone", 20)), attach(t, b, bobAt("phone", 10))
+		if out := older.heard().GetEvictions(); len(out) != 1 || !out[0].GetReplaced() {
+			t.Errorf("evicted: %v", out)
+		}
+		if out := newer.heard().GetEvictions(); len(out) > 0 {
+			t.Errorf("evicted: %v", out)
+		}
+	})
+}
+
+func TestASilentGatewayTakesItsUsersAlong(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, began := New(0), time.Now()
+		g := attach(t, b, bobAt("phone", 0))
+		if err := <-g.ended; !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != maxSilence {
+			t.Errorf("ended with %v after %v", err, time.Since(began))
+		}
+		if len(b.users)+len(b.lines)+b.records > 0 {
+			t.Errorf("left: %v, %v, %d", b.users, b.lines, b.records)
+		}
+	})
+}
+
+func TestANewLeaderCallsNobodyOfflineAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(time.Second)
+		b.SetLeading(true)
+		g := attach(t, b, &pb.AttachRequest{Watches: []*pb.WatchChange{{Timeline: "presence/bob"}}})
+		if told := g.heard().GetPresence(); len(told) > 0 || b.Presence(nil).GetComplete() {
+			t.Errorf("told %v", told)
+		}
+		time.Sleep(heartbeat)
+		if told := g.heard().GetPresence(); len(told) != 1 || !b.Presence(nil).GetComplete() {
+			t.Errorf("told %v", told)
+		}
+	})
+}
+
+func TestAGatewayGetsWhatItMayHearAndHasRoomFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(0)
+		g := attach(t, b, bobAt("phone", 0))
+		b.Acked(&tidemark.Cursor{Timeline: "secret", Reader: "bob"}, 1, true)
+		signal := &pb.SignalRequest{Timelines: []string{"secret", "open"}, Payload: make([]byte, 1<<10)}
+		passed := 0
+		for range 10_000 {
+			passed += int(b.Signal(signal))
+		}
+		heard := g.heard()
+		if n := len(heard.GetSignals()); n != passed || n > 2*maxWaitingBytes>>10 || len(heard.GetReceipts()) > 0 {
+			t.Errorf("%d signals of %d, and the receipts %v", n, passed, heard.GetReceipts())
+		}
+		if got := heard.GetSignals()[0].GetTimelines(); len(got) != 1 || signal.GetTimelines()[0] != "secret" {
+			t.Errorf("heard of %v, of %v", got, signal.GetTimelines())
+		}
+	})
+}

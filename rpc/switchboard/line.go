@@ -1,0 +1,236 @@
+package switchboard
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	heartbeat = 2 * time.Second
+	// maxSilence is how long the users of a gateway that has vanished count as online.
+	maxSilence = 3 * heartbeat
+	// maxWaitingBytes bounds the signals, receipts and questions that wait for one gateway, each with itemBytes more.
+	maxWaitingBytes, itemBytes = 1 << 20, 64
+	// maxNews bounds the users, and the evictions, of one response. It then stays below the 4 MiB that a client takes.
+	maxNews = 2048
+	// maxRecords bounds the sessions and watches of all gateways. Each takes about 150 bytes.
+	maxRecords = 4_000_000
+)
+
+// Stream is the node's end of an Attach.
+type Stream = grpc.BidiStreamingServer[pb.AttachRequest, pb.AttachResponse]
+
+// line is the stream of one gateway. Board.mu guards it.
+type line struct {
+	gateway    string
+	maxDevices int
+	watches    map[string]struct{}
+	// stale are the watched users whose presence the gateway has yet to be told.
+	stale map[string]struct{}
+	// next waits to be sent. waiting is the size of what may be left out.
+	next    *pb.AttachResponse
+	waiting int
+	wake    chan struct{}
+}
+
+func (l *line) notify() {
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+}
+
+// reserve reports whether something may be added to next.
+func (l *line) reserve(size int) bool {
+	if l.waiting >= maxWaitingBytes {
+		return false
+	}
+	l.waiting += size + itemBytes
+	l.notify()
+	return true
+}
+
+// Serve serves a gateway until ctx ends, or the gateway fails or falls silent. It returns why. The gateway hears only
+// of timelines on which it has a verb.
+func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verbs, tidemark.TimelineID) bool) error {
+	l := &line{
+		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{},
+		wake: make(chan struct{}, 1),
+	}
+	b.mu.Lock()
+	b.lines[l] = struct{}{}
+	b.mu.Unlock()
+	defer b.remove(l)
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	silence := time.AfterFunc(maxSilence, func() { end(context.DeadlineExceeded) })
+	defer silence.Stop()
+	// Both may wait for a gateway that hangs, until the handler has returned.
+	go func() { end(b.send(ctx, l, stream, has)) }()
+	go func() {
+		for ctx.Err() == nil {
+			request, err := stream.Recv()
+			if silence.Reset(maxSilence); err != nil {
+				end(context.Canceled)
+			} else if err := b.take(l, request); err != nil {
+				end(err)
+			}
+		}
+	}()
+	<-ctx.Done()
+	return context.Cause(ctx)
+}
+
+func (b *Board) remove(l *line) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	delete(b.lines, l)
+	b.records -= len(l.watches)
+	itsOwn := func(s session) bool { return s.line == l }
+	for user, sessions := range b.users {
+		if slices.ContainsFunc(sessions, itsOwn) {
+			b.end(user, itsOwn)
+		}
+	}
+}
+
+func (b *Board) take(l *line, request *pb.AttachRequest) error {
+	if err := validate(request); err != nil {
+		return err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch _, attached := b.lines[l]; {
+	case !attached:
+		return context.Canceled
+	case b.records > maxRecords:
+		return fmt.Errorf("%w: the gateways have over %d sessions and watches", tidemark.ErrOverloaded, maxRecords)
+	case l.gateway == "":
+		if l.gateway, l.maxDevices = request.GetGateway(), int(request.GetMaxDevices()); l.gateway == "" {
+			return tidemark.Invalid("gateway", "must be given in the first request")
+		}
+	}
+	for _, c := range request.GetSessions() {
+		if c.GetEnded() {
+			b.end(c.GetUser(), func(s session) bool { return s.line == l && s.id == c.GetId() })
+		} else {
+			b.begin(c.GetUser(), session{l, c.GetId(), c.GetDevice(), c.GetBeganMicros()})
+		}
+	}
+	b.records -= len(l.watches)
+	for _, c := range request.GetWatches() {
+		l.watch(c)
+	}
+	b.records += len(l.watches)
+	for _, given := range request.GetAnswers() {
+		select {
+		case b.answers[given.GetId()] <- answer{l, given}:
+		default: // nobody waits for it
+		}
+	}
+	return nil
+}
+
+func validate(request *pb.AttachRequest) error {
+	if len(request.GetGateway()) > tidemark.MaxTimelineIDBytes {
+		return tidemark.Invalid("gateway", "must be at most %d bytes", tidemark.MaxTimelineIDBytes)
+	}
+	for _, c := range request.GetSessions() {
+		if err := tidemark.Principal(c.GetUser()).Validate("sessions.user"); err != nil {
+			return err
+		}
+		if len(c.GetDevice()) > tidemark.MaxDeviceBytes {
+			return tidemark.Invalid("sessions.device", "must be at most %d bytes", tidemark.MaxDeviceBytes)
+		}
+	}
+	for _, c := range request.GetWatches() {
+		if err := tidemark.TimelineID(c.GetTimeline()).Validate("watches.timeline"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *line) watch(c *pb.WatchChange) {
+	user, ofPresence := strings.CutPrefix(c.GetTimeline(), tidemark.PresencePrefix)
+	if c.GetEnded() {
+		if delete(l.watches, c.GetTimeline()); ofPresence {
+			delete(l.stale, user)
+		}
+	} else if l.watches[c.GetTimeline()] = struct{}{}; ofPresence {
+		l.stale[user] = struct{}{}
+		l.notify()
+	}
+}
+
+func (b *Board) send(
+	ctx context.Context, l *line, stream Stream, has func(tidemark.Verbs, tidemark.TimelineID) bool,
+) error {
+	for beats := time.Tick(heartbeat); ; {
+		response := b.news(l)
+		hide(response, has)
+		if stream.Send(response) != nil {
+			return context.Canceled
+		}
+		select {
+		case <-l.wake:
+		case <-beats:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// news takes the next response.
+func (b *Board) news(l *line) *pb.AttachResponse {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	response := l.next
+	l.next, l.waiting = &pb.AttachResponse{}, 0
+	if all := response.GetEvictions(); len(all) > maxNews {
+		response.Evictions, l.next.Evictions = all[:maxNews:maxNews], all[maxNews:]
+		l.notify()
+	}
+	// A user's gateway may not have come yet, so all wait. Counts would flap otherwise.
+	if b.isSettled() {
+		for user := range l.stale {
+			if len(response.Presence) == maxNews {
+				l.notify()
+				break
+			}
+			response.Presence = append(response.Presence, b.presenceOf(user))
+			delete(l.stale, user)
+		}
+	}
+	response.ClockMicros = uint64(time.Since(b.began).Microseconds())
+	return response
+}
+
+// hide takes out what the gateway may not hear of. Other gateways have the same signals.
+func hide(response *pb.AttachResponse, has func(tidemark.Verbs, tidemark.TimelineID) bool) {
+	forbidden := func(timeline string) bool { return !has(tidemark.VerbTail, tidemark.TimelineID(timeline)) }
+	for i, signal := range response.GetSignals() {
+		if slices.ContainsFunc(signal.GetTimelines(), forbidden) {
+			signal = proto.CloneOf(signal)
+			signal.Timelines, response.Signals[i] = slices.DeleteFunc(signal.Timelines, forbidden), signal
+		}
+	}
+	response.Signals = slices.DeleteFunc(response.Signals, func(s *pb.SignalRequest) bool {
+		return len(s.GetTimelines()) == 0
+	})
+	response.Receipts = slices.DeleteFunc(response.Receipts, func(r *pb.Receipt) bool {
+		return !has(tidemark.VerbRead, tidemark.TimelineID(r.GetTimeline()))
+	})
+	response.Presence = slices.DeleteFunc(response.Presence, func(p *pb.Presence) bool {
+		return !has(tidemark.VerbRead, tidemark.TimelineID(tidemark.PresencePrefix+p.GetUser()))
+	})
+}

@@ -1,0 +1,78 @@
+package switchboard
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// answerTime is how long a question waits for a gateway.
+const answerTime = 500 * time.Millisecond
+
+type answer struct {
+	line *line
+	*pb.SessionsAnswer
+}
+
+// ListSessions asks all gateways. The limit of the request must be set. It keeps the request.
+func (b *Board) ListSessions(ctx context.Context, request *pb.ListSessionsRequest) *pb.ListSessionsResponse {
+	silent, answers, forget := b.ask(request)
+	defer forget()
+	reply := &pb.ListSessionsResponse{Gateways: slices.Sorted(maps.Values(silent))}
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	for len(silent) > 0 && ctx.Err() == nil {
+		select {
+		case a := <-answers:
+			for _, s := range a.GetSessions() {
+				s.Gateway = silent[a.line]
+			}
+			delete(silent, a.line)
+			reply.Sessions = append(reply.Sessions, a.GetSessions()...)
+			reply.Truncated = reply.Truncated || a.GetTruncated()
+		case <-ctx.Done():
+		}
+	}
+	reply.SilentGateways = slices.Sorted(maps.Values(silent))
+	slices.SortFunc(reply.Sessions, func(x, y *pb.Session) int {
+		return cmp.Or(cmp.Compare(x.GetUser(), y.GetUser()), cmp.Compare(x.GetDevice(), y.GetDevice()))
+	})
+	room := tidemark.MaxPageBytes / 2
+	for i, s := range reply.Sessions {
+		if room -= proto.Size(s); room < 0 || i == int(request.GetLimit()) {
+			reply.Sessions, reply.Truncated = reply.Sessions[:i], true
+			break
+		}
+	}
+	return reply
+}
+
+// ask puts a question to all gateways, and returns their names.
+func (b *Board) ask(request *pb.ListSessionsRequest) (asked map[*line]string, _ <-chan answer, forget func()) {
+	size := proto.Size(request)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.asked++
+	id, answers := b.asked, make(chan answer, len(b.lines))
+	b.answers[id], asked = answers, map[*line]string{}
+	for l := range b.lines {
+		if l.gateway == "" {
+			continue
+		}
+		if asked[l] = l.gateway; l.reserve(size) {
+			l.next.Questions = append(l.next.Questions, &pb.SessionsQuestion{Id: id, Request: request})
+		}
+	}
+	return asked, answers, func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		delete(b.answers, id)
+	}
+}
