@@ -70,8 +70,8 @@ func DefaultOptions() Options {
 		Name:           "gateway",
 		MaxConnections: 100_000,
 		MaxDevices:     16,
-		// Each session begins with three or more calls of the cluster.
-		SessionRate: 1000,
+		// A session takes about a millisecond of processor time to begin, in the gateway and the cluster.
+		SessionRate: 750,
 		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
 		Heartbeat: 25 * time.Second,
 	}

@@ -40,7 +40,7 @@ const (
 type socket struct {
 	conn     net.Conn
 	encoding encoding
-	// early is what the device has sent behind its handshake. It belongs to the reader.
+	// early was read and not taken yet. It belongs to the reader.
 	early []byte
 	// done waits for the reader.
 	done sync.WaitGroup
@@ -81,36 +81,56 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	if err := g.admit(s); err != nil {
 		s.close(g.goodbyeOf(err))
 	}
-	go c.read(s, true)
+	c.listen(s, true)
 	return nil
 }
 
-// read takes one message, and leaves the next to a new goroutine. Decoding makes a stack grow, which an idle session
-// would keep.
-func (c *socket) read(s *session, first bool) {
-	g := s.gateway
-	patience := 2 * g.options.Heartbeat
+// listen has a new goroutine take the next message. Decoding makes a stack grow, which an idle session would keep.
+func (c *socket) listen(s *session, first bool) {
+	patience := 2 * s.gateway.options.Heartbeat
 	if first {
 		patience = helloTime
 	}
+	idle := idleConnOf(c.conn)
+	if idle != nil && len(c.early) == 0 { // TLS may have some of the next message already
+		next := make([]byte, 1)
+		idle.hasty = true
+		if n, _ := c.conn.Read(next); n > 0 {
+			c.early = next
+		}
+		idle.hasty = false
+	}
 	s.mu.Lock()
-	closed := s.closed
-	if !closed { // or hurry would be undone
-		_ = c.conn.SetReadDeadline(time.Now().Add(patience)) // fails only if the next read does
+	defer s.mu.Unlock()
+	if s.closed { // hurry must not be undone
+		go c.drain()
+		return
 	}
-	s.mu.Unlock()
-	if !closed {
-		text, message, err := c.readMessage(s)
-		if err == nil {
-			err = c.take(s, text, message, first)
+	_ = c.conn.SetReadDeadline(time.Now().Add(patience)) // fails only if the next read does
+	go func() {
+		// This is where an idle session waits. It calls little, so the smallest stack is enough.
+		if idle != nil && len(c.early) == 0 {
+			idle.await()
 		}
-		if err == nil {
-			go c.read(s, false)
-			return
-		}
-		s.close(g.goodbyeOfReader(err))
+		c.read(s, first)
+	}()
+}
+
+func (c *socket) read(s *session, first bool) {
+	text, message, err := c.readMessage(s)
+	if err == nil {
+		err = c.take(s, text, message, first)
 	}
-	// To close with unread data would reset the connection, and the device might lose the goodbye.
+	if err == nil {
+		c.listen(s, false)
+		return
+	}
+	s.close(s.gateway.goodbyeOfReader(err))
+	c.drain()
+}
+
+// drain ends the reader. To close with unread data would reset the connection, and the device might lose the goodbye.
+func (c *socket) drain() {
 	_, _ = io.Copy(io.Discard, c.conn)
 	c.done.Done()
 }

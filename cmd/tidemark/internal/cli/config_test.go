@@ -204,7 +204,6 @@ func TestSettingsAreInTheDocs(t *testing.T) {
 	_, section, _ = strings.Cut(section, "\n- of all commands:")
 	section, _, _ = strings.Cut(section, "Other commands")
 	var documented []string
-	gateway, _, _ := serve.Root().Find([]string{"gateway"})
 	for _, name := range regexp.MustCompile("`--([a-z-]+)`").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, name[1])
 	}
@@ -213,6 +212,7 @@ func TestSettingsAreInTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	gateway, _, _ := root.Find([]string{"gateway"})
 	var taken []string
 	for name := range settings(root) {
 		if flag := cmp.Or(serve.Flag(name), gateway.Flag(name)); !flag.Hidden {
