@@ -35,7 +35,9 @@ func TestGatewayConsole(t *testing.T) {
 	c := start(t, 1)
 	c.startGateway()
 	c.startGateway()
-	c.runConsole("docs/gateway.md", 4)
+	nothingIsLost := c.startCrowd()
+	c.runConsole("docs/gateway.md", 8)
+	nothingIsLost()
 }
 
 // A gateway of a secure cluster speaks TLS to devices, and takes their tokens.
@@ -164,7 +166,7 @@ func TestBenchDevices(t *testing.T) {
 			PerSecond float64 `json:"per_second"`
 		} `json:"runs"`
 	}
-	if parse(t, measured.stdout, &report); len(report.Runs) != 5 || report.Runs[0].PerSecond <= 0 {
+	if parse(t, measured.stdout, &report); len(report.Runs) != 6 || report.Runs[0].PerSecond <= 0 {
 		t.Errorf("%+v", measured)
 	}
 }

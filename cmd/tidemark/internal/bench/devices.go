@@ -14,9 +14,11 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"golang.org/x/sync/errgroup"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/gateway"
 	"tidemark/internal/load"
 	"tidemark/internal/localcluster"
 	"tidemark/internal/measure"
@@ -28,8 +30,10 @@ import (
 // DevicesConfig says how to measure a gateway.
 type DevicesConfig struct {
 	measure.Target
-	// Binary runs the gateway.
+	// Binary runs the gateways and the devices.
 	Binary string
+	// Gateways is their number. With more than one, only memory and broadcasts are measured.
+	Gateways int
 	// Devices is the number of users, each with one device. TLS encrypts their connections.
 	Devices int
 	TLS     bool
@@ -42,9 +46,10 @@ type DevicesConfig struct {
 // DevicesReport is what was measured.
 type DevicesReport struct {
 	measure.Origin
-	Devices int  `json:"devices"`
-	TLS     bool `json:"tls"`
-	// Memory is that of the gateway with none, a quarter, half, three quarters and all of the devices.
+	Gateways int  `json:"gateways"`
+	Devices  int  `json:"devices"`
+	TLS      bool `json:"tls"`
+	// Memory is that of the first gateway with none, a quarter, half, three quarters and all of the devices.
 	Memory []measure.Memory `json:"memory"`
 	Runs   []DevicesRun     `json:"runs"`
 	// Back is how long the devices took to return after they were dropped. Online counts them at each second of it.
@@ -67,30 +72,40 @@ const (
 	// pushedDevices are those of the user who gets the pushes.
 	pushedDevices = 10
 	memorySteps   = 4
+	burstMessages = 10
 	deviceCallers = 64
 )
 
 // devicesBench is one measurement.
 type devicesBench struct {
 	DevicesConfig
-	report  *DevicesReport
-	fleet   fleet
-	gateway *localcluster.Gateway
-	sdk     *client.Client
+	report *DevicesReport
+	sites  []*site
+	// ca is the file by which devices trust the gateways; empty for no TLS.
+	ca  string
+	sdk *client.Client
 	// users begins the name of each user.
 	users string
 }
 
-// Devices starts a gateway, connects devices to it, and measures.
+// site is a gateway and its devices.
+type site struct {
+	*localcluster.Gateway
+	fleet   *fleetProcess
+	devices int
+}
+
+// Devices starts gateways, connects devices to them, and measures.
 func Devices(ctx context.Context, cfg DevicesConfig) (_ *DevicesReport, err error) {
 	switch {
 	case cfg.Credentials.TLS != nil:
 		return nil, tidemark.Invalid("cluster", "must have no certificates: the devices have no tokens")
-	case cfg.Devices < memorySteps || cfg.Rate <= 0 || cfg.Duration <= 0:
-		return nil, tidemark.Invalid("devices", "must be at least %d, and rate and duration positive", memorySteps)
+	case cfg.Gateways < 1 || cfg.Devices < memorySteps*cfg.Gateways || cfg.Rate <= 0 || cfg.Duration <= 0:
+		return nil, tidemark.Invalid("devices",
+			"must be at least %d for each gateway, and gateways, rate and duration positive", memorySteps)
 	}
 	b := &devicesBench{
-		DevicesConfig: cfg, report: &DevicesReport{Devices: cfg.Devices, TLS: cfg.TLS},
+		DevicesConfig: cfg, report: &DevicesReport{Gateways: cfg.Gateways, Devices: cfg.Devices, TLS: cfg.TLS},
 		users: "bench-" + uuid.NewString()[:8] + "-",
 	}
 	dir, err := os.MkdirTemp("", "tidemark-gateway-")
@@ -102,51 +117,63 @@ func Devices(ctx context.Context, cfg DevicesConfig) (_ *DevicesReport, err erro
 		return nil, err
 	}
 	defer b.sdk.Close()
-	if err := b.startGateway(ctx, dir); err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
-		cancel()
-		b.fleet.running.Wait()
-		err = errors.Join(err, b.gateway.Kill())
+		for _, s := range b.sites {
+			s.fleet.kill()
+			err = errors.Join(err, s.Kill())
+		}
 	}()
-	for _, step := range []func(context.Context) error{b.connect, b.broadcast, b.deliver, b.stampede, b.push} {
+	for range cfg.Gateways {
+		if err := b.startSite(ctx, dir); err != nil {
+			return nil, err
+		}
+	}
+	steps := []func(context.Context) error{b.connect, b.broadcast}
+	if cfg.Gateways == 1 {
+		steps = append(steps, b.deliver, b.push, b.stampede)
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if heads := b.fleet.heads.Load(); heads > 0 {
-		return nil, fmt.Errorf("devices were too slow for their messages %d times", heads)
-	}
 	return b.report, nil
 }
 
-func (b *devicesBench) startGateway(ctx context.Context, dir string) error {
+func (b *devicesBench) startSite(ctx context.Context, dir string) error {
 	addresses, err := localcluster.FreeAddresses(2)
 	if err != nil {
 		return err
 	}
-	args, scheme := []string{"--endpoints", strings.Join(b.Endpoints, ",")}, "ws://"
+	name, args := fmt.Sprint("g", len(b.sites)+1), []string{"--endpoints", strings.Join(b.Endpoints, ",")}
 	if b.TLS {
 		authority, err := localcluster.OpenCertificates(dir)
 		if err != nil {
 			return err
 		}
-		files, err := authority.IssueNode("gateway", []string{"127.0.0.1"}, 24*time.Hour)
+		files, err := authority.IssueNode(name, []string{"127.0.0.1"}, 24*time.Hour)
 		if err != nil {
 			return err
 		}
-		if b.fleet.tls, err = (pki.Files{CA: files.CA}).ClientConfig(); err != nil {
-			return err
-		}
-		args, scheme = append(args, "--device-cert", files.Cert, "--device-key", files.Key), "wss://"
+		b.ca, args = files.CA, append(args, "--device-cert", files.Cert, "--device-key", files.Key)
 	}
-	b.fleet.address = scheme + addresses[0] + "/v1/connect"
 	ctx, cancel := context.WithTimeout(ctx, fleetPatience)
 	defer cancel()
-	b.gateway, err = localcluster.StartGateway(ctx, b.Binary, dir, "gateway", addresses[0], addresses[1], args...)
-	return err
+	s := &site{}
+	s.Gateway, err = localcluster.StartGateway(ctx, b.Binary, dir, name, addresses[0], addresses[1], args...)
+	if err != nil {
+		return err
+	}
+	if s.fleet, err = startFleet(b.Binary); err != nil {
+		return errors.Join(err, s.Kill())
+	}
+	b.sites = append(b.sites, s)
+	return s.fleet.call(ctx, "Aim", Site{s.Listen, b.ca}, nil)
+}
+
+func (s *site) add(ctx context.Context, devices []Device) error {
+	s.devices += len(devices)
+	return s.fleet.call(ctx, "Add", devices, nil)
 }
 
 func (b *devicesBench) user(n int) string { return b.users + strconv.Itoa(n) }
@@ -155,21 +182,23 @@ func (b *devicesBench) record(name string, perSecond float64, latency load.Laten
 	b.report.Runs = append(b.report.Runs, DevicesRun{name, perSecond, latency})
 }
 
-// connect adds the devices in steps, somewhat below the rate at which a gateway takes them.
+// connect adds the devices in steps, two gateways at a time.
 func (b *devicesBench) connect(ctx context.Context) error {
-	const gap = 1100 * time.Microsecond
+	before := 0
 	for step := range memorySteps + 1 {
-		want, began, before := b.Devices*step/memorySteps, time.Now(), len(b.fleet.devices)
-		for n := before; n < want; n++ {
-			if err := load.SleepUntil(ctx, began.Add(time.Duration(n-before)*gap)); err != nil {
-				return err
-			}
-			b.fleet.add(ctx, b.user(n), "phone")
+		want, parts := b.Devices*step/memorySteps, make([][]Device, len(b.sites))
+		for ; before < want; before++ {
+			parts[before%len(parts)] = append(parts[before%len(parts)], Device{b.user(before), "phone"})
 		}
-		if err := await(ctx, "devices are online", &b.fleet.online, want); err != nil {
+		var adding errgroup.Group
+		adding.SetLimit(2)
+		for i, s := range b.sites {
+			adding.Go(func() error { return s.add(ctx, parts[i]) })
+		}
+		if err := adding.Wait(); err != nil {
 			return err
 		}
-		memory, err := b.ReadMemory(ctx, b.gateway.AdminListen)
+		memory, err := b.ReadMemory(ctx, b.sites[0].AdminListen)
 		if err != nil {
 			return err
 		}
@@ -179,138 +208,146 @@ func (b *devicesBench) connect(ctx context.Context) error {
 	return nil
 }
 
-// deliveries counts what the devices get from now on. It calls each, if that is not nil, for one message at a time.
-func (b *devicesBench) deliveries(each func(*pb.Message)) *atomic.Int64 {
-	var count atomic.Int64
-	var mu sync.Mutex
-	got := func(m *pb.Message) {
-		if each != nil {
-			mu.Lock()
-			each(m)
-			mu.Unlock()
-		}
-		count.Add(1)
-	}
-	b.fleet.got.Store(&got)
-	return &count
-}
-
-// broadcast sends the next message when all devices have the last. Latencies count from the start of the append.
+// broadcast sends the next message when all devices have the last. Then, with one gateway, it sends them in bursts,
+// whose messages can share a write. Latencies count from the start of the append.
 func (b *devicesBench) broadcast(ctx context.Context) error {
 	b.Progress("broadcasts")
-	latencies := load.NewHistogram()
-	got := b.deliveries(func(m *pb.Message) { latencies.Record(time.Since(m.GetClientTime().AsTime())) })
-	began, sent := time.Now(), 0
-	for time.Since(began) < b.Duration {
-		draft := client.Draft{
-			Timeline: broadcastTimeline, Payload: measure.Payload(devicePayload), ClientTime: time.Now(),
-		}
-		if _, err := b.sdk.Append(ctx, draft); err != nil {
-			return err
-		}
-		sent += len(b.fleet.devices)
-		if err := await(ctx, "broadcasts have arrived", got, sent); err != nil {
-			return err
-		}
-	}
-	b.record("broadcast", float64(sent)/time.Since(began).Seconds(), latencies.Latency())
-	return nil
-}
-
-// appendToInboxes appends at the fixed rate, and calls acknowledged with the id of each message, and
-// the time that it took.
-func (b *devicesBench) appendToInboxes(
-	ctx context.Context, duration time.Duration, acknowledged func(tidemark.MessageID, time.Duration),
-) (load.Measured, error) {
-	l := load.Load{Callers: 16 * deviceCallers, Rate: b.Rate, Duration: duration}
-	return l.Run(ctx, func(ctx context.Context, _ int) error {
-		inbox := tidemark.TimelineID(inboxOf(b.user(rand.IntN(b.Devices))))
-		began := time.Now()
-		result, err := b.sdk.Append(ctx, measure.Draft(inbox, devicePayload))
-		if err == nil {
-			acknowledged(result.ID, time.Since(began))
-		}
-		return err
-	}, nil, nil)
-}
-
-func (b *devicesBench) deliver(ctx context.Context) error {
-	b.Progress("appends to inboxes")
-	var acknowledged sync.Map
-	var sent atomic.Int64
-	latencies := load.NewHistogram()
-	got := b.deliveries(func(m *pb.Message) {
-		var took time.Duration // a device may have it before the sender has the reply
-		if at, ok := acknowledged.Load(tidemark.MessageID(m.GetMessageId())); ok {
-			took = time.Since(at.(time.Time))
-		}
-		latencies.Record(took)
-	})
-	appends, err := b.appendToInboxes(ctx, b.Duration, func(id tidemark.MessageID, _ time.Duration) {
-		acknowledged.Store(id, time.Now())
-		sent.Add(1)
-	})
-	if err == nil {
-		err = await(ctx, "messages have arrived", got, int(sent.Load()))
-	}
-	if err == nil {
-		b.record("append", appends.PerSecond, appends.Latency)
-		b.record("reply to device", appends.PerSecond, latencies.Latency())
+	err := b.broadcastBy(ctx, "broadcast", 1)
+	if err == nil && b.Gateways == 1 {
+		err = b.broadcastBy(ctx, fmt.Sprint("broadcast, ", burstMessages, " at a time"), burstMessages)
 	}
 	return err
 }
 
-// stampede drops all devices. Appends go on for as long as the gateway's pace needs to take them back. Each message
-// must arrive, and once.
-func (b *devicesBench) stampede(ctx context.Context) error {
-	b.Progress("a stampede")
-	var sent atomic.Int64
-	var appends load.Measured
-	var appendErr error
-	var appending sync.WaitGroup
-	got, all, seconds := b.deliveries(nil), len(b.fleet.devices), &bySecond{began: time.Now()}
-	appending.Go(func() {
-		duration := max(b.Duration, time.Duration(all)*time.Millisecond)
-		appends, appendErr = b.appendToInboxes(ctx, duration, func(_ tidemark.MessageID, took time.Duration) {
-			sent.Add(1)
-			seconds.record(took)
-		})
-	})
-	defer appending.Wait()
-	began := time.Now()
-	b.fleet.drop()
-	for len(b.report.Online) == 0 || b.report.Online[len(b.report.Online)-1] < all {
-		if err := load.SleepUntil(ctx, began.Add(time.Duration(len(b.report.Online)+1)*time.Second)); err != nil {
+func (b *devicesBench) broadcastBy(ctx context.Context, name string, burst int) error {
+	began, sent := time.Now(), 0
+	for time.Since(began) < b.Duration {
+		var appends errgroup.Group
+		for range burst {
+			draft := client.Draft{
+				Timeline: broadcastTimeline, Payload: measure.Payload(devicePayload), ClientTime: time.Now(),
+			}
+			appends.Go(func() error {
+				_, err := b.sdk.Append(ctx, draft)
+				return err
+			})
+		}
+		if err := appends.Wait(); err != nil {
 			return err
 		}
-		b.report.Online, b.report.Back = append(b.report.Online, int(b.fleet.online.Load())), time.Since(began)
-		if b.report.Back > fleetPatience {
-			return fmt.Errorf("%d of %d devices are back after %v", b.fleet.online.Load(), all, fleetPatience)
+		sent += burst
+		for _, s := range b.sites {
+			if err := s.fleet.call(ctx, "Await", sent*s.devices, nil); err != nil {
+				return err
+			}
 		}
 	}
-	if appending.Wait(); appendErr != nil {
-		return appendErr
+	perSecond, latencies := float64(sent*b.Devices)/time.Since(began).Seconds(), load.NewHistogram()
+	for _, s := range b.sites {
+		var arrivals []Arrival
+		if err := s.fleet.call(ctx, "Take", sent*s.devices, &arrivals); err != nil {
+			return err
+		}
+		for _, a := range arrivals {
+			latencies.Record(time.Duration(a.At - a.Sent))
+		}
+	}
+	b.record(name, perSecond, latencies.Latency())
+	return nil
+}
+
+// appendToInboxes appends at the fixed rate, and calls acknowledged with the client time of each message, which is
+// when its call began, for one at a time. take returns when all have arrived, each once.
+func (b *devicesBench) appendToInboxes(
+	ctx context.Context, duration time.Duration, acknowledged func(sent time.Time),
+) (appends load.Measured, take func() ([]Arrival, error), err error) {
+	var mu sync.Mutex
+	l, sent := load.Load{Callers: 16 * deviceCallers, Rate: b.Rate, Duration: duration}, 0
+	appends, err = l.Run(ctx, func(ctx context.Context, _ int) error {
+		draft := measure.Draft(tidemark.TimelineID(inboxOf(b.user(rand.IntN(b.Devices)))), devicePayload)
+		draft.ClientTime = time.Now()
+		_, err := b.sdk.Append(ctx, draft)
+		if err == nil {
+			mu.Lock()
+			defer mu.Unlock()
+			sent++
+			acknowledged(draft.ClientTime)
+		}
+		return err
+	}, nil, nil)
+	return appends, func() (arrivals []Arrival, err error) {
+		err = b.sites[0].fleet.call(ctx, "Take", sent, &arrivals)
+		return arrivals, err
+	}, err
+}
+
+func (b *devicesBench) deliver(ctx context.Context) error {
+	b.Progress("appends to inboxes")
+	replies, latencies := map[int64]int64{}, load.NewHistogram()
+	appends, take, err := b.appendToInboxes(ctx, b.Duration, func(sent time.Time) {
+		replies[sent.UnixNano()] = time.Now().UnixNano()
+	})
+	if err != nil {
+		return err
+	}
+	arrivals, err := take()
+	for _, a := range arrivals { // a device may have it before the sender has the reply
+		latencies.Record(time.Duration(max(0, a.At-replies[a.Sent])))
+	}
+	b.record("append", appends.PerSecond, appends.Latency)
+	b.record("reply to device", appends.PerSecond, latencies.Latency())
+	return err
+}
+
+// stampede drops all devices. Appends go on for as long as the gateway's pace needs to take them back.
+func (b *devicesBench) stampede(ctx context.Context) error {
+	b.Progress("a stampede")
+	s, seconds := b.sites[0], &bySecond{began: time.Now()}
+	var appends load.Measured
+	var take func() ([]Arrival, error)
+	var both errgroup.Group
+	both.Go(func() (err error) {
+		gap := time.Second / time.Duration(gateway.DefaultOptions().SessionRate)
+		duration := max(b.Duration, time.Duration(s.devices)*gap)
+		appends, take, err = b.appendToInboxes(ctx, duration, func(sent time.Time) { seconds.record(time.Since(sent)) })
+		return err
+	})
+	both.Go(func() error { return b.dropAndCount(ctx, s, seconds.began) })
+	if err := both.Wait(); err != nil {
+		return err
 	}
 	for _, second := range seconds.latencies {
 		b.report.AppendP99 = append(b.report.AppendP99, second.Latency().P99)
 	}
 	b.record("append in a stampede", appends.PerSecond, appends.Latency)
-	if err := await(ctx, "messages have arrived", got, int(sent.Load())); err != nil || got.Load() == sent.Load() {
-		return err
+	_, err := take()
+	return err
+}
+
+func (b *devicesBench) dropAndCount(ctx context.Context, s *site, began time.Time) error {
+	r, online := b.report, 0
+	err := s.fleet.call(ctx, "Drop", struct{}{}, nil)
+	for err == nil && online < s.devices {
+		if err = load.SleepUntil(ctx, began.Add(time.Duration(len(r.Online)+1)*time.Second)); err == nil {
+			err = s.fleet.call(ctx, "Online", struct{}{}, &online)
+		}
+		for r.Back = time.Since(began); len(r.Online) < int(r.Back/time.Second); {
+			r.Online = append(r.Online, online)
+		}
+		if r.Back > fleetPatience {
+			return fmt.Errorf("%d of %d devices are back after %v", online, s.devices, fleetPatience)
+		}
 	}
-	return fmt.Errorf("%d messages were appended, and %d have arrived", sent.Load(), got.Load())
+	return err
 }
 
 // bySecond collects latencies by the second in which they are recorded.
 type bySecond struct {
 	began     time.Time
-	mu        sync.Mutex
 	latencies []load.Histogram
 }
 
 func (s *bySecond) record(took time.Duration) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	second := int(time.Since(s.began) / time.Second)
 	for len(s.latencies) <= second {
 		s.latencies = append(s.latencies, load.NewHistogram())
@@ -320,19 +357,26 @@ func (s *bySecond) record(took time.Duration) {
 
 func (b *devicesBench) push(ctx context.Context) error {
 	b.Progress("pushes")
-	user := b.users + "pushed"
+	s, user := b.sites[0], b.users+"pushed"
+	var devices []Device
 	for n := range pushedDevices {
-		b.fleet.add(ctx, user, strconv.Itoa(n))
+		devices = append(devices, Device{user, strconv.Itoa(n)})
 	}
-	if err := await(ctx, "devices are online", &b.fleet.online, len(b.fleet.devices)); err != nil {
+	var credentials signin.Credentials
+	err := s.add(ctx, devices)
+	if err == nil && b.ca != "" {
+		credentials.TLS, err = pki.Files{CA: b.ca}.ClientConfig()
+	}
+	if err != nil {
 		return err
 	}
 	transport := &http.Transport{MaxIdleConnsPerHost: deviceCallers}
 	defer transport.CloseIdleConnections()
-	caller := signin.Credentials{TLS: b.fleet.tls}.HTTPClient(transport)
-	got, l := b.deliveries(nil), load.Load{Callers: deviceCallers, Duration: b.Duration}
+	caller, l := credentials.HTTPClient(transport), load.Load{Callers: deviceCallers, Duration: b.Duration}
+	var sent atomic.Int64 // also those that end after the measurement
 	pushes, err := l.Run(ctx, func(ctx context.Context, _ int) error {
-		return postAppend(ctx, caller, "http://"+b.gateway.Listen+"/v1/push", &pb.PushRequest{
+		sent.Add(1)
+		return postAppend(ctx, caller, "http://"+s.Listen+"/v1/push", &pb.PushRequest{
 			MessageId: uuid.NewString(), Timeline: b.Prefix + "/push", Users: []string{user},
 			Payload: measure.Payload(devicePayload),
 		})
@@ -341,7 +385,7 @@ func (b *devicesBench) push(ctx context.Context) error {
 		return err
 	}
 	b.record("push to 10 devices", pushes.PerSecond, pushes.Latency)
-	return await(ctx, "pushes have arrived", got, int(pushes.Calls)*pushedDevices)
+	return s.fleet.call(ctx, "Take", int(sent.Load())*pushedDevices, new([]Arrival))
 }
 
 // Tables implements Report.
@@ -351,7 +395,7 @@ func (r *DevicesReport) Tables() []Table {
 		results.add(run.Name, run.Latency, wholeNumber(run.PerSecond))
 	}
 	first, last := r.Memory[0], r.Memory[len(r.Memory)-1]
-	each := func(bytes int64) string { return fmt.Sprintf("%d bytes", bytes/int64(r.Devices)) }
+	each := func(bytes int64) string { return fmt.Sprintf("%d bytes", bytes*int64(r.Gateways)/int64(r.Devices)) }
 	return []Table{results.results, {
 		Head: []string{"DEVICES", "LIVE/DEVICE", "RESIDENT/DEVICE", "ALL BACK WITHIN"},
 		Rows: [][]string{{

@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 
@@ -17,6 +18,8 @@ type FanOutConfig struct {
 	measure.Plan
 	// Sets are the sizes of the recipient sets, measured one after the other.
 	Sets []int
+	// Groups is the number of sets of each size. Each has inboxes of its own.
+	Groups int
 	// Payload is the size of each message.
 	Payload int
 }
@@ -50,6 +53,9 @@ func (c *FanOutConfig) Validate() error {
 	}
 	if len(c.Sets) == 0 || slices.Min(c.Sets) < 1 || slices.Max(c.Sets) > tidemark.MaxRecipients {
 		return tidemark.Invalid("sets", "must be 1 to %d; they are %v", tidemark.MaxRecipients, c.Sets)
+	}
+	if c.Groups < 1 {
+		return tidemark.Invalid("groups", "must be positive; it is %d", c.Groups)
 	}
 	return validPayload(c.Payload)
 }
@@ -86,17 +92,19 @@ type fanOutBench struct {
 
 func (b *fanOutBench) measure(ctx context.Context, size int) (m FanOutOfSet, err error) {
 	m.Inboxes = size
-	group := tidemark.TimelineID(fmt.Sprintf("%s/group-%d", b.Prefix, size))
-	inboxes := make([]tidemark.TimelineID, size)
+	groups, inboxes := make([]tidemark.TimelineID, b.Groups), make([]tidemark.TimelineID, b.Groups*size)
 	for i := range inboxes {
 		inboxes[i] = tidemark.TimelineID(fmt.Sprintf("%s/inbox-%d-%05d", b.Prefix, size, i))
 	}
-	if err := addRecipients(ctx, b.writer, group, inboxes); err != nil {
-		return m, err
+	for i := range groups {
+		groups[i] = tidemark.TimelineID(fmt.Sprintf("%s/group-%d-%d", b.Prefix, size, i))
+		if err := addRecipients(ctx, b.writer, groups[i], inboxes[i*size:][:size]); err != nil {
+			return m, err
+		}
 	}
 	b.Say("set of %d: fan-out", size)
 	var used measure.Usage
-	if m.Measured, used, err = b.fanOuts(ctx, group, size); err != nil {
+	if m.Measured, used, err = b.fanOuts(ctx, groups, size); err != nil {
 		return m, err
 	}
 	m.Entries = m.PerSecond * float64(size)
@@ -125,10 +133,10 @@ func addRecipients(
 }
 
 func (b *fanOutBench) fanOuts(
-	ctx context.Context, group tidemark.TimelineID, size int,
+	ctx context.Context, groups []tidemark.TimelineID, size int,
 ) (load.Measured, measure.Usage, error) {
 	return b.Measure(ctx, func(ctx context.Context, _ int) error {
-		result, err := b.writer.Append(ctx, measure.Draft(group, b.Payload), client.FanOut())
+		result, err := b.writer.Append(ctx, measure.Draft(groups[rand.N(len(groups))], b.Payload), client.FanOut())
 		if err == nil && result.Inboxes != size && !result.Duplicate {
 			err = fmt.Errorf("%d inboxes were reached", result.Inboxes)
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,30 +19,44 @@ import (
 
 	"tidemark"
 	"tidemark/gateway"
+	"tidemark/internal/load"
+	"tidemark/internal/pki"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// fleet is many devices of one gateway. Each follows its user's inbox, and comes again as it is told to.
-type fleet struct {
+// Fleet is many devices of one gateway. Each follows its user's inbox, and comes again as it is told to. Its exported
+// methods are those of package net/rpc, and are called one at a time.
+type Fleet struct {
+	ctx     context.Context
 	address string
 	tls     *tls.Config
-	// got is called for each message that a device gets.
-	got atomic.Pointer[func(*pb.Message)]
-	// online counts the devices that have caught up, and heads the times that one was too slow for its messages.
-	online, heads atomic.Int64
-
 	devices []*connected
-	running sync.WaitGroup
+	// online counts the devices that have caught up, and arrived the arrivals.
+	online, arrived atomic.Int64
 	// dropping keeps devices from connecting.
 	dropping sync.RWMutex
+
+	mu       sync.Mutex // guards the fields below
+	arrivals []Arrival
+	wrong    error
 }
 
-// connected is one device.
+// Arrival is a message at a device: its client time, and when it came, in nanoseconds since 1970.
+type Arrival struct{ Sent, At int64 }
+
+// Site is where devices connect. CA is empty for no TLS.
+type Site struct{ Address, CA string }
+
+// Device names a device.
+type Device struct{ User, Name string }
+
 type connected struct {
-	user, name string
-	// after is the last SeqId of the inbox that the device has.
-	after uint64
-	conn  atomic.Pointer[net.Conn]
+	Device
+	// from is its address, or nil.
+	from net.Addr
+	// inbox and broadcast are the last SeqIds that the device has.
+	inbox, broadcast uint64
+	conn             atomic.Pointer[net.TCPConn]
 }
 
 const (
@@ -50,60 +65,129 @@ const (
 	// pingInterval is below the default heartbeat of a gateway.
 	pingInterval = 20 * time.Second
 	readerBytes  = 1 << 10
+	// connectGap keeps new devices somewhat below the rate at which a gateway takes them.
+	connectGap = 1400 * time.Microsecond
+	// devicesPerAddress keeps the kernel from searching long for a free port.
+	devicesPerAddress = 2000
+	// fleetPatience bounds each wait for the devices.
+	fleetPatience = 3 * time.Minute
 )
 
 func inboxOf(user string) string { return "inbox/" + user }
 
-// add starts a device, which runs until ctx ends.
-func (f *fleet) add(ctx context.Context, user, name string) {
-	d := &connected{user: user, name: name}
-	f.devices = append(f.devices, d)
-	f.running.Go(func() {
-		for ctx.Err() == nil {
-			select {
-			case <-time.After(f.connect(ctx, d)):
-			case <-ctx.Done():
-			}
+// Aim comes first.
+func (f *Fleet) Aim(site Site, _ *struct{}) (err error) {
+	if f.address = "ws://" + site.Address + "/v1/connect"; site.CA != "" {
+		f.address = "wss" + f.address[len("ws"):]
+		f.tls, err = pki.Files{CA: site.CA}.ClientConfig()
+	}
+	return err
+}
+
+// Add starts devices, and returns when all are online.
+func (f *Fleet) Add(devices []Device, _ *struct{}) error {
+	began := time.Now()
+	for n, named := range devices {
+		if err := load.SleepUntil(f.ctx, began.Add(time.Duration(n)*connectGap)); err != nil {
+			return err
 		}
-	})
+		d := &connected{Device: named}
+		if host := len(f.devices) / devicesPerAddress; host > 0 && runtime.GOOS == "linux" {
+			d.from = &net.TCPAddr{IP: net.IPv4(127, 0, 0, byte(1+host))}
+		}
+		f.devices = append(f.devices, d)
+		go func() {
+			for f.ctx.Err() == nil {
+				time.Sleep(f.connect(d))
+			}
+		}()
+	}
+	return f.await("devices are online", &f.online, len(f.devices))
+}
+
+// Online says how many devices have caught up.
+func (f *Fleet) Online(_ struct{}, online *int) error {
+	*online = int(f.online.Load())
+	return nil
+}
+
+// Await returns when so many messages have arrived since the last Take.
+func (f *Fleet) Await(messages int, _ *struct{}) error {
+	return f.await("messages have arrived", &f.arrived, messages)
+}
+
+// Take waits for so many messages, and returns them. It fails if there are more, or if any was out of order.
+func (f *Fleet) Take(messages int, arrivals *[]Arrival) error {
+	err := f.Await(messages, nil)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	*arrivals, f.arrivals = f.arrivals, nil
+	switch f.arrived.Store(0); {
+	case f.wrong != nil:
+		return f.wrong
+	case len(*arrivals) > messages:
+		return fmt.Errorf("%d messages have arrived, of %d", len(*arrivals), messages)
+	}
+	return err
+}
+
+// Drop breaks all connections, and only then lets the devices come again. From now on the process has a low
+// priority: real devices bring their own processors.
+func (f *Fleet) Drop(struct{}, *struct{}) error {
+	f.dropping.Lock()
+	defer f.dropping.Unlock()
+	err := yield()
+	for _, d := range f.devices {
+		if conn := d.conn.Load(); conn != nil {
+			conn.Close()
+		}
+	}
+	return err
 }
 
 // connect serves one session, and returns how long to wait before the next one. A device that was online comes
 // again at once, which is the worst for the gateway.
-func (f *fleet) connect(ctx context.Context, d *connected) (pause time.Duration) {
-	dialer := ws.Dialer{Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: f.tls}
+func (f *Fleet) connect(d *connected) (pause time.Duration) {
 	f.dropping.RLock()
-	address := f.address
+	dialer := ws.Dialer{
+		Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: f.tls,
+		NetDial: func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := (&net.Dialer{LocalAddr: d.from}).DialContext(ctx, network, address)
+			if err == nil {
+				d.conn.Store(conn.(*net.TCPConn))
+				err = conn.(*net.TCPConn).SetLinger(0) // or its port would stay taken
+			}
+			return conn, err
+		},
+	}
 	f.dropping.RUnlock()
-	conn, early, _, err := dialer.Dial(ctx, address)
+	conn, early, _, err := dialer.Dial(f.ctx, f.address)
 	if err != nil {
 		return rand.N(firstRetry)
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	d.conn.Store(&conn)
-	var in io.Reader = early
+	in := early
 	if early == nil {
 		in = bufio.NewReaderSize(conn, readerBytes)
 	}
 	hello := &pb.Hello{
-		User: d.user, Device: d.name, Subscribe: []*pb.Follow{{Timeline: inboxOf(d.user), AfterSeqId: d.after}},
+		User: d.User, Device: d.Name, Subscribe: []*pb.Follow{{Timeline: inboxOf(d.User), AfterSeqId: d.inbox}},
 	}
 	send(conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
 	var ping *time.Timer
 	ping = time.AfterFunc(time.Hour, func() {
-		send(conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}})
-		ping.Reset(pingInterval)
+		if send(conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Ping{Ping: &pb.Ping{}}}) {
+			ping.Reset(pingInterval)
+		}
 	})
 	ping.Reset(rand.N(pingInterval))
 	defer ping.Stop()
 	return f.receive(d, in)
 }
 
-// send ignores errors, because the receiver gets them too.
-func send(conn net.Conn, request *pb.DeviceFrame) {
+func send(conn net.Conn, request *pb.DeviceFrame) (sent bool) {
 	encoded, _ := proto.Marshal(request)
-	_ = wsutil.WriteClientBinary(conn, encoded)
+	return wsutil.WriteClientBinary(conn, encoded) == nil
 }
 
 func readFrame(in io.Reader) (*pb.GatewayFrame, error) {
@@ -118,7 +202,7 @@ func readFrame(in io.Reader) (*pb.GatewayFrame, error) {
 	return frame, proto.Unmarshal(payload, frame)
 }
 
-func (f *fleet) receive(d *connected, in io.Reader) (pause time.Duration) {
+func (f *Fleet) receive(d *connected, in io.Reader) (pause time.Duration) {
 	const subscriptions = 2 // the inbox, and the broadcasts
 	for caughtUp := 0; ; {
 		news, err := readFrame(in)
@@ -130,43 +214,37 @@ func (f *fleet) receive(d *connected, in io.Reader) (pause time.Duration) {
 			}
 			return time.Duration(news.GetGoodbye().GetRetryAfterMillis()) * time.Millisecond
 		}
-		if news.GetCaughtUp() != nil {
+		if mark := news.GetCaughtUp(); mark != nil {
+			if mark.GetTimeline() == broadcastTimeline {
+				d.broadcast = mark.GetSeqId()
+			}
 			if caughtUp++; caughtUp == subscriptions {
 				f.online.Add(1)
 			}
 		}
-		if news.GetHead() != nil {
-			f.heads.Add(1)
-		}
 		for _, m := range news.GetMessages().GetMessages() {
-			if m.GetTimeline() != broadcastTimeline {
-				d.after = m.GetSeqId()
-			}
-			if got := f.got.Load(); got != nil {
-				(*got)(m)
-			}
+			f.got(d, m)
 		}
 	}
 }
 
-// drop breaks all connections, and only then lets the devices come again. Otherwise the first ones would take the
-// processors, and the last ones be dropped many seconds later.
-func (f *fleet) drop() {
-	f.dropping.Lock()
-	defer f.dropping.Unlock()
-	for _, d := range f.devices {
-		if conn := d.conn.Load(); conn != nil {
-			(*conn).Close()
-		}
+func (f *Fleet) got(d *connected, m *pb.Message) {
+	last, now := &d.inbox, time.Now().UnixNano()
+	if m.GetTimeline() == broadcastTimeline {
+		last = &d.broadcast
 	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if *last++; m.GetSeqId() != *last {
+		f.wrong = fmt.Errorf("%v got message %d of %s in place of %d", d.Device, m.GetSeqId(), m.GetTimeline(), *last)
+	}
+	f.arrivals = append(f.arrivals, Arrival{m.GetClientTime().AsTime().UnixNano(), now})
+	f.arrived.Add(1)
 }
-
-// fleetPatience bounds each wait for the devices.
-const fleetPatience = 2 * time.Minute
 
 // await polls until a count has reached a number.
-func await(ctx context.Context, what string, count *atomic.Int64, want int) error {
-	ctx, cancel := context.WithTimeout(ctx, fleetPatience)
+func (f *Fleet) await(what string, count *atomic.Int64, want int) error {
+	ctx, cancel := context.WithTimeout(f.ctx, fleetPatience)
 	defer cancel()
 	for tick := time.Tick(time.Millisecond); count.Load() < int64(want); {
 		select {

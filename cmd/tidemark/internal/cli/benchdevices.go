@@ -25,7 +25,8 @@ func (a *app) benchDevicesCommand() *cobra.Command {
   - pushes to one user with ten devices, by HTTP;
   - how long it takes until all devices are back when they are dropped at once, and appends meanwhile.
 
-The cluster must have no certificates. Each device takes one open file in this process, and one in the gateway.`,
+The cluster must have no certificates. Each device takes one open file in its gateway, and one in a
+process that plays the devices of that gateway.`,
 		Example: "  tidemark bench devices --local 3 --devices 18000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -42,8 +43,14 @@ The cluster must have no certificates. Each device takes one open file in this p
 	set := cmd.Flags()
 	flags.register(set)
 	set.IntVar(&cfg.Devices, "devices", 1000, "devices, each of another user")
+	set.IntVar(&cfg.Gateways, "gateways", 1, "gateways; with more than one, only memory and broadcasts are measured")
 	set.BoolVar(&cfg.TLS, "device-tls", false, "connect the devices by TLS")
 	set.Float64Var(&cfg.Rate, "rate", 1000, "appends that start per second")
 	set.DurationVar(&cfg.Duration, "duration", 10*time.Second, "how long each run is measured")
+	cmd.AddCommand(&cobra.Command{
+		Use: bench.FleetCommand[len(bench.FleetCommand)-1], Short: "Play the devices of a benchmark",
+		Hidden: true, Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return bench.ServeFleet(cmd.Context(), a.In, a.Out) },
+	})
 	return cmd
 }

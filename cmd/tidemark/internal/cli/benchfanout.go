@@ -35,6 +35,7 @@ and open loops.`,
 	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.IntSliceVar(&cfg.Sets, "sets", []int{10, 100, 500, 5000}, "`sizes` of the recipient sets, each at most 10000")
+	set.IntVar(&cfg.Groups, "groups", 1, "recipient sets of each size; each message goes to a random one")
 	set.IntVar(&cfg.Payload, "payload", 256, "bytes of each message")
 	return cmd
 }
