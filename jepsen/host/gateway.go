@@ -15,18 +15,17 @@ import (
 	"syscall"
 
 	"tidemark/internal/child"
-	"tidemark/internal/localcluster"
 )
 
-// Gateway is a gateway in the network of the clients, for a cluster without certificates. Its methods are safe for
+// Gateway is a gateway in a network of its own, for a cluster without certificates. Its methods are safe for
 // concurrent use.
 type Gateway struct {
 	Name string
 	// Address is the HOST:PORT for devices. Only Host.Dial reaches it.
 	Address string
 
-	host  *Host
-	admin string
+	host *Host
+	at   addresses
 
 	mu      sync.Mutex
 	process *child.Process
@@ -37,11 +36,13 @@ type Gateway struct {
 
 // StartGateway starts a gateway, and returns without waiting for it. The caller must close it before the Host.
 func (h *Host) StartGateway(name string) (*Gateway, error) {
-	addresses, err := localcluster.FreeAddresses(2)
+	h.mu.Lock()
+	at, err := h.network.join(NodeID(name))
+	h.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	g := &Gateway{Name: name, Address: addresses[0], host: h, admin: addresses[1]}
+	g := &Gateway{Name: name, Address: at.advertise, host: h, at: at}
 	return g, g.Start()
 }
 
@@ -55,11 +56,11 @@ func (g *Gateway) Start() (err error) {
 	g.noteEnd()
 	h := g.host
 	cmd := exec.Command(h.options.Binary, "gateway", "--endpoints", strings.Join(h.Endpoints(), ","),
-		"--device-listen", g.Address, "--admin-listen", g.admin, "--drain-time", "1s")
+		"--device-listen", g.at.listen, "--admin-listen", g.at.http, "--drain-time", "1s", "--insecure")
 	cmd.Env = slices.Concat(os.Environ(), h.options.Env)
 	g.asked = false
 	g.process, err = child.Start(g.Name, filepath.Join(h.options.Dir, g.Name+".log"), cmd, func(cmd *exec.Cmd) error {
-		return h.network.start(Clients, cmd)
+		return h.network.start(NodeID(g.Name), cmd)
 	})
 	return err
 }
@@ -77,6 +78,26 @@ func (g *Gateway) Close() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return errors.Join(err, g.failures)
+}
+
+// Cut drops all that the nodes of this moment send to the gateway, and with devices also what the clients send.
+func (g *Gateway) Cut(devices bool) error {
+	h := g.host
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	faults := map[NodeID]link{}
+	for _, from := range h.ends() {
+		faults[from] = link{cut: devices || from != Clients}
+	}
+	return h.network.arrive(NodeID(g.Name), faults)
+}
+
+// Heal undoes Cut, Pause, Kill and Terminate.
+func (g *Gateway) Heal() error {
+	g.host.mu.Lock()
+	err := g.host.network.arrive(NodeID(g.Name), nil)
+	g.host.mu.Unlock()
+	return errors.Join(err, g.Start())
 }
 
 // Pause sends SIGSTOP.

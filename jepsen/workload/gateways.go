@@ -78,7 +78,7 @@ func (w *tailing) session(ctx context.Context, done func() bool) {
 	}
 	defer conn.CloseNow()
 	conn.SetReadLimit(-1)
-	hello := &pb.Hello{User: "jepsen", Device: fmt.Sprint(w.number)}
+	hello := &pb.Hello{User: fmt.Sprint("jepsen-", w.number), Device: "d"}
 	for name, f := range w.timelines {
 		hello.Subscribe = append(hello.Subscribe, &pb.Follow{Timeline: name, AfterSeqId: f.last})
 	}
