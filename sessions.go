@@ -13,6 +13,10 @@ const (
 	MaxSignalTimelines, MaxSignalBytes = 1000, 16 << 10
 	// MaxPresenceUsers bounds the users of one question about presence.
 	MaxPresenceUsers = 1024
+	// MaxUserSessions is the most that gateways may allow one user.
+	MaxUserSessions = 1024
+	// MaxGatewayWatches bounds the users and timelines that the sessions of one gateway watch.
+	MaxGatewayWatches = 500_000
 	// MaxListedSessions bounds one list of sessions.
 	MaxListedSessions = 1000
 )

@@ -15,8 +15,8 @@ import (
 // client's session alone.
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
-// needs: Append, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors, Signal,
-// GetPresence and ListSessions. For any other its error wraps [tidemark.ErrInvalid].
+// needs: Append, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors, Signal
+// and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true}
 	switch request := request.(type) {
@@ -30,7 +30,7 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 		kind.write = request.GetAck() != nil
 	case *pb.SignalRequest:
 		kind.write, kind.repeatable = true, false
-	case *pb.GetPresenceRequest, *pb.ListSessionsRequest:
+	case *pb.GetPresenceRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:
 	default:
 		return tidemark.Invalid("method", "is %s, which gateways do not pass on; call a node", kind.name)

@@ -33,7 +33,7 @@ func (s *Sessions) Presence(ctx context.Context, users ...string) (*pb.GetPresen
 		})
 }
 
-// List asks all gateways for sessions. It needs the verb audit, unless they are the caller's own.
+// List asks all gateways for sessions. It needs the verb audit.
 func (s *Sessions) List(ctx context.Context, which *pb.ListSessionsRequest) (*pb.ListSessionsResponse, error) {
 	return do(ctx, s.c, call{name: "ListSessions"},
 		func(ctx context.Context, node *endpoint) (*pb.ListSessionsResponse, error) {

@@ -120,7 +120,8 @@ func (s *session) doubt() (calls int) {
 	if s.doubted = s.signedIn && s.gateway.cluster.secure; s.doubted {
 		s.startWorker()
 	}
-	return 1 + len(s.subscriptions)
+	wish := s.wish.Load()
+	return 1 + len(s.subscriptions) + len(wish.GetReceipts()) + min(1, len(wish.GetPresence()))
 }
 
 // doubtIfChanged follows a question to the cluster. A change of access may have come between the answer and its
@@ -152,8 +153,8 @@ func (s *session) recheck() {
 			err = nil
 		}
 	}
-	if err == nil && s.wish != nil {
-		err = s.watch(s.wish)
+	if wish := s.wish.Load(); err == nil && wish != nil {
+		err = s.watch(wish)
 	}
 	if err != nil {
 		s.close(g.goodbyeOf(err))
@@ -236,7 +237,7 @@ func (g *Gateway) hear(act *client.Message, changed chan<- struct{}) {
 
 // recheckAll goes through all sessions after each signal, at a pace that the cluster can bear.
 func (g *Gateway) recheckAll(changed <-chan struct{}) {
-	pace := rate.NewLimiter(recheckRate, 2+maxSubscriptions)
+	pace := rate.NewLimiter(recheckRate, 3+maxSubscriptions+maxReceipts)
 	for {
 		select {
 		case <-changed:

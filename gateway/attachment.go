@@ -16,19 +16,27 @@ const (
 	// gatherTime lets changes come together in one request. maxChanges keeps a request below 2 MiB.
 	gatherTime = 10 * time.Millisecond
 	maxChanges = 2048
+	// maxAnswers bounds those that wait. The leader waits for none that is behind more.
+	maxAnswers = 32
 )
 
 // attachment is the gateway's line to the others, by way of the leader's switchboard. It implements client.Gateway.
 type attachment struct {
 	*Gateway
-	wake  chan struct{}
-	lines repeats.Lines[struct{}]
+	instance uint64
+	wake     chan struct{}
+	lines    repeats.Lines[struct{}]
 
 	// Gateway.mu guards these. next is what has changed since the last request, or nil while there is no stream.
 	next *pb.AttachRequest
+	// watches belongs to next. However fast devices change theirs, it has one change for a timeline.
+	watches map[string]watchChange
 	// leaderZero is when the leader's clock read zero, or a little later, as a time since Gateway.began.
 	leaderZero time.Duration
 }
+
+// watchChange says whether a watch has ended, and whether the leader knows of it from before.
+type watchChange struct{ ended, known bool }
 
 // tell lets change add to the next request. Without a stream it does nothing: the next one begins with the whole
 // state. The caller holds mu.
@@ -47,7 +55,7 @@ func (a *attachment) tell(change func(*pb.AttachRequest)) {
 func (a *attachment) tellSession(s *session, ended bool) {
 	a.tell(func(r *pb.AttachRequest) {
 		r.Sessions = append(r.Sessions, &pb.SessionChange{
-			Id: s.id, User: s.user, Device: s.device, Ended: ended,
+			Id: s.id, User: s.user, Device: s.device, Ended: ended, Unnamed: s.unnamed,
 			BeganMicros: (s.began - a.leaderZero).Microseconds(),
 		})
 	})
@@ -55,15 +63,24 @@ func (a *attachment) tellSession(s *session, ended bool) {
 
 // tellWatch is called with mu held, whenever Gateway.watched changes.
 func (a *attachment) tellWatch(timeline string, ended bool) {
-	a.tell(func(r *pb.AttachRequest) {
-		r.Watches = append(r.Watches, &pb.WatchChange{Timeline: timeline, Ended: ended})
+	a.tell(func(*pb.AttachRequest) {
+		change, pending := a.watches[timeline]
+		if !pending {
+			change.known = ended
+		}
+		if change.ended = ended; ended && !change.known {
+			delete(a.watches, timeline)
+		} else {
+			a.watches[timeline] = change
+		}
 	})
 }
 
 // Speak implements client.Gateway.
 func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) error) {
 	a.mu.Lock()
-	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices)}
+	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
+	a.watches = map[string]watchChange{}
 	for _, sessions := range a.users {
 		for _, s := range sessions {
 			a.tellSession(s, false)
@@ -89,10 +106,16 @@ func (a *attachment) takeRequest() *pb.AttachRequest {
 	defer a.mu.Unlock()
 	request := a.next
 	a.next = &pb.AttachRequest{}
-	if max(len(request.Sessions), len(request.Watches)) > maxChanges || len(request.Answers) > 1 {
+	for timeline, change := range a.watches {
+		if len(request.Watches) == maxChanges {
+			break
+		}
+		request.Watches = append(request.Watches, &pb.WatchChange{Timeline: timeline, Ended: change.ended})
+		delete(a.watches, timeline)
+	}
+	if len(request.Sessions) > maxChanges || len(request.Answers) > 1 || len(a.watches) > 0 {
 		a.tell(func(rest *pb.AttachRequest) {
 			request.Sessions, rest.Sessions = splitAt(request.Sessions, maxChanges)
-			request.Watches, rest.Watches = splitAt(request.Watches, maxChanges)
 			request.Answers, rest.Answers = splitAt(request.Answers, 1)
 		})
 	}
@@ -145,7 +168,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	for _, question := range response.GetQuestions() {
 		answer := a.listSessions(question)
 		a.mu.Lock()
-		a.tell(func(r *pb.AttachRequest) { r.Answers = append(r.Answers, answer) })
+		a.tell(func(r *pb.AttachRequest) { r.Answers, _ = splitAt(append(r.Answers, answer), maxAnswers) })
 		a.mu.Unlock()
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -115,6 +116,9 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if o.MaxConnections < 1 || o.MaxPerAddress < 0 || o.MaxDevices < 1 || o.SessionRate < 1 || o.Heartbeat <= 0 {
 		return nil, tidemark.Invalid("limits", "of connections, devices, sessions and the heartbeat must be positive")
 	}
+	if o.MaxDevices > tidemark.MaxUserSessions {
+		return nil, tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
+	}
 	if err := tidemark.TimelineID(o.Name).Validate("name"); err != nil {
 		return nil, err
 	}
@@ -125,7 +129,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		watched: map[string]*watched{}, began: time.Now(),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
-	g.attachment = &attachment{Gateway: g, wake: make(chan struct{}, 1)}
+	g.attachment = &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1)}
 	if g.cluster, err = connect(o); err != nil {
 		return nil, err
 	}
@@ -233,7 +237,7 @@ func (g *Gateway) admit(s *session) error {
 		g.metrics.refused.WithLabelValues(refusedRate).Inc()
 		return fmt.Errorf("%w: too many devices are connecting", tidemark.ErrOverloaded)
 	}
-	g.sessions[s] = struct{}{}
+	g.sessions[s], s.began = struct{}{}, time.Since(g.began)
 	g.background.Add(1)
 	g.metrics.sessions.WithLabelValues(s.link.name()).Inc()
 	return nil
@@ -278,7 +282,7 @@ func (g *Gateway) register(s *session, user, device, appVersion string) {
 		return
 	}
 	g.registered++
-	s.id, s.began, s.user, s.device = g.registered, time.Since(g.began), user, device
+	s.id, s.user, s.device = g.registered, user, device
 	s.version.Store(g.metrics.delivery.enter(cmp.Or(appVersion, unknownVersion)))
 	devices := g.users[user]
 	out, why := slices.IndexFunc(devices, func(other *session) bool { return other.device == device }), replaced
@@ -289,10 +293,16 @@ func (g *Gateway) register(s *session, user, device, appVersion string) {
 	var closed *session
 	if out >= 0 {
 		closed = devices[out]
-		g.unregister(closed)
 	}
-	g.users[user] = append(g.users[user], s)
-	g.attachment.tellSession(s, false)
+	if closed != nil && why == replaced && closed.began > s.began {
+		closed = s // the device has given up on it while it signed in
+	} else {
+		if closed != nil {
+			g.unregister(closed)
+		}
+		g.users[user] = append(g.users[user], s)
+		g.attachment.tellSession(s, false)
+	}
 	g.mu.Unlock()
 	if closed != nil {
 		closed.close(why)

@@ -47,9 +47,9 @@ type session struct {
 	watches []string
 	// unnamed says that the device has not said which one it is.
 	unnamed bool
-	// token, and what the device has asked to watch, belong to the worker.
+	// token belongs to the worker. wish is what the device has asked to watch.
 	token string
-	wish  *pb.Watch
+	wish  atomic.Pointer[pb.Watch]
 
 	mu            sync.Mutex // guards the fields below
 	subscriptions []*subscription

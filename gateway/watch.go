@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -49,10 +50,13 @@ func (s *session) watch(wish *pb.Watch) error {
 			return err
 		}
 	}
-	s.wish = wish
 	slices.Sort(allowed)
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if added := len(allowed) - len(s.watches); added > 0 && len(g.watched)+added > tidemark.MaxGatewayWatches {
+		return fmt.Errorf("%w: the sessions of this gateway watch too much", tidemark.ErrOverloaded)
+	}
+	s.wish.Store(wish)
 	if _, open := g.sessions[s]; open {
 		g.setWatches(s, slices.Compact(allowed))
 	}
@@ -108,7 +112,9 @@ func (g *Gateway) passReceipt(receipt *pb.Receipt) {
 		s.sendIfRoom(f)
 	}
 	for _, s := range g.users[tidemark.UserOf(receipt.GetReader())] {
-		if _, told := watching[s]; !told && !s.isReader(receipt.GetReader()) {
+		// What others acknowledge for a user may be in a timeline that the user must not know of.
+		if _, told := watching[s]; !told && !s.isReader(receipt.GetReader()) &&
+			(receipt.GetByReader() || s.subscriptionTo(tidemark.TimelineID(receipt.GetTimeline())) != nil) {
 			s.sendIfRoom(f)
 		}
 	}

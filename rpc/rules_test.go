@@ -105,8 +105,7 @@ var callRules = []callRule{
 	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
 	{"Attach", `{"gateway": "g"}`, "append append-as"},
 	{"GetPresence", `{"users": ["bob"]}`, ""},
-	{"ListSessions", `{"user": "ME"}`, ""},
-	{"ListSessions", `{"user": "bob"}`, "audit"},
+	{"ListSessions", `{"user": "ME"}`, "audit"},
 	{"ListSessions", `{"timelines": ["conv/1"]}`, "audit"},
 }
 
@@ -225,7 +224,7 @@ func TestEveryCallHasItsRule(t *testing.T) {
 	check("anonymous", c.withToken(""), strangers)
 	check("guesser", c.withToken(tidemark.NewAPIKey()), strangers)
 	check("n9", c.asNode("n9"), func(rule callRule) string {
-		if strings.Contains(rule.request, `"reader"`) || rule.method == "ListSessions" { // a node is no user
+		if strings.Contains(rule.request, `"reader"`) { // a node is no reader
 			return "PERMISSION_DENIED"
 		}
 		return having(0)(rule)

@@ -103,13 +103,14 @@ func (s *Server) pushesOf(ctx context.Context, e *service.Explanation, room int)
 const tagAndLength = 6
 
 // acked is service.Options.OnAck.
-func (s *Server) acked(a *service.Ack, acked *service.Acked) {
+func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked) {
 	// What a device has stored is of no concern to the user's other devices.
 	ofUser := slices.ContainsFunc(a.Items, func(item service.AckItem) bool {
 		return item.Read != nil || item.Floor != nil || a.Rewind
 	})
+	how := switchboard.Ack{LogIndex: acked.Position.Index, OfUser: ofUser, ByReader: s.service.IsReader(ctx, a.Reader)}
 	for i := range acked.Cursors {
-		s.board.Acked(&acked.Cursors[i], acked.Position.Index, ofUser)
+		s.board.Acked(&acked.Cursors[i], how)
 	}
 }
 

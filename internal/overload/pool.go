@@ -72,14 +72,15 @@ func (p *Pool) Used() int64 {
 }
 
 // TryTake takes n now, or returns ErrFull, ErrPrincipalShare or ErrNetworkShare. Without a queue, classes have
-// their order by reserves: each leaves an eighth of the pool to the one above it.
+// their order by reserves: each leaves an eighth of the pool to the one above it. Caps shrink with that.
 func (p *Pool) TryTake(c Client, n int64) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !fits(p.used, n, p.size-p.size/8*int64(c.Class)) {
+	limit := p.size - p.size/8*int64(c.Class)
+	if !fits(p.used, n, limit) {
 		return ErrFull
 	}
-	err := p.checkShares(c, n)
+	err := p.checkShares(c, n, float64(limit)/float64(p.size))
 	if err == nil {
 		p.count(c, n)
 	}
@@ -106,7 +107,7 @@ func (p *Pool) take(ctx context.Context, c Client, n int64, patient bool) error 
 		return err
 	}
 	p.mu.Lock()
-	if len(p.lanes) == 0 && fits(p.used, n, p.size) && p.checkShares(c, n) == nil {
+	if len(p.lanes) == 0 && fits(p.used, n, p.size) && p.checkShares(c, n, 1) == nil {
 		p.count(c, n)
 		p.mu.Unlock()
 		return nil
@@ -200,18 +201,19 @@ func (p *Pool) firstOf(class Class, now time.Time) *lane {
 		turn = turn.Next()
 		if l.shed(now); l.waiters.Len() == 0 {
 			p.endIfEmpty(l)
-		} else if w := l.next(); p.checkShares(w.client, w.n) == nil {
+		} else if w := l.next(); p.checkShares(w.client, w.n, 1) == nil {
 			return l
 		}
 	}
 	return nil
 }
 
-func (p *Pool) checkShares(c Client, n int64) error {
+// checkShares goes by a part of the caps.
+func (p *Pool) checkShares(c Client, n int64, part float64) error {
 	switch {
-	case !p.principals.allows(c.Principal, n):
+	case !p.principals.allows(c.Principal, n, part):
 		return ErrPrincipalShare
-	case !p.networks.allows(c.Network, n):
+	case !p.networks.allows(c.Network, n, part):
 		return ErrNetworkShare
 	}
 	return nil
@@ -231,7 +233,9 @@ type share[K comparable] struct {
 	held map[K]int64
 }
 
-func (s *share[K]) allows(holder K, n int64) bool { return fits(s.held[holder], n, s.most) }
+func (s *share[K]) allows(holder K, n int64, part float64) bool {
+	return fits(s.held[holder], n, int64(float64(s.most)*part))
+}
 
 func (s *share[K]) add(holder K, n int64) {
 	var nobody K

@@ -66,10 +66,10 @@ func TestReservesAndShares(t *testing.T) {
 		n      int
 		err    error
 	}{
-		{Client{Write, "a", here}, 20, ErrPrincipalShare},
-		{Client{Write, "b", NetworkOf("10.0.0.255:2")}, 12, ErrNetworkShare},
-		{Client{Bulk, "c", there}, 0, ErrFull},
-		{Client{Class: History}, 18, ErrFull},
+		{Client{Write, "a", here}, 17, ErrPrincipalShare},
+		{Client{Write, "b", NetworkOf("10.0.0.255:2")}, 11, ErrNetworkShare},
+		{Client{Bulk, "c", there}, 2, ErrFull},
+		{Client{Class: History}, 20, ErrFull},
 		{Client{Class: Write}, 20, ErrFull},
 		{Client{Class: Cluster}, 10, ErrFull},
 	} {

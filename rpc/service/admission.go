@@ -101,8 +101,23 @@ func (a *admission) try(ctx context.Context, pool limited, n int64) error {
 	return nil
 }
 
+// enterStream admits a stream. Streams stay open, so a reserve would keep the lower classes out for good.
+func (a *admission) enterStream(ctx context.Context) error {
+	c := clientOf(ctx)
+	c.Class = overload.Cluster
+	return a.try(WithClient(ctx, c), a.streams, 1)
+}
+
+type keepKey struct{}
+
+// kept returns the context of a call that has changed something, and so is not dropped from queues any more.
+func kept(ctx context.Context) context.Context { return context.WithValue(ctx, keepKey{}, true) }
+
 // queue waits for the turn of a unary call.
 func (a *admission) queue(ctx context.Context, pool limited, n int64) error {
+	if ctx.Value(keepKey{}) != nil {
+		return pool.Await(ctx, clientOf(ctx), n)
+	}
 	err := pool.Take(ctx, clientOf(ctx), n)
 	if err == overload.ErrLate {
 		return a.refuse(pool.name, pool.Size(), err)

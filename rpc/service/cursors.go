@@ -83,7 +83,7 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 			Position: w.Position,
 		}
 		if s.options.OnAck != nil {
-			s.options.OnAck(&a, &acked)
+			s.options.OnAck(ctx, &a, &acked)
 		}
 		return acked, nil
 	})

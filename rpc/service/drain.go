@@ -34,6 +34,9 @@ func (s *Service) follow(ctx context.Context) (_ context.Context, end func()) {
 	f := &s.followers
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.draining {
+		cancel(tidemark.ErrStopping)
+	}
 	if f.ends == nil {
 		f.ends = map[*context.CancelCauseFunc]struct{}{}
 	}
@@ -46,8 +49,9 @@ func (s *Service) follow(ctx context.Context) (_ context.Context, end func()) {
 	}
 }
 
-// Drain refuses new streams for good, and ends tails and change feeds at even intervals, within a time. Their clients
-// then do not all arrive at the other nodes together. Unary calls are served meanwhile. It returns early if ctx ends.
+// Drain refuses new tails and change feeds for good, and ends the open ones at even intervals, within a time. Their
+// clients then do not all arrive at the other nodes together. All else is served meanwhile. It returns early if ctx
+// ends.
 func (s *Service) Drain(ctx context.Context, within time.Duration) {
 	f := &s.followers
 	f.mu.Lock()

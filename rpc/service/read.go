@@ -57,7 +57,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if _, err := s.ackAnywhere(ctx, Ack{Reader: r.Reader, Items: []fsm.AckItem{item}}); err != nil {
 		return page, err
 	}
-	if page, err = s.readPage(ctx, r); err != nil {
+	if page, err = s.readPage(kept(ctx), r); err != nil {
 		return page, afterAck(err)
 	}
 	return page, nil

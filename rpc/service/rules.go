@@ -222,13 +222,6 @@ func (s *Signal) allowed(p *access.Permissions) error {
 	return nil
 }
 
-func (r *SessionsRequest) allowed(p *access.Permissions) error {
-	if r.User != "" && r.User == p.Principal() {
-		return nil
-	}
-	return onCluster(tidemark.VerbAudit)(p)
-}
-
 // attaches is the rule for a gateway, which says of any user whether it is online, and can have its sessions closed.
 func attaches(p *access.Permissions) error {
 	const verbs = tidemark.VerbAppend | tidemark.VerbAppendAs

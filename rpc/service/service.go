@@ -49,7 +49,7 @@ type Options struct {
 	// May be nil.
 	OnCorrupt func(error)
 	// OnAck is told of each acknowledgement that this node has had applied; may be nil. It must not wait.
-	OnAck func(*Ack, *Acked)
+	OnAck func(context.Context, *Ack, *Acked)
 	// Housekeeper is told what its next round has to look at; may be nil.
 	Housekeeper Housekeeper
 	// Limits bound what is in flight; a zero field takes its value from DefaultLimits.
@@ -195,10 +195,10 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 	if err := s.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
 		return nil, err // the stream would never hear of anything new
 	}
-	if s.isStopping() || s.Draining() {
+	if s.isStopping() {
 		return nil, tidemark.ErrStopping
 	}
-	if err := s.admission.try(ctx, s.admission.streams, 1); err != nil {
+	if err := s.admission.enterStream(ctx); err != nil {
 		return nil, err
 	}
 	end = func(err error) {

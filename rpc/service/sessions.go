@@ -87,17 +87,23 @@ func (s *Service) AdmitSessions(ctx context.Context, r *SessionsRequest) error {
 	if err := setLimit("limit", &r.Limit, defaultListedSessions, tidemark.MaxListedSessions, "sessions"); err != nil {
 		return err
 	}
-	return s.admitOnLeader(ctx, r.allowed)
+	return s.admitOnLeader(ctx, onCluster(tidemark.VerbAudit))
 }
 
-// SeesAllSessions reports whether AdmitSessions would allow any request. It records no refusal.
+// SeesAllSessions reports whether AdmitSessions would allow a request. It records no refusal.
 func (s *Service) SeesAllSessions(ctx context.Context) bool {
-	return s.allows(ctx, (&SessionsRequest{}).allowed)
+	return s.allows(ctx, onCluster(tidemark.VerbAudit))
 }
 
 // Has reports whether the caller has verbs on a timeline now.
 func (s *Service) Has(ctx context.Context, verbs tidemark.Verbs, id tidemark.TimelineID) bool {
 	return s.allows(ctx, func(p *access.Permissions) error { return need(p, verbs, id) })
+}
+
+// IsReader reports whether the caller is the user of a reader. Without authentication anybody is.
+func (s *Service) IsReader(ctx context.Context, reader tidemark.ReaderID) bool {
+	p, err := s.permissions(ctx)
+	return err == nil && (p == access.Unrestricted || p.Principal().Owns(string(reader)))
 }
 
 func (s *Service) allows(ctx context.Context, allowed rule) bool {

@@ -65,7 +65,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	}
 	named := fittingFailures(acked.Failed, &r.MaxBytes)
 	r.Consistency.Position = r.Consistency.Position.Later(acked.Position) // a session shows its own acknowledgements
-	if page, err = s.readSync(ctx, r); err != nil {
+	if page, err = s.readSync(kept(ctx), r); err != nil {
 		return page, afterAck(err)
 	}
 	page.FailedAcks, page.FailedAckCount = named, len(acked.Failed)

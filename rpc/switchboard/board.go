@@ -32,18 +32,17 @@ type Board struct {
 	lines   map[*line]struct{}
 	// users has the sessions of each user, the oldest first.
 	users map[string][]session
-	// records counts the sessions and watches of all lines.
-	records int
 	// asked counts the questions, and answers has those that are open.
 	asked   uint64
 	answers map[uint64]chan<- answer
 }
 
 type session struct {
-	line   *line
-	id     uint64
-	device string
-	began  int64
+	line    *line
+	id      uint64
+	device  string
+	began   int64
+	unnamed bool
 }
 
 // New returns a board. It calls nobody offline during the first settleTime of a leadership; 0 is DefaultSettleTime.
@@ -81,18 +80,25 @@ func (b *Board) Signal(signal *pb.SignalRequest) (gateways uint32) {
 	return gateways
 }
 
-// Acked passes a cursor to the gateways that watch its timeline. ofOwnDevices adds those at which its user is.
-func (b *Board) Acked(c *tidemark.Cursor, logIndex uint64, ofOwnDevices bool) {
+// Ack is how a cursor was moved.
+type Ack struct {
+	LogIndex uint64
+	// OfUser says that it concerns the other devices of the reader's user, and ByReader that the user has moved it.
+	OfUser, ByReader bool
+}
+
+// Acked passes a cursor to the gateways that watch its timeline, and to those of its user if it concerns them.
+func (b *Board) Acked(c *tidemark.Cursor, how Ack) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	own := b.users[tidemark.UserOf(string(c.Reader))]
 	for l := range b.lines {
 		_, wanted := l.watches[string(c.Timeline)]
-		if !wanted && !(ofOwnDevices && slices.ContainsFunc(own, func(s session) bool { return s.line == l })) {
+		if !wanted && !(how.OfUser && slices.ContainsFunc(own, func(s session) bool { return s.line == l })) {
 			continue
 		}
 		receipt := &pb.Receipt{
-			Timeline: string(c.Timeline), Reader: string(c.Reader), LogIndex: logIndex,
+			Timeline: string(c.Timeline), Reader: string(c.Reader), LogIndex: how.LogIndex, ByReader: how.ByReader,
 			DeliveredSeqId: uint64(c.Delivered), ReadSeqId: uint64(c.Read), FloorSeqId: uint64(c.Floor),
 		}
 		if l.reserve(proto.Size(receipt)) {
@@ -117,28 +123,33 @@ func (b *Board) presenceOf(user string) *pb.Presence {
 }
 
 // begin adds a session. Of two with the same device it evicts the older, and else the user's oldest if there are
-// too many.
+// too many: first those without a name.
 func (b *Board) begin(user string, s session) {
 	sessions := append(b.users[user], s)
+	s.line.sessions++
 	slices.SortStableFunc(sessions, func(x, y session) int { return cmp.Compare(x.began, y.began) })
 	same := func(other session) bool { return other.device == s.device }
 	out, replaced := slices.IndexFunc(sessions, same), true
 	if !slices.ContainsFunc(sessions[out+1:], same) {
-		out, replaced = 0, false
+		out, replaced = max(0, slices.IndexFunc(sessions, func(other session) bool { return other.unnamed })), false
 	}
 	if replaced || len(sessions) > s.line.maxDevices {
 		evicted := sessions[out]
 		evicted.line.next.Evictions = append(evicted.line.next.Evictions,
 			&pb.Eviction{Id: evicted.id, User: user, Replaced: replaced})
+		evicted.line.sessions--
 		evicted.line.notify()
 		sessions = slices.Delete(sessions, out, out+1)
 	}
 	b.setSessions(user, sessions)
 }
 
-// end removes sessions of a user.
-func (b *Board) end(user string, ends func(session) bool) {
-	b.setSessions(user, slices.DeleteFunc(b.users[user], ends))
+// end removes sessions that a user has on a line.
+func (b *Board) end(l *line, user string, ends func(session) bool) {
+	before := len(b.users[user])
+	left := slices.DeleteFunc(b.users[user], func(s session) bool { return s.line == l && ends(s) })
+	l.sessions -= before - len(left)
+	b.setSessions(user, left)
 }
 
 func (b *Board) setSessions(user string, sessions []session) {
@@ -149,7 +160,6 @@ func (b *Board) setSessions(user string, sessions []session) {
 	if len(sessions) == before {
 		return
 	}
-	b.records += len(sessions) - before
 	topic := tidemark.PresencePrefix + user
 	for l := range b.lines {
 		if _, watched := l.watches[topic]; watched {

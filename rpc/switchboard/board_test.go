@@ -1,8 +1,10 @@
 package switchboard
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,7 +54,7 @@ func attach(t *testing.T, b *Board, first *pb.AttachRequest) *gateway {
 		g.ended <- b.Serve(ctx, g, func(_ tidemark.Verbs, id tidemark.TimelineID) bool { return id != "secret" })
 	}()
 	<-g.responses
-	first.Gateway, first.MaxDevices = "g", 2
+	first.Gateway, first.MaxDevices, first.Instance = "g", 2, cmp.Or(first.Instance, rand.Uint64())
 	g.requests <- first
 	synctest.Wait()
 	return g
@@ -89,6 +91,29 @@ func TestASessionThatIsReportedLateStaysTheOlderOne(t *testing.T) {
 	})
 }
 
+func TestAGatewayThatAttachesAgainKeepsItsSessions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, before, again := New(0), bobAt("phone", 20), bobAt("phone", 19)
+		before.Instance, again.Instance = 7, 7
+		old, g := attach(t, b, before), attach(t, b, again)
+		if out := g.heard().GetEvictions(); len(out) > 0 || len(old.ended) == 0 || len(b.users["bob"]) != 1 {
+			t.Errorf("evicted: %v; sessions: %v", out, b.users)
+		}
+	})
+}
+
+func TestSessionsWithoutANameAreEvictedFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, leftover := New(0), bobAt("1f3a", 20)
+		leftover.Sessions[0].Unnamed = true
+		phone, stream := attach(t, b, bobAt("phone", 10)), attach(t, b, leftover)
+		attach(t, b, bobAt("laptop", 30))
+		if len(phone.heard().GetEvictions()) > 0 || len(stream.heard().GetEvictions()) != 1 {
+			t.Errorf("left: %v", b.users)
+		}
+	})
+}
+
 func TestASilentGatewayTakesItsUsersAlong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, began := New(0), time.Now()
@@ -96,8 +121,8 @@ func TestASilentGatewayTakesItsUsersAlong(t *testing.T) {
 		if err := <-g.ended; !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != maxSilence {
 			t.Errorf("ended with %v after %v", err, time.Since(began))
 		}
-		if len(b.users)+len(b.lines)+b.records > 0 {
-			t.Errorf("left: %v, %v, %d", b.users, b.lines, b.records)
+		if len(b.users)+len(b.lines) > 0 {
+			t.Errorf("left: %v, %v", b.users, b.lines)
 		}
 	})
 }
@@ -121,7 +146,7 @@ func TestAGatewayGetsWhatItMayHearAndHasRoomFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(0)
 		g := attach(t, b, bobAt("phone", 0))
-		b.Acked(&tidemark.Cursor{Timeline: "secret", Reader: "bob"}, 1, true)
+		b.Acked(&tidemark.Cursor{Timeline: "secret", Reader: "bob"}, Ack{OfUser: true})
 		signal := &pb.SignalRequest{Timelines: []string{"secret", "open"}, Payload: make([]byte, 1<<10)}
 		passed := 0
 		for range 10_000 {

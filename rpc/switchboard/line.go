@@ -22,8 +22,8 @@ const (
 	maxWaitingBytes, itemBytes = 1 << 20, 64
 	// maxNews bounds the users, and the evictions, of one response. It then stays below the 4 MiB that a client takes.
 	maxNews = 2048
-	// maxRecords bounds the sessions and watches of all gateways. Each takes about 150 bytes.
-	maxRecords = 4_000_000
+	// maxRecords bounds the sessions, watches and evictions of one gateway. Each takes about 150 bytes.
+	maxRecords = 2 * tidemark.MaxGatewayWatches
 )
 
 // Stream is the node's end of an Attach.
@@ -31,9 +31,12 @@ type Stream = grpc.BidiStreamingServer[pb.AttachRequest, pb.AttachResponse]
 
 // line is the stream of one gateway. Board.mu guards it.
 type line struct {
-	gateway    string
-	maxDevices int
-	watches    map[string]struct{}
+	gateway              string
+	instance             uint64
+	maxDevices, sessions int
+	// end ends the stream.
+	end     context.CancelCauseFunc
+	watches map[string]struct{}
 	// stale are the watched users whose presence the gateway has yet to be told.
 	stale map[string]struct{}
 	// next waits to be sent. waiting is the size of what may be left out.
@@ -62,16 +65,20 @@ func (l *line) reserve(size int) bool {
 // Serve serves a gateway until ctx ends, or the gateway fails or falls silent. It returns why. The gateway hears only
 // of timelines on which it has a verb.
 func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verbs, tidemark.TimelineID) bool) error {
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
 	l := &line{
 		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{},
-		wake: make(chan struct{}, 1),
+		wake: make(chan struct{}, 1), end: end,
 	}
 	b.mu.Lock()
 	b.lines[l] = struct{}{}
 	b.mu.Unlock()
-	defer b.remove(l)
-	ctx, end := context.WithCancelCause(ctx)
-	defer end(nil)
+	defer func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.remove(l)
+	}()
 	silence := time.AfterFunc(maxSilence, func() { end(context.DeadlineExceeded) })
 	defer silence.Stop()
 	// Both may wait for a gateway that hangs, until the handler has returned.
@@ -91,16 +98,32 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 }
 
 func (b *Board) remove(l *line) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	delete(b.lines, l)
-	b.records -= len(l.watches)
-	itsOwn := func(s session) bool { return s.line == l }
-	for user, sessions := range b.users {
-		if slices.ContainsFunc(sessions, itsOwn) {
-			b.end(user, itsOwn)
+	for user := range b.users {
+		if l.sessions == 0 {
+			break
+		}
+		b.end(l, user, func(session) bool { return true })
+	}
+}
+
+// introduce takes the first request. An earlier line of the same process has the same sessions, and would have them
+// evicted as their own replacements.
+func (b *Board) introduce(l *line, first *pb.AttachRequest) error {
+	switch {
+	case first.GetGateway() == "":
+		return tidemark.Invalid("gateway", "must be given in the first request")
+	case first.GetMaxDevices() > tidemark.MaxUserSessions:
+		return tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
+	}
+	for other := range b.lines {
+		if other.gateway != "" && other.instance == first.GetInstance() {
+			other.end(context.Canceled)
+			b.remove(other)
 		}
 	}
+	l.gateway, l.instance, l.maxDevices = first.GetGateway(), first.GetInstance(), int(first.GetMaxDevices())
+	return nil
 }
 
 func (b *Board) take(l *line, request *pb.AttachRequest) error {
@@ -112,25 +135,23 @@ func (b *Board) take(l *line, request *pb.AttachRequest) error {
 	switch _, attached := b.lines[l]; {
 	case !attached:
 		return context.Canceled
-	case b.records > maxRecords:
-		return fmt.Errorf("%w: the gateways have over %d sessions and watches", tidemark.ErrOverloaded, maxRecords)
+	case l.sessions+len(l.watches)+len(l.next.GetEvictions()) > maxRecords:
+		return fmt.Errorf("%w: the gateway has over %d sessions and watches", tidemark.ErrOverloaded, maxRecords)
 	case l.gateway == "":
-		if l.gateway, l.maxDevices = request.GetGateway(), int(request.GetMaxDevices()); l.gateway == "" {
-			return tidemark.Invalid("gateway", "must be given in the first request")
+		if err := b.introduce(l, request); err != nil {
+			return err
 		}
 	}
 	for _, c := range request.GetSessions() {
 		if c.GetEnded() {
-			b.end(c.GetUser(), func(s session) bool { return s.line == l && s.id == c.GetId() })
+			b.end(l, c.GetUser(), func(s session) bool { return s.id == c.GetId() })
 		} else {
-			b.begin(c.GetUser(), session{l, c.GetId(), c.GetDevice(), c.GetBeganMicros()})
+			b.begin(c.GetUser(), session{l, c.GetId(), c.GetDevice(), c.GetBeganMicros(), c.GetUnnamed()})
 		}
 	}
-	b.records -= len(l.watches)
 	for _, c := range request.GetWatches() {
 		l.watch(c)
 	}
-	b.records += len(l.watches)
 	for _, given := range request.GetAnswers() {
 		select {
 		case b.answers[given.GetId()] <- answer{l, given}:

@@ -291,7 +291,7 @@ func (x *Presence) GetDevices() uint32 {
 
 type ListSessionsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only the sessions of this user, who may ask that. For anything else the caller needs the verb audit.
+	// Only the sessions of this user.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// Only the sessions that follow one of these timelines, of which there are up to 1,000.
 	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
@@ -595,9 +595,11 @@ type AttachRequest struct {
 	Gateway    string `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
 	MaxDevices uint32 `protobuf:"varint,2,opt,name=max_devices,json=maxDevices,proto3" json:"max_devices,omitempty"`
 	// In the order in which they happened.
-	Sessions      []*SessionChange  `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	Watches       []*WatchChange    `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
-	Answers       []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
+	Sessions []*SessionChange  `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
+	Watches  []*WatchChange    `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
+	Answers  []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
+	// Only in the first: a random number of the process. The stream replaces any other with the same one.
+	Instance      uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -667,6 +669,13 @@ func (x *AttachRequest) GetAnswers() []*SessionsAnswer {
 	return nil
 }
 
+func (x *AttachRequest) GetInstance() uint64 {
+	if x != nil {
+		return x.Instance
+	}
+	return 0
+}
+
 type SessionChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unique at the gateway.
@@ -675,8 +684,10 @@ type SessionChange struct {
 	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
 	// When it began, by AttachResponse.clock_micros. Neither a wall clock nor a delay on the way then decides which of
 	// two sessions is the newer one.
-	BeganMicros   int64 `protobuf:"zigzag64,4,opt,name=began_micros,json=beganMicros,proto3" json:"began_micros,omitempty"`
-	Ended         bool  `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
+	BeganMicros int64 `protobuf:"zigzag64,4,opt,name=began_micros,json=beganMicros,proto3" json:"began_micros,omitempty"`
+	Ended       bool  `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
+	// The device has not said which one it is, so this may be what is left of an earlier connection.
+	Unnamed       bool `protobuf:"varint,6,opt,name=unnamed,proto3" json:"unnamed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -742,6 +753,13 @@ func (x *SessionChange) GetBeganMicros() int64 {
 func (x *SessionChange) GetEnded() bool {
 	if x != nil {
 		return x.Ended
+	}
+	return false
+}
+
+func (x *SessionChange) GetUnnamed() bool {
+	if x != nil {
+		return x.Unnamed
 	}
 	return false
 }
@@ -898,7 +916,9 @@ type Receipt struct {
 	ReadSeqId      uint64                 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	FloorSeqId     uint64                 `protobuf:"varint,5,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// The log index of the acknowledgement. Of two receipts for one cursor, the higher one counts.
-	LogIndex      uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
+	LogIndex uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
+	// The reader's user has acknowledged it, and nobody in its place.
+	ByReader      bool `protobuf:"varint,7,opt,name=by_reader,json=byReader,proto3" json:"by_reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -973,6 +993,13 @@ func (x *Receipt) GetLogIndex() uint64 {
 		return x.LogIndex
 	}
 	return 0
+}
+
+func (x *Receipt) GetByReader() bool {
+	if x != nil {
+		return x.ByReader
+	}
+	return false
 }
 
 type Eviction struct {
@@ -1192,20 +1219,22 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x1e\n" +
-	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\"\xed\x01\n" +
+	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\"\x89\x02\n" +
 	"\rAttachRequest\x12\x18\n" +
 	"\agateway\x18\x01 \x01(\tR\agateway\x12\x1f\n" +
 	"\vmax_devices\x18\x02 \x01(\rR\n" +
 	"maxDevices\x126\n" +
 	"\bsessions\x18\x03 \x03(\v2\x1a.tidemark.v1.SessionChangeR\bsessions\x122\n" +
 	"\awatches\x18\x04 \x03(\v2\x18.tidemark.v1.WatchChangeR\awatches\x125\n" +
-	"\aanswers\x18\x05 \x03(\v2\x1b.tidemark.v1.SessionsAnswerR\aanswers\"\x84\x01\n" +
+	"\aanswers\x18\x05 \x03(\v2\x1b.tidemark.v1.SessionsAnswerR\aanswers\x12\x1a\n" +
+	"\binstance\x18\x06 \x01(\x06R\binstance\"\x9e\x01\n" +
 	"\rSessionChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x12!\n" +
 	"\fbegan_micros\x18\x04 \x01(\x12R\vbeganMicros\x12\x14\n" +
-	"\x05ended\x18\x05 \x01(\bR\x05ended\"?\n" +
+	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x18\n" +
+	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
 	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xc0\x02\n" +
@@ -1215,7 +1244,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\breceipts\x18\x03 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\x121\n" +
 	"\bpresence\x18\x04 \x03(\v2\x15.tidemark.v1.PresenceR\bpresence\x123\n" +
 	"\tevictions\x18\x05 \x03(\v2\x15.tidemark.v1.EvictionR\tevictions\x12;\n" +
-	"\tquestions\x18\x06 \x03(\v2\x1d.tidemark.v1.SessionsQuestionR\tquestions\"\xc6\x01\n" +
+	"\tquestions\x18\x06 \x03(\v2\x1d.tidemark.v1.SessionsQuestionR\tquestions\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1223,7 +1252,8 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\vread_seq_id\x18\x04 \x01(\x04R\treadSeqId\x12 \n" +
 	"\ffloor_seq_id\x18\x05 \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
-	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\"J\n" +
+	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\x12\x1b\n" +
+	"\tby_reader\x18\a \x01(\bR\bbyReader\"J\n" +
 	"\bEviction\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1a\n" +

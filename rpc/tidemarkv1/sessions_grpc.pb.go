@@ -36,7 +36,7 @@ type SessionServiceClient interface {
 	Signal(ctx context.Context, in *SignalRequest, opts ...grpc.CallOption) (*SignalResponse, error)
 	// Says with how many devices users are online.
 	GetPresence(ctx context.Context, in *GetPresenceRequest, opts ...grpc.CallOption) (*GetPresenceResponse, error)
-	// Asks all gateways for sessions. It is meant for operators.
+	// Asks all gateways for sessions. It is meant for operators, and needs the verb audit.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
 	// The stream of a gateway. It ends when the leader changes. The gateway then says everything again on a new one.
 	Attach(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AttachRequest, AttachResponse], error)
@@ -104,7 +104,7 @@ type SessionServiceServer interface {
 	Signal(context.Context, *SignalRequest) (*SignalResponse, error)
 	// Says with how many devices users are online.
 	GetPresence(context.Context, *GetPresenceRequest) (*GetPresenceResponse, error)
-	// Asks all gateways for sessions. It is meant for operators.
+	// Asks all gateways for sessions. It is meant for operators, and needs the verb audit.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
 	// The stream of a gateway. It ends when the leader changes. The gateway then says everything again on a new one.
 	Attach(grpc.BidiStreamingServer[AttachRequest, AttachResponse]) error
