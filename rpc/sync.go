@@ -14,7 +14,7 @@ import (
 
 // Sync implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Sync(ctx context.Context, req *tidemarkv1.SyncRequest) (*tidemarkv1.SyncResponse, error) {
-	return read(ctx, s, req, parseSync, (*service.Service).Sync, toSyncResponse(req.GetReader() != ""))
+	return read(ctx, s, req, parseSync, (*service.Service).Sync, toSyncResponse(req))
 }
 
 // classOf is the class in which a priority is served.
@@ -66,14 +66,62 @@ func parseSyncPosition(have *tidemarkv1.SyncPosition, at *query.SyncPosition) (e
 		}
 		at.FromCursor = true
 	}
+	if err := validateIntervals(have.GetOnly()); err != nil {
+		return err
+	}
 	at.Digests, err = parsePoints("digests", have.GetDigests(), tidemark.MaxKnownDigests)
 	return err
 }
 
+// maxSyncIntervals bounds SyncPosition.only.
+const maxSyncIntervals = 64
+
+func validateIntervals(intervals []*tidemarkv1.SeqInterval) error {
+	var before uint64
+	for _, i := range intervals {
+		if i.GetFirst() <= before || i.GetLast() < i.GetFirst() {
+			return tidemark.Invalid("only", "must have intervals that are not empty, in rising order from 1")
+		}
+		before = i.GetLast()
+	}
+	return service.AtMost("only", len(intervals), maxSyncIntervals, "intervals")
+}
+
+// keepOnly takes the messages out of a page that a request has not asked for.
+func keepOnly(page *service.SyncPage, req *tidemarkv1.SyncRequest) {
+	asked := map[tidemark.TimelineID][]*tidemarkv1.SeqInterval{}
+	for _, have := range req.GetHave() {
+		if len(have.GetOnly()) > 0 {
+			asked[tidemark.TimelineID(have.GetTimeline())] = have.GetOnly()
+		}
+	}
+	for i := range page.Timelines {
+		t := &page.Timelines[i]
+		only := asked[t.Head.Timeline]
+		if only == nil {
+			continue
+		}
+		var kept []tidemark.Message
+		previous := t.PreviousDigest
+		for _, m := range t.Messages {
+			for len(only) > 0 && only[0].GetLast() < uint64(m.SeqID) {
+				only = only[1:]
+			}
+			if len(only) > 0 && only[0].GetFirst() <= uint64(m.SeqID) {
+				kept = append(kept, m)
+			} else if kept == nil {
+				previous = m.Digest
+			}
+		}
+		t.Messages, t.PreviousDigest = kept, previous
+	}
+}
+
 // toSyncResponse returns what makes the reply, with cursors if there is a reader.
-func toSyncResponse(withCursors bool) func(service.SyncPage) *tidemarkv1.SyncResponse {
+func toSyncResponse(req *tidemarkv1.SyncRequest) func(service.SyncPage) *tidemarkv1.SyncResponse {
 	return func(page service.SyncPage) *tidemarkv1.SyncResponse {
 		defer page.Release()
+		keepOnly(&page, req)
 		reply := &tidemarkv1.SyncResponse{
 			Timelines: make([]*tidemarkv1.SyncTimeline, len(page.Timelines)),
 			HasMore:   page.More, NextPageToken: page.NextPageToken,
@@ -82,7 +130,7 @@ func toSyncResponse(withCursors bool) func(service.SyncPage) *tidemarkv1.SyncRes
 			FailedAcks:      toTimelineErrors(page.FailedAcks), FailedAckCount: uint32(page.FailedAckCount),
 		}
 		for i := range page.Timelines {
-			reply.Timelines[i] = toSyncTimeline(&page.Timelines[i], withCursors)
+			reply.Timelines[i] = toSyncTimeline(&page.Timelines[i], req.GetReader() != "")
 		}
 		return reply
 	}

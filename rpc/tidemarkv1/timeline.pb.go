@@ -2544,7 +2544,10 @@ type SyncPosition struct {
 	// Up to 64 digests that the client has of messages up to after_seq_id, in rising order of
 	// SeqId: that of after_seq_id says whether the timeline is still the one that was read, and
 	// earlier ones up to where. With after_seq_id only, and at most 20,000 in one call.
-	Digests       []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
+	Digests []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
+	// Up to 64 intervals in rising order, for a client that has what lies between them. Other messages are left out of
+	// the answer, but count for its limits: begin the first one right after after_seq_id.
+	Only          []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2625,6 +2628,13 @@ func (x *SyncPosition) GetDigests() []*VerifyPoint {
 	return nil
 }
 
+func (x *SyncPosition) GetOnly() []*SeqInterval {
+	if x != nil {
+		return x.Only
+	}
+	return nil
+}
+
 type isSyncPosition_Start interface {
 	isSyncPosition_Start()
 }
@@ -2642,6 +2652,59 @@ type SyncPosition_FromCursor struct {
 func (*SyncPosition_AfterSeqId) isSyncPosition_Start() {}
 
 func (*SyncPosition_FromCursor) isSyncPosition_Start() {}
+
+// SeqInterval is the SeqIds from first to last, both included.
+type SeqInterval struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         uint64                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Last          uint64                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SeqInterval) Reset() {
+	*x = SeqInterval{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SeqInterval) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SeqInterval) ProtoMessage() {}
+
+func (x *SeqInterval) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SeqInterval.ProtoReflect.Descriptor instead.
+func (*SeqInterval) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *SeqInterval) GetFirst() uint64 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *SeqInterval) GetLast() uint64 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
 
 type SyncResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2671,7 +2734,7 @@ type SyncResponse struct {
 
 func (x *SyncResponse) Reset() {
 	*x = SyncResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2683,7 +2746,7 @@ func (x *SyncResponse) String() string {
 func (*SyncResponse) ProtoMessage() {}
 
 func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2696,7 +2759,7 @@ func (x *SyncResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
 func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{27}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SyncResponse) GetTimelines() []*SyncTimeline {
@@ -2768,7 +2831,7 @@ type SyncTimeline struct {
 	Timeline *Timeline              `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// The position that the client had.
 	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	// Contiguous, in rising order. There may be none if others took the budget.
+	// In rising order, and contiguous unless SyncPosition.only was given. There may be none if others took the budget.
 	Messages []*Message `protobuf:"bytes,3,rep,name=messages,proto3" json:"messages,omitempty"`
 	// The digest before the first of messages.
 	PreviousDigest []byte `protobuf:"bytes,4,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
@@ -2788,7 +2851,7 @@ type SyncTimeline struct {
 
 func (x *SyncTimeline) Reset() {
 	*x = SyncTimeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2800,7 +2863,7 @@ func (x *SyncTimeline) String() string {
 func (*SyncTimeline) ProtoMessage() {}
 
 func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2813,7 +2876,7 @@ func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncTimeline.ProtoReflect.Descriptor instead.
 func (*SyncTimeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{28}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SyncTimeline) GetTimeline() *Timeline {
@@ -2885,7 +2948,7 @@ type Diverged struct {
 
 func (x *Diverged) Reset() {
 	*x = Diverged{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2897,7 +2960,7 @@ func (x *Diverged) String() string {
 func (*Diverged) ProtoMessage() {}
 
 func (x *Diverged) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2910,7 +2973,7 @@ func (x *Diverged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diverged.ProtoReflect.Descriptor instead.
 func (*Diverged) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{29}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Diverged) GetEqualToSeqId() uint64 {
@@ -2940,7 +3003,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2952,7 +3015,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2965,7 +3028,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{30}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *VerifyRequest) GetTimeline() string {
@@ -3001,7 +3064,7 @@ type VerifyPoint struct {
 
 func (x *VerifyPoint) Reset() {
 	*x = VerifyPoint{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3013,7 +3076,7 @@ func (x *VerifyPoint) String() string {
 func (*VerifyPoint) ProtoMessage() {}
 
 func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3026,7 +3089,7 @@ func (x *VerifyPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyPoint.ProtoReflect.Descriptor instead.
 func (*VerifyPoint) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{31}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *VerifyPoint) GetSeqId() uint64 {
@@ -3063,7 +3126,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3075,7 +3138,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3088,7 +3151,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{32}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *VerifyResponse) GetEqual() bool {
@@ -3157,7 +3220,7 @@ type TailRequest struct {
 
 func (x *TailRequest) Reset() {
 	*x = TailRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3169,7 +3232,7 @@ func (x *TailRequest) String() string {
 func (*TailRequest) ProtoMessage() {}
 
 func (x *TailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3182,7 +3245,7 @@ func (x *TailRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailRequest.ProtoReflect.Descriptor instead.
 func (*TailRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{33}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TailRequest) GetSubscribe() []*TailSubscription {
@@ -3232,7 +3295,7 @@ type TailSubscription struct {
 
 func (x *TailSubscription) Reset() {
 	*x = TailSubscription{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3244,7 +3307,7 @@ func (x *TailSubscription) String() string {
 func (*TailSubscription) ProtoMessage() {}
 
 func (x *TailSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3257,7 +3320,7 @@ func (x *TailSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailSubscription.ProtoReflect.Descriptor instead.
 func (*TailSubscription) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{34}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TailSubscription) GetTag() uint64 {
@@ -3356,7 +3419,7 @@ type TailResponse struct {
 
 func (x *TailResponse) Reset() {
 	*x = TailResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3368,7 +3431,7 @@ func (x *TailResponse) String() string {
 func (*TailResponse) ProtoMessage() {}
 
 func (x *TailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3381,7 +3444,7 @@ func (x *TailResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailResponse.ProtoReflect.Descriptor instead.
 func (*TailResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{35}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TailResponse) GetEvents() []*TailEvent {
@@ -3438,7 +3501,7 @@ type TailEvent struct {
 
 func (x *TailEvent) Reset() {
 	*x = TailEvent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3450,7 +3513,7 @@ func (x *TailEvent) String() string {
 func (*TailEvent) ProtoMessage() {}
 
 func (x *TailEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3463,7 +3526,7 @@ func (x *TailEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEvent.ProtoReflect.Descriptor instead.
 func (*TailEvent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{36}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TailEvent) GetTag() uint64 {
@@ -3593,7 +3656,7 @@ type TailMessages struct {
 
 func (x *TailMessages) Reset() {
 	*x = TailMessages{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3605,7 +3668,7 @@ func (x *TailMessages) String() string {
 func (*TailMessages) ProtoMessage() {}
 
 func (x *TailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3618,7 +3681,7 @@ func (x *TailMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailMessages.ProtoReflect.Descriptor instead.
 func (*TailMessages) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{37}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TailMessages) GetMessages() []*Message {
@@ -3644,7 +3707,7 @@ type TailNotice struct {
 
 func (x *TailNotice) Reset() {
 	*x = TailNotice{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3656,7 +3719,7 @@ func (x *TailNotice) String() string {
 func (*TailNotice) ProtoMessage() {}
 
 func (x *TailNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[38]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3669,7 +3732,7 @@ func (x *TailNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailNotice.ProtoReflect.Descriptor instead.
 func (*TailNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{38}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TailNotice) GetLastSeqId() uint64 {
@@ -3689,7 +3752,7 @@ type TailCaughtUp struct {
 
 func (x *TailCaughtUp) Reset() {
 	*x = TailCaughtUp{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3701,7 +3764,7 @@ func (x *TailCaughtUp) String() string {
 func (*TailCaughtUp) ProtoMessage() {}
 
 func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[39]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3714,7 +3777,7 @@ func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailCaughtUp.ProtoReflect.Descriptor instead.
 func (*TailCaughtUp) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{39}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TailCaughtUp) GetLastSeqId() uint64 {
@@ -3733,7 +3796,7 @@ type TailTrimmed struct {
 
 func (x *TailTrimmed) Reset() {
 	*x = TailTrimmed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3745,7 +3808,7 @@ func (x *TailTrimmed) String() string {
 func (*TailTrimmed) ProtoMessage() {}
 
 func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[40]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3758,7 +3821,7 @@ func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailTrimmed.ProtoReflect.Descriptor instead.
 func (*TailTrimmed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{40}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TailTrimmed) GetFirstSeqId() uint64 {
@@ -3776,7 +3839,7 @@ type TailUnsubscribed struct {
 
 func (x *TailUnsubscribed) Reset() {
 	*x = TailUnsubscribed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3788,7 +3851,7 @@ func (x *TailUnsubscribed) String() string {
 func (*TailUnsubscribed) ProtoMessage() {}
 
 func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[41]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3801,7 +3864,7 @@ func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailUnsubscribed.ProtoReflect.Descriptor instead.
 func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{41}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
 }
 
 type ChangesRequest struct {
@@ -3824,7 +3887,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3836,7 +3899,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[42]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3849,7 +3912,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{42}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ChangesRequest) GetStart() isChangesRequest_Start {
@@ -3931,7 +3994,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3943,7 +4006,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[43]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3956,7 +4019,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{43}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ChangesResponse) GetChanges() []*Change {
@@ -4021,7 +4084,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4033,7 +4096,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[44]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4046,7 +4109,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{44}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Change) GetPosition() []byte {
@@ -4157,7 +4220,7 @@ type AckRequest struct {
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4169,7 +4232,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[45]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4182,7 +4245,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{45}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *AckRequest) GetReader() string {
@@ -4230,7 +4293,7 @@ type AckItem struct {
 
 func (x *AckItem) Reset() {
 	*x = AckItem{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4242,7 +4305,7 @@ func (x *AckItem) String() string {
 func (*AckItem) ProtoMessage() {}
 
 func (x *AckItem) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[46]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4255,7 +4318,7 @@ func (x *AckItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckItem.ProtoReflect.Descriptor instead.
 func (*AckItem) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{46}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *AckItem) GetTimeline() string {
@@ -4299,7 +4362,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4311,7 +4374,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[47]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4324,7 +4387,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{47}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AckResponse) GetCursors() []*Cursor {
@@ -4375,7 +4438,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4387,7 +4450,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[48]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4400,7 +4463,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{48}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Cursor) GetTimeline() string {
@@ -4479,7 +4542,7 @@ type DeleteCursorsRequest struct {
 
 func (x *DeleteCursorsRequest) Reset() {
 	*x = DeleteCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4491,7 +4554,7 @@ func (x *DeleteCursorsRequest) String() string {
 func (*DeleteCursorsRequest) ProtoMessage() {}
 
 func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[49]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4504,7 +4567,7 @@ func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsRequest.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{49}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *DeleteCursorsRequest) GetReader() string {
@@ -4532,7 +4595,7 @@ type DeleteCursorsResponse struct {
 
 func (x *DeleteCursorsResponse) Reset() {
 	*x = DeleteCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4544,7 +4607,7 @@ func (x *DeleteCursorsResponse) String() string {
 func (*DeleteCursorsResponse) ProtoMessage() {}
 
 func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4557,7 +4620,7 @@ func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsResponse.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *DeleteCursorsResponse) GetDeleted() uint32 {
@@ -4601,7 +4664,7 @@ type ListCursorsRequest struct {
 
 func (x *ListCursorsRequest) Reset() {
 	*x = ListCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4613,7 +4676,7 @@ func (x *ListCursorsRequest) String() string {
 func (*ListCursorsRequest) ProtoMessage() {}
 
 func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4626,7 +4689,7 @@ func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsRequest.ProtoReflect.Descriptor instead.
 func (*ListCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ListCursorsRequest) GetBy() isListCursorsRequest_By {
@@ -4738,7 +4801,7 @@ type ListCursorsResponse struct {
 
 func (x *ListCursorsResponse) Reset() {
 	*x = ListCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4750,7 +4813,7 @@ func (x *ListCursorsResponse) String() string {
 func (*ListCursorsResponse) ProtoMessage() {}
 
 func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4763,7 +4826,7 @@ func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsResponse.ProtoReflect.Descriptor instead.
 func (*ListCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListCursorsResponse) GetCursors() []*Cursor {
@@ -4835,7 +4898,7 @@ type SetRecipientsRequest struct {
 
 func (x *SetRecipientsRequest) Reset() {
 	*x = SetRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4847,7 +4910,7 @@ func (x *SetRecipientsRequest) String() string {
 func (*SetRecipientsRequest) ProtoMessage() {}
 
 func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4860,7 +4923,7 @@ func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*SetRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SetRecipientsRequest) GetTimeline() string {
@@ -4910,7 +4973,7 @@ type SetRecipientsResponse struct {
 
 func (x *SetRecipientsResponse) Reset() {
 	*x = SetRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4922,7 +4985,7 @@ func (x *SetRecipientsResponse) String() string {
 func (*SetRecipientsResponse) ProtoMessage() {}
 
 func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4935,7 +4998,7 @@ func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*SetRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SetRecipientsResponse) GetVersion() uint64 {
@@ -4973,7 +5036,7 @@ type ListRecipientsRequest struct {
 
 func (x *ListRecipientsRequest) Reset() {
 	*x = ListRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4985,7 +5048,7 @@ func (x *ListRecipientsRequest) String() string {
 func (*ListRecipientsRequest) ProtoMessage() {}
 
 func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4998,7 +5061,7 @@ func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*ListRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListRecipientsRequest) GetTimeline() string {
@@ -5046,7 +5109,7 @@ type ListRecipientsResponse struct {
 
 func (x *ListRecipientsResponse) Reset() {
 	*x = ListRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5058,7 +5121,7 @@ func (x *ListRecipientsResponse) String() string {
 func (*ListRecipientsResponse) ProtoMessage() {}
 
 func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5071,7 +5134,7 @@ func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*ListRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ListRecipientsResponse) GetInboxes() []string {
@@ -5141,7 +5204,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5153,7 +5216,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5166,7 +5229,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -5252,7 +5315,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5264,7 +5327,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5277,7 +5340,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -5311,7 +5374,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5323,7 +5386,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5336,7 +5399,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -5370,7 +5433,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5382,7 +5445,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5395,7 +5458,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -5468,7 +5531,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5480,7 +5543,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5493,7 +5556,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -5600,7 +5663,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5612,7 +5675,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5625,7 +5688,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -5666,7 +5729,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5678,7 +5741,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5691,7 +5754,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -5754,7 +5817,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5766,7 +5829,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5779,7 +5842,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -5875,7 +5938,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5887,7 +5950,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5900,7 +5963,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -5943,7 +6006,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5955,7 +6018,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5968,7 +6031,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -6035,7 +6098,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6047,7 +6110,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6060,7 +6123,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -6098,7 +6161,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6110,7 +6173,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6123,7 +6186,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -6180,7 +6243,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6192,7 +6255,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6205,7 +6268,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -6284,7 +6347,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6296,7 +6359,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6309,7 +6372,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -6343,7 +6406,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6355,7 +6418,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6368,7 +6431,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -6433,7 +6496,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6445,7 +6508,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6458,7 +6521,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -6502,7 +6565,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6514,7 +6577,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6527,7 +6590,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -6560,7 +6623,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6572,7 +6635,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6585,7 +6648,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -6606,7 +6669,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6618,7 +6681,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6631,7 +6694,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -6667,7 +6730,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6679,7 +6742,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6692,7 +6755,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -6723,7 +6786,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6735,7 +6798,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6748,7 +6811,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -6775,7 +6838,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6787,7 +6850,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6800,7 +6863,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -6828,7 +6891,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6840,7 +6903,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6853,7 +6916,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -6894,7 +6957,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6906,7 +6969,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6919,7 +6982,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -6972,7 +7035,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7047,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7060,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -7043,7 +7106,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7055,7 +7118,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7080,7 +7143,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7092,7 +7155,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7126,7 +7189,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7138,7 +7201,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7379,7 +7442,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\a \x01(\tR\tpageToken\x12'\n" +
-	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\xe5\x01\n" +
+	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\x93\x02\n" +
 	"\fSyncPosition\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04H\x00R\n" +
@@ -7387,8 +7450,12 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vfrom_cursor\x18\x03 \x01(\bH\x00R\n" +
 	"fromCursor\x125\n" +
 	"\bpriority\x18\x04 \x01(\x0e2\x19.tidemark.v1.SyncPriorityR\bpriority\x122\n" +
-	"\adigests\x18\x05 \x03(\v2\x18.tidemark.v1.VerifyPointR\adigestsB\a\n" +
-	"\x05start\"\x8d\x03\n" +
+	"\adigests\x18\x05 \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12,\n" +
+	"\x04only\x18\x06 \x03(\v2\x18.tidemark.v1.SeqIntervalR\x04onlyB\a\n" +
+	"\x05start\"7\n" +
+	"\vSeqInterval\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\x8d\x03\n" +
 	"\fSyncResponse\x127\n" +
 	"\ttimelines\x18\x01 \x03(\v2\x19.tidemark.v1.SyncTimelineR\ttimelines\x12\x19\n" +
 	"\bhas_more\x18\x02 \x01(\bR\ahasMore\x12&\n" +
@@ -7799,7 +7866,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 92)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -7832,91 +7899,92 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*GetResponse)(nil),              // 28: tidemark.v1.GetResponse
 	(*SyncRequest)(nil),              // 29: tidemark.v1.SyncRequest
 	(*SyncPosition)(nil),             // 30: tidemark.v1.SyncPosition
-	(*SyncResponse)(nil),             // 31: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 32: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 33: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 34: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 35: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 36: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 37: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 38: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 39: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 40: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 41: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 42: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 43: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 44: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 45: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 46: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 47: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 48: tidemark.v1.Change
-	(*AckRequest)(nil),               // 49: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 50: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 51: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 52: tidemark.v1.Cursor
-	(*DeleteCursorsRequest)(nil),     // 53: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 54: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 55: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 56: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 57: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 58: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 59: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 60: tidemark.v1.ListRecipientsResponse
-	(*Timeline)(nil),                 // 61: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 62: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 63: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 64: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 65: tidemark.v1.ExplainResponse
-	(*InboxEntry)(nil),               // 66: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 67: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 68: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 69: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 70: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 71: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 72: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 73: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 74: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 75: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 76: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 77: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 78: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 79: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 80: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 81: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 82: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 83: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 84: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 85: tidemark.v1.ListTimelinesResponse
-	nil,                              // 86: tidemark.v1.Message.AttributesEntry
-	nil,                              // 87: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 88: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 89: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 90: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 91: tidemark.v1.Consistency.Local
-	nil,                              // 92: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 93: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 94: tidemark.v1.RevisedContent.AttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 95: google.protobuf.Timestamp
-	(*Session)(nil),                  // 96: tidemark.v1.Session
-	(*durationpb.Duration)(nil),      // 97: google.protobuf.Duration
+	(*SeqInterval)(nil),              // 31: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 32: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 33: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 34: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 35: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 36: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 37: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 38: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 39: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 40: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 41: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 42: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 43: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 44: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 45: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 46: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 47: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 48: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 49: tidemark.v1.Change
+	(*AckRequest)(nil),               // 50: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 51: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 52: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 53: tidemark.v1.Cursor
+	(*DeleteCursorsRequest)(nil),     // 54: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 55: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 56: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 57: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 58: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 59: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 60: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 61: tidemark.v1.ListRecipientsResponse
+	(*Timeline)(nil),                 // 62: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 63: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 64: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 65: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 66: tidemark.v1.ExplainResponse
+	(*InboxEntry)(nil),               // 67: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 68: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 69: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 70: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 71: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 72: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 73: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 74: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 75: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 76: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 77: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 78: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 79: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 80: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 81: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 82: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 83: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 84: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 85: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 86: tidemark.v1.ListTimelinesResponse
+	nil,                              // 87: tidemark.v1.Message.AttributesEntry
+	nil,                              // 88: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 89: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 90: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 91: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 92: tidemark.v1.Consistency.Local
+	nil,                              // 93: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 94: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 95: tidemark.v1.RevisedContent.AttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 96: google.protobuf.Timestamp
+	(*Session)(nil),                  // 97: tidemark.v1.Session
+	(*durationpb.Duration)(nil),      // 98: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	86,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	95,  // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	95,  // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	87,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	96,  // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	96,  // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	7,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	5,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	6,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	95,  // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	87,  // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	95,  // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	96,  // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	88,  // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	96,  // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	9,   // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	95,  // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	96,  // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	8,   // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	13,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	10,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	14,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	88,  // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	89,  // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	14,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	8,   // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	17,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -7926,140 +7994,141 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	14,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	21,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	14,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	89,  // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	90,  // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	91,  // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	95,  // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	90,  // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	91,  // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	92,  // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	96,  // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	23,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	25,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
 	4,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	61,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	62,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
 	23,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
 	30,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	50,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	51,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
 	23,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	1,   // 39: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	35,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	32,  // 41: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	22,  // 42: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	15,  // 43: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	61,  // 44: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	4,   // 45: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	52,  // 46: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	33,  // 47: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	35,  // 48: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	23,  // 49: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	61,  // 50: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	38,  // 51: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	2,   // 52: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	35,  // 53: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	40,  // 54: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	22,  // 55: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	41,  // 56: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	42,  // 57: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	43,  // 58: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	44,  // 59: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	14,  // 60: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	45,  // 61: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	4,   // 62: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	23,  // 63: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	48,  // 64: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	22,  // 65: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	4,   // 66: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	50,  // 67: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	52,  // 68: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	15,  // 69: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	95,  // 70: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	95,  // 71: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	23,  // 72: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 73: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	52,  // 74: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	22,  // 75: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	15,  // 76: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	23,  // 77: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	95,  // 78: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	95,  // 79: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	92,  // 80: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	93,  // 81: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	61,  // 82: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	4,   // 83: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	66,  // 84: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	52,  // 85: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	67,  // 86: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	96,  // 87: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	69,  // 88: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	94,  // 89: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	95,  // 90: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	61,  // 91: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	97,  // 92: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	97,  // 93: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	97,  // 94: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	73,  // 95: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	4,   // 96: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	4,   // 97: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	61,  // 98: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 99: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	73,  // 100: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	61,  // 101: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 102: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	61,  // 103: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 104: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	61,  // 105: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	8,   // 106: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	11,  // 107: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	16,  // 108: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	24,  // 109: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	27,  // 110: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	29,  // 111: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	34,  // 112: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	37,  // 113: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	64,  // 114: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	68,  // 115: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	46,  // 116: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	49,  // 117: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	53,  // 118: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	55,  // 119: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	57,  // 120: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	59,  // 121: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	62,  // 122: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	71,  // 123: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	80,  // 124: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	74,  // 125: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	78,  // 126: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	76,  // 127: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	82,  // 128: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	84,  // 129: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	10,  // 130: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	12,  // 131: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	20,  // 132: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	26,  // 133: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	28,  // 134: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	31,  // 135: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	36,  // 136: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	39,  // 137: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	65,  // 138: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	70,  // 139: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	47,  // 140: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	51,  // 141: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	54,  // 142: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	56,  // 143: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	58,  // 144: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	60,  // 145: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	63,  // 146: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	72,  // 147: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	81,  // 148: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	75,  // 149: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	79,  // 150: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	77,  // 151: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	83,  // 152: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	85,  // 153: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	130, // [130:154] is the sub-list for method output_type
-	106, // [106:130] is the sub-list for method input_type
-	106, // [106:106] is the sub-list for extension type_name
-	106, // [106:106] is the sub-list for extension extendee
-	0,   // [0:106] is the sub-list for field type_name
+	36,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	31,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	33,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	22,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	15,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	62,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	4,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	53,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	34,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	36,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	23,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	62,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	39,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	2,   // 53: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	36,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	41,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	22,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	42,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	43,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	44,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	45,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	14,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	46,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	4,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	23,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	49,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	22,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	4,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	51,  // 68: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	53,  // 69: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	15,  // 70: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	96,  // 71: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	96,  // 72: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	23,  // 73: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 74: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	53,  // 75: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	22,  // 76: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	15,  // 77: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	23,  // 78: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	96,  // 79: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	96,  // 80: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	93,  // 81: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	94,  // 82: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	62,  // 83: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	4,   // 84: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	67,  // 85: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	53,  // 86: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	68,  // 87: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	97,  // 88: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	70,  // 89: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	95,  // 90: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	96,  // 91: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	62,  // 92: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	98,  // 93: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	98,  // 94: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	98,  // 95: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	74,  // 96: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	4,   // 97: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	4,   // 98: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	62,  // 99: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 100: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	74,  // 101: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	62,  // 102: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 103: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	62,  // 104: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	23,  // 105: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	62,  // 106: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	8,   // 107: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	11,  // 108: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	16,  // 109: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	24,  // 110: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	27,  // 111: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	29,  // 112: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	35,  // 113: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	38,  // 114: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	65,  // 115: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	69,  // 116: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	47,  // 117: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	50,  // 118: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	54,  // 119: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	56,  // 120: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	58,  // 121: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	60,  // 122: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	63,  // 123: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	72,  // 124: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	81,  // 125: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	75,  // 126: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	79,  // 127: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	77,  // 128: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	83,  // 129: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	85,  // 130: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	10,  // 131: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	12,  // 132: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	20,  // 133: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	26,  // 134: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	28,  // 135: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	32,  // 136: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	37,  // 137: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	40,  // 138: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	66,  // 139: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	71,  // 140: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	48,  // 141: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	52,  // 142: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	55,  // 143: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	57,  // 144: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	59,  // 145: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	61,  // 146: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	64,  // 147: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	73,  // 148: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	82,  // 149: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	76,  // 150: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	80,  // 151: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	78,  // 152: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	84,  // 153: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	86,  // 154: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	131, // [131:155] is the sub-list for method output_type
+	107, // [107:131] is the sub-list for method input_type
+	107, // [107:107] is the sub-list for extension type_name
+	107, // [107:107] is the sub-list for extension extendee
+	0,   // [0:107] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -8097,11 +8166,11 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*SyncPosition_AfterSeqId)(nil),
 		(*SyncPosition_FromCursor)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[34].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[35].OneofWrappers = []any{
 		(*TailSubscription_AfterSeqId)(nil),
 		(*TailSubscription_Newest)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[36].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[37].OneofWrappers = []any{
 		(*TailEvent_Messages)(nil),
 		(*TailEvent_Notice)(nil),
 		(*TailEvent_CaughtUp)(nil),
@@ -8109,37 +8178,37 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*TailEvent_Error)(nil),
 		(*TailEvent_Unsubscribed)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[42].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[43].OneofWrappers = []any{
 		(*ChangesRequest_Position)(nil),
 		(*ChangesRequest_Now)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[44].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[45].OneofWrappers = []any{
 		(*Change_Appended)(nil),
 		(*Change_GoneSeqId)(nil),
 		(*Change_TrimmedFirstSeqId)(nil),
 		(*Change_DeletedLastSeqId)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[46].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[48].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[51].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[47].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[49].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[52].OneofWrappers = []any{
 		(*ListCursorsRequest_Timeline)(nil),
 		(*ListCursorsRequest_Reader)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[53].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[64].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[54].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[65].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[67].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[76].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[87].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[68].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[77].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[88].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   91,
+			NumMessages:   92,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
