@@ -8,6 +8,7 @@ HELM ?= go tool -modfile=tools/helm/go.mod helm
 BIN := bin/tidemark
 DURATION ?= 5m
 SEEDS ?= 100
+SCRIPTS ?= 10000
 PARALLEL ?= 3
 SMOKE_MIXES ?= kill+partition,power,members
 SECURE ?= false
@@ -25,7 +26,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .DEFAULT_GOAL := help
 .PHONY: help build demo run test coverage bench check verify-format verify-tidy verify-vet verify-staticcheck \
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
-	test-restart-5m restore-drill fuzz sim sim-bugs jepsen-smoke jepsen jepsen-scripts \
+	test-restart-5m restore-drill fuzz sim sim-bugs device-model device-bugs jepsen-smoke jepsen jepsen-scripts \
 	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-devices bench-growth bench-peers clean \
 	dist test-packages test-deploy fix-chart verify-deploy
 
@@ -162,6 +163,15 @@ sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 	for bug in no-read-index no-dedupe cursor-regress leader-clock applied-outside-batch unread-by-device unread-redacted changes-skip fan-out-in-two snapshot-without-cursors \
 	    trim-one-too-far session-forgets tail-skip early-ack settle-late snapshot-behind-install hold-one-short forms-alone rolled-back-unseen; do \
 	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./jepsen/sim -run TestPlantedBuild || exit 1; \
+	done
+
+device-model: ## run SCRIPTS random scripts on the device layer in Go and in TypeScript, against a model of the cluster
+	npm --prefix sdk/typescript ci && npm --prefix sdk/typescript run build
+	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 -v -timeout 60m ./device -run TestModel -scripts $(SCRIPTS)
+
+device-bugs: ## run the model on builds of the device layer with planted bugs: it finds each of them
+	for bug in device-double-echo device-hole-forgotten device-ack-before-store device-unread-redacted; do \
+	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./device -run TestPlantedBuild || exit 1; \
 	done
 
 jepsen-smoke: ## inject faults into real processes for less than three minutes; SECURE=true with TLS and keys

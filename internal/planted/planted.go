@@ -106,7 +106,24 @@ const (
 	GatewaySkip Bug = "gateway-skip"
 )
 
-// All returns all planted bugs in a fixed order.
+// These are bugs of package device. Its model test finds them.
+const (
+	// DeviceDoubleEcho keeps an operation in the outbox when its echo comes before its answer.
+	DeviceDoubleEcho Bug = "device-double-echo"
+	// DeviceHoleForgotten ignores the head that a slow device is told.
+	DeviceHoleForgotten Bug = "device-hole-forgotten"
+	// DeviceAckBeforeStore acknowledges messages whose transaction has failed.
+	DeviceAckBeforeStore Bug = "device-ack-before-store"
+	// DeviceUnreadRedacted goes on counting a message that was redacted.
+	DeviceUnreadRedacted Bug = "device-unread-redacted"
+)
+
+// OfDevices returns the bugs of package device.
+func OfDevices() []Bug {
+	return []Bug{DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted}
+}
+
+// All returns all planted bugs of the server in a fixed order.
 func All() []Bug {
 	return []Bug{
 		EarlyAck, NoReadIndex, NoDedupe, HeartbeatFastPath, CursorRegress, TimeRegress, LeaderClock,

@@ -1,0 +1,299 @@
+package device
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	me      = "alice"
+	myInbox = "inbox/alice"
+)
+
+// model is a cluster as docs/guarantees.md describes it. The user is a recipient of every conversation.
+type model struct {
+	epoch uint32
+	clock int64
+	logs  map[string]*modelLog
+}
+
+type modelLog struct {
+	// entries has all that was ever appended. Those before first are gone.
+	entries []*pb.Message
+	first   uint64
+	deleted bool
+	cursors map[string]modelCursor
+}
+
+type modelCursor struct{ delivered, read, floor uint64 }
+
+func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
+
+func (m *model) clone() *model {
+	c := &model{epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}}
+	for id, l := range m.logs {
+		c.logs[id] = &modelLog{slices.Clone(l.entries), l.first, l.deleted, maps.Clone(l.cursors)}
+	}
+	return c
+}
+
+// log returns nil unless the timeline exists.
+func (m *model) log(id string) *modelLog {
+	if l := m.logs[id]; l != nil && !l.deleted {
+		return l
+	}
+	return nil
+}
+
+func (m *model) digest(id string, seq uint64) []byte {
+	if seq == 0 {
+		return initialDigest(id)
+	}
+	return m.logs[id].entries[seq-1].GetDigest()
+}
+
+func (m *model) add(entry *pb.Message) *pb.Message {
+	l := m.logs[entry.Timeline]
+	if l == nil {
+		l = &modelLog{first: 1, cursors: map[string]modelCursor{}}
+		m.logs[entry.Timeline] = l
+	}
+	entry.SeqId, entry.ServerTime = l.last()+1, timestamppb.New(time.Unix(1_800_000_000, m.clock))
+	entry.Digest = chainDigest(m.digest(entry.Timeline, l.last()), entry)
+	l.entries, l.deleted = append(l.entries, entry), false
+	return entry
+}
+
+// fanOut adds an entry, and a reference to it. Every seventh one has another server time.
+func (m *model) fanOut(entry *pb.Message) *pb.Message {
+	m.clock += 1_000_003
+	if m.add(entry); strings.HasPrefix(entry.Timeline, "conv/") {
+		if entry.SeqId%7 == 0 {
+			m.clock++
+		}
+		source := &pb.Source{Timeline: entry.Timeline, SeqId: entry.SeqId, Digest: entry.Digest}
+		m.add(&pb.Message{Timeline: myInbox, MessageId: entry.MessageId, Source: source})
+	}
+	return entry
+}
+
+func (m *model) find(id, messageID string) *pb.Message {
+	if l := m.log(id); l != nil {
+		for _, entry := range l.entries[l.first-1:] {
+			if entry.MessageId == messageID {
+				return entry
+			}
+		}
+	}
+	return nil
+}
+
+// append returns the entry, or the reason why there is none.
+func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
+	entry := &pb.Message{
+		Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Type: r.Type, Payload: r.Payload,
+		Attributes: r.Attributes, ClientTime: r.ClientTime,
+	}
+	switch before := m.find(r.Timeline, r.MessageId); {
+	case before == nil:
+		return m.fanOut(entry), ""
+	case slices.Equal(contentHash(before), contentHash(entry)):
+		return before, ""
+	}
+	return nil, "MESSAGE_ID_CONFLICT"
+}
+
+func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
+	l := m.log(r.Timeline)
+	switch before := m.find(r.Timeline, r.MessageId); {
+	case before != nil:
+		return before, ""
+	case l == nil || r.SeqId < l.first || r.SeqId > l.last() || l.entries[r.SeqId-1].Revises != nil:
+		return nil, "MESSAGE_NOT_FOUND"
+	case l.entries[r.SeqId-1].GetRevision().GetRedacted():
+		return nil, "REDACTED"
+	}
+	old, content := l.entries[r.SeqId-1], r.GetContent()
+	revised := withContent(old, &pb.Message{Type: content.GetType(), Payload: content.GetPayload()})
+	about := &pb.Revises{
+		SeqId: r.SeqId, Revision: old.GetRevision().GetRevision() + 1, Redacted: r.GetRedact(),
+		ContentHash: make([]byte, 32),
+	}
+	if revised.Revision = nil; !about.Redacted {
+		about.ContentHash = contentHash(revised)
+	}
+	entry := m.fanOut(&pb.Message{Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Revises: about})
+	revised.Revision = &pb.Revision{
+		Revision: about.Revision, Time: entry.ServerTime, SeqId: entry.SeqId, Redacted: about.Redacted,
+		OriginalContentHash: contentHash(old),
+	}
+	l.entries[r.SeqId-1] = revised
+	return entry, ""
+}
+
+// resolve returns an entry as a read shows it now.
+func (m *model) resolve(id string, seq uint64) *pb.Message {
+	l := m.logs[id]
+	entry := proto.CloneOf(l.entries[seq-1])
+	if s := entry.Source; s != nil {
+		if s.Gone = s.SeqId < m.logs[s.Timeline].first; s.Gone {
+			return entry
+		}
+		shown := m.resolve(s.Timeline, s.SeqId)
+		shown.Timeline, shown.SeqId, shown.Source = id, seq, s
+		shown.ServerTime, shown.Digest = entry.ServerTime, entry.Digest
+		return shown
+	}
+	if about := entry.Revises; about != nil {
+		target := l.entries[about.SeqId-1]
+		about.Gone, about.Superseded = about.SeqId < l.first, target.GetRevision().GetRevision() > about.Revision
+		if !about.Gone && !about.Superseded {
+			return withContent(entry, target)
+		}
+	}
+	return entry
+}
+
+func (m *model) cursor(id string) *pb.Cursor {
+	l := m.logs[id]
+	marks := l.cursors[me]
+	c := &pb.Cursor{
+		Timeline: id, Reader: me, ReadSeqId: marks.read, FloorSeqId: marks.floor, LastSeqId: l.last(),
+		Unread: new(uint64), LastServerTime: l.entries[l.last()-1].ServerTime,
+	}
+	for _, e := range l.entries[max(l.first-1, marks.read, max(1, marks.floor)-1):] {
+		if e.Revises == nil && !e.GetRevision().GetRedacted() && tidemark.UserOf(e.Sender) != me {
+			*c.Unread++
+		}
+	}
+	return c
+}
+
+func (m *model) head(id string) *pb.Timeline {
+	return &pb.Timeline{Timeline: id, FirstSeqId: m.logs[id].first, LastSeqId: m.logs[id].last()}
+}
+
+func (m *model) history() *pb.History { return &pb.History{ClusterId: "c", Epoch: m.epoch} }
+
+func notFound(id string) *pb.TimelineError {
+	return &pb.TimelineError{Timeline: id, Error: &pb.Error{Reason: "TIMELINE_NOT_FOUND"}}
+}
+
+// listCursors has pages of two.
+func (m *model) listCursors(r *pb.ListCursorsRequest) *pb.ListCursorsResponse {
+	page := &pb.ListCursorsResponse{History: m.history()}
+	for _, id := range r.Timelines {
+		if m.log(id) == nil {
+			page.Failed = append(page.Failed, notFound(id))
+		} else {
+			page.Cursors = append(page.Cursors, m.cursor(id))
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(m.logs)) {
+		if _, has := m.logs[id].cursors[me]; has && len(r.Timelines) == 0 && id > r.PageToken {
+			if page.Cursors = append(page.Cursors, m.cursor(id)); len(page.Cursors) == 2 {
+				page.NextPageToken = id
+				break
+			}
+		}
+	}
+	return page
+}
+
+func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
+	answer := &pb.AckResponse{}
+	for _, item := range r.Items {
+		l := m.log(item.Timeline)
+		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId()) > l.last() {
+			answer.Failed = append(answer.Failed, notFound(item.Timeline))
+			continue
+		}
+		c := l.cursors[r.Reader]
+		l.cursors[r.Reader] = modelCursor{
+			max(c.delivered, item.GetDeliveredSeqId()), max(c.read, item.GetReadSeqId()),
+			max(c.floor, item.GetFloorSeqId()),
+		}
+	}
+	return answer
+}
+
+// sync looks at up to limit entries of each timeline.
+func (m *model) sync(r *pb.SyncRequest, limit uint64) *pb.SyncResponse {
+	answer := &pb.SyncResponse{History: m.history()}
+	for _, have := range r.Have {
+		id, l := have.Timeline, m.log(have.Timeline)
+		if l == nil || l.last() == have.GetAfterSeqId() {
+			continue
+		}
+		from := max(have.GetAfterSeqId()+1, l.first, l.cursors[me].floor)
+		part := &pb.SyncTimeline{Timeline: m.head(id), Cursor: m.cursor(id), HasMore: from+limit <= l.last()}
+		for seq := from; seq <= l.last() && seq < from+limit; seq++ {
+			if slices.ContainsFunc(have.Only, func(i *pb.SeqInterval) bool { return i.First <= seq && seq <= i.Last }) {
+				if part.Messages = append(part.Messages, m.resolve(id, seq)); len(part.Messages) == 1 {
+					part.PreviousDigest = m.digest(id, seq-1)
+				}
+			}
+		}
+		answer.Timelines, answer.HasMore = append(answer.Timelines, part), answer.HasMore || part.HasMore
+	}
+	return answer
+}
+
+func (m *model) verify(r *pb.VerifyRequest) (*pb.VerifyResponse, string) {
+	l := m.log(r.Timeline)
+	if l == nil {
+		return nil, "TIMELINE_NOT_FOUND"
+	}
+	answer, compared := &pb.VerifyResponse{Timeline: m.head(r.Timeline)}, false
+	for _, point := range r.Points {
+		if point.SeqId < l.first {
+			continue
+		}
+		if compared = true; point.SeqId > l.last() || !slices.Equal(point.Digest, m.digest(r.Timeline, point.SeqId)) {
+			answer.DiffersAtSeqId = point.SeqId
+			break
+		}
+		answer.EqualToSeqId = point.SeqId
+	}
+	if !compared {
+		return nil, "MESSAGE_NOT_FOUND"
+	}
+	return answer, ""
+}
+
+// answer does a call of the API.
+func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
+	answer, reason := &pb.GatewayFrame{Id: f.Id, Content: &pb.GatewayFrame_Done{Done: &pb.Done{}}}, ""
+	var entry *pb.Message
+	switch r := f.Request.(type) {
+	case *pb.DeviceFrame_Append:
+		entry, reason = m.append(r.Append)
+		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{SeqId: entry.GetSeqId()}}
+	case *pb.DeviceFrame_Revise:
+		entry, reason = m.revise(r.Revise)
+		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{SeqId: entry.GetSeqId()}}
+	case *pb.DeviceFrame_Ack:
+		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
+	case *pb.DeviceFrame_Sync:
+		answer.Content = &pb.GatewayFrame_Sync{Sync: m.sync(r.Sync, cmp.Or(limit, pullMessages))}
+	case *pb.DeviceFrame_ListCursors:
+		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: m.listCursors(r.ListCursors)}
+	case *pb.DeviceFrame_Verify:
+		verified := &pb.GatewayFrame_Verify{}
+		verified.Verify, reason = m.verify(r.Verify)
+		answer.Content = verified
+	}
+	if reason != "" {
+		answer.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: reason, Status: 409}}
+	}
+	return answer
+}

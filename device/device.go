@@ -1,0 +1,315 @@
+package device
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Options are what a Device is made of. Config, Store and Dial are required.
+type Options struct {
+	Config
+	Store Store
+	Dial  Dialer
+	// Token returns the user's token, for each connection and before one expires. It is nil for a cluster that lets
+	// anybody in.
+	Token func(context.Context) (string, error)
+	// AppVersion labels the gateway's metrics of delivery.
+	AppVersion string
+	// OnEvent is called with each event, in order and one at a time; may be nil. It may call the Device, but not Close.
+	OnEvent func(Event)
+}
+
+// Phase is what the connection does.
+type Phase string
+
+const (
+	// Connecting includes the pauses between attempts.
+	Connecting Phase = "connecting"
+	// Online has a gateway's welcome.
+	Online Phase = "online"
+	// Offline follows SetOnline(false).
+	Offline Phase = "offline"
+	// Stopped follows a goodbye that says not to come again, until SetOnline(true).
+	Stopped Phase = "stopped"
+	// Failed follows an error of the store, or Close. The Device then does nothing more.
+	Failed Phase = "failed"
+)
+
+// Status is the state of the connection.
+type Status struct {
+	Phase Phase
+	// Err is why the last connection has ended, or the store's error.
+	Err error
+	// ClusterAvailable is what the gateway has last said.
+	ClusterAvailable bool
+	// ClockOffset is the gateway's clock minus the device's. The truth is within ClockError of it, which is 0 until
+	// it was measured.
+	ClockOffset, ClockError time.Duration
+}
+
+// ErrClosed is returned after Close, and ErrOffline by what needs a connection now.
+var (
+	ErrClosed  = errors.New("the device is closed")
+	ErrOffline = errors.New("the device is not connected")
+)
+
+// Device keeps a Replica connected. Its methods are safe for concurrent use. Those that change something return when
+// it is stored, and work offline.
+type Device struct {
+	options Options
+	// ctx ends with Close, or when the store fails.
+	ctx     context.Context
+	stop    context.CancelCauseFunc
+	running sync.WaitGroup
+	// again wakes the connection loop, and told the caller of OnEvent.
+	again, told signal
+
+	mu      sync.Mutex // guards the fields below
+	replica *Replica
+	status  Status
+	timer   *time.Timer
+	// session is nil unless the phase is Online. hangUp ends the present connection or attempt.
+	session *session
+	hangUp  context.CancelCauseFunc
+	watch   *pb.Watch
+	events  []Event
+	// observers are woken by a change of their topic.
+	observers map[signal]topic
+}
+
+// signal holds a token while there is something to look at.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// Open reads the store, and connects in the background. Its errors are those of OpenReplica.
+func Open(o Options) (*Device, error) {
+	replica, err := OpenReplica(o.Store, o.Config)
+	if err != nil {
+		return nil, err
+	}
+	d := &Device{
+		options: o, replica: replica, again: newSignal(), told: newSignal(), observers: map[signal]topic{},
+		status: Status{Phase: Connecting}, hangUp: func(error) {},
+	}
+	d.ctx, d.stop = context.WithCancelCause(context.Background())
+	d.timer = time.AfterFunc(time.Hour, func() { _ = d.do((*Replica).Tick) }) // the status has the error
+	d.timer.Reset(0)
+	d.running.Go(d.stayConnected)
+	d.running.Go(d.tell)
+	return d, nil
+}
+
+// Close disconnects, and waits for consumers and OnEvent. It leaves the store open.
+func (d *Device) Close() {
+	d.mu.Lock()
+	d.fail(ErrClosed)
+	d.mu.Unlock()
+	d.running.Wait()
+}
+
+// Logout closes the device and wipes its store, with what the outbox has not sent.
+func (d *Device) Logout() error {
+	d.Close()
+	return Wipe(d.options.Store)
+}
+
+// fail is called with mu held.
+func (d *Device) fail(err error) {
+	if d.ctx.Err() == nil {
+		d.setPhase(Failed, err)
+		d.timer.Stop()
+		d.stop(err)
+	}
+}
+
+func (d *Device) setPhase(phase Phase, err error) {
+	if d.status.Phase != Failed {
+		d.status.Phase, d.status.Err = phase, err
+		d.notify(topic{status: true})
+	}
+}
+
+// do runs one step, and passes on what follows from it.
+func (d *Device) do(step func(*Replica, time.Time) (Output, error)) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.doLocked(step)
+}
+
+func (d *Device) doLocked(step func(*Replica, time.Time) (Output, error)) error {
+	if d.ctx.Err() != nil {
+		return context.Cause(d.ctx)
+	}
+	out, err := step(d.replica, time.Now())
+	if d.replica.failed != nil {
+		d.fail(d.replica.failed)
+	}
+	if err != nil {
+		return err
+	}
+	if d.timer.Stop(); !out.Wake.IsZero() {
+		d.timer.Reset(time.Until(out.Wake))
+	}
+	if len(out.Frames) > 0 {
+		d.session.send(out.Frames...)
+	}
+	for _, id := range out.Changed {
+		d.notify(topic{timeline: id, timelines: true})
+	}
+	for _, e := range out.Events {
+		if e.Operation != nil {
+			d.notify(topic{timeline: e.Timeline, outbox: true})
+		}
+	}
+	if d.options.OnEvent != nil && len(out.Events) > 0 {
+		d.events = append(d.events, out.Events...)
+		d.told.raise()
+	}
+	return nil
+}
+
+func (d *Device) tell() {
+	for open := true; open; {
+		select {
+		case <-d.told:
+		case <-d.ctx.Done():
+			open = false
+		}
+		d.mu.Lock()
+		events := d.events
+		d.events = nil
+		d.mu.Unlock()
+		for _, e := range events {
+			d.options.OnEvent(e)
+		}
+	}
+}
+
+// Content is what a message says.
+type Content struct {
+	Type       string
+	Payload    []byte
+	Attributes map[string]string
+}
+
+// Send appends a message to a timeline and the inboxes of its recipient set, and returns its id. Its client time is
+// the device's clock, corrected by the measured offset.
+func (d *Device) Send(timeline string, c Content) (id string, err error) {
+	return d.Submit(Operation{
+		Kind: Append, Timeline: timeline, Type: c.Type, Payload: c.Payload, Attributes: c.Attributes,
+	})
+}
+
+// Edit replaces the content of a message.
+func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
+	return d.Submit(Operation{
+		Kind: Edit, Timeline: timeline, Target: seq, Type: c.Type, Payload: c.Payload, Attributes: c.Attributes,
+	})
+}
+
+// Recall takes the content of a message away for good.
+func (d *Device) Recall(timeline string, seq uint64) (id string, err error) {
+	return d.Submit(Operation{Kind: Recall, Timeline: timeline, Target: seq})
+}
+
+// Settings returns the id of the timeline with the user's settings. The type of a message is the name of a setting,
+// and the last one counts. Follow it to get those of the other devices.
+func (d *Device) Settings() string { return "settings/" + d.options.User }
+
+// Set changes a setting.
+func (d *Device) Set(name string, value []byte) (id string, err error) {
+	return d.Send(d.Settings(), Content{Type: name, Payload: value})
+}
+
+// Submit is Replica.Submit. It makes the id and the client time unless they are given.
+func (d *Device) Submit(op Operation) (id string, err error) {
+	op.ID = cmp.Or(op.ID, uuid.NewString())
+	return op.ID, d.do(func(r *Replica, now time.Time) (Output, error) {
+		if op.Kind == Append && op.ClientTime == "" {
+			op.ClientTime = now.Add(d.status.ClockOffset).UTC().Format(time.RFC3339Nano)
+		}
+		return r.Submit(now, op)
+	})
+}
+
+// Retry is Replica.Retry.
+func (d *Device) Retry(timeline, id string) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Retry(now, timeline, id) })
+}
+
+// Discard is Replica.Discard.
+func (d *Device) Discard(timeline, id string) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Discard(now, timeline, id) })
+}
+
+// Follow is Replica.Follow.
+func (d *Device) Follow(timeline string, priority Priority) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Follow(now, timeline, priority) })
+}
+
+// Load is Replica.Load.
+func (d *Device) Load(timeline string, wanted Interval) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Load(now, timeline, wanted) })
+}
+
+// MarkRead is Replica.MarkRead.
+func (d *Device) MarkRead(timeline string, seq uint64) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkRead(now, timeline, seq) })
+}
+
+// Stats is Replica.Stats.
+func (d *Device) Stats() Stats {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.replica.Stats()
+}
+
+// Watch replaces the users whose presence, and the timelines whose receipts, come as News. It holds for all
+// connections to come.
+func (d *Device) Watch(presence, receipts []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.watch = (&pb.Watch{Presence: presence, Receipts: receipts}); d.session != nil {
+		d.session.watch(d.watch)
+	}
+}
+
+// Call sends a request that is not stored, such as a signal or a list of cursors, and returns its answer. It sets the
+// id. It fails with ErrOffline unless there is a connection, and that lasts.
+func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.GatewayFrame, error) {
+	d.mu.Lock()
+	s := d.session
+	d.mu.Unlock()
+	if s == nil {
+		return nil, ErrOffline
+	}
+	return s.call(ctx, request)
+}
+
+// SetOnline says whether there is a network. Call it with true also when the network has changed, or the device wakes:
+// it then connects again at once, without waiting for the old connection to time out.
+func (d *Device) SetOnline(online bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.hangUp(ErrOffline); online {
+		d.setPhase(Connecting, nil)
+		d.again.raise()
+	} else {
+		d.setPhase(Offline, nil)
+	}
+}

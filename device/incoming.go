@@ -1,0 +1,259 @@
+package device
+
+import (
+	"bytes"
+	"maps"
+	"strconv"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// maxParked bounds the parked messages of all timelines. Beyond it only the height is kept.
+const maxParked = 1024
+
+func (r *Replica) takeNews(f *pb.GatewayFrame) {
+	switch news := f.GetContent().(type) {
+	case *pb.GatewayFrame_Messages:
+		for _, m := range news.Messages.GetMessages() {
+			if t := r.known(m.GetTimeline()); t != nil {
+				r.take(t, parkedMessage{Message: m})
+			}
+		}
+	case *pb.GatewayFrame_Head:
+		if t := r.known(news.Head.GetTimeline()); t != nil && !r.plantedHoleForgotten() {
+			t.Announced = max(t.Announced, news.Head.GetSeqId())
+		}
+	case *pb.GatewayFrame_CaughtUp:
+		if t := r.known(news.CaughtUp.GetTimeline()); t != nil {
+			r.caughtUp(t, news.CaughtUp.GetSeqId())
+		}
+	case *pb.GatewayFrame_Trimmed:
+		if t := r.known(news.Trimmed.GetTimeline()); t != nil {
+			r.raiseFloor(t, news.Trimmed.GetSeqId())
+		}
+	case *pb.GatewayFrame_Ended:
+		if t := r.known(news.Ended.GetMetadata()["timeline"]); t != nil {
+			t.subscribed = false
+			r.failedFor(t, news.Ended)
+		}
+	case *pb.GatewayFrame_Receipt:
+		if t := r.timelines[news.Receipt.GetTimeline()]; t != nil && news.Receipt.GetReader() == r.config.User {
+			r.takeMarks(r.change(t.ID), news.Receipt.GetReadSeqId(), news.Receipt.GetFloorSeqId())
+		} else if news.Receipt.GetReader() == r.config.User {
+			r.link.listed = false // the user has joined
+		}
+		r.emit(Event{Kind: News, Frame: f})
+	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
+		r.emit(Event{Kind: News, Frame: f})
+	}
+}
+
+// known is change for a timeline that a frame names.
+func (r *Replica) known(id string) *timeline {
+	t := r.change(id)
+	if t == nil && id != "broadcast" { // every session gets those
+		r.stats.Strangers++
+	}
+	return t
+}
+
+func (r *Replica) caughtUp(t *timeline, last uint64) {
+	if t.FromNow {
+		t.FromNow, t.Complete, t.Delivered, t.Consumed = false, last, last, last
+		if last > 0 {
+			t.Digest = nil
+		}
+		r.drain(t)
+	}
+	if t.Announced = max(t.Announced, last); t.ID == r.Inbox() {
+		r.link.live = true
+	}
+}
+
+// take takes a message in whatever order it comes.
+func (r *Replica) take(t *timeline, m parkedMessage) {
+	seq := m.GetSeqId()
+	if seq <= t.Complete {
+		return
+	}
+	t.Announced = max(t.Announced, seq)
+	if seq == t.Complete+1 && !t.frozen() {
+		r.apply(t, m)
+		r.drain(t)
+		return
+	}
+	t.lastPush = r.now
+	switch before, parked := t.parked[seq]; {
+	case parked && before.derived:
+		t.parked[seq] = m
+	case !parked && r.parked < maxParked:
+		if t.parked == nil {
+			t.parked = map[uint64]parkedMessage{}
+		}
+		t.parked[seq] = m
+		r.parked++
+	}
+}
+
+// drain applies what is parked and next, and forgets what is parked and past.
+func (r *Replica) drain(t *timeline) {
+	for !t.frozen() {
+		m, next := t.parked[t.Complete+1]
+		if !next {
+			break
+		}
+		delete(t.parked, t.Complete+1)
+		r.parked--
+		r.apply(t, m)
+	}
+	r.unpark(t, t.Complete)
+}
+
+// unpark forgets the parked messages up to a SeqId.
+func (r *Replica) unpark(t *timeline, upTo uint64) {
+	r.parked -= len(t.parked)
+	maps.DeleteFunc(t.parked, func(seq uint64, _ parkedMessage) bool { return seq <= upTo })
+	r.parked += len(t.parked)
+}
+
+// apply applies the message after Complete, unless its digest does not fit. It then stays missing.
+func (r *Replica) apply(t *timeline, m parkedMessage) {
+	switch fits := len(t.Digest) > 0 && bytes.Equal(chainDigest(t.Digest, m.Message), m.GetDigest()); {
+	case !fits && m.derived:
+		return
+	case !fits && len(t.Digest) > 0:
+		r.damaged(t, m.GetSeqId())
+		return
+	}
+	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
+	r.put(t, m.Message)
+	r.count(t, m.Message)
+	r.echo(t, m.Message)
+	switch {
+	case r.refersToConversation(m.Message):
+		r.derive(m.Message)
+	case m.GetSource() == nil && m.GetRevises() != nil:
+		r.revise(t, m.Message)
+	default:
+		t.ActivityMillis = max(t.ActivityMillis, millisOf(m.GetServerTime()))
+		r.emit(Event{Kind: Arrived, Timeline: t.ID, New: m.Message})
+	}
+}
+
+func (r *Replica) damaged(t *timeline, seq uint64) {
+	r.stats.Differences++
+	r.emit(Event{Kind: Damaged, Timeline: t.ID, To: seq})
+	t.Doubt = max(t.Doubt, Suspected)
+}
+
+// derive passes an inbox entry on to its conversation. The entry has all of the message but its server time, which
+// nearly always is the entry's. The digest then proves it, and no pull is needed.
+func (r *Replica) derive(entry *pb.Message) {
+	source := entry.GetSource()
+	t := r.change(source.GetTimeline())
+	switch {
+	case source.GetGone():
+		if t != nil && source.GetSeqId() >= t.Floor {
+			t.Doubt = max(t.Doubt, Suspected)
+		}
+		return
+	case t == nil:
+		t = r.create(source.GetTimeline(), max(1, source.GetSeqId())-1)
+	}
+	m := withContent(entry, entry)
+	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
+	r.take(t, parkedMessage{m, true})
+}
+
+// revise changes the stored message that a revision entry is about.
+func (r *Replica) revise(t *timeline, entry *pb.Message) {
+	about := entry.GetRevises()
+	old := r.get(t, about.GetSeqId())
+	if old == nil && r.link.busy[pulling] {
+		if t.revised == nil {
+			t.revised = map[uint64]bool{}
+		}
+		t.revised[about.GetSeqId()] = true
+	}
+	hasContent := about.GetRedacted() || !about.GetSuperseded() && !about.GetGone() && !about.GetCompacted()
+	if old == nil || !hasContent || old.GetRevision().GetRevision() >= about.GetRevision() {
+		return
+	}
+	revised := withContent(old, entry)
+	revised.Revision = &pb.Revision{
+		Revision: about.GetRevision(), Time: entry.GetServerTime(), SeqId: entry.GetSeqId(),
+		Redacted: about.GetRedacted(), OriginalContentHash: contentHash(old),
+	}
+	r.put(t, revised)
+	r.emit(Event{Kind: Revised, Timeline: t.ID, Old: old, New: revised})
+}
+
+// raiseFloor forgets what is below a SeqId.
+func (r *Replica) raiseFloor(t *timeline, floor uint64) {
+	if floor <= t.Floor {
+		return
+	}
+	r.emit(Event{Kind: Trimmed, Timeline: t.ID, From: t.Floor, To: floor})
+	gone := Interval{1, floor - 1}
+	r.drop(t, gone)
+	t.Floor, t.wanted, t.uncounted, t.floorRose = floor, t.wanted.Without(gone), true, true
+	if t.Complete < gone.Last {
+		t.Complete, t.Announced, t.Digest = gone.Last, max(t.Announced, gone.Last), nil
+		r.forgetSent(t)
+		r.drain(t)
+	}
+}
+
+// fill stores older messages that a pull has brought, as far as their digests fit those of their neighbours.
+// previous is the digest before the first, or empty.
+func (r *Replica) fill(t *timeline, messages []*pb.Message, previous []byte) {
+	var filled Intervals
+	for i, m := range messages {
+		seq := m.GetSeqId()
+		if i > 0 {
+			if previous = nil; messages[i-1].GetSeqId() == seq-1 {
+				previous = messages[i-1].GetDigest()
+			}
+		}
+		if t.frozen() || !t.wanted.Has(seq) || t.Intervals.Has(seq) || t.revised[seq] {
+			continue
+		}
+		if !r.fitsBetween(t, m, previous) {
+			r.damaged(t, seq)
+			break
+		}
+		if r.put(t, m); seq == t.Complete {
+			t.Digest = m.GetDigest()
+		}
+		filled = filled.With(Interval{seq, seq})
+	}
+	for _, i := range filled {
+		r.emit(Event{Kind: Loaded, Timeline: t.ID, From: i.First, To: i.Last})
+	}
+}
+
+func (r *Replica) fitsBetween(t *timeline, m *pb.Message, previous []byte) bool {
+	if before := r.get(t, m.GetSeqId()-1); before != nil {
+		previous = before.GetDigest()
+	}
+	after := r.get(t, m.GetSeqId()+1)
+	return (len(previous) == 0 || bytes.Equal(chainDigest(previous, m), m.GetDigest())) &&
+		(after == nil || bytes.Equal(chainDigest(m.GetDigest(), after), after.GetDigest()))
+}
+
+// takeHistory compares the history of an answer with the one that the store belongs to.
+func (r *Replica) takeHistory(h *pb.History) {
+	history := h.GetClusterId() + "/" + strconv.Itoa(int(h.GetEpoch()))
+	if history == r.account.History {
+		return
+	}
+	if r.account.History != "" {
+		r.emit(Event{Kind: HistoryChanged})
+		for id := range r.timelines {
+			r.change(id).Doubt = Restored
+		}
+		r.resendSent()
+	}
+	r.account.History = history
+	r.batch.Puts[accountKey] = encode(r.account)
+}

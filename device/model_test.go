@@ -1,0 +1,251 @@
+package device
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"tidemark/internal/planted"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+var (
+	scriptCount = flag.Int("scripts", 300, "random scripts of TestModel")
+	firstSeed   = flag.Int("seed", 0, "seed of the first of them")
+)
+
+// replayVariable may have a command that runs the scripts on its input with another implementation.
+const replayVariable = "TIDEMARK_REPLAY"
+
+var modelTimelines = []string{"conv/a", "conv/b", "conv/c", "room"}
+
+// dice makes the choices of one random script.
+type dice struct {
+	*world
+	*rand.Rand
+	backup *model
+	// harsh allows what the device learns of only when it connects: trims, deletions, restores.
+	harsh bool
+}
+
+// somewhere returns a timeline, and one of its SeqIds or 0.
+func (d *dice) somewhere() (id string, seq uint64) {
+	id = modelTimelines[d.IntN(len(modelTimelines))]
+	if l := d.cluster.log(id); l != nil {
+		seq = 1 + d.Uint64N(l.last())
+	}
+	return id, seq
+}
+
+func (d *dice) elsewhere() {
+	id, seq := d.somewhere()
+	switch n := d.IntN(40); {
+	case n < 20 || seq == 0:
+		d.write(id, []string{"bob#phone", "carol", "alice#laptop"}[d.IntN(3)], 1+d.IntN(4))
+	case n < 30:
+		d.revise(id, seq, []string{"", "edited-" + d.newID()}[d.IntN(2)])
+	case n < 35:
+		d.markElsewhere(id, seq, 0)
+	case n < 36:
+		d.markElsewhere(id, 0, seq)
+	case !d.harsh:
+	case n < 38:
+		d.cluster.logs[id].first = max(d.cluster.logs[id].first, seq+uint64(d.IntN(2)))
+	case n < 39:
+		d.remove(id)
+	case d.backup == nil:
+		d.backup = d.cluster.clone()
+	default:
+		d.restore(d.backup)
+	}
+}
+
+func (d *dice) app() {
+	id, seq := d.somewhere()
+	switch n := d.IntN(20); {
+	case n < 6:
+		d.submit(Append, id, d.newID(), 0)
+	case n < 7:
+		d.submit(Append, id, reusedID, 0)
+	case n < 10:
+		d.submit([]Kind{Edit, Recall}[d.IntN(2)], id, d.newID(), seq)
+	case n < 14:
+		d.do(input{Do: "follow", Timeline: id, Priority: Priority(d.IntN(3))})
+	case n < 16:
+		d.do(input{Do: "load", Timeline: id, First: seq - min(seq, d.Uint64N(5)), Last: seq})
+	case n < 19:
+		d.do(input{Do: "mark_read", Timeline: id, Last: seq})
+	case len(d.outbox) > 0:
+		op := d.outbox[d.IntN(len(d.outbox))]
+		d.do(input{Do: []string{"retry", "discard"}[d.IntN(2)], Timeline: op.Timeline, ID: op.ID})
+	}
+}
+
+func (d *dice) network() {
+	switch n := d.IntN(100); {
+	case !d.connected:
+		d.connect()
+	case n < 25 && len(d.requests) > 0:
+		d.syncLimit = 1 + d.Uint64N(8)
+		d.serve()
+	case n < 28 && len(d.requests) > 0:
+		d.fail(d.IntN(2) == 0)
+	case n < 55 && len(d.answers) > 0:
+		d.answer()
+	case len(d.news) == 0 || n > 94:
+		d.pass(d.Int64N(700))
+	case n < 80:
+		d.deliver(d.Perm(len(d.news))[:1+d.IntN(min(3, len(d.news)))]...)
+	case n < 90:
+		d.lose(d.IntN(len(d.news)))
+	case n < 93:
+		if f := d.news[d.IntN(len(d.news))]; f.GetMessages() != nil {
+			d.do(input{Do: "receive"}, f) // it comes again
+		}
+	default:
+		d.damageCheckable(d.IntN(len(d.news)))
+	}
+}
+
+// damageCheckable spares a message that the device has nothing to compare with.
+func (d *dice) damageCheckable(at int) {
+	for _, m := range d.news[at].GetMessages().GetMessages() {
+		if t := d.timelines[m.Timeline]; t != nil && len(t.Digest) > 0 && m.SeqId == t.Complete+1 && !t.frozen() {
+			d.damage(at)
+			d.deliver(at)
+		}
+	}
+}
+
+func (d *dice) accident() {
+	switch d.IntN(4) {
+	case 0:
+		d.disconnect()
+	case 1:
+		d.connected = false
+		d.do(input{Do: "restart"})
+	case 2:
+		d.storeFails = true
+	default:
+		if d.connected {
+			d.do(input{Do: "receive"}, messages(&pb.Message{Timeline: "stranger", SeqId: 1}))
+		}
+	}
+}
+
+// randomScript returns the world after a script, and the promise that was broken in it.
+func randomScript(seed int, recording bool) (w *world, broken violation) {
+	d := &dice{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), harsh: seed%2 == 1}
+	d.world = newWorld(script{
+		Name:        fmt.Sprint("seed ", seed),
+		MaxAttempts: []int{0, 0, 2}[d.IntN(3)], MaxAgeMillis: []int64{0, 0, 3000}[d.IntN(3)],
+	})
+	d.recording = recording
+	defer func() {
+		fault := recover()
+		if broken, _ = fault.(violation); fault != nil && broken == "" {
+			panic(fault)
+		}
+		w = d.world
+	}()
+	for range d.IntN(12) {
+		d.elsewhere()
+	}
+	for range 100 + d.IntN(150) {
+		switch n := d.IntN(100); {
+		case n < 12:
+			d.elsewhere()
+		case n < 22:
+			d.app()
+		case n < 24:
+			d.accident()
+		default:
+			d.network()
+		}
+	}
+	d.storeFails, d.syncLimit = false, 0
+	d.settle()
+	if d.checkComplete(); !d.harsh {
+		for _, id := range modelTimelines[:3] {
+			d.checkUnread(id)
+		}
+	}
+	d.disconnect()
+	d.settle()
+	d.checkEqual()
+	return d.world, ""
+}
+
+// startReplay returns where scripts go, and what waits for the other implementation's verdict.
+func startReplay(t *testing.T, command string) (io.Writer, func()) {
+	cmd := exec.Command("sh", "-c", command)
+	var said strings.Builder
+	cmd.Stdout, cmd.Stderr = &said, &said
+	in := must(cmd.StdinPipe())
+	must(0, cmd.Start())
+	return in, func() {
+		in.Close()
+		err := cmd.Wait()
+		if err != nil || !strings.Contains(said.String(), fmt.Sprint(*scriptCount, " scripts agree")) {
+			t.Errorf("%s: %v", command, err)
+		}
+		t.Log(said.String())
+	}
+}
+
+func TestModel(t *testing.T) {
+	other, command := io.Discard, os.Getenv(replayVariable)
+	if command != "" {
+		var wait func()
+		other, wait = startReplay(t, command)
+		defer wait()
+	}
+	seen, failures := map[string]int{}, 0
+	for seed := *firstSeed; seed < *firstSeed+*scriptCount && failures < 5; seed++ {
+		w, broken := randomScript(seed, command != "" || *scriptCount == 1)
+		if broken != "" {
+			t.Errorf("-seed %d -scripts 1: %s", seed, broken)
+			failures++
+		}
+		for _, e := range w.events {
+			seen[strings.Fields(e)[0]]++
+		}
+		if *scriptCount == 1 {
+			t.Logf("%s", format(&w.script))
+		}
+		if _, err := other.Write(append(encode(w.script), '\n')); err != nil {
+			return // it has ended at a difference
+		}
+	}
+	t.Logf("events: %v", seen)
+	for _, kind := range []EventKind{Arrived, Loaded, Revised, Trimmed, Deleted, Diverged, Damaged, HistoryChanged} {
+		if seen[string(kind)] == 0 && *scriptCount >= 300 {
+			t.Errorf("no script had the event %s", kind)
+		}
+	}
+}
+
+// TestPlantedBuild runs only in a build with a bug: see the Makefile's device-bugs.
+func TestPlantedBuild(t *testing.T) {
+	at := slices.IndexFunc(planted.OfDevices(), planted.Is)
+	if at < 0 {
+		t.Skip("this build has no planted bug")
+	}
+	want := []string{"double echo", "hole forgotten", "ack before store", "unread differs"}[at]
+	var other violation
+	for seed := range 1000 {
+		_, broken := randomScript(seed, false)
+		if other = cmp.Or(other, broken); strings.HasPrefix(string(broken), want) {
+			t.Logf("%s is found by seed %d: %s", planted.OfDevices()[at], seed, broken)
+			return
+		}
+	}
+	t.Errorf("no script has found %q; the first violation is %q", want, other)
+}

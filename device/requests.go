@@ -1,0 +1,323 @@
+package device
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// A hole is pulled when nothing was parked for a quiet time, or when it has reached an age. Packets that are
+	// merely out of order keep coming, and close it.
+	quietOnScreen, ageOnScreen     = 100 * time.Millisecond, time.Second
+	quietBackground, ageBackground = 500 * time.Millisecond, 5 * time.Second
+	// ackDelay lets the acknowledgements of what was stored come together.
+	ackDelay = 200 * time.Millisecond
+	// defaultPause follows a failure that names no time.
+	defaultPause = time.Second
+
+	// These bound the items of one request.
+	maxCursors, maxAcks, maxSubscribes, maxPulled, maxIntervals = 400, 256, 256, 256, 64
+	pullMessages                                                = 1000
+)
+
+// One request of each kind is under way at a time.
+const (
+	subscribing   = "subscribe"
+	unsubscribing = "unsubscribe"
+	counting      = "count"
+	listing       = "list"
+	verifying     = "verify"
+	pulling       = "pull"
+	ackingStored  = "ack stored"
+	ackingRead    = "ack read"
+)
+
+// link is the state of one connection.
+type link struct {
+	lastID  uint64
+	waiting map[uint64]func(*pb.GatewayFrame)
+	busy    map[string]bool
+	// greeted says that the history is known, and live that the inbox has caught up. Nothing that names a SeqId is
+	// changed before the first, and nothing is listed before the second.
+	greeted, live bool
+	// listed says that the list was asked for. unlisted has the Announced of what it has not shown yet.
+	listed    bool
+	pageToken string
+	unlisted  map[string]uint64
+	// pausedUntil is when requests go on after a failure. ackAt is when stored messages are acknowledged, or zero.
+	pausedUntil, ackAt time.Time
+}
+
+// ask sends a request. kind may be empty.
+func (r *Replica) ask(kind string, request *pb.DeviceFrame, answered func(*pb.GatewayFrame)) {
+	l := r.link
+	l.lastID++
+	request.Id, l.busy[kind] = l.lastID, true
+	l.waiting[l.lastID] = func(f *pb.GatewayFrame) {
+		l.busy[kind] = false
+		answered(f)
+	}
+	r.out.Frames = append(r.out.Frames, request)
+}
+
+func (r *Replica) pause(p *pb.Problem) {
+	wait := cmp.Or(time.Duration(p.GetRetryAfterMillis())*time.Millisecond, defaultPause)
+	if until := r.now.Add(wait); until.After(r.link.pausedUntil) {
+		r.link.pausedUntil = until
+	}
+}
+
+// mayPass reports whether a failure may go away by itself.
+func mayPass(p *pb.Problem) bool {
+	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401
+}
+
+// failedFor handles the failure of a request about one timeline.
+func (r *Replica) failedFor(t *timeline, p *pb.Problem) {
+	switch {
+	case p.GetTitle() == "DIVERGED":
+		t.Doubt = max(t.Doubt, Suspected)
+	case mayPass(p):
+		r.pause(p)
+	default:
+		t.refused = true
+		r.link.live = r.link.live || t.ID == r.Inbox()
+		r.emit(Event{Kind: Refused, Timeline: t.ID, Reason: p.GetTitle()})
+	}
+}
+
+// needs are the timelines that need each kind of request, by priority and then by id.
+type needs struct{ subscribe, unsubscribe, verify, count, pull, ackStored, ackRead []*timeline }
+
+func byPriority(a, b *timeline) int {
+	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.ID, b.ID))
+}
+
+func (r *Replica) findNeeds() (n needs) {
+	for _, t := range slices.SortedFunc(maps.Values(r.pending), byPriority) {
+		needed := false
+		add := func(to *[]*timeline, needs bool) {
+			if needs && !t.refused {
+				*to, needed = append(*to, t), true
+			}
+		}
+		sure := t.Doubt == NoDoubt
+		add(&n.verify, !sure)
+		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed)
+		add(&n.unsubscribe, t.Priority == Background && t.subscribed)
+		add(&n.count, sure && t.Stale && (t.ReadAcked >= t.Read || t.unackable))
+		add(&n.pull, !t.frozen() && (t.Announced > t.Complete || len(t.history()) > 0))
+		add(&n.ackStored, !t.frozen() && !t.unackable && t.Complete > t.Delivered)
+		add(&n.ackRead, sure && !t.unackable && t.Read > t.ReadAcked)
+		if !needed {
+			delete(r.pending, t.ID)
+		}
+	}
+	return n
+}
+
+// request sends what is due. What is on the screen comes first, and the inbox last.
+func (r *Replica) request() {
+	l := r.link
+	if r.now.Before(l.pausedUntil) {
+		r.wakeAt(l.pausedUntil)
+		return
+	}
+	n := r.findNeeds()
+	due := func(kind string, timelines []*timeline) bool { return !l.busy[kind] && len(timelines) > 0 }
+	if !l.greeted {
+		n.count = []*timeline{r.timelines[r.Inbox()]}
+	}
+	if due(subscribing, n.subscribe) {
+		r.subscribe(n.subscribe[:min(len(n.subscribe), maxSubscribes)])
+	}
+	if due(unsubscribing, n.unsubscribe) {
+		n.unsubscribe[0].subscribed = false
+		r.ask(unsubscribing, &pb.DeviceFrame{Request: &pb.DeviceFrame_Unsubscribe{Unsubscribe: n.unsubscribe[0].ID}},
+			func(*pb.GatewayFrame) {})
+	}
+	if due(counting, n.count) {
+		r.askCursors(n.count[:min(len(n.count), maxCursors)])
+	}
+	if !l.greeted {
+		return
+	}
+	if due(verifying, n.verify) {
+		r.verify(n.verify[0])
+	}
+	if due(pulling, n.pull) {
+		r.pull(n.pull)
+	}
+	r.sendOutbox()
+	if due(ackingRead, n.ackRead) {
+		r.ack(ackingRead, n.ackRead)
+	}
+	if due(ackingStored, n.ackStored) && r.isAckDue() {
+		r.ack(ackingStored, n.ackStored)
+	}
+	if l.live && !l.busy[listing] && (!l.listed || l.pageToken != "") {
+		r.list()
+	}
+}
+
+func (r *Replica) subscribe(timelines []*timeline) {
+	request := &pb.Subscribe{}
+	for _, t := range timelines {
+		follow := &pb.Follow{Timeline: t.ID, AfterSeqId: t.Complete, Newest: t.FromNow}
+		if t.subscribed = true; t.Complete > 0 {
+			follow.Digest = t.Digest
+		}
+		request.Timelines = append(request.Timelines, follow)
+	}
+	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_Subscribe{Subscribe: request}}
+	r.ask(subscribing, frame, func(f *pb.GatewayFrame) {
+		if f.GetDone() == nil {
+			r.pause(f.GetProblem())
+			for _, t := range timelines {
+				r.change(t.ID).subscribed = false
+			}
+		}
+	})
+}
+
+// history returns what the app has asked for, and the store lacks.
+func (t *timeline) history() Intervals {
+	for _, i := range t.Intervals {
+		t.wanted = t.wanted.Without(i)
+	}
+	return t.wanted
+}
+
+// missing returns the first intervals that are neither stored nor parked.
+func (t *timeline) missing() Intervals {
+	missing, next := t.history(), t.Complete+1
+	for _, seq := range slices.Sorted(maps.Keys(t.parked)) {
+		if !t.parked[seq].derived {
+			missing, next = missing.With(Interval{next, seq - 1}), seq+1
+		}
+	}
+	missing = missing.With(Interval{next, t.Announced})
+	return missing[:min(len(missing), maxIntervals)]
+}
+
+// pullAt returns when the timeline has waited long enough.
+func (t *timeline) pullAt() time.Time {
+	quiet, age := quietBackground, ageBackground
+	if t.Priority == OnScreen {
+		quiet, age = quietOnScreen, ageOnScreen
+	}
+	if len(t.wanted) > 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc([]time.Time{t.lastPush.Add(quiet), t.holeSince.Add(age)}, time.Time.Compare)
+}
+
+var syncPriorities = [...]pb.SyncPriority{
+	Background: pb.SyncPriority_SYNC_PRIORITY_LOW, Followed: pb.SyncPriority_SYNC_PRIORITY_NORMAL,
+	OnScreen: pb.SyncPriority_SYNC_PRIORITY_HIGH,
+}
+
+// pull asks for what all timelines miss, as soon as one of them has waited long enough.
+func (r *Replica) pull(timelines []*timeline) {
+	earliest := slices.MinFunc(timelines, func(a, b *timeline) int { return a.pullAt().Compare(b.pullAt()) }).pullAt()
+	if r.now.Before(earliest) {
+		r.wakeAt(earliest)
+		return
+	}
+	timelines = timelines[:min(len(timelines), maxPulled)]
+	request := &pb.SyncRequest{Reader: r.config.User, Limit: pullMessages}
+	for _, t := range timelines {
+		missing := t.missing()
+		have := &pb.SyncPosition{
+			Timeline: t.ID, Start: &pb.SyncPosition_AfterSeqId{AfterSeqId: missing[0].First - 1},
+			Priority: syncPriorities[t.Priority],
+		}
+		for _, i := range missing {
+			have.Only = append(have.Only, &pb.SeqInterval{First: i.First, Last: i.Last})
+		}
+		request.Have, t.revised = append(request.Have, have), nil
+	}
+	r.stats.Pulls++
+	r.ask(pulling, &pb.DeviceFrame{Request: &pb.DeviceFrame_Sync{Sync: request}}, func(f *pb.GatewayFrame) {
+		if f.GetSync() != nil {
+			r.merge(timelines, f.GetSync())
+		} else if t := r.change(f.GetProblem().GetMetadata()["timeline"]); t != nil {
+			r.failedFor(t, f.GetProblem())
+		} else {
+			r.pause(f.GetProblem())
+		}
+	})
+}
+
+// merge takes the answer to a pull.
+func (r *Replica) merge(asked []*timeline, answer *pb.SyncResponse) {
+	r.takeHistory(answer.GetHistory())
+	parts := map[string]*pb.SyncTimeline{}
+	for _, part := range answer.GetTimelines() {
+		parts[part.GetTimeline().GetTimeline()] = part
+	}
+	for _, t := range asked {
+		part, floor := parts[t.ID], r.change(t.ID).Floor
+		if t.frozen() {
+			continue
+		}
+		r.raiseFloor(t, max(part.GetTimeline().GetFirstSeqId(), part.GetCursor().GetFloorSeqId()))
+		messages := part.GetMessages()
+		r.fill(t, messages, part.GetPreviousDigest())
+		for _, m := range messages {
+			r.take(t, parkedMessage{Message: m})
+		}
+		// The cluster does not have what was announced.
+		if len(messages) == 0 && t.Floor == floor && !part.GetHasMore() && (part != nil || !answer.GetHasMore()) {
+			t.Doubt = Suspected
+		}
+	}
+}
+
+func (r *Replica) isAckDue() bool {
+	l := r.link
+	if l.ackAt.IsZero() {
+		l.ackAt = r.now.Add(ackDelay)
+	}
+	if r.now.Before(l.ackAt) {
+		r.wakeAt(l.ackAt)
+		return false
+	}
+	l.ackAt = time.Time{}
+	return true
+}
+
+// ack tells the cluster what the device has stored, or what the user has read.
+func (r *Replica) ack(kind string, timelines []*timeline) {
+	request := &pb.AckRequest{Reader: r.config.User, PartialSuccess: true}
+	for _, t := range timelines[:min(len(timelines), maxAcks)] {
+		item := &pb.AckItem{Timeline: t.ID, ReadSeqId: new(t.Read)}
+		if kind == ackingStored {
+			request.Reader, item.ReadSeqId, item.DeliveredSeqId = r.reader(), nil, new(t.Complete)
+		}
+		request.Items = append(request.Items, item)
+	}
+	r.ask(kind, &pb.DeviceFrame{Request: &pb.DeviceFrame_Ack{Ack: request}}, func(f *pb.GatewayFrame) {
+		if f.GetAck() == nil {
+			r.pause(f.GetProblem())
+			return
+		}
+		for _, failed := range f.GetAck().GetFailed() {
+			if t := r.change(failed.GetTimeline()); t != nil {
+				if t.unackable = true; failed.GetError().GetReason() != "PERMISSION_DENIED" {
+					t.Doubt = max(t.Doubt, Suspected)
+				}
+			}
+		}
+		for _, item := range request.GetItems() {
+			if t := r.change(item.GetTimeline()); !t.unackable {
+				t.Delivered = max(t.Delivered, min(item.GetDeliveredSeqId(), t.Complete))
+				t.ReadAcked = max(t.ReadAcked, min(item.GetReadSeqId(), t.Read))
+			}
+		}
+	})
+}

@@ -1,0 +1,203 @@
+package device
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// script is a file of testdata/device, whose README describes it.
+type script struct {
+	Name         string `json:"name"`
+	User         string `json:"user"`
+	Device       string `json:"device"`
+	MaxAttempts  int    `json:"max_attempts,omitempty"`
+	MaxAgeMillis int64  `json:"max_age_millis,omitempty"`
+	Steps        []step `json:"steps"`
+}
+
+type step struct {
+	input
+	outcome
+}
+
+type input struct {
+	At         int64             `json:"at"`
+	Do         string            `json:"do"`
+	Frames     []json.RawMessage `json:"frames,omitempty"`
+	Timeline   string            `json:"timeline,omitempty"`
+	ID         string            `json:"id,omitempty"`
+	Priority   Priority          `json:"priority,omitempty"`
+	First      uint64            `json:"first,omitempty"`
+	Last       uint64            `json:"last,omitempty"`
+	Operation  *Operation        `json:"operation,omitempty"`
+	StoreFails bool              `json:"store_fails,omitempty"`
+}
+
+type outcome struct {
+	Fails  bool              `json:"fails,omitempty"`
+	Sent   []json.RawMessage `json:"sent,omitempty"`
+	Events []string          `json:"events,omitempty"`
+	State  []string          `json:"state,omitempty"`
+	Wake   int64             `json:"wake,omitempty"`
+}
+
+// failingStore refuses commits while it is told to.
+type failingStore struct {
+	Memory
+	fails bool
+}
+
+var errFull = errors.New("the store is full")
+
+func (s *failingStore) Commit(b *Batch) error {
+	if s.fails {
+		return errFull
+	}
+	return s.Memory.Commit(b)
+}
+
+// player runs the steps of a script.
+type player struct {
+	*Replica
+	config Config
+	store  failingStore
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func newPlayer(s *script) *player {
+	p := &player{config: Config{
+		User: s.User, Device: s.Device, MaxAttempts: s.MaxAttempts,
+		MaxAge: time.Duration(s.MaxAgeMillis) * time.Millisecond,
+	}}
+	p.Replica = must(OpenReplica(&p.store, p.config))
+	return p
+}
+
+func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
+	now := time.UnixMilli(in.At)
+	p.store.fails = in.StoreFails
+	switch in.Do {
+	case "restart":
+		p.Replica = must(OpenReplica(&p.store, p.config))
+		return p.Tick(now)
+	case "tick":
+		return p.Tick(now)
+	case "connected":
+		return p.Connected(now)
+	case "disconnected":
+		return p.Disconnected(now)
+	case "receive":
+		return p.Receive(now, frames...)
+	case "follow":
+		return p.Follow(now, in.Timeline, in.Priority)
+	case "load":
+		return p.Load(now, in.Timeline, Interval{in.First, in.Last})
+	case "mark_read":
+		return p.MarkRead(now, in.Timeline, in.Last)
+	case "submit":
+		return p.Submit(now, *in.Operation)
+	case "retry":
+		return p.Retry(now, in.Timeline, in.ID)
+	case "discard":
+		return p.Discard(now, in.Timeline, in.ID)
+	}
+	panic("no step does " + in.Do)
+}
+
+func toJSON(m proto.Message) json.RawMessage {
+	return must(protojson.MarshalOptions{UseProtoNames: true}.Marshal(m))
+}
+
+func (p *player) outcomeOf(out Output, err error) outcome {
+	o := outcome{Fails: err != nil}
+	if !out.Wake.IsZero() {
+		o.Wake = out.Wake.UnixMilli()
+	}
+	for _, f := range out.Frames {
+		o.Sent = append(o.Sent, toJSON(f))
+	}
+	for _, e := range out.Events {
+		o.Events = append(o.Events, describeEvent(e))
+	}
+	for _, id := range out.Changed {
+		o.State = append(o.State, describeTimeline(p.timelines[id].Timeline))
+	}
+	return o
+}
+
+func describeEvent(e Event) string {
+	words := []any{e.Kind, e.Timeline}
+	switch e.Kind {
+	case Arrived:
+		words = append(words, e.New.GetSeqId(), e.New.GetMessageId(), string(e.New.GetPayload()))
+	case Revised:
+		words = append(words, e.New.GetSeqId(), string(e.Old.GetPayload()), "to", string(e.New.GetPayload()))
+	case Outbox, Removed:
+		words = append(words, e.Operation.ID, e.Operation.State, e.Operation.SeqID, e.Operation.Reason)
+	case Refused:
+		words = append(words, e.Reason)
+	case HistoryChanged, News:
+	default:
+		words = append(words, e.From, e.To)
+	}
+	return strings.Join(strings.Fields(fmt.Sprintln(words...)), " ")
+}
+
+func describeTimeline(t Timeline) string {
+	var intervals []string
+	for _, i := range t.Intervals {
+		intervals = append(intervals, fmt.Sprintf("%d-%d", i.First, i.Last))
+	}
+	return fmt.Sprintf("%s [%s] floor=%d complete=%d announced=%d read=%d delivered=%d unread=%d stale=%t doubt=%d",
+		t.ID, strings.Join(intervals, ","), t.Floor, t.Complete, t.Announced, t.Read, t.Delivered, t.Unread, t.Stale,
+		t.Doubt)
+}
+
+// plain returns a value as JSON has it, so that spaces do not count.
+func plain(v any) (decoded any) {
+	must(0, json.Unmarshal(encode(v), &decoded))
+	return decoded
+}
+
+const scripts = "../testdata/device"
+
+func TestConformance(t *testing.T) {
+	files := must(filepath.Glob(scripts + "/*.json"))
+	if len(files) < len(stories) {
+		t.Errorf("there are %d scripts of %d stories; run the tests with -update", len(files), len(stories))
+	}
+	for _, file := range files {
+		var s script
+		must(0, json.Unmarshal(must(os.ReadFile(file)), &s))
+		p := newPlayer(&s)
+		for n, step := range s.Steps {
+			frames := make([]*pb.GatewayFrame, len(step.Frames))
+			for i, text := range step.Frames {
+				frames[i] = &pb.GatewayFrame{}
+				must(0, protojson.Unmarshal(text, frames[i]))
+			}
+			if got := p.outcomeOf(p.play(&step.input, frames)); !reflect.DeepEqual(plain(got), plain(step.outcome)) {
+				t.Errorf("%s, step %d:\ngot  %s\nwant %s", file, n, encode(got), encode(step.outcome))
+				break
+			}
+		}
+	}
+}

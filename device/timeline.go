@@ -1,0 +1,193 @@
+package device
+
+import (
+	"encoding/json"
+	"time"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Priority says how a timeline is kept up to date.
+type Priority uint8
+
+const (
+	// Background timelines have no subscription. Their messages come by way of the inbox.
+	Background Priority = iota
+	// Followed timelines have one.
+	Followed
+	// OnScreen timelines are followed and pulled first, and wait less for a hole to close.
+	OnScreen
+)
+
+// Doubt says why a timeline is compared with the cluster's before anything more is applied to it.
+type Doubt uint8
+
+const (
+	// NoDoubt is the normal case.
+	NoDoubt Doubt = iota
+	// Suspected follows an answer or a digest that does not fit.
+	Suspected
+	// Restored follows a change of the cluster's history.
+	Restored
+)
+
+// Timeline is what a device knows of one timeline. All of it is stored in the same transaction as its messages.
+type Timeline struct {
+	ID       string   `json:"id"`
+	Priority Priority `json:"priority"`
+	// Intervals are the SeqIds that are stored. None is below Floor or above Complete.
+	Intervals Intervals `json:"intervals"`
+	// Floor is the first SeqId that exists and that the user may see, as far as the device knows.
+	Floor uint64 `json:"floor"`
+	// Complete is where the app's stream of messages stands. It began at 0, or at the newest message when the device
+	// first heard of the timeline. Digest is that of Complete, or empty if it is not known.
+	Complete uint64 `json:"complete"`
+	Digest   []byte `json:"digest"`
+	// Announced is the highest SeqId that the device has heard of. There is a hole while it is above Complete.
+	Announced uint64 `json:"announced"`
+	// Read is the user's read mark. The cluster has ReadAcked of it, and Delivered as the mark of this device.
+	Read      uint64 `json:"read"`
+	ReadAcked uint64 `json:"read_acked"`
+	Delivered uint64 `json:"delivered"`
+	// Unread counts as the cluster does, up to the SeqId Counted. While it is Stale, the cluster has to be asked.
+	Unread  uint64 `json:"unread"`
+	Counted uint64 `json:"counted"`
+	Stale   bool   `json:"stale"`
+	// Consumed is how far the timeline's consumer has come.
+	Consumed uint64 `json:"consumed"`
+	// ActivityMillis is the server time of the newest message, since 1970.
+	ActivityMillis int64 `json:"activity_millis"`
+	Doubt          Doubt `json:"doubt"`
+	// Listed says that the user has a cursor in it. FromNow says that Complete has yet to be learnt.
+	Listed  bool `json:"listed"`
+	FromNow bool `json:"from_now"`
+}
+
+// timeline is a Timeline with what is not stored.
+type timeline struct {
+	Timeline
+	// parked are messages above Complete.
+	parked map[uint64]parkedMessage
+	// holeSince is when the hole opened, or zero. lastPush is when a message was last parked.
+	holeSince, lastPush time.Time
+	// wanted is history that the app has asked for.
+	wanted Intervals
+	// revised are messages that were revised while a pull was under way, which may bring their old content.
+	revised map[uint64]bool
+	// uncounted says that Unread has to be counted again in this step.
+	uncounted bool
+	// floorRose says that Floor has risen since the cluster was last asked for the count.
+	floorRose bool
+	// These hold for one connection. refused stops all requests, and unackable the acknowledgements.
+	subscribed, refused, unackable bool
+}
+
+type parkedMessage struct {
+	*pb.Message
+	// derived says that it was made of an inbox entry, and is only a guess until its digest fits.
+	derived bool
+}
+
+// frozen reports whether messages have to wait.
+func (t *timeline) frozen() bool { return t.Doubt != NoDoubt || t.FromNow }
+
+// Kind is what an Operation does.
+type Kind string
+
+// The kinds of operations.
+const (
+	Append Kind = "append"
+	Edit   Kind = "edit"
+	Recall Kind = "recall"
+)
+
+// State is how far an Operation has come.
+type State string
+
+const (
+	// Queued waits for its turn, and was certainly not applied.
+	Queued State = "queued"
+	// Sending waits for its answer.
+	Sending State = "sending"
+	// Sent is acknowledged by the cluster. It leaves the outbox when the timeline has it.
+	Sent State = "sent"
+	// Rejected was not applied, and is not sent again unless the app says so.
+	Rejected State = "rejected"
+	// Unknown may have been applied. It is sent again with the same id, unless it has a Reason.
+	Unknown State = "unknown"
+)
+
+// Operation is something that the user has done, from then until the timeline has it.
+type Operation struct {
+	// The app sets these. ID is the message id. Target is the SeqId that an edit or a recall is about.
+	Kind       Kind              `json:"kind"`
+	ID         string            `json:"id"`
+	Timeline   string            `json:"timeline"`
+	Target     uint64            `json:"target,omitempty"`
+	Type       string            `json:"type,omitempty"`
+	Payload    []byte            `json:"payload,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	// ClientTime is in RFC 3339, or empty.
+	ClientTime string `json:"client_time,omitempty"`
+
+	// Order is its place in the outbox.
+	Order uint64 `json:"order,omitempty"`
+	State State  `json:"state,omitempty"`
+	// SeqID is that of its entry, once it is Sent.
+	SeqID uint64 `json:"seq_id,omitempty"`
+	// Reason says why it is not sent again: one of docs/errors.md, or GAVE_UP.
+	Reason string `json:"reason,omitempty"`
+	// Attempts counts from SinceMillis. Maybe says that one of them may have been applied.
+	Attempts    int   `json:"attempts,omitempty"`
+	SinceMillis int64 `json:"since_millis,omitempty"`
+	Maybe       bool  `json:"maybe,omitempty"`
+}
+
+// EventKind is what an Event is about.
+type EventKind string
+
+const (
+	// Arrived has the next message of a timeline in New. Each comes once, and in order.
+	Arrived EventKind = "arrived"
+	// Loaded says that the older messages From to To are stored now.
+	Loaded EventKind = "loaded"
+	// Revised has a stored message before and after an edit or a redaction, in Old and New.
+	Revised EventKind = "revised"
+	// Trimmed says that the floor has risen From one SeqId To another, by retention or for this user.
+	Trimmed EventKind = "trimmed"
+	// Deleted says that the cluster no longer has the timeline, and the device neither. It stood at From.
+	Deleted EventKind = "deleted"
+	// Diverged says that the cluster has other messages than the device had. The timeline stood at From. What came
+	// after To is dropped, and arrives anew.
+	Diverged EventKind = "diverged"
+	// Damaged says that the message To did not fit its digest, and is fetched again.
+	Damaged EventKind = "damaged"
+	// HistoryChanged says that the cluster was restored or replaced. Diverged follows where that matters.
+	HistoryChanged EventKind = "history_changed"
+	// Unread says that the count has changed From one number To another.
+	Unread EventKind = "unread"
+	// Outbox has an Operation in its new state. Removed has one that has left the outbox.
+	Outbox  EventKind = "outbox"
+	Removed EventKind = "removed"
+	// Refused says that the cluster does not serve the timeline, for a Reason of docs/errors.md.
+	Refused EventKind = "refused"
+	// News has a Frame that is never stored: a signal, a receipt or a presence.
+	News EventKind = "news"
+)
+
+// Event is something that the app is told, after it was stored. Its kind says which fields it has. Nobody may change
+// what they point to.
+type Event struct {
+	Kind      EventKind
+	Timeline  string
+	Old, New  *pb.Message
+	From, To  uint64
+	Operation *Operation
+	Reason    string
+	Frame     *pb.GatewayFrame
+}
+
+func encode(v any) []byte {
+	encoded, _ := json.Marshal(v) // the types of this package always can
+	return encoded
+}

@@ -1,0 +1,122 @@
+package device
+
+import (
+	"slices"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// verify compares a timeline with the cluster's, at distances from Complete that double. One request therefore
+// locates a difference, at the price of fetching up to twice as much again. The timeline is frozen meanwhile.
+func (r *Replica) verify(t *timeline) {
+	// The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
+	points := []*pb.VerifyPoint{{SeqId: t.Complete + 1, Digest: initialDigest(t.ID)}}
+	if len(t.Intervals) > 0 {
+		lowest := t.Intervals[0].First
+		for back := uint64(0); points[0].GetSeqId() > lowest; back = max(1, 2*back) {
+			if m := r.get(t, t.Complete-min(back, t.Complete-lowest)); m != nil {
+				points = slices.Insert(points, 0, &pb.VerifyPoint{SeqId: m.GetSeqId(), Digest: m.GetDigest()})
+			} else if r.failed != nil {
+				return
+			}
+		}
+	}
+	had, asked := t.Announced, t.Complete
+	request := &pb.VerifyRequest{Timeline: t.ID, Points: points}
+	r.ask(verifying, &pb.DeviceFrame{Request: &pb.DeviceFrame_Verify{Verify: request}}, func(f *pb.GatewayFrame) {
+		switch p := f.GetProblem(); {
+		case r.change(t.ID).Complete != asked: // the floor has risen: ask again
+			return
+		case p.GetTitle() == "TIMELINE_NOT_FOUND":
+			r.vanished(t, had)
+		case p.GetTitle() == "MESSAGE_NOT_FOUND":
+			r.raiseFloor(t, t.Complete+2)
+		case f.GetVerify() == nil:
+			r.failedFor(t, p)
+			return
+		default:
+			r.compare(t, f.GetVerify(), had)
+		}
+		t.Doubt = NoDoubt
+		r.drain(t)
+	})
+}
+
+// compare takes the answer to verify. had was Announced when the device asked.
+func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
+	first, last := answer.GetTimeline().GetFirstSeqId(), answer.GetTimeline().GetLastSeqId()
+	if t.FromNow {
+		return
+	}
+	if differs := answer.GetDiffersAtSeqId(); differs > 0 && differs <= t.Complete || last < t.Complete {
+		// What the device never had before its newest interval is not fetched now either.
+		begin := t.Complete
+		if newest, stored := t.Intervals.Find(t.Complete); stored {
+			begin = newest.First - 1
+		}
+		to := min(max(answer.GetEqualToSeqId(), begin), last)
+		r.stats.Differences++
+		r.emit(Event{Kind: Diverged, Timeline: t.ID, From: t.Complete, To: to})
+		r.rewind(t, answer.GetEqualToSeqId(), to, true)
+	}
+	if t.Doubt == Restored { // the cluster's marks may be older, and the floor lower
+		r.unpark(t, everything.Last)
+		r.refetchRevised(t, t.Complete)
+		t.Read, t.ReadAcked, t.Delivered = min(t.Read, t.Complete), 0, 0
+		t.Floor, t.subscribed, t.unackable = min(t.Floor, max(1, first)), false, false
+		t.Counted, t.uncounted, t.Stale = t.Complete, true, t.ID != r.Inbox()
+	}
+	if t.Announced == had {
+		r.unpark(t, everything.Last)
+		t.Announced = t.Complete
+	}
+	t.Announced = max(t.Announced, last)
+	r.raiseFloor(t, first)
+}
+
+// refetchRevised drops the messages whose content is that of a revision after a SeqId, which the cluster may not have.
+func (r *Replica) refetchRevised(t *timeline, equal uint64) {
+	for _, m := range r.read(t, everything) {
+		if one := (Interval{m.GetSeqId(), m.GetSeqId()}); m.GetSource() == nil && m.GetRevision().GetSeqId() > equal {
+			r.drop(t, one)
+			t.wanted = t.wanted.With(one)
+		}
+	}
+}
+
+// vanished handles a timeline that the cluster does not have.
+func (r *Replica) vanished(t *timeline, had uint64) {
+	if t.Complete > 0 {
+		r.emit(Event{Kind: Deleted, Timeline: t.ID, From: t.Complete})
+	}
+	announced := t.Announced
+	r.rewind(t, 0, 0, t.Doubt == Restored)
+	if t.Floor, t.Stale, t.Listed = 1, false, false; announced != had {
+		t.Announced = announced
+	}
+}
+
+// rewind drops what is stored after equal, and has the stream of messages go on after to. With resend, what this
+// device had sent of it is sent again: the cluster had acknowledged it, and takes nothing twice.
+func (r *Replica) rewind(t *timeline, equal, to uint64, resend bool) {
+	dropped := Interval{equal + 1, everything.Last}
+	var lost []*pb.Message
+	for _, m := range r.read(t, dropped) {
+		if resend && m.GetSource() == nil && m.GetRevises() == nil && m.GetRevision() == nil &&
+			m.GetSender() == r.reader() {
+			lost = append(lost, m)
+		}
+	}
+	r.drop(t, dropped)
+	r.refetchRevised(t, equal)
+	r.unpark(t, everything.Last)
+	t.Complete, t.Announced, t.Counted, t.Digest = to, to, to, r.get(t, to).GetDigest()
+	if to == 0 {
+		t.Digest = initialDigest(t.ID)
+	}
+	t.Read, t.ReadAcked = min(t.Read, to), min(t.ReadAcked, to)
+	t.Delivered, t.Consumed, t.Floor = min(t.Delivered, to), min(t.Consumed, to), min(t.Floor, to+1)
+	t.wanted = t.wanted.Without(Interval{to + 1, everything.Last})
+	t.uncounted, t.Stale, t.subscribed, t.unackable = true, t.ID != r.Inbox(), false, false
+	r.rewindOutbox(t, equal, lost)
+}

@@ -1,0 +1,238 @@
+package device
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// topic is what an observer looks at, or what has changed.
+type topic struct {
+	timeline                  string
+	timelines, outbox, status bool
+}
+
+// notify is called with mu held.
+func (d *Device) notify(changed topic) {
+	for wake, t := range d.observers {
+		if t.timeline != "" && t.timeline == changed.timeline || t.timelines && changed.timelines ||
+			t.outbox && changed.outbox || t.status && changed.status {
+			wake.raise()
+		}
+	}
+}
+
+// observe yields a query's result at once, and again after changes, until ctx ends or the device fails. Changes
+// during a slow turn of the loop come together. The query runs with mu held.
+func observe[T any](ctx context.Context, d *Device, of topic, query func() T) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		wake := newSignal()
+		defer func() {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			delete(d.observers, wake)
+		}()
+		for {
+			d.mu.Lock()
+			d.observers[wake] = of
+			result := query()
+			if d.replica.failed != nil {
+				d.fail(d.replica.failed)
+			}
+			failed := d.ctx.Err() != nil
+			d.mu.Unlock()
+			// The replica may be ahead of a store that has failed.
+			if failed && !of.status || !yield(result) || failed {
+				return
+			}
+			select {
+			case <-wake:
+			case <-d.ctx.Done():
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
+// Status observes the connection. Each observation yields at once, and after each change, until ctx ends or the
+// device fails. A slow loop gets only the newest state.
+func (d *Device) Status(ctx context.Context) iter.Seq[Status] {
+	return observe(ctx, d, topic{status: true}, func() Status { return d.status })
+}
+
+// Outbox observes the operations that no timeline has yet.
+func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
+	return observe(ctx, d, topic{outbox: true}, d.replica.Outbox)
+}
+
+// Timelines observes the list of conversations: all timelines but the inbox, the one with the newest message first.
+func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
+	return observe(ctx, d, topic{timelines: true}, func() []Timeline {
+		return slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool { return t.ID == d.replica.Inbox() })
+	})
+}
+
+// Window is a part of a timeline without a gap.
+type Window struct {
+	Timeline Timeline
+	// Messages are in the order of their SeqIds, without revision entries.
+	Messages []*pb.Message
+	// Pending are the timeline's operations. None of them is in Messages too.
+	Pending []Operation
+	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
+	Loading, Older bool
+}
+
+// Window observes up to count entries of a timeline that end at last, or at the newest one if that is 0. It fetches
+// those that the device lacks.
+func (d *Device) Window(ctx context.Context, timeline string, last uint64, count int) iter.Seq[Window] {
+	return observe(ctx, d, topic{timeline: timeline}, func() Window {
+		w, wanted := d.replica.window(timeline, last, count)
+		if t := d.replica.timelines[timeline]; w.Loading && !t.isWanted(wanted) {
+			_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { return r.Load(now, timeline, wanted) })
+		}
+		return w
+	})
+}
+
+func (t *timeline) isWanted(i Interval) bool {
+	all := t.wanted
+	for _, stored := range t.Intervals {
+		all = all.With(stored)
+	}
+	return all.Covers(i)
+}
+
+func (r *Replica) window(id string, last uint64, count int) (w Window, wanted Interval) {
+	t := r.timelines[id]
+	if t == nil {
+		return Window{Timeline: Timeline{ID: id}}, wanted
+	}
+	last = min(cmp.Or(last, t.Complete), t.Complete)
+	wanted = Interval{max(t.Floor, last+1-min(last, uint64(max(0, count)))), last}
+	w = Window{Timeline: t.Timeline, Loading: !t.Intervals.Covers(wanted), Older: wanted.First > t.Floor}
+	if stored, ok := t.Intervals.Find(last); ok {
+		w.Messages = slices.DeleteFunc(r.read(t, Interval{max(stored.First, wanted.First), last}), isRevisionEntry)
+	}
+	w.Pending = slices.DeleteFunc(r.Outbox(), func(op Operation) bool { return op.Timeline != id })
+	return w, wanted
+}
+
+func isRevisionEntry(m *pb.Message) bool { return m.GetRevises() != nil }
+
+// consumerBatch bounds the entries that a consumer has in memory.
+const consumerBatch = 256
+
+// Consume calls handle with each entry that arrives in the timelines with a prefix, revision entries too. Each
+// timeline has one call at a time, in order, so a slow one holds up nothing else. The place is stored after each
+// batch: after a crash, up to 256 entries come again. After an error the entry comes again a second later. Prefixes
+// of consumers must not overlap. Consume returns at once, and ctx of handle ends with Close.
+func (d *Device) Consume(prefix string, handle func(context.Context, *pb.Message) error) {
+	d.running.Go(func() {
+		running := map[string]bool{} // guarded by mu
+		for range observe(d.ctx, d, topic{timelines: true}, func() (none struct{}) {
+			for id, t := range d.replica.timelines {
+				if strings.HasPrefix(id, prefix) && t.Consumed < t.Complete && !running[id] {
+					running[id] = true
+					d.running.Go(func() { d.consume(t, handle, running) })
+				}
+			}
+			return none
+		}) {
+		}
+	})
+}
+
+func (d *Device) consume(t *timeline, handle func(context.Context, *pb.Message) error, running map[string]bool) {
+	for {
+		d.mu.Lock()
+		id, from := t.ID, t.Consumed
+		to := min(max(from, t.Floor-1)+consumerBatch, t.Complete)
+		if from >= to || d.ctx.Err() != nil {
+			delete(running, id)
+			d.mu.Unlock()
+			return
+		}
+		entries := d.replica.read(t, Interval{from + 1, to})
+		d.mu.Unlock()
+		for _, m := range entries {
+			for handle(d.ctx, m) != nil {
+				select {
+				case <-time.After(defaultPause):
+				case <-d.ctx.Done():
+					return
+				}
+			}
+		}
+		_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkConsumed(now, id, from, to) })
+	}
+}
+
+// Interleave returns messages in the order in which their senders wrote them. Senders keep the places that the
+// cluster has given them, and each fills its own by client time. A message that was sent again after a later one
+// therefore stands before it. Messages without a client time stay where they are.
+func Interleave(messages []*pb.Message) []*pb.Message {
+	bySender, ordered := map[string][]*pb.Message{}, slices.Clone(messages)
+	for _, m := range messages {
+		if m.GetClientTime() != nil {
+			bySender[m.GetSender()] = append(bySender[m.GetSender()], m)
+		}
+	}
+	for _, own := range bySender {
+		slices.SortStableFunc(own, func(a, b *pb.Message) int {
+			return cmp.Compare(timeOf(a.GetClientTime()), timeOf(b.GetClientTime()))
+		})
+	}
+	for i, m := range messages {
+		if own := bySender[m.GetSender()]; m.GetClientTime() != nil {
+			ordered[i], bySender[m.GetSender()] = own[0], own[1:]
+		}
+	}
+	return ordered
+}
+
+// Folder is a node of a tree of unread counts.
+type Folder struct {
+	// Timelines are its own conversations. Match makes it a virtual node, which has all that match; may be nil.
+	Timelines []string
+	Match     func(Timeline) bool
+	Children  []*Folder
+	// Muted has all in it give a red dot, but no number.
+	Muted bool
+}
+
+// Badge is what a folder shows.
+type Badge struct {
+	Unread uint64
+	// Dot says that anything in it is unread, muted or not.
+	Dot bool
+}
+
+// Badge sums the folder and all below it. A conversation counts once, in however many of them it is.
+func (f *Folder) Badge(timelines []Timeline) (b Badge) {
+	for _, t := range timelines {
+		if t.Unread > 0 {
+			has, loud := f.has(t)
+			if b.Dot = b.Dot || has; loud {
+				b.Unread += t.Unread
+			}
+		}
+	}
+	return b
+}
+
+func (f *Folder) has(t Timeline) (has, loud bool) {
+	has = slices.Contains(f.Timelines, t.ID) || f.Match != nil && f.Match(t)
+	loud = has
+	for _, child := range f.Children {
+		childHas, childLoud := child.has(t)
+		has, loud = has || childHas, loud || childLoud
+	}
+	return has, loud && !f.Muted
+}
