@@ -24,7 +24,7 @@ func pages(t *testing.T) map[string]string {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (path == "build" || path == "bin" || entry.Name() == "testdata" && path != "testdata" || path != "." && strings.HasPrefix(entry.Name(), ".")):
+		case entry.IsDir() && (path == "build" || path == "bin" || entry.Name() == "node_modules" || entry.Name() == "testdata" && path != "testdata" || path != "." && strings.HasPrefix(entry.Name(), ".")):
 			return filepath.SkipDir
 		case filepath.Ext(path) == ".md":
 			text, err := os.ReadFile(path)

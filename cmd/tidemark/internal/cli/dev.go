@@ -25,10 +25,14 @@ const gatewayOffset = 5
 // stopTimeout is longer than the graceful shutdown of a node takes.
 const stopTimeout = 30 * time.Second
 
+type devFlags struct {
+	nodes, gateways, basePort int
+	dataDir                   string
+	secure, chat              bool
+}
+
 func (a *app) devCommand() *cobra.Command {
-	var nodes, gateways, basePort int
-	var dataDir string
-	var secure bool
+	var f devFlags
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a local cluster for development",
@@ -37,28 +41,36 @@ Node i, counted from 0, listens for clients at port --base-port + 10·i, for the
 next port, and for HTTP at the one after that. Gateway i listens for devices at port
 --base-port + 10·i + 5, and for operators at the next. Data and logs stay in --data-dir.
 
-With --secure, the nodes get certificates, and you get an API key of an admin.`,
+With --secure, the nodes get certificates, and you get an API key of an admin.
+
+With --chat, at least two gateways run, and a chat for the browser is served at port --base-port + 8.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case nodes < 1 || nodes > 99:
-				return exit.Usagef("--nodes must be 1 to 99; it is %d", nodes)
-			case gateways < 0 || gateways > 99:
-				return exit.Usagef("--gateways must be 0 to 99; it is %d", gateways)
-			case basePort < 1 || basePort+10*max(nodes, gateways) > 65535:
-				return exit.Usagef("--base-port must leave room for the nodes' ports below 65536; it is %d", basePort)
-			case dataDir == "":
-				return exit.Usagef("--data-dir must be given")
+			if f.chat && f.gateways >= 0 {
+				f.gateways = max(f.gateways, chatGateways)
 			}
-			return a.runDev(cmd.Context(), nodes, gateways, basePort, dataDir, secure)
+			switch {
+			case f.nodes < 1 || f.nodes > 99:
+				return exit.Usagef("--nodes must be 1 to 99; it is %d", f.nodes)
+			case f.gateways < 0 || f.gateways > 99:
+				return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
+			case f.basePort < 1 || f.basePort+10*max(f.nodes, f.gateways) > 65535:
+				return exit.Usagef("--base-port must leave room for the nodes' ports below 65536; it is %d", f.basePort)
+			case f.dataDir == "":
+				return exit.Usagef("--data-dir must be given")
+			case f.chat && f.secure:
+				return exit.Usagef("--chat does not go with --secure: the chat lets anybody sign in as anybody")
+			}
+			return a.runDev(cmd.Context(), f)
 		},
 	}
 	flags := cmd.Flags()
-	flags.IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 99")
-	flags.IntVar(&gateways, "gateways", 0, "number of gateways for devices, 0 to 99")
-	flags.StringVar(&dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
-	flags.IntVar(&basePort, "base-port", 7400, "client port of the first node")
-	flags.BoolVar(&secure, "secure", false, "use TLS, and require callers to sign in")
+	flags.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 99")
+	flags.IntVar(&f.gateways, "gateways", 0, "number of gateways for devices, 0 to 99")
+	flags.StringVar(&f.dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
+	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node")
+	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
+	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	return cmd
 }
 
@@ -66,22 +78,22 @@ With --secure, the nodes get certificates, and you get an API key of an admin.`,
 // members know each other by their number and ports.
 const madeWithName = "made-with"
 
-func (a *app) runDev(ctx context.Context, n, gateways, basePort int, dataDir string, secure bool) (err error) {
-	made := filepath.Join(dataDir, madeWithName)
-	flags := fmt.Sprintf("--nodes %d --base-port %d", n, basePort)
+func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
+	made := filepath.Join(f.dataDir, madeWithName)
+	flags := fmt.Sprintf("--nodes %d --base-port %d", f.nodes, f.basePort)
 	if with, err := os.ReadFile(made); err == nil && string(with) != flags {
 		return exit.Usagef("%s has a cluster that was made with %s: use the same flags, or another --data-dir",
-			dataDir, with)
+			f.dataDir, with)
 	}
 	binary, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	cluster, err := localcluster.New(binary, dataDir, n, basePort)
+	cluster, err := localcluster.New(binary, f.dataDir, f.nodes, f.basePort)
 	if err != nil {
 		return err
 	}
-	if secure {
+	if f.secure {
 		if err := cluster.Secure(); err != nil {
 			return err
 		}
@@ -107,22 +119,39 @@ func (a *app) runDev(ctx context.Context, n, gateways, basePort int, dataDir str
 	if err := os.WriteFile(made, []byte(flags), 0o644); err != nil {
 		return err
 	}
-	for i := range gateways {
-		port := basePort + 10*i + gatewayOffset
-		_, err := cluster.StartGateway(starting, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1),
-			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+	if err := a.startGateways(starting, cluster, f); err != nil {
+		return err
+	}
+	if f.chat {
+		stop, err := startChat(starting, cluster, f.chatAddress())
 		if err != nil {
 			return err
 		}
+		defer stop()
 	}
-	if err := a.printDev(starting, cluster); err != nil {
+	if err := a.printDev(starting, cluster, f); err != nil {
 		return err
 	}
 	return a.watchNodes(ctx, cluster)
 }
 
+func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
+	args := []string{"--log-level", a.global.logLevel, "--log-format", a.global.logFormat}
+	if f.chat {
+		args = append(args, "--origins", f.chatOrigins())
+	}
+	for i := range f.gateways {
+		port := f.basePort + 10*i + gatewayOffset
+		_, err := cluster.StartGateway(ctx, fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1), args...)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // printDev prints the nodes, and the environment with which other commands reach them.
-func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster) error {
+func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
 	scheme, exports := "http://", "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
 	if certificates := cluster.Certificates; certificates != nil {
 		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {
@@ -142,6 +171,9 @@ func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster) error
 		}
 	}); err != nil {
 		return err
+	}
+	if f.chat {
+		exports += "\n\nThe chat is at http://" + f.chatAddress()
 	}
 	_, err := fmt.Fprintf(a.Out, "\n%s\n\nCtrl-C stops all nodes.\n", exports)
 	return err

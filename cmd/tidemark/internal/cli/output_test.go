@@ -164,6 +164,7 @@ func TestRunTellsErrors(t *testing.T) {
 		{[]string{"ack", "conv/1", "--reader", "r"}, exit.Usage, "--delivered, --read or --floor"},
 		{[]string{"cursors", "--reader", "r", "--count"}, exit.Usage, "need --timeline"},
 		{[]string{"dev", "--nodes", "0"}, exit.Usage, "--nodes must be 1 to 99"},
+		{[]string{"dev", "--chat", "--secure"}, exit.Usage, "--chat does not go with --secure"},
 		{[]string{"recover", "--data-dir", "x"}, exit.Usage, "--peers"},
 		{[]string{"import", "x", "--in-flight", "-5"}, exit.Usage, "--in-flight must be 1 to"},
 		{[]string{"backup", "-"}, exit.Usage, "to a file"},
