@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -130,7 +130,7 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	defer c.leave(token)
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
-	return told(c.devices.Forward(bounded, method, request.(proto.Message), reply.(proto.Message)))
+	return relay.Told(c.devices.Forward(bounded, method, request.(proto.Message), reply.(proto.Message)))
 }
 
 func boundAnswer(asked uint32) uint32 {
@@ -150,7 +150,7 @@ func (c *cluster) whoIs(ctx context.Context, token string) (*pb.WhoAmIResponse, 
 	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
 	who, err := c.devices.Access().WhoAmI(ctx)
-	return who, told(err)
+	return who, relay.Told(err)
 }
 
 // presence returns that of the users whom the holder of a token may watch.
@@ -158,7 +158,7 @@ func (c *cluster) presence(ctx context.Context, token string, users []string) (*
 	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
 	known, err := c.devices.Sessions().Presence(ctx, users...)
-	return known, told(err)
+	return known, relay.Told(err)
 }
 
 // may returns nil if the holder of a token has a verb on a timeline, by all changes of access so far. Without a
@@ -173,40 +173,7 @@ func (c *cluster) may(ctx context.Context, token string, verb tidemark.Verbs, id
 	if err == nil && id != "" && !verbs.Has(verb) {
 		return fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
 	}
-	return told(err)
-}
-
-var errUnreachable = fmt.Errorf("%w that the gateway can reach", tidemark.ErrNoLeader)
-
-// nodeError is an answer of a node within an error of the SDK.
-type nodeError interface {
-	error
-	GRPCStatus() *status.Status
-}
-
-// told returns an error of the SDK without the addresses of nodes, which are not for devices.
-func told(err error) error {
-	gaveUp := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
-		errors.Is(err, client.ErrClosed)
-	answer, answered := errors.AsType[nodeError](err)
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, tidemark.ErrOutcomeUnknown):
-		return tidemark.ErrOutcomeUnknown
-	case gaveUp:
-		for _, last := range []error{tidemark.ErrOverloaded, tidemark.ErrDiskFull} {
-			if errors.Is(err, last) {
-				return last
-			}
-		}
-		return errUnreachable
-	case !answered: // the SDK's own
-		return err
-	case len(answer.GRPCStatus().Details()) == 0 && errors.Unwrap(answer) != nil: // that of a subscription
-		return errors.Unwrap(answer)
-	}
-	return answer.GRPCStatus().Err()
+	return relay.Told(err)
 }
 
 // watch keeps available up to date until ctx ends.

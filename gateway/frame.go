@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/wire"
+	"tidemark/internal/relay"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -105,27 +105,12 @@ func (f *frame) encode(as encoding) (parts [][]byte, err error) {
 
 // messagesFrame returns messages as the API has them. previous is the digest before them, or zero if it is not known.
 func messagesFrame(messages []client.Message, previous tidemark.Digest) (*frame, error) {
-	words := make([]tidemark.Message, len(messages))
-	for i := range messages {
-		m := &messages[i]
-		draft, err := m.Tidemark()
-		if err != nil {
-			return nil, err
-		}
-		words[i] = tidemark.Message{
-			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
-			Source: m.Source, Revision: m.Revision, Revises: m.Revises,
-		}
-	}
-	page := &pb.TailMessages{}
-	if err := proto.Unmarshal(wire.AppendMessages(nil, wire.TailPageMessages, words), page); err != nil {
+	page, err := relay.Messages(messages, previous)
+	if err != nil {
 		return nil, err
 	}
-	if previous != (tidemark.Digest{}) {
-		page.PreviousDigest = previous[:]
-	}
 	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
-	f.appended = words[0].ServerTime
+	f.appended = tidemark.Time(messages[0].ServerTime.UnixNano())
 	return f, nil
 }
 

@@ -30,6 +30,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/overload"
+	"tidemark/internal/relay"
 	"tidemark/internal/retryafter"
 	"tidemark/internal/signin"
 	"tidemark/rpc/web"
@@ -183,7 +184,7 @@ func (g *Gateway) Ready() error {
 	case g.draining || g.ctx.Err() != nil:
 		return errDraining
 	case !g.cluster.available.Load():
-		return errUnreachable
+		return relay.ErrUnreachable
 	}
 	return nil
 }

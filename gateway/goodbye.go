@@ -7,6 +7,7 @@ import (
 
 	"github.com/gobwas/ws"
 
+	"tidemark/internal/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -57,7 +58,7 @@ func (g *Gateway) goodbyeOf(err error) *goodbye {
 // silent returns the goodbye for a device that was not heard of in time.
 func (g *Gateway) silent() *goodbye {
 	bye := ownGoodbye(closeSilent, "SILENT", "the device has sent no whole frame in time")
-	bye.problem.RetryAfterMillis = g.door.Problem(errUnreachable).RetryAfterMillis
+	bye.problem.RetryAfterMillis = g.door.Problem(relay.ErrUnreachable).RetryAfterMillis
 	return bye
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -230,7 +231,7 @@ func (s *shard) dispatch(event *client.TailEvent) {
 		sub := f.members[len(f.members)-1]
 		sub.ended = true
 		s.detach(sub)
-		sub.session.ended(sub, told(err))
+		sub.session.ended(sub, relay.Told(err))
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"tidemark"
 	"tidemark/docs"
+	"tidemark/internal/problem"
 	"tidemark/internal/retryafter"
 )
 
@@ -57,7 +58,7 @@ const (
 
 	routePrefix   = "/v1/"
 	connectPrefix = "/tidemark.v1."
-	errorsPage    = "/docs/errors.md"
+	errorsPage    = problem.Page
 	openAPIPage   = routePrefix + "openapi.json"
 )
 

@@ -5,34 +5,18 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"tidemark/internal/problem"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 // ProblemType is the content type of errors on the routes.
 const ProblemType = "application/problem+json"
-
-// statusOfCode is the table in docs/http.md. Other codes are errors of the server.
-var statusOfCode = map[codes.Code]int{
-	codes.InvalidArgument:    http.StatusBadRequest,
-	codes.Unauthenticated:    http.StatusUnauthorized,
-	codes.PermissionDenied:   http.StatusForbidden,
-	codes.NotFound:           http.StatusNotFound,
-	codes.AlreadyExists:      http.StatusConflict,
-	codes.Aborted:            http.StatusConflict,
-	codes.FailedPrecondition: http.StatusConflict,
-	codes.OutOfRange:         http.StatusConflict,
-	codes.ResourceExhausted:  http.StatusTooManyRequests,
-	codes.Canceled:           http.StatusServiceUnavailable,
-	codes.Unavailable:        http.StatusServiceUnavailable,
-	codes.DeadlineExceeded:   http.StatusGatewayTimeout,
-}
 
 // withStatus is an error for which HTTP has a more exact status than that of its code.
 type withStatus struct {
@@ -41,10 +25,6 @@ type withStatus struct {
 }
 
 func (e withStatus) Unwrap() error { return e.error }
-
-// leastRetry is for refusals that gRPC sends without a time, because an SDK asks another node at once. A client
-// of HTTP may know only this one.
-const leastRetry = 500 * time.Millisecond
 
 // Problem returns what a client is told of an error, with its time to come again if that can help.
 func (d *Door) Problem(err error) *pb.Problem {
@@ -55,31 +35,8 @@ func (d *Door) Problem(err error) *pb.Problem {
 // problemOf returns what a client is told of an error, also as a status.
 func (d *Door) problemOf(err error) (*pb.Problem, *status.Status) {
 	told := rpc.StatusOf(err, d.options.Retries)
-	p := &pb.Problem{Title: "INTERNAL", Status: http.StatusInternalServerError, Detail: told.Message()}
-	var retry time.Duration
-	for _, detail := range told.Details() {
-		switch detail := detail.(type) {
-		case *errdetails.ErrorInfo:
-			p.Title, p.Metadata = detail.GetReason(), detail.GetMetadata()
-		case *errdetails.RetryInfo:
-			retry = detail.GetRetryDelay().AsDuration()
-		}
-	}
-	p.Type = errorsPage + "#" + strings.ToLower(p.Title)
-	if exact, ok := errors.AsType[withStatus](err); ok {
-		p.Status = int32(exact.status)
-	} else if p.Title == "MESSAGE_ID_CONFLICT" {
-		p.Status = http.StatusUnprocessableEntity // draft-ietf-httpapi-idempotency-key-header, "Error Handling"
-	} else if ofCode, ok := statusOfCode[told.Code()]; ok {
-		p.Status = int32(ofCode)
-	}
-	if retry == 0 && (p.Status == http.StatusTooManyRequests || p.Status >= http.StatusServiceUnavailable) {
-		retry = d.options.Retries.Next(leastRetry)
-	}
-	if retry > 0 {
-		p.RetryAfterMillis = new(uint32((retry + time.Millisecond - 1) / time.Millisecond))
-	}
-	return p, told
+	exact, _ := errors.AsType[withStatus](err)
+	return problem.Of(told, exact.status, d.options.Retries), told
 }
 
 // headersOf sets the headers that go with a problem.
