@@ -1,0 +1,211 @@
+// Package boltstore keeps the store of a device in one file, by bbolt.
+package boltstore
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
+
+	"tidemark/device"
+	"tidemark/internal/durable"
+)
+
+// lockTimeout is how long Open waits for another process to close the file.
+const lockTimeout = time.Second
+
+var bucketName = []byte("device")
+
+// Store is a device.Store. Each value has a checksum, because bbolt has none for its data. After an error that wraps
+// device.ErrCorrupt, it takes no commit but that of device.Wipe.
+type Store struct {
+	path    string
+	damaged atomic.Bool
+
+	mu sync.RWMutex // is held exclusively to replace db
+	db *bbolt.DB
+}
+
+// Open opens the file at a path, or creates it. One process at a time can have it open. If the error wraps
+// device.ErrCorrupt, remove the file and open it again.
+func Open(path string) (*Store, error) {
+	s := &Store{path: path}
+	if err := s.open(); err != nil {
+		return nil, fmt.Errorf("open %s: %w", path, err)
+	}
+	return s, nil
+}
+
+func (s *Store) open() error {
+	return s.guard(func(*bool) error {
+		db, err := bbolt.Open(s.path, 0o600, &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType})
+		_, ofSystem := errors.AsType[syscall.Errno](err)
+		switch {
+		case ofSystem || errors.Is(err, bolterrors.ErrTimeout):
+			return err
+		case err != nil: // bbolt has no name for some kinds of damage, such as a file that is too short
+			return fmt.Errorf("%w: %w", device.ErrCorrupt, err)
+		}
+		if err := durable.SyncDir(filepath.Dir(s.path)); err != nil {
+			return errors.Join(err, db.Close())
+		}
+		s.db = db
+		s.damaged.Store(false)
+		return nil
+	})
+}
+
+// Close closes the file. Close the device first.
+func (s *Store) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.db.Close()
+}
+
+// guard turns a panic into device.ErrCorrupt: bbolt panics on a damaged page, and faults on a missing one. A panic
+// passes while use has set foreign, because it is then the caller's.
+func (s *Store) guard(use func(foreign *bool) error) (err error) {
+	foreign := false
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() {
+		if foreign {
+			return
+		}
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("%w: %v", device.ErrCorrupt, cause)
+		}
+		if errors.Is(err, device.ErrCorrupt) {
+			s.damaged.Store(true)
+		}
+	}()
+	return use(&foreign)
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+func checksum(key, value []byte) uint32 {
+	return crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value)
+}
+
+// each calls visit for the keys from first to last.
+func each(bucket *bbolt.Bucket, first, last string, visit func(key, value []byte) error) error {
+	cursor := bucket.Cursor()
+	for key, stored := cursor.Seek([]byte(first)); key != nil; key, stored = cursor.Next() {
+		// The first key beyond the range is checked too: damage may have put it there.
+		size := len(stored) - crc32.Size
+		if size < 0 || binary.BigEndian.Uint32(stored[size:]) != checksum(key, stored[:size]) {
+			return fmt.Errorf("%w: a value does not fit its checksum", device.ErrCorrupt)
+		}
+		if string(key) > last {
+			break
+		}
+		if err := visit(key, stored[:size:size]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Scan implements device.Store.
+func (s *Store) Scan(first, last string, visit func(key string, value []byte) error) error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.guard(func(foreign *bool) error {
+		return s.db.View(func(tx *bbolt.Tx) error {
+			bucket := tx.Bucket(bucketName)
+			if bucket == nil {
+				return wantEmpty(tx)
+			}
+			return each(bucket, first, last, func(key, value []byte) error {
+				*foreign = true
+				err := visit(string(key), value)
+				*foreign = false
+				return err
+			})
+		})
+	})
+}
+
+// wantEmpty tells a new file from one whose bucket has lost its name.
+func wantEmpty(tx *bbolt.Tx) error {
+	if name, _ := tx.Cursor().First(); name != nil {
+		return fmt.Errorf("%w: the file has other data", device.ErrCorrupt)
+	}
+	return nil
+}
+
+// Commit implements device.Store. If the disk is full it fails, and the store stays as it was.
+func (s *Store) Commit(b *device.Batch) error {
+	if len(b.Puts) == 0 && slices.ContainsFunc(b.Deletes, isEverything) {
+		return s.replace()
+	}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.damaged.Load() {
+		return device.ErrCorrupt
+	}
+	return s.guard(func(*bool) error {
+		// After a panic, Update would read the file again, and could panic with its lock held.
+		tx, err := s.db.Begin(true)
+		if err != nil {
+			return err
+		}
+		defer tx.Rollback()
+		if err := write(tx, b); err != nil {
+			return err
+		}
+		return tx.Commit()
+	})
+}
+
+func write(tx *bbolt.Tx, b *device.Batch) error {
+	bucket, err := tx.CreateBucketIfNotExists(bucketName)
+	if err != nil {
+		return err
+	}
+	var gone [][]byte // a cursor skips keys if they are deleted under it
+	for _, deleted := range b.Deletes {
+		err = errors.Join(err, each(bucket, deleted[0], deleted[1], func(key, _ []byte) error {
+			gone = append(gone, key)
+			return nil
+		}))
+	}
+	for _, key := range gone {
+		err = errors.Join(err, bucket.Delete(key))
+	}
+	// bbolt splits a page only at the commit, so keys in random order would take quadratic time.
+	for _, name := range slices.Sorted(maps.Keys(b.Puts)) {
+		key, value := []byte(name), b.Puts[name]
+		err = errors.Join(err, bucket.Put(key, binary.BigEndian.AppendUint32(slices.Clip(value), checksum(key, value))))
+	}
+	return err
+}
+
+// isEverything recognises the range of device.Wipe.
+func isEverything(deleted [2]string) bool { return deleted[0] == "" && deleted[1] >= "\xff" }
+
+// replace begins a new file. Deleting the keys would leave their values in free pages, and fail in a damaged file.
+func (s *Store) replace() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.db.Close(); err != nil {
+		return err
+	}
+	if err := os.Remove(s.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return s.open()
+}
