@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"sync"
 
 	"tidemark/jepsen/nemesis"
+	"tidemark/jepsen/workload"
 )
 
 // startGateways starts the gateways of the run, and adds their nemeses.
@@ -29,6 +31,28 @@ func (r *run) startGateways() error {
 			DisableKeepAlives: true,
 		}}
 	}
+	return nil
+}
+
+// startDevices has the devices of the run chat until the load ends. What they find wrong fails the run.
+func (r *run) startDevices(ctx context.Context, clients *sync.WaitGroup) error {
+	if r.Devices == 0 {
+		return nil
+	}
+	joining, cancel := context.WithTimeout(ctx, formTimeout)
+	defer cancel()
+	crowd, err := workload.NewCrowd(joining, r.env, r.operator, r.Devices)
+	if err != nil {
+		return err
+	}
+	clients.Go(func() {
+		v := crowd.Run(ctx)
+		r.Logger.Info("devices compared", "devices", r.Devices, "starts", v.Starts, "sent", v.Sent,
+			"arrived", v.Arrived, "findings", len(v.Findings))
+		for _, f := range v.Findings {
+			r.troubles.note(f.Name, f.Where, f.Err)
+		}
+	})
 	return nil
 }
 

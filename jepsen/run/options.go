@@ -59,6 +59,8 @@ type Options struct {
 	Loopback, NoDisk bool
 	// Gateways is how many gateways run. They bring their own workloads and nemeses, beside those that are named.
 	Gateways int
+	// Devices is how many devices of package device chat through the gateways.
+	Devices int
 	// Secure turns mutual TLS on, and has the clients sign in with an API key.
 	Secure bool
 	// Porcupine bounds the time of the second opinion; 0 does without.
@@ -109,6 +111,8 @@ func (o *Options) validate() error {
 		return errors.New("--secure does not go with an older version, which knows no TLS")
 	case o.Gateways < 0 || o.Gateways > 0 && (o.Secure || o.Trials > 0 || o.Spikes || o.Soak):
 		return errors.New("--gateways must not be negative, and goes only with a run or a suite without --secure")
+	case o.Devices < 0 || o.Devices > 0 && o.Gateways == 0:
+		return errors.New("--devices must not be negative, and needs --gateways")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

@@ -108,6 +108,9 @@ func (r *run) live(ctx context.Context) error {
 	r.env.Pause = pauseFor(r.Rate, workloads)
 	r.watch.enter(Loading)
 	var clients sync.WaitGroup
+	if err := r.startDevices(ctx, &clients); err != nil {
+		return err
+	}
 	clients.Go(func() { workload.Run(ctx, r.env, workloads) })
 
 	if err := r.harm(ctx); err != nil {

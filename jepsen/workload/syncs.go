@@ -31,7 +31,7 @@ const (
 )
 
 func (syncs) Run(ctx context.Context, t *Thread) {
-	d := &device{
+	d := &puller{
 		Thread: t, reader: fmt.Sprintf("device/%d", 1+t.rand.IntN(1<<20)),
 		acks: t.Recorder.NewProcess("sync"), places: map[string]*devicePlace{},
 	}
@@ -48,8 +48,8 @@ func (syncs) Run(ctx context.Context, t *Thread) {
 	}
 }
 
-// device is one thread of the workload.
-type device struct {
+// puller is one thread of the workload.
+type puller struct {
 	*Thread
 	reader string
 	// acks acknowledges, as far as the history is concerned.
@@ -68,7 +68,7 @@ type devicePlace struct {
 	op *history.Operation
 }
 
-func (d *device) sync(ctx context.Context) {
+func (d *puller) sync(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, d.Patience)
 	defer cancel()
 	request := client.SyncRequest{Reader: tidemark.ReaderID(d.reader), MaxBytes: syncBytes, Limit: maxPage}
@@ -129,7 +129,7 @@ func (d *device) sync(ctx context.Context) {
 
 // consistencyAt is consistency for a device, which is no SDK client: its session is the
 // position that it passes.
-func (d *device) consistencyAt(op *history.Operation) client.Consistency {
+func (d *puller) consistencyAt(op *history.Operation) client.Consistency {
 	if op.Level != history.Session {
 		return d.consistency(op)
 	}
@@ -145,7 +145,7 @@ func (d *device) consistencyAt(op *history.Operation) client.Consistency {
 // show records what a call says of one timeline: a page; or, if it is left out of a
 // complete answer, that it ends where the device is. Nothing is known of one that is left
 // out of an answer that is not complete; such a read is recorded as one that failed.
-func (d *device) show(name string, place *devicePlace, synced *client.Synced, timeline *client.SyncedTimeline) {
+func (d *puller) show(name string, place *devicePlace, synced *client.Synced, timeline *client.SyncedTimeline) {
 	op := place.op
 	switch {
 	case timeline == nil && !synced.More:
