@@ -22,6 +22,7 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	case *pb.GatewayFrame_Head:
 		if t := r.known(news.Head.GetTimeline()); t != nil && !r.plantedHoleForgotten() {
 			t.Announced = max(t.Announced, news.Head.GetSeqId())
+			r.link.listed = r.link.listed && t.ID != r.Inbox() // receipts were left out too
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		if t := r.known(news.CaughtUp.GetTimeline()); t != nil {
@@ -33,8 +34,8 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		}
 	case *pb.GatewayFrame_Ended:
 		if t := r.known(news.Ended.GetMetadata()["timeline"]); t != nil {
-			t.subscribed = false
-			r.failedFor(t, news.Ended)
+			t.subscribed, t.unfollowable = false, r.failedFor(t, news.Ended)
+			r.link.live = r.link.live || t.unfollowable && t.ID == r.Inbox()
 		}
 	case *pb.GatewayFrame_Receipt:
 		if t := r.timelines[news.Receipt.GetTimeline()]; t != nil && news.Receipt.GetReader() == r.config.User {
@@ -160,6 +161,7 @@ func (r *Replica) derive(entry *pb.Message) {
 	case t == nil:
 		t = r.create(source.GetTimeline(), max(1, source.GetSeqId())-1)
 	}
+	t.refused = false // the user may have been let in again
 	m := withContent(entry, entry)
 	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
 	r.take(t, parkedMessage{m, true})
@@ -196,7 +198,7 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 	r.emit(Event{Kind: Trimmed, Timeline: t.ID, From: t.Floor, To: floor})
 	gone := Interval{1, floor - 1}
 	r.drop(t, gone)
-	t.Floor, t.wanted, t.uncounted, t.floorRose = floor, t.wanted.Without(gone), true, true
+	t.Floor, t.wanted, t.uncounted, t.overtaken = floor, t.wanted.Without(gone), true, true
 	if t.Complete < gone.Last {
 		t.Complete, t.Announced, t.Digest = gone.Last, max(t.Announced, gone.Last), nil
 		r.forgetSent(t)

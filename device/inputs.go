@@ -22,7 +22,8 @@ func (r *Replica) Connected(now time.Time) (Output, error) {
 			inbox.Priority, inbox.FromNow = Followed, true
 		}
 		for id, t := range r.timelines {
-			t.subscribed, t.refused, t.unackable, t.revised, r.pending[id] = false, false, false, nil, t
+			t.subscribed, t.refused, t.unfollowable, t.unackable = false, false, false, false
+			t.revised, r.pending[id] = nil, t
 		}
 	})
 }
@@ -61,7 +62,8 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 		if t == nil {
 			t = r.create(id, 0)
 		}
-		t.Priority, t.refused = priority, false
+		t.Stale = t.Stale || priority == OnScreen && t.Priority != OnScreen // a receipt may have been lost
+		t.Priority, t.refused, t.unfollowable = priority, false, false
 	})
 }
 

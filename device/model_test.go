@@ -54,7 +54,7 @@ func (d *dice) elsewhere() {
 	case n < 35:
 		d.markElsewhere(id, seq, 0)
 	case n < 36:
-		d.markElsewhere(id, 0, seq)
+		d.markElsewhere(id, 0, seq+d.Uint64N(2))
 	case !d.harsh:
 	case n < 38:
 		d.cluster.logs[id].first = max(d.cluster.logs[id].first, seq+uint64(d.IntN(2)))

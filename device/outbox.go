@@ -173,8 +173,9 @@ func (r *Replica) resendSent() {
 }
 
 // rewindOutbox ends the operations about messages after equal, whose SeqIds are now those of others, and queues the
-// lost messages before all that waits in their timeline.
-func (r *Replica) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message) {
+// lost messages before all that waits in their timeline: the cluster had acknowledged them, and takes nothing twice.
+// With a reason, they wait for Retry.
+func (r *Replica) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message, reason string) {
 	var later []*Operation
 	for _, op := range slices.Clone(r.outbox) {
 		switch {
@@ -197,8 +198,9 @@ func (r *Replica) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message) {
 		}
 		if r.operation(t.ID, op.ID) == nil {
 			r.enqueue(op)
-			r.outbox[len(r.outbox)-1].Maybe = true
-			r.requeue(r.outbox[len(r.outbox)-1])
+			again := r.outbox[len(r.outbox)-1]
+			again.Maybe, again.Reason = true, reason
+			r.requeue(again)
 		}
 	}
 	for _, op := range later {

@@ -88,6 +88,9 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 	if c.Device == "" || len(c.Device) > tidemark.MaxDeviceBytes {
 		return nil, tidemark.Invalid("device", "must be 1 to %d bytes", tidemark.MaxDeviceBytes)
 	}
+	if err := tidemark.ReaderID(c.User + "#" + c.Device).Validate("user#device"); err != nil {
+		return nil, err
+	}
 	c.Conversations = cmp.Or(c.Conversations, "conv/")
 	r = &Replica{config: c, store: store, timelines: map[string]*timeline{}, pending: map[string]*timeline{}}
 	if r.account, err = openAccount(store, r.reader(), c.Migrations); err != nil {

@@ -41,8 +41,8 @@ type link struct {
 	lastID  uint64
 	waiting map[uint64]func(*pb.GatewayFrame)
 	busy    map[string]bool
-	// greeted says that the history is known, and live that the inbox has caught up. Nothing that names a SeqId is
-	// changed before the first, and nothing is listed before the second.
+	// greeted says that the history is known, and live that the inbox has caught up. Nothing else is asked
+	// before the first, and nothing is listed before the second.
 	greeted, live bool
 	// listed says that the list was asked for. unlisted has the Announced of what it has not shown yet.
 	listed    bool
@@ -76,18 +76,18 @@ func mayPass(p *pb.Problem) bool {
 	return p == nil || p.RetryAfterMillis != nil || p.GetStatus() >= 500 || p.GetStatus() == 401
 }
 
-// failedFor handles the failure of a request about one timeline.
-func (r *Replica) failedFor(t *timeline, p *pb.Problem) {
+// failedFor handles the failure of a request about one timeline, and reports whether it would only fail again.
+func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 	switch {
 	case p.GetTitle() == "DIVERGED":
 		t.Doubt = max(t.Doubt, Suspected)
 	case mayPass(p):
 		r.pause(p)
 	default:
-		t.refused = true
-		r.link.live = r.link.live || t.ID == r.Inbox()
 		r.emit(Event{Kind: Refused, Timeline: t.ID, Reason: p.GetTitle()})
+		return true
 	}
+	return false
 }
 
 // needs are the timelines that need each kind of request, by priority and then by id.
@@ -107,7 +107,7 @@ func (r *Replica) findNeeds() (n needs) {
 		}
 		sure := t.Doubt == NoDoubt
 		add(&n.verify, !sure)
-		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed)
+		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed && !t.unfollowable)
 		add(&n.unsubscribe, t.Priority == Background && t.subscribed)
 		add(&n.count, sure && t.Stale && (t.ReadAcked >= t.Read || t.unackable))
 		add(&n.pull, !t.frozen() && (t.Announced > t.Complete || len(t.history()) > 0))
@@ -127,11 +127,14 @@ func (r *Replica) request() {
 		r.wakeAt(l.pausedUntil)
 		return
 	}
+	if !l.greeted {
+		if !l.busy[counting] {
+			r.askCursors([]*timeline{r.timelines[r.Inbox()]})
+		}
+		return
+	}
 	n := r.findNeeds()
 	due := func(kind string, timelines []*timeline) bool { return !l.busy[kind] && len(timelines) > 0 }
-	if !l.greeted {
-		n.count = []*timeline{r.timelines[r.Inbox()]}
-	}
 	if due(subscribing, n.subscribe) {
 		r.subscribe(n.subscribe[:min(len(n.subscribe), maxSubscribes)])
 	}
@@ -142,9 +145,6 @@ func (r *Replica) request() {
 	}
 	if due(counting, n.count) {
 		r.askCursors(n.count[:min(len(n.count), maxCursors)])
-	}
-	if !l.greeted {
-		return
 	}
 	if due(verifying, n.verify) {
 		r.verify(n.verify[0])
@@ -246,7 +246,7 @@ func (r *Replica) pull(timelines []*timeline) {
 		if f.GetSync() != nil {
 			r.merge(timelines, f.GetSync())
 		} else if t := r.change(f.GetProblem().GetMetadata()["timeline"]); t != nil {
-			r.failedFor(t, f.GetProblem())
+			t.refused = r.failedFor(t, f.GetProblem())
 		} else {
 			r.pause(f.GetProblem())
 		}

@@ -148,6 +148,29 @@ var stories = map[string]func(*world){
 		w.settle()
 		w.told("deleted conv/a 3 0", "unread conv/a 1 0")
 	},
+	"a-user-who-has-left-stays-away": func(w *world) {
+		w.write("conv/a", "bob", 2)
+		w.markElsewhere("conv/a", 1, 0)
+		w.settle()
+		w.disconnect()
+		delete(w.cluster.logs["conv/a"].cursors, me)
+		w.settle()
+		_, back := w.cluster.logs["conv/a"].cursors[me]
+		w.require(!back && !w.timelines["conv/a"].Listed, "the cursor is back")
+	},
+	"what-was-trimmed-is-not-sent-again": func(w *world) {
+		w.show("room")
+		w.submit(Append, "room", "old", 0)
+		w.settle()
+		w.cluster.logs["room"].first = 2
+		backup := w.cluster.clone()
+		w.write("room", "bob", 1)
+		w.settle()
+		w.restore(backup)
+		w.write("room", "carol", 1)
+		w.settle()
+		w.require(w.cluster.logs["room"].last() == 2, "it was sent again")
+	},
 	"a-restored-cluster": func(w *world) {
 		w.write("conv/a", "bob", 1)
 		w.show("conv/a")

@@ -76,10 +76,10 @@ type timeline struct {
 	revised map[uint64]bool
 	// uncounted says that Unread has to be counted again in this step.
 	uncounted bool
-	// floorRose says that Floor has risen since the cluster was last asked for the count.
-	floorRose bool
-	// These hold for one connection. refused stops all requests, and unackable the acknowledgements.
-	subscribed, refused, unackable bool
+	// overtaken says that the cluster's read mark or the floor has risen since it was last asked for the count.
+	overtaken bool
+	// These hold for one connection. refused stops all requests, and the next two only their own.
+	subscribed, refused, unfollowable, unackable bool
 }
 
 type parkedMessage struct {

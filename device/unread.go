@@ -56,10 +56,10 @@ func (r *Replica) recount(t *timeline) {
 	t.uncounted = false
 }
 
-// takeMarks takes marks of the user's cursor. On a device they only rise.
+// takeMarks takes marks of the user's cursor.
 func (r *Replica) takeMarks(t *timeline, read, floor uint64) {
 	if t.ReadAcked = max(t.ReadAcked, read); read > t.Read {
-		t.Read, t.uncounted = read, true
+		t.Read, t.uncounted, t.overtaken = read, true, true
 	}
 	r.raiseFloor(t, floor)
 }
@@ -80,10 +80,12 @@ func (r *Replica) takeCursor(c *pb.Cursor, had uint64) *timeline {
 	if t.ActivityMillis == 0 {
 		t.ActivityMillis = millisOf(c.GetLastServerTime())
 	}
+	if !t.overtaken && t.ReadAcked >= t.Read && c.GetReadSeqId() < t.Read { // it was rewound, or the user has left
+		t.Read, t.ReadAcked = c.GetReadSeqId(), c.GetReadSeqId()
+	}
 	// An answer that is older than what the device knows is asked for again.
-	t.Stale = t.floorRose || last < t.Complete || c.GetReadSeqId() < t.Read && !t.unackable
+	t.Stale = t.overtaken || last < t.Complete || c.GetReadSeqId() < t.Read && !t.unackable
 	if r.takeMarks(t, c.GetReadSeqId(), c.GetFloorSeqId()); t.Stale {
-		t.ReadAcked = c.GetReadSeqId()
 		return t
 	}
 	// Nothing tells a device of a trim below what it has, but this.
@@ -98,14 +100,14 @@ func (r *Replica) takeCursor(c *pb.Cursor, had uint64) *timeline {
 func (r *Replica) list() {
 	l := r.link
 	if l.pageToken == "" {
-		l.unlisted = map[string]uint64{}
+		l.listed, l.unlisted = true, map[string]uint64{}
 		for id, t := range r.timelines {
-			l.unlisted[id], t.floorRose = t.Announced, false
+			l.unlisted[id], t.overtaken = t.Announced, false
 		}
 	}
 	request := r.cursorsRequest(nil)
 	request.GetListCursors().PageSize, request.GetListCursors().PageToken = maxCursors, l.pageToken
-	l.pageToken, l.listed = "", true
+	l.pageToken = ""
 	r.ask(listing, request, func(f *pb.GatewayFrame) {
 		page := f.GetListCursors()
 		if page == nil {
@@ -140,7 +142,7 @@ func (r *Replica) askCursors(stale []*timeline) {
 	var ids []string
 	had := map[string]uint64{}
 	for _, t := range stale {
-		ids, had[t.ID], t.floorRose = append(ids, t.ID), t.Announced, false
+		ids, had[t.ID], t.overtaken = append(ids, t.ID), t.Announced, false
 	}
 	r.ask(counting, r.cursorsRequest(ids), func(f *pb.GatewayFrame) {
 		page := f.GetListCursors()

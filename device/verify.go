@@ -32,7 +32,7 @@ func (r *Replica) verify(t *timeline) {
 		case p.GetTitle() == "MESSAGE_NOT_FOUND":
 			r.raiseFloor(t, t.Complete+2)
 		case f.GetVerify() == nil:
-			r.failedFor(t, p)
+			t.refused = r.failedFor(t, p)
 			return
 		default:
 			r.compare(t, f.GetVerify(), had)
@@ -57,7 +57,13 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 		to := min(max(answer.GetEqualToSeqId(), begin), last)
 		r.stats.Differences++
 		r.emit(Event{Kind: Diverged, Timeline: t.ID, From: t.Complete, To: to})
-		r.rewind(t, answer.GetEqualToSeqId(), to, true)
+		// The cluster has forgotten the ids of what it has trimmed, and would take that twice.
+		lost := r.ownMessages(t, max(answer.GetEqualToSeqId()+1, first))
+		r.rewind(t, answer.GetEqualToSeqId(), to)
+		r.rewindOutbox(t, answer.GetEqualToSeqId(), lost, "")
+	}
+	if t.Complete > 0 && !t.Intervals.Has(t.Complete) {
+		t.Digest = nil // it was not compared
 	}
 	if t.Doubt == Restored { // the cluster's marks may be older, and the floor lower
 		r.unpark(t, everything.Last)
@@ -76,6 +82,9 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 
 // refetchRevised drops the messages whose content is that of a revision after a SeqId, which the cluster may not have.
 func (r *Replica) refetchRevised(t *timeline, equal uint64) {
+	if t.ID == r.Inbox() {
+		return
+	}
 	for _, m := range r.read(t, everything) {
 		if one := (Interval{m.GetSeqId(), m.GetSeqId()}); m.GetSource() == nil && m.GetRevision().GetSeqId() > equal {
 			r.drop(t, one)
@@ -89,25 +98,28 @@ func (r *Replica) vanished(t *timeline, had uint64) {
 	if t.Complete > 0 {
 		r.emit(Event{Kind: Deleted, Timeline: t.ID, From: t.Complete})
 	}
+	var lost []*pb.Message
+	if t.Doubt == Restored { // it may as well have been deleted on purpose, so the user decides
+		lost = r.ownMessages(t, 1)
+	}
 	announced := t.Announced
-	r.rewind(t, 0, 0, t.Doubt == Restored)
+	r.rewind(t, 0, 0)
+	r.rewindOutbox(t, 0, lost, "TIMELINE_NOT_FOUND")
 	if t.Floor, t.Stale, t.Listed = 1, false, false; announced != had {
 		t.Announced = announced
 	}
 }
 
-// rewind drops what is stored after equal, and has the stream of messages go on after to. With resend, what this
-// device had sent of it is sent again: the cluster had acknowledged it, and takes nothing twice.
-func (r *Replica) rewind(t *timeline, equal, to uint64, resend bool) {
-	dropped := Interval{equal + 1, everything.Last}
-	var lost []*pb.Message
-	for _, m := range r.read(t, dropped) {
-		if resend && m.GetSource() == nil && m.GetRevises() == nil && m.GetRevision() == nil &&
-			m.GetSender() == r.reader() {
-			lost = append(lost, m)
-		}
-	}
-	r.drop(t, dropped)
+// ownMessages returns what this device has appended from a SeqId on, as far as that is still what it says.
+func (r *Replica) ownMessages(t *timeline, from uint64) []*pb.Message {
+	return slices.DeleteFunc(r.read(t, Interval{from, everything.Last}), func(m *pb.Message) bool {
+		return m.GetSource() != nil || m.GetRevises() != nil || m.GetRevision() != nil || m.GetSender() != r.reader()
+	})
+}
+
+// rewind drops what is stored after equal, and has the stream of messages go on after to.
+func (r *Replica) rewind(t *timeline, equal, to uint64) {
+	r.drop(t, Interval{equal + 1, everything.Last})
 	r.refetchRevised(t, equal)
 	r.unpark(t, everything.Last)
 	t.Complete, t.Announced, t.Counted, t.Digest = to, to, to, r.get(t, to).GetDigest()
@@ -118,5 +130,4 @@ func (r *Replica) rewind(t *timeline, equal, to uint64, resend bool) {
 	t.Delivered, t.Consumed, t.Floor = min(t.Delivered, to), min(t.Consumed, to), min(t.Floor, to+1)
 	t.wanted = t.wanted.Without(Interval{to + 1, everything.Last})
 	t.uncounted, t.Stale, t.subscribed, t.unackable = true, t.ID != r.Inbox(), false, false
-	r.rewindOutbox(t, equal, lost)
 }
