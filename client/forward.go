@@ -15,8 +15,8 @@ import (
 // client's session alone.
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
-// needs: Append, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors, Signal
-// and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
+// needs: Append, AppendBatch, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors,
+// Signal and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true}
 	switch request := request.(type) {
@@ -28,7 +28,7 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 		kind.write = len(request.GetAcks()) > 0
 	case *pb.ReadRequest:
 		kind.write = request.GetAck() != nil
-	case *pb.SignalRequest:
+	case *pb.SignalRequest, *pb.AppendBatchRequest: // a second answer could hide what the first attempt has done
 		kind.write, kind.repeatable = true, false
 	case *pb.GetPresenceRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
@@ -33,6 +34,7 @@ const (
 type cluster struct {
 	// own has the tails. It is apart, so that nothing a device asks makes it distrust a node or wait for a stream.
 	own, devices *client.Client
+	appends      appends
 	// secure says that callers sign in.
 	secure    bool
 	available atomic.Bool
@@ -58,6 +60,7 @@ func connect(o Options) (c *cluster, err error) {
 	if c.devices, err = client.New(o.Endpoints, options...); err != nil {
 		return nil, errors.Join(err, c.own.Close())
 	}
+	c.appends.forward, c.appends.byToken = c.devices.Forward, map[string]*appendQueue{}
 	return c, nil
 }
 
@@ -130,7 +133,16 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	defer c.leave(token)
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
+	// A trace or a bound on the history belongs to one call.
+	if one, ok := request.(*pb.AppendRequest); ok && !hasMetadata(ctx) {
+		return relay.Told(c.appends.do(bounded, one, reply.(*pb.AppendResponse)))
+	}
 	return relay.Told(c.devices.Forward(bounded, method, request.(proto.Message), reply.(proto.Message)))
+}
+
+func hasMetadata(ctx context.Context) bool {
+	_, has := metadata.FromOutgoingContext(ctx)
+	return has
 }
 
 func boundAnswer(asked uint32) uint32 {
