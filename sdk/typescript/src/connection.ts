@@ -1,0 +1,117 @@
+import type { Options } from "./device.js";
+import type { Phase, Status } from "./engine.js";
+import { offline, type DeviceError } from "./errors.js";
+import { mayPass } from "./link.js";
+import { Goodbye, Session } from "./session.js";
+import type { DeviceFrame, GatewayFrame, Watch } from "./wire.js";
+
+// Pauses between connections are random, up to a bound that doubles from firstBackoff to maxBackoff.
+const firstBackoff = 1000;
+const maxBackoff = 30_000;
+
+/** Subscriber hears of the sessions that were welcomed, one after the other. */
+export interface Subscriber {
+  connected(session: Session): void;
+  frame(frame: GatewayFrame): void;
+  disconnected(): void;
+  statusChanged(): void;
+}
+
+/** Connection has one session after the other, as long as the app, the browser and the gateway allow. */
+export class Connection {
+  /** It is replaced and never changed. */
+  status: Status = { phase: "connecting", clusterAvailable: false, clockOffset: 0, clockError: 0 };
+  #session?: Session;
+  #later?: ReturnType<typeof setTimeout>;
+  #failures = 0;
+  #watch?: Watch;
+  /** The app has not said setOnline(false). The browser's word does not override that. */
+  #wanted = true;
+  readonly #listening = new AbortController();
+
+  constructor(readonly options: Options, readonly subscriber: Subscriber) {
+    // navigator.onLine is not asked: it is false on a machine that has only loopback, where a gateway may well run.
+    const { signal } = this.#listening;
+    globalThis.addEventListener?.("online", () => this.#networkChanged(true), { signal });
+    globalThis.addEventListener?.("offline", () => this.#networkChanged(false), { signal });
+    globalThis.document?.addEventListener("visibilitychange", () => document.hidden || this.#wake(), { signal });
+    this.#connect();
+  }
+
+  setOnline(online: boolean): void {
+    this.#wanted = online;
+    this.#restart(online ? "connecting" : "offline");
+  }
+
+  /** Ends the connection for good. */
+  fail(error: DeviceError): void {
+    this.#listening.abort();
+    this.#restart("failed", error);
+  }
+
+  watch(wish: Watch): void {
+    this.#watch = wish;
+    if (this.status.phase === "online") this.#session!.watch(wish);
+  }
+
+  async call(request: DeviceFrame): Promise<GatewayFrame> {
+    if (this.status.phase !== "online") throw offline();
+    return this.#session!.call(request);
+  }
+
+  #networkChanged(online: boolean): void {
+    if (this.#wanted && this.status.phase !== "stopped") this.#restart(online ? "connecting" : "offline");
+  }
+
+  /** The user looks at the page again, and should not wait for a pause or a dead connection. */
+  #wake(): void {
+    if (this.status.phase === "online") this.#session!.probe();
+    else if (this.status.phase === "connecting" && !this.#session) this.#restart("connecting");
+  }
+
+  #restart(phase: Phase, error?: DeviceError): void {
+    if (this.status.phase === "failed") return;
+    this.#session?.end(offline());
+    clearTimeout(this.#later);
+    this.#failures = 0;
+    this.#setPhase(phase, error);
+    if (phase === "connecting") this.#connect();
+  }
+
+  #setPhase(phase: Phase, error?: DeviceError): void {
+    this.#update({ phase, error: error && { reason: error.reason, message: error.message } });
+  }
+
+  #update(change: Partial<Status>): void {
+    this.status = { ...this.status, ...change };
+    this.subscriber.statusChanged();
+  }
+
+  #connect(): void {
+    const began = Date.now();
+    const session = new Session(this.options, {
+      welcomed: () => {
+        this.#update({ phase: "online", error: undefined, clusterAvailable: true });
+        this.subscriber.connected(session);
+        if (this.#watch) session.watch(this.#watch);
+      },
+      frame: (frame) => this.subscriber.frame(frame),
+      pong: (clusterAvailable, clock) => this.#update({ clusterAvailable, ...clock }),
+      ended: (error) => {
+        this.#session = undefined;
+        if (this.status.phase === "online") this.subscriber.disconnected();
+        if (Date.now() - began > maxBackoff) this.#failures = 0;
+        this.#comeAgain(error);
+      },
+    });
+    this.#session = session;
+  }
+
+  #comeAgain(error: DeviceError): void {
+    const bye = error instanceof Goodbye ? error.problem : undefined;
+    if (!mayPass(bye) || (bye?.status === 401 && !this.options.token)) return this.#setPhase("stopped", error);
+    const backoff = Math.random() * Math.min(firstBackoff * 2 ** this.#failures++, maxBackoff);
+    this.#setPhase("connecting", error);
+    this.#later = setTimeout(() => this.#connect(), bye?.retry_after_millis ?? backoff);
+  }
+}

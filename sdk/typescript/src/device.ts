@@ -1,0 +1,195 @@
+import { toBase64 } from "./encoding.js";
+import type { Engine, Handler, Status, Unsubscribe, Window } from "./engine.js";
+import type { Interval } from "./intervals.js";
+import { Runtime } from "./runtime.js";
+import type { Dialer } from "./session.js";
+import type { Store } from "./store.js";
+import type { Config, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
+
+/** Options are what a Device is made of. */
+export interface Options extends Config {
+  /** `new Memory()`, or `await openIndexedDB(name)`. */
+  store: Store;
+  /** `webSocket(gateway)`, or `events(gateway)`. */
+  dial: Dialer;
+  /** Returns the user's token, for each connection and before one expires. */
+  token?: () => string | Promise<string>;
+  /** Labels the gateway's metrics of delivery. */
+  appVersion?: string;
+  /** Is called with each event in order, after it was stored. */
+  onEvent?: (event: Event) => void;
+}
+
+/** Content is what a message says. */
+export interface Content {
+  type?: string;
+  /** Bytes, or a text that is sent as UTF-8. `bytesOf` and `textOf` get it back from a message or an operation. */
+  payload?: string | Uint8Array;
+  attributes?: Record<string, string>;
+}
+
+/** Submission is an operation as the app gives it. */
+export interface Submission extends Content {
+  kind: Kind;
+  timeline: string;
+  /** The message id; by default a random one. */
+  id?: string;
+  /** The SeqId that an edit or a recall is about. */
+  target?: number;
+  /** In RFC 3339. That of an append is by default the device's clock, corrected by the measured offset. */
+  clientTime?: string;
+}
+
+/**
+ * Device keeps a replica connected. The methods that change something resolve when it is stored, and work offline.
+ * An observer is called soon with the present state, and again after changes, until it is unsubscribed or the device
+ * fails. Nobody may change the objects that a Device hands out.
+ */
+export class Device {
+  /** The id of the user's inbox. */
+  readonly inbox: string;
+  /**
+   * The id of the timeline with the user's settings. The type of a message is the name of a setting, and the last one
+   * counts. Follow it to get those of the other devices.
+   */
+  readonly settings: string;
+  readonly #engine: Engine;
+
+  /** Use `Device.open` or `openShared`. */
+  constructor(user: string, engine: Engine) {
+    this.inbox = "inbox/" + user;
+    this.settings = "settings/" + user;
+    this.#engine = engine;
+  }
+
+  /** Reads the store, and connects in the background. It may fail with CORRUPT, NEWER or OTHER_ACCOUNT. */
+  static async open(options: Options): Promise<Device> {
+    return new Device(options.user, await Runtime.open(options));
+  }
+
+  /** Appends a message to a timeline and the inboxes of its recipient set, and returns its id. */
+  send(timeline: string, content: Content): Promise<string> {
+    return this.submit({ ...content, kind: "append", timeline });
+  }
+
+  /** Replaces the content of a message. */
+  edit(timeline: string, seq: number, content: Content): Promise<string> {
+    return this.submit({ ...content, kind: "edit", timeline, target: seq });
+  }
+
+  /** Takes the content of a message away for good. */
+  recall(timeline: string, seq: number): Promise<string> {
+    return this.submit({ kind: "recall", timeline, target: seq });
+  }
+
+  /** Changes a setting. */
+  set(name: string, value: string | Uint8Array): Promise<string> {
+    return this.send(this.settings, { type: name, payload: value });
+  }
+
+  /** Puts an operation into the outbox, and returns its id. It fails if the cluster would find it invalid. */
+  async submit(given: Submission): Promise<string> {
+    const id = given.id || crypto.randomUUID();
+    const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
+    const payload = toBase64(given.payload ?? "");
+    await this.#engine.run("submit", { ...given, id, payload, clientTime: given.clientTime || now });
+    return id;
+  }
+
+  /** Sends an operation again that has a reason, with the same id. */
+  retry(timeline: string, id: string): Promise<void> {
+    return this.#engine.run("retry", timeline, id);
+  }
+
+  /** Takes an operation out of the outbox, unless it is sending. One that is sent or unknown may still arrive. */
+  discard(timeline: string, id: string): Promise<void> {
+    return this.#engine.run("discard", timeline, id);
+  }
+
+  /** Sets the priority of a timeline. One that the device does not know yet arrives from its first message on. */
+  follow(timeline: string, priority: Priority): Promise<void> {
+    return this.#engine.run("follow", timeline, priority);
+  }
+
+  /** Asks for older messages of a timeline that the device knows. */
+  load(timeline: string, wanted: Interval): Promise<void> {
+    return this.#engine.run("load", timeline, wanted);
+  }
+
+  /** Moves the user's read mark forward, but not beyond what is complete. */
+  markRead(timeline: string, seq: number): Promise<void> {
+    return this.#engine.run("markRead", timeline, seq);
+  }
+
+  /** Replaces the users whose presence, and the timelines whose receipts, come as events of the kind "news". */
+  watch(presence: string[], receipts: string[]): Promise<void> {
+    return this.#engine.run("watch", presence, receipts);
+  }
+
+  /**
+   * Sends a request that is not stored, such as `{signal: …}` or `{list_cursors: …}`, and returns its answer, which
+   * may be a problem. It fails with OFFLINE unless there is a connection, and that lasts.
+   */
+  call(request: DeviceFrame): Promise<GatewayFrame> {
+    return this.#engine.run("call", request);
+  }
+
+  /** With false, disconnects until further notice. With true, connects again at once. */
+  setOnline(online: boolean): Promise<void> {
+    return this.#engine.run("setOnline", online);
+  }
+
+  /** Returns what the replica has counted since it was opened. */
+  stats(): Promise<Stats> {
+    return this.#engine.run("stats");
+  }
+
+  /** Returns the stored messages of a timeline in order, without revision entries. It fetches nothing. */
+  messages(timeline: string, within?: Interval): Promise<Message[]> {
+    return this.#engine.run("messages", timeline, within);
+  }
+
+  /** Observes the connection. */
+  status(observer: (status: Status) => void): Unsubscribe {
+    return this.#engine.observe({ of: "status" }, observer);
+  }
+
+  /** Observes the operations that no timeline has yet. */
+  outbox(observer: (operations: Operation[]) => void): Unsubscribe {
+    return this.#engine.observe({ of: "outbox" }, observer);
+  }
+
+  /** Observes the list of conversations: all timelines but the inbox, the one with the newest message first. */
+  timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
+    return this.#engine.observe({ of: "timelines" }, observer);
+  }
+
+  /**
+   * Observes up to `count` entries of a timeline that end at `last`, or at the newest one if that is 0. It fetches
+   * those that the device lacks.
+   */
+  window(timeline: string, last: number, count: number, observer: (window: Window) => void): Unsubscribe {
+    return this.#engine.observe({ of: "window", timeline, last, count }, observer);
+  }
+
+  /**
+   * Calls `handle` with each entry that arrives in the timelines with a prefix, revision entries too. Each timeline has
+   * one call at a time, in order, so a slow one holds up nothing else. The place is stored after each batch: after a
+   * crash, up to 256 entries come again. After an exception the entry comes again a second later. Prefixes of consumers
+   * must not overlap. Of many tabs, only the one that holds the store consumes.
+   */
+  consume(prefix: string, handle: Handler): void {
+    this.#engine.consume(prefix, handle);
+  }
+
+  /** Disconnects, and waits for the last transaction. It leaves the store open. */
+  close(): Promise<void> {
+    return this.#engine.close();
+  }
+
+  /** Closes the device in all tabs, and wipes its store with what the outbox has not sent. */
+  logout(): Promise<void> {
+    return this.#engine.run("logout");
+  }
+}

@@ -1,0 +1,215 @@
+import { anticipate, contentHash, follows } from "./digest.js";
+import { millisOf, num, seqOf } from "./encoding.js";
+import { find, span, union, without, type Intervals } from "./intervals.js";
+import { failedFor } from "./link.js";
+import { echo, forgetSent, resendSent } from "./outbox.js";
+import { frozen, isOwnRevision, suspect, withContent, type Parked, type State, type Tracked } from "./state.js";
+import { accountKey } from "./store.js";
+import { Doubt } from "./timeline.js";
+import { count, takeMarks } from "./unread.js";
+import type { GatewayFrame, History, Message, Receipt } from "./wire.js";
+
+/** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
+const maxParked = 1024;
+
+/** Takes a frame that is no answer. */
+export async function takeNews(r: State, f: GatewayFrame): Promise<void> {
+  const mark = f.head ?? f.caught_up ?? f.trimmed;
+  if (f.messages) {
+    const messages = f.messages.messages ?? [];
+    anticipate(messages);
+    for (const message of messages) {
+      const t = known(r, message.timeline);
+      if (t) await take(r, t, { message });
+    }
+  } else if (mark) {
+    const t = known(r, mark.timeline);
+    if (t) await (f.head ? head : f.caught_up ? caughtUp : raiseFloor)(r, t, seqOf(mark));
+  } else if (f.ended) {
+    const t = known(r, f.ended.metadata?.timeline);
+    if (!t) return;
+    t.subscribed = false;
+    t.unfollowable = failedFor(r, t, f.ended);
+    r.link!.live ||= t.unfollowable && t.id === r.inbox;
+  } else if (f.receipt || f.signal || f.presence) {
+    if (f.receipt?.reader === r.config.user) await takeOwnReceipt(r, f.receipt);
+    r.emit({ kind: "news", frame: f });
+  }
+}
+
+async function takeOwnReceipt(r: State, receipt: Receipt): Promise<void> {
+  const t = r.change(receipt.timeline);
+  if (t) await takeMarks(r, t, receipt);
+  else r.link!.listed = false; // the user has joined
+}
+
+/** Is `change` for a timeline that a frame names. */
+function known(r: State, id?: string): Tracked | undefined {
+  const t = r.change(id);
+  if (!t && id !== "broadcast") r.stats.strangers++; // every session gets those
+  return t;
+}
+
+function head(r: State, t: Tracked, last: number): void {
+  t.announced = Math.max(t.announced, last);
+  if (t.id === r.inbox) r.link!.listed = false; // receipts were left out too
+}
+
+async function caughtUp(r: State, t: Tracked, last: number): Promise<void> {
+  if (t.fromNow) {
+    t.fromNow = false;
+    t.complete = t.delivered = t.consumed = last;
+    if (last > 0) t.digest = "";
+    await drain(r, t);
+  }
+  t.announced = Math.max(t.announced, last);
+  if (t.id === r.inbox) r.link!.live = true;
+}
+
+/** Takes a message in whatever order it comes. */
+export async function take(r: State, t: Tracked, m: Parked): Promise<void> {
+  const seq = seqOf(m.message);
+  if (seq <= t.complete) return;
+  t.announced = Math.max(t.announced, seq);
+  if (seq === t.complete + 1 && !frozen(t)) {
+    await apply(r, t, m);
+    return drain(r, t);
+  }
+  t.lastPush = r.now;
+  const before = t.parked.get(seq);
+  if (before ? before.derived : r.parked < maxParked) {
+    t.parked.set(seq, m);
+    if (!before) r.parked++;
+  }
+}
+
+/** Applies what is parked and next, and forgets what is parked and past. */
+export async function drain(r: State, t: Tracked): Promise<void> {
+  for (let m; !frozen(t) && (m = t.parked.get(t.complete + 1)); ) {
+    t.parked.delete(t.complete + 1);
+    r.parked--;
+    await apply(r, t, m);
+  }
+  unpark(r, t, t.complete);
+}
+
+/** Forgets the parked messages up to a SeqId. */
+export function unpark(r: State, t: Tracked, upTo = Infinity): void {
+  for (const seq of t.parked.keys()) {
+    if (seq <= upTo && t.parked.delete(seq)) r.parked--;
+  }
+}
+
+/** Applies the message after complete, unless its digest does not fit. It then stays missing. */
+async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Promise<void> {
+  if (!(t.digest && (await follows(t.digest, m)))) {
+    if (derived) return;
+    if (t.digest) return damaged(r, t, seqOf(m));
+  }
+  t.complete = seqOf(m);
+  t.digest = m.digest ?? "";
+  r.put(t, m);
+  count(r, t, m);
+  await echo(r, t, m);
+  if (r.refersToConversation(m)) return derive(r, m);
+  if (isOwnRevision(m)) return revise(r, t, m);
+  t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
+  r.emit({ kind: "arrived", timeline: t.id, new: m });
+}
+
+function damaged(r: State, t: Tracked, seq: number): void {
+  r.stats.differences++;
+  r.emit({ kind: "damaged", timeline: t.id, to: seq });
+  suspect(t);
+}
+
+/**
+ * Passes an inbox entry on to its conversation. The entry has all of the message but its server time, which nearly
+ * always is the entry's. The digest then proves it, and no pull is needed.
+ */
+async function derive(r: State, { source = {}, ...entry }: Message): Promise<void> {
+  let t = r.change(source.timeline);
+  if (source.gone) {
+    if (t && seqOf(source) >= t.floor) suspect(t);
+    return;
+  }
+  t ??= await r.create(source.timeline!, Math.max(1, seqOf(source)) - 1);
+  t.refused = false; // the user may have been let in again
+  const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
+  await take(r, t, { message, derived: true });
+}
+
+/** Changes the stored message that a revision entry is about. */
+async function revise(r: State, t: Tracked, entry: Message): Promise<void> {
+  const about = entry.revises!;
+  const old = await r.get(t, seqOf(about));
+  if (!old && r.link!.busy.has("pull")) (t.revised ??= new Set()).add(seqOf(about));
+  const hasContent = about.redacted || !(about.superseded || about.gone || about.compacted);
+  if (!old || !hasContent || num(old.revision?.revision) >= num(about.revision)) return;
+  const revised = withContent(old, entry);
+  revised.revision = {
+    revision: about.revision, time: entry.server_time, seq_id: entry.seq_id, redacted: !!about.redacted,
+    original_content_hash: await contentHash(old),
+  };
+  r.put(t, revised);
+  r.emit({ kind: "revised", timeline: t.id, old, new: revised });
+}
+
+/** Forgets what is below a SeqId. */
+export async function raiseFloor(r: State, t: Tracked, floor: number): Promise<void> {
+  if (floor <= t.floor) return;
+  r.emit({ kind: "trimmed", timeline: t.id, from: t.floor, to: floor });
+  const gone = span(1, floor - 1);
+  r.drop(t, gone);
+  t.floor = floor;
+  t.wanted = without(t.wanted, gone);
+  t.uncounted = t.overtaken = true;
+  if (t.complete < gone.last) {
+    t.complete = gone.last;
+    t.announced = Math.max(t.announced, gone.last);
+    t.digest = "";
+    forgetSent(r, t);
+    await drain(r, t);
+  }
+}
+
+/**
+ * Stores older messages that a pull has brought, as far as their digests fit those of their neighbours. previous is
+ * the digest before the first, if it is known.
+ */
+export async function fill(r: State, t: Tracked, messages: Message[], previous?: string): Promise<void> {
+  let filled: Intervals = [];
+  for (const [i, m] of messages.entries()) {
+    const seq = seqOf(m);
+    if (i > 0) previous = seqOf(messages[i - 1]) === seq - 1 ? messages[i - 1]!.digest : "";
+    if (frozen(t) || !find(t.wanted, seq) || find(t.intervals, seq) || t.revised?.has(seq)) continue;
+    if (!(await fitsBetween(r, t, m, previous))) {
+      damaged(r, t, seq);
+      break;
+    }
+    r.put(t, m);
+    if (seq === t.complete) t.digest = m.digest ?? "";
+    filled = union(filled, span(seq, seq));
+  }
+  for (const i of filled) r.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
+}
+
+async function fitsBetween(r: State, t: Tracked, m: Message, previous?: string): Promise<boolean> {
+  const before = await r.get(t, seqOf(m) - 1);
+  const after = await r.get(t, seqOf(m) + 1);
+  if (before) previous = before.digest;
+  return (!previous || (await follows(previous, m))) && (!after || follows(m.digest ?? "", after));
+}
+
+/** Compares the history of an answer with the one that the store belongs to. */
+export function takeHistory(r: State, { cluster_id = "", epoch = 0 }: History = {}): void {
+  const history = `${cluster_id}/${epoch}`;
+  if (history === r.account.history) return;
+  if (r.account.history) {
+    r.emit({ kind: "history_changed" });
+    for (const id of r.timelines.keys()) r.change(id)!.doubt = Doubt.Restored;
+    resendSent(r);
+  }
+  r.account.history = history;
+  r.batch.puts.set(accountKey, JSON.stringify(r.account));
+}

@@ -1,0 +1,18 @@
+export { Device, type Content, type Options, type Submission } from "./device.js";
+export { openShared, type SharedOptions } from "./tabs.js";
+export type { Phase, Status, Unsubscribe, Window } from "./engine.js";
+export { DeviceError } from "./errors.js";
+export { Priority, Doubt } from "./timeline.js";
+export type { Config, Event, EventKind, Kind, Operation, State, Stats, Timeline } from "./timeline.js";
+export type { Interval } from "./intervals.js";
+export { badge, interleave, type Badge, type Folder } from "./views.js";
+export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";
+export { Memory, wipe, type Batch, type Migration, type Store } from "./store.js";
+export { openIndexedDB } from "./indexeddb.js";
+export type { Conn, Dialer, Listener } from "./session.js";
+export { webSocket } from "./websocket.js";
+export { events } from "./events.js";
+export { Replica } from "./replica.js";
+export type { Output } from "./state.js";
+export type { Cursor, DeviceFrame, GatewayFrame, Message, Presence, Problem, Receipt } from "./wire.js";
+export type * as wire from "./wire.js";

@@ -1,0 +1,65 @@
+import { longAgo, suspect, type State, type Tracked } from "./state.js";
+import type { DeviceFrame, GatewayFrame, Problem } from "./wire.js";
+
+/** In milliseconds. It follows a failure that names no time. */
+export const defaultPause = 1000;
+
+/** One request of each kind is under way at a time, except those of the outbox. */
+export type RequestKind =
+  | "subscribe" | "unsubscribe" | "count" | "list" | "verify" | "pull" | "ack stored" | "ack read" | "outbox";
+
+type Answered = (answer: GatewayFrame) => void | Promise<void>;
+
+/** Link is the state of one connection. */
+export class Link {
+  lastId = 0;
+  readonly waiting = new Map<number, Answered>();
+  readonly busy = new Set<RequestKind>();
+  /** The history is known. Nothing else is asked before. */
+  greeted = false;
+  /** The inbox has caught up. Nothing is listed before. */
+  live = false;
+  /** The list was asked for. */
+  listed = false;
+  pageToken = "";
+  /** Has the announced of what the list has not shown yet. */
+  unlisted = new Map<string, number>();
+  /** When requests go on after a failure. */
+  pausedUntil = longAgo;
+  /** When stored messages are acknowledged. */
+  ackAt?: number;
+}
+
+/** Sends a request. */
+export function ask(r: State, kind: RequestKind, request: DeviceFrame, answered: Answered): void {
+  const l = r.link!;
+  l.busy.add(kind);
+  l.waiting.set(++l.lastId, (f) => {
+    l.busy.delete(kind);
+    return answered(f);
+  });
+  r.out.frames.push({ id: String(l.lastId), ...request });
+}
+
+/** Holds all requests back after a failure. */
+export function pause(r: State, p?: Problem): void {
+  r.link!.pausedUntil = Math.max(r.link!.pausedUntil, r.now + (p?.retry_after_millis || defaultPause));
+}
+
+/** Reports whether a failure may go away by itself. */
+export function mayPass(p?: Problem): boolean {
+  return !p || p.retry_after_millis !== undefined || (p.status ?? 0) >= 500 || p.status === 401;
+}
+
+/** Handles the failure of a request about one timeline, and reports whether it would only fail again. */
+export function failedFor(r: State, t: Tracked, p?: Problem): boolean {
+  if (p?.title === "DIVERGED") {
+    suspect(t);
+  } else if (mayPass(p)) {
+    pause(r, p);
+  } else {
+    r.emit({ kind: "refused", timeline: t.id, reason: p?.title ?? "" });
+    return true;
+  }
+  return false;
+}

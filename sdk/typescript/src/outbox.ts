@@ -1,0 +1,190 @@
+import { contentHash } from "./digest.js";
+import { seqOf, sizeOf } from "./encoding.js";
+import { ask, mayPass, pause } from "./link.js";
+import { withContent, type State, type Tracked } from "./state.js";
+import { outboxKey } from "./store.js";
+import { Doubt, type Draft, type Operation } from "./timeline.js";
+import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
+
+// A gateway takes 32 requests and 1 MiB of them. One operation may be larger than maxSendingBytes.
+const maxSending = 8;
+const maxSendingBytes = 128 << 10;
+
+/** Returns an operation, if the outbox has it. */
+export function operation(r: State, timeline: string, id?: string): Operation | undefined {
+  return r.outbox.find((op) => op.timeline === timeline && op.id === id);
+}
+
+const nextOrder = (r: State) => (r.outbox.at(-1)?.order ?? 0) + 1;
+
+/** Adds an operation at the end. */
+export function enqueue(r: State, draft: Draft): Operation {
+  const { kind, id, timeline, target = 0, type = "", payload = "", attributes, clientTime = "" } = draft;
+  const op: Operation = {
+    kind, id, timeline, target, type, payload, attributes: { ...attributes }, clientTime,
+    order: nextOrder(r), state: "queued", seqId: 0, reason: "", attempts: 0, sinceMillis: r.now, maybe: false,
+  };
+  r.outbox.push(op);
+  setState(r, op, "queued");
+  return op;
+}
+
+function setState(r: State, op: Operation, state: Operation["state"]): void {
+  op.state = state;
+  r.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+  r.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
+}
+
+/** Has an operation wait for its turn again. */
+export const requeue = (r: State, op: Operation): void => setState(r, op, op.maybe ? "unknown" : "queued");
+
+/** Stops the sending of an operation. It is rejected only if it was certainly not applied. */
+function end(r: State, op: Operation, reason: string): void {
+  op.reason = reason;
+  setState(r, op, op.maybe ? "unknown" : "rejected");
+}
+
+/** Takes an operation out. It replaces the array, so a loop over the outbox may call it. */
+export function remove(r: State, op: Operation): void {
+  const key = outboxKey(op.order);
+  r.outbox = r.outbox.filter((other) => other !== op);
+  r.batch.puts.delete(key);
+  r.batch.deletes.push([key, key]);
+  r.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
+}
+
+/**
+ * Takes the operation out that an entry stands for, in the transaction that stores the entry. If the entry may merely
+ * have the same id, the cluster's answer decides.
+ */
+export async function echo(r: State, t: Tracked, m: Message): Promise<void> {
+  const op = operation(r, t.id, m.message_id);
+  const mayBeApplied = op && op.state !== "sent" && (op.maybe || op.state === "sending");
+  if (mayBeApplied && m.sender === r.reader && (await saysTheSame(op, m))) {
+    op.seqId = seqOf(m);
+    op.reason = "";
+    setState(r, op, "sent");
+  }
+  forgetSent(r, t);
+}
+
+/** Compares an append by the hash of what was appended, which a later revision leaves alone. */
+async function saysTheSame(op: Operation, m: Message): Promise<boolean> {
+  if (op.target !== seqOf(m.revises)) return false;
+  const appended = withContent({ sender: m.sender, client_time: op.clientTime }, op);
+  return op.kind !== "append" || (await contentHash(m)) === (await contentHash(appended));
+}
+
+/** Removes the operations that the timeline has come past. */
+export function forgetSent(r: State, t: Tracked): void {
+  for (const op of r.outbox) {
+    if (op.timeline === t.id && op.state === "sent" && op.seqId <= t.complete) remove(r, op);
+  }
+}
+
+/** Follows a change of the history, which may lack what was acknowledged. */
+export function resendSent(r: State): void {
+  for (const op of r.outbox) {
+    if (op.state !== "sent") continue;
+    op.seqId = 0;
+    op.maybe = true;
+    requeue(r, op);
+  }
+}
+
+/**
+ * Ends the operations about messages after equal, whose SeqIds are now those of others, and queues the lost messages
+ * before all that waits in their timeline: the cluster had acknowledged them, and takes nothing twice. With a reason,
+ * they wait for retry.
+ */
+export function rewindOutbox(r: State, t: Tracked, equal: number, lost: Message[], reason = ""): void {
+  const later: Operation[] = [];
+  for (const op of r.outbox) {
+    if (op.timeline !== t.id || op.reason || op.state === "sending") continue;
+    if (op.state === "sent") remove(r, op);
+    else if (op.target > equal) end(r, op, "DIVERGED");
+    else if (lost.length > 0) later.push(op);
+  }
+  for (const { message_id: id = "", type, payload, attributes, client_time: clientTime } of lost) {
+    if (operation(r, t.id, id)) continue;
+    const op = enqueue(r, { kind: "append", id, timeline: t.id, type, payload, attributes, clientTime });
+    op.maybe = true;
+    op.reason = reason;
+    requeue(r, op);
+  }
+  for (const op of later) {
+    const order = nextOrder(r);
+    remove(r, op);
+    op.order = order;
+    r.outbox.push(op);
+    requeue(r, op);
+  }
+}
+
+/** Ends the link. What was under way may have been applied. */
+export function disconnect(r: State): void {
+  r.link = undefined;
+  for (const op of r.outbox) {
+    if (op.state !== "sending") continue;
+    op.maybe = true;
+    requeue(r, op);
+  }
+}
+
+const waits = (op: Operation) => !op.reason && (op.state === "queued" || op.state === "unknown");
+
+/** Applies the policy of attempts and time. */
+export function expire(r: State): void {
+  const { maxAttempts = 0, maxAgeMillis = 0 } = r.config;
+  for (const op of r.outbox.filter(waits)) {
+    const until = op.sinceMillis + maxAgeMillis;
+    if ((maxAttempts > 0 && op.attempts >= maxAttempts) || (maxAgeMillis > 0 && r.now >= until)) end(r, op, "GAVE_UP");
+    else if (maxAgeMillis > 0) r.wakeAt(until);
+  }
+}
+
+/** Sends the first operation that waits in each timeline, unless one of that timeline is under way. */
+export function sendOutbox(r: State): void {
+  const sending = r.outbox.filter((op) => op.state === "sending");
+  for (const op of r.outbox) {
+    const t = r.timelines.get(op.timeline)!;
+    const blocked = sending.some((other) => other.timeline === t.id) || (t.doubt !== Doubt.NoDoubt && !t.refused);
+    if (!waits(op) || blocked) continue;
+    const bytes = sending.reduce((sum, other) => sum + sizeOf(other.payload), sizeOf(op.payload));
+    if (sending.length >= maxSending || (sending.length > 0 && bytes > maxSendingBytes)) return;
+    sending.push(op);
+    op.attempts++;
+    setState(r, op, "sending");
+    ask(r, "outbox", requestOf(op, r.reader), (f) => answered(r, op, f));
+  }
+}
+
+function requestOf(op: Operation, sender: string): DeviceFrame {
+  const about = { timeline: op.timeline, message_id: op.id, sender };
+  const content = { type: op.type, payload: op.payload, attributes: op.attributes };
+  if (op.kind === "append") {
+    return { append: { ...about, ...content, client_time: op.clientTime || undefined, fan_out: { recipients: true } } };
+  }
+  return { revise: { ...about, seq_id: String(op.target), ...(op.kind === "edit" ? { content } : { redact: true }) } };
+}
+
+function answered(r: State, op: Operation, { append, revise, problem: p }: GatewayFrame): void {
+  if (op.state !== "sending") return; // its echo came first
+  const seq = seqOf(append ?? revise);
+  if (seq > 0) {
+    const t = r.change(op.timeline)!;
+    op.seqId = seq;
+    t.announced = Math.max(t.announced, seq);
+    setState(r, op, "sent");
+    forgetSent(r, t);
+  } else if (mayPass(p)) {
+    // Of the failures that name a time, only this one may have changed something.
+    op.maybe ||= p?.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN";
+    pause(r, p);
+    requeue(r, op);
+  } else {
+    // The cluster looks an id up before it finds that, so no earlier attempt was applied.
+    op.maybe &&= p?.title !== "MESSAGE_ID_CONFLICT";
+    end(r, op, p?.title ?? "");
+  }
+}

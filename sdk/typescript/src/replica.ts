@@ -1,0 +1,260 @@
+import { compareText, num } from "./encoding.js";
+import type { Window } from "./engine.js";
+import { asDeviceError, DeviceError } from "./errors.js";
+import { takeNews } from "./incoming.js";
+import { covers, find, span, union, type Interval } from "./intervals.js";
+import { Link } from "./link.js";
+import { disconnect, enqueue, expire, operation, remove, requeue } from "./outbox.js";
+import { request } from "./requests.js";
+import { longAgo, State, track, type Output, type Tracked } from "./state.js";
+import { corrupt, messageKey, openAccount, scanRecords, timelineKey, type Store } from "./store.js";
+import { newTimeline, Priority, type Config, type Draft, type Operation } from "./timeline.js";
+import type { Stats, Timeline } from "./timeline.js";
+import { recount } from "./unread.js";
+import { check, checkConfig, checkDraft, checkSeq, checkTimeline } from "./validate.js";
+import type { GatewayFrame, Message } from "./wire.js";
+
+const blank = newTimeline("");
+const storedFields = Object.keys(blank) as (keyof Timeline)[];
+
+/**
+ * Replica is the protocol of one device, without a connection or a clock. Each method that takes `now`, in
+ * milliseconds, is one step and one transaction. Await each call before the next. After an error of its store all
+ * steps fail: open it again.
+ */
+export class Replica {
+  /** The error of the store, if there was one. */
+  failed?: DeviceError;
+  readonly #r: State;
+
+  private constructor(state: State) {
+    this.#r = state;
+  }
+
+  /** Reads a store. It may fail with CORRUPT, NEWER or OTHER_ACCOUNT. */
+  static async open(store: Store, config: Config): Promise<Replica> {
+    checkConfig(config);
+    const account = await openAccount(store, `${config.user}#${config.device}`, config.migrations ?? []);
+    const r = new State(config, store, account);
+    for (const t of await scanRecords<Timeline>(store, "t", "u")) {
+      if (storedFields.some((f) => typeof t[f] !== typeof blank[f])) throw corrupt("a timeline lacks a field");
+      r.timelines.set(t.id, track(t, t));
+    }
+    r.outbox = await scanRecords<Operation>(store, "o", "p");
+    for (const op of r.outbox) {
+      if (!r.timelines.has(op.timeline)) throw corrupt("an operation lacks its timeline");
+      if (op.state === "sending") Object.assign(op, { state: "unknown", maybe: true });
+    }
+    return new Replica(r);
+  }
+
+  /** The id of the user's inbox. */
+  get inbox(): string {
+    return this.#r.inbox;
+  }
+
+  /** Returns the counts. */
+  stats(): Stats {
+    return { ...this.#r.stats };
+  }
+
+  /** Returns the state of a timeline, if the device knows it. */
+  timeline(id: string): Timeline | undefined {
+    return this.#r.timelines.get(id)?.saved;
+  }
+
+  /** Returns all timelines, the one with the newest message first. */
+  timelines(): Timeline[] {
+    const all = Array.from(this.#r.timelines.values(), (t) => t.saved!);
+    return all.sort((a, b) => b.activityMillis - a.activityMillis || compareText(a.id, b.id));
+  }
+
+  /** Returns the operations in their order. */
+  outbox(): Operation[] {
+    return this.#r.outbox.map((op) => ({ ...op }));
+  }
+
+  /** Returns the stored entries of an interval in order, revision entries too. */
+  messages(id: string, within = span(1)): Promise<Message[]> {
+    const t = this.#r.timelines.get(id);
+    return this.#guarded(async () => (t ? this.#r.read(t, within) : []));
+  }
+
+  /** Returns what is stored of a window, and what has to be loaded for it if nobody has asked for that yet. */
+  async window(id: string, last: number, count: number): Promise<[Window, Interval?]> {
+    const t = this.#r.timelines.get(id) ?? track(newTimeline(id), newTimeline(id));
+    last = Math.min(last || t.complete, t.complete);
+    const wanted = span(Math.max(t.floor, last + 1 - Math.max(0, count)), last);
+    const first = Math.max(find(t.intervals, last)?.first ?? last + 1, wanted.first);
+    const window = {
+      timeline: t.saved!,
+      messages: (await this.messages(id, span(first, last))).filter((m) => !m.revises),
+      pending: this.outbox().filter((op) => op.timeline === id),
+      loading: !covers(t.intervals, wanted),
+      older: wanted.first > t.floor,
+    };
+    return covers(t.intervals.reduce(union, t.wanted), wanted) ? [window] : [window, wanted];
+  }
+
+  /** Does what has become due. */
+  tick(now: number): Promise<Output> {
+    return this.#step(now, () => {});
+  }
+
+  /** Says that a gateway has welcomed the device. It ends any earlier connection. */
+  connected(now: number): Promise<Output> {
+    return this.#step(now, async (r) => {
+      disconnect(r);
+      r.link = new Link();
+      if (!r.timelines.has(r.inbox)) {
+        Object.assign(await r.create(r.inbox, 0), { priority: Priority.Followed, fromNow: true });
+      }
+      for (const t of r.timelines.values()) {
+        t.subscribed = t.refused = t.unfollowable = t.unackable = false;
+        t.revised = undefined;
+        r.pending.add(t);
+      }
+    });
+  }
+
+  /** Says that the connection has ended. No frame of it may follow. */
+  disconnected(now: number): Promise<Output> {
+    return this.#step(now, disconnect);
+  }
+
+  /** Takes frames of the gateway. Answers must be in the order of their requests. News may be in any, or be lost. */
+  receive(now: number, ...frames: GatewayFrame[]): Promise<Output> {
+    return this.#step(now, async (r) => {
+      if (!r.link) return;
+      for (const f of frames) {
+        const id = num(f.id);
+        const answered = r.link.waiting.get(id);
+        r.link.waiting.delete(id);
+        await (id === 0 ? takeNews(r, f) : answered?.(f));
+      }
+    });
+  }
+
+  /** Sets the priority of a timeline. One that the device does not know yet arrives from its first message on. */
+  async follow(now: number, id: string, priority: Priority): Promise<Output> {
+    checkTimeline(id);
+    const valid = Object.values(Priority).includes(priority) && id !== this.inbox;
+    check(valid, "priority", "must be 0 to 2, and not be given for the inbox");
+    return this.#step(now, async (r) => {
+      const t = r.change(id) ?? (await r.create(id, 0));
+      t.stale ||= priority === Priority.OnScreen && t.priority !== priority; // a receipt may have been lost
+      t.priority = priority;
+      t.refused = t.unfollowable = false;
+    });
+  }
+
+  /** Asks for older messages of a timeline that the device knows. The wish lasts until it is met. */
+  async load(now: number, id: string, { first, last }: Interval): Promise<Output> {
+    checkSeq("first", first);
+    checkSeq("last", last);
+    return this.#change(now, id, (t) => {
+      t.wanted = union(t.wanted, span(Math.max(first, t.floor), Math.min(last, t.complete)));
+    });
+  }
+
+  /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
+  async markRead(now: number, id: string, seq: number): Promise<Output> {
+    checkSeq("seq", seq);
+    return this.#change(now, id, (t) => {
+      if (Math.min(seq, t.complete) <= t.read) return;
+      t.read = Math.min(seq, t.complete);
+      t.uncounted = true;
+    });
+  }
+
+  /** Sets consumed, unless that has moved away from where the consumer began. */
+  markConsumed(now: number, id: string, from: number, to: number): Promise<Output> {
+    return this.#change(now, id, (t) => {
+      if (t.consumed === from) t.consumed = Math.min(to, t.complete);
+    });
+  }
+
+  /**
+   * Puts an operation into the outbox. It fails, and changes nothing, if the cluster would find it invalid or the
+   * outbox has its id already. A timeline that the device does not know is followed in the background.
+   */
+  async submit(now: number, draft: Draft): Promise<Output> {
+    checkDraft(draft);
+    if (operation(this.#r, draft.timeline, draft.id)) {
+      throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);
+    }
+    return this.#step(now, async (r) => {
+      if (!r.timelines.has(draft.timeline)) await r.create(draft.timeline, 0);
+      enqueue(r, draft);
+    });
+  }
+
+  /** Sends an operation again that has a reason, with the same id. */
+  retry(now: number, timeline: string, id: string): Promise<Output> {
+    return this.#step(now, (r) => {
+      const op = operation(r, timeline, id);
+      if (op?.reason) requeue(r, Object.assign(op, { reason: "", attempts: 0, sinceMillis: now }));
+    });
+  }
+
+  /** Takes an operation out of the outbox, unless it is sending. One that is sent or unknown may still arrive. */
+  discard(now: number, timeline: string, id: string): Promise<Output> {
+    return this.#step(now, (r) => {
+      const op = operation(r, timeline, id);
+      if (op && op.state !== "sending") remove(r, op);
+    });
+  }
+
+  #change(now: number, id: string, change: (t: Tracked) => void): Promise<Output> {
+    return this.#step(now, (r) => {
+      const t = r.change(id);
+      if (t) change(t);
+    });
+  }
+
+  /** After an exception, memory may be ahead of the store. Nothing of it may then be told or acknowledged. */
+  async #guarded<T>(work: () => Promise<T>): Promise<T> {
+    if (this.failed) throw this.failed;
+    try {
+      return await work();
+    } catch (error) {
+      throw (this.failed = asDeviceError(error, "STORE"));
+    }
+  }
+
+  /** Runs one input, and all that follows from it, as one transaction. */
+  #step(now: number, input: (r: State) => void | Promise<void>): Promise<Output> {
+    const r = this.#r;
+    return this.#guarded(async () => {
+      r.now = now;
+      r.out = { frames: [], events: [], changed: [] };
+      r.batch = { deletes: [], puts: new Map() };
+      await input(r);
+      for (const t of [...r.touched].sort((a, b) => compareText(a.id, b.id))) await settle(r, t);
+      expire(r);
+      if (r.link) await request(r);
+      for (const [id, messages] of r.written) {
+        for (const [seq, m] of messages) r.batch.puts.set(messageKey(id, seq), JSON.stringify(m));
+      }
+      r.touched.clear();
+      r.written.clear();
+      if (r.batch.puts.size + r.batch.deletes.length > 0) await r.store.commit(r.batch);
+      return r.out;
+    });
+  }
+}
+
+/** Draws the conclusions from what a step has done to a timeline, and stores it. */
+async function settle(r: State, t: Tracked): Promise<void> {
+  await recount(r, t);
+  const from = t.saved?.unread ?? 0;
+  if (t.unread !== from) r.emit({ kind: "unread", timeline: t.id, from, to: t.unread });
+  if (t.announced <= t.complete) t.holeSince = longAgo;
+  else if (t.holeSince === longAgo) t.holeSince = t.lastPush = r.now;
+  if (storedFields.some((field) => t[field] !== t.saved?.[field])) {
+    t.saved = Object.fromEntries(storedFields.map((field) => [field, t[field]])) as unknown as Timeline;
+    r.batch.puts.set(timelineKey(t.id), JSON.stringify(t.saved));
+  }
+  r.out.changed.push(t.id);
+  r.pending.add(t);
+}

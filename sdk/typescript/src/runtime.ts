@@ -1,0 +1,230 @@
+import { Connection } from "./connection.js";
+import type { Options } from "./device.js";
+import type { Commands, Engine, Handler, Query, Results, Unsubscribe } from "./engine.js";
+import { asDeviceError, closed, type DeviceError } from "./errors.js";
+import { span } from "./intervals.js";
+import { defaultPause } from "./link.js";
+import { Replica } from "./replica.js";
+import type { Session } from "./session.js";
+import type { Output } from "./state.js";
+import { wipe } from "./store.js";
+import { checkSeq } from "./validate.js";
+import type { GatewayFrame, Message } from "./wire.js";
+
+/** Bounds the frames of one transaction. */
+const maxBatchFrames = 256;
+/** Bounds the entries that a consumer has in memory. */
+const consumerBatch = 256;
+
+type Step = (replica: Replica, now: number) => Promise<Output>;
+
+type Implementations = {
+  [C in keyof Commands]: (...args: Parameters<Commands[C]>) => Promise<ReturnType<Commands[C]>>;
+};
+
+interface Observation {
+  query: Query;
+  observer(result: never): void;
+  /** Its query waits for its turn, and will see all changes until then. */
+  due: boolean;
+}
+
+/** Runtime is the Engine that holds the replica. It runs all steps and queries one after the other. */
+export class Runtime implements Engine {
+  readonly #replica: Replica;
+  readonly #connection: Connection;
+  readonly #observations = new Set<Observation>();
+  readonly #consumers = new Map<string, Handler>();
+  /** The timelines whose consumer runs. */
+  readonly #consuming = new Set<string>();
+  #queue: Promise<unknown> = Promise.resolve();
+  #failed?: DeviceError;
+  /** The session that the replica was last told of. The connection may be further. */
+  #session?: Session;
+  /** Frames whose step has not begun. What comes during a transaction goes into the next one. */
+  #inbound?: GatewayFrame[];
+  #timer?: ReturnType<typeof setTimeout>;
+  #lastNow = 0;
+  #setBack = 0;
+
+  static async open(options: Options): Promise<Runtime> {
+    const replica = await Replica.open(options.store, options).catch((e) => Promise.reject(asDeviceError(e, "STORE")));
+    return new Runtime(options, replica);
+  }
+
+  private constructor(readonly options: Options, replica: Replica) {
+    this.#replica = replica;
+    this.#connection = new Connection(options, {
+      connected: (session) =>
+        this.#start((r, now) => {
+          this.#session = session;
+          return r.connected(now);
+        }),
+      frame: (frame) => this.#receive(frame),
+      disconnected: () => {
+        this.#inbound = undefined;
+        this.#start((r, now) => r.disconnected(now));
+      },
+      statusChanged: () => this.#notify((query) => query.of === "status"),
+    });
+    this.#start((r, now) => r.tick(now));
+  }
+
+  get clockOffset(): number {
+    return this.#connection.status.clockOffset;
+  }
+
+  readonly #commands: Implementations = {
+    submit: (draft) => this.#step((r, now) => r.submit(now, draft)),
+    retry: (timeline, id) => this.#step((r, now) => r.retry(now, timeline, id)),
+    discard: (timeline, id) => this.#step((r, now) => r.discard(now, timeline, id)),
+    follow: (timeline, priority) => this.#step((r, now) => r.follow(now, timeline, priority)),
+    load: (timeline, wanted) => this.#step((r, now) => r.load(now, timeline, wanted)),
+    markRead: (timeline, seq) => this.#step((r, now) => r.markRead(now, timeline, seq)),
+    watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
+    call: (request) => this.#connection.call(request),
+    setOnline: async (online) => this.#connection.setOnline(online),
+    stats: async () => this.#replica.stats(),
+    messages: (timeline, within) =>
+      this.#inTurn(async () => (await this.#replica.messages(timeline, within)).filter((m) => !m.revises)),
+    logout: () => this.close().then(() => wipe(this.options.store)),
+  };
+
+  run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
+    return this.#commands[command](...args);
+  }
+
+  observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
+    if (query.of === "window") [query.last, query.count].forEach((n) => checkSeq("last and count", n));
+    const observation = { query, observer, due: false };
+    this.#observations.add(observation);
+    this.#refresh(observation);
+    return () => void this.#observations.delete(observation);
+  }
+
+  consume(prefix: string, handle: Handler): void {
+    this.#consumers.set(prefix, handle);
+    this.#inTurn(async () => this.#replica.timelines().forEach((t) => this.#wakeConsumer(t.id))).catch(inStatus);
+  }
+
+  close(): Promise<void> {
+    return this.#inTurn(async () => this.#fail(closed())).catch(inStatus);
+  }
+
+  #fail(error: DeviceError): void {
+    this.#failed ??= error;
+    clearTimeout(this.#timer);
+    this.#connection.fail(error);
+  }
+
+  /** Returns the wall clock, but never goes back: a timer would then wait as long as the clock was set back. */
+  #now(): number {
+    this.#setBack = Math.max(this.#setBack, this.#lastNow - Date.now());
+    return (this.#lastNow = Date.now() + this.#setBack);
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(() => (this.#failed ? Promise.reject(this.#failed) : work()));
+    this.#queue = result.catch(() => this.#replica.failed && this.#fail(this.#replica.failed));
+    return result;
+  }
+
+  #step(step: Step): Promise<void> {
+    return this.#inTurn(async () => this.#passOn(await step(this.#replica, this.#now())));
+  }
+
+  /** Runs a step that nobody waits for. */
+  #start(step: Step): void {
+    this.#step(step).catch(inStatus);
+  }
+
+  #receive(frame: GatewayFrame): void {
+    if (this.#inbound && this.#inbound.length < maxBatchFrames) return void this.#inbound.push(frame);
+    const batch = (this.#inbound = [frame]);
+    this.#start((r, now) => {
+      if (this.#inbound === batch) this.#inbound = undefined;
+      return r.receive(now, ...batch);
+    });
+  }
+
+  #passOn({ frames, events, changed, wake }: Output): void {
+    clearTimeout(this.#timer);
+    if (wake !== undefined) {
+      const millis = Math.min(Math.max(0, wake - this.#now()), 2 ** 31 - 1);
+      this.#timer = setTimeout(() => this.#start((r, now) => r.tick(now)), millis);
+    }
+    for (const frame of frames) this.#session!.send(frame);
+    const operated = new Set(events.flatMap((e) => ("operation" in e ? [e.timeline] : [])));
+    this.#notify((query) => {
+      if (query.of === "window") return changed.includes(query.timeline) || operated.has(query.timeline);
+      return query.of === "outbox" ? operated.size > 0 : query.of === "timelines" && changed.length > 0;
+    });
+    // Each call of the app has a microtask of its own, so an exception is reported and harms nothing.
+    const { onEvent } = this.options;
+    if (onEvent) for (const event of events) queueMicrotask(() => onEvent(event));
+    for (const id of changed) this.#wakeConsumer(id);
+  }
+
+  #notify(concerns: (query: Query) => boolean): void {
+    for (const observation of this.#observations) if (concerns(observation.query)) this.#refresh(observation);
+  }
+
+  #refresh(o: Observation): void {
+    if (o.due) return;
+    o.due = true;
+    const tell = (result: () => unknown) =>
+      queueMicrotask(() => this.#observations.has(o) && o.observer(result() as never));
+    // The status does not wait for the store, and is told after a failure too.
+    if (o.query.of === "status") return tell(() => ((o.due = false), this.#connection.status));
+    this.#inTurn(async () => {
+      o.due = false;
+      const result = this.#observations.has(o) && (await this.#evaluate(o.query));
+      tell(() => result);
+    }).catch(inStatus);
+  }
+
+  async #evaluate(query: Query): Promise<unknown> {
+    const r = this.#replica;
+    if (query.of !== "window") return query.of === "outbox" ? r.outbox() : r.timelines().filter((t) => t.id !== r.inbox);
+    const [window, wanted] = await r.window(query.timeline, query.last, query.count);
+    if (wanted) this.#passOn(await r.load(this.#now(), query.timeline, wanted));
+    return window;
+  }
+
+  #wakeConsumer(id: string): void {
+    for (const [prefix, handle] of this.#consumers) {
+      const t = this.#replica.timeline(id)!;
+      if (!id.startsWith(prefix) || t.consumed >= t.complete || this.#consuming.has(id)) continue;
+      this.#consuming.add(id);
+      this.#consumeBatch(id, handle).catch(inStatus);
+    }
+  }
+
+  async #consumeBatch(id: string, handle: Handler): Promise<void> {
+    const [from, to, entries] = await this.#inTurn(async () => {
+      const t = this.#replica.timeline(id)!;
+      const to = Math.min(Math.max(t.consumed, t.floor - 1) + consumerBatch, t.complete);
+      return [t.consumed, to, await this.#replica.messages(id, span(t.consumed + 1, to))] as const;
+    });
+    for (const entry of entries) {
+      while (!this.#failed && !(await succeeds(handle, entry))) await new Promise((go) => setTimeout(go, defaultPause));
+    }
+    // This step changes the timeline, which begins the next batch.
+    await this.#step((r, now) => {
+      this.#consuming.delete(id);
+      return r.markConsumed(now, id, from, to);
+    });
+  }
+}
+
+/** Ignores an error that the status has. */
+function inStatus(): void {}
+
+async function succeeds(handle: Handler, entry: Message): Promise<boolean> {
+  try {
+    await handle(entry);
+    return true;
+  } catch {
+    return false;
+  }
+}

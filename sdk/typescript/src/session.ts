@@ -1,0 +1,218 @@
+import type { Options } from "./device.js";
+import { num } from "./encoding.js";
+import { asDeviceError, DeviceError, offline } from "./errors.js";
+import { defaultPause, mayPass } from "./link.js";
+import type { DeviceFrame, GatewayFrame, Pong, Problem, Watch, Welcome } from "./wire.js";
+
+/** Conn carries the frames of gateway.proto. It takes them from the moment it is dialled. */
+export interface Conn {
+  send(frame: DeviceFrame): void;
+  close(): void;
+  /** The clock of a pong is rounded down to a multiple of these milliseconds; by default 1. */
+  readonly clockStep?: number;
+}
+
+/** Listener gets what comes from a Conn. It ignores everything after the first `closed`. */
+export interface Listener {
+  frame(frame: GatewayFrame): void;
+  closed(error: unknown): void;
+}
+
+/** Dialer begins to open a connection. */
+export type Dialer = (listener: Listener) => Conn;
+
+/** Returns the gateway, or a random one of several. */
+export function anyOf(gateways: string | readonly string[]): string {
+  const all = [gateways].flat();
+  return all[Math.floor(Math.random() * all.length)]!.replace(/\/$/, "");
+}
+
+/** Goodbye is the error of a connection that the gateway has ended. */
+export class Goodbye extends DeviceError {
+  constructor(readonly problem: Problem) {
+    super(problem.title ?? "", `${problem.title}: ${problem.detail}`);
+  }
+}
+
+/** Clock is the gateway's clock minus the device's, and how wrong that may be, in milliseconds. */
+export interface Clock {
+  clockOffset: number;
+  clockError: number;
+}
+
+/** Owner hears what becomes of a session. Nothing follows `ended`. */
+export interface Owner {
+  welcomed(): void;
+  /** The frame is news, or answers the replica. */
+  frame(frame: GatewayFrame): void;
+  pong(clusterAvailable: boolean, clock?: Clock): void;
+  ended(error: DeviceError): void;
+}
+
+/** Bounds the wait for a welcome. A gateway in a stampede may leave a device in its queue that long. */
+const welcomeTime = 30_000;
+/** How long any frame may take to follow a ping. */
+const pongTime = 10_000;
+/** Holds against a long heartbeat. */
+const maxPingInterval = 25_000;
+/** Bounds the requests of the app under way. */
+const maxCalls = 8;
+/** Begins the ids of the requests that are not the replica's. */
+const ownIds = 2 ** 40;
+
+/** Session is one connection. It greets, pings, renews the token and carries the app's own requests. */
+export class Session {
+  readonly #timers = new Set<ReturnType<typeof setTimeout>>();
+  readonly #waiting = new Map<number, (answer: GatewayFrame) => void>();
+  /** The first maxCalls of these are under way. */
+  readonly #calls: { request: DeviceFrame; answered(answer?: GatewayFrame): void }[] = [];
+  #conn?: Conn;
+  #over = false;
+  #lastId = ownIds;
+  #heard = 0;
+  #clock?: Clock;
+  /** The watch that the gateway has yet to confirm. */
+  #wish?: Watch;
+
+  constructor(readonly options: Options, readonly owner: Owner) {
+    this.#expectFrame(welcomeTime);
+    this.#greet().catch((error) => this.end(error));
+  }
+
+  async #greet(): Promise<void> {
+    const { user, device, appVersion, dial } = this.options;
+    const token = await this.options.token?.();
+    if (this.#over) return;
+    this.#conn = dial({ frame: (f) => this.#take(f), closed: (error) => this.end(error) });
+    this.#ask({ hello: { user, device, token, app_version: appVersion } }, (f) => {
+      if (!f.welcome) return this.end(offline("the gateway has sent no welcome"));
+      this.owner.welcomed();
+      this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
+      this.#renew(f.welcome);
+    });
+  }
+
+  /** Ends the session, unless it has ended. */
+  end(why: unknown): void {
+    if (this.#over) return;
+    this.#over = true;
+    this.#timers.forEach(clearTimeout);
+    this.#conn?.close();
+    for (const call of this.#calls.splice(0)) call.answered();
+    this.owner.ended(asDeviceError(why, "OFFLINE"));
+  }
+
+  /** Sends a frame, unless the session has ended. */
+  send(frame: DeviceFrame): void {
+    if (!this.#over) this.#conn!.send(frame);
+  }
+
+  /** Sends a request of the app, and returns its answer. */
+  call(request: DeviceFrame): Promise<GatewayFrame> {
+    return new Promise((resolve, reject) => {
+      if (this.#over) throw offline();
+      const call = { request, answered: (f?: GatewayFrame) => (f ? resolve(f) : reject(offline())) };
+      if (this.#calls.push(call) <= maxCalls) this.#begin(this.#calls.length - 1);
+    });
+  }
+
+  #begin(place: number): void {
+    const call = this.#calls[place];
+    if (!call) return;
+    this.#ask(call.request, (f) => {
+      this.#calls.splice(this.#calls.indexOf(call), 1);
+      this.#begin(maxCalls - 1);
+      call.answered(f);
+    });
+  }
+
+  /** Sends the newest wish, and again after a failure that may pass. */
+  watch(wish: Watch): void {
+    const underWay = this.#wish;
+    this.#wish = wish;
+    if (!underWay) this.#sendWish();
+  }
+
+  #sendWish(): void {
+    const watch = this.#wish;
+    this.#ask({ watch }, ({ problem }) => {
+      if (problem && mayPass(problem)) this.#after(defaultPause, () => this.#sendWish());
+      else if (this.#wish !== watch) this.#sendWish();
+      else this.#wish = undefined;
+    });
+  }
+
+  /** Asks whether the connection still works, and ends the session if nothing comes. */
+  probe(): void {
+    const sent = Date.now();
+    this.#expectFrame(pongTime);
+    const id = this.#ask({ ping: {} }, ({ pong = {} }) => this.#measure(sent, pong));
+    this.#after(pongTime, () => this.#waiting.delete(id)); // a gateway leaves pongs out while much waits for the device
+  }
+
+  #take(f: GatewayFrame): void {
+    if (this.#over) return;
+    this.#heard++;
+    if (f.goodbye) return this.end(new Goodbye(f.goodbye));
+    const id = num(f.id);
+    if (id < ownIds) return this.owner.frame(f);
+    const answered = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    answered?.(f);
+  }
+
+  #ask(request: DeviceFrame, answered: (answer: GatewayFrame) => void): number {
+    const id = ++this.#lastId;
+    this.#waiting.set(id, answered);
+    this.send({ ...request, id: String(id) });
+    return id;
+  }
+
+  #after(millis: number, then: () => void): void {
+    if (this.#over) return;
+    const timer = setTimeout(() => this.#timers.delete(timer) && then(), Math.min(millis, 2 ** 31 - 1));
+    this.#timers.add(timer);
+  }
+
+  #expectFrame(within: number): void {
+    const heard = this.#heard;
+    this.#after(within, () => this.#heard === heard && this.end(offline("the gateway is silent")));
+  }
+
+  /** Timers stand still while a device sleeps, and its wall clock does not. The connection is then likely dead. */
+  #ping(interval: number): void {
+    const due = Date.now() + interval;
+    this.probe();
+    this.#after(interval, () => {
+      if (Date.now() > due + interval + pongTime) this.end(offline("the device has slept"));
+      else this.#ping(interval);
+    });
+  }
+
+  /**
+   * Measures the clock as NTP does: the gateway has read its own at some moment of the round trip. The first
+   * measurement of a connection counts, and then each that is as good or that contradicts.
+   */
+  #measure(sent: number, pong: Pong): void {
+    const half = Math.abs(Date.now() - sent) / 2;
+    const step = this.#conn!.clockStep ?? 1;
+    const clockOffset = Math.round(num(pong.clock_millis) + step / 2 - sent - half);
+    const clockError = Math.ceil(half + step / 2) + 1;
+    const old = this.#clock;
+    const contradicts = old && Math.abs(clockOffset - old.clockOffset) > clockError + old.clockError;
+    if (num(pong.clock_millis) && (!old || clockError <= old.clockError || contradicts)) {
+      this.#clock = { clockOffset, clockError };
+    }
+    this.owner.pong(!!pong.cluster_available, this.#clock);
+  }
+
+  /** Replaces the token each time that half of what is left of it has passed. */
+  #renew({ expires_in_millis: left }: Welcome): void {
+    const { token } = this.options;
+    if (left === undefined || !token) return;
+    const half = num(left) / 2;
+    const again = (f?: GatewayFrame) => this.#renew(f?.welcome ?? { expires_in_millis: String(half) });
+    const renew = async () => this.#ask({ renew: await token() }, again);
+    this.#after(Math.max(half, 100), () => renew().catch(() => again()));
+  }
+}

@@ -1,0 +1,180 @@
+import { initialDigest } from "./digest.js";
+import { seqOf } from "./encoding.js";
+import { find, span, union, within, without, type Interval, type Intervals } from "./intervals.js";
+import type { Link } from "./link.js";
+import { corrupt, messageKey, scanRecords, type Account, type Batch, type Store } from "./store.js";
+import { Doubt, newTimeline, type Config, type Event, type Operation, type Stats, type Timeline } from "./timeline.js";
+import type { DeviceFrame, Message } from "./wire.js";
+
+/** Output is the result of a step. The store has all that it tells of. */
+export interface Output {
+  /** They go to the gateway, in order. */
+  frames: DeviceFrame[];
+  events: Event[];
+  /** The ids of the timelines whose state or messages may have changed, sorted. */
+  changed: string[];
+  /** When tick has something to do, if ever. */
+  wake?: number;
+}
+
+/** Parked is a message above complete. */
+export interface Parked {
+  message: Message;
+  /** It was made of an inbox entry, and is only a guess until its digest fits. */
+  derived?: boolean;
+}
+
+/** Tracked is a Timeline with what is not stored. */
+export interface Tracked extends Timeline {
+  /** What the store has. It is replaced and never changed, so the app can have it. */
+  saved?: Timeline;
+  parked: Map<number, Parked>;
+  /** When the hole opened, and when a message was last parked, or longAgo. */
+  holeSince: number;
+  lastPush: number;
+  /** History that the app has asked for. */
+  wanted: Intervals;
+  /** Messages that were revised while a pull was under way, which may bring their old content. */
+  revised?: Set<number>;
+  /** Unread has to be counted again in this step. */
+  uncounted: boolean;
+  /** The cluster's read mark or the floor has risen since the cluster was last asked for the count. */
+  overtaken: boolean;
+  /** These hold for one connection. refused stops all requests, and the next two only their own. */
+  subscribed: boolean;
+  refused: boolean;
+  unfollowable: boolean;
+  unackable: boolean;
+}
+
+/** A time before all others. */
+export const longAgo = -Infinity;
+
+/** Returns a timeline with nothing but what is stored. */
+export function track(t: Timeline, saved?: Timeline): Tracked {
+  return Object.assign(newTimeline(t.id), t, {
+    saved, parked: new Map(), holeSince: longAgo, lastPush: longAgo, wanted: [], revised: undefined, uncounted: false,
+    overtaken: false, subscribed: false, refused: false, unfollowable: false, unackable: false,
+  });
+}
+
+/** Reports whether messages have to wait. */
+export const frozen = (t: Timeline): boolean => t.doubt !== Doubt.NoDoubt || t.fromNow;
+
+/** Has a timeline compared with the cluster's. */
+export function suspect(t: Timeline): void {
+  t.doubt ||= Doubt.Suspected;
+}
+
+/** Returns a copy of a message with the type, payload and attributes of another one. */
+export function withContent(m: Message, { type = "", payload = "", attributes = {} }: Message): Message {
+  return { ...m, type, payload, attributes };
+}
+
+/** Reports whether an entry only tells of an edit or a redaction in its own timeline. */
+export const isOwnRevision = (m: Message): boolean => !m.source && !!m.revises;
+
+/** State is all that a replica has in memory, and its way to the store. The functions of the protocol work on it. */
+export class State {
+  readonly stats: Stats = { pulls: 0, differences: 0, strangers: 0 };
+  readonly timelines = new Map<string, Tracked>();
+  /** The timelines that may need a request. */
+  readonly pending = new Set<Tracked>();
+  parked = 0;
+  /** By order. */
+  outbox: Operation[] = [];
+  /** It is there while a connection is. */
+  link?: Link;
+  readonly inbox: string;
+
+  // These belong to one step. written has the messages that the store gets, by timeline and SeqId.
+  now = 0;
+  out!: Output;
+  batch!: Batch;
+  readonly touched = new Set<Tracked>();
+  readonly written = new Map<string, Map<number, Message>>();
+
+  constructor(readonly config: Config, readonly store: Store, readonly account: Account) {
+    this.inbox = "inbox/" + config.user;
+  }
+
+  /** The name under which the device sends, and acknowledges what it has stored. Read marks are the user's. */
+  get reader(): string {
+    return this.account.reader;
+  }
+
+  /** Returns a timeline that the step may change, if the device knows it. */
+  change(id = ""): Tracked | undefined {
+    const t = this.timelines.get(id);
+    if (t) this.touched.add(t);
+    return t;
+  }
+
+  /** Adds a timeline whose stream of messages begins after a SeqId. */
+  async create(id: string, after: number): Promise<Tracked> {
+    const t = track(newTimeline(id, after));
+    t.stale = id !== this.inbox;
+    if (after === 0) t.digest = await initialDigest(id);
+    this.timelines.set(id, t);
+    this.touched.add(t);
+    return t;
+  }
+
+  emit(event: Event): void {
+    this.out.events.push(event);
+  }
+
+  /** Has tick called at a time, or earlier. */
+  wakeAt(at: number): void {
+    this.out.wake = Math.min(at, this.out.wake ?? at);
+  }
+
+  /** Returns the stored entries of an interval, with those of this step. */
+  async read(t: Tracked, bounds: Interval): Promise<Message[]> {
+    const written = this.written.get(t.id);
+    const messages: Message[] = [];
+    let stored: Map<number, Message> | undefined;
+    for (const i of within(t.intervals, bounds)) {
+      for (let seq = i.first; seq <= i.last; seq++) {
+        const m = written?.get(seq) ?? (stored ??= await this.#scan(t.id, seq, bounds.last)).get(seq);
+        if (!m) throw corrupt(`message ${seq} of ${t.id} is missing`);
+        messages.push(m);
+      }
+    }
+    return messages;
+  }
+
+  async #scan(id: string, first: number, last: number): Promise<Map<number, Message>> {
+    const messages = await scanRecords<Message>(this.store, messageKey(id, first), messageKey(id, last));
+    return new Map(messages.map((m) => [seqOf(m), m]));
+  }
+
+  /** Returns an entry, if it is stored. */
+  async get(t: Tracked, seq: number): Promise<Message | undefined> {
+    return find(t.intervals, seq) && (await this.read(t, span(seq, seq)))[0];
+  }
+
+  /**
+   * Stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
+   * would not reach that copy.
+   */
+  put(t: Tracked, m: Message): void {
+    const seq = seqOf(m);
+    if (!this.written.has(t.id)) this.written.set(t.id, new Map());
+    this.written.get(t.id)!.set(seq, isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m);
+    t.intervals = union(t.intervals, span(seq, seq));
+  }
+
+  refersToConversation(m: Message): boolean {
+    return !!m.source?.timeline?.startsWith(this.config.conversations || "conv/");
+  }
+
+  /** Removes stored entries. */
+  drop(t: Tracked, gone: Interval): void {
+    if (within(t.intervals, gone).length === 0) return;
+    t.intervals = without(t.intervals, gone);
+    this.batch.deletes.push([messageKey(t.id, gone.first), messageKey(t.id, gone.last)]);
+    const written = this.written.get(t.id);
+    written?.forEach((_, seq) => find(t.intervals, seq) || written.delete(seq));
+  }
+}

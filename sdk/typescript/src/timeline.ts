@@ -1,0 +1,167 @@
+import type { Intervals } from "./intervals.js";
+import type { Migration } from "./store.js";
+import type { GatewayFrame, Message } from "./wire.js";
+
+/** Config says whose replica it is, and how patient. */
+export interface Config {
+  user: string;
+  device: string;
+  /**
+   * Begins the id of each timeline whose messages are taken out of the inbox; by default "conv/". The inbox keeps only
+   * a reference to those. Its other entries arrive as its own messages.
+   */
+  conversations?: string;
+  /** These end the sending of an operation, by whichever comes first. 0 is no bound. */
+  maxAttempts?: number;
+  maxAgeMillis?: number;
+  /** Those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one. */
+  migrations?: Migration[];
+}
+
+/** Stats count what a replica has done since it was opened. */
+export interface Stats {
+  /** Requests for missing messages. */
+  pulls: number;
+  /** Messages and timelines whose digests did not fit. */
+  differences: number;
+  /** Frames about timelines that the device does not know. */
+  strangers: number;
+}
+
+/** Priority says how a timeline is kept up to date. */
+export const Priority = {
+  /** It has no subscription. Its messages come by way of the inbox. */
+  Background: 0,
+  /** It has a subscription. */
+  Followed: 1,
+  /** It is followed and pulled first, and waits less for a hole to close. */
+  OnScreen: 2,
+} as const;
+export type Priority = (typeof Priority)[keyof typeof Priority];
+
+/** Doubt says why a timeline is compared with the cluster's before anything more is applied to it. */
+export const Doubt = {
+  NoDoubt: 0,
+  /** An answer or a digest did not fit. */
+  Suspected: 1,
+  /** The cluster's history has changed. */
+  Restored: 2,
+} as const;
+export type Doubt = (typeof Doubt)[keyof typeof Doubt];
+
+/** Timeline is what a device knows of one timeline. All of it is stored in the same transaction as its messages. */
+export interface Timeline {
+  id: string;
+  priority: Priority;
+  /** The SeqIds that are stored. None is below floor or above complete. */
+  intervals: Intervals;
+  /** The first SeqId that exists and that the user may see, as far as the device knows. */
+  floor: number;
+  /** Where the app's stream of messages stands. It began at 0, or where the device first heard of the timeline. */
+  complete: number;
+  /** That of complete in base64, or empty if it is not known. */
+  digest: string;
+  /** The highest SeqId that the device has heard of. There is a hole while it is above complete. */
+  announced: number;
+  /** The user's read mark. The cluster has readAcked of it, and delivered as the mark of this device. */
+  read: number;
+  readAcked: number;
+  delivered: number;
+  /** Counts as the cluster does, up to the SeqId counted. While it is stale, the cluster has to be asked. */
+  unread: number;
+  counted: number;
+  stale: boolean;
+  /** How far the timeline's consumer has come. */
+  consumed: number;
+  /** The server time of the newest message, since 1970. */
+  activityMillis: number;
+  doubt: Doubt;
+  /** The user has a cursor in it. */
+  listed: boolean;
+  /** complete has yet to be learnt. */
+  fromNow: boolean;
+}
+
+/** Returns a timeline whose stream of messages begins after a SeqId. */
+export function newTimeline(id: string, after = 0): Timeline {
+  return {
+    id, priority: Priority.Background, intervals: [], floor: 1, complete: after, digest: "", announced: after,
+    read: 0, readAcked: 0, delivered: after, unread: 0, counted: after, stale: false, consumed: after,
+    activityMillis: 0, doubt: Doubt.NoDoubt, listed: false, fromNow: false,
+  };
+}
+
+/** Kind is what an operation does. */
+export type Kind = "append" | "edit" | "recall";
+
+/**
+ * State is how far an operation has come.
+ * - queued waits for its turn, and was certainly not applied.
+ * - sending waits for its answer.
+ * - sent is acknowledged by the cluster. It leaves the outbox when the timeline has it.
+ * - rejected was not applied, and is not sent again unless the app says so.
+ * - unknown may have been applied. It is sent again with the same id, unless it has a reason.
+ */
+export type State = "queued" | "sending" | "sent" | "rejected" | "unknown";
+
+/** Operation is something that the user has done, from then until the timeline has it. */
+export interface Operation {
+  kind: Kind;
+  /** The message id. */
+  id: string;
+  timeline: string;
+  /** The SeqId that an edit or a recall is about, or 0. */
+  target: number;
+  type: string;
+  /** In base64, as that of a message. */
+  payload: string;
+  attributes: Record<string, string>;
+  /** In RFC 3339, or empty. */
+  clientTime: string;
+  /** Its place in the outbox. */
+  order: number;
+  state: State;
+  /** That of its entry once it is sent, or 0. */
+  seqId: number;
+  /** Why it is not sent again: a reason of docs/errors.md, or GAVE_UP. Otherwise it is empty. */
+  reason: string;
+  /** Counts from sinceMillis. */
+  attempts: number;
+  sinceMillis: number;
+  /** One of the attempts may have been applied. */
+  maybe: boolean;
+}
+
+/** Draft is the part of an operation that the app decides. */
+export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
+  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime">>;
+
+/** Event is something that the app is told, after it was stored. */
+export type Event =
+  /** The next message of a timeline. Each comes once, and in order. */
+  | { kind: "arrived"; timeline: string; new: Message }
+  /** These older messages are stored now. */
+  | { kind: "loaded"; timeline: string; from: number; to: number }
+  /** A stored message before and after an edit or a redaction. */
+  | { kind: "revised"; timeline: string; old: Message; new: Message }
+  /** The floor has risen, by retention or for this user. */
+  | { kind: "trimmed"; timeline: string; from: number; to: number }
+  /** The cluster no longer has the timeline, and the device neither. It stood at `from`. */
+  | { kind: "deleted"; timeline: string; from: number }
+  /** The cluster has other messages. The timeline stood at `from`. What came after `to` is dropped and arrives anew. */
+  | { kind: "diverged"; timeline: string; from: number; to: number }
+  /** The message `to` did not fit its digest, and is fetched again. */
+  | { kind: "damaged"; timeline: string; to: number }
+  /** The cluster was restored or replaced. "diverged" follows where that matters. */
+  | { kind: "history_changed" }
+  /** The count has changed. */
+  | { kind: "unread"; timeline: string; from: number; to: number }
+  /** An operation has a new state, or has left the outbox. */
+  | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
+  /** The cluster does not serve the timeline, for a reason of docs/errors.md. */
+  | { kind: "refused"; timeline: string; reason: string }
+  /** A frame that is never stored: a signal, a receipt or a presence. */
+  | { kind: "news"; frame: GatewayFrame };
+
+/** EventKind is what an event is about. */
+export type EventKind = Event["kind"];

@@ -1,0 +1,52 @@
+// These are the cluster's rules. An operation that breaks one would only be rejected later.
+
+import { sizeOf, utf8 } from "./encoding.js";
+import { DeviceError } from "./errors.js";
+import type { Config, Draft } from "./timeline.js";
+
+/** Throws unless a rule is kept. */
+export function check(kept: boolean, field: string, rule: string): void {
+  if (!kept) throw new DeviceError("INVALID_ARGUMENT", `${field} ${rule}`);
+}
+
+function checkText(field: string, text: string, limit: number): void {
+  check(typeof text === "string" && !/\p{Cs}/u.test(text), field, "must be valid Unicode");
+  check(utf8(text).length <= limit, field, `must have at most ${limit} bytes`);
+}
+
+function checkName(field: string, name: string, limit: number): void {
+  check(/^\P{Cc}+$/u.test(name), field, "must not be empty, or contain control characters");
+  checkText(field, name, limit);
+}
+
+/** Throws unless it is the id of a timeline. */
+export const checkTimeline = (id: string): void => checkName("timeline", id, 320);
+
+/** Throws unless it is a SeqId or 0. A fraction or a string would get into the store. */
+export function checkSeq(field: string, seq: number): void {
+  check(Number.isSafeInteger(seq) && seq >= 0, field, "must be a whole number, and not negative");
+}
+
+/** Throws unless the user and the device are valid. */
+export function checkConfig({ user, device }: Config): void {
+  checkName("user", user, 255);
+  check(!/#|^_|^role:/.test(user), "user", 'must not contain "#", or begin with "_" or "role:"');
+  checkName("device", device, 64);
+  checkName("user#device", `${user}#${device}`, 255);
+}
+
+/** Throws unless the cluster would find an operation valid. */
+export function checkDraft({ kind, id, timeline, target = 0, type, payload, attributes, clientTime }: Draft): void {
+  checkTimeline(timeline);
+  checkName("message_id", id, 255);
+  checkText("type", type ?? "", 255);
+  check(sizeOf(payload ?? "") <= 256 << 10, "payload", "must have at most 256 KiB");
+  const texts = Object.entries(attributes ?? {}).flat();
+  for (const text of [...texts, texts.join("")]) checkText("attributes", text, 4 << 10);
+  check(attributes?.[""] === undefined, "attributes", "must not have an empty key");
+  const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
+  check(!clientTime || (time.test(clientTime) && !isNaN(Date.parse(clientTime))), "client_time", "must be in RFC 3339");
+  checkSeq("target", target);
+  const fits = kind === "append" ? target === 0 : (kind === "edit" || kind === "recall") && target > 0;
+  check(fits, "kind", "must be append without a target, or edit or recall with one");
+}

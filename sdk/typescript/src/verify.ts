@@ -1,0 +1,119 @@
+import { initialDigest } from "./digest.js";
+import { num, seqOf } from "./encoding.js";
+import { drain, raiseFloor, unpark } from "./incoming.js";
+import { find, span, union, without } from "./intervals.js";
+import { ask, failedFor } from "./link.js";
+import { rewindOutbox } from "./outbox.js";
+import type { State, Tracked } from "./state.js";
+import { Doubt } from "./timeline.js";
+import type { Message, VerifyPoint, VerifyResponse } from "./wire.js";
+
+/**
+ * Compares a timeline with the cluster's, at distances from complete that double. One request therefore locates a
+ * difference, at the price of fetching up to twice as much again. The timeline is frozen meanwhile.
+ */
+export async function verify(r: State, t: Tracked): Promise<void> {
+  // The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
+  const points: VerifyPoint[] = [{ seq_id: String(t.complete + 1), digest: await initialDigest(t.id) }];
+  const lowest = t.intervals[0]?.first ?? Infinity;
+  for (let back = 0; seqOf(points[0]) > lowest; back = Math.max(1, 2 * back)) {
+    const m = await r.get(t, Math.max(t.complete - back, lowest));
+    if (m) points.unshift({ seq_id: m.seq_id, digest: m.digest });
+  }
+  const { announced: had, complete: asked } = t;
+  ask(r, "verify", { verify: { timeline: t.id, points } }, async (f) => {
+    if (r.change(t.id)!.complete !== asked) return; // the floor has risen: ask again
+    if (f.problem?.title === "TIMELINE_NOT_FOUND") await vanished(r, t, had);
+    else if (f.problem?.title === "MESSAGE_NOT_FOUND") await raiseFloor(r, t, t.complete + 2);
+    else if (f.verify) await compare(r, t, f.verify, had);
+    else return void (t.refused = failedFor(r, t, f.problem));
+    t.doubt = Doubt.NoDoubt;
+    await drain(r, t);
+  });
+}
+
+/** Takes the answer to verify. had was announced when the device asked. */
+async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number): Promise<void> {
+  if (t.fromNow) return;
+  const first = num(answer.timeline?.first_seq_id);
+  const last = num(answer.timeline?.last_seq_id);
+  const equal = num(answer.equal_to_seq_id);
+  const differs = num(answer.differs_at_seq_id);
+  if ((differs > 0 && differs <= t.complete) || last < t.complete) {
+    // What the device never had before its newest interval is not fetched now either.
+    const newest = find(t.intervals, t.complete);
+    const to = Math.min(Math.max(equal, newest ? newest.first - 1 : t.complete), last);
+    r.stats.differences++;
+    r.emit({ kind: "diverged", timeline: t.id, from: t.complete, to });
+    // The cluster has forgotten the ids of what it has trimmed, and would take that twice.
+    const lost = await ownMessages(r, t, Math.max(equal + 1, first));
+    await rewind(r, t, equal, to);
+    rewindOutbox(r, t, equal, lost);
+  }
+  if (t.complete > 0 && !find(t.intervals, t.complete)) t.digest = ""; // it was not compared
+  if (t.doubt === Doubt.Restored) {
+    // The cluster's marks may be older, and the floor lower.
+    unpark(r, t);
+    await refetchRevised(r, t, t.complete);
+    t.read = Math.min(t.read, t.complete);
+    t.readAcked = t.delivered = 0;
+    t.floor = Math.min(t.floor, Math.max(1, first));
+    beginAnew(r, t);
+  }
+  if (t.announced === had) {
+    unpark(r, t);
+    t.announced = t.complete;
+  }
+  t.announced = Math.max(t.announced, last);
+  await raiseFloor(r, t, first);
+}
+
+/** Has a timeline counted, followed and acknowledged again. */
+function beginAnew(r: State, t: Tracked): void {
+  t.counted = t.complete;
+  t.uncounted = true;
+  t.stale = t.id !== r.inbox;
+  t.subscribed = t.unackable = false;
+}
+
+/** Handles a timeline that the cluster does not have. */
+async function vanished(r: State, t: Tracked, had: number): Promise<void> {
+  if (t.complete > 0) r.emit({ kind: "deleted", timeline: t.id, from: t.complete });
+  const announced = t.announced;
+  // It may as well have been deleted on purpose, so the user decides.
+  const lost = t.doubt === Doubt.Restored ? await ownMessages(r, t, 1) : [];
+  await rewind(r, t, 0, 0);
+  rewindOutbox(r, t, 0, lost, "TIMELINE_NOT_FOUND");
+  t.floor = 1;
+  t.stale = t.listed = false;
+  if (announced !== had) t.announced = announced;
+}
+
+/** Drops the messages whose content is that of a revision after a SeqId, which the cluster may not have. */
+async function refetchRevised(r: State, t: Tracked, equal: number): Promise<void> {
+  if (t.id === r.inbox) return;
+  for (const m of await r.read(t, span(1))) {
+    if (m.source || seqOf(m.revision) <= equal) continue;
+    const one = span(seqOf(m), seqOf(m));
+    r.drop(t, one);
+    t.wanted = union(t.wanted, one);
+  }
+}
+
+/** Returns what this device has appended from a SeqId on, as far as that is still what it says. */
+async function ownMessages(r: State, t: Tracked, from: number): Promise<Message[]> {
+  return (await r.read(t, span(from))).filter((m) => !m.source && !m.revises && !m.revision && m.sender === r.reader);
+}
+
+/** Drops what is stored after equal, and has the stream of messages go on after to. */
+async function rewind(r: State, t: Tracked, equal: number, to: number): Promise<void> {
+  r.drop(t, span(equal + 1));
+  await refetchRevised(r, t, equal);
+  unpark(r, t);
+  t.complete = t.announced = to;
+  t.digest = to === 0 ? await initialDigest(t.id) : ((await r.get(t, to))?.digest ?? "");
+  for (const mark of ["read", "readAcked", "delivered", "consumed"] as const) t[mark] = Math.min(t[mark], to);
+  t.floor = Math.min(t.floor, to + 1);
+  t.wanted = without(t.wanted, span(to + 1));
+  beginAnew(r, t);
+}

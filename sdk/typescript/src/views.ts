@@ -1,0 +1,50 @@
+import { nanosOf } from "./encoding.js";
+import type { Timeline } from "./timeline.js";
+import type { Message } from "./wire.js";
+
+/**
+ * Returns messages in the order in which their senders wrote them. Senders keep the places that the cluster has given
+ * them, and each fills its own by client time. A message that was sent again after a later one therefore stands before
+ * it. Messages without a client time stay where they are.
+ */
+export function interleave(messages: readonly Message[]): Message[] {
+  const bySender = new Map<string | undefined, [bigint, Message][]>();
+  for (const m of messages) {
+    if (!bySender.has(m.sender)) bySender.set(m.sender, []);
+    if (m.client_time) bySender.get(m.sender)!.push([nanosOf(m.client_time), m]);
+  }
+  for (const own of bySender.values()) own.sort(([a], [b]) => Number(a - b)).reverse();
+  return messages.map((m) => (m.client_time ? bySender.get(m.sender)!.pop()![1] : m));
+}
+
+/** Folder is a node of a tree of unread counts. */
+export interface Folder {
+  /** Its own conversations. */
+  timelines?: readonly string[];
+  /** Makes it a virtual node, which has all that match. */
+  match?: (timeline: Timeline) => boolean;
+  children?: readonly Folder[];
+  /** All in it give a red dot, but no number. */
+  muted?: boolean;
+}
+
+/** Badge is what a folder shows. */
+export interface Badge {
+  unread: number;
+  /** Anything in it is unread, muted or not. */
+  dot: boolean;
+}
+
+/** Sums a folder and all below it. A conversation counts once, in however many of them it is. */
+export function badge(folder: Folder, timelines: readonly Timeline[]): Badge {
+  const unread = timelines.filter((t) => t.unread > 0);
+  return {
+    unread: unread.reduce((sum, t) => (has(folder, t, true) ? sum + t.unread : sum), 0),
+    dot: unread.some((t) => has(folder, t, false)),
+  };
+}
+
+function has(folder: Folder, t: Timeline, loud: boolean): boolean {
+  if (loud && folder.muted) return false;
+  return !!(folder.timelines?.includes(t.id) || folder.match?.(t) || folder.children?.some((c) => has(c, t, loud)));
+}

@@ -1,0 +1,125 @@
+// This runs the scripts that testdata/device/README.md describes.
+
+import { isDeepStrictEqual } from "node:util";
+import { Memory, Replica, seqOf, textOf } from "@tidemark/device";
+import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
+
+export interface Script {
+  name: string;
+  user: string;
+  device: string;
+  max_attempts?: number;
+  max_age_millis?: number;
+  steps: (Input & Outcome)[];
+}
+
+interface Input {
+  at: number;
+  do: string;
+  frames?: GatewayFrame[];
+  timeline?: string;
+  id?: string;
+  priority?: Priority;
+  first?: number;
+  last?: number;
+  operation?: Parameters<Replica["submit"]>[1] & { client_time?: string };
+  store_fails?: boolean;
+}
+
+interface Outcome {
+  fails?: boolean;
+  sent?: DeviceFrame[];
+  events?: string[];
+  state?: string[];
+  wake?: number;
+}
+
+/** Player does the steps of a script. */
+export class Player {
+  replica!: Replica;
+  #full = false;
+
+  constructor(readonly script: Script, readonly store: Store) {}
+
+  async open(): Promise<this> {
+    const { user, device, max_attempts: maxAttempts, max_age_millis: maxAgeMillis } = this.script;
+    const commit = (batch: Batch) => (this.#full ? Promise.reject(new Error("full")) : this.store.commit(batch));
+    const store = { scan: this.store.scan.bind(this.store), commit };
+    this.replica = await Replica.open(store, { user, device, maxAttempts, maxAgeMillis });
+    return this;
+  }
+
+  async play(input: Input): Promise<Output> {
+    const { at, timeline = "", id = "", first = 0, last = 0, operation } = input;
+    const r = this.replica;
+    this.#full = !!input.store_fails;
+    switch (input.do) {
+      case "restart": return (await this.open()).replica.tick(at);
+      case "tick": return r.tick(at);
+      case "connected": return r.connected(at);
+      case "disconnected": return r.disconnected(at);
+      case "receive": return r.receive(at, ...(input.frames ?? []));
+      case "follow": return r.follow(at, timeline, input.priority ?? 0);
+      case "load": return r.load(at, timeline, { first, last });
+      case "mark_read": return r.markRead(at, timeline, last);
+      case "submit": return r.submit(at, { ...operation!, clientTime: operation!.client_time });
+      case "retry": return r.retry(at, timeline, id);
+      case "discard": return r.discard(at, timeline, id);
+    }
+    throw new Error("no step does " + input.do);
+  }
+}
+
+/** Runs a script, and returns its first difference, if it has one. */
+export async function firstDifference(script: Script, store: Store = new Memory()): Promise<string | undefined> {
+  const player = await new Player(script, store).open();
+  for (const [n, step] of script.steps.entries()) {
+    let error = "";
+    const got = await player.play(step).then(
+      ({ frames, events, changed, wake }): Outcome => ({
+        sent: frames, events: events.map(describeEvent), wake,
+        state: changed.map((id) => describeTimeline(player.replica.timeline(id)!)),
+      }),
+      (thrown): Outcome => ((error = `\n${(thrown.cause ?? thrown).stack}`), { fails: true }),
+    );
+    for (const part of ["fails", "sent", "events", "state", "wake"] as const) {
+      const [has, wants] = [plain(got[part]), plain(step[part])];
+      if (isDeepStrictEqual(has, wants)) continue;
+      const where = `${script.name}, step ${n} (${step.do}), ${part}`;
+      return `${where}:\ngot  ${JSON.stringify(has)}\nwant ${JSON.stringify(wants)}${error}`;
+    }
+  }
+  return undefined;
+}
+
+/** Returns a value without the fields that are zero, and with times in one form. */
+function plain(value: unknown, name = ""): unknown {
+  if (Array.isArray(value)) return value.length > 0 ? value.map((item) => plain(item)) : undefined;
+  if (name === "attributes") return value && Object.keys(value).length > 0 ? value : undefined;
+  if (!value || (value === "0" && /seq_id$|^first$|^last$/.test(name))) return undefined;
+  if (name === "client_time") return [Date.parse(String(value)), /\.\d{3}(\d*?)0*(?!\d)/.exec(String(value))?.[1] ?? ""];
+  if (typeof value !== "object") return value;
+  const fields = Object.entries(value).map(([key, field]) => [key, plain(field, key)]);
+  return Object.fromEntries(fields.filter(([, field]) => field !== undefined));
+}
+
+function wordsOf(e: Event): unknown[] {
+  switch (e.kind) {
+    case "arrived": return [seqOf(e.new), e.new.message_id, textOf(e.new)];
+    case "revised": return [seqOf(e.new), textOf(e.old), "to", textOf(e.new)];
+    case "outbox": case "removed": return [e.operation.id, e.operation.state, e.operation.seqId, e.operation.reason];
+    case "refused": return [e.reason];
+    case "history_changed": case "news": return [];
+    default: return ["from" in e ? e.from : 0, "to" in e ? e.to : 0];
+  }
+}
+
+function describeEvent(e: Event): string {
+  return [e.kind, "timeline" in e ? e.timeline : "", ...wordsOf(e)].join(" ").trim().replace(/\s+/g, " ");
+}
+
+function describeTimeline(t: Timeline): string {
+  const fields = ["floor", "complete", "announced", "read", "delivered", "unread", "stale", "doubt"] as const;
+  const intervals = t.intervals.map((i) => `${i.first}-${i.last}`);
+  return `${t.id} [${intervals.join()}] ${fields.map((field) => `${field}=${t[field]}`).join(" ")}`;
+}
