@@ -1,7 +1,7 @@
 import { seqOf } from "./encoding.js";
 import { offline } from "./errors.js";
 import { post } from "./post.js";
-import { anyOf, type Conn, type Dialer, type Listener } from "./session.js";
+import { inTurn, type Conn, type Dialer, type Listener } from "./session.js";
 import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from "./wire.js";
 
 /**
@@ -10,7 +10,8 @@ import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from ".
  * the device connects again with a new one. The clock is measured to half a second, and only from the same origin.
  */
 export function events(gateways: string | readonly string[]): Dialer {
-  return (listener) => new EventConn(anyOf(gateways), listener);
+  const next = inTurn(gateways);
+  return (listener) => new EventConn(next(), listener);
 }
 
 /** Bounds the timelines of one stream. */

@@ -21,10 +21,11 @@ export interface Listener {
 /** Dialer begins to open a connection. */
 export type Dialer = (listener: Listener) => Conn;
 
-/** Returns the gateway, or a random one of several. */
-export function anyOf(gateways: string | readonly string[]): string {
+/** Returns a function that gives the gateways in turn, from a random one on. A retry then avoids a dead one. */
+export function inTurn(gateways: string | readonly string[]): () => string {
   const all = [gateways].flat();
-  return all[Math.floor(Math.random() * all.length)]!.replace(/\/$/, "");
+  let turn = Math.floor(Math.random() * all.length);
+  return () => all[turn++ % all.length]!.replace(/\/$/, "");
 }
 
 /** Goodbye is the error of a connection that the gateway has ended. */

@@ -1,5 +1,5 @@
 import { offline } from "./errors.js";
-import { anyOf, type Dialer } from "./session.js";
+import { inTurn, type Dialer } from "./session.js";
 
 /** Socket is what this package needs of a WebSocket. That of the package ws has it too. */
 export interface Socket {
@@ -10,15 +10,16 @@ export interface Socket {
 }
 
 /**
- * Returns a Dialer that connects by WebSocket to a gateway such as https://chat.example.com, or to a random one of
- * several. Node 20 has no WebSocket: pass that of the package ws.
+ * Returns a Dialer that connects by WebSocket to a gateway such as https://chat.example.com, or to several in
+ * turn. Node 20 has no WebSocket: pass that of the package ws.
  */
 export function webSocket(
   gateways: string | readonly string[],
   constructor: new (url: string, protocol: string) => Socket = WebSocket,
 ): Dialer {
+  const next = inTurn(gateways);
   return (listener) => {
-    const socket = new constructor(anyOf(gateways).replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");
+    const socket = new constructor(next().replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");
     let early: string[] | undefined = [];
     socket.addEventListener("open", () => {
       early?.forEach((text) => socket.send(text));
