@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/coder/websocket"
 	"google.golang.org/protobuf/proto"
@@ -12,11 +13,13 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// WebSocket returns a Dialer that connects to a random one of some gateways, such as https://chat.example.com. There
-// must be at least one. client may be nil.
+// WebSocket returns a Dialer that connects to some gateways, such as https://chat.example.com, in turn from a random
+// one on. A retry then avoids a dead one. There must be at least one. client may be nil.
 func WebSocket(client *http.Client, gateways ...string) Dialer {
+	var turn atomic.Uint32
+	turn.Store(rand.Uint32())
 	return func(ctx context.Context) (Conn, error) {
-		conn, _, err := websocket.Dial(ctx, gateways[rand.N(len(gateways))]+"/v1/connect",
+		conn, _, err := websocket.Dial(ctx, gateways[turn.Add(1)%uint32(len(gateways))]+"/v1/connect",
 			&websocket.DialOptions{HTTPClient: client, Subprotocols: []string{"tidemark.v1.proto"}})
 		if err != nil {
 			return nil, err
