@@ -165,9 +165,9 @@ func TestClusterTrimsAndDeletes(t *testing.T) {
 		must(c.sdk.Trim(t.Context(), room, 8))
 		bob.open().shows(room, numbers(8, 10)...)
 		bob.hasUnread(room, 3)
-		if trims := bob.told(device.Trimmed, 1); trims[len(trims)-1].To != 8 {
-			t.Errorf("the trim is told as %+v", trims)
-		}
+		eventually(t, "the trim is told", func() bool {
+			return slices.ContainsFunc(bob.told(device.Trimmed, 1), func(e device.Event) bool { return e.To == 8 })
+		})
 		bob.Close()
 		must(c.sdk.DeleteTimeline(t.Context(), room))
 		bob.open().told(device.Deleted, 1)
@@ -211,7 +211,7 @@ func TestClusterCountsUnreadAtRandom(t *testing.T) {
 				c.write(id, "more")
 			}
 			if step%10 == 9 {
-				eventually(t, fmt.Sprint("equal counts after step ", step), func() bool { return c.countsAs(bob, rooms) })
+				eventually(t, fmt.Sprint("equal counts at step ", step), func() bool { return c.countsAs(bob, rooms) })
 			}
 		}
 	})

@@ -70,6 +70,8 @@ type Device struct {
 	running sync.WaitGroup
 	// again wakes the connection loop, and told the caller of OnEvent.
 	again, told signal
+	// strayHello says that a hello was sent and not answered. It belongs to the connection loop.
+	strayHello bool
 
 	mu      sync.Mutex // guards the fields below
 	replica *Replica

@@ -75,7 +75,9 @@ func (d *Device) afterConnection(err error, failures int) <-chan time.Time {
 		return nil
 	}
 	if bye, ok := errors.AsType[Goodbye](err); ok {
-		if !mayPass(bye.Problem) || bye.GetStatus() == 401 && d.options.Token == nil {
+		if bye.GetTitle() == "REPLACED" && d.strayHello { // that hello may have come late
+			d.strayHello = false
+		} else if !mayPass(bye.Problem) || bye.GetStatus() == 401 && d.options.Token == nil {
 			d.setPhase(Stopped, err)
 			return nil
 		} else if bye.RetryAfterMillis != nil {
@@ -159,7 +161,7 @@ func (d *Device) greet(ctx context.Context) (conn Conn, _ *pb.Welcome, err error
 	if err = conn.Send(ctx, &pb.DeviceFrame{Id: ownIDs, Request: &pb.DeviceFrame_Hello{Hello: hello}}); err == nil {
 		f, err = conn.Receive(ctx)
 	}
-	if err == nil && f.GetWelcome() == nil {
+	if d.strayHello = d.strayHello || err != nil; err == nil && f.GetWelcome() == nil {
 		err = Goodbye{f.GetGoodbye()}
 	}
 	if err != nil {
