@@ -27,7 +27,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .PHONY: help build demo run test coverage bench check verify-format verify-tidy verify-vet verify-staticcheck \
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs device-model device-bugs jepsen-smoke jepsen jepsen-scripts \
-	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-devices bench-growth bench-peers clean \
+	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-device bench-devices bench-growth bench-peers clean \
 	dist test-packages test-deploy fix-chart verify-deploy
 
 help: ## print the targets
@@ -202,6 +202,11 @@ bench-tail: build ## measure tails of three nodes: memory of a subscription, lat
 
 bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: entries per second, bytes of the Raft log
 	$(BIN) bench fanout --local 3 --sets 10,100,500,5000
+
+bench-device: ## measure the device layer and its stores, and draw docs/device.svg
+	go run -C bench ./cmd/device stress --svg ../docs/device.svg
+	go run -C bench ./cmd/device starts
+	go run -C bench ./cmd/stores
 
 bench-devices: build ## measure a gateway with 18,000 devices, without and with TLS, and draw docs/gateway.svg
 	mkdir -p build/devices
