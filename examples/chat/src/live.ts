@@ -1,0 +1,83 @@
+import { userOf, type Cursor, type Device, type GatewayFrame, type Receipt } from "@tidemark/device";
+
+/** A device signals this often while its user types. The others show it for twice as long. */
+const typingMillis = 2000;
+
+/** Live is what the device does not store: presence, and the receipts and typing of the open conversation. */
+export class Live {
+  /** Whether each user has a device connected. It is empty until the gateway has told that. */
+  readonly online = new Map<string, boolean>();
+  /** The users who are typing, each with the timer that ends it. */
+  readonly typing = new Map<string, number>();
+  readonly #marks = new Map<string, { delivered: number; read: number }>();
+  #conversation = "";
+  #watched = "";
+  #signalledAt = -Infinity;
+
+  constructor(readonly user: string, readonly device: Device, readonly changed: () => void) {}
+
+  /** Asks for the presence of people, and the receipts of a conversation or of none. */
+  async watch(people: string[], conversation: string): Promise<void> {
+    const wish = JSON.stringify([people, conversation]);
+    if (wish === this.#watched) return;
+    this.#watched = wish;
+    if (conversation !== this.#conversation) {
+      this.#conversation = conversation;
+      this.#marks.clear();
+      this.typing.clear();
+    }
+    await this.device.watch(people, conversation ? [conversation] : []);
+    await this.readCursors();
+  }
+
+  /** Fetches what receipts have not told: they are lost while there is no connection, but cursors are durable. */
+  async readCursors(): Promise<void> {
+    if (!this.#conversation) return;
+    const request = { list_cursors: { timeline: this.#conversation, page_size: 1000 } };
+    const answer = await this.device.call(request).catch(() => undefined); // the next status asks again
+    answer?.list_cursors?.cursors?.forEach((cursor) => this.#mark(cursor));
+    this.changed();
+  }
+
+  /** Takes a frame of news. */
+  take({ presence, receipt, signal }: GatewayFrame): void {
+    if (presence) this.online.set(presence.user!, !!presence.devices);
+    if (receipt) this.#mark(receipt);
+    if (signal?.type === "typing" && signal.timelines?.includes(this.#conversation) && signal.sender !== this.user) {
+      const user = userOf(signal.sender);
+      clearTimeout(this.typing.get(user));
+      this.typing.set(user, setTimeout(() => this.stopTyping(user), 2 * typingMillis));
+    }
+    this.changed();
+  }
+
+  /** Ends the typing of a user. */
+  stopTyping(user: string): void {
+    clearTimeout(this.typing.get(user));
+    if (this.typing.delete(user)) this.changed();
+  }
+
+  /** Tells the others that the user is typing. */
+  signalTyping(): void {
+    if (performance.now() - this.#signalledAt < typingMillis) return;
+    this.#signalledAt = performance.now();
+    const signal = { timelines: [this.#conversation], sender: this.user, type: "typing" };
+    this.device.call({ signal }).catch(() => {}); // a signal may be lost
+  }
+
+  /** Returns those of the users who have read a message, or who have stored it on a device. */
+  reached(users: string[], mark: "read" | "delivered", seq: number): string[] {
+    return users.filter((user) => (this.#marks.get(user)?.[mark] ?? 0) >= seq);
+  }
+
+  /** A user's own cursor has the read mark. Those of the devices, USER#DEVICE, say what is stored. */
+  #mark(cursor: Cursor | Receipt): void {
+    if (cursor.timeline !== this.#conversation) return;
+    const user = userOf(cursor.reader);
+    const { delivered = 0, read = 0 } = this.#marks.get(user) ?? {};
+    this.#marks.set(user, {
+      delivered: Math.max(delivered, Number(cursor.delivered_seq_id ?? 0)),
+      read: Math.max(read, user === cursor.reader ? Number(cursor.read_seq_id ?? 0) : 0),
+    });
+  }
+}

@@ -1,0 +1,57 @@
+import * as backend from "./backend.js";
+import { find, onSubmit, submit } from "./dom.js";
+import { Pane } from "./pane.js";
+import { addSeat, observeSeats, seats } from "./roster.js";
+
+const gateways = await backend.gateways();
+const panes = new Map<string, Pane>();
+const form = find<HTMLFormElement>(document, "#sign-in");
+const add = find(document, "#add");
+
+/** Shows the form or the button that opens it. Without a device there is only the form. */
+function showForm(wanted: boolean): void {
+  form.hidden = !wanted && panes.size > 0;
+  add.hidden = !form.hidden;
+  find(form, "#three").hidden = panes.size > 0;
+  find(form, "#cancel").hidden = panes.size === 0;
+  if (!form.hidden) find(form, "input").focus();
+}
+
+async function signIn(...users: string[]): Promise<void> {
+  for (const user of users) await backend.signIn(user);
+  users.forEach(addSeat);
+  form.reset();
+  showForm(false);
+}
+
+add.onclick = () => showForm(true);
+find(form, "#cancel").onclick = () => {
+  showForm(false);
+  add.focus();
+};
+find(form, "#three").onclick = () => submit(form, () => signIn("histo", "ronin", "sydney"));
+onSubmit(form, async (field) => {
+  await signIn(field("user"));
+  find(form.previousElementSibling!, ".network").focus();
+});
+
+observeSeats(() => {
+  const all = seats();
+  for (const [device, pane] of panes) {
+    if (all.some((seat) => seat.device === device)) continue;
+    pane.close();
+    panes.delete(device);
+  }
+  for (const seat of all) {
+    if (!panes.has(seat.device)) {
+      const pane = new Pane(seat, gateways);
+      panes.set(seat.device, pane);
+      form.before(pane.element);
+    }
+    panes.get(seat.device)!.followSwitch();
+  }
+  showForm(false);
+});
+
+// What has arrived in a hidden tab is read when the user comes back.
+document.addEventListener("visibilitychange", () => panes.forEach((pane) => pane.changed()));

@@ -1,0 +1,66 @@
+import type { Operation, State } from "@tidemark/device";
+import type { Conversation } from "./account.js";
+import { classes, coloured, h, type Child } from "./dom.js";
+import { clockOf, dayOf, type Line } from "./lines.js";
+
+const states: Record<State, string> = {
+  queued: "Waiting to be sent",
+  sending: "Sending…",
+  sent: "Sent",
+  unknown: "May have arrived; it will not arrive twice",
+  rejected: "Not sent",
+};
+
+/** Returns the items of the list of messages. Only the buttons of the line with the focus are stops of the Tab key. */
+export function messageItems(c: Conversation, lines: Line[], focused?: string): Child[] {
+  const isOwn = (line: Line) => line.sender === c.account.user;
+  return lines.flatMap((line, i) => {
+    const [before, after] = [lines[i - 1], lines[i + 1]];
+    const day = dayOf(line.time);
+    const newDay = !before || dayOf(before.time) !== day;
+    const first = newDay || before.sender !== line.sender;
+    const { pending, recalled } = line;
+    const own = isOwn(line);
+    const endsRun = !after || !isOwn(after) || !after.seq;
+    const waiting = pending?.state === "queued" || pending?.state === "unknown";
+    const style = classes({ message: true, own, first, recalled, waiting, failed: pending?.reason });
+    const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) }, line.sender);
+    return [
+      newDay && h("li", { class: "day" }, day),
+      h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
+        h("div", { class: "bubble" },
+          coloured(line.sender, sender),
+          line.replyTo > 0 && quote(lines.find((other) => other.seq === line.replyTo)),
+          h("span", { class: "text" }, line.text),
+          h("time", {}, line.edited && !recalled && "edited · ", clockOf(line.time)),
+          line.seq > 0 && !recalled && actions(line, own, line.id === focused)),
+        pending ? state(pending) : own && endsRun && receipt(c, line.seq)),
+    ];
+  });
+}
+
+/** A reply has only the SeqId of its original. A copy of the text would outlive a recall. */
+function quote(original?: Line): HTMLElement {
+  return h("span", { class: "quote" }, h("span", { class: "unseen" }, "In reply to "),
+    original ? `${original.sender}: ${original.text}` : "an earlier message");
+}
+
+function actions(line: Line, own: boolean, focused: boolean): HTMLElement {
+  const button = (name: string) => h("button", { "data-do": name, "data-id": line.id, tabindex: !focused && -1 }, name);
+  return h("div", { class: "actions" }, button("Reply"), own && button("Edit"), own && button("Recall"));
+}
+
+function state({ id, state, reason }: Operation): HTMLElement {
+  const button = (name: string) => !!reason && h("button", { "data-do": name, "data-id": id }, name);
+  return h("p", { class: "state" }, states[state], reason && ` (${reason})`, button("Retry"), button("Discard"));
+}
+
+function receipt(c: Conversation, seq: number): HTMLElement {
+  const read = c.account.live.reached(c.others, "read", seq);
+  const delivered = c.account.live.reached(c.others, "delivered", seq);
+  if (!c.isGroup || !read.length) {
+    return h("p", { class: "state" }, read.length ? "Read" : delivered.length ? "Delivered" : "Sent");
+  }
+  const summary = h("summary", {}, `Read by ${read.length} of ${c.others.length}`);
+  return h("details", { class: "receipt" }, summary, read.join(", "));
+}

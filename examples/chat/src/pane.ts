@@ -1,0 +1,124 @@
+import { openShared, textOf, userOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
+import { Account } from "./account.js";
+import { showCreate, showMembers } from "./dialogs.js";
+import { copyOf, find, h, setText } from "./dom.js";
+import { isCut, removeSeat, setCut, type Seat } from "./roster.js";
+import { Sidebar } from "./sidebar.js";
+import { Thread } from "./thread.js";
+
+const phases: Record<Phase, string> = {
+  connecting: "Connecting", online: "Online", offline: "Offline", stopped: "Stopped", failed: "Failed",
+};
+
+/** Pane is one device on the page, with its own store and connection. */
+export class Pane {
+  readonly element = copyOf("device");
+  /** It is missing until the store is open, and if that fails. */
+  #parts?: { account: Account; sidebar: Sidebar; thread: Thread };
+  #cut = false;
+  #frame = 0;
+
+  constructor(readonly seat: Seat, gateways: string[]) {
+    const name = `${seat.user}’s ${seat.device.split("-")[0]}`;
+    this.element.ariaLabel = this.#find("h2").textContent = name;
+    const network = this.#find<HTMLInputElement>(".network");
+    network.onchange = () => setCut(seat.device, !network.checked);
+    this.#find(".sign-out").onclick = () => this.#signOut();
+    this.#open(webSocket(gateways)).catch((error) => setText(this.#find(".trouble"), error.message));
+  }
+
+  /** Follows the switch of the network, which any tab may have moved. */
+  followSwitch(): void {
+    const cut = isCut(this.seat.device);
+    this.#find<HTMLInputElement>(".network").checked = !cut;
+    if (!this.#parts || cut === this.#cut) return;
+    this.#cut = cut;
+    setText(this.#find(".trouble"), "");
+    void this.#parts.account.device.setOnline(!cut);
+  }
+
+  /** Renders before the next frame. Changes until then come together. */
+  readonly changed = (): void => {
+    this.#frame ||= requestAnimationFrame(() => {
+      this.#frame = 0;
+      this.#render();
+    });
+  };
+
+  /** Takes the pane off the page. */
+  close(): void {
+    this.element.remove();
+    sessionStorage.removeItem(this.seat.device);
+    void this.#parts?.account.device.close();
+  }
+
+  #find<E extends HTMLElement = HTMLElement>(selector: string): E {
+    return find(this.element, selector);
+  }
+
+  async #open(dial: Dialer): Promise<void> {
+    const { user, device: name } = this.seat;
+    const device = await openShared({
+      user, device: name, appVersion: "chat",
+      // A device dials as soon as it opens, which is before the switch can stop it.
+      dial: (listener) => (isCut(name) ? { send() {}, close() {} } : dial(listener)),
+      onEvent: (event) => this.#take(event),
+    });
+    const account = new Account(user, device, this.changed);
+    const thread = new Thread(this.#find(".thread"), account);
+    const sidebar = new Sidebar(this.#find(".side"), account, (id, seq) => thread.open(id, seq));
+    this.#parts = { account, sidebar, thread };
+    this.#find(".new").onclick = () => showCreate(user, (id) => thread.open(id, 0));
+    this.#find(".members").onclick = () => showMembers(account.current!);
+    this.#find(".back").onclick = () => {
+      const id = account.openId;
+      account.open("");
+      this.#render();
+      sidebar.focus(id);
+    };
+    account.open(sessionStorage.getItem(name) ?? "");
+    this.followSwitch();
+  }
+
+  #take(event: Event): void {
+    const account = this.#parts?.account;
+    account?.take(event);
+    if (event.kind === "history_changed") {
+      setText(this.#find(".trouble"), "The cluster was restored or replaced. This device now follows its history.");
+    }
+    if (event.kind !== "arrived" || event.timeline !== account?.openId || event.new.type !== "text") return;
+    // The list of messages is no live region: a screen reader would also read older messages as they load.
+    const [announcer, sender] = [this.#find(".announcer"), userOf(event.new.sender)];
+    if (sender !== account.user) announcer.append(h("span", {}, `${sender}: ${textOf(event.new)} `));
+    if (announcer.childElementCount > 10) announcer.firstElementChild!.remove();
+  }
+
+  #render(): void {
+    if (!this.#parts || !this.element.isConnected) return;
+    const { account, sidebar, thread } = this.#parts;
+    const { status, outbox, current } = account;
+    const phase = status?.phase ?? "connecting";
+    this.element.dataset.phase = phase;
+    const waiting = phase !== "online" && outbox.length ? ` · ${outbox.length} to send` : "";
+    const leaderless = phase === "online" && !status?.clusterAvailable;
+    setText(this.#find(".phase"), leaderless ? "Waiting for the cluster" : phases[phase] + waiting);
+    if (phase === "failed" || phase === "stopped") setText(this.#find(".trouble"), status?.error?.message ?? "");
+    if (phase === "failed") return;
+    for (const needsBackend of [".new", ".members"]) this.#find<HTMLButtonElement>(needsBackend).disabled = this.#cut;
+    this.element.classList.toggle("open", !!current);
+    sessionStorage.setItem(this.seat.device, account.openId);
+    account.watch();
+    void sidebar.render();
+    if (current) thread.render(current);
+  }
+
+  async #signOut(): Promise<void> {
+    const account = this.#parts?.account;
+    const unsent = account?.outbox.length;
+    if (unsent && !confirm(`Sign out, and lose what this device has not sent (${unsent})?`)) return;
+    const { user, device } = this.seat;
+    await account?.device.logout().catch(() => {}); // a store that has failed is deleted all the same
+    indexedDB.deleteDatabase(`tidemark/${user}#${device}`);
+    removeSeat(device);
+  }
+}

@@ -1,0 +1,42 @@
+/** Seat is a device that is signed in. All tabs of the browser show the same ones. */
+export interface Seat {
+  user: string;
+  /** Its kind and a random part, such as "phone-1f3a". */
+  device: string;
+  /** Its network is switched off. */
+  cut?: boolean;
+}
+
+const key = "chat.devices";
+const kinds = ["laptop", "phone", "tablet"];
+let observer = () => {};
+
+/** Returns the devices in the order in which they were added. */
+export const seats = (): Seat[] => JSON.parse(localStorage.getItem(key) ?? "[]");
+
+/** Calls a function now, and after each change in any tab. */
+export function observeSeats(changed: () => void): void {
+  addEventListener("storage", (observer = changed));
+  changed();
+}
+
+function save(all: Seat[]): void {
+  localStorage.setItem(key, JSON.stringify(all));
+  observer();
+}
+
+/** Adds a new device of a user. */
+export function addSeat(user: string): void {
+  const all = seats();
+  save([...all, { user, device: `${kinds[all.length % kinds.length]}-${crypto.randomUUID().slice(0, 8)}` }]);
+}
+
+/** Forgets a device. */
+export const removeSeat = (device: string) => save(seats().filter((seat) => seat.device !== device));
+
+/** Switches the network of a device off or on. */
+export const setCut = (device: string, cut: boolean) =>
+  save(seats().map((seat) => (seat.device === device ? { ...seat, cut } : seat)));
+
+/** Reports whether the network of a device is switched off. */
+export const isCut = (device: string): boolean => seats().some((seat) => seat.device === device && seat.cut);

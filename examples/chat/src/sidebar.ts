@@ -1,0 +1,109 @@
+import { badge, type Badge } from "@tidemark/device";
+import type { Account, Conversation } from "./account.js";
+import { classes, coloured, find, h, onButton, setText, update, type Child } from "./dom.js";
+import { lineOf, linesOf, momentOf, type Line } from "./lines.js";
+
+const folders: Record<string, (c: Conversation) => boolean> = {
+  All: () => true,
+  Groups: (c) => c.isGroup,
+  People: (c) => !c.isGroup,
+};
+
+const maxHits = 50;
+
+/** Sidebar has the folders and their conversations, or what a search has found. */
+export class Sidebar {
+  readonly #search: HTMLInputElement;
+  #folder = "All";
+  #renders = 0;
+
+  constructor(readonly root: HTMLElement, readonly account: Account, open: (id: string, seq: number) => void) {
+    this.#search = find(root, ".search");
+    this.#search.oninput = account.changed;
+    onButton(root, ({ folder, conversation, seq }) => {
+      if (conversation) open(conversation, Number(seq ?? 0));
+      this.#folder = folder ?? this.#folder;
+      account.changed();
+    });
+  }
+
+  /** Gives the focus to the row of a conversation. */
+  focus(id: string): void {
+    (this.root.querySelector<HTMLElement>(`[data-conversation="${CSS.escape(id)}"]`) ?? this.#search).focus();
+  }
+
+  async render(): Promise<void> {
+    const turn = ++this.#renders;
+    update(find(this.root, ".folders"), Object.keys(folders).map((name) => this.#folderButton(name)));
+    const query = this.#search.value.trim();
+    const shown = this.account.conversations.filter(folders[this.#folder]!);
+    const rows = query ? await this.#hits(shown, query) : shown.map((c) => this.#row(c));
+    if (turn !== this.#renders) return; // a newer search has overtaken this one
+    update(find(this.root, ".list"), rows.slice(0, query ? maxHits : undefined));
+    const found = `${rows.length} found on this device${rows.length > maxHits ? `, ${maxHits} shown` : ""}`;
+    setText(find(this.root, ".note"), query ? found : rows.length ? "" : "No conversations yet");
+  }
+
+  #badge(conversations: Conversation[]): Child {
+    const children = conversations.map((c) => ({ timelines: [c.id], muted: this.account.isMuted(c.id) }));
+    return badgeElement(badge({ children }, conversations.map((c) => c.timeline)));
+  }
+
+  #folderButton(name: string): HTMLElement {
+    const attributes = { "data-folder": name, "aria-pressed": String(name === this.#folder) };
+    return h("button", attributes, name, this.#badge(this.account.conversations.filter(folders[name]!)));
+  }
+
+  #row(c: Conversation): HTMLElement {
+    const last = linesOf(c.window, this.account.user).at(-1);
+    const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
+    const current = c.id === this.account.openId && "true";
+    return h("li", { "data-key": c.id },
+      h("button", { class: "row", "data-conversation": c.id, "aria-current": current },
+        ...this.#heading(c, last),
+        h("span", { class: "preview" }, last ? sender + last.text : "No messages yet"),
+        this.#badge([c])));
+  }
+
+  #heading(c: Conversation, line?: Line): Child[] {
+    const online = !c.isGroup && this.account.live.online.get(c.title);
+    const avatar = h("span", { class: classes({ avatar: true, group: c.isGroup, online }), "aria-hidden": "true" },
+      [...c.title][0]!.toUpperCase());
+    return [
+      coloured(c.title, avatar),
+      h("strong", {}, c.title),
+      online && h("span", { class: "unseen" }, "online"),
+      line && h("time", {}, momentOf(line.time)),
+    ];
+  }
+
+  /** Searches the store, so it works offline. */
+  async #hits(conversations: Conversation[], query: string): Promise<HTMLElement[]> {
+    const pattern = new RegExp(query.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
+    const hits = await Promise.all(conversations.map(async (c) => {
+      const texts = (await this.account.device.messages(c.id)).filter((m) => m.type === "text");
+      return texts.map(lineOf).filter((line) => !line.recalled && pattern.test(line.text)).map((line) => ({ c, line }));
+    }));
+    return hits.flat().sort((a, b) => +b.line.time - +a.line.time).map(({ c, line }) =>
+      h("li", { "data-key": `${c.id} ${line.seq}` },
+        h("button", { class: "row found", "data-conversation": c.id, "data-seq": line.seq },
+          ...this.#heading(c, line),
+          h("span", { class: "preview" }, `${line.sender}: `, ...excerpt(line.text, pattern)))));
+  }
+}
+
+function badgeElement({ unread, dot }: Badge): Child {
+  return dot && h("span", { class: classes({ badge: true, dot: !unread }) },
+    unread > 0 && String(unread), h("span", { class: "unseen" }, unread ? " unread" : "unread, muted"));
+}
+
+/** Returns the match of a pattern, marked, with some of the text around it. */
+function excerpt(text: string, pattern: RegExp): Child[] {
+  const around = 30;
+  const { index, 0: match } = pattern.exec(text)!;
+  const end = index + match.length;
+  return [
+    index > around && "…", text.slice(Math.max(0, index - around), index), h("mark", {}, match),
+    text.slice(end, end + around), text.length > end + around && "…",
+  ];
+}

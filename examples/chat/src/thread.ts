@@ -1,0 +1,109 @@
+import { pageSize, type Account, type Conversation } from "./account.js";
+import { Composer } from "./composer.js";
+import { find, onButton, setText, update } from "./dom.js";
+import { linesOf, type Line } from "./lines.js";
+import { messageItems } from "./messages.js";
+
+/** The user sees the newest message while the list is within this many pixels of its end. */
+const nearEnd = 40;
+
+/** Thread shows the open conversation. */
+export class Thread {
+  readonly #composer: Composer;
+  readonly #scroll: HTMLElement;
+  readonly #list: HTMLElement;
+  #lines: Line[] = [];
+  /** The SeqId that gets the focus as soon as it is shown, or 0 for the end. */
+  #sought?: number;
+
+  constructor(readonly root: HTMLElement, readonly account: Account) {
+    this.#composer = new Composer(root, account);
+    this.#scroll = find(root, ".scroll");
+    this.#list = find(root, ".messages");
+    find(root, ".mute").onclick = () => account.toggleMute(account.openId);
+    find(root, ".older").onclick = () => account.current?.show(account.current.count + pageSize);
+    find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
+    onButton(this.#list, (data) => this.#act(data.do, data.id!));
+    this.#scroll.onscroll = () => this.#markRead();
+    this.#scroll.onkeydown = (event) => this.#move(event);
+    this.#scroll.addEventListener("focusin", account.changed);
+    this.#scroll.addEventListener("focusout", account.changed);
+  }
+
+  /** Opens a conversation at a message, or at its end if `seq` is 0. */
+  open(id: string, seq: number): void {
+    this.account.open(id);
+    const c = this.account.current;
+    if (seq) c?.show(c.timeline.complete - seq + pageSize / 2);
+    this.#sought = seq;
+    this.#scroll.scrollTop = 0;
+    this.#composer.render();
+  }
+
+  render(c: Conversation): void {
+    const { account, root } = this;
+    setText(find(root, "h3"), c.title);
+    setText(find(root, ".presence"), presenceOf(c));
+    find(root, ".mute").ariaPressed = String(account.isMuted(c.id));
+    find(root, ".members").hidden = !c.isGroup;
+    find(root, ".older").hidden = !c.window?.older;
+    const typing = [...account.live.typing.keys()];
+    const typists = typing.length ? `${typing.join(", ")} ${typing.length > 1 ? "are" : "is"} typing…` : "";
+    setText(find(root, ".typing"), typists);
+    this.#lines = linesOf(c.window, account.user);
+    update(this.#list, messageItems(c, this.#lines, this.#focused()?.dataset.key));
+    this.#composer.render();
+    this.#seek();
+    this.#markRead();
+  }
+
+  #focused(): HTMLElement | null {
+    return this.#list.querySelector(".message:focus-within");
+  }
+
+  #seek(): void {
+    if (this.#sought === undefined) return;
+    // On a touch screen, the composer's keyboard would cover the messages.
+    const end = matchMedia("(pointer: coarse)").matches ? this.#scroll : this.#composer;
+    const target = this.#sought ? this.#list.querySelector<HTMLElement>(`[data-seq="${this.#sought}"]`) : end;
+    target?.focus();
+    if (target) this.#sought = undefined;
+  }
+
+  #markRead(): void {
+    const timeline = this.account.current?.window?.timeline;
+    if (timeline && timeline.read < timeline.complete && !document.hidden && this.#scroll.scrollTop > -nearEnd) {
+      void this.account.device.markRead(timeline.id, timeline.complete);
+    }
+  }
+
+  /** The arrow keys go from message to message. */
+  #move(event: KeyboardEvent): void {
+    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (!step) return;
+    event.preventDefault();
+    const items = [...this.#list.querySelectorAll<HTMLElement>(".message")];
+    const focused = this.#focused();
+    (focused ? items[items.indexOf(focused) + step] : items.at(-1))?.focus();
+  }
+
+  #act(action: string | undefined, id: string): unknown {
+    const { device, openId } = this.account;
+    const line = this.#lines.find((line) => line.id === id)!;
+    this.#composer.focus(); // the button may be gone afterwards
+    switch (action) {
+      case "Reply": return this.#composer.reply(line);
+      case "Edit": return this.#composer.edit(line);
+      case "Recall": return device.recall(openId, line.seq);
+      case "Retry": return device.retry(openId, id);
+      case "Discard": return device.discard(openId, id);
+    }
+  }
+}
+
+function presenceOf({ account, others, members, isGroup }: Conversation): string {
+  const known = others.some((user) => account.live.online.has(user));
+  const online = others.filter((user) => account.live.online.get(user)).length;
+  if (isGroup) return `${members.length} members${known ? `, ${online + 1} online` : ""}`;
+  return known ? (online ? "online" : "offline") : "";
+}

@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+
+/** How long anything may take that must happen. */
+export const patience = 30_000;
+
+/** Waits until `read` returns what is expected. */
+export async function eventually(read, expected) {
+  const deadline = Date.now() + patience;
+  let actual;
+  while (!isDeepStrictEqual((actual = await read()), expected) && Date.now() < deadline) await pause(25);
+  assert.deepEqual(actual, expected);
+}
+
+/** Pane uses one device of the page as its user does. */
+export class Pane {
+  constructor(page, index) {
+    this.page = page;
+    this.root = page.locator(".device").nth(index);
+    this.input = this.root.getByLabel("Message", { exact: true });
+  }
+
+  /** Adds a device to a page. */
+  static async signIn(page, user) {
+    await page.locator("#add:visible, #sign-in:visible").waitFor();
+    const index = await page.locator(".device").count();
+    if (index > 0) await page.locator("#add").click();
+    await page.getByLabel("Name").fill(user);
+    await page.keyboard.press("Enter");
+    const pane = new Pane(page, index);
+    await pane.shows(".phase", "Online");
+    return pane;
+  }
+
+  button(name) {
+    return this.root.getByRole("button", { name, exact: true });
+  }
+
+  row(title) {
+    return this.root.locator(".row", { has: this.page.locator("strong").getByText(title, { exact: true }) });
+  }
+
+  message(text) {
+    return this.root.locator(".message", { has: this.page.locator(".text").getByText(text, { exact: true }) });
+  }
+
+  texts(selector = ".message .text") {
+    return this.root.locator(selector).allTextContents();
+  }
+
+  /** Waits until the elements of a selector have exactly these texts. */
+  shows(selector, ...texts) {
+    return eventually(() => this.texts(selector), texts);
+  }
+
+  /** Waits until the conversation has exactly these messages, and none of them is in the outbox. */
+  async has(...texts) {
+    await this.shows('.message:not([data-seq="0"]) .text', ...texts);
+    await this.shows(".message .text", ...texts);
+  }
+
+  async open(title) {
+    if (await this.root.locator(".back").isVisible()) await this.root.locator(".back").click();
+    await this.row(title).click();
+    await this.shows("h3", title);
+  }
+
+  async create(members, title = "") {
+    await this.button("New conversation").click();
+    await this.page.getByLabel("With whom?").fill(members);
+    await this.page.getByLabel("Title, for a group").fill(title);
+    await this.page.keyboard.press("Enter");
+    await this.shows("h3", title || members);
+  }
+
+  async send(text) {
+    await this.input.fill(text);
+    await this.input.press("Enter");
+  }
+
+  async act(text, action) {
+    await this.message(text).locator(".bubble").hover();
+    await this.message(text).getByRole("button", { name: action }).click();
+  }
+
+  async setNetwork(on) {
+    await this.root.getByRole("switch").setChecked(on);
+    await eventually(() => this.root.getAttribute("data-phase"), on ? "online" : "offline");
+  }
+}
