@@ -28,7 +28,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs device-model device-bugs jepsen-smoke jepsen jepsen-scripts \
 	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-device bench-devices bench-growth bench-peers clean \
-	dist test-packages test-deploy fix-chart verify-deploy
+	dist test-packages test-deploy fix-chart verify-deploy test-web fix-chat
 
 help: ## print the targets
 	@grep -hE '^[a-z0-9%-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-22s %s\n", $$1, $$2}'
@@ -122,6 +122,21 @@ test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and c
 
 test-search: ## index DATA=file.jsonl.gz (default: the sample) by the search example while the leader is killed, and check the index
 	cd examples/search && go vet . && TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) go test -count=1 -v -timeout 15m .
+
+%/node_modules: %/package-lock.json
+	npm --prefix $* ci --ignore-scripts --no-audit --no-fund
+	@touch $@
+
+CHAT_NPM := npm --prefix examples/chat run --silent
+test-web: build sdk/typescript/node_modules examples/chat/node_modules ## test the TypeScript device layer, and the chat in a browser; needs Node and Chromium
+	npm --prefix sdk/typescript test
+	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
+	$(CHAT_NPM) check
+	@$(CHAT_NPM) bundle | cmp -s - examples/chat/page/chat.js || { echo "the chat's bundle is stale; run make fix-chat"; exit 1; }
+	$(CHAT_NPM) test
+
+fix-chat: examples/chat/node_modules ## build the bundle of the chat from its sources and those of the device layer
+	$(CHAT_NPM) bundle -- --outfile=page/chat.js
 
 test-older: ## build commit 287ade4, and use its client with today's nodes and today's client with its nodes
 	rm -rf build/older && mkdir -p build/older
