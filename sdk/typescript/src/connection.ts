@@ -27,6 +27,8 @@ export class Connection {
   #watch?: Watch;
   /** The app has not said setOnline(false). The browser's word does not override that. */
   #wanted = true;
+  /** A session has ended without an answer to its hello, which may yet replace a later one. */
+  #strayHello = false;
   readonly #listening = new AbortController();
 
   constructor(readonly options: Options, readonly subscriber: Subscriber) {
@@ -89,7 +91,7 @@ export class Connection {
 
   #connect(): void {
     const began = Date.now();
-    const session = new Session(this.options, {
+    const session: Session = new Session(this.options, {
       welcomed: () => {
         this.#update({ phase: "online", error: undefined, clusterAvailable: true });
         this.subscriber.connected(session);
@@ -100,6 +102,7 @@ export class Connection {
       ended: (error) => {
         this.#session = undefined;
         if (this.status.phase === "online") this.subscriber.disconnected();
+        else this.#strayHello ||= session.dialled && !(error instanceof Goodbye);
         if (Date.now() - began > maxBackoff) this.#failures = 0;
         this.#comeAgain(error);
       },
@@ -109,7 +112,8 @@ export class Connection {
 
   #comeAgain(error: DeviceError): void {
     const bye = error instanceof Goodbye ? error.problem : undefined;
-    if (!mayPass(bye) || (bye?.status === 401 && !this.options.token)) return this.#setPhase("stopped", error);
+    if (bye?.title === "REPLACED" && this.#strayHello) this.#strayHello = false;
+    else if (!mayPass(bye) || (bye?.status === 401 && !this.options.token)) return this.#setPhase("stopped", error);
     const backoff = Math.random() * Math.min(firstBackoff * 2 ** this.#failures++, maxBackoff);
     this.#setPhase("connecting", error);
     this.#later = setTimeout(() => this.#connect(), bye?.retry_after_millis ?? backoff);

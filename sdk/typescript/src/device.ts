@@ -5,6 +5,7 @@ import { Runtime } from "./runtime.js";
 import type { Dialer } from "./session.js";
 import type { Store } from "./store.js";
 import type { Config, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import { checkSeq } from "./validate.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Options are what a Device is made of. */
@@ -170,6 +171,8 @@ export class Device {
    * those that the device lacks.
    */
   window(timeline: string, last: number, count: number, observer: (window: Window) => void): Unsubscribe {
+    checkSeq("last", last);
+    checkSeq("count", count);
     return this.#engine.observe({ of: "window", timeline, last, count }, observer);
   }
 

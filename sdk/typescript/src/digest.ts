@@ -5,10 +5,11 @@ import type { Message } from "./wire.js";
 
 /** Input collects what is hashed. */
 class Input {
-  #bytes: number[];
+  readonly #bytes: number[];
 
+  /** The label is ASCII. */
   constructor(label: string) {
-    this.#bytes = [...utf8(label)];
+    this.#bytes = Array.from(label, (letter) => letter.charCodeAt(0));
   }
 
   raw(bytes: Iterable<number>): this {
@@ -43,12 +44,20 @@ class Input {
   }
 }
 
+interface NodeProcess {
+  getBuiltinModule?(name: "node:crypto"): { hash(algorithm: string, data: Uint8Array, output: "buffer"): Uint8Array };
+}
+
 async function sha256(bytes: Uint8Array): Promise<Uint8Array> {
+  // Node's crypto.subtle passes each hash to a thread, which costs far more than the hash.
+  const node = (globalThis as { process?: NodeProcess }).process?.getBuiltinModule?.("node:crypto");
+  if (node?.hash) return node.hash("sha256", bytes, "buffer");
   return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>));
 }
 
 /** Returns the digest before the first entry of a timeline. */
-export const initialDigest = (id: string): Promise<string> => new Input("tidemark timeline 1\n" + id).hash(16);
+export const initialDigest = (id: string): Promise<string> =>
+  new Input("tidemark timeline 1\n").raw(utf8(id)).hash(16);
 
 /** Returns the content hash of what was appended, whatever became of it. */
 export async function contentHash(m: Message): Promise<string> {

@@ -44,8 +44,8 @@ class EventConn implements Conn {
   constructor(readonly gateway: string, readonly listener: Listener) {}
 
   send(request: DeviceFrame): void {
-    const answer = (content: GatewayFrame) =>
-      this.listener.frame(content.problem?.status === 401 ? { goodbye: content.problem } : { ...content, id: request.id });
+    const answer = (f: GatewayFrame) =>
+      this.listener.frame(f.problem?.status === 401 ? { goodbye: f.problem } : { ...f, id: request.id });
     if (request.ping) this.#ping().then(answer, (error) => this.listener.closed(error));
     else this.#inTurn(async () => answer(await this.#do(request)));
   }
@@ -163,7 +163,8 @@ class EventConn implements Conn {
       this.#following.set(timeline, { timeline, after_seq_id: String(after), digest: data.digest });
     }
     if (found) stream.stop.abort();
-    this.listener.frame(name === "message" ? { messages: { messages: [data] } } : { [name.replace("notice", "head")]: data });
+    const field = name === "notice" ? "head" : name;
+    this.listener.frame(name === "message" ? { messages: { messages: [data] } } : { [field]: data });
   }
 
   /** A stream ends with any of its subscriptions. The others go on in a new one. */

@@ -8,7 +8,6 @@ import { Replica } from "./replica.js";
 import type { Session } from "./session.js";
 import type { Output } from "./state.js";
 import { wipe } from "./store.js";
-import { checkSeq } from "./validate.js";
 import type { GatewayFrame, Message } from "./wire.js";
 
 /** Bounds the frames of one transaction. */
@@ -95,7 +94,6 @@ export class Runtime implements Engine {
   }
 
   observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
-    if (query.of === "window") [query.last, query.count].forEach((n) => checkSeq("last and count", n));
     const observation = { query, observer, due: false };
     this.#observations.add(observation);
     this.#refresh(observation);
@@ -185,7 +183,8 @@ export class Runtime implements Engine {
 
   async #evaluate(query: Query): Promise<unknown> {
     const r = this.#replica;
-    if (query.of !== "window") return query.of === "outbox" ? r.outbox() : r.timelines().filter((t) => t.id !== r.inbox);
+    if (query.of === "outbox") return r.outbox();
+    if (query.of !== "window") return r.timelines().filter((t) => t.id !== r.inbox);
     const [window, wanted] = await r.window(query.timeline, query.last, query.count);
     if (wanted) this.#passOn(await r.load(this.#now(), query.timeline, wanted));
     return window;

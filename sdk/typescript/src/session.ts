@@ -93,6 +93,11 @@ export class Session {
     });
   }
 
+  /** Reports whether a hello may have left. */
+  get dialled(): boolean {
+    return !!this.#conn;
+  }
+
   /** Ends the session, unless it has ended. */
   end(why: unknown): void {
     if (this.#over) return;

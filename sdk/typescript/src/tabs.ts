@@ -65,6 +65,8 @@ class Tab implements Engine {
   readonly #open = new Map<number, Open>();
   readonly #consumers = new Map<string, Handler>();
   readonly #guests = new Map<string, Guest>();
+  /** The other tabs that this one has told to end. */
+  #dismissed: string[] = [];
   #lastId = 0;
   #holder?: string;
   #runtime?: Runtime;
@@ -104,6 +106,7 @@ class Tab implements Engine {
 
   observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
     const id = this.#ask({ request: { query }, resolve: observer });
+    if (this.#ended.signal.aborted) this.#tellEnd(id);
     return () => {
       this.#open.delete(id);
       if (this.#holder) this.#say({ is: "unsubscribe", from: this.#id, to: this.#holder, id });
@@ -177,11 +180,15 @@ class Tab implements Engine {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort(error);
     this.#channel.close();
+    for (const id of this.#open.keys()) this.#tellEnd(id);
+  }
+
+  #tellEnd(id: number): void {
+    const { request, reject } = this.#open.get(id)!;
+    const error = this.#ended.signal.reason;
     const status: Status = { ...this.#status, phase: "failed", error: failureOf(error) };
-    for (const { request, resolve, reject } of this.#open.values()) {
-      if ("query" in request && request.query.of === "status") queueMicrotask(() => resolve(status as never));
-      reject?.(error);
-    }
+    if ("query" in request && request.query.of === "status") queueMicrotask(() => this.#settle(id, status));
+    reject?.(error);
   }
 
   /** Runs the device for all tabs. An error of the store ends them all: the next one would only meet it again. */
@@ -193,16 +200,24 @@ class Tab implements Engine {
       const onEvent = (event: Event) => this.#say({ is: "event", from, event });
       const runtime = (this.#runtime = await Runtime.open({ ...this.options, store, onEvent }));
       runtime.observe({ of: "status" }, ({ phase, error }) => {
-        if (phase === "failed" && error!.reason !== "CLOSED") this.#say({ is: "failed", from, error: error! });
+        if (phase === "failed" && error!.reason !== "CLOSED") this.#endAll(error!);
       });
       this.#consumers.forEach((handle, prefix) => runtime.consume(prefix, handle));
       this.#say({ is: "holder", from });
     } catch (error) {
-      this.#say({ is: "failed", from, error: failureOf(error) });
+      this.#endAll(failureOf(error));
     }
     await ended;
     await this.#runtime?.close();
     store?.close?.();
+    // The lock may be faster than the channel. A tab that got it now would connect, and fill a wiped store again.
+    await Promise.all(this.#dismissed.map((id) => navigator.locks.request(`${this.#name}/${id}`, () => {})));
+  }
+
+  #endAll(error: Failure): void {
+    if (this.#ended.signal.aborted) return;
+    this.#dismissed = [...this.#guests.keys()].filter((id) => id !== this.#id);
+    this.#say({ is: "failed", from: this.#id, error });
   }
 
   #serve(to: string, id: number, request: Request): void {
@@ -216,7 +231,7 @@ class Tab implements Engine {
     const done = command === "watch" ? this.#watchAll() : runtime.run(command, ...(args as []));
     void done
       .then(answer, (error) => this.#say({ is: "result", from, to, id, error: failureOf(error) }))
-      .then(() => command === "logout" && this.#say({ is: "failed", from, error: failureOf(closed()) }));
+      .then(() => command === "logout" && this.#endAll(failureOf(closed())));
   }
 
   #guest(id: string): Guest {

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Memory, Replica, seqOf, textOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
+import { nanosOf } from "../dist/encoding.js";
 
 export interface Script {
   name: string;
@@ -97,7 +98,7 @@ function plain(value: unknown, name = ""): unknown {
   if (Array.isArray(value)) return value.length > 0 ? value.map((item) => plain(item)) : undefined;
   if (name === "attributes") return value && Object.keys(value).length > 0 ? value : undefined;
   if (!value || (value === "0" && /seq_id$|^first$|^last$/.test(name))) return undefined;
-  if (name === "client_time") return [Date.parse(String(value)), /\.\d{3}(\d*?)0*(?!\d)/.exec(String(value))?.[1] ?? ""];
+  if (name === "client_time") return String(nanosOf(String(value)));
   if (typeof value !== "object") return value;
   const fields = Object.entries(value).map(([key, field]) => [key, plain(field, key)]);
   return Object.fromEntries(fields.filter(([, field]) => field !== undefined));

@@ -1,0 +1,72 @@
+// Times the replica on the store Memory, with a gateway that answers at once.
+
+import assert from "node:assert/strict";
+import { Memory, Priority, Replica, toBase64 } from "@tidemark/device";
+import type { DeviceFrame, GatewayFrame, Message, Output } from "@tidemark/device";
+import { chainDigest, initialDigest } from "../dist/digest.js";
+
+const ids = Array.from({ length: 10_000 }, (_, n) => "conv/" + String(n).padStart(5, "0"));
+const logs = new Map<string, Message[]>();
+const history = { cluster_id: "c", epoch: 1 };
+const config = { user: "alice", device: "phone" };
+
+function answer({ list_cursors: list, sync, ack }: DeviceFrame): GatewayFrame {
+  if (list) {
+    const from = Number(list.page_token || 0);
+    const cursors = (list.timelines ?? ids.slice(from, from + 400)).map((timeline) => {
+      const last = String(logs.get(timeline)?.length ?? 0);
+      return { timeline, last_seq_id: last, unread: last };
+    });
+    const more = !list.timelines && from + 400 < ids.length;
+    return { list_cursors: { history, cursors, next_page_token: more ? String(from + 400) : "" } };
+  }
+  if (!sync) return ack ? { ack: {} } : { done: {} };
+  const timelines = sync.have!.slice(0, 10).map(({ timeline }) => ({
+    timeline: { timeline }, messages: logs.get(timeline!),
+  }));
+  return { sync: { history, timelines, has_more: sync.have!.length > 10 } };
+}
+
+/** Connects, and answers until the replica wants nothing more. */
+async function catchUp(replica: Replica): Promise<void> {
+  let now = 0;
+  const requests: DeviceFrame[] = [];
+  let out: Output = await replica.connected(now);
+  for (requests.push(...out.frames); requests.length > 0 || out.wake; requests.push(...out.frames)) {
+    const frames = requests.splice(0).flatMap((f): GatewayFrame[] => [
+      { ...answer(f), id: f.id }, ...(f.subscribe ? [{ caught_up: { timeline: replica.inbox } }] : []),
+    ]);
+    out = await (frames.length > 0 ? replica.receive(now, ...frames) : replica.tick((now = out.wake!)));
+  }
+}
+
+async function timed<T>(name: string, work: () => Promise<T>): Promise<T> {
+  const began = performance.now();
+  const result = await work();
+  console.log(`${name}: ${Math.round(performance.now() - began)} ms`);
+  return result;
+}
+
+const store = new Memory();
+const first = await Replica.open(store, config);
+await timed("list 10,000 conversations on an empty store", () => catchUp(first));
+await Promise.all(ids.slice(0, 500).map(async (timeline) => {
+  const log: Message[] = [];
+  for (let seq = 1, digest = await initialDigest(timeline); seq <= 100; seq++) {
+    const m = {
+      timeline, seq_id: String(seq), message_id: crypto.randomUUID(), sender: "bob", payload: toBase64("x".repeat(100)),
+      server_time: new Date().toISOString(),
+    };
+    log.push({ ...m, digest: (digest = await chainDigest(digest, m)) });
+  }
+  logs.set(timeline, log);
+}));
+const replica = await timed("open the store and sort them", async () => {
+  const opened = await Replica.open(store, config);
+  assert.equal(opened.timelines().length, 10_001);
+  return opened;
+});
+await replica.follow(0, ids[499]!, Priority.OnScreen);
+await timed("verify and store 50,000 messages of 500 of them", () => catchUp(replica));
+assert.equal(replica.timelines().reduce((sum, t) => sum + t.complete, 0), 50_000);
+assert.equal(replica.timelines().reduce((sum, t) => sum + t.unread, 0), 50_000);

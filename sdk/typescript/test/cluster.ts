@@ -1,0 +1,65 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { root } from "./support.js";
+
+const binary = resolve(root, process.env.TIDEMARK_BINARY ?? "../../bin/tidemark");
+
+/** Runs a program, and returns its output. */
+export async function run(program: string, args: string[], cwd = root, env = {}): Promise<string> {
+  const options = { cwd, env: { ...process.env, ...env }, timeout: 60_000 };
+  const failed = (error: Error & { stdout: string }) => Promise.reject(new Error(error.message + error.stdout));
+  return (await promisify(execFile)(program, args, options).catch(failed)).stdout;
+}
+
+/** Owns a block of 100 ports by listening on its first one, as internal/localcluster does. */
+async function ownPorts(): Promise<number> {
+  for (;;) {
+    const first = 20000 + 100 * Math.floor(Math.random() * 120);
+    try {
+      await once(createServer().listen(first, "127.0.0.1").unref(), "listening");
+      return first + 10;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+    }
+  }
+}
+
+/** Runs `tidemark dev` with a node and a gateway. */
+export async function startCluster({ secure = false } = {}) {
+  const [data, port] = [mkdtempSync(join(tmpdir(), "tidemark-")), await ownPorts()];
+  const args = ["dev", "--nodes=1", "--gateways=1", `--data-dir=${data}`, `--base-port=${port}`, `--secure=${secure}`];
+  const dev = spawn(binary, args, { stdio: ["ignore", "pipe", "pipe"] });
+  const exited = once(dev, "exit");
+  let output = "";
+  await new Promise((ready, failed) => {
+    dev.stderr.on("data", (text) => (output += text));
+    dev.stdout.on("data", (text) => (output += text).includes("Ctrl-C") && ready(undefined));
+    exited.then(() => failed(new Error("tidemark dev has ended: " + output)), failed);
+  });
+  const ca = join(data, "certs/ca.crt");
+  const signIn = secure ? [`--ca=${ca}`, `--token-file=${join(data, "certs/admin.token")}`] : [];
+  return {
+    ca,
+    gateway: `${secure ? "https" : "http"}://127.0.0.1:${port + 5}`,
+    /** Runs a command of the CLI. */
+    cli: (...command: string[]) => run(binary, [...command, `--endpoints=127.0.0.1:${port}`, ...signIn]),
+    /** Makes a call of TimelineService at the node, unless that is secure. */
+    async call(method: string, request: object): Promise<unknown> {
+      const response = await fetch(`http://127.0.0.1:${port + 2}/tidemark.v1.TimelineService/${method}`, {
+        method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request),
+      });
+      if (!response.ok) throw new Error(await response.text());
+      return response.json();
+    },
+    async stop() {
+      dev.kill();
+      await exited;
+      rmSync(data, { recursive: true });
+    },
+  };
+}

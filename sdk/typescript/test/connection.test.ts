@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import { test, type TestContext } from "node:test";
+import { Device, Memory, type Options, type Phase } from "@tidemark/device";
+import { Stage } from "./stage.js";
+import { until } from "./support.js";
+
+const page = Object.assign(new EventTarget(), { hidden: false });
+Object.assign(globalThis, { addEventListener: page.addEventListener.bind(page), document: page });
+
+/** Opens a device whose timers and wall clock move only when the test says so. */
+async function setUp(t: TestContext, options: Partial<Options> = {}, stage = new Stage()) {
+  const clock = { now: 1_800_000_000_000 };
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  t.mock.method(Date, "now", () => clock.now);
+  const device = await Device.open({ user: "alice", device: "d", store: new Memory(), dial: stage.dial, ...options });
+  t.after(() => device.close());
+  const status = device.status.bind(device);
+  const reach = (phase: Phase) => until(status, (s) => s.phase === phase);
+  const pass = (millis: number) => ((clock.now += millis), t.mock.timers.tick(millis));
+  await reach("online");
+  return { device, stage, clock, status, reach, pass };
+}
+
+test("a clock that is a year off is measured, and corrects the client time", async (t) => {
+  const { device, stage, clock, status, pass } = await setUp(t);
+  const year = 365 * 86_400_000;
+  pass(100);
+  await stage.answer("ping", { pong: { cluster_available: true, clock_millis: String(clock.now - 30 + year) } });
+  const { clockOffset, clockError } = await until(status, (s) => s.clockError > 0);
+  assert.ok(Math.abs(clockOffset - year) <= clockError && clockError < 60, `${clockOffset - year} ± ${clockError}`);
+  await device.send("room", {});
+  const [op] = await until(device.outbox.bind(device), () => true);
+  assert.equal(Date.parse(op!.clientTime), clock.now + clockOffset);
+});
+
+test("a silent gateway is left", async (t) => {
+  const { stage, reach, pass } = await setUp(t);
+  pass(10_000);
+  assert.match((await reach("connecting")).error!.message, /silent/);
+  pass(1000);
+  await reach("online");
+  assert.deepEqual([stage.dials, stage.open.size], [2, 1]);
+});
+
+test("a device that has slept connects again", async (t) => {
+  const { stage, clock, reach, pass } = await setUp(t);
+  await stage.answer("ping", { pong: {} });
+  clock.now += 3_600_000;
+  pass(20_000);
+  assert.match((await reach("connecting")).error!.message, /slept/);
+});
+
+test("a goodbye says when to come again, or not to", async (t) => {
+  const { device, stage, reach, pass } = await setUp(t);
+  stage.say({ goodbye: { title: "OVERLOADED", status: 429, retry_after_millis: 50_000 } });
+  pass(49_999);
+  await reach("connecting");
+  assert.equal(stage.dials, 1);
+  pass(1);
+  await reach("online");
+  stage.say({ goodbye: { title: "REPLACED", status: 409 } });
+  pass(3_600_000);
+  page.dispatchEvent(new Event("online"));
+  assert.equal((await reach("stopped")).error!.reason, "REPLACED");
+  await device.setOnline(true);
+  await reach("online");
+  assert.equal(stage.dials, 3);
+});
+
+test("a device does not stop when its own late hello replaces it", async (t) => {
+  const { device, stage, reach, pass } = await setUp(t);
+  const { welcome } = stage;
+  stage.welcome = undefined;
+  await device.setOnline(true);
+  await until(device.status.bind(device), (s) => s.error);
+  stage.welcome = welcome;
+  pass(1000);
+  await reach("online");
+  stage.say({ goodbye: { title: "REPLACED", status: 409 } });
+  pass(2000);
+  await reach("online");
+});
+
+test("the browser's network and visibility count, but not against the app", async (t) => {
+  const { device, stage, reach } = await setUp(t);
+  page.dispatchEvent(new Event("offline"));
+  await reach("offline");
+  page.dispatchEvent(new Event("online"));
+  await reach("online");
+  stage.open.forEach((listener) => listener.closed(new Error("broken")));
+  page.dispatchEvent(new Event("visibilitychange"));
+  await reach("online");
+  await device.setOnline(false);
+  page.dispatchEvent(new Event("online"));
+  await reach("offline");
+  assert.deepEqual([stage.dials, stage.open.size], [3, 0]);
+});
+
+test("a token is renewed before it ends, also after a failure to get one", async (t) => {
+  const tokens = ["first", undefined, "second"];
+  const stage = Object.assign(new Stage(), { welcome: { heartbeat_millis: 20_000, expires_in_millis: "8000" } });
+  const { pass } = await setUp(t, { token: async () => tokens.shift() ?? assert.fail("no token") }, stage);
+  assert.equal((await stage.take("hello")).hello!.token, "first");
+  pass(4000);
+  await new Promise(setImmediate);
+  pass(2000);
+  assert.equal((await stage.take("renew")).renew, "second");
+});
+
+test("eight calls are under way at most, and those without an answer fail with the connection", async (t) => {
+  const { device, stage } = await setUp(t);
+  const calls = Promise.allSettled(Array.from({ length: 20 }, () => device.call({ signal: {} })));
+  await stage.answer("signal", { signalled: {} });
+  assert.equal(stage.requests.all.filter((f) => f.signal).length, 8);
+  await device.setOnline(false);
+  const outcomes = (await calls).map((call) => (call.status === "fulfilled" ? "answered" : call.reason.reason));
+  assert.deepEqual(outcomes, ["answered", ...Array(19).fill("OFFLINE")]);
+});
+
+test("an operation is given up by its age, and an invalid one is refused", async (t) => {
+  const { device, pass } = await setUp(t, { maxAgeMillis: 5000 });
+  const invalid = [
+    device.send("", {}), device.send("room", { payload: new Uint8Array(300_000) }), device.recall("room", 0),
+    device.send("room", { type: "\ud800" }), device.markRead("room", 1.5), device.follow(device.inbox, 0),
+  ];
+  await Promise.all(invalid.map((call) => assert.rejects(call, { reason: "INVALID_ARGUMENT" })));
+  await device.submit({ kind: "append", timeline: "room", id: "1" });
+  await assert.rejects(device.submit({ kind: "append", timeline: "room", id: "1" }), { reason: "MESSAGE_ID_CONFLICT" });
+  pass(5000);
+  await until(device.outbox.bind(device), ([op]) => op!.state === "rejected" && op!.reason === "GAVE_UP");
+});
