@@ -82,19 +82,8 @@ export async function chainDigest(previous: string, m: Message): Promise<string>
   return input.hash(16);
 }
 
-const anticipated = new WeakMap<Message, [previous: string, digest: Promise<string>]>();
-
-/** Begins the checks of a run of messages side by side. One after the other, each hash would wait for a thread. */
-export function anticipate(run: readonly Message[]): void {
-  run.forEach((m, i) => {
-    const previous = run[i - 1]?.digest;
-    if (previous) anticipated.set(m, [previous, chainDigest(previous, m).catch(() => "")]);
-  });
-}
-
 /** Reports whether an entry has the digest that it must have after another one. One that is malformed has not. */
 export async function follows(previous: string, m: Message): Promise<boolean> {
-  const [assumed, digest] = anticipated.get(m) ?? [];
-  const computed = await (assumed === previous ? digest : chainDigest(previous, m).catch(() => ""));
+  const computed = await chainDigest(previous, m).catch(() => "");
   return !!computed && computed === m.digest;
 }

@@ -1,4 +1,4 @@
-import { anticipate, contentHash, follows } from "./digest.js";
+import { contentHash, follows } from "./digest.js";
 import { millisOf, num, seqOf } from "./encoding.js";
 import { find, span, union, without, type Intervals } from "./intervals.js";
 import { failedFor } from "./link.js";
@@ -16,9 +16,7 @@ const maxParked = 1024;
 export async function takeNews(r: State, f: GatewayFrame): Promise<void> {
   const mark = f.head ?? f.caught_up ?? f.trimmed;
   if (f.messages) {
-    const messages = f.messages.messages ?? [];
-    anticipate(messages);
-    for (const message of messages) {
+    for (const message of f.messages.messages ?? []) {
       const t = known(r, message.timeline);
       if (t) await take(r, t, { message });
     }

@@ -1,4 +1,3 @@
-import { anticipate } from "./digest.js";
 import { num } from "./encoding.js";
 import { fill, raiseFloor, take, takeHistory } from "./incoming.js";
 import { span, union, without, type Intervals } from "./intervals.js";
@@ -74,7 +73,6 @@ async function merge(r: State, asked: Tracked[], answer: SyncResponse): Promise<
     if (frozen(t)) continue;
     await raiseFloor(r, t, Math.max(num(part?.timeline?.first_seq_id), num(part?.cursor?.floor_seq_id)));
     const messages = part?.messages ?? [];
-    anticipate(messages);
     await fill(r, t, messages, part?.previous_digest);
     for (const message of messages) await take(r, t, { message });
     // The cluster does not have what was announced.
