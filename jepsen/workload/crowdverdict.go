@@ -2,6 +2,7 @@ package workload
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,13 +73,18 @@ func (c *Crowd) judge(ctx context.Context, v *Verdict) {
 		v.note("not-recovered", "cluster", fmt.Errorf("read the rooms of the devices: %w", err))
 		return
 	}
-	c.each(func(p *phone) {
-		for _, room := range p.rooms {
-			v.note("device-store", p, await(ctx, func(ctx context.Context) error {
-				return p.checkStore(ctx, room, rooms[room])
+	inEachRoom := func(name string, check func(*phone, context.Context, string, []client.Message) error) {
+		c.each(func(p *phone) {
+			v.note(name, p, await(ctx, func(ctx context.Context) (err error) {
+				for _, room := range p.rooms {
+					err = cmp.Or(err, check(p, ctx, room, rooms[room]))
+				}
+				return err
 			}))
-		}
-	})
+		})
+	}
+	inEachRoom("device-store", (*phone).checkStore)
+	inEachRoom("device-unread", (*phone).checkCount)
 	// A device may have missed the receipt of a read mark. It gets the mark with its next connection.
 	c.each(func(p *phone) { v.note("device-unread", p, await(ctx, p.checkMarksSent)) })
 	c.each(func(p *phone) {
@@ -117,7 +123,7 @@ func present[T any](observation func(func(T) bool)) (result T) {
 
 func (p *phone) checkOutbox(ctx context.Context) error {
 	for _, op := range present(p.device.Outbox(ctx)) {
-		// The edit of a message that is recalled ends with this reason.
+		// The revision of a message that is recalled ends with this reason.
 		if op.Reason != "REDACTED" {
 			return fmt.Errorf("%s %s in %s is still %s %s; the connection is %+v", op.Kind, op.ID, op.Timeline,
 				op.State, op.Reason, present(p.device.Status(ctx)))
@@ -165,6 +171,21 @@ func isSame(got *pb.Message, want client.Message) bool {
 		got.GetSender() == want.Sender && got.GetType() == want.Type && bytes.Equal(got.GetPayload(), want.Payload) &&
 		bytes.Equal(got.GetDigest(), want.Digest[:]) && got.GetServerTime().AsTime().Equal(want.ServerTime) &&
 		got.GetRevision().GetRevision() == revision.Number && got.GetRevision().GetRedacted() == revision.Redacted
+}
+
+// checkCount checks what the device has counted by itself, after its own read mark.
+func (p *phone) checkCount(ctx context.Context, room string, entries []client.Message) error {
+	t, unread := present(p.device.Window(ctx, room, 0, 0)).Timeline, uint64(0)
+	for _, m := range withoutRevisions(entries) {
+		redacted := m.Revision != nil && m.Revision.Redacted
+		if uint64(m.SeqID) > t.Read && !redacted && tidemark.UserOf(m.Sender) != p.options.User {
+			unread++
+		}
+	}
+	if t.Unread != unread {
+		return fmt.Errorf("%s has %d unread after %d; the device has counted %d", room, unread, t.Read, t.Unread)
+	}
+	return nil
 }
 
 func (p *phone) checkMarksSent(ctx context.Context) error {
@@ -240,10 +261,7 @@ func checkOutcome(op device.Operation, entries []client.Message) error {
 			at = append(at, uint64(m.SeqID))
 		}
 	}
-	// The recall of a message that is recalled already adds no entry.
-	repeated := op.Kind == device.Recall && len(at) == 0 && 0 < op.SeqID && op.SeqID <= uint64(len(entries)) &&
-		entries[op.SeqID-1].Revises != nil && uint64(entries[op.SeqID-1].Revises.SeqID) == op.Target
-	if op.State == device.Sent && !repeated && !slices.Equal(at, []uint64{op.SeqID}) ||
+	if op.State == device.Sent && !slices.Equal(at, []uint64{op.SeqID}) ||
 		op.State == device.Rejected && len(at) > 0 || len(at) > 1 {
 		return fmt.Errorf("%s %s was %s with SeqId %d; %s has it at %v",
 			op.Kind, op.ID, op.State, op.SeqID, op.Timeline, at)
