@@ -102,7 +102,7 @@ verify-staticcheck: ## run staticcheck
 verify-generated: ## fail if the generated code differs from the .proto files
 	$(TOOL) buf lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 verify-bench: ## vet the module bench, and run its quick tests
@@ -113,9 +113,10 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 	go vet -C deploy ./...
 	go test -C deploy -short ./...
 
-fix-generated: ## generate code and the OpenAPI description from the .proto files
+fix-generated: ## generate code, the OpenAPI description and TypeScript types from the .proto files
 	$(TOOL) buf generate
 	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/openapi docs/openapi.json
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/typescript sdk/typescript/src/wire.ts
 
 test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
 	TIDEMARK_CHAT=$(abspath $(CHAT)) go test -count=1 -v -timeout 15m -run 'TestChat$$' ./internal/e2e
