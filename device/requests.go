@@ -81,6 +81,9 @@ func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 	switch {
 	case p.GetTitle() == "DIVERGED":
 		t.Doubt = max(t.Doubt, Suspected)
+	case p.GetTitle() == "HISTORY_CHANGED":
+		r.link.greeted = false
+		r.pause(p)
 	case mayPass(p):
 		r.pause(p)
 	default:

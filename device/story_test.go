@@ -171,6 +171,16 @@ var stories = map[string]func(*world){
 		w.settle()
 		w.require(w.cluster.logs["room"].last() == 2, "it was sent again")
 	},
+	"a-restore-behind-the-gateway": func(w *world) {
+		w.show("room")
+		w.cluster.epoch++
+		delete(w.tails, "room")
+		ended := &pb.Problem{Title: "HISTORY_CHANGED", Status: 409, Metadata: map[string]string{"timeline": "room"}}
+		w.do(input{Do: "receive"}, &pb.GatewayFrame{Content: &pb.GatewayFrame_Ended{Ended: ended}})
+		w.write("room", "bob", 1)
+		w.settle()
+		w.told("history_changed", "arrived room 1 m1 text-m1")
+	},
 	"a-restored-cluster": func(w *world) {
 		w.write("conv/a", "bob", 1)
 		w.show("conv/a")

@@ -55,6 +55,9 @@ export function mayPass(p?: Problem): boolean {
 export function failedFor(r: State, t: Tracked, p?: Problem): boolean {
   if (p?.title === "DIVERGED") {
     suspect(t);
+  } else if (p?.title === "HISTORY_CHANGED") {
+    r.link!.greeted = false;
+    pause(r, p);
   } else if (mayPass(p)) {
     pause(r, p);
   } else {
