@@ -1,9 +1,11 @@
 package device
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"sync"
 	"time"
 
@@ -240,6 +242,7 @@ func (d *Device) Set(name string, value []byte) (id string, err error) {
 
 // Submit is Replica.Submit. It makes the id and the client time unless they are given.
 func (d *Device) Submit(op Operation) (id string, err error) {
+	op.Payload, op.Attributes = bytes.Clone(op.Payload), maps.Clone(op.Attributes)
 	op.ID = cmp.Or(op.ID, uuid.NewString())
 	return op.ID, d.do(func(r *Replica, now time.Time) (Output, error) {
 		if op.Kind == Append && op.ClientTime == "" {

@@ -38,6 +38,7 @@ func (r *Replica) operation(timeline, id string) *Operation {
 
 // Submit puts an operation into the outbox, in one step. It fails, and changes nothing, if the cluster would find it
 // invalid or the outbox has its id already. A timeline that the device does not know is followed in the background.
+// The replica keeps the payload and the attributes.
 func (r *Replica) Submit(now time.Time, op Operation) (Output, error) {
 	draft := tidemark.Draft{
 		Timeline: tidemark.TimelineID(op.Timeline), ID: tidemark.MessageID(op.ID), Type: op.Type, Payload: op.Payload,

@@ -159,7 +159,10 @@ func (d *Device) greet(ctx context.Context) (conn Conn, _ *pb.Welcome, err error
 	}
 	var f *pb.GatewayFrame
 	if err = conn.Send(ctx, &pb.DeviceFrame{Id: ownIDs, Request: &pb.DeviceFrame_Hello{Hello: hello}}); err == nil {
-		f, err = conn.Receive(ctx)
+		// A receipt of another device may overtake the welcome.
+		for err == nil && f.GetWelcome() == nil && f.GetGoodbye() == nil {
+			f, err = conn.Receive(ctx)
+		}
 	}
 	if d.strayHello = d.strayHello || err != nil; err == nil && f.GetWelcome() == nil {
 		err = Goodbye{f.GetGoodbye()}

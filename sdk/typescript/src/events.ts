@@ -32,6 +32,8 @@ interface Stream {
 
 /** EventConn plays the gateway's side of a WebSocket. */
 class EventConn implements Conn {
+  /** A ping is a call, which a gateway without a cluster fails after ten seconds. */
+  readonly pongTime = 15_000;
   readonly clockStep = 1000;
   readonly #closed = new AbortController();
   /** They move with what comes, so they always say where a new stream has to begin. */
@@ -172,6 +174,8 @@ class EventConn implements Conn {
     if (problem.retry_after_millis === noRetry) delete problem.retry_after_millis;
     if (problem.status !== 401 && this.#following.delete(problem.metadata?.timeline ?? "")) {
       this.listener.frame({ ended: problem });
+    } else if (problem.status === 400 && (this.#watch.presence?.length || this.#watch.receipts?.length)) {
+      this.#watch = {}; // a WebSocket would refuse only that
     } else if (problem.title !== "RENEWAL") {
       return this.listener.frame({ goodbye: problem });
     }

@@ -6,6 +6,8 @@ import type { DeviceFrame, GatewayFrame, Pong, Problem, Watch, Welcome } from ".
 
 /** Conn carries the frames of gateway.proto. It takes them from the moment it is dialled. */
 export interface Conn {
+  /** How many milliseconds a pong may take, if that is more than usual. */
+  readonly pongTime?: number;
   send(frame: DeviceFrame): void;
   close(): void;
   /** The clock of a pong is rounded down to a multiple of these milliseconds; by default 1. */
@@ -151,9 +153,10 @@ export class Session {
   /** Asks whether the connection still works, and ends the session if nothing comes. */
   probe(): void {
     const sent = Date.now();
-    this.#expectFrame(pongTime);
+    const within = this.#conn!.pongTime ?? pongTime;
+    this.#expectFrame(within);
     const id = this.#ask({ ping: {} }, ({ pong = {} }) => this.#measure(sent, pong));
-    this.#after(pongTime, () => this.#waiting.delete(id)); // a gateway leaves pongs out while much waits for the device
+    this.#after(within, () => this.#waiting.delete(id)); // a gateway leaves pongs out while much waits for the device
   }
 
   #take(f: GatewayFrame): void {

@@ -3,7 +3,7 @@ import type { Commands, Engine, Handler, Query, Results, Status, Unsubscribe } f
 import { asDeviceError, closed, DeviceError } from "./errors.js";
 import { openIndexedDB } from "./indexeddb.js";
 import { Runtime } from "./runtime.js";
-import type { Store } from "./store.js";
+import { type Store, wipe } from "./store.js";
 import type { Event } from "./timeline.js";
 
 /** SharedOptions are the Options of a device that many tabs may open. */
@@ -37,6 +37,7 @@ type Note = { from: string; to?: string } & (
   | { is: "request"; id: number; request: Request }
   | { is: "unsubscribe"; id: number }
   | { is: "result"; id: number; result?: unknown; error?: Failure }
+  | { is: "online"; online: boolean }
   | { is: "event"; event: Event }
   | { is: "failed"; error: Failure }
 );
@@ -96,6 +97,7 @@ class Tab implements Engine {
   }
 
   run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
+    if (command === "logout" && this.#ended.signal.aborted) return this.#wipeAlone() as never;
     if (command === "watch") this.#watch = args as Guest["watch"];
     if (command === "setOnline") this.#offline = !args[0];
     return new Promise((resolve, reject) => {
@@ -119,8 +121,20 @@ class Tab implements Engine {
   }
 
   async close(): Promise<void> {
+    // The holder does what it was asked before, so the caller must learn of that. This request waits behind it.
+    if (this.#holder) await this.run("markRead", "", 0).catch(() => {});
     this.#end(closed());
     await this.#released;
+  }
+
+  /** Logs out a tab that has ended, unless another one has the store. */
+  async #wipeAlone(): Promise<void> {
+    await this.#released;
+    await navigator.locks.request(this.#name, { ifAvailable: true }, async (lock) => {
+      if (!lock) throw closed();
+      const store = await (this.options.store ?? openIndexedDB)(this.#name);
+      await wipe(store).finally(() => store.close?.());
+    });
   }
 
   #ask(open: Open): number {
@@ -150,6 +164,8 @@ class Tab implements Engine {
         return void this.#guests.get(note.from)?.observations.delete(note.id);
       case "result":
         return this.#settle(note.id, note.result, note.error);
+      case "online":
+        return void (this.#offline = !note.online);
       case "event":
         return this.options.onEvent?.(note.event);
       case "failed":
@@ -228,6 +244,7 @@ class Tab implements Engine {
     if ("query" in request) return void guest.observations.set(id, runtime.observe(request.query, answer));
     const { command, args } = request;
     if (command === "watch") guest.watch = args as Guest["watch"];
+    if (command === "setOnline") this.#say({ is: "online", from, online: !!args[0] });
     const done = command === "watch" ? this.#watchAll() : runtime.run(command, ...(args as []));
     void done
       .then(answer, (error) => this.#say({ is: "result", from, to, id, error: failureOf(error) }))
