@@ -24,12 +24,12 @@ const (
 	pullMessages                                                = 1000
 )
 
-// One request of each kind is under way at a time.
+// One request of each kind is under way at a time. Lists and counts are one kind, so that an answer is older only
+// than what overtaken knows of.
 const (
 	subscribing   = "subscribe"
 	unsubscribing = "unsubscribe"
 	counting      = "count"
-	listing       = "list"
 	verifying     = "verify"
 	pulling       = "pull"
 	ackingStored  = "ack stored"
@@ -162,7 +162,7 @@ func (r *Replica) request() {
 	if due(ackingStored, n.ackStored) && r.isAckDue() {
 		r.ack(ackingStored, n.ackStored)
 	}
-	if l.live && !l.busy[listing] && (!l.listed || l.pageToken != "") {
+	if l.live && !l.busy[counting] && (!l.listed || l.pageToken != "") {
 		r.list()
 	}
 }

@@ -108,7 +108,7 @@ func (r *Replica) list() {
 	request := r.cursorsRequest(nil)
 	request.GetListCursors().PageSize, request.GetListCursors().PageToken = maxCursors, l.pageToken
 	l.pageToken = ""
-	r.ask(listing, request, func(f *pb.GatewayFrame) {
+	r.ask(counting, request, func(f *pb.GatewayFrame) {
 		page := f.GetListCursors()
 		if page == nil {
 			l.listed = false

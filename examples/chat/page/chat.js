@@ -180,7 +180,7 @@ let r=g(e.read_seq_id);if(!s.overtaken&&s.readAcked>=s.read&&r<s.read&&(s.read=s
 r<s.read&&!s.unackable,await Lt(i,s,e),s.stale)return s;let o=await Hi(i,s,n);return o!==void 0&&o!==g(e.unread)&&!s.unackable&&
 P(s),s.unread=g(e.unread),s.counted=n,s.uncounted=!1,s}function Gi(i){for(let e of i)e.overtaken=!1;return new Map(i.map(
 e=>[e.id,e.announced]))}function $i(i){let e=i.link;e.pageToken||(e.listed=!0,e.unlisted=Gi([...i.timelines.values()]));
-let t={reader:i.config.user,page_size:Li,page_token:e.pageToken};e.pageToken="",E(i,"list",{list_cursors:t},async({list_cursors:n,
+let t={reader:i.config.user,page_size:Li,page_token:e.pageToken};e.pageToken="",E(i,"count",{list_cursors:t},async({list_cursors:n,
 problem:s})=>{if(!n)return e.listed=!1,N(i,s);Ce(i,n.history);for(let r of n.cursors??[]){let o=await Bi(i,r,e.unlisted.
 get(r.timeline));o.listed=!0,e.unlisted.delete(o.id)}if(e.pageToken=n.next_page_token??"",!e.pageToken)for(let r of e.unlisted.
 keys()){let o=i.change(r);r!==i.inbox&&(o.listed=!1,o.stale=!0)}})}function Ft(i,e){let t=Gi(e.slice(0,Li)),n={reader:i.
@@ -253,7 +253,7 @@ t.subscribed),s("count",r&&t.stale&&(t.readAcked>=t.read||t.unackable)),s("pull"
 delete(t)}return e}async function nn(i){let e=i.link;if(i.now<e.pausedUntil)return i.wakeAt(e.pausedUntil);if(!e.greeted){
 e.busy.has("count")||Ft(i,[i.timelines.get(i.inbox)]);return}let t=ys(i),n=(s,r)=>t.has(s)&&!e.busy.has(s)&&r(i,t.get(s));
 n("subscribe",bs),n("unsubscribe",ws),n("count",Ft),await n("verify",(s,[r])=>Qi(s,r)),n("pull",Ji),Ni(i),n("ack read",(s,r)=>tn(
-s,"ack read",r)),n("ack stored",(s,r)=>ks(s)&&tn(s,"ack stored",r)),e.live&&!e.busy.has("list")&&(!e.listed||e.pageToken)&&
+s,"ack read",r)),n("ack stored",(s,r)=>ks(s)&&tn(s,"ack stored",r)),e.live&&!e.busy.has("count")&&(!e.listed||e.pageToken)&&
 $i(i)}function bs(i,e){let t=e.slice(0,vs),n=t.map(s=>(s.subscribed=!0,{timeline:s.id,after_seq_id:String(s.complete),newest:s.
 fromNow,digest:s.complete?s.digest:""}));E(i,"subscribe",{subscribe:{timelines:n}},s=>{if(!s.done){N(i,s.problem);for(let r of t)
 i.change(r.id).subscribed=!1}})}function ws(i,[e]){e.subscribed=!1,E(i,"unsubscribe",{unsubscribe:e.id},()=>{})}function ks(i){

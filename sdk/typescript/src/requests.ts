@@ -58,7 +58,7 @@ export async function request(r: State): Promise<void> {
   sendOutbox(r);
   ifDue("ack read", (r, timelines) => ack(r, "ack read", timelines));
   ifDue("ack stored", (r, timelines) => isAckDue(r) && ack(r, "ack stored", timelines));
-  if (l.live && !l.busy.has("list") && (!l.listed || l.pageToken)) list(r);
+  if (l.live && !l.busy.has("count") && (!l.listed || l.pageToken)) list(r);
 }
 
 function subscribe(r: State, all: Tracked[]): void {

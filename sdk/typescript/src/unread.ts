@@ -98,7 +98,7 @@ export function list(r: State): void {
   }
   const list_cursors = { reader: r.config.user, page_size: maxCursors, page_token: l.pageToken };
   l.pageToken = "";
-  ask(r, "list", { list_cursors }, async ({ list_cursors: page, problem }) => {
+  ask(r, "count", { list_cursors }, async ({ list_cursors: page, problem }) => {
     if (!page) {
       l.listed = false;
       return pause(r, problem);
