@@ -252,7 +252,9 @@ func (r *Replica) takeHistory(h *pb.History) {
 	if r.account.History != "" {
 		r.emit(Event{Kind: HistoryChanged})
 		for id := range r.timelines {
-			r.change(id).Doubt = Restored
+			t := r.change(id)
+			t.Doubt = Restored
+			r.unpark(t, everything.Last)
 		}
 		r.resendSent()
 	}

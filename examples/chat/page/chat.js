@@ -20,90 +20,90 @@ removeAttribute("value")},TEXTAREA:function(i,e){var t=e.value;i.value!==t&&(i.v
 nodeValue;if(s==t||!t&&s==i.placeholder)return;n.nodeValue=t}},SELECT:function(i,e){if(!e.hasAttribute("multiple")){for(var t=-1,
 n=0,s=i.firstChild,r,o;s;)if(o=s.nodeName&&s.nodeName.toUpperCase(),o==="OPTGROUP")r=s,s=r.firstChild,s||(s=r.nextSibling,
 r=null);else{if(o==="OPTION"){if(s.hasAttribute("selected")){t=n;break}n++}s=s.nextSibling,!s&&r&&(s=r.nextSibling,r=null)}
-i.selectedIndex=t}}},be=1,vi=11,yi=3,bi=8;function K(){}function Ln(i){if(i)return i.getAttribute&&i.getAttribute("id")||
+i.selectedIndex=t}}},we=1,vi=11,yi=3,bi=8;function K(){}function Ln(i){if(i)return i.getAttribute&&i.getAttribute("id")||
 i.id}function Fn(i){return function(t,n,s){if(s||(s={}),typeof n=="string")if(t.nodeName==="#document"||t.nodeName==="HT\
 ML"){var r=n;n=T.createElement("html"),n.innerHTML=r}else if(t.nodeName==="BODY"){var o=n;n=T.createElement("html"),n.innerHTML=
 o;var a=n.querySelector("body");a&&(n=a)}else n=qn(n);else n.nodeType===vi&&(n=n.firstElementChild);var c=s.getNodeKey||
-Ln,h=s.onBeforeNodeAdded||K,b=s.onNodeAdded||K,k=s.onBeforeElUpdated||K,ve=s.onElUpdated||K,te=s.onBeforeNodeDiscarded||
+Ln,h=s.onBeforeNodeAdded||K,b=s.onNodeAdded||K,k=s.onBeforeElUpdated||K,ye=s.onElUpdated||K,te=s.onBeforeNodeDiscarded||
 K,ie=s.onNodeDiscarded||K,bt=s.onBeforeElChildrenUpdated||K,wt=s.skipFromChildren||K,Re=s.addChild||function(d,l){return d.
-appendChild(l)},ye=s.childrenOnly===!0,ne=Object.create(null),Ne=[];function Le(d){Ne.push(d)}function ai(d,l){if(d.nodeType===
-be)for(var w=d.firstChild;w;){var f=void 0;l&&(f=c(w))?Le(f):(ie(w),w.firstChild&&ai(w,l)),w=w.nextSibling}}function Fe(d,l,w){
-te(d)!==!1&&(l&&l.removeChild(d),ie(d),ai(d,w))}function kt(d){if(d.nodeType===be||d.nodeType===vi)for(var l=d.firstChild;l;){
+appendChild(l)},be=s.childrenOnly===!0,ne=Object.create(null),Ne=[];function Le(d){Ne.push(d)}function ai(d,l){if(d.nodeType===
+we)for(var w=d.firstChild;w;){var f=void 0;l&&(f=c(w))?Le(f):(ie(w),w.firstChild&&ai(w,l)),w=w.nextSibling}}function Fe(d,l,w){
+te(d)!==!1&&(l&&l.removeChild(d),ie(d),ai(d,w))}function kt(d){if(d.nodeType===we||d.nodeType===vi)for(var l=d.firstChild;l;){
 var w=c(l);w&&(ne[w]=l),kt(l),l=l.nextSibling}}kt(t);function xt(d){b(d);for(var l=d.firstChild;l;){var w=l.nextSibling,
 f=c(l);if(f){var v=ne[f];v&&Ke(l,v)?(l.parentNode.replaceChild(v,l),je(v,l)):xt(l)}else xt(l);l=w}}function Tn(d,l,w){for(;l;){
 var f=l.nextSibling;(w=c(l))?Le(w):Fe(l,d,!0),l=f}}function je(d,l,w){var f=c(l);if(f&&delete ne[f],!w){var v=k(d,l);if(v===
-!1||(v instanceof HTMLElement&&(d=v,kt(d)),i(d,l),ve(d),bt(d,l)===!1))return}d.nodeName!=="TEXTAREA"?Mn(d,l):gi.TEXTAREA(
+!1||(v instanceof HTMLElement&&(d=v,kt(d)),i(d,l),ye(d),bt(d,l)===!1))return}d.nodeName!=="TEXTAREA"?Mn(d,l):gi.TEXTAREA(
 d,l)}function Mn(d,l){var w=wt(d,l),f=l.firstChild,v=d.firstChild,se,H,re,Ue,G;e:for(;f;){for(Ue=f.nextSibling,se=c(f);!w&&
 v;){if(re=v.nextSibling,f.isSameNode&&f.isSameNode(v)){f=Ue,v=re;continue e}H=c(v);var Be=v.nodeType,$=void 0;if(Be===f.
-nodeType&&(Be===be?(se?se!==H&&((G=ne[se])?re===G?$=!1:(d.insertBefore(G,v),H?Le(H):Fe(v,d,!0),v=G,H=c(v)):$=!1):H&&($=!1),
+nodeType&&(Be===we?(se?se!==H&&((G=ne[se])?re===G?$=!1:(d.insertBefore(G,v),H?Le(H):Fe(v,d,!0),v=G,H=c(v)):$=!1):H&&($=!1),
 $=$!==!1&&Ke(v,f),$&&je(v,f)):(Be===yi||Be==bi)&&($=!0,v.nodeValue!==f.nodeValue&&(v.nodeValue=f.nodeValue))),$){f=Ue,v=
 re;continue e}H?Le(H):Fe(v,d,!0),v=re}if(se&&(G=ne[se])&&Ke(G,f))w||Re(d,G),je(G,f);else{var Mt=h(f);Mt!==!1&&(Mt&&(f=Mt),
 f.actualize&&(f=f.actualize(d.ownerDocument||T)),Re(d,f),xt(f))}f=Ue,v=re}Tn(d,v,H);var di=gi[d.nodeName];di&&di(d,l)}var S=t,
-He=S.nodeType,ci=n.nodeType;if(!ye){if(He===be)ci===be?Ke(t,n)||(ie(t),S=Nn(t,Rn(n.nodeName,n.namespaceURI))):S=n;else if(He===
+He=S.nodeType,ci=n.nodeType;if(!be){if(He===we)ci===we?Ke(t,n)||(ie(t),S=Nn(t,Rn(n.nodeName,n.namespaceURI))):S=n;else if(He===
 yi||He===bi){if(ci===He)return S.nodeValue!==n.nodeValue&&(S.nodeValue=n.nodeValue),S;S=n}}if(S===n)ie(t);else{if(n.isSameNode&&
-n.isSameNode(S))return;if(je(S,n,ye),Ne)for(var St=0,On=Ne.length;St<On;St++){var Tt=ne[Ne[St]];Tt&&Fe(Tt,Tt.parentNode,
-!1)}}return!ye&&S!==t&&t.parentNode&&(S.actualize&&(S=S.actualize(t.ownerDocument||T)),t.parentNode.replaceChild(S,t)),S}}
+n.isSameNode(S))return;if(je(S,n,be),Ne)for(var St=0,On=Ne.length;St<On;St++){var Tt=ne[Ne[St]];Tt&&Fe(Tt,Tt.parentNode,
+!1)}}return!be&&S!==t&&t.parentNode&&(S.actualize&&(S=S.actualize(t.ownerDocument||T)),t.parentNode.replaceChild(S,t)),S}}
 var jn=Fn(Pn),wi=jn;function m(i,e={},...t){let n=document.createElement(i);for(let[s,r]of Object.entries(e))r!==!1&&r!==void 0&&n.setAttribute(
 s,String(r));return n.append(...t.filter(s=>!!s)),n}var W=i=>Object.keys(i).filter(e=>i[e]).join(" "),u=(i,e)=>i.querySelector(
-e),We=i=>document.importNode(u(document,"#"+i).content.firstElementChild,!0);function we(i,e){wi(i,m(i.localName,{},...e),
+e),We=i=>document.importNode(u(document,"#"+i).content.firstElementChild,!0);function ke(i,e){wi(i,m(i.localName,{},...e),
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,n){return n.toggleAttribute(
 "open",t.hasAttribute("open")),!t.isEqualNode(n)}})}function C(i,e){i.textContent!==e&&(i.textContent=e)}function Ve(i,e){
 i.addEventListener("click",t=>{let n=t.target.closest("button");n&&e(n.dataset)})}async function Pt(i,e){let t=i.querySelectorAll(
 "button");t.forEach(n=>n.disabled=!0);try{await e(),u(i,".error").textContent=""}catch(n){u(i,".error").textContent=n.message}
 t.forEach(n=>n.disabled=!1)}function ze(i,e){i.onsubmit=t=>{t.preventDefault(),Pt(i,()=>e(n=>String(new FormData(i).get(
-n)).trim()))}}function Je(i,e){return e.dataset.colour=String([...i].reduce((t,n)=>(t*31+n.codePointAt(0))%1009,0)%6),e}var Hn=new TextEncoder,Un=new TextDecoder,oe=i=>Hn.encode(i);function ke(i){let e="";for(let t of typeof i=="string"?oe(
+n)).trim()))}}function Je(i,e){return e.dataset.colour=String([...i].reduce((t,n)=>(t*31+n.codePointAt(0))%1009,0)%6),e}var Hn=new TextEncoder,Un=new TextDecoder,oe=i=>Hn.encode(i);function xe(i){let e="";for(let t of typeof i=="string"?oe(
 i):i)e+=String.fromCharCode(t);return btoa(e)}function Et(i=""){let e=atob(i),t=new Uint8Array(e.length);for(let n=0;n<t.
-length;n++)t[n]=e.charCodeAt(n);return t}function xe(i){return i.length/4*3-(i.endsWith("==")?2:i.endsWith("=")?1:0)}var ki=i=>Et(
+length;n++)t[n]=e.charCodeAt(n);return t}function Se(i){return i.length/4*3-(i.endsWith("==")?2:i.endsWith("=")?1:0)}var ki=i=>Et(
 i.payload),j=i=>Un.decode(ki(i)),g=i=>Number(i??0),p=i=>g(i?.seq_id),A=(i="")=>i.split("#",1)[0]||i;function Dt(i){let[e="",
 t=""]=/\.(\d+)/.exec(i)??[];return BigInt(Date.parse(i.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var Qe=i=>i?
 Date.parse(i):0;function Q(i,e){for(let t=0,n=Math.min(i.length,e.length);t<n;t++)if(i.charCodeAt(t)!==e.charCodeAt(t))return i.
 codePointAt(t)-e.codePointAt(t);return i.length-e.length}var x=class extends Error{constructor(t,n,s){super(n,s);this.reason=t}reason;name="DeviceError"};function _(i,e){return i instanceof
 x?i:new x(e,String(i),{cause:i})}var ae=()=>new x("CLOSED","the device is closed"),I=(i="the device is not connected")=>new x(
-"OFFLINE",i);var Se=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
+"OFFLINE",i);var Te=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let n=atob(e??"");for(let s=0;s<t;s++)this.#e.push(n.charCodeAt(s)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=oe(e);return this.u32(t.length).raw(t)}async hash(e){return ke((await xi(new Uint8Array(this.#e))).
+32,t)))}text(e=""){let t=oe(e);return this.u32(t.length).raw(t)}async hash(e){return xe((await xi(new Uint8Array(this.#e))).
 subarray(0,e))}};async function xi(i){let e=globalThis.process?.getBuiltinModule?.("node:crypto");return e?.hash?e.hash(
-"sha256",i,"buffer"):new Uint8Array(await crypto.subtle.digest("SHA-256",i))}var Te=i=>new Se(`tidemark timeline 1
+"sha256",i,"buffer"):new Uint8Array(await crypto.subtle.digest("SHA-256",i))}var Me=i=>new Te(`tidemark timeline 1
 `).raw(oe(i)).hash(16);async function ce(i){if(i.revision)return i.revision.original_content_hash??"";let e=Object.entries(
-i.attributes??{}).sort(([n],[s])=>Q(n,s)),t=new Se(`tidemark content 1
+i.attributes??{}).sort(([n],[s])=>Q(n,s)),t=new Te(`tidemark content 1
 `).text(i.sender).text(i.type).u32(e.length);for(let[n,s]of e)t.text(n).text(s);return i.client_time?t.raw([1]).u64(Dt(i.
 client_time)):t.raw([0]),t.raw(await xi(Et(i.payload))).hash(32)}async function Bn(i,e){let{source:t,revises:n}=e;if(!t&&
-n?.compacted)return e.digest??"";let s=new Se(`tidemark ${t?"reference":n?"revision":"message"} 1
+n?.compacted)return e.digest??"";let s=new Te(`tidemark ${t?"reference":n?"revision":"message"} 1
 `);return s.fixed(i,16).u64(e.seq_id).u64(e.server_time?Dt(e.server_time):1n<<63n).text(e.message_id),t?s.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision).fixed(n.content_hash,32):s.fixed(await ce(
 e),32).raw([0]),s.hash(16)}async function Ye(i,e){let t=await Bn(i,e).catch(()=>"");return!!t&&t===e.digest}var y=(i,e=Number.MAX_SAFE_INTEGER)=>({first:i,last:e});function q(i,e){for(let t=0,n=i.length;t<n;){let s=t+n>>>1,r=i[s];
-if(r.last<e)t=s+1;else if(r.first>e)n=s;else return r}}function Me(i,e){return e.last<e.first||(q(i,e.first)?.last??-1)>=
+if(r.last<e)t=s+1;else if(r.first>e)n=s;else return r}}function Oe(i,e){return e.last<e.first||(q(i,e.first)?.last??-1)>=
 e.last}function R(i,e){if(e.last<e.first)return i;let t=[],n=[];for(let s of i)s.last+1<e.first?t.push(s):s.first>e.last+
 1?n.push(s):e=y(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...t,e,...n]}function V(i,e){if(e.last<e.first)
 return i;let t=[];for(let n of i)n.first<e.first&&t.push(y(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&t.push(y(
 Math.max(n.first,e.last+1),n.last));return t}function Ct(i,e){return i.map(t=>y(Math.max(t.first,e.first),Math.min(t.last,
-e.last))).filter(t=>t.first<=t.last)}var Oe="a",Si=i=>"t"+i,Y=(i,e)=>`m${i}${Ti(e)}`,At=i=>"o"+Ti(i),Ti=i=>i.toString(16).padStart(16,"0");async function de(i,e,t){
+e.last))).filter(t=>t.first<=t.last)}var Pe="a",Si=i=>"t"+i,Y=(i,e)=>`m${i}${Ti(e)}`,At=i=>"o"+Ti(i),Ti=i=>i.toString(16).padStart(16,"0");async function de(i,e,t){
 return(await i.scan(e,t)).map(([n,s])=>{try{let r=JSON.parse(s);if(r?.constructor!==Object)throw new TypeError("no objec\
 t");return r}catch(r){throw le(`the record ${JSON.stringify(n)} cannot be read`,r)}})}function le(i,e){return new x("COR\
 RUPT","the local store is damaged: "+i,{cause:e})}var Xe=()=>new x("NEWER","the local store was written by a newer versi\
-on");async function Mi(i,e,t){let[n]=await de(i,Oe,Oe),s=n??{layout:t.length,reader:e,history:""},r=()=>({deletes:[],puts:new Map(
-[[Oe,JSON.stringify(s)]])});if(n||await i.commit(r()),s.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs \
+on");async function Mi(i,e,t){let[n]=await de(i,Pe,Pe),s=n??{layout:t.length,reader:e,history:""},r=()=>({deletes:[],puts:new Map(
+[[Pe,JSON.stringify(s)]])});if(n||await i.commit(r()),s.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs \
 to another account: "+s.reader);if(!(s.layout>=0&&s.layout<=t.length))throw Xe();for(let o of t.slice(s.layout)){s.layout++;
 let a=r();await o(i,a),await i.commit(a)}return s}var Ze=i=>i.commit({deletes:[["","\uFFFF"]],puts:new Map});var M={Background:0,Followed:1,OnScreen:2},O={NoDoubt:0,Suspected:1,Restored:2};function X(i,e=0){return{id:i,priority:M.
 Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,
 consumed:e,activityMillis:0,doubt:O.NoDoubt,listed:!1,fromNow:!1}}var U=-1/0;function tt(i,e){return Object.assign(X(i.id),i,{saved:e,parked:new Map,holeSince:U,lastPush:U,wanted:[],revised:void 0,
 uncounted:!1,overtaken:!1,subscribed:!1,refused:!1,unfollowable:!1,unackable:!1})}var L=i=>i.doubt!==O.NoDoubt||i.fromNow;
-function P(i){i.doubt||=O.Suspected}function Pe(i,{type:e="",payload:t="",attributes:n={}}){return{...i,type:e,payload:t,
+function P(i){i.doubt||=O.Suspected}function Ee(i,{type:e="",payload:t="",attributes:n={}}){return{...i,type:e,payload:t,
 attributes:n}}var _t=i=>!i.source&&!!i.revises,et=class{constructor(e,t,n){this.config=e;this.store=t;this.account=n;this.
 inbox="inbox/"+e.user}config;store;account;stats={pulls:0,differences:0,strangers:0};timelines=new Map;pending=new Set;parked=0;outbox=[];link;inbox;now=0;out;batch;touched=new Set;written=new Map;get reader(){
 return this.account.reader}change(e=""){let t=this.timelines.get(e);return t&&this.touched.add(t),t}async create(e,t){let n=tt(
-X(e,t));return n.stale=e!==this.inbox,t===0&&(n.digest=await Te(e)),this.timelines.set(e,n),this.touched.add(n),n}emit(e){
+X(e,t));return n.stale=e!==this.inbox,t===0&&(n.digest=await Me(e)),this.timelines.set(e,n),this.touched.add(n),n}emit(e){
 this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.wake??e)}async read(e,t){let n=this.written.get(e.id),
 s=[],r;for(let o of Ct(e.intervals,t))for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).
 get(a);if(!c)throw le(`message ${a} of ${e.id} is missing`);s.push(c)}return s}async#e(e,t,n){let s=await de(this.store,
 Y(e,t),Y(e,n));return new Map(s.map(r=>[p(r),r]))}async get(e,t){return q(e.intervals,t)&&(await this.read(e,y(t,t)))[0]}put(e,t){
 let n=p(t);this.written.has(e.id)||this.written.set(e.id,new Map),this.written.get(e.id).set(n,_t(t)||this.refersToConversation(
-t)?Pe(t,{}):t),e.intervals=R(e.intervals,y(n,n))}refersToConversation(e){return!!e.source?.timeline?.startsWith(this.config.
+t)?Ee(t,{}):t),e.intervals=R(e.intervals,y(n,n))}refersToConversation(e){return!!e.source?.timeline?.startsWith(this.config.
 conversations||"conv/")}drop(e,t){if(Ct(e.intervals,t).length===0)return;e.intervals=V(e.intervals,t),this.batch.deletes.
-push([Y(e.id,t.first),Y(e.id,t.last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>q(e.intervals,r)||n.delete(r))}};var Ee=1e3,it=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=U;ackAt};
+push([Y(e.id,t.first),Y(e.id,t.last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>q(e.intervals,r)||n.delete(r))}};var De=1e3,it=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=U;ackAt};
 function E(i,e,t,n){let s=i.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.busy.delete(e),n(r))),i.out.frames.push({id:String(
-s.lastId),...t})}function N(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||Ee))}function Z(i){
+s.lastId),...t})}function N(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||De))}function Z(i){
 return!i||i.retry_after_millis!==void 0||(i.status??0)>=500||i.status===401}function ue(i,e,t){if(t?.title==="DIVERGED")
 P(e);else if(t?.title==="HISTORY_CHANGED")i.link.greeted=!1,N(i,t);else if(Z(t))N(i,t);else return i.emit({kind:"refused",
 timeline:e.id,reason:t?.title??""}),!0;return!1}function Di(i){let e=[i].flat(),t=Math.floor(Math.random()*e.length);return()=>e[t++%e.length].replace(/\/$/,"")}var me=class extends x{constructor(t){
@@ -117,7 +117,7 @@ close();for(let t of this.#n.splice(0))t.answered();this.owner.ended(_(e,"OFFLIN
 return new Promise((t,n)=>{if(this.#s)throw I();let s={request:e,answered:r=>r?t(r):n(I())};this.#n.push(s)<=Pi&&this.#l(
 this.#n.length-1)})}#l(e){let t=this.#n[e];t&&this.#h(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(Pi-1),t.
 answered(n)})}watch(e){let t=this.#c;this.#c=e,t||this.#u()}#u(){let e=this.#c;this.#h({watch:e},({problem:t})=>{t&&Z(t)?
-this.#p(Ee,()=>this.#u()):this.#c!==e?this.#u():this.#c=void 0})}probe(){let e=Date.now(),t=this.#t.pongTime??Oi;this.#v(
+this.#p(De,()=>this.#u()):this.#c!==e?this.#u():this.#c=void 0})}probe(){let e=Date.now(),t=this.#t.pongTime??Oi;this.#v(
 t);let n=this.#h({ping:{}},({pong:s={}})=>this.#d(e,s));this.#p(t,()=>this.#i.delete(n))}#g(e){if(this.#s)return;if(this.#o++,
 e.goodbye)return this.end(new me(e.goodbye));let t=g(e.id);if(t<Ei)return this.owner.frame(e);let n=this.#i.get(t);this.#i.
 delete(t),n?.(e)}#h(e,t){let n=++this.#r;return this.#i.set(n,t),this.send({...e,id:String(n)}),n}#p(e,t){if(this.#s)return;
@@ -147,22 +147,22 @@ t)||t?.status===401&&!this.options.token)return this.#l("stopped",e);let n=Math.
 id:n,timeline:s,target:r,type:o,payload:a,attributes:{...c},clientTime:h,order:Ai(i),state:"queued",seqId:0,reason:"",attempts:0,
 sinceMillis:i.now,maybe:!1};return i.outbox.push(b),he(i,b,"queued"),b}function he(i,e,t){e.state=t,i.batch.puts.set(At(
 e.order),JSON.stringify(e)),i.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}var ee=(i,e)=>he(i,e,e.maybe?"u\
-nknown":"queued");function qt(i,e,t){e.reason=t,he(i,e,e.maybe?"unknown":"rejected")}function De(i,e){let t=At(e.order);
+nknown":"queued");function qt(i,e,t){e.reason=t,he(i,e,e.maybe?"unknown":"rejected")}function Ce(i,e){let t=At(e.order);
 i.outbox=i.outbox.filter(n=>n!==e),i.batch.puts.delete(t),i.batch.deletes.push([t,t]),i.emit({kind:"removed",timeline:e.
 timeline,operation:{...e}})}async function _i(i,e,t){let n=fe(i,e.id,t.message_id);n&&n.state!=="sent"&&(n.maybe||n.state===
 "sending")&&t.sender===i.reader&&await zn(n,t)&&(n.seqId=p(t),n.reason="",he(i,n,"sent")),rt(i,e)}async function zn(i,e){
-if(i.target!==p(e.revises))return!1;let t=Pe({sender:e.sender,client_time:i.clientTime},i);return i.kind!=="append"||await ce(
-e)===await ce(t)}function rt(i,e){for(let t of i.outbox)t.timeline===e.id&&t.state==="sent"&&t.seqId<=e.complete&&De(i,t)}
+if(i.target!==p(e.revises))return!1;let t=Ee({sender:e.sender,client_time:i.clientTime},i);return i.kind!=="append"||await ce(
+e)===await ce(t)}function rt(i,e){for(let t of i.outbox)t.timeline===e.id&&t.state==="sent"&&t.seqId<=e.complete&&Ce(i,t)}
 function Ii(i){for(let e of i.outbox)e.state==="sent"&&(e.seqId=0,e.maybe=!0,ee(i,e))}function Rt(i,e,t,n,s=""){let r=[];
-for(let o of i.outbox)o.timeline!==e.id||o.reason||o.state==="sending"||(o.state==="sent"?De(i,o):o.target>t?qt(i,o,"DIV\
+for(let o of i.outbox)o.timeline!==e.id||o.reason||o.state==="sending"||(o.state==="sent"?Ce(i,o):o.target>t?qt(i,o,"DIV\
 ERGED"):n.length>0&&r.push(o));for(let{message_id:o="",type:a,payload:c,attributes:h,client_time:b}of n){if(fe(i,e.id,o))
 continue;let k=It(i,{kind:"append",id:o,timeline:e.id,type:a,payload:c,attributes:h,clientTime:b});k.maybe=!0,k.reason=s,
-ee(i,k)}for(let o of r){let a=Ai(i);De(i,o),o.order=a,i.outbox.push(o),ee(i,o)}}function Nt(i){i.link=void 0;for(let e of i.
+ee(i,k)}for(let o of r){let a=Ai(i);Ce(i,o),o.order=a,i.outbox.push(o),ee(i,o)}}function Nt(i){i.link=void 0;for(let e of i.
 outbox)e.state==="sending"&&(e.maybe=!0,ee(i,e))}var qi=i=>!i.reason&&(i.state==="queued"||i.state==="unknown");function Ri(i){
 let{maxAttempts:e=0,maxAgeMillis:t=0}=i.config;for(let n of i.outbox.filter(qi)){let s=n.sinceMillis+t;e>0&&n.attempts>=
 e||t>0&&i.now>=s?qt(i,n,"GAVE_UP"):t>0&&i.wakeAt(s)}}function Ni(i){let e=i.outbox.filter(t=>t.state==="sending");for(let t of i.
 outbox){let n=i.timelines.get(t.timeline),s=e.some(o=>o.timeline===n.id)||n.doubt!==O.NoDoubt&&!n.refused;if(!qi(t)||s)continue;
-let r=e.reduce((o,a)=>o+xe(a.payload),xe(t.payload));if(e.length>=Wn||e.length>0&&r>Vn)return;e.push(t),t.attempts++,he(
+let r=e.reduce((o,a)=>o+Se(a.payload),Se(t.payload));if(e.length>=Wn||e.length>0&&r>Vn)return;e.push(t),t.attempts++,he(
 i,t,"sending"),E(i,"outbox",Jn(t,i.reader),o=>Qn(i,t,o))}}function Jn(i,e){let t={timeline:i.timeline,message_id:i.id,sender:e},
 n={type:i.type,payload:i.payload,attributes:i.attributes};return i.kind==="append"?{append:{...t,...n,client_time:i.clientTime||
 void 0,fan_out:{recipients:!0}}}:{revise:{...t,seq_id:String(i.target),...i.kind==="edit"?{content:n}:{redact:!0}}}}function Qn(i,e,{
@@ -170,7 +170,7 @@ append:t,revise:n,problem:s}){if(e.state!=="sending")return;let r=p(t??n);if(r>0
 announced=Math.max(o.announced,r),he(i,e,"sent"),rt(i,o)}else Z(s)?(e.maybe||=s?.retry_after_millis===void 0||s.title===
 "OUTCOME_UNKNOWN",N(i,s),ee(i,e)):(e.maybe&&=s?.title!=="MESSAGE_ID_CONFLICT",qt(i,e,s?.title??""))}var Li=400;function Fi(i,e,t){return!t.revises&&!t.revision?.redacted&&!t.source?.gone&&p(t)>e.read&&A(t.sender)!==i.config.
 user}function ji(i,e,t){let n=p(t);if(!(n<=e.counted||e.id===i.inbox)){if(n!==e.counted+1||t.revises?.redacted){e.uncounted=
-!0;return}Fi(i,e,t)&&e.unread++,e.counted=n}}async function Hi(i,e,t){let n=y(Math.max(e.read+1,e.floor),t);if(Me(e.intervals,
+!0;return}Fi(i,e,t)&&e.unread++,e.counted=n}}async function Hi(i,e,t){let n=y(Math.max(e.read+1,e.floor),t);if(Oe(e.intervals,
 n))return(await i.read(e,n)).filter(s=>Fi(i,e,s)).length}async function Ui(i,e){if(!e.uncounted||e.id===i.inbox)return;let t=Math.
 max(e.complete,e.counted),n=await Hi(i,e,t);n===void 0?e.stale=!0:(e.unread=n,e.counted=t),e.uncounted=!1}async function Lt(i,e,t){
 let n=g(t.read_seq_id);e.readAcked=Math.max(e.readAcked,n),n>e.read&&(e.read=n,e.uncounted=e.overtaken=!0),await z(i,e,g(
@@ -181,11 +181,11 @@ r<s.read&&!s.unackable,await Lt(i,s,e),s.stale)return s;let o=await Hi(i,s,n);re
 P(s),s.unread=g(e.unread),s.counted=n,s.uncounted=!1,s}function Gi(i){for(let e of i)e.overtaken=!1;return new Map(i.map(
 e=>[e.id,e.announced]))}function $i(i){let e=i.link;e.pageToken||(e.listed=!0,e.unlisted=Gi([...i.timelines.values()]));
 let t={reader:i.config.user,page_size:Li,page_token:e.pageToken};e.pageToken="",E(i,"count",{list_cursors:t},async({list_cursors:n,
-problem:s})=>{if(!n)return e.listed=!1,N(i,s);Ce(i,n.history);for(let r of n.cursors??[]){let o=await Bi(i,r,e.unlisted.
+problem:s})=>{if(!n)return e.listed=!1,N(i,s);Ae(i,n.history);for(let r of n.cursors??[]){let o=await Bi(i,r,e.unlisted.
 get(r.timeline));o.listed=!0,e.unlisted.delete(o.id)}if(e.pageToken=n.next_page_token??"",!e.pageToken)for(let r of e.unlisted.
 keys()){let o=i.change(r);r!==i.inbox&&(o.listed=!1,o.stale=!0)}})}function Ft(i,e){let t=Gi(e.slice(0,Li)),n={reader:i.
 config.user,timelines:[...t.keys()]};E(i,"count",{list_cursors:n},async({list_cursors:s,problem:r})=>{if(!s)return N(i,r);
-Ce(i,s.history),i.link.greeted=!0;for(let o of s.cursors??[])t.has(o.timeline)&&await Bi(i,o,t.get(o.timeline));for(let o of s.
+Ae(i,s.history),i.link.greeted=!0;for(let o of s.cursors??[])t.has(o.timeline)&&await Bi(i,o,t.get(o.timeline));for(let o of s.
 failed??[]){let a=i.change(o.timeline);a&&t.get(a.id)?P(a):a&&(a.stale=!1)}})}var Yn=1024;async function Ki(i,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)for(let n of e.messages.messages??
 []){let s=jt(i,n.timeline);s&&await ot(i,s,{message:n})}else if(t){let n=jt(i,t.timeline);n&&await(e.head?Zn:e.caught_up?
 es:z)(i,n,p(t))}else if(e.ended){let n=jt(i,e.ended.metadata?.timeline);if(!n)return;n.subscribed=!1,n.unfollowable=ue(i,
@@ -193,11 +193,11 @@ n,e.ended),i.link.live||=n.unfollowable&&n.id===i.inbox}else(e.receipt||e.signal
 user&&await Xn(i,e.receipt),i.emit({kind:"news",frame:e}))}async function Xn(i,e){let t=i.change(e.timeline);t?await Lt(
 i,t,e):i.link.listed=!1}function jt(i,e){let t=i.change(e);return!t&&e!=="broadcast"&&i.stats.strangers++,t}function Zn(i,e,t){
 e.announced=Math.max(e.announced,t),e.id===i.inbox&&(i.link.listed=!1)}async function es(i,e,t){e.fromNow&&(e.fromNow=!1,
-e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await Ae(i,e)),e.announced=Math.max(e.announced,t),e.id===i.inbox&&
+e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await _e(i,e)),e.announced=Math.max(e.announced,t),e.id===i.inbox&&
 (i.link.live=!0)}async function ot(i,e,t){let n=p(t.message);if(n<=e.complete)return;if(e.announced=Math.max(e.announced,
-n),n===e.complete+1&&!L(e))return await Wi(i,e,t),Ae(i,e);e.lastPush=i.now;let s=e.parked.get(n);(s?s.derived:i.parked<Yn)&&
-(e.parked.set(n,t),s||i.parked++)}async function Ae(i,e){for(let t;!L(e)&&(t=e.parked.get(e.complete+1));)e.parked.delete(
-e.complete+1),i.parked--,await Wi(i,e,t);_e(i,e,e.complete)}function _e(i,e,t=1/0){for(let n of e.parked.keys())n<=t&&e.
+n),n===e.complete+1&&!L(e))return await Wi(i,e,t),_e(i,e);e.lastPush=i.now;let s=e.parked.get(n);(s?s.derived:i.parked<Yn)&&
+(e.parked.set(n,t),s||i.parked++)}async function _e(i,e){for(let t;!L(e)&&(t=e.parked.get(e.complete+1));)e.parked.delete(
+e.complete+1),i.parked--,await Wi(i,e,t);pe(i,e,e.complete)}function pe(i,e,t=1/0){for(let n of e.parked.keys())n<=t&&e.
 parked.delete(n)&&i.parked--}async function Wi(i,e,{message:t,derived:n}){if(!(e.digest&&await Ye(e.digest,t))){if(n)return;
 if(e.digest)return Vi(i,e,p(t))}if(e.complete=p(t),e.digest=t.digest??"",i.put(e,t),ji(i,e,t),await _i(i,e,t),i.refersToConversation(
 t))return ts(i,t);if(_t(t))return is(i,e,t);e.activityMillis=Math.max(e.activityMillis,Qe(t.server_time)),i.emit({kind:"\
@@ -206,17 +206,17 @@ async function ts(i,{source:e={},...t}){let n=i.change(e.timeline);if(e.gone){n&
 create(e.timeline,Math.max(1,p(e))-1),n.refused=!1;let s={...t,timeline:n.id,seq_id:e.seq_id,digest:e.digest};await ot(i,
 n,{message:s,derived:!0})}async function is(i,e,t){let n=t.revises,s=await i.get(e,p(n));!s&&i.link.busy.has("pull")&&(e.
 revised??=new Set).add(p(n));let r=n.redacted||!(n.superseded||n.gone||n.compacted);if(!s||!r||g(s.revision?.revision)>=
-g(n.revision))return;let o=Pe(s,t);o.revision={revision:n.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!n.redacted,
+g(n.revision))return;let o=Ee(s,t);o.revision={revision:n.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!n.redacted,
 original_content_hash:await ce(s)},i.put(e,o),i.emit({kind:"revised",timeline:e.id,old:s,new:o})}async function z(i,e,t){
 if(t<=e.floor)return;i.emit({kind:"trimmed",timeline:e.id,from:e.floor,to:t});let n=y(1,t-1);i.drop(e,n),e.floor=t,e.wanted=
 V(e.wanted,n),e.uncounted=e.overtaken=!0,e.complete<n.last&&(e.complete=n.last,e.announced=Math.max(e.announced,n.last),
-e.digest="",rt(i,e),await Ae(i,e))}async function zi(i,e,t,n){let s=[];for(let[r,o]of t.entries()){let a=p(o);if(r>0&&(n=
+e.digest="",rt(i,e),await _e(i,e))}async function zi(i,e,t,n){let s=[];for(let[r,o]of t.entries()){let a=p(o);if(r>0&&(n=
 p(t[r-1])===a-1?t[r-1].digest:""),!(L(e)||!q(e.wanted,a)||q(e.intervals,a)||e.revised?.has(a))){if(!await ns(i,e,o,n)){Vi(
 i,e,a);break}i.put(e,o),a===e.complete&&(e.digest=o.digest??""),s=R(s,y(a,a))}}for(let r of s)i.emit({kind:"loaded",timeline:e.
 id,from:r.first,to:r.last})}async function ns(i,e,t,n){let s=await i.get(e,p(t)-1),r=await i.get(e,p(t)+1);return s&&(n=
-s.digest),(!n||await Ye(n,t))&&(!r||Ye(t.digest??"",r))}function Ce(i,{cluster_id:e="",epoch:t=0}={}){let n=`${e}/${t}`;
-if(n!==i.account.history){if(i.account.history){i.emit({kind:"history_changed"});for(let s of i.timelines.keys())i.change(
-s).doubt=O.Restored;Ii(i)}i.account.history=n,i.batch.puts.set(Oe,JSON.stringify(i.account))}}var ss={quiet:100,age:1e3},rs={quiet:500,age:5e3},os=256,as=64,cs=1e3,ds=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
+s.digest),(!n||await Ye(n,t))&&(!r||Ye(t.digest??"",r))}function Ae(i,{cluster_id:e="",epoch:t=0}={}){let n=`${e}/${t}`;
+if(n!==i.account.history){if(i.account.history){i.emit({kind:"history_changed"});for(let s of i.timelines.keys()){let r=i.
+change(s);r.doubt=O.Restored,pe(i,r)}Ii(i)}i.account.history=n,i.batch.puts.set(Pe,JSON.stringify(i.account))}}var ss={quiet:100,age:1e3},rs={quiet:500,age:5e3},os=256,as=64,cs=1e3,ds=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
 NC_PRIORITY_HIGH"];function Ht(i){return i.wanted.length>0&&(i.wanted=i.intervals.reduce(V,i.wanted)),i.wanted}function ls(i){
 let e=Ht(i),t=i.complete+1;for(let[n,{derived:s}]of[...i.parked].sort(([r],[o])=>r-o))s||(e=R(e,y(t,n-1)),t=n+1);return R(
 e,y(t,i.announced)).slice(0,as)}function us(i){let{quiet:e,age:t}=i.priority===M.OnScreen?ss:rs;return i.wanted.length>0?
@@ -224,27 +224,27 @@ U:Math.min(i.lastPush+e,i.holeSince+t)}function Ji(i,e){let t=e.reduce((r,o)=>Ma
 wakeAt(t);let n=e.slice(0,os),s=n.map(r=>{let o=ls(r);return r.revised=void 0,{timeline:r.id,after_seq_id:String(o[0].first-
 1),priority:ds[r.priority],only:o.map(a=>({first:String(a.first),last:String(a.last)}))}});i.stats.pulls++,E(i,"pull",{sync:{
 reader:i.config.user,limit:cs,have:s}},({sync:r,problem:o})=>{if(r)return ms(i,n,r);let a=i.change(o?.metadata?.timeline);
-if(!a)return N(i,o);a.refused=ue(i,a,o)})}async function ms(i,e,t){Ce(i,t.history);let n=new Map(t.timelines?.map(s=>[s.
+if(!a)return N(i,o);a.refused=ue(i,a,o)})}async function ms(i,e,t){Ae(i,t.history);let n=new Map(t.timelines?.map(s=>[s.
 timeline?.timeline,s]));for(let s of e){let r=n.get(s.id),o=i.change(s.id).floor;if(L(s))continue;await z(i,s,Math.max(g(
 r?.timeline?.first_seq_id),g(r?.cursor?.floor_seq_id)));let a=r?.messages??[];await zi(i,s,a,r?.previous_digest);for(let c of a)
-await ot(i,s,{message:c});a.length===0&&s.floor===o&&!(r??t).has_more&&P(s)}}async function Qi(i,e){let t=[{seq_id:String(e.complete+1),digest:await Te(e.id)}],n=e.intervals[0]?.first??1/0;for(let o=0;p(
+await ot(i,s,{message:c});a.length===0&&s.floor===o&&!(r??t).has_more&&P(s)}}async function Qi(i,e){let t=[{seq_id:String(e.complete+1),digest:await Me(e.id)}],n=e.intervals[0]?.first??1/0;for(let o=0;p(
 t[0])>n;o=Math.max(1,2*o)){let a=await i.get(e,Math.max(e.complete-o,n));a&&t.unshift({seq_id:a.seq_id,digest:a.digest})}
 let{announced:s,complete:r}=e;E(i,"verify",{verify:{timeline:e.id,points:t}},async o=>{if(i.change(e.id).complete===r){if(o.
 problem?.title==="TIMELINE_NOT_FOUND")await hs(i,e,s);else if(o.problem?.title==="MESSAGE_NOT_FOUND")await z(i,e,e.complete+
-2);else if(o.verify)await fs(i,e,o.verify,s);else return void(e.refused=ue(i,e,o.problem));e.doubt=O.NoDoubt,await Ae(i,
+2);else if(o.verify)await fs(i,e,o.verify,s);else return void(e.refused=ue(i,e,o.problem));e.doubt=O.NoDoubt,await _e(i,
 e)}})}async function fs(i,e,t,n){if(e.fromNow)return;let s=g(t.timeline?.first_seq_id),r=g(t.timeline?.last_seq_id),o=g(
 t.equal_to_seq_id),a=g(t.differs_at_seq_id);if(a>0&&a<=e.complete||r<e.complete){let c=q(e.intervals,e.complete),h=Math.
 min(Math.max(o,c?c.first-1:e.complete),r);i.stats.differences++,i.emit({kind:"diverged",timeline:e.id,from:e.complete,to:h});
 let b=await Zi(i,e,Math.max(o+1,s));await en(i,e,o,h),Rt(i,e,o,b)}e.complete>0&&!q(e.intervals,e.complete)&&(e.digest=""),
-e.doubt===O.Restored&&(_e(i,e),await Xi(i,e,e.complete),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,e.floor=
-Math.min(e.floor,Math.max(1,s)),Yi(i,e)),e.announced===n&&(_e(i,e),e.announced=e.complete),e.announced=Math.max(e.announced,
+e.doubt===O.Restored&&(pe(i,e),await Xi(i,e,e.complete),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,e.floor=
+Math.min(e.floor,Math.max(1,s)),Yi(i,e)),e.announced===n&&(pe(i,e),e.announced=e.complete),e.announced=Math.max(e.announced,
 r),await z(i,e,s)}function Yi(i,e){e.counted=e.complete,e.uncounted=!0,e.stale=e.id!==i.inbox,e.subscribed=e.unackable=!1}
 async function hs(i,e,t){e.complete>0&&i.emit({kind:"deleted",timeline:e.id,from:e.complete});let n=e.announced,s=e.doubt===
 O.Restored?await Zi(i,e,1):[];await en(i,e,0,0),Rt(i,e,0,s,"TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,n!==t&&(e.
 announced=n)}async function Xi(i,e,t){if(e.id!==i.inbox)for(let n of await i.read(e,y(1))){if(n.source||p(n.revision)<=t)
 continue;let s=y(p(n),p(n));i.drop(e,s),e.wanted=R(e.wanted,s)}}async function Zi(i,e,t){return(await i.read(e,y(t))).filter(
 n=>!n.source&&!n.revises&&!n.revision&&n.sender===i.reader)}async function en(i,e,t,n){i.drop(e,y(t+1)),await Xi(i,e,t),
-_e(i,e),e.complete=e.announced=n,e.digest=n===0?await Te(e.id):(await i.get(e,n))?.digest??"";for(let s of["read","readA\
+pe(i,e),e.complete=e.announced=n,e.digest=n===0?await Me(e.id):(await i.get(e,n))?.digest??"";for(let s of["read","readA\
 cked","delivered","consumed"])e[s]=Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=V(e.wanted,y(n+1)),Yi(i,e)}var ps=200,gs=256,vs=256;function ys(i){let e=new Map;for(let t of[...i.pending].sort((n,s)=>s.priority-n.priority||Q(n.
 id,s.id))){let n=!1,s=(o,a)=>{!a||t.refused||(n=!0,e.has(o)||e.set(o,[]),e.get(o).push(t))},r=t.doubt===O.NoDoubt;s("ver\
 ify",!r),s("subscribe",r&&t.priority>M.Background&&!t.subscribed&&!t.unfollowable),s("unsubscribe",t.priority===M.Background&&
@@ -268,7 +268,7 @@ test(e),i,"must not be empty, or contain control characters"),Ut(i,e,t)}var Bt=i
 Number.isSafeInteger(e)&&e>=0,i,"must be a whole number, and not negative")}function sn({user:i,device:e}){Ie("user",i,255),
 F(!/#|^_|^role:/.test(i),"user",'must not contain "#", or begin with "_" or "role:"'),Ie("device",e,64),Ie("user#device",
 `${i}#${e}`,255)}function rn({kind:i,id:e,timeline:t,target:n=0,type:s,payload:r,attributes:o,clientTime:a}){Bt(t),Ie("m\
-essage_id",e,255),Ut("type",s??"",255),F(xe(r??"")<=262144,"payload","must have at most 256 KiB");let c=Object.entries(o??
+essage_id",e,255),Ut("type",s??"",255),F(Se(r??"")<=262144,"payload","must have at most 256 KiB");let c=Object.entries(o??
 {}).flat();for(let k of[...c,c.join("")])Ut("attributes",k,4096);F(o?.[""]===void 0,"attributes","must not have an empty\
  key"),F(!a||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(a)&&!isNaN(Date.parse(a)),"client_time",
 "must be in RFC 3339"),J("target",n);let b=i==="append"?n===0:(i==="edit"||i==="recall")&&n>0;F(b,"kind","must be append\
@@ -282,7 +282,7 @@ activityMillis-t.activityMillis||Q(t.id,n.id))}outbox(){return this.#e.outbox.ma
 timelines.get(e);return this.#n(async()=>n?this.#e.read(n,t):[])}async window(e,t,n){let s=this.#e.timelines.get(e)??tt(
 X(e),X(e));t=Math.min(t||s.complete,s.complete);let r=y(Math.max(s.floor,t+1-Math.max(0,n)),t),o=Math.max(q(s.intervals,
 t)?.first??t+1,r.first),a={timeline:s.saved,messages:(await this.messages(e,y(o,t))).filter(c=>!c.revises),pending:this.
-outbox().filter(c=>c.timeline===e),loading:!Me(s.intervals,r),older:r.first>s.floor};return Me(s.intervals.reduce(R,s.wanted),
+outbox().filter(c=>c.timeline===e),loading:!Oe(s.intervals,r),older:r.first>s.floor};return Oe(s.intervals.reduce(R,s.wanted),
 r)?[a]:[a,r]}tick(e){return this.#t(e,()=>{})}connected(e){return this.#t(e,async t=>{Nt(t),t.link=new it,t.timelines.has(
 t.inbox)||Object.assign(await t.create(t.inbox,0),{priority:M.Followed,fromNow:!0});for(let n of t.timelines.values())n.
 subscribed=n.refused=n.unfollowable=n.unackable=!1,n.revised=void 0,t.pending.add(n)})}disconnected(e){return this.#t(e,
@@ -296,7 +296,7 @@ return this.#i(e,t,r=>{r.consumed===n&&(r.consumed=Math.min(s,r.complete))})}asy
 t.id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return this.#t(e,async n=>{n.timelines.
 has(t.timeline)||await n.create(t.timeline,0),It(n,t)})}retry(e,t,n){return this.#t(e,s=>{let r=fe(s,t,n);r?.reason&&ee(
 s,Object.assign(r,{reason:"",attempts:0,sinceMillis:e}))})}discard(e,t,n){return this.#t(e,s=>{let r=fe(s,t,n);r&&r.state!==
-"sending"&&De(s,r)})}#i(e,t,n){return this.#t(e,s=>{let r=s.change(t);r&&n(r)})}async#n(e){if(this.failed)throw this.failed;
+"sending"&&Ce(s,r)})}#i(e,t,n){return this.#t(e,s=>{let r=s.change(t);r&&n(r)})}async#n(e){if(this.failed)throw this.failed;
 try{return await e()}catch(t){throw this.failed=_(t,"STORE")}}#t(e,t){let n=this.#e;return this.#n(async()=>{n.now=e,n.out=
 {frames:[],events:[],changed:[]},n.batch={deletes:[],puts:new Map},await t(n);for(let s of[...n.touched].sort((r,o)=>Q(r.
 id,o.id)))await xs(n,s);Ri(n),n.link&&await nn(n);for(let[s,r]of n.written)for(let[o,a]of r)n.batch.puts.set(Y(s,o),JSON.
@@ -304,7 +304,7 @@ stringify(a));return n.touched.clear(),n.written.clear(),n.batch.puts.size+n.bat
 n.batch),n.out})}};async function xs(i,e){await Ui(i,e);let t=e.saved?.unread??0;e.unread!==t&&i.emit({kind:"unread",timeline:e.
 id,from:t,to:e.unread}),e.announced<=e.complete?e.holeSince=U:e.holeSince===U&&(e.holeSince=e.lastPush=i.now),Gt.some(n=>e[n]!==
 e.saved?.[n])&&(e.saved=Object.fromEntries(Gt.map(n=>[n,e[n]])),i.batch.puts.set(Si(e.id),JSON.stringify(e.saved))),i.out.
-changed.push(e.id),i.pending.add(e)}var Ss=256,Ts=256,pe=class i{constructor(e,t){this.options=e;this.#e=t,this.#i=new st(e,{connected:n=>this.#d((s,r)=>(this.#a=
+changed.push(e.id),i.pending.add(e)}var Ss=256,Ts=256,ge=class i{constructor(e,t){this.options=e;this.#e=t,this.#i=new st(e,{connected:n=>this.#d((s,r)=>(this.#a=
 n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#c=void 0,this.#d((n,s)=>n.disconnected(s))},statusChanged:()=>this.#w(
 n=>n.of==="status")}),this.#d((n,s)=>n.tick(s))}options;#e;#i;#n=new Set;#t=new Map;#s=new Set;#r=Promise.resolve();#o;#a;#c;#f;#l=0;#u=0;static async open(e){
 let t=await at.open(e.store,e).catch(n=>Promise.reject(_(n,"STORE")));return new i(e,t)}get clockOffset(){return this.#i.
@@ -330,13 +330,13 @@ outbox();if(e.of!=="window")return t.timelines().filter(r=>r.id!==t.inbox);let[n
 return s&&this.#x(await t.load(this.#p(),e.timeline,s)),n}#T(e){for(let[t,n]of this.#t){let s=this.#e.timeline(e);!e.startsWith(
 t)||s.consumed>=s.complete||this.#s.has(e)||(this.#s.add(e),this.#k(e,n).catch(qe))}}async#k(e,t){let[n,s,r]=await this.#v(
 async()=>{let o=this.#e.timeline(e),a=Math.min(Math.max(o.consumed,o.floor-1)+Ts,o.complete);return[o.consumed,a,await this.#e.
-messages(e,y(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await Ms(t,o);)await new Promise(a=>setTimeout(a,Ee));await this.#m(
+messages(e,y(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await Ms(t,o);)await new Promise(a=>setTimeout(a,De));await this.#m(
 (o,a)=>(this.#s.delete(e),o.markConsumed(a,e,n,s)))}};function qe(){}async function Ms(i,e){try{return await i(e),!0}catch{
 return!1}}var ct=class i{inbox;settings;#e;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=t}static async open(e){
-return new i(e.user,await pe.open(e))}send(e,t){return this.submit({...t,kind:"append",timeline:e})}edit(e,t,n){return this.
+return new i(e.user,await ge.open(e))}send(e,t){return this.submit({...t,kind:"append",timeline:e})}edit(e,t,n){return this.
 submit({...n,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}set(e,t){
 return this.send(this.settings,{type:e,payload:t})}async submit(e){let t=e.id||crypto.randomUUID(),n=e.kind==="append"?new Date(
-Date.now()+this.#e.clockOffset).toISOString():"",s=ke(e.payload??"");return await this.#e.run("submit",{...e,id:t,payload:s,
+Date.now()+this.#e.clockOffset).toISOString():"",s=xe(e.payload??"");return await this.#e.run("submit",{...e,id:t,payload:s,
 clientTime:e.clientTime||n}),t}retry(e,t){return this.#e.run("retry",e,t)}discard(e,t){return this.#e.run("discard",e,t)}follow(e,t){
 return this.#e.run("follow",e,t)}load(e,t){return this.#e.run("load",e,t)}markRead(e,t){return this.#e.run("markRead",e,
 t)}watch(e,t){return this.#e.run("watch",e,t)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setO\
@@ -376,7 +376,7 @@ SSAGE_ID_CONFLICT"?s?.resolve(t):s?.reject?.(new x(n.reason,n.message))}#b(e){if
 e),this.#n.close();for(let t of this.#r.keys())this.#S(t)}}#S(e){let{request:t,reject:n}=this.#r.get(e),s=this.#t.signal.
 reason,r={...this.#g,phase:"failed",error:dt(s)};"query"in t&&t.query.of==="status"&&queueMicrotask(()=>this.#w(e,r)),n?.(
 s)}async#T(e){let t=this.#e,n;try{n=await(this.options.store??Kt)(this.#i);let s=o=>this.#d({is:"event",from:t,event:o}),
-r=this.#u=await pe.open({...this.options,store:n,onEvent:s});r.observe({of:"status"},({phase:o,error:a})=>{o==="failed"&&
+r=this.#u=await ge.open({...this.options,store:n,onEvent:s});r.observe({of:"status"},({phase:o,error:a})=>{o==="failed"&&
 a.reason!=="CLOSED"&&this.#k(a)}),this.#o.forEach((o,a)=>r.consume(a,o)),this.#d({is:"holder",from:t})}catch(s){this.#k(
 dt(s))}await e,await this.#u?.close(),n?.close?.(),await Promise.all(this.#c.map(s=>navigator.locks.request(`${this.#i}/${s}`,
 ()=>{})))}#k(e){this.#t.signal.aborted||(this.#c=[...this.#a.keys()].filter(t=>t!==this.#e),this.#d({is:"failed",from:this.#e,
@@ -423,10 +423,10 @@ n.id)}t.forEach(n=>n.close()),this.changed()}};function cn(i,e){let t=document.b
 onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),t}var dn=i=>i.split(/[\s,]+/).filter(Boolean);function ln(i,e){
 cn("create",t=>mi(t("title"),[i,...dn(t("members"))]).then(e))}function un({id:i,members:e,account:t}){let n=cn("members",
 s=>fi(i,dn(s("members"))));u(n,".people").append(...e.map(s=>{let r=t.live.online.get(s);return m("li",{class:W({online:r})},
-s,s===t.user&&" (you)",r&&" (online)")}))}var fn="chat.devices",mn=["laptop","phone","tablet"],hn=()=>{},ge=()=>JSON.parse(localStorage.getItem(fn)??"[]");function pn(i){
-addEventListener("storage",hn=i),i()}function Xt(i){localStorage.setItem(fn,JSON.stringify(i)),hn()}function gn(i){let e=ge();
-Xt([...e,{user:i,device:`${mn[e.length%mn.length]}-${crypto.randomUUID().slice(0,8)}`}])}var vn=i=>Xt(ge().filter(e=>e.device!==
-i)),yn=(i,e)=>Xt(ge().map(t=>t.device===i?{...t,cut:e}:t)),Zt=i=>ge().some(e=>e.device===i&&e.cut);var bn={recalled:!0,text:"Message recalled",replyTo:0};function ei(i){return{id:i.message_id,seq:p(i),sender:A(i.sender),
+s,s===t.user&&" (you)",r&&" (online)")}))}var fn="chat.devices",mn=["laptop","phone","tablet"],hn=()=>{},ve=()=>JSON.parse(localStorage.getItem(fn)??"[]");function pn(i){
+addEventListener("storage",hn=i),i()}function Xt(i){localStorage.setItem(fn,JSON.stringify(i)),hn()}function gn(i){let e=ve();
+Xt([...e,{user:i,device:`${mn[e.length%mn.length]}-${crypto.randomUUID().slice(0,8)}`}])}var vn=i=>Xt(ve().filter(e=>e.device!==
+i)),yn=(i,e)=>Xt(ve().map(t=>t.device===i?{...t,cut:e}:t)),Zt=i=>ve().some(e=>e.device===i&&e.cut);var bn={recalled:!0,text:"Message recalled",replyTo:0};function ei(i){return{id:i.message_id,seq:p(i),sender:A(i.sender),
 text:j(i),time:new Date(i.client_time??i.server_time),replyTo:Number(i.attributes?.reply_to)||0,edited:!!i.revision,...i.
 revision?.redacted&&bn}}function ft(i,e){let t=i?.messages.map(ei)??[];for(let n of i?.pending??[]){if(n.kind==="append"){
 let[o,a]=[new Date(n.clientTime),Number(n.attributes.reply_to)||0];t.push({id:n.id,seq:0,sender:e,text:j(n),time:o,replyTo:a,
@@ -436,9 +436,9 @@ toDateString(),Os=ti({dateStyle:"long"}),Ps=ti({dateStyle:"medium"}),ii=ti({time
 kn=i=>wn(i)?ii(i):Ps(i);var si={All:()=>!0,Groups:i=>i.isGroup,People:i=>!i.isGroup},ri=50,ht=class{constructor(e,t,n){this.root=e;this.account=
 t;this.#e=u(e,".search"),this.#e.oninput=t.changed,Ve(e,({folder:s,conversation:r,seq:o})=>{r&&n(r,Number(o??0)),this.#i=
 s??this.#i,t.changed()})}root;account;#e;#i="All";#n=0;focus(e){(this.root.querySelector(`[data-conversation="${CSS.escape(
-e)}"]`)??this.#e).focus()}async render(){let e=++this.#n;we(u(this.root,".folders"),Object.keys(si).map(o=>this.#s(o)));
+e)}"]`)??this.#e).focus()}async render(){let e=++this.#n;ke(u(this.root,".folders"),Object.keys(si).map(o=>this.#s(o)));
 let t=this.#e.value.trim(),n=this.account.conversations.filter(si[this.#i]),s=t?await this.#a(n,t):n.map(o=>this.#r(o));
-if(e!==this.#n)return;we(u(this.root,".list"),s.slice(0,t?ri:void 0));let r=`${s.length} found on this device${s.length>
+if(e!==this.#n)return;ke(u(this.root,".list"),s.slice(0,t?ri:void 0));let r=`${s.length} found on this device${s.length>
 ri?`, ${ri} shown`:""}`;C(u(this.root,".note"),t?r:s.length?"":"No conversations yet")}#t(e){let t=e.map(n=>({timelines:[
 n.id],muted:this.account.isMuted(n.id)}));return Es(Jt({children:t},e.map(n=>n.timeline)))}#s(e){let t={"data-folder":e,
 "aria-pressed":String(e===this.#i)};return m("button",t,e,this.#t(this.account.conversations.filter(si[e])))}#r(e){let t=ft(
@@ -465,11 +465,11 @@ line.text}`:""}#s(e){this.#n.set(this.account.openId,e),this.render(),this.focus
 edit?s.line.replyTo:s?.line.seq,a={type:"text",payload:r,attributes:o?{reply_to:String(o)}:void 0};this.#s({text:""});try{
 await(s?.edit?e.edit(t,s.line.seq,a):e.send(t,a))}catch{this.#n.set(t,n),this.render()}}};var Cs={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function xn(i,e,t){let n=s=>s.sender===i.account.user;return e.flatMap((s,r)=>{let[o,a]=[e[r-1],
-e[r+1]],c=ni(s.time),h=!o||ni(o.time)!==c,b=h||o.sender!==s.sender,{pending:k,recalled:ve}=s,te=n(s),ie=!a||!n(a)||!a.seq,
-bt=k?.state==="queued"||k?.state==="unknown",wt=W({message:!0,own:te,first:b,recalled:ve,waiting:bt,failed:k?.reason}),Re=m(
+e[r+1]],c=ni(s.time),h=!o||ni(o.time)!==c,b=h||o.sender!==s.sender,{pending:k,recalled:ye}=s,te=n(s),ie=!a||!n(a)||!a.seq,
+bt=k?.state==="queued"||k?.state==="unknown",wt=W({message:!0,own:te,first:b,recalled:ye,waiting:bt,failed:k?.reason}),Re=m(
 "strong",{class:W({sender:!0,unseen:te||!b||!i.isGroup})},s.sender);return[h&&m("li",{class:"day"},c),m("li",{class:wt,"\
-data-key":s.id,"data-seq":s.seq,tabindex:-1},m("div",{class:"bubble"},Je(s.sender,Re),s.replyTo>0&&As(e.find(ye=>ye.seq===
-s.replyTo)),m("span",{class:"text"},s.text),m("time",{},s.edited&&!ve&&"edited \xB7 ",ii(s.time)),s.seq>0&&!ve&&_s(s,te,
+data-key":s.id,"data-seq":s.seq,tabindex:-1},m("div",{class:"bubble"},Je(s.sender,Re),s.replyTo>0&&As(e.find(be=>be.seq===
+s.replyTo)),m("span",{class:"text"},s.text),m("time",{},s.edited&&!ye&&"edited \xB7 ",ii(s.time)),s.seq>0&&!ye&&_s(s,te,
 s.id===t)),k?Is(k):te&&ie&&qs(i,s.seq))]})}function As(i){return m("span",{class:"quote"},m("span",{class:"unseen"},"In \
 reply to "),i?`${i.sender}: ${i.text}`:"an earlier message")}function _s(i,e,t){let n=s=>m("button",{"data-do":s,"data-i\
 d":i.id,tabindex:!t&&-1},s);return m("div",{class:"actions"},n("Reply"),e&&n("Edit"),e&&n("Recall"))}function Is({id:i,state:e,
@@ -483,7 +483,7 @@ this.#i.onkeydown=n=>this.#c(n),this.#i.addEventListener("focusin",t.changed),th
 this.account.open(e);let n=this.account.current;t&&n?.show(n.timeline.complete-t+mt/2),this.#s=t,this.#i.scrollTop=0,this.#e.
 render()}render(e){let{account:t,root:n}=this;C(u(n,"h3"),e.title),C(u(n,".presence"),Ns(e)),u(n,".mute").ariaPressed=String(
 t.isMuted(e.id)),u(n,".members").hidden=!e.isGroup,u(n,".older").hidden=!e.window?.older;let s=[...t.live.typing.keys()],
-r=s.length?`${s.join(", ")} ${s.length>1?"are":"is"} typing\u2026`:"";C(u(n,".typing"),r),this.#t=ft(e.window,t.user),we(
+r=s.length?`${s.join(", ")} ${s.length>1?"are":"is"} typing\u2026`:"";C(u(n,".typing"),r),this.#t=ft(e.window,t.user),ke(
 this.#n,xn(e,this.#t,this.#r()?.dataset.key)),this.#e.render(),this.#o(),this.#a()}#r(){return this.#n.querySelector(".m\
 essage:focus-within")}#o(){if(this.#s===void 0)return;let e=matchMedia("(pointer: coarse)").matches?this.#i:this.#e,t=this.#s?
 this.#n.querySelector(`[data-seq="${this.#s}"]`):e;t?.focus(),t&&(this.#s=void 0)}#a(){let e=this.account.current?.window?.
@@ -518,7 +518,7 @@ has not sent (${t})?`))return;let{user:n,device:s}=this.seat;await e?.device.log
 !D.hidden,u(D,"#three").hidden=B.size>0,u(D,"#cancel").hidden=B.size===0,D.hidden||u(D,"input").focus()}async function Sn(...i){
 for(let e of i)await ui(e);i.forEach(gn),D.reset(),yt(!1)}oi.onclick=()=>yt(!0);u(D,"#cancel").onclick=()=>{yt(!1),oi.focus()};
 u(D,"#three").onclick=()=>Pt(D,()=>Sn("histo","ronin","sydney"));ze(D,async i=>{await Sn(i("user")),u(D.previousElementSibling,
-".network").focus()});pn(()=>{let i=ge();for(let[e,t]of B)i.some(n=>n.device===e)||(t.close(),B.delete(e));for(let e of i){
+".network").focus()});pn(()=>{let i=ve();for(let[e,t]of B)i.some(n=>n.device===e)||(t.close(),B.delete(e));for(let e of i){
 if(!B.has(e.device)){let t=new vt(e,Fs);B.set(e.device,t),D.before(t.element)}B.get(e.device).followSwitch()}yt(!1)});document.
 addEventListener("visibilitychange",()=>B.forEach(i=>i.changed()));
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */

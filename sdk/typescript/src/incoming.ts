@@ -205,7 +205,11 @@ export function takeHistory(r: State, { cluster_id = "", epoch = 0 }: History = 
   if (history === r.account.history) return;
   if (r.account.history) {
     r.emit({ kind: "history_changed" });
-    for (const id of r.timelines.keys()) r.change(id)!.doubt = Doubt.Restored;
+    for (const id of r.timelines.keys()) {
+      const t = r.change(id)!;
+      t.doubt = Doubt.Restored;
+      unpark(r, t);
+    }
     resendSent(r);
   }
   r.account.history = history;
