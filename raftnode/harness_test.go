@@ -218,6 +218,12 @@ func (c *testCluster) add(id, address string) *testNode {
 func (c *testCluster) join(id string) *testNode {
 	c.t.Helper()
 	listener := c.listen(c.host + ":0")
+	for _, other := range c.nodes {
+		if other.address == listener.Addr().String() { // the kernel hands out the port of a stopped member too
+			defer listener.Close()
+			return c.join(id)
+		}
+	}
 	node := c.add(id, listener.Addr().String())
 	c.start(id, nil, listener)
 	return node
