@@ -130,6 +130,7 @@ func apiMethods() map[string]protoreflect.MethodDescriptor {
 		}
 		return true
 	})
+	delete(methods, "Search") // nodes do not serve it; package search tests its rule
 	return methods
 }
 
