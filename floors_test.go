@@ -97,6 +97,11 @@ var direct = []floor{
 		{"tidemark/rpc/service", "a gateway is a client of the cluster: the nodes decide what a device may do"},
 		{"tidemark/fsm", "a gateway knows only the messages of the API"},
 	}},
+	{"tidemark/search", []ban{
+		{"tidemark/rpc/service", "a search server is a client of the cluster: the nodes decide what a caller may find"},
+		{"tidemark/internal/access", "a search server interprets no grant; ask the nodes with the caller's token"},
+		{"tidemark/fsm", "a search server knows only the messages of the API"},
+	}},
 	{"tidemark/rpc/web", []ban{
 		{"tidemark/rpc/service", "the HTTP door calls the API, so that no rule of the API can be left out"},
 		{"tidemark/fsm", "the HTTP door knows only the messages of the API"},

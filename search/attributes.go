@@ -1,0 +1,68 @@
+package search
+
+import (
+	"context"
+
+	bleveapi "github.com/blevesearch/bleve_index_api"
+	"google.golang.org/protobuf/proto"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// readAttributes makes the documents of timelines equal to a listing. The change feed does not have attributes.
+func (s *Server) readAttributes(ctx context.Context) error {
+	s.listing.Lock()
+	defer s.listing.Unlock()
+	unlisted, err := s.indexedTimelines(ctx)
+	if err != nil {
+		return err
+	}
+	b := s.index.newBatch()
+	for timeline, err := range s.cluster.own.Timelines(ctx, s.options.Prefix) {
+		if err == nil && len(timeline.Attributes) > 0 {
+			hit := timelineHit(&timeline)
+			err = b.putIfChanged(hit, unlisted[idOf(hit)])
+			delete(unlisted, idOf(hit))
+		}
+		if err == nil && b.full() {
+			err = s.write(b, nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for id := range unlisted {
+		b.hits[id] = nil
+	}
+	if len(b.hits) == 0 {
+		return nil
+	}
+	return s.write(b, nil)
+}
+
+// indexedTimelines returns the ids of the documents of timelines.
+func (s *Server) indexedTimelines(ctx context.Context) (map[string]bool, error) {
+	ids := map[string]bool{}
+	return ids, s.index.view(func(reader bleveapi.IndexReader) error {
+		all, err := parse(&pb.SearchRequest{Timelines: true})
+		if err != nil {
+			return err
+		}
+		return all.each(ctx, reader, nil, func(r rank) { ids[r.id] = true })
+	})
+}
+
+// putIfChanged is put, unless the index has the same already.
+func (b *batch) putIfChanged(hit *pb.SearchHit, indexed bool) error {
+	var before *pb.SearchHit
+	err := b.index.view(func(reader bleveapi.IndexReader) (err error) {
+		if indexed {
+			before, err = load(reader, idOf(hit))
+		}
+		return err
+	})
+	if !proto.Equal(hit, before) {
+		b.put(hit)
+	}
+	return err
+}

@@ -1,0 +1,109 @@
+package search
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/blevesearch/bleve/v2"
+	bleveapi "github.com/blevesearch/bleve_index_api"
+
+	"tidemark"
+	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// A batch is written when it has this many documents, or bytes of text.
+const batchDocuments, batchBytes = 2000, 4 << 20
+
+// batch collects changes of an index, and writes them in one transaction.
+type batch struct {
+	index *index
+	// hits are by the ids of their documents. Nil removes the document.
+	hits  map[string]*pb.SearchHit
+	bytes int
+}
+
+func (x *index) newBatch() *batch { return &batch{index: x, hits: map[string]*pb.SearchHit{}} }
+
+func (b *batch) full() bool { return len(b.hits) >= batchDocuments || b.bytes >= batchBytes }
+
+func (b *batch) put(hit *pb.SearchHit) {
+	b.hits[idOf(hit)] = hit
+	b.bytes += len(textOf(hit))
+}
+
+func (b *batch) remove(timeline tidemark.TimelineID, seq tidemark.SeqID) {
+	b.hits[documentID(timeline, seq)] = nil
+}
+
+// putMessage leaves out references and revision entries, so each message is found once.
+func (b *batch) putMessage(m *client.Message) {
+	switch {
+	case m.Source != nil || m.Revises != nil:
+	case m.Revision != nil && m.Revision.Redacted:
+		b.remove(m.Timeline, m.SeqID)
+	default:
+		b.put(messageHit(m))
+	}
+}
+
+// removeThrough removes the messages of a timeline up to and including last.
+func (b *batch) removeThrough(timeline tidemark.TimelineID, last tidemark.SeqID) error {
+	if last == 0 {
+		return nil
+	}
+	from, through := documentID(timeline, 1), documentID(timeline, last)
+	for id := range b.hits {
+		if from <= id && id <= through {
+			b.hits[id] = nil
+		}
+	}
+	return b.index.view(func(reader bleveapi.IndexReader) error {
+		ids, err := reader.FieldDictRange(fieldID, []byte(from), []byte(through))
+		if err != nil {
+			return err
+		}
+		defer ids.Close()
+		for {
+			id, err := ids.Next()
+			if id == nil || err != nil {
+				return err
+			}
+			b.hits[id.Term] = nil
+		}
+	})
+}
+
+// write makes the changes durable together with p, which may be nil. It empties the batch.
+func (b *batch) write(p *progress) error {
+	err := b.index.use(func(to bleve.Index) error {
+		changes := to.NewBatch()
+		for id, hit := range b.hits {
+			if hit == nil {
+				changes.Delete(id)
+				continue
+			}
+			d, err := documentOf(hit)
+			if err == nil {
+				err = changes.IndexAdvanced(d)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if p != nil {
+			encoded, err := json.Marshal(p)
+			if err != nil {
+				return err
+			}
+			changes.SetInternal(keyProgress, encoded)
+		}
+		return to.Batch(changes)
+	})
+	if err != nil {
+		return fmt.Errorf("write the index: %w", err)
+	}
+	clear(b.hits)
+	b.bytes = 0
+	return nil
+}

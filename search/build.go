@@ -1,0 +1,87 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// Rebuild builds the index in o.Dir from scratch, even if it is damaged, and returns how many documents it has. It
+// fails if a server has the index open. If it is interrupted, the next server or Rebuild starts over.
+func Rebuild(ctx context.Context, o Options) (documents uint64, err error) {
+	s, err := connect(ctx, o)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	if err := s.index.open(); errors.Is(err, errInUse) {
+		return 0, err
+	}
+	if err := s.build(ctx); err != nil {
+		return 0, err
+	}
+	return s.documents(), nil
+}
+
+// build empties the index and reads all timelines into it, because the feed does not reach back to their start.
+// It takes the position first. Changes that the reading has already seen come again, and replace their documents.
+func (s *Server) build(ctx context.Context) (err error) {
+	s.options.Logger.Info("building the index from scratch")
+	at := progress{Format: format, Prefix: s.options.Prefix, Complete: time.Now()}
+	if at.Position, err = s.endOfFeed(ctx); err != nil {
+		return err
+	}
+	s.progress.Store(&progress{})
+	s.metrics.builds.Inc()
+	s.listing.Lock()
+	err = s.index.clear()
+	s.listing.Unlock()
+	if err != nil {
+		return err
+	}
+	if err := s.readAttributes(ctx); err != nil {
+		return err
+	}
+	b := s.index.newBatch()
+	for timeline, err := range s.cluster.own.Timelines(ctx, s.options.Prefix) {
+		if err == nil && timeline.Count > 0 {
+			err = s.readTimeline(ctx, b, &timeline)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := s.advance(b, at); err != nil {
+		return err
+	}
+	s.options.Logger.Info("built the index", "documents", s.documents())
+	return nil
+}
+
+func (s *Server) endOfFeed(ctx context.Context) (tidemark.ChangePosition, error) {
+	feed, err := s.cluster.own.Changes(client.ChangesFromNow(), client.ChangesOf(s.options.Prefix))
+	if err != nil {
+		return tidemark.ChangePosition{}, err
+	}
+	defer feed.Close()
+	first, err := feed.Next(ctx)
+	return first.Position, err
+}
+
+// readTimeline stops at the head that the listing has shown, so a busy timeline cannot hold it for ever.
+func (s *Server) readTimeline(ctx context.Context, b *batch, timeline *client.Timeline) error {
+	for m, err := range s.cluster.own.Messages(ctx, timeline.ID) {
+		if err != nil || m.SeqID > timeline.Last {
+			return unlessGone(err)
+		}
+		if b.putMessage(&m); b.full() {
+			if err := s.write(b, nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/authn"
+	"tidemark/internal/relay"
+)
+
+// cluster makes calls in the name of the server, or in that of a caller.
+type cluster struct {
+	// callers sends the token in the context of each call, which overrides the server's certificate.
+	own, callers *client.Client
+	// secure says that callers sign in.
+	secure bool
+}
+
+func dial(o *Options) (c *cluster, err error) {
+	c = &cluster{secure: o.Credentials.TLS != nil}
+	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
+	if c.own, err = o.Credentials.Client(o.Endpoints, options...); err != nil {
+		return nil, err
+	}
+	if c.secure {
+		options = append(options, client.WithTLS(o.Credentials.TLS),
+			client.WithDialOptions(grpc.WithPerRPCCredentials(bearer{own: o.Credentials.Token})))
+	}
+	if c.callers, err = client.New(o.Endpoints, options...); err != nil {
+		return nil, errors.Join(err, c.own.Close())
+	}
+	return c, nil
+}
+
+func (c *cluster) close() error { return errors.Join(c.own.Close(), c.callers.Close()) }
+
+// checkGrants fails unless the server may index a prefix. Without the verb read, listings would silently be empty.
+func (c *cluster) checkGrants(ctx context.Context, prefix string) error {
+	const needed = tidemark.VerbRead | tidemark.VerbChanges
+	verbs, err := c.own.Access().Can(ctx, "", tidemark.TimelineID(prefix))
+	if err == nil && !verbs.Has(needed) {
+		return fmt.Errorf("%w: a search server needs %v on all timelines with the prefix %q",
+			tidemark.ErrPermissionDenied, needed, prefix)
+	}
+	return err
+}
+
+type tokenKey struct{}
+
+// signIn returns the context of calls in the name of the sender of an Authorization header. It only notes the token:
+// the nodes verify it with each query.
+func (c *cluster) signIn(ctx context.Context, authorization string) (context.Context, error) {
+	if !c.secure {
+		return ctx, nil
+	}
+	scheme, token, _ := strings.Cut(authorization, " ")
+	if !strings.EqualFold(scheme, "Bearer") || token == "" || len(token) > authn.MaxTokenBytes ||
+		strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return nil, tidemark.ErrUnauthenticated
+	}
+	return context.WithValue(ctx, tokenKey{}, token), nil
+}
+
+// bearer implements credentials.PerRPCCredentials. own is for the SDK's own calls, by which it finds the nodes.
+type bearer struct{ own string }
+
+func (bearer) RequireTransportSecurity() bool { return true }
+
+func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	token, ofCaller := ctx.Value(tokenKey{}).(string)
+	if !ofCaller {
+		if token = b.own; token == "" {
+			return nil, nil
+		}
+	}
+	return map[string]string{"authorization": "Bearer " + token}, nil
+}
+
+// told returns an error of the SDK without the addresses of nodes, which are not for callers.
+func told(err error) error {
+	if err = relay.Told(err); errors.Is(err, relay.ErrUnreachable) {
+		return fmt.Errorf("%w that has told the search server in time what the caller may read", tidemark.ErrNoLeader)
+	}
+	return err
+}

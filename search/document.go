@@ -1,0 +1,134 @@
+package search
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/blevesearch/bleve/v2/document"
+	bleveapi "github.com/blevesearch/bleve_index_api"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The fields of a document.
+const (
+	fieldID   = "_id"
+	fieldText = "text"
+	// fieldTags has a term for each condition of a request that is met exactly.
+	fieldTags = "tags"
+	// fieldTime has the server time in nanoseconds, as a decimal number.
+	fieldTime = "time"
+	// fieldHit stores the document as a hit whose snippet is the whole text.
+	fieldHit = "hit"
+)
+
+// The tags that tell the two kinds of documents apart.
+const (
+	tagMessages  = "messages"
+	tagTimelines = "timelines"
+)
+
+func tagTimeline(id string) string          { return "in " + id }
+func tagSender(sender string) string        { return "from " + sender }
+func tagType(name string) string            { return "type " + name }
+func tagAttribute(key, value string) string { return strconv.Quote(key) + value }
+
+// documentID never changes for a message, so indexing it again replaces its document. The ids of a timeline sort by
+// SeqID with no other id between them: a timeline's id has no control character. SeqID 0 is the timeline itself.
+func documentID(timeline tidemark.TimelineID, seq tidemark.SeqID) string {
+	return fmt.Sprintf("%s\x00%016x", timeline, uint64(seq))
+}
+
+func timelineOf(documentID string) string {
+	timeline, _, _ := strings.Cut(documentID, "\x00")
+	return timeline
+}
+
+func idOf(hit *pb.SearchHit) string {
+	return documentID(tidemark.TimelineID(hit.GetTimeline()), tidemark.SeqID(hit.GetSeqId()))
+}
+
+// messageHit has no text if the payload is not UTF-8. The message is still found by its fields.
+func messageHit(m *client.Message) *pb.SearchHit {
+	hit := &pb.SearchHit{
+		Timeline: string(m.Timeline), SeqId: uint64(m.SeqID), MessageId: string(m.ID), Sender: m.Sender, Type: m.Type,
+		ServerTime: timestamppb.New(m.ServerTime), Attributes: m.Attributes,
+	}
+	if utf8.Valid(m.Payload) {
+		hit.Snippet = []*pb.SnippetPart{{Text: string(m.Payload)}}
+	}
+	return hit
+}
+
+// timelineHit has the values of the attributes as its text.
+func timelineHit(t *client.Timeline) *pb.SearchHit {
+	var values []string
+	for _, key := range slices.Sorted(maps.Keys(t.Attributes)) {
+		values = append(values, t.Attributes[key])
+	}
+	return &pb.SearchHit{
+		Timeline: string(t.ID), ServerTime: timestamppb.New(t.CreatedTime), Attributes: t.Attributes,
+		Snippet: []*pb.SnippetPart{{Text: strings.Join(values, " · ")}},
+	}
+}
+
+// textOf returns the whole text of a hit that has no snippet yet.
+func textOf(hit *pb.SearchHit) string {
+	if len(hit.GetSnippet()) == 0 {
+		return ""
+	}
+	return hit.GetSnippet()[0].GetText()
+}
+
+func documentOf(hit *pb.SearchHit) (*document.Document, error) {
+	stored, err := proto.Marshal(hit)
+	if err != nil {
+		return nil, fmt.Errorf("encode %s %d: %w", hit.GetTimeline(), hit.GetSeqId(), err)
+	}
+	tags := []string{tagTimelines, tagTimeline(hit.GetTimeline())}
+	if hit.GetSeqId() != 0 {
+		tags = []string{tagMessages, tagTimeline(hit.GetTimeline()), tagSender(hit.GetSender()), tagType(hit.GetType())}
+	}
+	for key, value := range hit.GetAttributes() {
+		tags = append(tags, tagAttribute(key, value))
+	}
+	d := document.NewDocument(idOf(hit))
+	add := func(name string, value []byte, options bleveapi.FieldIndexingOptions) {
+		d.AddField(document.NewTextFieldWithIndexingOptions(name, nil, value, options))
+	}
+	for _, tag := range tags {
+		add(fieldTags, []byte(tag), bleveapi.IndexField)
+	}
+	add(fieldTime, strconv.AppendInt(nil, nanosOf(hit), 10), bleveapi.IndexField|bleveapi.DocValues)
+	add(fieldHit, stored, bleveapi.StoreField)
+	return d.AddField(document.NewTextFieldCustom(
+		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField|bleveapi.IncludeTermVectors, analyzer{})), nil
+}
+
+func nanosOf(hit *pb.SearchHit) int64 { return hit.GetServerTime().AsTime().UnixNano() }
+
+// load returns the hit that documentOf has stored.
+func load(reader bleveapi.IndexReader, id string) (*pb.SearchHit, error) {
+	d, err := reader.Document(id)
+	if err != nil {
+		return nil, err
+	}
+	if d == nil {
+		return nil, fmt.Errorf("%w: the index lacks a document that it has found; rebuild it", tidemark.ErrCorrupt)
+	}
+	hit := &pb.SearchHit{}
+	d.VisitFields(func(field bleveapi.Field) {
+		if field.Name() == fieldHit {
+			err = proto.Unmarshal(field.Value(), hit)
+		}
+	})
+	return hit, err
+}

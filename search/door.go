@@ -1,0 +1,81 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/rpc"
+	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/rpc/web"
+)
+
+// maxRequestBytes has room for the largest valid request, also as JSON with every character escaped.
+const maxRequestBytes = 64 << 10
+
+// door serves SearchService by gRPC, and through the HTTP door of the nodes by Connect and gRPC-Web.
+type door struct {
+	pb.UnimplementedSearchServiceServer
+	server *Server
+	grpc   *grpc.Server
+	web    *web.Door
+}
+
+func newDoor(s *Server) (d *door, err error) {
+	d = &door{server: s, grpc: grpc.NewServer(grpc.MaxRecvMsgSize(maxRequestBytes))}
+	pb.RegisterSearchServiceServer(d.grpc, d)
+	d.web, err = web.New(web.Options{
+		API: d, Origins: s.options.Origins, LocalOnly: s.options.LocalOnly, Authenticate: d.authenticate,
+	})
+	return d, err
+}
+
+// ServeHTTP implements http.Handler. gRPC needs a server that speaks HTTP/2.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	r.Body = http.MaxBytesReader(w, r.Body, maxRequestBytes)
+	kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), "+")
+	switch {
+	case r.URL.Path != pb.SearchService_Search_FullMethodName:
+		http.Error(w, "a search server answers only "+pb.SearchService_Search_FullMethodName, http.StatusNotFound)
+	case kind == "application/grpc" && r.Header.Get("Origin") == "": // pages must pass the checks of the HTTP door
+		s.door.grpc.ServeHTTP(w, r)
+	default:
+		s.door.web.ServeHTTP(w, r)
+	}
+}
+
+// Search implements pb.SearchServiceServer.
+func (d *door) Search(ctx context.Context, r *pb.SearchRequest) (answer *pb.SearchResponse, err error) {
+	ctx, err = d.server.cluster.signIn(ctx, strings.Join(metadata.ValueFromIncomingContext(ctx, "authorization"), ","))
+	if err == nil {
+		answer, err = d.server.search(ctx, r)
+	}
+	return answer, rpc.StatusOf(err, nil).Err()
+}
+
+func (d *door) authenticate(r *http.Request, authorization string) (context.Context, error) {
+	if r.ContentLength > maxRequestBytes {
+		return nil, tidemark.Invalid("body", "has %d bytes; limit is %d bytes", r.ContentLength, maxRequestBytes)
+	}
+	return d.server.cluster.signIn(r.Context(), authorization)
+}
+
+// Invoke implements grpc.ClientConnInterface for the HTTP door. ServeHTTP lets only one method through.
+func (d *door) Invoke(ctx context.Context, _ string, request, reply any, _ ...grpc.CallOption) error {
+	answer, err := d.server.search(ctx, request.(*pb.SearchRequest))
+	if err == nil {
+		proto.Merge(reply.(proto.Message), answer)
+	}
+	return err
+}
+
+// NewStream implements grpc.ClientConnInterface. SearchService has no stream.
+func (*door) NewStream(context.Context, *grpc.StreamDesc, string, ...grpc.CallOption) (grpc.ClientStream, error) {
+	return nil, errors.ErrUnsupported
+}

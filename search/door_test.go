@@ -1,0 +1,72 @@
+package search
+
+import (
+	"cmp"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"tidemark/internal/signin"
+	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// post sends a request as JSON, with one further header.
+func post(t *testing.T, address, body, header, value string) (status int, answer string, _ http.Header) {
+	r := must(http.NewRequestWithContext(t.Context(), http.MethodPost,
+		"http://"+address+pb.SearchService_Search_FullMethodName, strings.NewReader(body)))
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set(header, value)
+	r.Host = cmp.Or(r.Header.Get("Host"), r.Host)
+	response := must(http.DefaultClient.Do(r))
+	defer response.Body.Close()
+	return response.StatusCode, string(must(io.ReadAll(response.Body))), response.Header
+}
+
+func dialSearch(t *testing.T, address string) pb.SearchServiceClient {
+	conn := must(signin.Credentials{}.Dial(address))
+	t.Cleanup(func() { conn.Close() })
+	return pb.NewSearchServiceClient(conn)
+}
+
+func TestDoors(t *testing.T) {
+	const page = "https://chat.example.com"
+	w := newWorld(t, 1, rpctest.Options{})
+	w.say("c", "hello")
+	o := w.options()
+	o.Origins, o.LocalOnly = []string{page}, true
+	s := w.open(o)
+	address := listen(t, s)
+	for _, c := range []struct {
+		body, header, value string
+		status              int
+		says                string
+	}{
+		{`{"query": "hello"}`, "Origin", page, 200, `"seq_id"`},
+		{`{}`, "Origin", "https://other.example.com", 403, "origin"},
+		{`{}`, "Host", "rebound.example.com", 403, "localhost"},
+		{`{"page_size": 101}`, "Accept", "*/*", 400, "limit is 100"},
+		{`{"sendr": "bob"}`, "Accept", "*/*", 400, "sendr"},
+		{strings.Repeat(" ", maxRequestBytes+1), "Accept", "*/*", 400, "limit is 65536"},
+	} {
+		got, body, header := post(t, address, c.body, c.header, c.value)
+		if got != c.status || !strings.Contains(body, c.says) ||
+			(header.Get("Access-Control-Allow-Origin") == page) != (c.value == page) {
+			t.Errorf("%.20s with %s: %d %s %v", c.body, c.value, got, body, header)
+		}
+	}
+	service := dialSearch(t, address)
+	if answer := must(service.Search(w.ctx, words("hello"))); answer.GetTotal() != 1 {
+		t.Errorf("by gRPC: %v", answer)
+	}
+	for range maxQueries {
+		s.queries <- struct{}{}
+	}
+	if _, err := service.Search(w.ctx, words("hello")); status.Code(err) != codes.ResourceExhausted {
+		t.Errorf("with too many queries: %v", err)
+	}
+}

@@ -1,0 +1,138 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	bleveapi "github.com/blevesearch/bleve_index_api"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const (
+	// queryTimeout is longer than an election, so a caller does not notice one.
+	queryTimeout = 10 * time.Second
+	maxQueries   = 64
+	// maxCandidates bounds the hits that one pass keeps for the nodes to judge.
+	maxCandidates = 8192
+)
+
+// search answers a request of the holder of the token in ctx.
+func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.SearchResponse, err error) {
+	defer func(began time.Time) { s.metrics.count(err, time.Since(began)) }(time.Now())
+	q, err := parse(r)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case s.queries <- struct{}{}:
+		defer func() { <-s.queries }()
+	default:
+		return nil, fmt.Errorf("%w: this search server runs %d queries already", tidemark.ErrOverloaded, maxQueries)
+	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	v, err := s.sightOf(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	answer = &pb.SearchResponse{IndexedPrefix: s.options.Prefix}
+	before := s.progress.Load() // the snapshot has at least this
+	err = s.index.view(func(reader bleveapi.IndexReader) error { return q.answer(ctx, reader, v, answer) })
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("%w: the limit of a query is %v; add words, or name a timeline", err, queryTimeout)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if answer.Rebuilding = before.Position.IsZero() || s.progress.Load().Position.IsZero(); !answer.Rebuilding {
+		answer.Lag = durationpb.New(time.Since(before.Complete))
+	}
+	return answer, nil
+}
+
+// answer fills in the hits, the token and the total.
+func (q *query) answer(ctx context.Context, reader bleveapi.IndexReader, v *sight, to *pb.SearchResponse) error {
+	page, total, err := q.page(ctx, reader, v)
+	if err != nil {
+		return err
+	}
+	if v.complete() { // otherwise it may count what the caller may not read
+		to.Total = &total
+	}
+	if len(page) > q.size {
+		page = page[:q.size]
+		to.NextPageToken = page[q.size-1].token()
+	}
+	for _, r := range page {
+		hit, err := load(reader, r.id)
+		if err != nil {
+			return err
+		}
+		hit.Score, hit.Snippet = r.score, snippet(textOf(hit), q.wanted)
+		to.Hits = append(to.Hits, hit)
+	}
+	return nil
+}
+
+// page returns the next hits that the caller may read: one more than the size of a page if there are so many. A short
+// or empty page is therefore always the last, and never a sign of hidden hits.
+func (q *query) page(ctx context.Context, reader bleveapi.IndexReader, v *sight) ([]rank, uint64, error) {
+	var page []rank
+	after := q.after
+	for n := q.size + 1; ; n = min(8*n, maxCandidates) {
+		candidates, total, err := q.first(ctx, reader, v, after, n)
+		if err != nil {
+			return nil, 0, err
+		}
+		for _, r := range candidates {
+			timeline := timelineOf(r.id)
+			if _, known := v.judge(timeline); !known {
+				if err := v.ask(ctx, timeline); err != nil {
+					return nil, 0, err
+				}
+			}
+			if may, _ := v.judge(timeline); may {
+				if page = append(page, r); len(page) > q.size {
+					return page, total, nil
+				}
+			}
+		}
+		if len(candidates) < n {
+			return page, total, nil
+		}
+		after = &candidates[n-1]
+	}
+}
+
+// first returns the first n matches after a rank, and the number of all matches. Both leave out the timelines that
+// are known to be hidden.
+func (q *query) first(
+	ctx context.Context, reader bleveapi.IndexReader, v *sight, after *rank, n int,
+) (best []rank, total uint64, err error) {
+	within := v.tags()
+	if within != nil && len(within) == 0 {
+		return nil, 0, nil
+	}
+	cut := func() {
+		slices.SortFunc(best, q.order)
+		best = best[:min(n, len(best))]
+	}
+	err = q.each(ctx, reader, within, func(r rank) {
+		if may, known := v.judge(timelineOf(r.id)); known && !may {
+			return
+		}
+		if total++; after == nil || q.order(*after, r) < 0 {
+			if best = append(best, r); len(best) == 2*n {
+				cut()
+			}
+		}
+	})
+	cut()
+	return best, total, err
+}

@@ -1,0 +1,105 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// keepUp brings the index up to date. It builds the index from scratch if the change feed cannot continue it.
+func (s *Server) keepUp(ctx context.Context) error {
+	if !s.progress.Load().Position.IsZero() {
+		err := s.catchUp(ctx)
+		if !errors.Is(err, tidemark.ErrChangesTrimmed) && !errors.Is(err, tidemark.ErrHistoryChanged) {
+			return err
+		}
+		s.options.Logger.Warn("the change feed cannot continue the index", "error", err)
+	}
+	return s.build(ctx)
+}
+
+// catchUp applies the changes that were acknowledged before it began.
+//
+// It opens the feed anew each time. On a stream that stays open, "caught up" may have waited in a buffer for any time.
+// After a linearizable start, it proves that the index is complete up to a moment on this machine's own clock.
+func (s *Server) catchUp(ctx context.Context) error {
+	began, at := time.Now(), *s.progress.Load()
+	feed, err := s.cluster.own.Changes(
+		client.ChangesFrom(at.Position), client.ChangesOf(s.options.Prefix), client.ChangesAt(client.Linearizable()))
+	if err != nil {
+		return err
+	}
+	defer feed.Close()
+	b := s.index.newBatch()
+	for {
+		changes, err := feed.Next(ctx)
+		for i := 0; err == nil && i < len(changes.Changes); i++ {
+			err = s.apply(ctx, b, &changes.Changes[i])
+		}
+		if err != nil {
+			return err
+		}
+		if at.Position = changes.Position; changes.CaughtUp {
+			at.Complete = began
+			return s.advance(b, at)
+		}
+		if b.full() {
+			if err := s.advance(b, at); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// advance writes a batch and the position after it in one transaction. That is what makes each change count once.
+func (s *Server) advance(b *batch, to progress) error {
+	if to.Position != s.progress.Load().Position { // an idle cluster costs no write
+		if err := s.write(b, &to); err != nil {
+			return err
+		}
+	}
+	s.progress.Store(&to)
+	return nil
+}
+
+func (s *Server) write(b *batch, p *progress) error {
+	documents := len(b.hits)
+	err := b.write(p)
+	if err == nil {
+		s.metrics.written.Add(float64(documents))
+	}
+	return err
+}
+
+func (s *Server) apply(ctx context.Context, b *batch, c *client.Change) error {
+	switch {
+	case c.Kind == tidemark.ChangeTrimmed:
+		return b.removeThrough(c.Timeline, max(c.SeqID, 1)-1)
+	case c.Kind == tidemark.ChangeDeleted:
+		return b.removeThrough(c.Timeline, c.SeqID)
+	case c.Message == nil: // a later change says why it is gone
+	case c.Message.Revises == nil:
+		b.putMessage(c.Message)
+	case c.Message.Revises.Redacted:
+		b.remove(c.Timeline, c.Message.Revises.SeqID)
+	case !c.Message.Revises.Superseded && !c.Message.Revises.Gone:
+		// The entry has the new content, but not the sender and time of the message.
+		m, err := s.cluster.own.Get(ctx, c.Timeline, c.Message.Revises.SeqID)
+		if err != nil {
+			return unlessGone(err)
+		}
+		b.putMessage(&m)
+	}
+	return nil
+}
+
+// unlessGone ignores that something was removed meanwhile. A later change of the feed reports that.
+func unlessGone(err error) error {
+	if errors.Is(err, tidemark.ErrMessageNotFound) || errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return nil
+	}
+	return err
+}

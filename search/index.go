@@ -1,0 +1,128 @@
+package search
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/blevesearch/bleve/v2"
+	"github.com/blevesearch/bleve/v2/index/scorch"
+	bleveapi "github.com/blevesearch/bleve_index_api"
+	bolterrors "go.etcd.io/bbolt/errors"
+
+	"tidemark"
+)
+
+// format changes when documents or terms do. An index of another format is built again.
+const format = 1
+
+// progress says what an index holds. It is stored in the same batch as the documents.
+type progress struct {
+	Format int
+	Prefix string
+	// Position is where the change feed continues. It is zero until the index is built.
+	Position tidemark.ChangePosition
+	// Complete is a time before which the index has every acknowledged change.
+	Complete time.Time
+}
+
+var keyProgress = []byte("progress")
+
+// errInUse is the only error of opening an index that building it again does not repair.
+var errInUse = errors.New("another process has the index open; stop it, or use another directory")
+
+// index is a Bleve index that can be emptied while it is in use.
+type index struct {
+	path string
+	// mu is held for writing only to replace or close bleve, which is nil if that has failed.
+	mu    sync.RWMutex
+	bleve bleve.Index
+}
+
+// newIndex returns an index that is not open yet. It owns only a directory within dir, because clear removes that.
+func newIndex(dir string) *index { return &index{path: filepath.Join(dir, "bleve")} }
+
+// open opens the index, or creates it.
+func (x *index) open() error {
+	config := map[string]any{"bolt_timeout": "1s"}
+	opened, err := bleve.OpenUsing(x.path, config)
+	// Without its description, the index was never used: its creation was interrupted.
+	if errors.Is(err, bleve.ErrorIndexPathDoesNotExist) || errors.Is(err, bleve.ErrorIndexMetaMissing) {
+		if err = errors.Join(os.RemoveAll(x.path), os.MkdirAll(x.path, 0o700)); err == nil {
+			opened, err = bleve.NewUsing(x.path, bleve.NewIndexMapping(), scorch.Name, scorch.Name, config)
+		}
+	}
+	if errors.Is(err, bolterrors.ErrTimeout) {
+		err = errInUse
+	}
+	if err != nil {
+		return fmt.Errorf("open %s: %w", x.path, err)
+	}
+	x.bleve = opened
+	return nil
+}
+
+func (x *index) close() error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.closeLocked()
+}
+
+func (x *index) closeLocked() (err error) {
+	if x.bleve != nil {
+		err, x.bleve = x.bleve.Close(), nil
+	}
+	return err
+}
+
+// clear removes the files of the index, and opens an empty one.
+func (x *index) clear() error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if err := errors.Join(x.closeLocked(), os.RemoveAll(x.path)); err != nil {
+		return err
+	}
+	return x.open()
+}
+
+// use calls f with the open index.
+func (x *index) use(f func(bleve.Index) error) error {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	if x.bleve == nil {
+		return fmt.Errorf("%w: the index is closed", tidemark.ErrStopping)
+	}
+	return f(x.bleve)
+}
+
+// view calls f with a snapshot of the index.
+func (x *index) view(f func(bleveapi.IndexReader) error) error {
+	return x.use(func(b bleve.Index) error {
+		inner, err := b.Advanced()
+		if err != nil {
+			return err
+		}
+		reader, err := inner.Reader()
+		if err != nil {
+			return err
+		}
+		defer reader.Close()
+		return f(reader)
+	})
+}
+
+// progress returns the zero value for an index that was never completed.
+func (x *index) progress() (p progress, err error) {
+	err = x.view(func(reader bleveapi.IndexReader) error {
+		stored, err := reader.GetInternal(keyProgress)
+		if err != nil || stored == nil {
+			return err
+		}
+		return json.Unmarshal(stored, &p)
+	})
+	return p, err
+}

@@ -1,0 +1,41 @@
+package search
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"tidemark/rpc"
+)
+
+type metrics struct {
+	written, builds, failures prometheus.Counter
+	queries                   *prometheus.HistogramVec
+}
+
+func newMetrics(s *Server) *metrics {
+	const prefix = "tidemark_search_"
+	with := promauto.With(s.options.Registerer)
+	gauge := func(name, help string, value func() float64) {
+		with.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, value)
+	}
+	counter := func(name, help string) prometheus.Counter {
+		return with.NewCounter(prometheus.CounterOpts{Name: prefix + name, Help: help})
+	}
+	gauge("lag_seconds", "Age of the oldest change that the index may lack; +Inf while it is built.", s.lagSeconds)
+	gauge("documents", "Messages and timelines in the index.", func() float64 { return float64(s.documents()) })
+	return &metrics{
+		written:  counter("written_documents_total", "Documents that were added, replaced or removed."),
+		builds:   counter("builds_total", "Times that the index was begun from scratch."),
+		failures: counter("failures_total", "Attempts to update the index that have failed."),
+		queries: with.NewHistogramVec(prometheus.HistogramOpts{
+			Name: prefix + "query_seconds", Help: "Duration of queries, by the code of gRPC.",
+			Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
+		}, []string{"code"}),
+	}
+}
+
+func (m *metrics) count(err error, took time.Duration) {
+	m.queries.WithLabelValues(rpc.StatusOf(err, nil).Code().String()).Observe(took.Seconds())
+}

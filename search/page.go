@@ -1,0 +1,94 @@
+package search
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/binary"
+	"math"
+	"slices"
+	"strings"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// rank is what decides the place of a hit. All of it comes from the hit's own document. A page token is a rank, so it
+// tells nothing that its page has not told, and it holds on every server and after a rebuild.
+type rank struct {
+	score float64
+	nanos int64
+	id    string
+}
+
+func rankOf(hit *pb.SearchHit) rank { return rank{hit.GetScore(), nanosOf(hit), idOf(hit)} }
+
+// order is negative if a comes before b.
+type order func(a, b rank) int
+
+func newestFirst(a, b rank) int {
+	return cmp.Or(cmp.Compare(b.nanos, a.nanos), strings.Compare(b.id, a.id))
+}
+
+func bestFirst(a, b rank) int { return cmp.Or(cmp.Compare(b.score, a.score), newestFirst(a, b)) }
+
+func orderOf(r *pb.SearchRequest) order {
+	if r.GetOrder() == pb.SearchOrder_SEARCH_ORDER_SCORE {
+		return bestFirst
+	}
+	return newestFirst
+}
+
+func (r rank) token() string {
+	b := binary.BigEndian.AppendUint64(nil, math.Float64bits(r.score))
+	b = binary.BigEndian.AppendUint64(b, uint64(r.nanos))
+	return base64.RawURLEncoding.EncodeToString(append(b, r.id...))
+}
+
+// parseToken returns nil for an empty token.
+func parseToken(token string) (*rank, error) {
+	if token == "" {
+		return nil, nil
+	}
+	const numbers = 16
+	b, err := base64.RawURLEncoding.DecodeString(token)
+	if err != nil || len(b) <= numbers || len(b) > numbers+tidemark.MaxTimelineIDBytes+len(documentID("", 0)) {
+		return nil, tidemark.Invalid("page_token", "is not the next_page_token of a search")
+	}
+	return &rank{
+		math.Float64frombits(binary.BigEndian.Uint64(b)), int64(binary.BigEndian.Uint64(b[8:])), string(b[numbers:]),
+	}, nil
+}
+
+// Merge returns one page from the answers of several servers to the same request. Its token continues on all of
+// them. The prefixes of the servers must not overlap, or the total counts a hit twice.
+func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchResponse {
+	if len(answers) == 1 {
+		return answers[0]
+	}
+	merged, more := &pb.SearchResponse{Total: new(uint64(0))}, false
+	for _, answer := range answers {
+		merged.Hits = append(merged.Hits, answer.GetHits()...)
+		more = more || answer.GetNextPageToken() != ""
+		merged.Rebuilding = merged.Rebuilding || answer.GetRebuilding()
+		if answer.GetLag().AsDuration() >= merged.GetLag().AsDuration() {
+			merged.Lag = answer.GetLag()
+		}
+		if answer.Total == nil {
+			merged.Total = nil
+		} else if merged.Total != nil {
+			*merged.Total += answer.GetTotal()
+		}
+	}
+	if merged.Rebuilding {
+		merged.Lag = nil
+	}
+	order := orderOf(request)
+	slices.SortFunc(merged.Hits, func(a, b *pb.SearchHit) int { return order(rankOf(a), rankOf(b)) })
+	if size := pageSizeOf(request); len(merged.Hits) > size {
+		merged.Hits, more = merged.Hits[:size], true
+	}
+	if n := len(merged.Hits); more && n > 0 {
+		merged.NextPageToken = rankOf(merged.Hits[n-1]).token()
+	}
+	return merged
+}

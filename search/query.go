@@ -1,0 +1,155 @@
+package search
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The limits of a request.
+const (
+	maxQueryBytes   = 1024
+	maxQueryTerms   = 64
+	maxAttributes   = 16
+	defaultPageSize = 20
+	maxPageSize     = 100
+)
+
+// query is a valid request in the terms of the index.
+type query struct {
+	// wanted and unwanted are phrases of one or more terms.
+	wanted, unwanted [][]string
+	tags             []string
+	prefix           string
+	// since and until are in nanoseconds; until is exclusive.
+	since, until int64
+	order        order
+	size         int
+	// after is the last hit of the page before; nil on the first page.
+	after *rank
+}
+
+// parse returns an *tidemark.InvalidError that names the field and its limit unless the request is valid.
+func parse(r *pb.SearchRequest) (q *query, err error) {
+	if err := validate(r); err != nil {
+		return nil, err
+	}
+	q = &query{prefix: r.GetPrefix(), tags: tagsOf(r), order: orderOf(r), size: pageSizeOf(r)}
+	if q.since, err = parseTime("since", r.GetSince(), math.MinInt64); err != nil {
+		return nil, err
+	}
+	if q.until, err = parseTime("until", r.GetUntil(), math.MaxInt64); err != nil {
+		return nil, err
+	}
+	if q.after, err = parseToken(r.GetPageToken()); err != nil {
+		return nil, err
+	}
+	return q, q.parseText(r.GetQuery())
+}
+
+func pageSizeOf(r *pb.SearchRequest) int { return int(cmp.Or(r.GetPageSize(), defaultPageSize)) }
+
+func validate(r *pb.SearchRequest) error {
+	for _, f := range []struct {
+		name, value string
+		limit       int
+	}{
+		{"query", r.GetQuery(), maxQueryBytes},
+		{"prefix", r.GetPrefix(), tidemark.MaxTimelineIDBytes},
+		{"timeline", r.GetTimeline(), tidemark.MaxTimelineIDBytes},
+		{"sender", r.GetSender(), tidemark.MaxSenderBytes},
+		{"type", r.GetType(), tidemark.MaxTypeBytes},
+	} {
+		if len(f.value) > f.limit {
+			return tidemark.Invalid(f.name, "has %d bytes; limit is %d bytes", len(f.value), f.limit)
+		}
+		if !utf8.ValidString(f.value) {
+			return tidemark.Invalid(f.name, "must be valid UTF-8")
+		}
+	}
+	bytes := 0
+	for key, value := range r.GetAttributes() {
+		bytes += len(key) + len(value)
+	}
+	switch {
+	case len(r.ProtoReflect().GetUnknown()) > 0: // it may be a condition
+		return tidemark.Invalid("request", "has a field that this search server does not know; upgrade it")
+	case len(r.GetAttributes()) > maxAttributes:
+		return tidemark.Invalid("attributes", "has %d keys; limit is %d", len(r.GetAttributes()), maxAttributes)
+	case bytes > tidemark.MaxAttributesBytes:
+		return tidemark.Invalid("attributes", "has %d bytes; limit is %d bytes", bytes, tidemark.MaxAttributesBytes)
+	case r.GetPageSize() > maxPageSize:
+		return tidemark.Invalid("page_size", "is %d; limit is %d", r.GetPageSize(), maxPageSize)
+	case pb.SearchOrder_name[int32(r.GetOrder())] == "":
+		return tidemark.Invalid("order", "must be SEARCH_ORDER_NEWEST or SEARCH_ORDER_SCORE")
+	case r.GetTimelines() && r.GetSender()+r.GetType() != "":
+		return tidemark.Invalid("timelines", "must not be set with sender or type, which only messages have")
+	case r.GetPrefix() != "":
+		return tidemark.TimelineID(r.GetPrefix()).Validate("prefix")
+	}
+	return nil
+}
+
+func tagsOf(r *pb.SearchRequest) []string {
+	tags := []string{tagMessages}
+	if r.GetTimelines() {
+		tags[0] = tagTimelines
+	}
+	if r.GetTimeline() != "" {
+		tags = append(tags, tagTimeline(r.GetTimeline()))
+	}
+	if r.GetSender() != "" {
+		tags = append(tags, tagSender(r.GetSender()))
+	}
+	if r.GetType() != "" {
+		tags = append(tags, tagType(r.GetType()))
+	}
+	for key, value := range r.GetAttributes() {
+		tags = append(tags, tagAttribute(key, value))
+	}
+	return tags
+}
+
+func parseTime(field string, t *timestamppb.Timestamp, absent int64) (int64, error) {
+	if t == nil {
+		return absent, nil
+	}
+	nanos, err := tidemark.TimeOf(field, t.AsTime())
+	return int64(nanos), err
+}
+
+// clause is a word or a quoted phrase, with or without a minus. A quote may stay open, as it does while a user types.
+var clause = regexp.MustCompile(`-?"[^"]*"?|[^\s\p{Z}"]+`)
+
+// parseText has no wildcards and no fuzzy words. Both expand to the terms of all documents, so their cost and their
+// errors would tell of documents that the caller may not read.
+func (q *query) parseText(text string) error {
+	terms := 0
+	for _, part := range clause.FindAllString(text, -1) {
+		var phrase []string
+		for _, token := range (analyzer{}).Analyze([]byte(part)) {
+			phrase = append(phrase, string(token.Term))
+		}
+		switch terms += len(phrase); {
+		case len(phrase) == 0:
+		case strings.HasPrefix(part, "-"):
+			q.unwanted = append(q.unwanted, phrase)
+		default:
+			q.wanted = append(q.wanted, phrase)
+		}
+	}
+	switch {
+	case terms > maxQueryTerms:
+		return tidemark.Invalid("query", "has %d words; limit is %d", terms, maxQueryTerms)
+	case terms == 0 && strings.TrimSpace(text) != "":
+		return tidemark.Invalid("query", "must have a word, or be empty")
+	}
+	return nil
+}

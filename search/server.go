@@ -1,0 +1,184 @@
+// Package search keeps a full-text index of a cluster's messages, and answers queries from it. docs/search.md
+// describes it.
+//
+// A search server is a client of the cluster. It follows the change feed into a Bleve index, and asks the nodes for
+// each query what the caller may read. The index holds nothing that cannot be built again.
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/blevesearch/bleve/v2"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"tidemark"
+	"tidemark/internal/signin"
+)
+
+// Options are what a Server is made of. Start from DefaultOptions.
+type Options struct {
+	// Endpoints are the client addresses of nodes.
+	Endpoints []string
+	// Credentials need the verbs read and changes on Prefix. With TLS, callers must sign in too.
+	Credentials signin.Credentials
+	// Dir is the directory of the index. It is created if it does not exist.
+	Dir string
+	// Prefix selects the timelines to index; empty for all. An index of another prefix is built again.
+	Prefix string
+	// Interval is how often the change feed is read, and AttributesInterval how often the timelines are listed.
+	Interval, AttributesInterval time.Duration
+	// StartTimeout bounds the first contact with the cluster.
+	StartTimeout time.Duration
+	// Origins and LocalOnly guard against the pages of other sites, as those of web.Options do.
+	Origins   []string
+	LocalOnly bool
+	// Registerer gets the metrics; may be nil.
+	Registerer prometheus.Registerer
+	Logger     *slog.Logger
+}
+
+// DefaultOptions returns the defaults.
+func DefaultOptions() Options {
+	return Options{
+		Dir: "tidemark-search", Interval: 200 * time.Millisecond, AttributesInterval: 30 * time.Second,
+		StartTimeout: 10 * time.Second, Logger: slog.New(slog.DiscardHandler),
+	}
+}
+
+const (
+	// maxListed is how many of a caller's timelines a query lists at most.
+	maxListed = 5 * tidemark.MaxListItems
+	// retryPause is the least time between a failure and the next attempt.
+	retryPause = time.Second
+	// readyLag is how far beyond Options.Interval a ready server may lag. An election takes much less.
+	readyLag = 30 * time.Second
+)
+
+// Server keeps one index. It is the http.Handler of SearchService. Its methods may be called concurrently.
+type Server struct {
+	options   Options
+	cluster   *cluster
+	index     *index
+	door      *door
+	metrics   *metrics
+	maxListed int
+	// progress is what queries can rely on. Only keepUp changes it.
+	progress atomic.Pointer[progress]
+	// listing is held while the documents of timelines are compared with a listing.
+	listing sync.Mutex
+	// queries has an element for each query that runs.
+	queries chan struct{}
+}
+
+// Open checks the server's grants, and opens or creates its index. Call Run to keep the index up to date, and Close
+// when Run has returned.
+func Open(ctx context.Context, o Options) (*Server, error) {
+	s, err := connect(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	var stored progress
+	if err = s.index.open(); err == nil {
+		stored, err = s.index.progress()
+	}
+	if err == nil && stored.Format == format && stored.Prefix == o.Prefix {
+		s.progress.Store(&stored)
+	} else if err == nil {
+		err = s.index.clear()
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// connect returns a server whose index is not open yet.
+func connect(ctx context.Context, o Options) (s *Server, err error) {
+	if o.Interval <= 0 || o.AttributesInterval <= 0 {
+		return nil, tidemark.Invalid("interval", "must be positive")
+	}
+	s = &Server{options: o, index: newIndex(o.Dir), maxListed: maxListed, queries: make(chan struct{}, maxQueries)}
+	s.progress.Store(&progress{})
+	s.metrics = newMetrics(s)
+	if s.door, err = newDoor(s); err != nil {
+		return nil, err
+	}
+	if s.cluster, err = dial(&o); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.StartTimeout)
+	defer cancel()
+	if err := s.cluster.checkGrants(ctx, o.Prefix); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Close waits for the queries that read the index, and closes it.
+func (s *Server) Close() error { return errors.Join(s.cluster.close(), s.index.close()) }
+
+// Run keeps the index up to date until ctx ends, and then returns nil. It retries after errors, unless the cluster
+// refuses the server's credentials: an index that can no longer learn of redactions must not be served.
+func (s *Server) Run(ctx context.Context) error {
+	running, stop := context.WithCancelCause(ctx)
+	var both sync.WaitGroup
+	both.Go(func() { stop(s.repeat(running, s.options.Interval, s.keepUp)) })
+	both.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.readAttributes)) })
+	if both.Wait(); ctx.Err() != nil {
+		return nil
+	}
+	return context.Cause(running)
+}
+
+func (s *Server) repeat(ctx context.Context, interval time.Duration, update func(context.Context) error) error {
+	for {
+		next := time.After(interval)
+		switch err := update(ctx); {
+		case errors.Is(err, tidemark.ErrPermissionDenied) || errors.Is(err, tidemark.ErrUnauthenticated):
+			return err
+		case err != nil && ctx.Err() == nil:
+			s.metrics.failures.Inc()
+			s.options.Logger.Error("cannot update the index; trying again", "error", err)
+			next = time.After(max(interval, retryPause))
+		}
+		select {
+		case <-next:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// Ready returns nil if the index is built and keeps up, and otherwise why not. The server answers either way.
+func (s *Server) Ready() error {
+	switch lag := s.lagSeconds(); {
+	case math.IsInf(lag, 1):
+		return fmt.Errorf("the index is being built, and has %d documents so far", s.documents())
+	case lag > (s.options.Interval + readyLag).Seconds():
+		return fmt.Errorf("the index is up to %.0f seconds behind the cluster", lag)
+	}
+	return nil
+}
+
+func (s *Server) lagSeconds() float64 {
+	if p := s.progress.Load(); !p.Position.IsZero() {
+		return time.Since(p.Complete).Seconds()
+	}
+	return math.Inf(1)
+}
+
+// documents returns 0 if the index cannot be read. Queries report that.
+func (s *Server) documents() (count uint64) {
+	_ = s.index.use(func(b bleve.Index) (err error) {
+		count, err = b.DocCount()
+		return err
+	})
+	return count
+}

@@ -1,0 +1,68 @@
+package search
+
+import (
+	"slices"
+	"unicode/utf8"
+
+	"github.com/blevesearch/bleve/v2/analysis"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// A snippet has about snippetBytes of the text, and begins up to leadBytes before the first match.
+const snippetBytes, leadBytes = 240, 60
+
+// span is a range of bytes of a text.
+type span struct{ start, end int }
+
+// snippet returns the text around the first of the phrases in it. An ellipsis stands for what it leaves out.
+func snippet(text string, phrases [][]string) (parts []*pb.SnippetPart) {
+	matches, at := spansOf(text, phrases), 0
+	if len(matches) > 0 && len(text) > snippetBytes {
+		at = runeStart(text, max(0, matches[0].start-leadBytes))
+	}
+	end := runeStart(text, min(len(text), at+snippetBytes))
+	add := func(text string, match bool) {
+		if n := len(parts); n > 0 && parts[n-1].Match == match {
+			parts[n-1].Text += text
+		} else if text != "" {
+			parts = append(parts, &pb.SnippetPart{Text: text, Match: match})
+		}
+	}
+	if at > 0 {
+		add("…", false)
+	}
+	for _, m := range matches {
+		if start, stop := max(m.start, at), min(m.end, end); start < stop {
+			add(text[at:start], false)
+			add(text[start:stop], true)
+			at = stop
+		}
+	}
+	add(text[at:end], false)
+	if end < len(text) {
+		add("…", false)
+	}
+	return parts
+}
+
+// spansOf returns where the phrases occur, by their start. They may overlap.
+func spansOf(text string, phrases [][]string) (spans []span) {
+	tokens := analyzer{}.Analyze([]byte(text))
+	is := func(token *analysis.Token, term string) bool { return string(token.Term) == term }
+	for i := range tokens {
+		for _, phrase := range phrases {
+			if end := i + len(phrase); end <= len(tokens) && slices.EqualFunc(tokens[i:end], phrase, is) {
+				spans = append(spans, span{tokens[i].Start, tokens[end-1].End})
+			}
+		}
+	}
+	return spans
+}
+
+func runeStart(text string, at int) int {
+	for at < len(text) && !utf8.RuneStart(text[at]) {
+		at--
+	}
+	return at
+}
