@@ -85,7 +85,7 @@ fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
 
 # Each directory with a go.mod but bench/servers and those below tools, which are built from as they are.
-MODULES := . bench deploy examples/search tools
+MODULES := . bench deploy tools
 verify-tidy: ## fail if go mod tidy would change a module
 	@for module in $(MODULES); do go mod tidy -C $$module -diff || { echo "run make fix-tidy"; exit 1; }; done
 
@@ -121,8 +121,8 @@ fix-generated: ## generate code, the OpenAPI description and TypeScript types fr
 test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
 	TIDEMARK_CHAT=$(abspath $(CHAT)) go test -count=1 -v -timeout 15m -run 'TestChat$$' ./internal/e2e
 
-test-search: ## index DATA=file.jsonl.gz (default: the sample) by the search example while the leader is killed, and check the index
-	cd examples/search && go vet . && TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) go test -count=1 -v -timeout 15m .
+test-search: ## index DATA=file.jsonl.gz (default: the sample) while the leader and the search server are killed, and check the index
+	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) go test -count=1 -v -timeout 20m -run TestSearchFailover ./internal/e2e
 
 %/node_modules: %/package-lock.json
 	npm --prefix $* ci --ignore-scripts --no-audit --no-fund

@@ -35,7 +35,7 @@ const (
 type Backend struct {
 	cluster *client.Client
 	handler http.Handler
-	// policy lets the page load only its own files, and connect only to the gateways.
+	// policy lets the page load only its own files, and connect only to the gateways and the search server.
 	policy string
 	// openGroups are those that everybody joins at sign-in.
 	openGroups []tidemark.TimelineID
@@ -44,13 +44,14 @@ type Backend struct {
 }
 
 // New gives a cluster its first conversations, unless it has them, and returns the backend. gateways are URLs such as
-// ws://127.0.0.1:7405, and must allow the origin of the page.
-func New(ctx context.Context, cluster *client.Client, gateways []string) (*Backend, error) {
+// ws://127.0.0.1:7405, and must allow the origin of the page. So must the search server at searchURL, which may be
+// empty.
+func New(ctx context.Context, cluster *client.Client, gateways []string, searchURL string) (*Backend, error) {
 	b := &Backend{
 		cluster: cluster,
 		policy: "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; base-uri 'none'; " +
 			"form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; " +
-			"connect-src 'self' " + strings.Join(gateways, " "),
+			strings.TrimSpace("connect-src 'self' "+strings.Join(gateways, " ")+" "+searchURL),
 	}
 	files, err := fs.Sub(page, "page")
 	if err != nil {
@@ -59,6 +60,7 @@ func New(ctx context.Context, cluster *client.Client, gateways []string) (*Backe
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.HandleFunc("GET /api/gateways", func(w http.ResponseWriter, _ *http.Request) { reply(w, gateways) })
+	mux.HandleFunc("GET /api/search-server", func(w http.ResponseWriter, _ *http.Request) { reply(w, searchURL) })
 	mux.Handle("POST /api/sign-in", call(b.signIn))
 	mux.Handle("POST /api/conversations", call(func(ctx context.Context, r request) (any, error) {
 		return b.create(ctx, newAbout(r.Title, r.Members))

@@ -45,7 +45,7 @@ const site = "http://127.0.0.1:7408"
 func TestBackend(t *testing.T) {
 	c := must(client.New(rpctest.Start(t, 1, rpctest.Options{}).Addresses()))
 	defer c.Close()
-	b := must(New(t.Context(), c, []string{"ws://127.0.0.1:7405"}))
+	b := must(New(t.Context(), c, []string{"ws://127.0.0.1:7405"}, ""))
 	post := func(path, body string) (result string) {
 		t.Helper()
 		w := serve(b, "POST", site+path, body)
@@ -58,7 +58,7 @@ func TestBackend(t *testing.T) {
 	post("/api/sign-in", `{"user": "zoë"}`)
 	before := conversations(t, c, "zoë")
 	post("/api/sign-in", `{"user": "zoë"}`)
-	must(New(t.Context(), c, nil))
+	must(New(t.Context(), c, nil, ""))
 	if after := conversations(t, c, "zoë"); len(before) != 5 || !slices.Equal(before, after) {
 		t.Errorf("the groups end at %v, and after a second start and sign-in at %v; want the same five", before, after)
 	}

@@ -85,11 +85,15 @@ func grpcurlPath(t *testing.T) string {
 // program under test, and returns its output.
 func (c *testCluster) readmeShell() func(line string) (string, error) {
 	c.t.Helper()
-	replace := []string{
+	return c.shell("grpcurl ", grpcurlPath(c.t)+" ")
+}
+
+// shell is readmeShell without grpcurl, which takes long to build. It also replaces the given pairs of texts.
+func (c *testCluster) shell(replace ...string) func(line string) (string, error) {
+	replace = append(replace,
 		"bin/tidemark", program,
-		"grpcurl ", grpcurlPath(c.t) + " ",
-		"make ", "make --silent --old-file=build BIN=" + program + " ", // the program is built already
-	}
+		"make ", "make --silent --old-file=build BIN="+program+" ", // the program is built already
+	)
 	for i, node := range c.Nodes {
 		replace = append(replace, readmeAddresses[i], node.Listen, fmt.Sprintf("127.0.0.1:74%d2", i), node.HTTPListen)
 	}

@@ -15,6 +15,8 @@ type Cluster struct {
 	Nodes []*Node
 	// Gateways are those that StartGateway has added.
 	Gateways []*Gateway
+	// Search is nil until StartSearch.
+	Search *Search
 	// Certificates are nil before Secure.
 	Certificates *Certificates
 
@@ -136,8 +138,11 @@ func (c *Cluster) KillAll() error {
 // Stop sends SIGTERM to all nodes and gateways at once and waits until they have ended. It kills those that are
 // still running when ctx is done.
 func (c *Cluster) Stop(ctx context.Context) error {
-	errs := make([]error, len(c.Nodes)+len(c.Gateways))
+	errs := make([]error, len(c.Nodes)+len(c.Gateways)+1)
 	var group sync.WaitGroup
+	if c.Search != nil {
+		group.Go(func() { errs[len(errs)-1] = c.Search.Stop(ctx) })
+	}
 	for i, g := range c.Gateways {
 		group.Go(func() { errs[len(c.Nodes)+i] = g.Stop(ctx) })
 	}

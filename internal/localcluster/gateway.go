@@ -48,21 +48,28 @@ const gatewayCertificateLife = 365 * 24 * time.Hour
 // serves devices with a certificate of the cluster's authority.
 func (c *Cluster) StartGateway(ctx context.Context, listen, admin string, args ...string) (*Gateway, error) {
 	name := fmt.Sprint("g", len(c.Gateways)+1)
-	own := []string{"--endpoints", strings.Join(c.Endpoints(), ",")}
-	if certificates := c.Certificates; certificates != nil {
-		if _, err := certificates.FirstKey(ctx, c.Endpoints()); err != nil {
-			return nil, err
-		}
-		files, err := certificates.IssueNode(name, []string{"127.0.0.1", "localhost"}, gatewayCertificateLife)
-		if err != nil {
-			return nil, err
-		}
-		own = append(own, "--ca", files.CA, "--token-file", certificates.KeyFile(),
-			"--device-cert", files.Cert, "--device-key", files.Key)
+	own, err := c.companionArgs(ctx, name, "--device-cert", "--device-key")
+	if err != nil {
+		return nil, err
 	}
 	g, err := StartGateway(ctx, c.binary, c.dir, name, listen, admin, append(own, args...)...)
 	if err == nil {
 		c.Gateways = append(c.Gateways, g)
 	}
 	return g, err
+}
+
+// companionArgs returns the flags by which a server that is no node reaches the cluster, and gets a certificate.
+func (c *Cluster) companionArgs(ctx context.Context, name, certFlag, keyFlag string) ([]string, error) {
+	args := []string{"--endpoints", strings.Join(c.Endpoints(), ",")}
+	certificates := c.Certificates
+	if certificates == nil {
+		return args, nil
+	}
+	if _, err := certificates.FirstKey(ctx, c.Endpoints()); err != nil {
+		return nil, err
+	}
+	files, err := certificates.IssueNode(name, []string{"127.0.0.1", "localhost"}, gatewayCertificateLife)
+	return append(args, "--ca", files.CA, "--token-file", certificates.KeyFile(),
+		certFlag, files.Cert, keyFlag, files.Key), err
 }

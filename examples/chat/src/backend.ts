@@ -9,6 +9,9 @@ async function call<T>(path: string, body?: object): Promise<T> {
 /** Returns the URLs of the gateways. */
 export const gateways = () => call<string[]>("gateways");
 
+/** Returns the URL of the search server, or "" if there is none. */
+export const searchServer = () => call<string>("search-server");
+
 /** Has a user join the open groups. */
 export const signIn = (user: string) => call("sign-in", { user });
 

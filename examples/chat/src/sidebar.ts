@@ -1,7 +1,8 @@
 import { badge, type Badge } from "@tidemark/device";
 import type { Account, Conversation } from "./account.js";
 import { classes, coloured, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { lineOf, linesOf, momentOf, type Line } from "./lines.js";
+import { lineOf, linesOf, momentOf } from "./lines.js";
+import { ServerSearch } from "./search.js";
 
 const folders: Record<string, (c: Conversation) => boolean> = {
   All: () => true,
@@ -14,11 +15,13 @@ const maxHits = 50;
 /** Sidebar has the folders and their conversations, or what a search has found. */
 export class Sidebar {
   readonly #search: HTMLInputElement;
+  readonly #server: ServerSearch;
   #folder = "All";
   #renders = 0;
 
   constructor(readonly root: HTMLElement, readonly account: Account, open: (id: string, seq: number) => void) {
     this.#search = find(root, ".search");
+    this.#server = new ServerSearch(account.changed);
     this.#search.oninput = account.changed;
     onButton(root, ({ folder, conversation, seq }) => {
       if (conversation) open(conversation, Number(seq ?? 0));
@@ -37,10 +40,12 @@ export class Sidebar {
     update(find(this.root, ".folders"), Object.keys(folders).map((name) => this.#folderButton(name)));
     const query = this.#search.value.trim();
     const shown = this.account.conversations.filter(folders[this.#folder]!);
+    this.#server.ask(this.account.status?.phase === "online" ? query : "", shown.map((c) => c.id));
     const rows = query ? await this.#hits(shown, query) : shown.map((c) => this.#row(c));
     if (turn !== this.#renders) return; // a newer search has overtaken this one
     update(find(this.root, ".list"), rows.slice(0, query ? maxHits : undefined));
-    const found = `${rows.length} found on this device${rows.length > maxHits ? `, ${maxHits} shown` : ""}`;
+    const where = this.#server.answered ? "here and on the server" : "on this device";
+    const found = `${rows.length} found ${where}${rows.length > maxHits ? `, ${maxHits} shown` : ""}`;
     setText(find(this.root, ".note"), query ? found : rows.length ? "" : "No conversations yet");
   }
 
@@ -65,7 +70,7 @@ export class Sidebar {
         this.#badge([c])));
   }
 
-  #heading(c: Conversation, line?: Line): Child[] {
+  #heading(c: Conversation, line?: { time: Date }): Child[] {
     const online = !c.isGroup && this.account.live.online.get(c.title);
     const avatar = h("span", { class: classes({ avatar: true, group: c.isGroup, online }), "aria-hidden": "true" },
       [...c.title][0]!.toUpperCase());
@@ -77,18 +82,24 @@ export class Sidebar {
     ];
   }
 
-  /** Searches the store, so it works offline. */
+  /** Searches the store, so it works offline, and adds what the search server has found so far. */
   async #hits(conversations: Conversation[], query: string): Promise<HTMLElement[]> {
     const pattern = new RegExp(query.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
     const hits = await Promise.all(conversations.map(async (c) => {
-      const texts = (await this.account.device.messages(c.id)).filter((m) => m.type === "text");
-      return texts.map(lineOf).filter((line) => !line.recalled && pattern.test(line.text)).map((line) => ({ c, line }));
+      const lines = (await this.account.device.messages(c.id)).filter((m) => m.type === "text").map(lineOf);
+      const own = lines.filter((line) => !line.recalled && pattern.test(line.text));
+      // The store knows of a recall before the server's answer does.
+      const settled = new Set([...own, ...lines.filter((line) => line.recalled)].map((line) => line.seq));
+      return [
+        ...own.map((line) => ({ c, ...line, excerpt: excerpt(line.text, pattern) })),
+        ...this.#server.hits(c.id).filter((hit) => !settled.has(hit.seq)).map((hit) => ({ c, ...hit })),
+      ];
     }));
-    return hits.flat().sort((a, b) => +b.line.time - +a.line.time).map(({ c, line }) =>
-      h("li", { "data-key": `${c.id} ${line.seq}` },
-        h("button", { class: "row found", "data-conversation": c.id, "data-seq": line.seq },
-          ...this.#heading(c, line),
-          h("span", { class: "preview" }, `${line.sender}: `, ...excerpt(line.text, pattern)))));
+    return hits.flat().sort((a, b) => +b.time - +a.time).map((hit) =>
+      h("li", { "data-key": `${hit.c.id} ${hit.seq}` },
+        h("button", { class: "row found", "data-conversation": hit.c.id, "data-seq": hit.seq },
+          ...this.#heading(hit.c, hit),
+          h("span", { class: "preview" }, `${hit.sender}: `, ...hit.excerpt))));
   }
 }
 

@@ -9,7 +9,7 @@ import { inRepository, startBrowser, startCluster } from "./world.js";
 
 let cluster, browser;
 
-before(() => Promise.all([startCluster().then((c) => (cluster = c)), startBrowser().then((b) => (browser = b))]));
+before(() => Promise.all([startCluster("--search").then((c) => (cluster = c)), startBrowser().then((b) => (browser = b))]));
 after(() => Promise.all([browser?.close(), cluster?.stop()]));
 
 const desktop = { width: 1440, height: 730 };
@@ -128,7 +128,7 @@ test("looks right, and is accessible, at two widths in both schemes", async (t) 
   await histo.button("Back to the conversations").click();
   await shoot("phone-list");
   await histo.root.getByRole("searchbox").fill("grub");
-  await histo.shows(".note", "3 found on this device");
+  await histo.shows(".note", "3 found here and on the server");
   await shoot("phone-search");
 });
 
@@ -195,6 +195,17 @@ test("a conversation", async (t) => {
     const dee = await Pane.signIn(page, "dee");
     await dee.open("Lunch");
     await dee.has("Message recalled", "yes, sushi");
+  });
+
+  await t.test("the search server finds words in any order", async () => {
+    const box = bob.root.getByRole("searchbox");
+    let spaces = " ";
+    await eventually(async () => {
+      await box.fill(`sushi${(spaces += " ")}yes`); // another query each time, until the index has the message
+      await bob.root.locator(".note", { hasText: "on the server" }).waitFor();
+      return bob.root.locator(".row mark").allTextContents();
+    }, ["yes", "sushi"]);
+    await box.fill("");
   });
 
   await t.test("search works offline, and finds nothing that was recalled", async () => {

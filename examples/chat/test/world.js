@@ -30,10 +30,10 @@ async function ownPorts() {
   }
 }
 
-/** Runs `tidemark dev --chat` with three nodes. */
-export async function startCluster() {
+/** Runs `tidemark dev --chat` with three nodes, and any further flags. */
+export async function startCluster(...flags) {
   const dir = await mkdtemp(join(tmpdir(), "tidemark-chat-"));
-  const args = ["dev", "--chat", "--data-dir", dir, "--base-port", String(await ownPorts())];
+  const args = ["dev", "--chat", "--data-dir", dir, "--base-port", String(await ownPorts()), ...flags];
   const dev = spawn(binary, args, { stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(dev, "exit");
   const [nodes, gateways] = [[], []];

@@ -44,6 +44,7 @@ the number of calls in each second.`,
 	cmd.AddCommand(
 		a.benchAppendCommand(), a.benchReadCommand(), a.benchSyncCommand(), a.benchTailCommand(),
 		a.benchFanOutCommand(), a.benchAckCommand(), a.benchMixedCommand(), a.benchDevicesCommand(),
+		a.benchSearchCommand(),
 	)
 	return cmd
 }

@@ -28,7 +28,7 @@ const stopTimeout = 30 * time.Second
 type devFlags struct {
 	nodes, gateways, basePort int
 	dataDir                   string
-	secure, chat              bool
+	secure, chat, search      bool
 }
 
 func (a *app) devCommand() *cobra.Command {
@@ -43,7 +43,9 @@ next port, and for HTTP at the one after that. Gateway i listens for devices at 
 
 With --secure, the nodes get certificates, and you get an API key of an admin.
 
-With --chat, at least two gateways run, and a chat for the browser is served at port --base-port + 8.`,
+With --chat, at least two gateways run, and a chat for the browser is served at port --base-port + 8.
+
+With --search, a search server answers queries at port --base-port + 7, and operators at + 9.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.chat && f.gateways >= 0 {
@@ -71,6 +73,7 @@ With --chat, at least two gateways run, and a chat for the browser is served at 
 	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node")
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
+	flags.BoolVar(&f.search, "search", false, "run a search server")
 	return cmd
 }
 
@@ -102,6 +105,9 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 		// All nodes share one disk with each other and with other programs.
 		node.Args = append(node.Args, "--disk-reserve", "64MiB",
 			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+		if f.search {
+			node.Args = append(node.Args, "--search-url", f.searchURL())
+		}
 	}
 	defer func() {
 		stopping, cancel := context.WithTimeout(context.Background(), stopTimeout)
@@ -122,8 +128,11 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 	if err := a.startGateways(starting, cluster, f); err != nil {
 		return err
 	}
+	if err := a.startSearch(starting, cluster, f); err != nil {
+		return err
+	}
 	if f.chat {
-		stop, err := startChat(starting, cluster, f.chatAddress())
+		stop, err := startChat(starting, cluster, f)
 		if err != nil {
 			return err
 		}
@@ -152,12 +161,11 @@ func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, 
 
 // printDev prints the nodes, and the environment with which other commands reach them.
 func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
-	scheme, exports := "http://", "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
+	scheme, exports := f.scheme(), "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
 	if certificates := cluster.Certificates; certificates != nil {
 		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {
 			return err
 		}
-		scheme = "https://"
 		exports += fmt.Sprintf("\nexport TIDEMARK_CA=%q TIDEMARK_TOKEN_FILE=%q",
 			certificates.Files().CA, certificates.KeyFile())
 	}
@@ -168,6 +176,9 @@ func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f dev
 		}
 		for _, g := range cluster.Gateways {
 			t.row(g.Name, scheme+g.Listen, "http://"+g.AdminListen, "-", g.LogPath, g.PID())
+		}
+		if s := cluster.Search; s != nil {
+			t.row(s.Name, f.searchURL(), "http://"+s.AdminListen, s.Dir, s.LogPath, s.PID())
 		}
 	}); err != nil {
 		return err

@@ -25,7 +25,7 @@ func (f devFlags) chatOrigins() string {
 }
 
 // startChat seeds the cluster within ctx, and serves the chat until stop is called.
-func startChat(ctx context.Context, cluster *localcluster.Cluster, address string) (stop func(), err error) {
+func startChat(ctx context.Context, cluster *localcluster.Cluster, f devFlags) (stop func(), err error) {
 	c, err := client.New(cluster.Endpoints())
 	if err != nil {
 		return nil, err
@@ -39,11 +39,11 @@ func startChat(ctx context.Context, cluster *localcluster.Cluster, address strin
 	for _, g := range cluster.Gateways {
 		gateways = append(gateways, "ws://"+g.Listen)
 	}
-	backend, err := chat.New(ctx, c, gateways)
+	backend, err := chat.New(ctx, c, gateways, f.searchURL())
 	if err != nil {
 		return nil, fmt.Errorf("seed the chat: %w", err)
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := net.Listen("tcp", f.chatAddress())
 	if err != nil {
 		return nil, fmt.Errorf("serve the chat: %w", err)
 	}

@@ -121,7 +121,8 @@ unknown outcome, 130 ended by a signal. docs/operating.md lists the statuses of 
 	add(groupUse, a.appendCommand(), a.reviseCommand(), a.redactCommand(), a.readCommand(), a.tailCommand(),
 		a.changesCommand(), a.syncCommand(), a.getCommand(), a.explainCommand(), a.ackCommand(), a.leaveCommand(),
 		a.cursorsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(), a.trimCommand(),
-		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand())
+		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand(),
+		a.searchCommand())
 	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
 		a.backupCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(), a.benchCommand())
 	add(groupSecure, a.certCommand(), a.keyCommand(), a.grantCommand(), a.revokeCommand(), a.grantsCommand(),

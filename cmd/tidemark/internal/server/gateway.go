@@ -85,7 +85,7 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 	if err := cfg.check(); err != nil {
 		return err
 	}
-	encryption, err := deviceTLS(cfg.Cert, cfg.Key, logger)
+	encryption, err := publicTLS("--device-cert and --device-key", cfg.Cert, cfg.Key, logger)
 	if err != nil {
 		return err
 	}
@@ -137,24 +137,28 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 }
 
 func serveHTTP(l net.Listener, handler http.Handler, logger *slog.Logger, failed chan<- error) *http.Server {
-	server := &http.Server{
+	server := newHTTPServer(handler, logger)
+	go func() { failed <- server.Serve(l) }()
+	return server
+}
+
+func newHTTPServer(handler http.Handler, logger *slog.Logger) *http.Server {
+	return &http.Server{
 		Handler: handler, MaxHeaderBytes: maxHTTPHeaderBytes,
 		ReadTimeout: httpReadTimeout, WriteTimeout: httpWriteTimeout, IdleTimeout: httpIdleTimeout,
 		ErrorLog: slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
 	}
-	go func() { failed <- server.Serve(l) }()
-	return server
 }
 
 // DrainPath is where a gateway's own machine asks it to drain, by POST with the parameter "over".
 const DrainPath = "/drain"
 
-// gatewayAdmin serves health and metrics to all who reach the port, and the rest to this machine only.
-func gatewayAdmin(g *gateway.Gateway, metrics prometheus.Gatherer) http.Handler {
+// adminMux serves health and metrics to all who reach the port, and profiles to this machine only.
+func adminMux(ready func() error, metrics prometheus.Gatherer) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		if err := g.Ready(); err != nil {
+		if err := ready(); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return
 		}
@@ -163,6 +167,12 @@ func gatewayAdmin(g *gateway.Gateway, metrics prometheus.Gatherer) http.Handler 
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /debug/pprof/", ofThisMachine(pprof.Index))
 	mux.HandleFunc("GET /debug/pprof/profile", ofThisMachine(pprof.Profile))
+	return mux
+}
+
+// gatewayAdmin also lets this machine drain the gateway.
+func gatewayAdmin(g *gateway.Gateway, metrics prometheus.Gatherer) http.Handler {
+	mux := adminMux(g.Ready, metrics)
 	mux.HandleFunc("POST "+DrainPath, ofThisMachine(func(w http.ResponseWriter, r *http.Request) {
 		over, err := time.ParseDuration(r.URL.Query().Get("over"))
 		if err != nil || over < 0 {
@@ -189,14 +199,14 @@ func ofThisMachine(next http.HandlerFunc) http.HandlerFunc {
 // certificateAge is how soon new files of a gateway's certificate are in force.
 const certificateAge = 10 * time.Second
 
-// deviceTLS returns nil without files. Devices show no certificates, and the gateway's may be of any authority.
-func deviceTLS(certFile, keyFile string, logger *slog.Logger) (*tls.Config, error) {
+// publicTLS returns nil without files. Callers show no certificates, and the server's may be of any authority.
+func publicTLS(flags, certFile, keyFile string, logger *slog.Logger) (*tls.Config, error) {
 	if certFile == "" {
 		return nil, nil
 	}
 	first, err := tls.LoadX509KeyPair(certFile, keyFile)
 	if err != nil {
-		return nil, exit.Usagef("--device-cert and --device-key: %w", err)
+		return nil, exit.Usagef("%s: %w", flags, err)
 	}
 	var mu sync.Mutex
 	present, read := &first, time.Now()

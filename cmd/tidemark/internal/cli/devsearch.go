@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"tidemark/internal/localcluster"
+)
+
+// searchOffset is how far above --base-port the search server answers queries, and searchAdminOffset operators.
+const searchOffset, searchAdminOffset = 7, 9
+
+func (f devFlags) searchAddress() string { return fmt.Sprint("127.0.0.1:", f.basePort+searchOffset) }
+
+func (f devFlags) scheme() string {
+	if f.secure {
+		return "https://"
+	}
+	return "http://"
+}
+
+// searchURL is empty without --search.
+func (f devFlags) searchURL() string {
+	if !f.search {
+		return ""
+	}
+	return f.scheme() + f.searchAddress()
+}
+
+// startSearch lets the chat, and the pages of the nodes, call the search server.
+func (a *app) startSearch(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
+	if !f.search {
+		return nil
+	}
+	var origins []string
+	for _, node := range cluster.Nodes {
+		origin := f.scheme() + node.HTTPListen
+		origins = append(origins, origin, strings.Replace(origin, "127.0.0.1", "localhost", 1))
+	}
+	if f.chat {
+		origins = append(origins, f.chatOrigins())
+	}
+	return cluster.StartSearch(ctx, f.searchAddress(), fmt.Sprint("127.0.0.1:", f.basePort+searchAdminOffset),
+		"--origins", strings.Join(origins, ","), "--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+}

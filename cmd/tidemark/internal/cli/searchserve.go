@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/search"
+)
+
+func (a *app) searchServeCommand() *cobra.Command {
+	cfg := server.DefaultSearchConfig()
+	cmd := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a search server",
+		Long: `Keep a full-text index of the cluster at --endpoints, and answer queries by gRPC and HTTP until
+Ctrl-C or SIGTERM. The server builds the index if there is none, and then follows the change feed.
+
+Callers sign in with their own tokens, and the cluster decides what they may find. The server's own
+credentials need the verbs read and changes on --prefix.`,
+		Example: `  tidemark search serve --endpoints 10.0.0.1:7400 --ca certs/ca.crt --token-file search.key \
+      --prefix conv/ --search-listen :7407 --search-cert search.crt --search-key search-tls.key`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := a.completeIndex(&cfg.Options); err != nil {
+				return err
+			}
+			return server.RunSearch(cmd.Context(), cfg)
+		},
+	}
+	flags := cmd.Flags()
+	registerIndex(flags, &cfg.Options)
+	flags.StringVar(&cfg.Listen, "search-listen", cfg.Listen, "`HOST:PORT` that answers queries, by gRPC and HTTP")
+	flags.StringVar(&cfg.AdminListen, "search-admin-listen", cfg.AdminListen,
+		"`HOST:PORT` that serves health checks and metrics")
+	flags.StringVar(&cfg.Cert, "search-cert", "", "`file` with the certificate for callers; read again when it changes")
+	flags.StringVar(&cfg.Key, "search-key", "", "`file` with the private key of --search-cert")
+	flags.BoolVar(&cfg.Insecure, "insecure", false,
+		"confirm that callers beyond loopback may come without TLS, or search a cluster that lets anybody in")
+	flags.StringSliceVar(&cfg.Origins, "origins", nil, "other sites whose pages may search, `https://HOST`,…")
+	flags.DurationVar(&cfg.Interval, "interval", cfg.Interval, "how often the change feed is read")
+	flags.DurationVar(&cfg.AttributesInterval, "attributes-interval", cfg.AttributesInterval,
+		"how often the timelines are listed for their attributes")
+	return cmd
+}
+
+func (a *app) searchRebuildCommand() *cobra.Command {
+	options := search.DefaultOptions()
+	cmd := &cobra.Command{
+		Use:   "rebuild",
+		Short: "Build the index of a stopped search server from scratch",
+		Long: `Remove the index in --index-dir, even a damaged one, and build it again from the cluster at
+--endpoints. Give the same --prefix as to "tidemark search serve".`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := a.completeIndex(&options); err != nil {
+				return err
+			}
+			documents, err := search.Rebuild(cmd.Context(), options)
+			if err != nil {
+				return err
+			}
+			built := struct {
+				Documents uint64 `json:"documents,string"`
+			}{documents}
+			return a.printOne(built, func(t *table) { t.row(fmt.Sprint("Documents in the index: ", documents)) })
+		},
+	}
+	registerIndex(cmd.Flags(), &options)
+	return cmd
+}
+
+func registerIndex(flags *pflag.FlagSet, o *search.Options) {
+	flags.StringVar(&o.Dir, "index-dir", o.Dir, "`directory` of the index")
+	flags.StringVar(&o.Prefix, "prefix", "", prefixUsage)
+}
+
+// completeIndex adds what the global flags say.
+func (a *app) completeIndex(o *search.Options) (err error) {
+	o.Endpoints, o.StartTimeout = a.global.endpoints, a.global.timeout
+	if o.Credentials, err = a.global.credentials.read(); err == nil {
+		o.Logger, err = a.logger()
+	}
+	return err
+}
