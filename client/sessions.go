@@ -41,6 +41,15 @@ func (s *Sessions) List(ctx context.Context, which *pb.ListSessionsRequest) (*pb
 		})
 }
 
+// Close has a gateway close the session of a device, which may then connect again. It needs the verb admin. It is
+// not repeated after an attempt that may have closed the session.
+func (s *Sessions) Close(ctx context.Context, user, device string) (*pb.CloseSessionResponse, error) {
+	return do(ctx, s.c, call{name: "CloseSession", write: true},
+		func(ctx context.Context, node *endpoint) (*pb.CloseSessionResponse, error) {
+			return node.sessions.CloseSession(ctx, &pb.CloseSessionRequest{User: user, Device: device})
+		})
+}
+
 // Gateway is what [Sessions.Attach] attaches.
 type Gateway interface {
 	// Speak sends the requests of one stream, until ctx ends or send fails. It runs beside Hear, from after the

@@ -177,6 +177,8 @@ func (g *Gateway) evict(eviction *pb.Eviction) {
 	bye := tooManyDevices
 	if eviction.GetReplaced() {
 		bye = replaced
+	} else if eviction.GetByOperator() {
+		bye = closedByOperator()
 	}
 	for _, s := range g.sessionsOf(eviction.GetUser()) {
 		if s.id == eviction.GetId() {

@@ -131,6 +131,26 @@ func TestEventsResumeAtAnotherGateway(t *testing.T) {
 	events(t, lines, "REPLACED")
 }
 
+func TestOperatorClosesASession(t *testing.T) {
+	w := newWorld(t, 1, rpctest.Options{})
+	s := w.gateway(func(*Options) {})
+	const hello = `"user": "alice", "device": %q`
+	phone, laptop := s.connect(hello, "phone"), s.connect(hello, "laptop")
+	w.awaitDevices("alice", 2)
+	for _, want := range []bool{true, false} {
+		if got := must(w.sdk.Sessions().Close(within(t), "alice", "phone")).GetFound(); got != want {
+			t.Errorf("found is %v, want %v", got, want)
+		}
+	}
+	if p := phone.goodbye("CLOSED", 4004); p.RetryAfterMillis == nil {
+		t.Errorf("the device may not come again: %v", p)
+	}
+	w.awaitDevices("alice", 1)
+	if laptop.ask(`"ping": {}`).GetPong() == nil {
+		t.Error("the other device was closed")
+	}
+}
+
 func TestSessionsOfAUserAreBounded(t *testing.T) {
 	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.MaxDevices = 2 })
 	const hello = `"user": "alice", "device": %q`

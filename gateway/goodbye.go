@@ -25,12 +25,20 @@ const (
 	closeTooManyDevices  ws.StatusCode = 4001
 	closeUnauthenticated ws.StatusCode = 4002
 	closeSilent          ws.StatusCode = 4003
+	closeByOperator      ws.StatusCode = 4004
 )
 
 var (
 	replaced       = ownGoodbye(closeReplaced, "REPLACED", "the device has connected again")
 	tooManyDevices = ownGoodbye(closeTooManyDevices, "TOO_MANY_DEVICES", "the user has connected with newer devices")
 )
+
+// closedByOperator lets the device come again: only its credentials decide whether it may connect.
+func closedByOperator() *goodbye {
+	bye := ownGoodbye(closeByOperator, "CLOSED", "an operator has closed the session")
+	bye.problem.RetryAfterMillis = new(uint32(5000))
+	return bye
+}
 
 // ownGoodbye returns a goodbye for a reason that only gateways have.
 func ownGoodbye(code ws.StatusCode, reason, detail string) *goodbye {

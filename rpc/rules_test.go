@@ -105,6 +105,7 @@ var callRules = []callRule{
 	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
 	{"Attach", `{"gateway": "g"}`, "append append-as"},
 	{"GetPresence", `{"users": ["bob"]}`, ""},
+	{"CloseSession", `{"user": "bob", "device": "phone"}`, "admin"},
 	{"ListSessions", `{"user": "ME"}`, "audit"},
 	{"ListSessions", `{"timelines": ["conv/1"]}`, "audit"},
 }

@@ -67,6 +67,18 @@ func (s *Server) ListSessions(
 	}, (*leaderConnection).ListSessions)
 }
 
+// CloseSession implements tidemarkv1.SessionServiceServer.
+func (s *Server) CloseSession(
+	ctx context.Context, req *tidemarkv1.CloseSessionRequest,
+) (*tidemarkv1.CloseSessionResponse, error) {
+	return onBoard(ctx, s, req, func(ctx context.Context) (*tidemarkv1.CloseSessionResponse, error) {
+		reply := &tidemarkv1.CloseSessionResponse{}
+		return reply, s.service.CloseSession(ctx, tidemark.Principal(req.GetUser()), req.GetDevice(), func() {
+			reply.Found = s.board.CloseSession(req.GetUser(), req.GetDevice())
+		})
+	}, (*leaderConnection).CloseSession)
+}
+
 // pushesTime bounds what an Explain waits for the gateways.
 const pushesTime = time.Second
 

@@ -90,6 +90,23 @@ func (s *Service) AdmitSessions(ctx context.Context, r *SessionsRequest) error {
 	return s.admitOnLeader(ctx, onCluster(tidemark.VerbAudit))
 }
 
+// CloseSession admits the closing of a session, has evict do it, and records the act.
+func (s *Service) CloseSession(ctx context.Context, user tidemark.Principal, device string, evict func()) error {
+	if err := user.Validate("user"); err != nil {
+		return err
+	}
+	if err := tidemark.ReaderID(device).Validate("device"); err != nil {
+		return err
+	}
+	if err := s.admitOnLeader(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+		return err
+	}
+	return s.recorded(ctx, "session.close", string(user)+"#"+device, func() error {
+		evict()
+		return nil
+	})
+}
+
 // SeesAllSessions reports whether AdmitSessions would allow a request. It records no refusal.
 func (s *Service) SeesAllSessions(ctx context.Context) bool {
 	return s.allows(ctx, onCluster(tidemark.VerbAudit))

@@ -144,6 +144,22 @@ func (b *Board) begin(user string, s session) {
 	b.setSessions(user, sessions)
 }
 
+// CloseSession evicts the session of a device, and reports whether there is one.
+func (b *Board) CloseSession(user, device string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	i := slices.IndexFunc(b.users[user], func(s session) bool { return s.device == device })
+	if i < 0 {
+		return false
+	}
+	closed := b.users[user][i]
+	closed.line.next.Evictions = append(closed.line.next.Evictions,
+		&pb.Eviction{Id: closed.id, User: user, ByOperator: true})
+	closed.line.notify()
+	b.end(closed.line, user, func(s session) bool { return s.id == closed.id })
+	return true
+}
+
 // end removes sessions that a user has on a line.
 func (b *Board) end(l *line, user string, ends func(session) bool) {
 	before := len(b.users[user])

@@ -423,6 +423,104 @@ func (x *ListSessionsResponse) GetSilentGateways() []string {
 	return nil
 }
 
+type CloseSessionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// 1 to 255 bytes.
+	Device        string `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CloseSessionRequest) Reset() {
+	*x = CloseSessionRequest{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CloseSessionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CloseSessionRequest) ProtoMessage() {}
+
+func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CloseSessionRequest.ProtoReflect.Descriptor instead.
+func (*CloseSessionRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *CloseSessionRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *CloseSessionRequest) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+type CloseSessionResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The leader knew the session, and tells its gateway. That is lost if the leader changes first.
+	Found         bool `protobuf:"varint,1,opt,name=found,proto3" json:"found,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CloseSessionResponse) Reset() {
+	*x = CloseSessionResponse{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CloseSessionResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CloseSessionResponse) ProtoMessage() {}
+
+func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CloseSessionResponse.ProtoReflect.Descriptor instead.
+func (*CloseSessionResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *CloseSessionResponse) GetFound() bool {
+	if x != nil {
+		return x.Found
+	}
+	return false
+}
+
 type Session struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	User    string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -442,7 +540,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -454,7 +552,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -467,7 +565,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Session) GetUser() string {
@@ -539,7 +637,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -551,7 +649,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -564,7 +662,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -606,7 +704,7 @@ type AttachRequest struct {
 
 func (x *AttachRequest) Reset() {
 	*x = AttachRequest{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -618,7 +716,7 @@ func (x *AttachRequest) String() string {
 func (*AttachRequest) ProtoMessage() {}
 
 func (x *AttachRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -631,7 +729,7 @@ func (x *AttachRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachRequest.ProtoReflect.Descriptor instead.
 func (*AttachRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *AttachRequest) GetGateway() string {
@@ -694,7 +792,7 @@ type SessionChange struct {
 
 func (x *SessionChange) Reset() {
 	*x = SessionChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -706,7 +804,7 @@ func (x *SessionChange) String() string {
 func (*SessionChange) ProtoMessage() {}
 
 func (x *SessionChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -719,7 +817,7 @@ func (x *SessionChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionChange.ProtoReflect.Descriptor instead.
 func (*SessionChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SessionChange) GetId() uint64 {
@@ -775,7 +873,7 @@ type WatchChange struct {
 
 func (x *WatchChange) Reset() {
 	*x = WatchChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -787,7 +885,7 @@ func (x *WatchChange) String() string {
 func (*WatchChange) ProtoMessage() {}
 
 func (x *WatchChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -800,7 +898,7 @@ func (x *WatchChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchChange.ProtoReflect.Descriptor instead.
 func (*WatchChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *WatchChange) GetTimeline() string {
@@ -837,7 +935,7 @@ type AttachResponse struct {
 
 func (x *AttachResponse) Reset() {
 	*x = AttachResponse{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -849,7 +947,7 @@ func (x *AttachResponse) String() string {
 func (*AttachResponse) ProtoMessage() {}
 
 func (x *AttachResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -862,7 +960,7 @@ func (x *AttachResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachResponse.ProtoReflect.Descriptor instead.
 func (*AttachResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AttachResponse) GetClockMicros() uint64 {
@@ -925,7 +1023,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -937,7 +1035,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -950,7 +1048,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Receipt) GetTimeline() string {
@@ -1006,15 +1104,17 @@ type Eviction struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	User  string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	// The same device has connected elsewhere. Otherwise the user has too many.
-	Replaced      bool `protobuf:"varint,3,opt,name=replaced,proto3" json:"replaced,omitempty"`
+	// The same device has connected elsewhere.
+	Replaced bool `protobuf:"varint,3,opt,name=replaced,proto3" json:"replaced,omitempty"`
+	// CloseSession asks for it. With neither of the two, the user has too many.
+	ByOperator    bool `protobuf:"varint,4,opt,name=by_operator,json=byOperator,proto3" json:"by_operator,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Eviction) Reset() {
 	*x = Eviction{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1126,7 @@ func (x *Eviction) String() string {
 func (*Eviction) ProtoMessage() {}
 
 func (x *Eviction) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1139,7 @@ func (x *Eviction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eviction.ProtoReflect.Descriptor instead.
 func (*Eviction) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Eviction) GetId() uint64 {
@@ -1063,6 +1163,13 @@ func (x *Eviction) GetReplaced() bool {
 	return false
 }
 
+func (x *Eviction) GetByOperator() bool {
+	if x != nil {
+		return x.ByOperator
+	}
+	return false
+}
+
 type SessionsQuestion struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1073,7 +1180,7 @@ type SessionsQuestion struct {
 
 func (x *SessionsQuestion) Reset() {
 	*x = SessionsQuestion{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1085,7 +1192,7 @@ func (x *SessionsQuestion) String() string {
 func (*SessionsQuestion) ProtoMessage() {}
 
 func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1098,7 +1205,7 @@ func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsQuestion.ProtoReflect.Descriptor instead.
 func (*SessionsQuestion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SessionsQuestion) GetId() uint64 {
@@ -1126,7 +1233,7 @@ type SessionsAnswer struct {
 
 func (x *SessionsAnswer) Reset() {
 	*x = SessionsAnswer{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1138,7 +1245,7 @@ func (x *SessionsAnswer) String() string {
 func (*SessionsAnswer) ProtoMessage() {}
 
 func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1151,7 +1258,7 @@ func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsAnswer.ProtoReflect.Descriptor instead.
 func (*SessionsAnswer) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SessionsAnswer) GetId() uint64 {
@@ -1203,7 +1310,12 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\bsessions\x18\x01 \x03(\v2\x14.tidemark.v1.SessionR\bsessions\x12\x1c\n" +
 	"\ttruncated\x18\x02 \x01(\bR\ttruncated\x12\x1a\n" +
 	"\bgateways\x18\x03 \x03(\tR\bgateways\x12'\n" +
-	"\x0fsilent_gateways\x18\x04 \x03(\tR\x0esilentGateways\"\x8b\x02\n" +
+	"\x0fsilent_gateways\x18\x04 \x03(\tR\x0esilentGateways\"A\n" +
+	"\x13CloseSessionRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
+	"\x14CloseSessionResponse\x12\x14\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\x8b\x02\n" +
 	"\aSession\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\x12\x18\n" +
@@ -1253,22 +1365,25 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\x05 \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
 	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\x12\x1b\n" +
-	"\tby_reader\x18\a \x01(\bR\bbyReader\"J\n" +
+	"\tby_reader\x18\a \x01(\bR\bbyReader\"k\n" +
 	"\bEviction\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1a\n" +
-	"\breplaced\x18\x03 \x01(\bR\breplaced\"^\n" +
+	"\breplaced\x18\x03 \x01(\bR\breplaced\x12\x1f\n" +
+	"\vby_operator\x18\x04 \x01(\bR\n" +
+	"byOperator\"^\n" +
 	"\x10SessionsQuestion\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
 	"\arequest\x18\x02 \x01(\v2 .tidemark.v1.ListSessionsRequestR\arequest\"p\n" +
 	"\x0eSessionsAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\bsessions\x18\x02 \x03(\v2\x14.tidemark.v1.SessionR\bsessions\x12\x1c\n" +
-	"\ttruncated\x18\x03 \x01(\bR\ttruncated2\xc1\x02\n" +
+	"\ttruncated\x18\x03 \x01(\bR\ttruncated2\x96\x03\n" +
 	"\x0eSessionService\x12A\n" +
 	"\x06Signal\x12\x1a.tidemark.v1.SignalRequest\x1a\x1b.tidemark.v1.SignalResponse\x12P\n" +
 	"\vGetPresence\x12\x1f.tidemark.v1.GetPresenceRequest\x1a .tidemark.v1.GetPresenceResponse\x12S\n" +
-	"\fListSessions\x12 .tidemark.v1.ListSessionsRequest\x1a!.tidemark.v1.ListSessionsResponse\x12E\n" +
+	"\fListSessions\x12 .tidemark.v1.ListSessionsRequest\x1a!.tidemark.v1.ListSessionsResponse\x12S\n" +
+	"\fCloseSession\x12 .tidemark.v1.CloseSessionRequest\x1a!.tidemark.v1.CloseSessionResponse\x12E\n" +
 	"\x06Attach\x12\x1a.tidemark.v1.AttachRequest\x1a\x1b.tidemark.v1.AttachResponse(\x010\x01B$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
@@ -1283,7 +1398,7 @@ func file_rpc_tidemarkv1_sessions_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_sessions_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SignalRequest)(nil),        // 0: tidemark.v1.SignalRequest
 	(*SignalResponse)(nil),       // 1: tidemark.v1.SignalResponse
@@ -1292,41 +1407,45 @@ var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*Presence)(nil),             // 4: tidemark.v1.Presence
 	(*ListSessionsRequest)(nil),  // 5: tidemark.v1.ListSessionsRequest
 	(*ListSessionsResponse)(nil), // 6: tidemark.v1.ListSessionsResponse
-	(*Session)(nil),              // 7: tidemark.v1.Session
-	(*Pushed)(nil),               // 8: tidemark.v1.Pushed
-	(*AttachRequest)(nil),        // 9: tidemark.v1.AttachRequest
-	(*SessionChange)(nil),        // 10: tidemark.v1.SessionChange
-	(*WatchChange)(nil),          // 11: tidemark.v1.WatchChange
-	(*AttachResponse)(nil),       // 12: tidemark.v1.AttachResponse
-	(*Receipt)(nil),              // 13: tidemark.v1.Receipt
-	(*Eviction)(nil),             // 14: tidemark.v1.Eviction
-	(*SessionsQuestion)(nil),     // 15: tidemark.v1.SessionsQuestion
-	(*SessionsAnswer)(nil),       // 16: tidemark.v1.SessionsAnswer
+	(*CloseSessionRequest)(nil),  // 7: tidemark.v1.CloseSessionRequest
+	(*CloseSessionResponse)(nil), // 8: tidemark.v1.CloseSessionResponse
+	(*Session)(nil),              // 9: tidemark.v1.Session
+	(*Pushed)(nil),               // 10: tidemark.v1.Pushed
+	(*AttachRequest)(nil),        // 11: tidemark.v1.AttachRequest
+	(*SessionChange)(nil),        // 12: tidemark.v1.SessionChange
+	(*WatchChange)(nil),          // 13: tidemark.v1.WatchChange
+	(*AttachResponse)(nil),       // 14: tidemark.v1.AttachResponse
+	(*Receipt)(nil),              // 15: tidemark.v1.Receipt
+	(*Eviction)(nil),             // 16: tidemark.v1.Eviction
+	(*SessionsQuestion)(nil),     // 17: tidemark.v1.SessionsQuestion
+	(*SessionsAnswer)(nil),       // 18: tidemark.v1.SessionsAnswer
 }
 var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	4,  // 0: tidemark.v1.GetPresenceResponse.users:type_name -> tidemark.v1.Presence
-	7,  // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
-	8,  // 2: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	10, // 3: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
-	11, // 4: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
-	16, // 5: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
+	9,  // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
+	10, // 2: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	12, // 3: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
+	13, // 4: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
+	18, // 5: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
 	0,  // 6: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
-	13, // 7: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
+	15, // 7: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
 	4,  // 8: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	14, // 9: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	15, // 10: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	16, // 9: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	17, // 10: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
 	5,  // 11: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	7,  // 12: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	9,  // 12: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
 	0,  // 13: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
 	2,  // 14: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
 	5,  // 15: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	9,  // 16: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 17: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 18: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 19: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	12, // 20: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	17, // [17:21] is the sub-list for method output_type
-	13, // [13:17] is the sub-list for method input_type
+	7,  // 16: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	11, // 17: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 18: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 19: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 20: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	8,  // 21: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	14, // 22: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	18, // [18:23] is the sub-list for method output_type
+	13, // [13:18] is the sub-list for method input_type
 	13, // [13:13] is the sub-list for extension type_name
 	13, // [13:13] is the sub-list for extension extendee
 	0,  // [0:13] is the sub-list for field type_name
@@ -1343,7 +1462,7 @@ func file_rpc_tidemarkv1_sessions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_sessions_proto_rawDesc), len(file_rpc_tidemarkv1_sessions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   17,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
