@@ -28,7 +28,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs device-model device-bugs jepsen-smoke jepsen jepsen-scripts \
 	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-device bench-devices bench-growth bench-peers clean \
-	dist test-packages test-deploy fix-chart verify-deploy test-web fix-chat
+	dist test-packages test-deploy fix-chart verify-deploy test-web fix-chat fix-console bench-console
 
 help: ## print the targets
 	@grep -hE '^[a-z0-9%-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-22s %s\n", $$1, $$2}'
@@ -102,7 +102,7 @@ verify-staticcheck: ## run staticcheck
 verify-generated: ## fail if the generated code differs from the .proto files
 	$(TOOL) buf lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 verify-bench: ## vet the module bench, and run its quick tests
@@ -117,6 +117,7 @@ fix-generated: ## generate code, the OpenAPI description and TypeScript types fr
 	$(TOOL) buf generate
 	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/openapi docs/openapi.json
 	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/typescript sdk/typescript/src/wire.ts
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/typescript -calls console/src/api.ts
 
 test-chat: ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
 	TIDEMARK_CHAT=$(abspath $(CHAT)) go test -count=1 -v -timeout 15m -run 'TestChat$$' ./internal/e2e
@@ -129,12 +130,20 @@ test-search: ## index DATA=file.jsonl.gz (default: the sample) while the leader 
 	@touch $@
 
 CHAT_NPM := npm --prefix examples/chat run --silent
-test-web: build sdk/typescript/node_modules examples/chat/node_modules ## test the TypeScript device layer, and the chat in a browser; needs Node and Chromium
+BUNDLE_CONSOLE := $(TOOL) esbuild console/src/main.tsx --bundle --minify --line-limit=120 --format=esm --target=es2022 \
+	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
+test-web: build sdk/typescript/node_modules examples/chat/node_modules console/node_modules ## test the TypeScript device layer, and the chat and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
 	$(CHAT_NPM) check
 	@$(CHAT_NPM) bundle | cmp -s - examples/chat/page/chat.js || { echo "the chat's bundle is stale; run make fix-chat"; exit 1; }
 	$(CHAT_NPM) test
+	npm --prefix console run --silent check
+	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
+	npm --prefix console run --silent test
+
+fix-console: console/node_modules ## build the bundle of the console from its sources
+	$(BUNDLE_CONSOLE) --outfile=console/page/console.js
 
 fix-chat: examples/chat/node_modules ## build the bundle of the chat from its sources and those of the device layer
 	$(CHAT_NPM) bundle -- --outfile=page/chat.js
@@ -218,6 +227,9 @@ bench-tail: build ## measure tails of three nodes: memory of a subscription, lat
 
 bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: entries per second, bytes of the Raft log
 	$(BIN) bench fanout --local 3 --sets 10,100,500,5000
+
+bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
+	node console/test/cost.js
 
 bench-device: ## measure the device layer and its stores, and draw docs/device.svg
 	go run -C bench ./cmd/device stress --svg ../docs/device.svg

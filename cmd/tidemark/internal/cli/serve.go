@@ -60,6 +60,7 @@ a second signal.`,
 	registerAddresses(flags, &cfg)
 	registerSecurity(flags, &cfg.Security)
 	registerLimits(flags, &cfg)
+	registerConsole(flags, &cfg.Console)
 	flags.StringVar(&cfg.Traces.Endpoint, "otlp-endpoint", "",
 		"`URL` of a receiver of OpenTelemetry traces over gRPC, such as http://127.0.0.1:4317")
 	flags.Float64Var(&cfg.Traces.Ratio, "trace-ratio", cfg.Traces.Ratio,

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/console"
 	"tidemark/housekeeping"
 	"tidemark/internal/overload"
 	"tidemark/pebblestore"
@@ -24,6 +25,8 @@ type Config struct {
 	// HTTPAPI serves the API at HTTPListen too, and HTTPOrigins are the other sites whose pages may call it.
 	HTTPAPI     bool
 	HTTPOrigins []string
+	// Console is for the page that is served with the HTTP API.
+	Console console.Options
 	// Advertise and RaftAdvertise are the addresses at which others reach Listen and RaftListen;
 	// empty if they are the same.
 	Advertise, RaftAdvertise string

@@ -14,6 +14,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/console"
 	"tidemark/internal/authn"
 )
 
@@ -39,7 +41,13 @@ const httpsOnly = "HTTP/1.1 400 Bad Request\r\nContent-Length: 33\r\nConnection:
 
 // openHTTP listens, and serves in the background.
 func (s *server) openHTTP() (*httpPort, error) {
-	handler, err := s.withAPI(http.MaxBytesHandler(s.httpRoutes(), maxHTTPBodyBytes))
+	routes := s.httpRoutes()
+	if s.cfg.HTTPAPI {
+		if err := console.Mount(routes, s.cfg.Console); err != nil {
+			return nil, &exit.UsageError{Err: err}
+		}
+	}
+	handler, err := s.withAPI(http.MaxBytesHandler(routes, maxHTTPBodyBytes))
 	if err != nil {
 		return nil, err
 	}

@@ -32,6 +32,9 @@ func (s *server) withAPI(others http.Handler) (http.Handler, error) {
 	options := web.Options{
 		API: presentAPI{s}, Origins: s.cfg.HTTPOrigins, Retries: s.retries,
 		LocalOnly: s.cfg.Security.openness() != "" && isLoopback(s.cfg.HTTPListen),
+		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
+			web.ChangesRoute: web.Changes(presentAPI{s}),
+		},
 	}
 	if s.guard.auth != nil {
 		options.Authenticate = s.authenticateHTTP

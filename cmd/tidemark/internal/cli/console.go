@@ -1,0 +1,64 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/console"
+)
+
+func (a *app) consoleCommand() *cobra.Command {
+	var options console.Options
+	var nodes []string
+	var port uint16
+	cmd := &cobra.Command{
+		Use:   "console",
+		Short: "Serve the console of a cluster on this machine",
+		Long: `Serve the console on loopback until Ctrl-C, and pass its calls on to the HTTP ports of --nodes.
+Each node serves the same page at /console. This one goes on when a node fails, shows the metrics
+of all nodes, and can compare their data.
+
+You sign in on the page. The command uses --ca, but none of your credentials.`,
+		Example: "  tidemark console --ca certs/ca.crt --nodes https://10.0.0.1:7402,https://10.0.0.2:7402",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			credentials, err := a.global.credentials.read()
+			if err != nil {
+				return err
+			}
+			handler, err := console.Remote(options, nodes, credentials.TLS)
+			if err != nil {
+				return &exit.UsageError{Err: err}
+			}
+			listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+			if err != nil {
+				return fmt.Errorf("--port %d: %w", port, err)
+			}
+			server := &http.Server{Handler: handler, ReadHeaderTimeout: a.global.timeout}
+			defer context.AfterFunc(cmd.Context(), func() { server.Close() })()
+			fmt.Fprintf(a.Out, "The console is at http://%s%s\n", listener.Addr(), console.Path)
+			if err := server.Serve(listener); cmd.Context().Err() == nil {
+				return err
+			}
+			return nil
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringSliceVar(&nodes, "nodes", []string{"http://127.0.0.1:7402"}, "HTTP ports of the nodes, `URL`,…")
+	flags.Uint16Var(&port, "port", 7390, "`port` on 127.0.0.1 that serves the page; 0 for any free one")
+	registerConsole(flags, &options)
+	return cmd
+}
+
+// registerConsole adds the flags of the page, which a node serves too.
+func registerConsole(flags *pflag.FlagSet, o *console.Options) {
+	flags.StringVar(&o.SearchURL, "search-url", "", "`URL` at which the console reaches a search server")
+	flags.StringVar(&o.Issuer, "oidc-issuer", "", "`URL` of the OpenID provider at which users of the console sign in")
+	flags.StringVar(&o.ClientID, "oidc-client-id", "", "`id` of the console as a public client of --oidc-issuer")
+}

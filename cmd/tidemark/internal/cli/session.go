@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"tidemark/client"
+)
+
+func (a *app) sessionCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "session", Short: "Close the session of a device", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd.AddCommand(&cobra.Command{
+		Use: "close USER DEVICE", Short: "Have a gateway close the session of a device", Args: cobra.ExactArgs(2),
+		Long: `Have a gateway close the session of a device. The device loses nothing, and may connect again after
+some seconds. To keep it out, revoke its credentials.`,
+		Example: "  tidemark session close alice phone",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				reply, err := c.Sessions().Close(ctx, args[0], args[1])
+				if err != nil {
+					return err
+				}
+				if !reply.GetFound() {
+					return fmt.Errorf("the leader knows no session of %s#%s", args[0], args[1])
+				}
+				return a.printMessage(reply, func(t *table) { t.row("closed", args[0]+"#"+args[1]) })
+			})
+		},
+	})
+	return cmd
+}

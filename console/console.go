@@ -1,0 +1,116 @@
+// Package console serves the page that shows a cluster to its operators. docs/console.md describes it.
+//
+// The page is static. It calls the HTTP API with the credentials of whoever has opened it, so this package decides
+// nothing about who may do what. page/console.js is built from src by `make fix-console`.
+package console
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Path is where the page is served.
+const Path = "/console/"
+
+//go:embed page
+var files embed.FS
+
+// Options name the other servers that the page may call. All are optional.
+type Options struct {
+	// SearchURL is the HTTP port of a search server. The page sends it the caller's key or token.
+	SearchURL string `json:"search_url"`
+	// Issuer and ClientID turn on signing in by OpenID Connect.
+	Issuer   string `json:"oidc_issuer"`
+	ClientID string `json:"oidc_client_id"`
+}
+
+// policy returns the Content-Security-Policy. With Trusted Types and no policy for them, the browser refuses to
+// take any text for HTML.
+func (o Options) policy() (string, error) {
+	if (o.Issuer == "") != (o.ClientID == "") {
+		return "", errors.New("--oidc-issuer and --oidc-client-id must be given together")
+	}
+	connect := "'self'"
+	for _, other := range [][2]string{{"--search-url", o.SearchURL}, {"--oidc-issuer", o.Issuer}} {
+		if other[1] == "" {
+			continue
+		}
+		address, err := parseURL(other[0], other[1])
+		if err != nil {
+			return "", err
+		}
+		connect += " " + address.Scheme + "://" + address.Host
+	}
+	return "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src " + connect +
+		"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'" +
+		"; trusted-types 'none'", nil
+}
+
+// plainHost has nothing that means something in a Content-Security-Policy.
+var plainHost = regexp.MustCompile(`^[\w.:\[\]-]+$`)
+
+func parseURL(flag, text string) (*url.URL, error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !plainHost.MatchString(u.Host) || u.User != nil ||
+		strings.ContainsAny(text, "?#") {
+		return nil, fmt.Errorf("%s must be http://HOST[:PORT][/PATH], or the same with https", flag)
+	}
+	return u, nil
+}
+
+// Mount serves the page at Path, for a node that serves the API and its metrics on the same port. The error
+// names the flag of an option that is not valid.
+func Mount(mux *http.ServeMux, o Options) error { return mount(mux, o, []string{""}) }
+
+// mount tells the page the path below which it reaches each node.
+func mount(mux *http.ServeMux, o Options, nodes []string) error {
+	policy, err := o.policy()
+	if err != nil {
+		return err
+	}
+	settings, err := json.Marshal(struct {
+		Options
+		Nodes []string `json:"nodes"`
+	}{o, nodes})
+	if err != nil {
+		return err
+	}
+	mux.Handle("GET "+Path+"settings.json", file("settings.json", settings, policy))
+	entries, err := fs.ReadDir(files, "page")
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		content, err := files.ReadFile("page/" + entry.Name())
+		if err != nil {
+			return err
+		}
+		mux.Handle("GET "+Path+strings.Replace(entry.Name(), "index.html", "{$}", 1),
+			file(entry.Name(), content, policy))
+	}
+	return nil
+}
+
+// file lets a browser keep the content, but has it ask each time: an upgrade changes it under the same name.
+func file(name string, content []byte, policy string) http.Handler {
+	tag := fmt.Sprintf(`"%x"`, sha256.Sum256(content))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		header := w.Header()
+		header.Set("Content-Security-Policy", policy)
+		header.Set("X-Content-Type-Options", "nosniff")
+		header.Set("Referrer-Policy", "no-referrer")
+		header.Set("Cache-Control", "no-cache")
+		header.Set("ETag", tag)
+		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
+	})
+}

@@ -1,0 +1,73 @@
+// The alerts of deploy/prometheus/rules.yaml, judged by what this page has seen. A test compares the names, the
+// severities and the summaries. An alert shows at once here: Prometheus waits some minutes first.
+
+import { bestStatus, spanOf, type Node, type Sample } from "./cluster.js";
+import { increase, p99, value, values, type Span } from "./metrics.js";
+
+/** Check returns who an alert is about. */
+type Check = (history: Sample[]) => string[];
+
+const now = (history: Sample[]) => history.at(-1)!.nodes;
+
+const nodes = (test: (metric: (name: string) => number, node: Node) => boolean): Check => (history) =>
+  now(history).filter((node) => test((name) => value(node.metrics, name), node)).map((node) => node.name);
+
+const spans = (test: (span: Span) => boolean): Check => (history) =>
+  now(history).filter((_, i) => spanOf(history, i).some(test)).map((node) => node.name);
+
+const past = (test: (node: Node[]) => boolean): Check => (history) =>
+  now(history).filter((_, i) => test(history.map((sample) => sample.nodes[i]!))).map((node) => node.name);
+
+const leads = (history: Sample[]) => now(history).some(({ status }) => status?.leader_id);
+
+const used = (metric: (name: string) => number) => 1 - metric("disk_free_bytes") / metric("disk_size_bytes");
+
+const unreachable: Check = (history) => now(history)
+  .flatMap((node) => node.status?.members ?? []).filter((member) => !member.reachable).map((member) => member.node_id);
+
+const clocksApart: Check = (history) => (bestStatus(now(history))?.members ?? [])
+  .filter((m) => Math.abs(parseFloat(m.clock_offset ?? "")) - parseFloat(m.clock_error ?? "") > 0.5)
+  .map((m) => m.node_id);
+
+const rules: [name: string, severity: "critical" | "warning", summary: string, Check][] = [
+  ["TidemarkNodeDown", "critical", "A node does not answer.", nodes((_, node) => !node.status)],
+  ["TidemarkMemberUnreachable", "critical", "A member is not reached by another one.", unreachable],
+  ["TidemarkNoLeader", "critical", "The cluster has no leader, and takes no writes.",
+    (history) => (bestStatus(now(history)) && !leads(history) ? ["cluster"] : [])],
+  ["TidemarkStandstill", "critical", "A node has work, and makes no progress.",
+    past((all) => all.some((node) => values(node.metrics, "raft_standstill_seconds").some((s) => s > 5)))],
+  ["TidemarkDiskAlmostFull", "critical", "A disk is more than 90 % full, or close to the reserve of its node.",
+    nodes((metric) => used(metric) > 0.9 || metric("disk_free_bytes") < 4 * metric("disk_reserve_bytes"))],
+  ["TidemarkNodeRestarts", "warning", "A node ends and starts again and again.",
+    past((all) => new Set(all.flatMap((node) => node.status?.started_at ?? [])).size > 3)],
+  ["TidemarkLeaderChanges", "warning", "The leader changes again and again.",
+    spans((span) => increase(span, "raft_leader_changes_total") > 12)],
+  ["TidemarkFollowerLags", "warning", "A node is more than ten seconds behind the leader.",
+    (history) => (leads(history) ? nodes((metric) => metric("raft_staleness_seconds") > 10)(history) : [])],
+  ["TidemarkFsyncSlow", "warning", "One in a hundred syncs of the log takes more than 100 ms.",
+    spans((span) => p99([span], "raft_log_append_seconds") > 0.1)],
+  ["TidemarkDiskFilling", "warning", "A disk is more than 80 % full.",
+    nodes((metric) => used(metric) > 0.8 && used(metric) <= 0.9)],
+  ["TidemarkCertificateExpires", "warning", "The certificate of a node expires within 14 days.",
+    nodes((metric) => metric("tls_expiry_timestamp_seconds") - Date.now() / 1000 < 14 * 86400)],
+  ["TidemarkKeysUnusable", "warning", "A node cannot use its new TLS files, or read the keys for tokens.",
+    nodes((metric) => metric("tls_files_broken") === 1 || metric("auth_token_keys_broken") === 1)],
+  ["TidemarkInsecure", "warning", "Anybody who reaches a node can read and delete everything.",
+    nodes((metric) => metric("insecure") === 1)],
+  ["TidemarkCallsRefused", "warning", "A node refuses calls because too much is in flight.",
+    spans((span) => increase(span, "rpc_calls_refused_total") / span.seconds > 0.1)],
+  ["TidemarkClocksApart", "warning", "The clock of a member is more than 500 ms off.", clocksApart],
+  ["TidemarkRetentionHeldBack", "warning", "Nothing is deleted by age, because the clocks disagree.",
+    nodes((metric) => metric("raft_clock_agreed") === 0 && metric("raft_is_leader") === 1)],
+  ["TidemarkSnapshotInstallsRepeat", "warning", "A node needs one snapshot after the other.",
+    spans((span) => increase(span, "raft_snapshots_installed_total") > 2.5)],
+];
+
+/** These need Prometheus: its own state, the verdicts of jobs, or a day of history. */
+export const unjudged =
+  ["TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld", "TidemarkBackupTooOld"];
+
+/** Returns the alerts that would fire, the critical ones first. */
+export const firing = (history: Sample[]) => rules
+  .map(([name, severity, summary, check]) => ({ name, severity, summary, about: [...new Set(check(history))] }))
+  .filter((alert) => alert.about.length);

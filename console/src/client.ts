@@ -1,0 +1,91 @@
+// Calls of the HTTP API, with the credentials of whoever has signed in.
+
+import type { Calls } from "./api.js";
+
+/** Settings are what the server of the page says about its surroundings. */
+export interface Settings {
+  /** The path below which each node is reached. */
+  nodes: string[];
+  search_url: string;
+  oidc_issuer: string;
+  oidc_client_id: string;
+}
+
+export const settings: Settings = await (await fetch("settings.json")).json();
+
+/** The key or token stays in this tab, and ends with it. */
+export const token = {
+  get: () => sessionStorage.getItem("token") ?? "",
+  set: (value: string) => sessionStorage.setItem("token", value),
+};
+
+/** Failure is a call that did not succeed. The status is 0 if there was no answer. */
+export class Failure extends Error {
+  constructor(message: string, readonly status: number) {
+    super(message);
+  }
+
+  /** The same call may succeed later, or at another node. A write may have been applied. */
+  get transient(): boolean {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
+}
+
+const timeoutMillis = 15_000;
+
+/** Returns the text at an address: by POST if there is a request, and else by GET. */
+export async function send(url: string, request: object | undefined, signal: AbortSignal): Promise<string> {
+  const headers = new Headers(request && { "Content-Type": "application/json" });
+  if (token.get()) headers.set("Authorization", "Bearer " + token.get());
+  let response: Response, text: string;
+  try {
+    response = await fetch(url, {
+      method: request ? "POST" : "GET", body: JSON.stringify(request), headers, redirect: "error",
+      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMillis)]),
+    });
+    text = await response.text();
+  } catch {
+    throw new Failure("the server does not answer", 0);
+  }
+  if (response.ok) return text;
+  if (response.status === 401 && url.startsWith("/")) dispatchEvent(new Event("refused"));
+  if (response.headers.get("Content-Type")?.includes("json")) {
+    const { message, detail } = JSON.parse(text);
+    text = message ?? detail ?? text;
+  }
+  throw new Failure(text.trim(), response.status);
+}
+
+/** The index of the node that gets the calls. */
+let current = 0;
+
+/** Sends the next calls to a node that is known to answer. */
+export const prefer = (node: string) => void (current = settings.nodes.indexOf(node));
+
+/** Posts to any node. It never repeats a request, but after a failure the next one goes to another node. */
+export async function post<T>(path: string, request: object, signal: AbortSignal): Promise<T> {
+  const asked = current;
+  try {
+    return JSON.parse(await send(settings.nodes[asked] + path, request, signal));
+  } catch (error) {
+    if (error instanceof Failure && error.transient && !signal.aborted) current = (asked + 1) % settings.nodes.length;
+    throw error;
+  }
+}
+
+/** Sparse is a request, which may leave out any field. */
+export type Sparse<T> = { [K in keyof T]?: Sparse<T[K]> };
+
+/** Makes a unary call: at one of settings.nodes, or at any. */
+export async function call<M extends keyof Calls>(
+  method: M, request: Sparse<Calls[M][0]>, signal: AbortSignal, node?: string,
+): Promise<Calls[M][1]> {
+  const path = "/tidemark.v1." + method;
+  return node === undefined ? post(path, request, signal) : JSON.parse(await send(node + path, request, signal));
+}
+
+/** Returns a handler for `catch` that turns failures with these statuses into undefined. */
+export const ignoring = (...statuses: number[]) => (error: unknown) => {
+  if (error instanceof Failure && statuses.includes(error.status)) return undefined;
+  throw error;
+};

@@ -1,0 +1,57 @@
+// What the nodes say about themselves, and the last minutes of it.
+
+import type { StatusResponse } from "./api.js";
+import { call, prefer, send, settings } from "./client.js";
+import { parse, type Metrics, type Span } from "./metrics.js";
+
+/** Node is one of settings.nodes at one time. It has a status or an error. */
+export interface Node {
+  path: string;
+  name: string;
+  status?: StatusResponse;
+  metrics?: Metrics;
+  error?: string;
+}
+
+export interface Sample {
+  millis: number;
+  nodes: Node[];
+}
+
+export const historyMillis = 5 * 60_000;
+
+/** A node that hangs holds up the news of the others no longer than this. */
+const patienceMillis = 5000;
+
+/** Asks all nodes, also for the wanted metrics. A node that does not answer keeps the name that it had. */
+export async function askNodes(left: AbortSignal, last?: Node[], wanted?: RegExp): Promise<Node[]> {
+  const signal = AbortSignal.any([left, AbortSignal.timeout(patienceMillis)]);
+  const nodes = await Promise.all(settings.nodes.map(async (path, i): Promise<Node> => {
+    try {
+      const status = await call("ClusterService/Status", {}, signal, path);
+      const metrics = wanted && parse(await send(path + "/metrics", undefined, signal), wanted);
+      return { path, name: status.node_id, status, metrics };
+    } catch (error) {
+      return { path, name: last?.[i]?.name ?? `node ${i + 1}`, error: (error as Error).message };
+    }
+  }));
+  // An action is sent only once, so it must not go to a node that this page shows as down.
+  const best = bestStatus(nodes);
+  if (best) prefer(nodes.find((node) => node.status === best)!.path);
+  return nodes;
+}
+
+/** Returns the status that knows best: of the newest term, and there of the leader. */
+export function bestStatus(nodes: Node[]): StatusResponse | undefined {
+  const rank = (s: StatusResponse) => 2 * Number(s.term) + Number(s.role === "leader");
+  return nodes.flatMap((node) => node.status ?? []).sort((a, b) => rank(b) - rank(a))[0];
+}
+
+/** Returns how the metrics of node i have moved within samples, since it last started. */
+export function spanOf(samples: Sample[], i: number): Span[] {
+  const last = samples.at(-1)!;
+  const started = (sample: Sample) => sample.nodes[i]!.status?.started_at;
+  const first = samples.find((sample) => sample.nodes[i]!.metrics && started(sample) === started(last));
+  const [from, to] = [first?.nodes[i]!.metrics, last.nodes[i]!.metrics];
+  return from && to && first !== last ? [{ from, to, seconds: (last.millis - first!.millis) / 1000 }] : [];
+}

@@ -1,0 +1,66 @@
+import { useState } from "preact/hooks";
+import type { Change, ChangesResponse } from "../api.js";
+import { post } from "../client.js";
+import { Content, Reveal } from "../content.js";
+import { liveMillis, useLoad } from "../load.js";
+import { go, type Params } from "../route.js";
+import {
+  Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages,
+} from "../ui.js";
+
+function whatOf({ timeline, appended, gone_seq_id, trimmed_first_seq_id, deleted_last_seq_id }: Change) {
+  if (appended) return <>appended <MessageLink timeline={timeline} seq={appended.seq_id} /></>;
+  if (gone_seq_id) return `appended #${gone_seq_id}, which is gone`;
+  return trimmed_first_seq_id ? `trimmed before #${trimmed_first_seq_id}` : `deleted up to #${deleted_last_seq_id}`;
+}
+
+interface Feed {
+  changes: Change[];
+  position: string;
+  /** The feed has more than was asked for. */
+  more: boolean;
+}
+
+/** Keeps the newest changes. It skips ahead if the feed is faster than the page, so a busy cluster costs no more. */
+async function follow(prefix: string | undefined, signal: AbortSignal, last?: Feed): Promise<Feed> {
+  const start = last && !last.more ? { position: last.position } : { now: true };
+  const page = await post<ChangesResponse>("/v1/changes", { prefix, ...start }, signal);
+  const changes = [...page.changes.toReversed(), ...(last?.changes ?? [])].slice(0, pageSize);
+  return { changes, position: page.position, more: "position" in start && !page.caught_up };
+}
+
+async function browse(prefix: string | undefined, position: string, signal: AbortSignal): Promise<Feed> {
+  const page = await post<ChangesResponse>("/v1/changes", { prefix, position: position || undefined }, signal);
+  const [changes, cut] = [page.changes.slice(0, pageSize), page.changes.length > pageSize];
+  return { changes, position: cut ? changes.at(-1)!.position : page.position, more: cut || !page.caught_up };
+}
+
+export function Changes({ params: { prefix } }: { params: Params }) {
+  const [[live, setLive], [shown, setShown]] = [useState(true), useState(false)];
+  const { token, buttons } = usePages(prefix, live);
+  const feed = useLoad<Feed>((signal, last) => (live ? follow(prefix, signal, last) : browse(prefix, token, signal)),
+    [prefix, live, token], live ? liveMillis : 0);
+  const tools = <><Toggle on={live} set={setLive}>Live</Toggle><Reveal on={shown} set={setShown} /></>;
+  return (
+    <>
+      <Form fields={{ prefix: { label: "Prefix" } }} values={{ prefix }} button="List" send={(v) => go("changes", v)} />
+      <Section title={live ? "From now on, newest first" : "From the oldest that is kept"} tools={tools}>
+        <Show of={feed}>
+          {({ changes, more }) => (
+            <>
+              {live && more && <Note tone="warn">Changes come faster than this page takes them. It skips some.</Note>}
+              <Table name="Changes" rows={changes} id={(c) => c.position} empty="No change yet." columns={{
+                Timeline: (c) => <TimelineLink id={c.timeline} />,
+                Change: whatOf,
+                Time: (c) => c.appended && <Time of={c.appended.server_time} />,
+                Sender: (c) => c.appended?.sender,
+                Content: (c) => c.appended && <Content of={c.appended} shown={shown} />,
+              }} />
+            </>
+          )}
+        </Show>
+        {!live && buttons(feed.data?.more ? feed.data.position : undefined)}
+      </Section>
+    </>
+  );
+}

@@ -1,0 +1,69 @@
+import { useState } from "preact/hooks";
+import type { SearchRequest, SearchResponse } from "../api.js";
+import { send, settings, type Sparse } from "../client.js";
+import { Reveal } from "../content.js";
+import { duration, plural } from "../format.js";
+import { useLoad } from "../load.js";
+import { go, type Params } from "../route.js";
+import { Form, MessageLink, Note, Section, Show, Table, Time, TimelineLink, Toggle, usePages } from "../ui.js";
+
+const Hits = ({ found, shown }: { found: SearchResponse; shown: boolean }) => (
+  <>
+    <Note tone={found.rebuilding ? "warn" : ""}>
+      {found.total !== undefined && `${plural(found.total, "hit")}. `}
+      {found.rebuilding ? "The index is being built, and hits may be missing."
+        : `The index is at most ${duration(found.lag)} behind.`}
+      {found.indexed_prefix && ` It has only timelines that begin with ${found.indexed_prefix}.`}
+    </Note>
+    <Table name="Hits" rows={found.hits} empty="Nothing that you may read matches." columns={{
+      Timeline: (hit) => <TimelineLink id={hit.timeline} />,
+      SeqId: (hit) => hit.seq_id !== "0" && <MessageLink timeline={hit.timeline} seq={hit.seq_id} />,
+      Time: (hit) => <Time of={hit.server_time} />,
+      Sender: (hit) => hit.sender,
+      Text: (hit) => shown || hit.seq_id === "0"
+        ? <span class="payload">{hit.snippet.map(({ text, match }) => (match ? <mark>{text}</mark> : text))}</span>
+        : <span class="soft">masked</span>,
+    }} />
+  </>
+);
+
+function Results({ params }: { params: Params }) {
+  const [shown, setShown] = useState(false);
+  const { token, buttons } = usePages(params);
+  const { query, prefix, sender, type, timelines, best } = params;
+  const request: Sparse<SearchRequest> = {
+    query, prefix, sender, type, timelines: !!timelines, page_token: token,
+    order: best ? "SEARCH_ORDER_SCORE" : "SEARCH_ORDER_NEWEST",
+  };
+  const url = settings.search_url.replace(/\/$/, "") + "/tidemark.v1.SearchService/Search";
+  const found = useLoad<SearchResponse>(async (signal) => JSON.parse(await send(url, request, signal)), [request]);
+  const option = (name: string, label: string) =>
+    <Toggle on={!!params[name]} set={(on) => go("search", { ...params, [name]: on ? "1" : "" })}>{label}</Toggle>;
+  const tools = (
+    <>{option("best", "Best first")}{option("timelines", "Find timelines")}<Reveal on={shown} set={setShown} /></>
+  );
+  return (
+    <Section title="Hits" tools={tools}>
+      <Show of={found}>{(data) => <Hits found={data} shown={shown} />}</Show>
+      {buttons(found.data?.next_page_token)}
+    </Section>
+  );
+}
+
+export function Search({ params }: { params: Params }) {
+  if (!settings.search_url) {
+    return <Note>No search server is known. Start one, and give its address with <code>--search-url</code>.</Note>;
+  }
+  return (
+    <>
+      <Form
+        fields={{
+          query: { label: "Words", hint: 'word "a phrase" -not' }, prefix: { label: "Prefix" },
+          sender: { label: "Sender" }, type: { label: "Type" },
+        }}
+        values={params} button="Search" send={(values) => go("search", { ...params, ...values })}
+      />
+      {Object.keys(params).length > 0 && <Results params={params} />}
+    </>
+  );
+}

@@ -1,0 +1,131 @@
+// The parts that pages are made of. All text goes into text nodes.
+
+import { Fragment, type ComponentChildren as Children } from "preact";
+import { useState } from "preact/hooks";
+import { Failure } from "./client.js";
+import type { Loaded } from "./load.js";
+import { href, type Params } from "./route.js";
+
+/** The rows of a page of any list. */
+export const pageSize = 50;
+
+export type Tone = "good" | "warn" | "bad" | "";
+
+export const Badge = (p: { tone?: Tone; children: Children }) =>
+  <span class={`badge ${p.tone ?? ""}`}>{p.children}</span>;
+
+export const Note = (p: { tone?: Tone; children: Children }) =>
+  <p class={`note ${p.tone ?? ""}`} role={p.tone === "bad" ? "alert" : "status"}>{p.children}</p>;
+
+/** Times are in UTC, as in the logs. */
+export const Time = ({ of }: { of?: string }) =>
+  of ? <time dateTime={of} title={of}>{of.slice(0, 19).replace("T", " ")} UTC</time> : <>–</>;
+
+export const TimelineLink = ({ id }: { id: string }) => <a href={href("timeline", { id })}>{id}</a>;
+
+export const MessageLink = (p: { timeline: string; seq: string; children?: Children }) =>
+  <a href={href("message", { timeline: p.timeline, seq: p.seq })}>{p.children ?? `#${p.seq}`}</a>;
+
+export const Section = (p: { title: string; tools?: Children; children: Children }) => (
+  <section aria-label={p.title}>
+    <div class="row heading"><h2>{p.title}</h2><div class="row">{p.tools}</div></div>
+    {p.children}
+  </section>
+);
+
+export const Toggle = (p: { on: boolean; set: (on: boolean) => void; children: Children }) =>
+  <button type="button" aria-pressed={p.on} onClick={() => p.set(!p.on)}>{p.children}</button>;
+
+/** Facts are names with values. Those without a value are left out. */
+export const Facts = ({ of }: { of: Record<string, Children> }) => (
+  <dl>
+    {Object.entries(of).map(([name, value]) =>
+      value ? <Fragment key={name}><dt>{name}</dt><dd>{value}</dd></Fragment> : null)}
+  </dl>
+);
+
+/** Show keeps the last result in view while loading fails, and says so. */
+export function Show<T>({ of: { data, error }, children }: { of: Loaded<T>; children: (data: T) => Children }) {
+  const failure = error instanceof Failure ? error : undefined;
+  return (
+    <>
+      {error && (
+        <Note tone={failure?.status === 403 ? "warn" : "bad"}>
+          {error.message}{failure?.transient && ". Trying again"}
+          {data !== undefined && ". What follows is the last answer"}.
+        </Note>
+      )}
+      {data !== undefined ? children(data) : !error && <p class="soft" aria-busy="true">Loading…</p>}
+    </>
+  );
+}
+
+interface TableProps<T> {
+  name: string;
+  rows: readonly T[];
+  columns: Record<string, (row: T) => Children>;
+  empty?: string;
+  /** Keeps the focus on its row while a live table changes. */
+  id?: (row: T) => string;
+}
+
+export function Table<T>({ name, rows, columns, empty = "None.", id }: TableProps<T>) {
+  if (!rows.length) return <p class="soft">{empty}</p>;
+  const all = Object.entries(columns);
+  return (
+    <div class="scroll" role="group" aria-label={name} tabIndex={0}>
+      <table aria-label={name}>
+        <thead><tr>{all.map(([label]) => <th scope="col">{label}</th>)}</tr></thead>
+        <tbody>
+          {rows.map((row, i) => (
+            <tr key={id?.(row) ?? i}>
+              {all.map(([label, cell]) => <td data-label={label}><div>{cell(row)}</div></td>)}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+/** Returns the token of the page of a list, and its buttons. The list starts again when a key changes. */
+export function usePages(...keys: unknown[]) {
+  const key = JSON.stringify(keys);
+  const [state, set] = useState({ key, tokens: [] as string[] });
+  const tokens = state.key === key ? state.tokens : [];
+  const buttons = (next: string | undefined) => (next || tokens.length > 0) && (
+    <div class="row">
+      <button disabled={!tokens.length} onClick={() => set({ key, tokens: tokens.slice(0, -1) })}>Previous</button>
+      <button disabled={!next} onClick={() => set({ key, tokens: [...tokens, next!] })}>Next</button>
+      <span class="soft" role="status">Page {tokens.length + 1}</span>
+    </div>
+  );
+  return { token: tokens.at(-1) ?? "", buttons };
+}
+
+/** Fields are the inputs of a form, by the name of their value. */
+export type Fields = Record<string, { label: string; hint?: string; required?: boolean; type?: "password" }>;
+
+export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Params;
+
+export const Inputs = ({ fields, values = {} }: { fields: Fields; values?: Params }) => (
+  <>
+    {Object.entries(fields).map(([name, { label, hint, ...more }]) => (
+      <label key={name + values[name]}>
+        {label}
+        <input
+          name={name} defaultValue={values[name]} placeholder={hint} required={more.required}
+          type={more.type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false}
+        />
+      </label>
+    ))}
+  </>
+);
+
+/** Form calls only when it is sent, and not for each key. */
+export const Form = (p: { fields: Fields; values?: Params; button: string; send: (values: Params) => void }) => (
+  <form class="row" onSubmit={(event) => (event.preventDefault(), p.send(valuesOf(event.currentTarget)))}>
+    <Inputs fields={p.fields} values={p.values} />
+    <button class="primary">{p.button}</button>
+  </form>
+);

@@ -1,0 +1,335 @@
+// The console in Chromium. The last test is the night of docs/console.md, and kills the leader.
+
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Tab } from "./tab.js";
+import { eventually, issuer, startBrowser, World } from "./world.js";
+
+const world = new World();
+let browser, alice, phone;
+
+const hostile = `<img src=x onerror="document.title='owned'">`;
+const draft = (timeline, message_id, text, more) =>
+  ({ timeline, message_id, sender: "bob", type: "text", payload: btoa(text), ...more });
+const append = (...args) => world.call("TimelineService/Append", draft(...args));
+const grant = (grant) => world.call("AccessService/ChangeAccess", { grant });
+const open = (t, key = world.admin, url = world.url) => Tab.open(t, browser, url, key);
+
+before(async () => {
+  await Promise.all([world.start(), startBrowser().then((b) => (browser = b))]);
+  const items = Array.from({ length: 60 }, (_, i) =>
+    [draft("conv/long", `m${i + 1}`, `line ${i + 1}`), draft(`room/${100 + i}`, "m", "hello")]).flat();
+  await world.call("TimelineService/AppendBatch", { items });
+  await world.call("TimelineService/Trim", { timeline: "conv/long", first_seq_id: "4" });
+  await world.call("TimelineService/SetRecipients", { timeline: "conv/7", add: ["inbox/alice", "inbox/bob"] });
+  await world.call("TimelineService/UpdateTimeline", { timeline: "conv/7", set: { title: hostile } });
+  for (const [id, text] of [["a", "The secret is 42."], ["b", hostile], ["c", "a tpyo"]]) {
+    await append("conv/7", id, text, { fan_out: { recipients: true } });
+  }
+  await world.call("TimelineService/Revise", { timeline: "conv/7", seq_id: "3", message_id: "r", redact: true });
+  for (const [reader, read_seq_id] of [["alice#phone", "2"], ["bob#laptop", "1"]]) {
+    await world.call("TimelineService/Ack", { reader, items: [{ timeline: "conv/7", read_seq_id }] });
+  }
+  await world.call("TimelineService/SetPolicy", { policy: { prefix: "conv/", max_messages: "1000" } });
+  await grant({ subject: "role:everyone", verbs: ["read", "tail"], scope: "conv/" });
+  await grant({ subject: "alice", verbs: ["read"], scope: "conv/long", deny: true });
+  alice = await world.keyOf("alice");
+  await world.cli("backup", join(world.dir, "full.tmb"));
+  phone = await world.device(alice, "phone", "conv/7");
+  await eventually(async () => assert.equal((await world.call("SessionService/ListSessions")).sessions.length, 1));
+  await world.startSearch();
+  await eventually(async () =>
+    assert.equal((await world.call("SearchService/Search", { query: "secret" }, world.searchURL)).total, "1"));
+});
+after(() => Promise.all([browser?.close(), world.stop()]));
+
+/** Each page, what it shows, and how many calls a second it may make while it stays open. */
+const pages = [
+  ["overview", /n\d leads, in term.*n3 (leader|follower)/, 2],
+  ["members", /survives the loss of 1/, 1],
+  ["timelines", /conv\/7 3 .*conv\/long 57/, 0],
+  ["timeline?id=conv/7", /Redacts #3.*redacted.*masked.*beyond the newest 1,000.*alice#phone.*inbox\/bob/, 0],
+  ["message?timeline=conv/7&seq=2", /Replicas 3 of 3.*Inboxes 2.*Stored by 1 of 2 alice#phone Read by 1 of 2/, 0],
+  ["search?query=secret", /1 hit\. .*conv\/7 #1/, 0],
+  ["devices", /g1 answers.*alice phone g1/, 1 / 3],
+  ["changes", /No change yet/, 1 / 3],
+  ["policies", /conv\/ Trims what is beyond the newest 1,000/, 0],
+  ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],
+  ["trail", /has verified the digests.*key\.create/, 0],
+  ["backups", /admin .* backup done/, 0],
+];
+
+test("every page is accessible, at both widths and in both schemes", async (t) => {
+  const tab = await open(t);
+  await eventually(async () => {
+    await append("load", String(Math.random()), "for the charts");
+    assert.match(await tab.text(), /Appends a second [\d.]*[1-9].*Commit, p99 \d.*Fsync, p99 \d/);
+  });
+  for (const [route, shown] of pages) {
+    await tab.go(route, shown);
+    await tab.inspect(route.split("?")[0]);
+    assert.doesNotMatch(await tab.text(), /secret is/, "a payload is not masked");
+  }
+  await tab.go("search?query=secret", /masked/);
+  await tab.click("Show payloads");
+  await tab.shows(/^secret$/, "mark");
+});
+
+test("an open page makes few calls, and a hidden one none", async (t) => {
+  const tab = await open(t);
+  // Time passes only when the test says so, and after all answers: that is the most that a page can ask.
+  await tab.page.clock.install();
+  await tab.page.evaluate(() => {
+    const real = fetch;
+    Object.assign(window, { started: 0, pending: 0 });
+    window.fetch = async (...args) => {
+      window.started++, window.pending++;
+      try {
+        const response = await real(...args);
+        await response.clone().text();
+        return response;
+      } finally {
+        window.pending--;
+      }
+    };
+  });
+  const idle = () => eventually(async () => assert.equal(await tab.page.evaluate(() => window.pending), 0));
+  async function callsWithin(seconds) {
+    await idle();
+    const [calls, began] = await tab.page.evaluate(() => [window.started, performance.now()]);
+    for (let i = 0; i < seconds; i++) await tab.page.clock.runFor(1000).then(idle);
+    return tab.page.evaluate(([n, t]) => [window.started - n, (performance.now() - t) / 1000], [calls, began]);
+  }
+  async function check(name, most) {
+    await tab.page.waitForFunction(() => !document.querySelector("[aria-busy]"));
+    const [calls, seconds] = await callsWithin(most ? 9 : 4);
+    t.diagnostic(`${name}: ${calls} calls in ${seconds.toFixed(1)} s; at most ${most.toFixed(2)} a second`);
+    assert.ok(calls <= most * (seconds + 3) && calls > 0 === most > 0, `${name}: ${calls} calls in ${seconds} s`);
+  }
+  for (const [route, shown, most] of pages) await tab.go(route, shown).then(() => check(route, most));
+  await tab.go("timeline?id=conv/7", /masked/);
+  await tab.click("Live");
+  await check("live tail", 2);
+
+  const hide = (value) => tab.page.evaluate((value) => {
+    Object.defineProperty(document, "hidden", { value, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+  }, value);
+  await hide(true);
+  await callsWithin(1);
+  await check("hidden", 0);
+  await hide(false);
+  await check("visible again", 2);
+});
+
+test("leaving a page cancels its calls", async (t) => {
+  const tab = await open(t);
+  await tab.page.route("**/ListTimelines", () => {});
+  const [request] = await Promise.all([tab.page.waitForRequest("**/ListTimelines"), tab.go("timelines", /Loading/)]);
+  const cancelled = tab.page.waitForEvent("requestfailed", { predicate: (r) => r === request, timeout: 10_000 });
+  await Promise.all([cancelled, tab.go("message", /Name a message/)]);
+});
+
+test("a node serves the page, and a key gets only its own rights", async (t) => {
+  const tab = await open(t, "", world.nodes[1].url + "/console#/timelines");
+  await tab.fill({ "API key or token": "tmk_wrong" });
+  await tab.click("Sign in");
+  await tab.shows(/refuses this key/);
+  await tab.inspect("signin");
+  await tab.fill({ "API key or token": alice });
+  await tab.page.keyboard.press("Enter");
+  await tab.shows(/conv\/7/);
+  assert.doesNotMatch(await tab.text(), /conv\/long|room\//);
+  await tab.go("overview", /leads, in term.*those of n2 only/);
+  await tab.go("members", /needs the verb member/);
+  assert.equal(await tab.page.locator("main button").count(), 0);
+  await tab.go("timeline?id=conv/long", /needs read/);
+  await tab.go("trail", /needs read/);
+  await tab.go("devices", /needs audit/);
+  await tab.go("changes", /needs changes/);
+  await tab.click("Sign out");
+  await tab.shows(/API key or token/);
+});
+
+test("signing in by OpenID Connect proves the verifier", async (t) => {
+  const tab = await open(t, "", world.url + "#/members");
+  let asked;
+  await tab.page.route(issuer + "/**", (route) => {
+    const { pathname, searchParams } = new URL(route.request().url());
+    if (pathname === "/authorize") {
+      asked = searchParams;
+      const back = `${asked.get("redirect_uri")}?code=c&state=${asked.get("state")}`;
+      return route.fulfill({ contentType: "text/html", body: `<meta http-equiv="refresh" content="0;${back}">` });
+    }
+    let json = { issuer, authorization_endpoint: issuer + "/authorize", token_endpoint: issuer + "/token" };
+    if (pathname === "/token") {
+      const { code, code_verifier } = route.request().postDataJSON();
+      const proven = createHash("sha256").update(code_verifier).digest("base64url") === asked.get("code_challenge");
+      json = proven && code === "c" ? { access_token: alice } : { error: "invalid_grant" };
+    }
+    return route.fulfill({ headers: { "Access-Control-Allow-Origin": "*" }, json });
+  });
+  await tab.click("Sign in at id.example.com");
+  await tab.shows(/alice, by key/, "header");
+  assert.equal(tab.page.url(), world.url + "#/members");
+  await tab.page.goto(world.url + "?code=c&state=forged");
+  await tab.shows(/has not begun that sign-in/);
+});
+
+test("timelines are paged, read both ways and tailed, and their text is never HTML", async (t) => {
+  const tab = await open(t);
+  await tab.go("timelines?prefix=room/", /room\/149 .* Page 1/);
+  await tab.click("Next");
+  await tab.click("Count them");
+  await tab.shows(/60 timelines.* entry room\/150 .*Page 2/);
+  await tab.go("timeline?id=conv/long", /Content #60 .* #11 /);
+  await tab.click("Older");
+  await tab.shows(/Content #10 .*Everything before #4 is gone/);
+  await tab.click("Newer");
+  await tab.shows(/Content #60 /);
+  for (const [from, last] of [["m5", 54], ["1", 53], ["7", 56], ["2001-01-01", 53]]) {
+    await tab.fill({ "From SeqId, time or message id": from });
+    await tab.click("Go");
+    await tab.shows(RegExp(`Content #${last} `));
+  }
+  await tab.click("What would it trim?");
+  await tab.shows(/would trim 0 messages in 0 of 1 timeline/);
+  await tab.click("Live");
+  await tab.shows(/Content #60 /);
+  await append("conv/long", "m61", "news");
+  await tab.shows(/Content #61 /);
+
+  await tab.go("timeline?id=conv/7", /bob#laptop/);
+  await tab.fill({ "Who has read up to SeqId": "2" });
+  await tab.click("Ask");
+  await tab.shows(/Updated alice#phone 2 2 [^#]* Recipients/);
+  await tab.click("Show payloads");
+  await tab.shows(/<img src=x.*The secret is 42/);
+  assert.equal(await tab.page.locator("main img").count(), 0);
+
+  await tab.go("changes?prefix=room/", /No change yet/);
+  await append("room/100", "later", "news");
+  await tab.shows(/room\/100 appended #2/);
+  await tab.click("Live");
+  await tab.shows(/room\/149 appended #1/);
+  await tab.click("Next");
+  await tab.shows(/Content room\/150 .*room\/100 appended #2/);
+});
+
+test("a message is followed to a device, whose session is closed", async (t) => {
+  const tab = await open(t);
+  await tab.go("message?timeline=conv/7&id=b", /Pushed to/);
+  await eventually(async () => {
+    await tab.click("Ask again");
+    await tab.shows(/Pushed to/);
+    assert.match(await tab.text(), /Pushed to 1 alice#phone at g1/);
+  });
+  await tab.go("devices?user=alice", /alice phone/);
+  await tab.click("Position of alice#phone");
+  await tab.shows(/conv\/7 4 4 0/);
+  await tab.act("Close: Close the session of alice#phone", {}, /^tidemark session close alice phone$/, /was told/);
+  await eventually(() => assert.match(phone.heard(), /"CLOSED"/));
+  await assert.rejects(world.cli("session", "close", "alice", "phone"), /knows no session/);
+});
+
+test("policies, grants and keys are changed, and the trail proves it", async (t) => {
+  const tab = await open(t);
+  await tab.go("policies", /conv\//);
+  const policy = { Prefix: "conv/long", "and beyond the newest so many messages": "50" };
+  await tab.act("Try a policy", policy, /set conv\/long --max-messages=50 --dry-run/, /would trim \d messages in 1/);
+  const quoted = { Prefix: "it's; x", "Trim what is older than, in hours": "48" };
+  await tab.act("Set a policy", quoted, /'it'\\''s; x'/, /is set/);
+  await tab.shows(/older than 2 d/);
+  await tab.act("Remove: Remove the policy of it's; x", {}, /policy remove/, /is removed/);
+
+  await tab.go("access?principal=alice&verb=read&timeline=conv/long", /No: alice.*alice deny read conv\/long/);
+  await tab.act("Revoke: Revoke read of alice", {}, /revoke alice read conv\/long --deny/, /in force/);
+  await tab.shows(/Yes: alice has read/);
+  const wrong = { Subject: "carol", Verbs: "fly", Scope: "room/" };
+  await tab.act("Grant verbs", wrong, /grant carol fly room\//, /^Failed.*fly/);
+  const key = { Name: "c1", Principal: "carol", "Lifetime in hours": "1" };
+  const created = await tab.act("Create a key", key, /key create c1 --principal=carol --lifetime=1h/, /tmk_/);
+  const carol = await open(t, created.split(" ").at(-1));
+  await carol.shows(/carol, by key/, "header");
+  await tab.act("Revoke: Revoke the key c1", {}, /key revoke c1/, /in force/);
+  await carol.shows(/refuses this key/);
+
+  await tab.go("trail", /key\.revoke.*key\.create/);
+  await tab.click("Verify the whole trail");
+  await tab.shows(/whole chain is intact, from #1 /);
+  await tab.page.route("**/Read", async (route) => {
+    const json = await world.call("TimelineService/Read", route.request().postDataJSON());
+    json.messages.find((m) => m.seq_id === "3").sender = "mallory";
+    return route.fulfill({ json });
+  });
+  await tab.click("Verify the whole trail");
+  await tab.shows(/chain is broken at #3/);
+});
+
+test("members are changed by keyboard", async (t) => {
+  const tab = await open(t);
+  const { keyboard } = tab.page;
+  await tab.shows(/leads/);
+  for (const key of [...Array(11).fill("Shift+Tab"), "Enter"]) await keyboard.press(key);
+  await tab.shows(/^Members.*survives/);
+  for (const key of ["Tab", "Enter"]) await keyboard.press(key);
+  await tab.shows(/tidemark member add NODE-ID/, "dialog");
+  await tab.inspect("dialog");
+  await keyboard.press("Escape");
+  assert.equal(await tab.page.locator(":focus").innerText(), "Add a member");
+  const n9 = { "Node id": "n9", "Raft address": `127.0.0.1:${world.port + 71}` };
+  await tab.act("Add a member", n9, /member add n9 127/, /without a vote/);
+  await tab.click("Promote: Promote n9");
+  await tab.shows(/member promote n9/, "dialog");
+  await tab.click("Cancel");
+  await tab.act("Remove: Remove n9 for good", {}, /member remove n9/, /members are n1, n2, n3\./);
+  await tab.act("Snapshot: Take a snapshot of n2", {}, /snapshot --endpoints 127/, /snapshot at log index/);
+  const { leader_id } = await world.call("ClusterService/Status");
+  await tab.act(`Drain: Prepare ${leader_id} for a stop`, {}, /leader transfer$/, /leads now.*SIGTERM/);
+  await tab.act(`Hand over: Make ${leader_id} the leader`, {}, /leader transfer n\d/, RegExp(`${leader_id} leads now`));
+});
+
+test("a night: the leader's machine dies, and the operator replaces it", async (t) => {
+  // A page begins with the first node, so its death takes the page's own connection too.
+  await eventually(async () => {
+    await world.cli("leader", "transfer", "n1").catch(() => {});
+    assert.equal((await world.call("ClusterService/Status")).role, "leader");
+  });
+  const [tab, tail] = [await open(t), await open(t)];
+  await tab.shows(/n1 leads/);
+  await tail.go("timeline?id=conv/7", /masked/);
+  await tail.click("Live");
+  process.kill(world.nodes[0].pid, "SIGKILL");
+
+  await t.test("1. the alert", () => tab.shows(/n[23] leads.*TidemarkNodeDown.*TidemarkMemberUnreachable .*? n1 docs/));
+  await t.test("2. the cause", async () => {
+    await tab.shows(/n1 voter unreachable.*n1: .*connection refused/);
+    await tab.inspect("night");
+    await tab.go("members", /next loss of a voter stops all writes/);
+  });
+  await t.test("3. nothing is lost", async () => {
+    await world.cli("append", "conv/7", "still here", "--sender=bob");
+    await tail.shows(/Content #5 /);
+    await tail.page.getByRole("link", { name: "#5" }).click();
+    await tail.shows(/Replicas 2 of 3 n1 unreachable/);
+  });
+  await t.test("4. the repair", async () => {
+    await tab.act("Replace: Replace n1", {}, /member remove n1 tidemark serve --join/, /members are n2, n3\./);
+    await world.replace(world.nodes[0]);
+    await tab.shows(/survives the loss of 1 of its 3/);
+  });
+  await t.test("5. the proof", async () => {
+    await eventually(async () => {
+      await tab.click("Compare all members");
+      const effect = await tab.text("dialog");
+      await tab.click("Cancel");
+      assert.match(effect, /Each member reads/);
+    });
+    await tab.act("Compare all members", {}, /audit --state/, /No difference: 3 nodes/);
+    await tab.go("overview", /leads.*Alerts that would fire/);
+    assert.doesNotMatch(await tab.text(), /TidemarkNodeDown|TidemarkMemberUnreachable/);
+    await tab.go("trail", /admin [^#]*? member\.remove done[^#]*n1/);
+  });
+});
