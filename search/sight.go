@@ -35,7 +35,8 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 	}
 	for !v.listed && len(v.verdicts) < s.maxListed {
 		page := &pb.ListTimelinesResponse{}
-		if err := s.cluster.callers.Forward(ctx, pb.TimelineService_ListTimelines_FullMethodName, list, page); err != nil {
+		err := s.cluster.callers.Forward(ctx, pb.TimelineService_ListTimelines_FullMethodName, list, page)
+		if err != nil {
 			return nil, told(err)
 		}
 		for _, timeline := range page.GetTimelines() {

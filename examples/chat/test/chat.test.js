@@ -198,12 +198,12 @@ test("a conversation", async (t) => {
   });
 
   await t.test("the search server finds words in any order", async () => {
-    const box = bob.root.getByRole("searchbox");
+    const box = ann.root.getByRole("searchbox");
     let spaces = " ";
     await eventually(async () => {
       await box.fill(`sushi${(spaces += " ")}yes`); // another query each time, until the index has the message
-      await bob.root.locator(".note", { hasText: "on the server" }).waitFor();
-      return bob.root.locator(".row mark").allTextContents();
+      await ann.root.locator(".note", { hasText: "on the server" }).waitFor();
+      return ann.root.locator(".row mark").allTextContents();
     }, ["yes", "sushi"]);
     await box.fill("");
   });
