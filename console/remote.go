@@ -48,6 +48,9 @@ func proxy(node *url.URL, transport http.RoundTripper) http.Handler {
 			for _, name := range []string{"Authorization", "Content-Type", "Accept-Encoding"} {
 				r.Out.Header[name] = r.In.Header[name]
 			}
+			if node.Scheme != "https" { // a node without TLS asks for no key, and others could read it on the way
+				r.Out.Header.Del("Authorization")
+			}
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			http.Error(w, fmt.Sprintf("%s does not answer: %v", node, err), http.StatusBadGateway)

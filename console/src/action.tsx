@@ -66,7 +66,7 @@ export function Dialog({ action, closed }: { action: Action; closed: () => void 
         <div aria-live="polite">{report && <Note tone={report.tone}>{report.text}</Note>}</div>
         <div class="row">
           <button type="button" onClick={() => dialog.current!.close()}>{report ? "Close" : "Cancel"}</button>
-          {action.run && <button class="primary" disabled={running || done}>Confirm</button>}
+          {action.run && <button class="primary" aria-disabled={running || done}>Confirm</button>}
         </div>
       </form>
     </dialog>

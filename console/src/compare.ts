@@ -32,7 +32,7 @@ export async function compare(nodes: Node[], signal: AbortSignal): Promise<strin
         throw new Error(`the nodes differ: ${held.join("; ")}. See docs/runbooks.md#tidemarknodesdiffer`);
       }
     }
-    return `No difference: ${plural(nodes.length, "node")} hold the same ${plural(records, "record")} ` +
+    return `No difference: ${plural(nodes.length, "node")} with the same ${plural(records, "record")} ` +
       `(${bytes(size)}) at log index ${count(index)}.`;
   }
 

@@ -153,6 +153,20 @@ test("a node serves the page, and a key gets only its own rights", async (t) => 
   await tab.shows(/API key or token/);
 });
 
+test("a cluster without certificates asks nobody to sign in", async (t) => {
+  const port = world.port + 40;
+  await world.spawn(["dev", "--nodes=1", `--data-dir=${join(world.dir, "open")}`, `--base-port=${port}`], /^Ctrl-C/);
+  const tab = await open(t, "", `http://127.0.0.1:${port + 2}/console`);
+  await tab.shows(/n1 leads/);
+  await tab.shows(/Nobody has to sign in/, "header");
+  await tab.go("members", /Add a member/);
+  await tab.act("Compare all members", {}, /audit --state/, /No difference/);
+  await tab.go("trail", /no audit trail/);
+  await tab.go("search", /No search server/);
+  await tab.go("devices", /No gateway/);
+  await tab.go("access", /need a cluster with certificates/);
+});
+
 test("signing in by OpenID Connect proves the verifier", async (t) => {
   const tab = await open(t, "", world.url + "#/members");
   let asked;
@@ -212,6 +226,7 @@ test("timelines are paged, read both ways and tailed, and their text is never HT
   await tab.go("changes?prefix=room/", /No change yet/);
   await append("room/100", "later", "news");
   await tab.shows(/room\/100 appended #2/);
+  assert.doesNotMatch(await tab.text(), /skips some/);
   await tab.click("Live");
   await tab.shows(/room\/149 appended #1/);
   await tab.click("Next");
@@ -286,6 +301,11 @@ test("members are changed by keyboard", async (t) => {
   await tab.click("Cancel");
   await tab.act("Remove: Remove n9 for good", {}, /member remove n9/, /members are n1, n2, n3\./);
   await tab.act("Snapshot: Take a snapshot of n2", {}, /snapshot --endpoints 127/, /snapshot at log index/);
+  await tab.page.route("**/nodes/2/**/Audit", async (route) => {
+    const json = await (await route.fetch()).json();
+    return route.fulfill({ json: { ...json, digest: "AAAA" } });
+  });
+  await tab.act("Compare all members", {}, /audit --state/, /^Failed: the nodes differ: n1 has .*; n3 has /);
   const { leader_id } = await world.call("ClusterService/Status");
   await tab.act(`Drain: Prepare ${leader_id} for a stop`, {}, /leader transfer$/, /leads now.*SIGTERM/);
   await tab.act(`Hand over: Make ${leader_id} the leader`, {}, /leader transfer n\d/, RegExp(`${leader_id} leads now`));

@@ -1,6 +1,7 @@
 import { toBase64 } from "@sdk/encoding.js";
 import type { ComponentChildren as Children } from "preact";
-import { Act, useVerb } from "../action.js";
+import { useContext } from "preact/hooks";
+import { Act, Session, useVerb } from "../action.js";
 import type { AccessKind, AccessRecord, ChangeAccessRequest, Grant } from "../api.js";
 import { call, type Sparse } from "../client.js";
 import { command } from "../format.js";
@@ -74,7 +75,7 @@ const createKey = (
   />
 );
 
-export const Access = ({ params }: { params: Params }) => (
+const Records = ({ params }: { params: Params }) => (
   <>
     <Why params={params} />
     {!useVerb("admin") ? <p class="soft">The lists of keys and grants need the verb admin.</p> : (
@@ -101,3 +102,12 @@ export const Access = ({ params }: { params: Params }) => (
     )}
   </>
 );
+
+/** The cluster shows access only to a principal, even if it lets anybody do everything else. */
+export const Access = ({ params }: { params: Params }) =>
+  useContext(Session).caller.method !== "anonymous" ? <Records params={params} /> : (
+    <Section title="You have not signed in">
+      <p>Keys and grants need a cluster with certificates, and a principal. See <code>docs/security.md</code>.</p>
+      <div><button onClick={() => dispatchEvent(new Event("refused"))}>Sign in</button></div>
+    </Section>
+  );

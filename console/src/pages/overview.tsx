@@ -1,7 +1,7 @@
 import { firing, unjudged } from "../alerts.js";
 import { settings } from "../client.js";
 import { askNodes, bestStatus, historyMillis, spanOf, type Node, type Sample } from "../cluster.js";
-import { bytes, count, duration, rounded } from "../format.js";
+import { bytes, count, duration, plural, rounded } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { increase, p99, sum, value, type Span } from "../metrics.js";
 import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
@@ -68,8 +68,7 @@ function Charts({ history }: { history: Sample[] }) {
   );
 }
 
-function Alerts({ history }: { history: Sample[] }) {
-  const alerts = firing(history);
+function Alerts({ alerts }: { alerts: ReturnType<typeof firing> }) {
   return (
     <Section title="Alerts that would fire">
       <div aria-live="polite">
@@ -117,14 +116,15 @@ export function Overview() {
     <Show of={useLoad(sample, [], liveMillis)}>
       {(history) => {
         const { nodes } = history.at(-1)!;
-        const status = bestStatus(nodes);
+        const [status, alerts] = [bestStatus(nodes), firing(history)];
         return (
           <>
-            <Note tone={status?.leader_id ? "good" : "bad"}>
+            <Note tone={!status?.leader_id ? "bad" : alerts.length ? "warn" : "good"}>
               {!status ? "No node answers." : !status.leader_id ? "The cluster has no leader."
                 : `${status.leader_id} leads, in term ${status.term}.`}
+              {alerts.length > 0 && ` ${plural(alerts.length, "alert")} would fire.`}
             </Note>
-            <Alerts history={history} />
+            <Alerts alerts={alerts} />
             <Charts history={history} />
             {status && status.members.length > settings.nodes.length && (
               <p class="soft">

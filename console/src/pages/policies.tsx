@@ -56,7 +56,7 @@ const tools = (
       verb="policy" title="Set a policy" fields={fields} command={(v) => set(v)}
       effect="It replaces the whole policy of the prefix. What it trims is gone for good, so try it first."
       run={async (signal, v) => {
-        if (!v.hours && !v.messages) throw new Error("give an age or a number of messages");
+        if (!Number(v.hours) && !Number(v.messages)) throw new Error("give an age or a number of messages");
         await call("TimelineService/SetPolicy", { policy: policyOf(v) }, signal);
         return "The policy is set.";
       }}
