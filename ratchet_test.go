@@ -25,7 +25,7 @@ const (
 // lower them when you shorten something.
 const (
 	longTestFunctions = 18
-	longTestLines     = 1258
+	longTestLines     = 1256
 )
 
 // Functions, files and lines stay short.
