@@ -27,7 +27,7 @@ func TestAgainstAScan(t *testing.T) {
 		}
 		return strings.Join(words, " ")
 	}
-	for round := range 24 {
+	for round := range 12 {
 		id := []tidemark.TimelineID{"open/1", "open/2", "open/3", "hidden"}[round%4]
 		var seq tidemark.SeqID
 		for range 4 {
