@@ -15,7 +15,8 @@ try {
       await page.getByText("leads, in term").waitFor({ timeout: patience });
     }
     console.log(`With ${consoles} consoles:`);
-    console.log(await world.cli("bench", "append", "--rate=1000", `--duration=${process.argv[2] ?? "20s"}`));
+    const duration = process.argv[2] ?? "20s";
+    console.log(await world.cli("bench", "append", "--modes=sdk", "--rate=1000", `--duration=${duration}`));
     await context.close();
   }
 } finally {
