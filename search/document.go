@@ -110,7 +110,7 @@ func documentOf(hit *pb.SearchHit) (*document.Document, error) {
 	add(fieldTime, strconv.AppendInt(nil, nanosOf(hit), 10), bleveapi.IndexField|bleveapi.DocValues)
 	add(fieldHit, stored, bleveapi.StoreField)
 	return d.AddField(document.NewTextFieldCustom(
-		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField|bleveapi.IncludeTermVectors, analyzer{})), nil
+		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField, analyzer{})), nil
 }
 
 func nanosOf(hit *pb.SearchHit) int64 { return hit.GetServerTime().AsTime().UnixNano() }

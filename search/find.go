@@ -70,6 +70,9 @@ func (q *query) answer(ctx context.Context, reader bleveapi.IndexReader, v *sigh
 		to.NextPageToken = page[q.size-1].token()
 	}
 	for _, r := range page {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		hit, err := load(reader, r.id)
 		if err != nil {
 			return err

@@ -41,11 +41,39 @@ func (q *query) each(ctx context.Context, reader bleveapi.IndexReader, within []
 			return err
 		}
 		if q.since <= r.nanos && r.nanos < q.until && strings.HasPrefix(r.id, q.prefix) {
-			visit(r)
+			if fits, err := q.fitsPhrases(reader, r.id); err != nil {
+				return err
+			} else if fits {
+				visit(r)
+			}
 		}
 		pool.Put(match)
 	}
 	return ctx.Err()
+}
+
+func isPhrase(terms []string) bool { return len(terms) > 1 }
+
+// fitsPhrases reads the text. Bleve's phrase search takes quadratic time if a word repeats, and cannot be stopped.
+func (q *query) fitsPhrases(reader bleveapi.IndexReader, id string) (bool, error) {
+	if !slices.ContainsFunc(q.wanted, isPhrase) && !slices.ContainsFunc(q.unwanted, isPhrase) {
+		return true, nil
+	}
+	hit, err := load(reader, id)
+	if err != nil {
+		return false, err
+	}
+	tokens := analyzer{}.Analyze([]byte(textOf(hit)))
+	has := func(phrase []string) bool {
+		for i := range tokens {
+			if beginsWith(tokens[i:], phrase) {
+				return true
+			}
+		}
+		return false
+	}
+	lacks := func(phrase []string) bool { return !has(phrase) }
+	return !slices.ContainsFunc(q.wanted, lacks) && !slices.ContainsFunc(q.unwanted, has), nil
 }
 
 func (q *query) searcher(
@@ -54,12 +82,6 @@ func (q *query) searcher(
 	add := func(to *[]blevesearch.Searcher) func(blevesearch.Searcher, error) {
 		return func(s blevesearch.Searcher, err error) { *to, failed = append(*to, s), errors.Join(failed, err) }
 	}
-	phrase := func(terms []string) (blevesearch.Searcher, error) {
-		if len(terms) == 1 {
-			return searcher.NewTermSearcher(ctx, reader, terms[0], fieldText, 1, unscored)
-		}
-		return searcher.NewPhraseSearcher(ctx, reader, terms, 0, false, fieldText, 1, unscored)
-	}
 	var must, mustNot []blevesearch.Searcher
 	for _, tag := range q.tags {
 		add(&must)(searcher.NewTermSearcher(ctx, reader, tag, fieldTags, 1, unscored))
@@ -67,11 +89,13 @@ func (q *query) searcher(
 	if within != nil {
 		add(&must)(searcher.NewMultiTermSearcher(ctx, reader, within, fieldTags, 1, unscored, false))
 	}
-	for _, terms := range q.wanted {
-		add(&must)(phrase(terms))
+	for _, term := range slices.Concat(q.wanted...) {
+		add(&must)(searcher.NewTermSearcher(ctx, reader, term, fieldText, 1, unscored))
 	}
 	for _, terms := range q.unwanted {
-		add(&mustNot)(phrase(terms))
+		if !isPhrase(terms) {
+			add(&mustNot)(searcher.NewTermSearcher(ctx, reader, terms[0], fieldText, 1, unscored))
+		}
 	}
 	if failed != nil {
 		return nil, failed

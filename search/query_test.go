@@ -32,6 +32,14 @@ func TestWords(t *testing.T) {
 	}
 }
 
+func TestAWordThatRepeatsCostsLinearTime(t *testing.T) {
+	w := newWorld(t, 1, rpctest.Options{})
+	w.say("c", strings.Repeat("a ", 30_000)+"b")
+	s := w.open(w.options())
+	w.expect(s, words(`"a a a a a a a b"`), "c:1")
+	w.expect(s, words(`"a a b a"`), "")
+}
+
 func TestFields(t *testing.T) {
 	w := newWorld(t, 1, rpctest.Options{})
 	w.say("a/1", "one")

@@ -46,18 +46,22 @@ func snippet(text string, phrases [][]string) (parts []*pb.SnippetPart) {
 	return parts
 }
 
-// spansOf returns where the phrases occur, by their start. They may overlap.
+// spansOf returns where the phrases occur, by their start, as far as a snippet can show. They may overlap.
 func spansOf(text string, phrases [][]string) (spans []span) {
 	tokens := analyzer{}.Analyze([]byte(text))
-	is := func(token *analysis.Token, term string) bool { return string(token.Term) == term }
-	for i := range tokens {
+	for i := 0; i < len(tokens) && (len(spans) == 0 || tokens[i].Start < spans[0].start+snippetBytes); i++ {
 		for _, phrase := range phrases {
-			if end := i + len(phrase); end <= len(tokens) && slices.EqualFunc(tokens[i:end], phrase, is) {
-				spans = append(spans, span{tokens[i].Start, tokens[end-1].End})
+			if beginsWith(tokens[i:], phrase) {
+				spans = append(spans, span{tokens[i].Start, tokens[i+len(phrase)-1].End})
 			}
 		}
 	}
 	return spans
+}
+
+func beginsWith(tokens analysis.TokenStream, phrase []string) bool {
+	is := func(token *analysis.Token, term string) bool { return string(token.Term) == term }
+	return len(tokens) >= len(phrase) && slices.EqualFunc(tokens[:len(phrase)], phrase, is)
 }
 
 func runeStart(text string, at int) int {
