@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net/http"
@@ -59,6 +60,36 @@ func newConnectHandler(d *Door) *connectHandler {
 	}
 	connecthttp.Mount(h.ServeMux, server, options...)
 	return h
+}
+
+// serve answers a request, or returns why not without having written anything.
+func (h *connectHandler) serve(w http.ResponseWriter, r *http.Request, body []byte) error {
+	if !isPlainAppend(r) {
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		h.ServeHTTP(w, r)
+		return nil
+	}
+	request, reply := &pb.AppendRequest{}, &pb.AppendResponse{}
+	if err := FromJSON(body, request); err != nil {
+		return err
+	}
+	if err := h.door.options.API.Invoke(r.Context(), r.URL.Path, request, reply); err != nil {
+		return err
+	}
+	encoded, err := ToJSON(reply)
+	if err == nil {
+		write(w, http.StatusOK, jsonType, encoded)
+	}
+	return err
+}
+
+// isPlainAppend reports whether a request is an append for which the protocol is no more than JSON in and JSON out.
+// The library would take a tenth of the leader's time to find that out.
+func isPlainAppend(r *http.Request) bool {
+	version := r.Header.Get("Connect-Protocol-Version")
+	return r.URL.Path == pb.TimelineService_Append_FullMethodName && r.Method == http.MethodPost &&
+		r.ContentLength > 0 && r.Header.Get("Content-Type") == jsonType && r.Header.Get("Connect-Timeout-Ms") == "" &&
+		(version == "" || version == "1")
 }
 
 func typeOf(m protoreflect.MessageDescriptor) protoreflect.MessageType {

@@ -6,7 +6,6 @@
 package web
 
 import (
-	"bytes"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -134,9 +133,7 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 	if !strings.HasPrefix(r.URL.Path, connectPrefix) {
 		return d.route(w, r, body)
 	}
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	d.connect.ServeHTTP(w, r)
-	return nil
+	return d.connect.serve(w, r, body)
 }
 
 // beginsSession reports whether a GET has an effect, or an answer that CORS does not guard.
