@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"bytes"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -99,6 +100,9 @@ func (c *socket) listen(s *session, first bool) {
 			c.early = next
 		}
 		idle.hasty = false
+		if encrypted, ok := c.conn.(*tls.Conn); ok {
+			releaseTLSBuffers(encrypted)
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
