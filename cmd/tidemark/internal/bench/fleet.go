@@ -54,6 +54,8 @@ type connected struct {
 	Device
 	// from is its address, or nil.
 	from net.Addr
+	// tls keeps the ticket by which it resumes its TLS session, as phones and browsers do; nil for no TLS.
+	tls *tls.Config
 	// inbox and broadcast are the last SeqIds that the device has.
 	inbox, broadcast uint64
 	conn             atomic.Pointer[net.TCPConn]
@@ -94,6 +96,9 @@ func (f *Fleet) Add(devices []Device, _ *struct{}) error {
 		d := &connected{Device: named}
 		if host := len(f.devices) / devicesPerAddress; host > 0 && runtime.GOOS == "linux" {
 			d.from = &net.TCPAddr{IP: net.IPv4(127, 0, 0, byte(1+host))}
+		}
+		if d.tls = f.tls.Clone(); d.tls != nil {
+			d.tls.ClientSessionCache = tls.NewLRUClientSessionCache(1)
 		}
 		f.devices = append(f.devices, d)
 		go func() {
@@ -150,7 +155,7 @@ func (f *Fleet) Drop(struct{}, *struct{}) error {
 func (f *Fleet) connect(d *connected) (pause time.Duration) {
 	f.dropping.RLock()
 	dialer := ws.Dialer{
-		Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: f.tls,
+		Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: d.tls,
 		NetDial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := (&net.Dialer{LocalAddr: d.from}).DialContext(ctx, network, address)
 			if err == nil {
