@@ -21,6 +21,7 @@ type options struct {
 	observer         func(Attempt)
 	consistency      Consistency
 	discovery        bool
+	tailLeader       bool
 	backoffBase      time.Duration
 	backoffMax       time.Duration
 	connectTimeout   time.Duration
@@ -110,6 +111,13 @@ func WithConsistency(consistency Consistency) Option {
 // appends directly to the leader, and turns to other members if none of the endpoints works.
 func WithoutDiscovery() Option {
 	return func(o *options) { o.discovery = false }
+}
+
+// WithTailOnLeader has tails connect to the leader if it is known, instead of to the endpoints in turn. A follower
+// learns of a commit with the next entry or some milliseconds later, and its tails wait as long. In return the leader
+// does all the work for these tails. A tail stays with its node for as long as that serves it, even if another leads.
+func WithTailOnLeader() Option {
+	return func(o *options) { o.tailLeader = true }
 }
 
 // WithObserver calls observe after every attempt, concurrently from several goroutines. observe

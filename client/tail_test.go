@@ -81,6 +81,34 @@ func TestTailGoesOnThroughCrashes(t *testing.T) {
 	}
 }
 
+func TestTailOnLeader(t *testing.T) {
+	cluster := rpctest.Start(t, 3, rpctest.Options{})
+	served := make(chan string, 100)
+	c := dialReal(t, cluster.Addresses(), client.WithTailOnLeader(), client.WithObserver(func(a client.Attempt) {
+		if a.Operation == "Tail" {
+			served <- a.Endpoint
+		}
+	}))
+	if _, err := c.Append(t.Context(), client.Draft{Timeline: "conv/1"}); err != nil {
+		t.Fatal(err)
+	}
+	for range cluster.Nodes() { // without the option, each node would have a turn
+		tail, err := c.Tail()
+		if err == nil {
+			_, err = tail.Follow("conv/1")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		collectTail(t.Context(), t, tail, map[tidemark.TimelineID]tidemark.SeqID{},
+			map[tidemark.TimelineID]tidemark.SeqID{"conv/1": 1})
+		tail.Close()
+		if got, want := <-served, cluster.Leader().Address; got != want {
+			t.Errorf("%s has served the tail, and the leader is %s", got, want)
+		}
+	}
+}
+
 // Each kind of subscription, and each way for one to end.
 func TestTailSubscriptions(t *testing.T) {
 	cluster := rpctest.Start(t, 1, rpctest.Options{})

@@ -18,8 +18,26 @@ var errTailGap = errors.New("node left out messages")
 func (t *Tail) run() {
 	tail := t.c.newFollower(t.ctx, "Tail")
 	tail.serve, tail.refused = t.serve, t.refused
+	if t.c.options.tailLeader {
+		t.preferLeader(&tail)
+	}
 	for t.awaitSubscription() {
 		tail.attempt()
+	}
+}
+
+// preferLeader tries the leader first. After a stream without any answer the nodes take turns: the leader may be full.
+func (t *Tail) preferLeader(tail *follower) {
+	nodes := t.c.nodes
+	nodes.watchLeader()
+	tail.choose = nodes.writer
+	tail.serve = func(node *endpoint) (answered int, f *failure) {
+		if answered, f = t.serve(node); answered > 0 {
+			tail.choose = nodes.writer
+		} else {
+			tail.choose = nodes.any
+		}
+		return answered, f
 	}
 }
 

@@ -50,6 +50,9 @@ type cluster struct {
 func connect(o Options) (c *cluster, err error) {
 	c = &cluster{secure: o.Credentials.TLS != nil, byToken: map[string]int{}}
 	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
+	if o.TailLeader {
+		options = append(options, client.WithTailOnLeader())
+	}
 	if c.secure {
 		options = append(options, client.WithTLS(o.Credentials.TLS),
 			client.WithDialOptions(grpc.WithPerRPCCredentials(bearer{own: o.Credentials.Token})))

@@ -60,6 +60,8 @@ type Options struct {
 	Heartbeat time.Duration
 	// Compress accepts permessage-deflate from devices that offer it.
 	Compress bool
+	// TailLeader gets messages from the leader, which has them first. Otherwise all nodes share that work.
+	TailLeader bool
 
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
 	Registerer prometheus.Registerer
@@ -75,7 +77,8 @@ func DefaultOptions() Options {
 		// A session takes about a millisecond of processor time to begin, in the gateway and the cluster.
 		SessionRate: 750,
 		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
-		Heartbeat: 25 * time.Second,
+		Heartbeat:  25 * time.Second,
+		TailLeader: true,
 	}
 }
 
