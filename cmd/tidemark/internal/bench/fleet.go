@@ -124,6 +124,7 @@ func (f *Fleet) Await(messages int, _ *struct{}) error {
 // Take waits for so many messages, and returns them. It fails if there are more, or if any was out of order.
 func (f *Fleet) Take(messages int, arrivals *[]Arrival) error {
 	err := f.Await(messages, nil)
+	runtime.GC() // or the garbage of this run delays the devices in the next
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	*arrivals, f.arrivals = f.arrivals, nil
