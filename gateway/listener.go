@@ -5,8 +5,6 @@ import (
 	"net"
 	"os"
 
-	"golang.org/x/time/rate"
-
 	"tidemark/internal/overload"
 )
 
@@ -25,21 +23,16 @@ func (g *Gateway) Listener(l net.Listener) net.Listener {
 		g.metrics.refused.WithLabelValues(limit).Inc()
 	})
 	perSecond := max(leastAccepts, g.options.SessionRate*acceptPercent/100)
-	return &pacedListener{bounded, g, rate.NewLimiter(rate.Limit(perSecond), max(1, perSecond/10))}
+	return idleListener{overload.Paced(bounded, perSecond)}
 }
 
-type pacedListener struct {
-	net.Listener
-	gateway *Gateway
-	pace    *rate.Limiter
-}
+type idleListener struct{ net.Listener }
 
-func (l *pacedListener) Accept() (net.Conn, error) {
+func (l idleListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	_ = l.pace.Wait(l.gateway.ctx) // a gateway that is closed need not pace its refusals
 	return &idleConn{Conn: conn}, nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"tidemark/internal/authn"
+	"tidemark/internal/overload"
 	"tidemark/internal/pki"
 )
 
@@ -51,6 +52,9 @@ func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Cont
 		return s.strangers.admit(ctx), nil
 	}
 	caller, err := s.options.Auth.Authenticate(connection, proof)
+	if err == nil {
+		err = connection.CountFor(caller)
+	}
 	switch {
 	case err == nil:
 		return authn.WithCaller(ctx, caller), nil
@@ -113,7 +117,7 @@ type ofMember interface{ Peer() string }
 
 // ServerHandshake implements credentials.TransportCredentials.
 func (connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentials.AuthInfo, err error) {
-	c := &authn.Connection{From: conn.RemoteAddr().String()}
+	c := &authn.Connection{From: conn.RemoteAddr().String(), Claim: overload.ClaimOf(conn)}
 	switch conn := conn.(type) {
 	case *pki.Conn:
 		c.Certificate, err = conn.Handshake()

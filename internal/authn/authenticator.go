@@ -70,6 +70,8 @@ type Connection struct {
 	Certificate *pki.Identity
 	// OfMember says that a member has made the connection, on the port between members.
 	OfMember bool
+	// Claim is that of overload.ClaimOf; may be nil.
+	Claim func(principal string) error
 
 	mu      sync.Mutex
 	callers map[Proof]*Caller
@@ -123,6 +125,17 @@ func (a *Authenticator) told(reason Reason, p Proof) error {
 		return a.Doubt(tidemark.ErrUnauthenticated)
 	}
 	return tidemark.ErrUnauthenticated
+}
+
+// CountFor counts the connection for its first caller. The error wraps tidemark.ErrOverloaded.
+func (c *Connection) CountFor(caller *Caller) error {
+	if c.Claim == nil || caller.Method == Anonymous {
+		return nil
+	}
+	if err := c.Claim(caller.Who()); err != nil {
+		return fmt.Errorf("%w: too many connections are open: %v", tidemark.ErrOverloaded, err)
+	}
+	return nil
 }
 
 func (c *Connection) remember(p Proof, caller *Caller) {

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // Listener returns a listener whose connections each take 1 of a pool. A connection that gets nothing is closed at
@@ -25,7 +28,8 @@ func (l *listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		c := &conn{Conn: accepted, connections: l.connections}
-		if err = l.connections.TryTake(c.client(), 1); err == nil {
+		c.holder.Network = NetworkOfAddr(accepted.RemoteAddr())
+		if err = l.connections.TryTake(c.holder, 1); err == nil {
 			return c, nil
 		}
 		l.refused(err)
@@ -33,16 +37,88 @@ func (l *listener) Accept() (net.Conn, error) {
 	}
 }
 
+// Paced returns a listener that accepts up to a number of connections in a second, and a tenth of them at once. The
+// others wait in the kernel's queue.
+func Paced(l net.Listener, perSecond int) net.Listener {
+	return &pacedListener{l, rate.NewLimiter(rate.Limit(perSecond), max(1, perSecond/10))}
+}
+
+type pacedListener struct {
+	net.Listener
+	pace *rate.Limiter
+}
+
+func (l *pacedListener) Accept() (net.Conn, error) {
+	accepted, err := l.Listener.Accept()
+	if err == nil {
+		time.Sleep(l.pace.Reserve().Delay())
+	}
+	return accepted, err
+}
+
 type conn struct {
 	net.Conn
 	connections *Pool
-	released    sync.Once
+
+	mu sync.Mutex // guards the fields below
+	// holder is whom the pool counts the connection for.
+	holder Client
+	// refused says that the connection will be closed unless it gets a principal.
+	refused, closed bool
 }
 
-func (c *conn) client() Client { return Client{Network: NetworkOfAddr(c.RemoteAddr())} }
+// refusalTime is how long a connection stays open for its refusal to arrive.
+const refusalTime = time.Second
+
+// ClaimOf returns a function that counts a connection for the first principal that it is called with. If that one has
+// its share, the result is ErrPrincipalShare, and the connection is closed soon. ClaimOf looks below connections that
+// have a method NetConn. For one that is not from a Listener, the function does nothing.
+func ClaimOf(c net.Conn) func(principal string) error {
+	switch c := c.(type) {
+	case *conn:
+		return c.claim
+	case interface{ NetConn() net.Conn }:
+		return ClaimOf(c.NetConn())
+	}
+	return func(string) error { return nil }
+}
+
+func (c *conn) claim(principal string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed || c.holder.Principal != "" {
+		return nil
+	}
+	if c.connections.assign(principal, 1) {
+		c.holder.Principal = principal
+		return nil
+	}
+	if !c.refused {
+		c.refused = true
+		time.AfterFunc(refusalTime, c.closeIfUnclaimed)
+	}
+	return ErrPrincipalShare
+}
+
+func (c *conn) closeIfUnclaimed() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.holder.Principal == "" {
+		c.closeLocked()
+	}
+}
 
 func (c *conn) Close() error {
-	c.released.Do(func() { c.connections.Release(c.client(), 1) })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.closeLocked()
+}
+
+func (c *conn) closeLocked() error {
+	if !c.closed {
+		c.closed = true
+		c.connections.Release(c.holder, 1)
+	}
 	return c.Conn.Close()
 }
 

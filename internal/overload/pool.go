@@ -102,6 +102,17 @@ func (p *Pool) Release(c Client, n int64) {
 	p.serve()
 }
 
+// assign counts for a principal what was taken without one, and reports whether that is within its share.
+func (p *Pool) assign(principal string, n int64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	allowed := p.principals.allows(principal, n, 1)
+	if allowed {
+		p.principals.add(principal, n)
+	}
+	return allowed
+}
+
 func (p *Pool) take(ctx context.Context, c Client, n int64, patient bool) error {
 	if err := ctx.Err(); err != nil {
 		return err

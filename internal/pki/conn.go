@@ -85,6 +85,9 @@ type Conn struct {
 	peer  *Identity
 }
 
+// NetConn returns the connection below TLS.
+func (c *Conn) NetConn() net.Conn { return c.Conn }
+
 // Handshake returns the holder of the other side's certificate, or nil if it has shown none.
 func (c *Conn) Handshake() (*Identity, error) {
 	if err := c.handshake(); err != nil {

@@ -19,6 +19,8 @@ const (
 	maxClientConnections = 4096
 	// maxHTTPConnections bounds the calls in flight too, because each takes a connection of HTTP/1.1.
 	maxHTTPConnections = 2048
+	// acceptsPerSecond lets all of them come back within two seconds.
+	acceptsPerSecond = 2048
 	// enoughFiles is the number of open files that a node may need: see shareOf.
 	enoughFiles = 4 * maxClientConnections
 )
@@ -46,13 +48,14 @@ func (s *server) checkFiles() {
 	}
 }
 
-// limitConnections accepts up to a number of connections at once, and closes any beyond that.
+// limitConnections accepts up to a number of connections at once, at a pace, and closes any beyond that.
 func limitConnections(l net.Listener, most int64, shares overload.Shares, logger *slog.Logger) net.Listener {
 	var lines repeats.Lines[error]
-	return overload.Listener(l, overload.NewPool(most, shares.Of(most)), func(why error) {
+	bounded := overload.Listener(l, overload.NewPool(most, shares.Of(most)), func(why error) {
 		if omitted, due := lines.Due(why); due {
 			logger.Warn("too many open connections; new ones are refused",
 				"listen", l.Addr().String(), "limit", most, "reached", why, "omitted", omitted)
 		}
 	})
+	return overload.Paced(bounded, acceptsPerSecond)
 }

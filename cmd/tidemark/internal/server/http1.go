@@ -37,6 +37,9 @@ type greetedConn struct {
 	err  error
 }
 
+// NetConn returns the connection below.
+func (c *greetedConn) NetConn() net.Conn { return c.Conn }
+
 const http1Text = "This port speaks gRPC: use the tidemark command or an SDK. " +
 	"The HTTP API, health and metrics are at the port of --http-listen.\n"
 

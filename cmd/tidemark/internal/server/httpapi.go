@@ -64,7 +64,7 @@ func (s *server) authenticateHTTP(r *http.Request, authorization string) (contex
 	if err != nil {
 		return nil, err
 	}
-	return authn.WithCaller(r.Context(), caller), nil
+	return authn.WithCaller(r.Context(), caller), connection.CountFor(caller)
 }
 
 // presentAPI is a connection to the API that was opened last. The HTTP port stays open while the floors close and

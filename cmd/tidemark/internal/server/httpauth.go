@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/authn"
+	"tidemark/internal/overload"
 	"tidemark/internal/pki"
 )
 
@@ -19,7 +20,7 @@ type connectionKey struct{}
 // withConnection is http.Server.ConnContext. The handshake is over when a handler asks for the connection.
 func withConnection(ctx context.Context, conn net.Conn) context.Context {
 	return context.WithValue(ctx, connectionKey{}, sync.OnceValue(func() *authn.Connection {
-		c := &authn.Connection{From: conn.RemoteAddr().String()}
+		c := &authn.Connection{From: conn.RemoteAddr().String(), Claim: overload.ClaimOf(conn)}
 		if secured, ok := conn.(*pki.Conn); ok {
 			c.Certificate, _ = secured.Handshake() // after a failure, no request would have come
 		}
