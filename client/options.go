@@ -113,9 +113,10 @@ func WithoutDiscovery() Option {
 	return func(o *options) { o.discovery = false }
 }
 
-// WithTailOnLeader has tails connect to the leader if it is known, instead of to the endpoints in turn. A follower
-// learns of a commit with the next entry or some milliseconds later, and its tails wait as long. In return the leader
-// does all the work for these tails. A tail stays with its node for as long as that serves it, even if another leads.
+// WithTailOnLeader has tails connect to the leader if a call has found it, instead of to the endpoints in turn.
+// A follower learns of a commit with the next entry or some milliseconds later, and its tails wait as long. In return
+// the leader does all the work for these tails. A tail stays with its node for as long as that serves it, even if
+// another one leads.
 func WithTailOnLeader() Option {
 	return func(o *options) { o.tailLeader = true }
 }

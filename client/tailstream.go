@@ -26,7 +26,7 @@ func (t *Tail) run() {
 	}
 }
 
-// preferLeader tries the leader first. After a stream without any answer the nodes take turns: the leader may be full.
+// preferLeader tries the leader first. If that refuses the stream, the nodes take turns.
 func (t *Tail) preferLeader(tail *follower) {
 	nodes := t.c.nodes
 	nodes.watchLeader()

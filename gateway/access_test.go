@@ -13,6 +13,7 @@ import (
 	"github.com/coder/websocket"
 
 	"tidemark"
+	"tidemark/internal/overload"
 	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 )
@@ -91,12 +92,13 @@ func TestNoCallFallsBackToTheGateway(t *testing.T) {
 func TestCallsOfOneTokenAreBounded(t *testing.T) {
 	w := secureWorld(t, 1)
 	s, alice, bob := w.gateway(nil), w.key("a", "alice", 0), w.key("b", "bob", 0)
-	for range maxCallsOfToken {
-		must(0, s.cluster.enter(alice))
+	reading := overload.Client{Class: overload.History, Principal: alice}
+	for range maxCallsOfToken * 5 / 8 {
+		must(0, s.cluster.calls.enter(t.Context(), reading))
 	}
 	s.want(http.StatusTooManyRequests, "GET /v1/timelines", "", "Authorization: Bearer "+alice)
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+bob)
-	s.cluster.leave(alice)
+	s.cluster.calls.leave(reading)
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+alice)
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,7 +13,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/overload"
 	"tidemark/internal/relay"
+	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -23,9 +24,6 @@ const (
 	callTimeout = 10 * time.Second
 	// maxAnswerBytes bounds what waits for a device that asks and does not read.
 	maxAnswerBytes, maxAnswerCursors = 256 << 10, 400
-	// maxCalls leaves some of the 4,096 streams of a connection to the questions about access. maxCallsOfToken is
-	// enough for a business system that pushes.
-	maxCalls, maxCallsOfToken = 3072, 256
 	// probeInterval is how often the gateway asks whether the cluster has a leader.
 	probeInterval = time.Second
 )
@@ -40,15 +38,11 @@ type cluster struct {
 	available atomic.Bool
 	// count is told of each call that was passed on.
 	count func(ctx context.Context, request proto.Message, err error, took time.Duration)
-
-	// mu guards the calls that are passed on now: all, and by token.
-	mu      sync.Mutex
-	calls   int
-	byToken map[string]int
+	calls calls
 }
 
 func connect(o Options) (c *cluster, err error) {
-	c = &cluster{secure: o.Credentials.TLS != nil, byToken: map[string]int{}}
+	c = &cluster{secure: o.Credentials.TLS != nil, calls: newCalls()}
 	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
 	if o.TailLeader {
 		options = append(options, client.WithTailOnLeader())
@@ -68,27 +62,6 @@ func connect(o Options) (c *cluster, err error) {
 }
 
 func (c *cluster) close() { _, _ = c.own.Close(), c.devices.Close() } // both always return nil
-
-// enter counts a call that is passed on, unless there are too many. leave must follow a success.
-func (c *cluster) enter(token string) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.calls >= maxCalls || c.secure && c.byToken[token] >= maxCallsOfToken {
-		return fmt.Errorf("%w: too many calls are in flight at this gateway", tidemark.ErrOverloaded)
-	}
-	c.calls++
-	c.byToken[token]++
-	return nil
-}
-
-func (c *cluster) leave(token string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.calls--
-	if c.byToken[token]--; c.byToken[token] == 0 {
-		delete(c.byToken, token)
-	}
-}
 
 type tokenKey struct{}
 
@@ -130,12 +103,13 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	}
 	token, began := tokenOf(ctx), time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
-	if err := c.enter(token); err != nil {
-		return err
-	}
-	defer c.leave(token)
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
+	caller := overload.Client{Class: rpc.ClassOf(method), Principal: token}
+	if err := c.calls.enter(bounded, caller); err != nil {
+		return err
+	}
+	defer c.calls.leave(caller)
 	// A trace or a bound on the history belongs to one call.
 	if one, ok := request.(*pb.AppendRequest); ok && !hasMetadata(ctx) {
 		return relay.Told(c.appends.do(bounded, one, reply.(*pb.AppendResponse)))

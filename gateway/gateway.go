@@ -62,6 +62,8 @@ type Options struct {
 	Compress bool
 	// TailLeader gets messages from the leader, which has them first. Otherwise all nodes share that work.
 	TailLeader bool
+	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
+	Elsewhere []string
 
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
 	Registerer prometheus.Registerer
@@ -77,8 +79,7 @@ func DefaultOptions() Options {
 		// A session takes about a millisecond of processor time to begin, in the gateway and the cluster.
 		SessionRate: 750,
 		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
-		Heartbeat:  25 * time.Second,
-		TailLeader: true,
+		Heartbeat: 25 * time.Second,
 	}
 }
 
@@ -124,6 +125,9 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		return nil, tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
 	}
 	if err := tidemark.TimelineID(o.Name).Validate("name"); err != nil {
+		return nil, err
+	}
+	if err := checkElsewhere(o.Elsewhere); err != nil {
 		return nil, err
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))

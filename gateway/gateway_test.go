@@ -196,7 +196,8 @@ func TestStampedeGetsSlots(t *testing.T) {
 }
 
 func TestDrainIsSpread(t *testing.T) {
-	s := newWorld(t, 1, rpctest.Options{}).gateway(nil)
+	other := "https://" + strings.Repeat("b", maxElsewhereBytes-len("https://"))
+	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Elsewhere = []string{other} })
 	var devices []*device
 	for i := range 4 {
 		devices = append(devices, s.connect(`"user": "a", "device": "%d"`, i))
@@ -210,7 +211,7 @@ func TestDrainIsSpread(t *testing.T) {
 	s.dial(JSONProtocol).goodbye("STOPPING", 1012)
 	hurry()
 	for _, d := range devices {
-		if p := d.goodbye("STOPPING", 1012); p.GetRetryAfterMillis() == 0 {
+		if p := d.goodbye("STOPPING", 1012); p.GetRetryAfterMillis() == 0 || p.GetMetadata()["elsewhere"] != other {
 			t.Errorf("got %v", p)
 		}
 	}
@@ -237,7 +238,7 @@ func TestConnectionsAreBounded(t *testing.T) {
 	}
 }
 
-// Without a leader, devices stay connected and are told. They miss nothing when it is back.
+// Without a leader for a minute, devices stay connected and are told. They miss nothing when it is back.
 func TestClusterWithoutALeader(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 3, rpctest.Options{})
@@ -252,10 +253,12 @@ func TestClusterWithoutALeader(t *testing.T) {
 	if d.ask(`"ping": {}`).GetPong().GetClusterAvailable() {
 		t.Error("the cluster is said to be available")
 	}
-	p := d.ask(`"append": {"timeline": "a", "message_id": "m"}`).GetProblem()
-	if p.GetTitle() != "NO_LEADER" && p.GetTitle() != "OUTCOME_UNKNOWN" || p.GetRetryAfterMillis() == 0 ||
-		strings.Contains(p.String(), "127.0.0.1") {
-		t.Errorf("got %v", p)
+	for began := time.Now(); time.Since(began) < time.Minute; {
+		p := d.ask(`"append": {"timeline": "a", "message_id": "m"}`).GetProblem()
+		if p.GetTitle() != "NO_LEADER" && p.GetTitle() != "OUTCOME_UNKNOWN" || p.GetRetryAfterMillis() == 0 ||
+			strings.Contains(p.String(), "127.0.0.1") {
+			t.Fatalf("got %v", p)
+		}
 	}
 	for _, node := range w.Nodes() {
 		node.Heal()

@@ -2,11 +2,14 @@ package gateway
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/gobwas/ws"
 
+	"tidemark"
 	"tidemark/internal/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -52,6 +55,9 @@ func (g *Gateway) goodbyeOf(err error) *goodbye {
 	p := g.door.Problem(err)
 	switch {
 	case p.GetTitle() == "STOPPING":
+		if others := g.options.Elsewhere; len(others) > 0 {
+			p.Metadata = map[string]string{elsewhereKey: others[rand.N(len(others))]}
+		}
 		return &goodbye{closeRestart, p}
 	case p.RetryAfterMillis != nil:
 		return &goodbye{closeTryLater, p}
@@ -63,6 +69,25 @@ func (g *Gateway) goodbyeOf(err error) *goodbye {
 	return &goodbye{ws.StatusPolicyViolation, p}
 }
 
+const (
+	// elsewhereKey is that of the metadata that says where to come again.
+	elsewhereKey = "elsewhere"
+	// maxElsewhereBytes fit into a close frame, beside the reason and the time.
+	maxElsewhereBytes = 72
+)
+
+func checkElsewhere(gateways []string) error {
+	for _, address := range gateways {
+		u, err := url.Parse(address)
+		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || len(address) > maxElsewhereBytes ||
+			address != u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/") {
+			return tidemark.Invalid(elsewhereKey, "must be http[s]://HOST[:PORT][/PATH] of at most %d bytes, "+
+				"without a / at the end; it is %q", maxElsewhereBytes, address)
+		}
+	}
+	return nil
+}
+
 // silent returns the goodbye for a device that was not heard of in time.
 func (g *Gateway) silent() *goodbye {
 	bye := ownGoodbye(closeSilent, "SILENT", "the device has sent no whole frame in time")
@@ -70,11 +95,14 @@ func (g *Gateway) silent() *goodbye {
 	return bye
 }
 
-// closeFrame repeats the reason and the time for clients that show only the close frame.
+// closeFrame repeats the reason, the time and the place for clients that show only the close frame.
 func (b *goodbye) closeFrame() *frame {
 	text := b.problem.GetTitle()
 	if b.problem.GetRetryAfterMillis() > 0 {
 		text += fmt.Sprint(" retry_after_millis=", b.problem.GetRetryAfterMillis())
+	}
+	if other := b.problem.GetMetadata()[elsewhereKey]; other != "" {
+		text += " " + elsewhereKey + "=" + other
 	}
 	return controlFrame(ws.OpClose, ws.NewCloseFrameBody(b.code, text))
 }

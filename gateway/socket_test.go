@@ -32,14 +32,16 @@ func announced(length uint64) string {
 	return string(binary.BigEndian.AppendUint64([]byte{fin | text, 0x80 | 127}, length)) + "\x00\x00\x00\x00"
 }
 
+const handshake = "GET /v1/connect HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n" +
+	"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n" +
+	"Sec-WebSocket-Extensions: permessage-deflate\r\n\r\n"
+
 // exchange sends bytes right behind a handshake. It returns the pongs and the code of the close frame.
 func (s *site) exchange(sent string) (pongs string, code int) {
 	conn := must(net.Dial("tcp", s.server.Listener.Addr().String()))
 	defer conn.Close()
 	must(0, conn.SetDeadline(time.Now().Add(patience)))
-	must(io.WriteString(conn, "GET /v1/connect HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"+
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"+
-		"Sec-WebSocket-Extensions: permessage-deflate\r\n\r\n"+sent))
+	must(io.WriteString(conn, handshake+sent))
 	in := bufio.NewReader(conn)
 	response := must(http.ReadResponse(in, nil))
 	if agreed := response.Header.Get("Sec-WebSocket-Extensions") != ""; agreed != s.options.Compress {

@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"path"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
@@ -40,6 +41,9 @@ var classByMethod = func() map[string]overload.Class {
 	}
 	return byName
 }()
+
+// ClassOf returns the class of a method, given as /PACKAGE.SERVICE/METHOD.
+func ClassOf(fullMethod string) overload.Class { return classByMethod[path.Base(fullMethod)] }
 
 // ofClient returns the context of a call with who makes it. The address of a member that passes a call on says
 // nothing about that.

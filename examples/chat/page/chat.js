@@ -106,28 +106,30 @@ function D(i,e,t,n){let s=i.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.bu
 s.lastId),...t})}function R(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||Ce))}function Z(i){
 return!i||i.retry_after_millis!==void 0||(i.status??0)>=500||i.status===401}function ue(i,e,t){if(t?.title==="DIVERGED")
 E(e);else if(t?.title==="HISTORY_CHANGED")i.link.greeted=!1,R(i,t);else if(Z(t))R(i,t);else return i.emit({kind:"refused",
-timeline:e.id,reason:t?.title??""}),!0;return!1}function _i(i){let e=[i].flat(),t=Math.floor(Math.random()*e.length);return()=>e[t++%e.length].replace(/\/$/,"")}var me=class extends x{constructor(t){
-super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}problem},Wn=3e4,Ei=1e4,Vn=25e3,Di=8,Ci=2**40,nt=class{constructor(e,t){
-this.options=e;this.owner=t;this.#v(Wn),this.#f().catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#i;#s=!1;#r=Ci;#a=0;#o;#c;async#f(){
-let{user:e,device:t,appVersion:n,dial:s}=this.options,r=await this.options.token?.();this.#s||(this.#i=s({frame:o=>this.#g(
-o),closed:o=>this.end(o)}),this.#h({hello:{user:e,device:t,token:r,app_version:n}},o=>{if(!o.welcome)return this.end(I("\
-the gateway has sent no welcome"));this.owner.welcomed(),this.#m(Math.min(Math.max(o.welcome.heartbeat_millis??0,100),Vn)),
-this.#y(o.welcome)}))}get dialled(){return!!this.#i}end(e){if(!this.#s){this.#s=!0,this.#e.forEach(clearTimeout),this.#i?.
-close();for(let t of this.#n.splice(0))t.answered();this.owner.ended(A(e,"OFFLINE"))}}send(e){this.#s||this.#i.send(e)}call(e){
-return new Promise((t,n)=>{if(this.#s)throw I();let s={request:e,answered:r=>r?t(r):n(I())};this.#n.push(s)<=Di&&this.#l(
-this.#n.length-1)})}#l(e){let t=this.#n[e];t&&this.#h(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(Di-1),t.
-answered(n)})}watch(e){let t=this.#c;this.#c=e,t||this.#u()}#u(){let e=this.#c;this.#h({watch:e},({problem:t})=>{t&&Z(t)?
-this.#p(Ce,()=>this.#u()):this.#c!==e?this.#u():this.#c=void 0})}probe(){let e=Date.now(),t=this.#i.pongTime??Ei;this.#v(
-t);let n=this.#h({ping:{}},({pong:s={}})=>this.#d(e,s));this.#p(t,()=>this.#t.delete(n))}#g(e){if(this.#s)return;if(this.#a++,
-e.goodbye)return this.end(new me(e.goodbye));let t=g(e.id);if(t<Ci)return this.owner.frame(e);let n=this.#t.get(t);this.#t.
-delete(t),n?.(e)}#h(e,t){let n=++this.#r;return this.#t.set(n,t),this.send({...e,id:String(n)}),n}#p(e,t){if(this.#s)return;
-let n=setTimeout(()=>this.#e.delete(n)&&t(),Math.min(e,2**31-1));this.#e.add(n)}#v(e){let t=this.#a;this.#p(e,()=>this.#a===
-t&&this.end(I("the gateway is silent")))}#m(e){let t=Date.now()+e;this.probe(),this.#p(e,()=>{Date.now()>t+e+Ei?this.end(
-I("the device has slept")):this.#m(e)})}#d(e,t){let n=Math.abs(Date.now()-e)/2,s=this.#i.clockStep??1,r=Math.round(g(t.clock_millis)+
-s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#o,c=a&&Math.abs(r-a.clockOffset)>o+a.clockError;g(t.clock_millis)&&(!a||o<=a.clockError||
-c)&&(this.#o={clockOffset:r,clockError:o}),this.owner.pong(!!t.cluster_available,this.#o)}#y({expires_in_millis:e}){let{
-token:t}=this.options;if(e===void 0||!t)return;let n=g(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#h(
-{renew:await t()},s);this.#p(Math.max(n,100),()=>r().catch(()=>s()))}};var zn=1e3,Ai=3e4,st=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:n}=this.#a;globalThis.addEventListener?.(
+timeline:e.id,reason:t?.title??""}),!0;return!1}function _i(i,e){let t=[i].flat(),n=o=>/^(https|wss):/.test(o),s=Math.floor(Math.random()*t.length),r;return o=>{let a=t[s++%
+t.length].replace(/\/$/,""),c=r&&(n(r)||!n(a))?r:a;return r=void 0,e(c,{frame(d){r=d.goodbye?.metadata?.elsewhere??r,o.frame(
+d)},closed:d=>o.closed(d)})}}var me=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=
+t}problem},Wn=3e4,Ei=1e4,Vn=25e3,Di=8,Ci=2**40,nt=class{constructor(e,t){this.options=e;this.owner=t;this.#v(Wn),this.#f().
+catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#i;#s=!1;#r=Ci;#a=0;#o;#c;async#f(){let{user:e,device:t,
+appVersion:n,dial:s}=this.options,r=await this.options.token?.();this.#s||(this.#i=s({frame:o=>this.#g(o),closed:o=>this.
+end(o)}),this.#h({hello:{user:e,device:t,token:r,app_version:n}},o=>{if(!o.welcome)return this.end(I("the gateway has se\
+nt no welcome"));this.owner.welcomed(),this.#m(Math.min(Math.max(o.welcome.heartbeat_millis??0,100),Vn)),this.#y(o.welcome)}))}get dialled(){
+return!!this.#i}end(e){if(!this.#s){this.#s=!0,this.#e.forEach(clearTimeout),this.#i?.close();for(let t of this.#n.splice(
+0))t.answered();this.owner.ended(A(e,"OFFLINE"))}}send(e){this.#s||this.#i.send(e)}call(e){return new Promise((t,n)=>{if(this.#s)
+throw I();let s={request:e,answered:r=>r?t(r):n(I())};this.#n.push(s)<=Di&&this.#l(this.#n.length-1)})}#l(e){let t=this.#n[e];
+t&&this.#h(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(Di-1),t.answered(n)})}watch(e){let t=this.#c;this.#c=
+e,t||this.#u()}#u(){let e=this.#c;this.#h({watch:e},({problem:t})=>{t&&Z(t)?this.#p(Ce,()=>this.#u()):this.#c!==e?this.#u():
+this.#c=void 0})}probe(){let e=Date.now(),t=this.#i.pongTime??Ei;this.#v(t);let n=this.#h({ping:{}},({pong:s={}})=>this.#d(
+e,s));this.#p(t,()=>this.#t.delete(n))}#g(e){if(this.#s)return;if(this.#a++,e.goodbye)return this.end(new me(e.goodbye));
+let t=g(e.id);if(t<Ci)return this.owner.frame(e);let n=this.#t.get(t);this.#t.delete(t),n?.(e)}#h(e,t){let n=++this.#r;return this.#t.
+set(n,t),this.send({...e,id:String(n)}),n}#p(e,t){if(this.#s)return;let n=setTimeout(()=>this.#e.delete(n)&&t(),Math.min(
+e,2**31-1));this.#e.add(n)}#v(e){let t=this.#a;this.#p(e,()=>this.#a===t&&this.end(I("the gateway is silent")))}#m(e){let t=Date.
+now()+e;this.probe(),this.#p(e,()=>{Date.now()>t+e+Ei?this.end(I("the device has slept")):this.#m(e)})}#d(e,t){let n=Math.
+abs(Date.now()-e)/2,s=this.#i.clockStep??1,r=Math.round(g(t.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#o,c=a&&Math.
+abs(r-a.clockOffset)>o+a.clockError;g(t.clock_millis)&&(!a||o<=a.clockError||c)&&(this.#o={clockOffset:r,clockError:o}),
+this.owner.pong(!!t.cluster_available,this.#o)}#y({expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;
+let n=g(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#h({renew:await t()},s);this.#p(Math.
+max(n,100),()=>r().catch(()=>s()))}};var zn=1e3,Ai=3e4,st=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:n}=this.#a;globalThis.addEventListener?.(
 "online",()=>this.#o(!0),{signal:n}),globalThis.addEventListener?.("offline",()=>this.#o(!1),{signal:n}),globalThis.document?.
 addEventListener("visibilitychange",()=>document.hidden||this.#c(),{signal:n}),this.#g()}options;subscriber;status={phase:"\
 connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#e;#t;#n=0;#i;#s=!0;#r=!1;#a=new AbortController;setOnline(e){
@@ -389,11 +391,11 @@ return navigator.locks.request(`${this.#t}/${e}`,{signal:this.#i.signal},s).catc
 values()].flatMap(n=>n.watch[t]))];return this.#u.run("watch",e(0),e(1))}};function dt(i){let{reason:e,message:t}=A(i,"S\
 TORE");return{reason:e,message:t}}function Yt(i,e){let t=e.filter(n=>n.unread>0);return{unread:t.reduce((n,s)=>Qt(i,s,!0)?n+s.unread:n,0),dot:t.some(n=>Qt(
 i,n,!1))}}function Qt(i,e,t){return t&&i.muted?!1:!!(i.timelines?.includes(e.id)||i.match?.(e)||i.children?.some(n=>Qt(n,
-e,t)))}function Xt(i,e=WebSocket){let t=_i(i);return n=>{let s=new e(t().replace(/^http/,"ws")+"/v1/connect","tidemark.v1.json"),
-r=[];return s.addEventListener("open",()=>{r?.forEach(o=>s.send(o)),r=void 0}),s.addEventListener("message",({data:o})=>{
-try{n.frame(JSON.parse(String(o)))}catch(a){n.closed(a)}}),s.addEventListener("error",()=>n.closed(I("the WebSocket has \
-failed"))),s.addEventListener("close",()=>n.closed(I("the WebSocket was closed"))),{send:o=>r?r.push(JSON.stringify(o)):
-s.send(JSON.stringify(o)),close:()=>s.close()}}}var dn=2e3,lt=class{constructor(e,t,n){this.user=e;this.device=t;this.changed=n}user;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#i=-1/0;async watch(e,t){
+e,t)))}function Xt(i,e=WebSocket){return _i(i,(t,n)=>{let s=new e(t.replace(/^http/,"ws")+"/v1/connect","tidemark.v1.json"),r=[];
+return s.addEventListener("open",()=>{r?.forEach(o=>s.send(o)),r=void 0}),s.addEventListener("message",({data:o})=>{try{
+n.frame(JSON.parse(String(o)))}catch(a){n.closed(a)}}),s.addEventListener("error",()=>n.closed(I("the WebSocket has fail\
+ed"))),s.addEventListener("close",()=>n.closed(I("the WebSocket was closed"))),{send:o=>r?r.push(JSON.stringify(o)):s.send(
+JSON.stringify(o)),close:()=>s.close()}})}var dn=2e3,lt=class{constructor(e,t,n){this.user=e;this.device=t;this.changed=n}user;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#i=-1/0;async watch(e,t){
 let n=JSON.stringify([e,t]);n!==this.#n&&(this.#n=n,t!==this.#t&&(this.#t=t,this.#e.clear(),this.typing.clear()),await this.
 device.watch(e,t?[t]:[]),await this.readCursors())}async readCursors(){if(!this.#t)return;let e={list_cursors:{timeline:this.#t,
 page_size:1e3}};(await this.device.call(e).catch(()=>{}))?.list_cursors?.cursors?.forEach(n=>this.#s(n)),this.changed()}take({

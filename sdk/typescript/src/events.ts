@@ -10,8 +10,7 @@ import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from ".
  * the device connects again with a new one. The clock is measured to half a second, and only from the same origin.
  */
 export function events(gateways: string | readonly string[]): Dialer {
-  const next = inTurn(gateways);
-  return (listener) => new EventConn(next(), listener);
+  return inTurn(gateways, (gateway, listener) => new EventConn(gateway, listener));
 }
 
 /** Bounds the timelines of one stream. */

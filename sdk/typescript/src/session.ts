@@ -23,11 +23,27 @@ export interface Listener {
 /** Dialer begins to open a connection. */
 export type Dialer = (listener: Listener) => Conn;
 
-/** Returns a function that gives the gateways in turn, from a random one on. A retry then avoids a dead one. */
-export function inTurn(gateways: string | readonly string[]): () => string {
+/**
+ * Returns a Dialer that tries the gateways in turn, from a random one on. A retry then avoids a dead one. If a goodbye
+ * names another gateway, the next attempt goes there, unless that would give up TLS.
+ */
+export function inTurn(gateways: string | readonly string[], dial: (gateway: string, to: Listener) => Conn): Dialer {
   const all = [gateways].flat();
+  const encrypted = (gateway: string) => /^(https|wss):/.test(gateway);
   let turn = Math.floor(Math.random() * all.length);
-  return () => all[turn++ % all.length]!.replace(/\/$/, "");
+  let elsewhere: string | undefined;
+  return (listener) => {
+    const next = all[turn++ % all.length]!.replace(/\/$/, "");
+    const gateway = elsewhere && (encrypted(elsewhere) || !encrypted(next)) ? elsewhere : next;
+    elsewhere = undefined;
+    return dial(gateway, {
+      frame(f) {
+        elsewhere = f.goodbye?.metadata?.elsewhere ?? elsewhere;
+        listener.frame(f);
+      },
+      closed: (error) => listener.closed(error),
+    });
+  };
 }
 
 /** Goodbye is the error of a connection that the gateway has ended. */

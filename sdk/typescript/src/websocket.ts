@@ -17,9 +17,8 @@ export function webSocket(
   gateways: string | readonly string[],
   constructor: new (url: string, protocol: string) => Socket = WebSocket,
 ): Dialer {
-  const next = inTurn(gateways);
-  return (listener) => {
-    const socket = new constructor(next().replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");
+  return inTurn(gateways, (gateway, listener) => {
+    const socket = new constructor(gateway.replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");
     let early: string[] | undefined = [];
     socket.addEventListener("open", () => {
       early?.forEach((text) => socket.send(text));
@@ -38,5 +37,5 @@ export function webSocket(
       send: (frame) => (early ? early.push(JSON.stringify(frame)) : socket.send(JSON.stringify(frame))),
       close: () => socket.close(),
     };
-  };
+  });
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import { Device, Memory, type Options, type Phase } from "@tidemark/device";
+import { Device, Memory, webSocket, type Options, type Phase } from "@tidemark/device";
 import { Stage } from "./stage.js";
 import { until } from "./support.js";
 
@@ -128,4 +128,23 @@ test("an operation is given up by its age, and an invalid one is refused", async
   await assert.rejects(device.submit({ kind: "append", timeline: "room", id: "1" }), { reason: "MESSAGE_ID_CONFLICT" });
   pass(5000);
   await until(device.outbox.bind(device), ([op]) => op!.state === "rejected" && op!.reason === "GAVE_UP");
+});
+
+test("the next attempt goes where a goodbye says, but never without TLS", () => {
+  const called: string[] = [];
+  let say = (_: { data: unknown }) => {};
+  class Socket {
+    constructor(url: string) { called.push(url); }
+    send() {}
+    close() {}
+    addEventListener(type: string, listener: (event: { data: unknown }) => void) {
+      if (type === "message") say = listener;
+    }
+  }
+  const dial = webSocket("https://a", Socket);
+  for (const elsewhere of ["https://b", undefined, "http://c", undefined]) {
+    dial({ frame() {}, closed() {} });
+    say({ data: JSON.stringify({ goodbye: { metadata: { elsewhere } } }) });
+  }
+  assert.deepEqual(called, ["a", "b", "a", "a"].map((host) => `wss://${host}/v1/connect`));
 });

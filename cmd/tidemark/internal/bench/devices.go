@@ -37,6 +37,8 @@ type DevicesConfig struct {
 	// Devices is the number of users, each with one device. TLS encrypts their connections.
 	Devices int
 	TLS     bool
+	// TailLeader is that of gateway.Options.
+	TailLeader bool
 	// Rate is that of the appends to inboxes, and Duration the length of each run.
 	Rate     float64
 	Duration time.Duration
@@ -146,6 +148,9 @@ func (b *devicesBench) startSite(ctx context.Context, dir string) error {
 		return err
 	}
 	name, args := fmt.Sprint("g", len(b.sites)+1), []string{"--endpoints", strings.Join(b.Endpoints, ",")}
+	if b.TailLeader {
+		args = append(args, "--tail-leader")
+	}
 	if b.TLS {
 		authority, err := localcluster.OpenCertificates(dir)
 		if err != nil {

@@ -45,6 +45,7 @@ process that plays the devices of that gateway.`,
 	set.IntVar(&cfg.Devices, "devices", 1000, "devices, each of another user")
 	set.IntVar(&cfg.Gateways, "gateways", 1, "gateways; with more than one, only memory and broadcasts are measured")
 	set.BoolVar(&cfg.TLS, "device-tls", false, "connect the devices by TLS")
+	set.BoolVar(&cfg.TailLeader, "tail-leader", false, "start the gateways with --tail-leader")
 	set.Float64Var(&cfg.Rate, "rate", 1000, "appends that start per second")
 	set.DurationVar(&cfg.Duration, "duration", 10*time.Second, "how long each run is measured")
 	cmd.AddCommand(&cobra.Command{

@@ -56,8 +56,10 @@ SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the
 	flags.IntVar(&cfg.MaxDevices, "max-devices", cfg.MaxDevices, "most sessions of one user; the oldest is closed")
 	flags.IntVar(&cfg.SessionRate, "session-rate", cfg.SessionRate, "most sessions that begin in a second")
 	flags.BoolVar(&cfg.Compress, "compress", false, "accept permessage-deflate from devices that offer it")
-	flags.BoolVar(&cfg.TailLeader, "tail-leader", cfg.TailLeader,
-		"get messages from the leader, which has them first; if false, all nodes share that work")
+	flags.BoolVar(&cfg.TailLeader, "tail-leader", false,
+		"get all messages from the leader, which has them first, instead of from all nodes")
+	flags.StringSliceVar(&cfg.Elsewhere, "elsewhere", nil,
+		"gateways to which a drain sends the devices, `https://HOST`,…")
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
 	cmd.AddCommand(a.drainCommand())

@@ -1,0 +1,49 @@
+package gateway
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/overload"
+	"tidemark/rpc"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+func TestAppendsPassAFloodOfHistory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, refused := newCalls(), make(chan error, maxCalls)
+		reader := func(n int) overload.Client {
+			return overload.Client{Class: rpc.ClassOf(pb.TimelineService_Read_FullMethodName), Principal: fmt.Sprint(n % 100)}
+		}
+		for n := range maxCallsUnderWay {
+			must(0, c.enter(t.Context(), reader(n)))
+		}
+		for n := range maxCalls - maxCallsUnderWay {
+			go func() { refused <- c.enter(t.Context(), reader(n)) }()
+		}
+		synctest.Wait()
+		if n := len(refused); n != maxCalls*3/8 || !errors.Is(<-refused, tidemark.ErrOverloaded) {
+			t.Fatalf("%d reads are refused at once", n)
+		}
+		writer := overload.Client{Class: rpc.ClassOf(pb.TimelineService_Append_FullMethodName), Principal: "alice"}
+		entered := make(chan error)
+		go func() { entered <- c.enter(t.Context(), writer) }()
+		synctest.Wait()
+		c.leave(reader(0))
+		must(0, <-entered) // ahead of all reads that wait
+
+		// Reads that go on waiting are given up.
+		for n := range 200 {
+			time.Sleep(200 * time.Millisecond)
+			c.leave(reader(1 + n))
+		}
+		synctest.Wait()
+		if waiting := c.admitted.Used() - c.underWay.Used(); waiting > 0 {
+			t.Errorf("%d reads still wait", waiting)
+		}
+	})
+}
