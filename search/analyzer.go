@@ -43,6 +43,18 @@ func (analyzer) Analyze(text []byte) (tokens analysis.TokenStream) {
 	return tokens
 }
 
+// withoutOffsets is the analyzer of the index. Phrases need only positions, and zeros take less space.
+type withoutOffsets struct{}
+
+// Analyze implements analysis.Analyzer.
+func (withoutOffsets) Analyze(text []byte) analysis.TokenStream {
+	tokens := analyzer{}.Analyze(text)
+	for _, token := range tokens {
+		token.Start, token.End = 0, 0
+	}
+	return tokens
+}
+
 func isSpaced(r rune) bool { return (unicode.IsLetter(r) || unicode.IsDigit(r)) && !isUnspaced(r) }
 
 // isUnspaced includes Korean, which has spaces but attaches particles to its words.

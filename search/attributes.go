@@ -3,7 +3,7 @@ package search
 import (
 	"context"
 
-	bleveapi "github.com/blevesearch/bleve_index_api"
+	"github.com/RoaringBitmap/roaring/v2"
 	"google.golang.org/protobuf/proto"
 
 	pb "tidemark/rpc/tidemarkv1"
@@ -43,19 +43,26 @@ func (s *Server) readAttributes(ctx context.Context) error {
 // indexedTimelines returns the ids of the documents of timelines.
 func (s *Server) indexedTimelines(ctx context.Context) (map[string]bool, error) {
 	ids := map[string]bool{}
-	return ids, s.index.view(func(reader bleveapi.IndexReader) error {
-		all, err := parse(&pb.SearchRequest{Timelines: true})
-		if err != nil {
-			return err
+	return ids, s.index.view(func(reader *snapshot) error {
+		for _, segment := range reader.segments {
+			m := matcher{segment: segment, ctx: ctx}
+			for doc := range roaring.Values(m.having(m.DocNumbersLive(), fieldTags, []string{tagTimelines})) {
+				if id, err := m.DocID(uint64(doc)); m.ok(err) {
+					ids[string(id)] = true
+				}
+			}
+			if !m.ok(ctx.Err()) {
+				return m.failed
+			}
 		}
-		return all.each(ctx, reader, nil, func(r rank) { ids[r.id] = true })
+		return nil
 	})
 }
 
 // putIfChanged is put, unless the index has the same already.
 func (b *batch) putIfChanged(hit *pb.SearchHit, indexed bool) error {
 	var before *pb.SearchHit
-	err := b.index.view(func(reader bleveapi.IndexReader) (err error) {
+	err := b.index.view(func(reader *snapshot) (err error) {
 		if indexed {
 			before, err = load(reader, idOf(hit))
 		}

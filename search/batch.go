@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/blevesearch/bleve/v2"
-	bleveapi "github.com/blevesearch/bleve_index_api"
 
 	"tidemark"
 	"tidemark/client"
@@ -58,7 +57,7 @@ func (b *batch) removeThrough(timeline tidemark.TimelineID, last tidemark.SeqID)
 			b.hits[id] = nil
 		}
 	}
-	return b.index.view(func(reader bleveapi.IndexReader) error {
+	return b.index.view(func(reader *snapshot) error {
 		ids, err := reader.FieldDictRange(fieldID, []byte(from), []byte(through))
 		if err != nil {
 			return err

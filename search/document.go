@@ -110,13 +110,13 @@ func documentOf(hit *pb.SearchHit) (*document.Document, error) {
 	add(fieldTime, strconv.AppendInt(nil, nanosOf(hit), 10), bleveapi.IndexField|bleveapi.DocValues)
 	add(fieldHit, stored, bleveapi.StoreField)
 	return d.AddField(document.NewTextFieldCustom(
-		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField, analyzer{})), nil
+		fieldText, nil, []byte(textOf(hit)), bleveapi.IndexField|bleveapi.IncludeTermVectors, withoutOffsets{})), nil
 }
 
 func nanosOf(hit *pb.SearchHit) int64 { return hit.GetServerTime().AsTime().UnixNano() }
 
 // load returns the hit that documentOf has stored.
-func load(reader bleveapi.IndexReader, id string) (*pb.SearchHit, error) {
+func load(reader *snapshot, id string) (*pb.SearchHit, error) {
 	d, err := reader.Document(id)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	bleveapi "github.com/blevesearch/bleve_index_api"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
@@ -43,7 +41,7 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	}
 	answer = &pb.SearchResponse{IndexedPrefix: s.options.Prefix}
 	before := s.progress.Load() // the snapshot has at least this
-	err = s.index.view(func(reader bleveapi.IndexReader) error { return q.answer(ctx, reader, v, answer) })
+	err = s.index.view(func(reader *snapshot) error { return q.answer(ctx, reader, v, answer) })
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("%w: the limit of a query is %v; add words, or name a timeline", err, queryTimeout)
 	}
@@ -57,7 +55,7 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 }
 
 // answer fills in the hits, the token and the total.
-func (q *query) answer(ctx context.Context, reader bleveapi.IndexReader, v *sight, to *pb.SearchResponse) error {
+func (q *query) answer(ctx context.Context, reader *snapshot, v *sight, to *pb.SearchResponse) error {
 	page, total, err := q.page(ctx, reader, v)
 	if err != nil {
 		return err
@@ -85,7 +83,7 @@ func (q *query) answer(ctx context.Context, reader bleveapi.IndexReader, v *sigh
 
 // page returns the next hits that the caller may read: one more than the size of a page if there are so many. A short
 // or empty page is therefore always the last, and never a sign of hidden hits.
-func (q *query) page(ctx context.Context, reader bleveapi.IndexReader, v *sight) ([]rank, uint64, error) {
+func (q *query) page(ctx context.Context, reader *snapshot, v *sight) ([]rank, uint64, error) {
 	var page []rank
 	after := q.after
 	for n := q.size + 1; ; n = min(8*n, maxCandidates) {
@@ -115,27 +113,13 @@ func (q *query) page(ctx context.Context, reader bleveapi.IndexReader, v *sight)
 
 // first returns the first n matches after a rank, and the number of all matches. Both leave out the timelines that
 // are known to be hidden.
-func (q *query) first(
-	ctx context.Context, reader bleveapi.IndexReader, v *sight, after *rank, n int,
-) (best []rank, total uint64, err error) {
-	within := v.tags()
-	if within != nil && len(within) == 0 {
-		return nil, 0, nil
-	}
-	cut := func() {
-		slices.SortFunc(best, q.order)
-		best = best[:min(n, len(best))]
-	}
-	err = q.each(ctx, reader, within, func(r rank) {
-		if may, known := v.judge(timelineOf(r.id)); known && !may {
-			return
+func (q *query) first(ctx context.Context, reader *snapshot, v *sight, after *rank, n int) ([]rank, uint64, error) {
+	best, total := &selection{order: q.order, after: after, size: n}, uint64(0)
+	for _, segment := range reader.segments {
+		m := matcher{segment: segment, ctx: ctx}
+		if total += m.collect(q, v, best); !m.ok(ctx.Err()) {
+			return nil, 0, m.failed
 		}
-		if total++; after == nil || q.order(*after, r) < 0 {
-			if best = append(best, r); len(best) == 2*n {
-				cut()
-			}
-		}
-	})
-	cut()
-	return best, total, err
+	}
+	return best.sorted(), total, nil
 }

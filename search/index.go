@@ -11,14 +11,13 @@ import (
 
 	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
-	bleveapi "github.com/blevesearch/bleve_index_api"
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"tidemark"
 )
 
 // format changes when documents or terms do. An index of another format is built again.
-const format = 1
+const format = 2
 
 // progress says what an index holds. It is stored in the same batch as the documents.
 type progress struct {
@@ -41,6 +40,9 @@ type index struct {
 	// mu is held for writing only to replace or close bleve, which is nil if that has failed.
 	mu    sync.RWMutex
 	bleve bleve.Index
+	// engine is the inside of bleve.
+	engine  *scorch.Scorch
+	columns *columnCache
 }
 
 // newIndex returns an index that is not open yet. It owns only a directory within dir, because clear removes that.
@@ -62,7 +64,11 @@ func (x *index) open() error {
 	if err != nil {
 		return fmt.Errorf("open %s: %w", x.path, err)
 	}
-	x.bleve = opened
+	engine, err := opened.Advanced()
+	if err != nil {
+		return errors.Join(err, opened.Close())
+	}
+	x.bleve, x.engine, x.columns = opened, engine.(*scorch.Scorch), &columnCache{}
 	return nil
 }
 
@@ -100,13 +106,9 @@ func (x *index) use(f func(bleve.Index) error) error {
 }
 
 // view calls f with a snapshot of the index.
-func (x *index) view(f func(bleveapi.IndexReader) error) error {
-	return x.use(func(b bleve.Index) error {
-		inner, err := b.Advanced()
-		if err != nil {
-			return err
-		}
-		reader, err := inner.Reader()
+func (x *index) view(f func(*snapshot) error) error {
+	return x.use(func(bleve.Index) error {
+		reader, err := x.columns.snapshotOf(x.engine)
 		if err != nil {
 			return err
 		}
@@ -117,7 +119,7 @@ func (x *index) view(f func(bleveapi.IndexReader) error) error {
 
 // progress returns the zero value for an index that was never completed.
 func (x *index) progress() (p progress, err error) {
-	err = x.view(func(reader bleveapi.IndexReader) error {
+	err = x.view(func(reader *snapshot) error {
 		stored, err := reader.GetInternal(keyProgress)
 		if err != nil || stored == nil {
 			return err

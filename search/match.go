@@ -1,156 +1,197 @@
 package search
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
-	blevesearch "github.com/blevesearch/bleve/v2/search"
-	"github.com/blevesearch/bleve/v2/search/searcher"
-	bleveapi "github.com/blevesearch/bleve_index_api"
+	"github.com/RoaringBitmap/roaring/v2"
+	segmentapi "github.com/blevesearch/scorch_segment_api/v2"
 )
 
-// unscored turns Bleve's scores off. They weigh a word by how rare it is in the whole index, so they would tell a
-// caller how many of the documents that it may not read have the word.
-var unscored = blevesearch.SearcherOptions{Score: "none"}
-
-// each visits the documents that match, in no order. Unless within is nil, they have one of its tags.
-func (q *query) each(ctx context.Context, reader bleveapi.IndexReader, within []string, visit func(rank)) error {
-	matches, err := q.searcher(ctx, reader, within)
-	if err != nil {
-		return err
-	}
-	defer matches.Close()
-	ranker, err := newRanker(ctx, reader, slices.Concat(q.wanted...))
-	if err != nil {
-		return err
-	}
-	defer ranker.close()
-	pool := blevesearch.NewDocumentMatchPool(matches.DocumentMatchPoolSize()+1, 0)
-	state := &blevesearch.SearchContext{DocumentMatchPool: pool, IndexReader: reader}
-	for ctx.Err() == nil {
-		match, err := matches.Next(state)
-		if match == nil || err != nil {
-			return err
-		}
-		r, err := ranker.rank(match.IndexInternalID)
-		if err != nil {
-			return err
-		}
-		if q.since <= r.nanos && r.nanos < q.until && strings.HasPrefix(r.id, q.prefix) {
-			if fits, err := q.fitsPhrases(reader, r.id); err != nil {
-				return err
-			} else if fits {
-				visit(r)
-			}
-		}
-		pool.Put(match)
-	}
-	return ctx.Err()
+// matcher runs a query on one segment, with bitmaps of documents. It uses none of Bleve's searchers:
+//
+//   - Their scores weigh a word by how rare it is in the whole index. That would tell a caller how many of the
+//     documents that it may not read have the word.
+//   - Their phrase search takes quadratic time if a word repeats, and cannot be stopped.
+//   - They take many times longer for each match.
+type matcher struct {
+	segment
+	ctx context.Context
+	// failed is the first error. After it, the results of all methods are meaningless.
+	failed error
 }
 
-func isPhrase(terms []string) bool { return len(terms) > 1 }
-
-// fitsPhrases reads the text. Bleve's phrase search takes quadratic time if a word repeats, and cannot be stopped.
-func (q *query) fitsPhrases(reader bleveapi.IndexReader, id string) (bool, error) {
-	if !slices.ContainsFunc(q.wanted, isPhrase) && !slices.ContainsFunc(q.unwanted, isPhrase) {
-		return true, nil
+// ok notes an error, and reports whether there has been none.
+func (m *matcher) ok(err error) bool {
+	if m.failed == nil {
+		m.failed = err
 	}
-	hit, err := load(reader, id)
-	if err != nil {
-		return false, err
-	}
-	tokens := analyzer{}.Analyze([]byte(textOf(hit)))
-	has := func(phrase []string) bool {
-		for i := range tokens {
-			if beginsWith(tokens[i:], phrase) {
-				return true
-			}
-		}
-		return false
-	}
-	lacks := func(phrase []string) bool { return !has(phrase) }
-	return !slices.ContainsFunc(q.wanted, lacks) && !slices.ContainsFunc(q.unwanted, has), nil
+	return m.failed == nil
 }
 
-func (q *query) searcher(
-	ctx context.Context, reader bleveapi.IndexReader, within []string,
-) (_ blevesearch.Searcher, failed error) {
-	add := func(to *[]blevesearch.Searcher) func(blevesearch.Searcher, error) {
-		return func(s blevesearch.Searcher, err error) { *to, failed = append(*to, s), errors.Join(failed, err) }
+// collect offers the matches to best, and returns their number. It leaves out the timelines that are known to be
+// hidden. It reads the id of a match only if the match may be among the best.
+func (m *matcher) collect(q *query, v *sight, best *selection) uint64 {
+	matches := m.matches(q, v)
+	if matches.IsEmpty() {
+		return 0
 	}
-	var must, mustNot []blevesearch.Searcher
-	for _, tag := range q.tags {
-		add(&must)(searcher.NewTermSearcher(ctx, reader, tag, fieldTags, 1, unscored))
-	}
-	if within != nil {
-		add(&must)(searcher.NewMultiTermSearcher(ctx, reader, within, fieldTags, 1, unscored, false))
-	}
+	var terms []*cursor
 	for _, term := range slices.Concat(q.wanted...) {
-		add(&must)(searcher.NewTermSearcher(ctx, reader, term, fieldText, 1, unscored))
+		terms = append(terms, m.cursor(term, false))
 	}
-	for _, terms := range q.unwanted {
-		if !isPhrase(terms) {
-			add(&mustNot)(searcher.NewTermSearcher(ctx, reader, terms[0], fieldText, 1, unscored))
+	for doc := range roaring.Values(matches) {
+		r := rank{nanos: m.nanos[doc]}
+		if q.order.byScore {
+			r.score = score(terms, doc)
+		}
+		if best.mayTake(r) {
+			id, err := m.DocID(uint64(doc))
+			m.ok(err)
+			best.offer(rank{score(terms, doc), r.nanos, string(id)})
+		}
+		if !m.ok(m.ctx.Err()) {
+			break
 		}
 	}
-	if failed != nil {
-		return nil, failed
-	}
-	all, err := searcher.NewConjunctionSearcher(ctx, reader, must, unscored)
-	if err != nil || len(mustNot) == 0 {
-		return all, err
-	}
-	excluded, err := searcher.NewDisjunctionSearcher(ctx, reader, mustNot, 1, unscored)
-	if err != nil {
-		return nil, err
-	}
-	return searcher.NewBooleanSearcher(ctx, reader, all, nil, excluded, unscored)
+	return matches.GetCardinality()
 }
 
-// ranker reads the ranks of documents that have all of some terms, in the order of the index.
-type ranker struct {
-	reader  bleveapi.IndexReader
-	times   bleveapi.DocValueReader
-	terms   []bleveapi.TermFieldReader
-	posting bleveapi.TermFieldDoc
+// matches applies the cheapest conditions first.
+func (m *matcher) matches(q *query, v *sight) *roaring.Bitmap {
+	docs := m.having(m.DocNumbersLive(), fieldTags, q.tags)
+	docs = m.having(docs, fieldText, slices.Concat(q.wanted...))
+	if docs.IsEmpty() || !m.ok(m.loadColumns()) {
+		return roaring.New()
+	}
+	if !v.all || q.prefix != "" || q.since != math.MinInt64 || q.until != math.MaxInt64 {
+		docs = m.filter(docs, func(doc uint32) bool {
+			nanos, timeline := m.nanos[doc], m.timelineOf(doc)
+			return q.since <= nanos && nanos < q.until && strings.HasPrefix(timeline, q.prefix) && !v.hides(timeline)
+		})
+	}
+	for _, phrase := range q.wanted {
+		docs = m.inARow(docs, phrase)
+	}
+	for _, phrase := range q.unwanted {
+		docs = roaring.AndNot(docs, m.inARow(m.having(docs, fieldText, phrase), phrase))
+	}
+	return docs
 }
 
-func newRanker(ctx context.Context, reader bleveapi.IndexReader, terms []string) (k *ranker, err error) {
-	k = &ranker{reader: reader}
-	for _, term := range terms {
-		postings, err := reader.TermFieldReader(ctx, []byte(term), fieldText, true, true, false)
-		if err != nil {
-			return nil, err
+// having returns those of docs that have all terms in a field.
+func (m *matcher) having(docs *roaring.Bitmap, field string, terms []string) *roaring.Bitmap {
+	for i := 0; i < len(terms) && !docs.IsEmpty(); i++ {
+		docs = roaring.And(docs, m.documents(field, terms[i]))
+	}
+	return docs
+}
+
+func (m *matcher) documents(field, term string) *roaring.Bitmap {
+	if list, err := m.postings(field, term); m.ok(err) {
+		return documentsOf(list)
+	}
+	return roaring.New()
+}
+
+func (m *matcher) filter(docs *roaring.Bitmap, keep func(doc uint32) bool) *roaring.Bitmap {
+	kept := roaring.New()
+	for doc := range roaring.Values(docs) {
+		if !m.ok(m.ctx.Err()) {
+			break
 		}
-		k.terms = append(k.terms, postings)
-	}
-	k.times, err = reader.DocValueReader([]string{fieldTime})
-	return k, err
-}
-
-func (k *ranker) close() {
-	for _, postings := range k.terms {
-		_ = postings.Close() // it only returns memory
-	}
-}
-
-// rank scores a document by the square root of the share of its words that each term makes up.
-func (k *ranker) rank(id bleveapi.IndexInternalID) (r rank, err error) {
-	for _, postings := range k.terms {
-		if _, err := postings.Advance(id, k.posting.Reset()); err != nil {
-			return r, err
+		if keep(doc) {
+			kept.Add(doc)
 		}
-		r.score += math.Sqrt(float64(k.posting.Freq)) * k.posting.Norm
 	}
-	if r.id, err = k.reader.ExternalID(id); err != nil {
-		return r, err
+	return kept
+}
+
+// inARow returns those of docs that have a phrase. All of docs must have all its terms.
+func (m *matcher) inARow(docs *roaring.Bitmap, phrase []string) *roaring.Bitmap {
+	if len(phrase) == 1 || docs.IsEmpty() {
+		return docs
 	}
-	visited := k.times.VisitDocValues(id, func(_ string, value []byte) {
-		r.nanos, err = strconv.ParseInt(string(value), 10, 64)
+	terms := map[string]*cursor{} // a term that repeats is decoded once
+	for _, term := range phrase {
+		terms[term] = m.cursor(term, true)
+	}
+	var ends []uint64 // the positions at which the terms so far end in a row
+	return m.filter(docs, func(doc uint32) bool {
+		ends = ends[:0]
+		for _, l := range terms[phrase[0]].locations(doc) {
+			ends = append(ends, l.Pos())
+		}
+		for i := 1; i < len(phrase) && len(ends) > 0; i++ {
+			ends = following(ends, terms[phrase[i]].locations(doc))
+		}
+		return len(ends) > 0
 	})
-	return r, errors.Join(visited, err)
+}
+
+// following returns the positions of those locations that come right after one of ends. Both must be in ascending
+// order. It overwrites ends.
+func following(ends []uint64, locations []segmentapi.Location) []uint64 {
+	next := ends[:0]
+	for len(ends) > 0 && len(locations) > 0 {
+		switch position := locations[0].Pos(); cmp.Compare(ends[0]+1, position) {
+		case -1:
+			ends = ends[1:]
+		case 0:
+			next, ends = append(next, position), ends[1:]
+		default:
+			locations = locations[1:]
+		}
+	}
+	return next
+}
+
+// score adds up, for each term, the square root of the share of a document's words that the term makes up.
+func score(terms []*cursor, doc uint32) (sum float64) {
+	for _, term := range terms {
+		if p := term.posting(doc); p != nil {
+			sum += math.Sqrt(float64(p.Frequency())) * p.Norm()
+		}
+	}
+	return sum
+}
+
+// cursor reads the postings of a term of the text. It can only move to later documents.
+type cursor struct {
+	matcher *matcher
+	// rest is nil at the end, and current is nil before the start.
+	rest    segmentapi.PostingsIterator
+	current segmentapi.Posting
+}
+
+func (m *matcher) cursor(term string, withLocations bool) *cursor {
+	c := &cursor{matcher: m}
+	if list, err := m.postings(fieldText, term); m.ok(err) {
+		c.rest = list.Iterator(true, true, withLocations, nil)
+	}
+	return c
+}
+
+// posting returns nil if the document lacks the term.
+func (c *cursor) posting(doc uint32) segmentapi.Posting {
+	if c.rest != nil && (c.current == nil || c.current.Number() < uint64(doc)) {
+		var err error
+		if c.current, err = c.rest.Advance(uint64(doc)); !c.matcher.ok(err) || c.current == nil {
+			c.rest = nil
+		}
+	}
+	if c.rest == nil || c.current.Number() != uint64(doc) {
+		return nil
+	}
+	return c.current
+}
+
+func (c *cursor) locations(doc uint32) []segmentapi.Location {
+	if p := c.posting(doc); p != nil {
+		return p.Locations()
+	}
+	return nil
 }

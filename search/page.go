@@ -22,20 +22,53 @@ type rank struct {
 
 func rankOf(hit *pb.SearchHit) rank { return rank{hit.GetScore(), nanosOf(hit), idOf(hit)} }
 
-// order is negative if a comes before b.
-type order func(a, b rank) int
-
-func newestFirst(a, b rank) int {
-	return cmp.Or(cmp.Compare(b.nanos, a.nanos), strings.Compare(b.id, a.id))
-}
-
-func bestFirst(a, b rank) int { return cmp.Or(cmp.Compare(b.score, a.score), newestFirst(a, b)) }
+// order sorts hits newest first, or by score and then newest first.
+type order struct{ byScore bool }
 
 func orderOf(r *pb.SearchRequest) order {
-	if r.GetOrder() == pb.SearchOrder_SEARCH_ORDER_SCORE {
-		return bestFirst
+	return order{byScore: r.GetOrder() == pb.SearchOrder_SEARCH_ORDER_SCORE}
+}
+
+// compare is negative if a comes before b.
+func (o order) compare(a, b rank) int {
+	return cmp.Or(o.compareWithoutIDs(a, b), strings.Compare(b.id, a.id))
+}
+
+func (o order) compareWithoutIDs(a, b rank) int {
+	if o.byScore && a.score != b.score {
+		return cmp.Compare(b.score, a.score)
 	}
-	return newestFirst
+	return cmp.Compare(b.nanos, a.nanos)
+}
+
+// selection keeps the first ranks of those that it is offered.
+type selection struct {
+	order
+	size int
+	// Only ranks between after and last count. Nil is no bound. last moves up as the selection fills.
+	after, last *rank
+	ranks       []rank
+}
+
+// mayTake reports whether a rank can be among the first, with any id.
+func (s *selection) mayTake(r rank) bool {
+	return (s.last == nil || s.compareWithoutIDs(r, *s.last) <= 0) &&
+		(s.after == nil || s.compareWithoutIDs(*s.after, r) <= 0)
+}
+
+func (s *selection) offer(r rank) {
+	if (s.last == nil || s.compare(r, *s.last) < 0) && (s.after == nil || s.compare(*s.after, r) < 0) {
+		if s.ranks = append(s.ranks, r); len(s.ranks) == 2*s.size {
+			s.last = new(s.sorted()[s.size-1])
+		}
+	}
+}
+
+// sorted drops all but the first ranks, and returns those.
+func (s *selection) sorted() []rank {
+	slices.SortFunc(s.ranks, s.compare)
+	s.ranks = s.ranks[:min(s.size, len(s.ranks))]
+	return s.ranks
 }
 
 func (r rank) token() string {
@@ -83,7 +116,7 @@ func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchR
 		merged.Lag = nil
 	}
 	order := orderOf(request)
-	slices.SortFunc(merged.Hits, func(a, b *pb.SearchHit) int { return order(rankOf(a), rankOf(b)) })
+	slices.SortFunc(merged.Hits, func(a, b *pb.SearchHit) int { return order.compare(rankOf(a), rankOf(b)) })
 	if size := pageSizeOf(request); len(merged.Hits) > size {
 		merged.Hits, more = merged.Hits[:size], true
 	}

@@ -64,16 +64,8 @@ func (v *sight) judge(timeline string) (may, known bool) {
 	return may || v.all, known || v.complete()
 }
 
-// tags returns those of the timelines that the caller may read, which may be none; nil if they are not listed.
-func (v *sight) tags() []string {
-	if !v.listed {
-		return nil
-	}
-	tags := []string{}
-	for timeline, may := range v.verdicts {
-		if may {
-			tags = append(tags, tagTimeline(timeline))
-		}
-	}
-	return tags
+// hides reports whether a timeline is known to be hidden from the caller.
+func (v *sight) hides(timeline string) bool {
+	may, known := v.judge(timeline)
+	return known && !may
 }
