@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
@@ -52,6 +53,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // Search implements pb.SearchServiceServer.
 func (d *door) Search(ctx context.Context, r *pb.SearchRequest) (answer *pb.SearchResponse, err error) {
+	if caller, ok := peer.FromContext(ctx); ok {
+		ctx = from(ctx, caller.Addr.String())
+	}
 	ctx, err = d.server.cluster.signIn(ctx, strings.Join(metadata.ValueFromIncomingContext(ctx, "authorization"), ","))
 	if err == nil {
 		answer, err = d.server.search(ctx, r)
@@ -63,7 +67,7 @@ func (d *door) authenticate(r *http.Request, authorization string) (context.Cont
 	if r.ContentLength > maxRequestBytes {
 		return nil, tidemark.Invalid("body", "has %d bytes; limit is %d bytes", r.ContentLength, maxRequestBytes)
 	}
-	return d.server.cluster.signIn(r.Context(), authorization)
+	return d.server.cluster.signIn(from(r.Context(), r.RemoteAddr), authorization)
 }
 
 // Invoke implements grpc.ClientConnInterface for the HTTP door. ServeHTTP lets only one method through.

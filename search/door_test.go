@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"tidemark"
 	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -63,10 +65,38 @@ func TestDoors(t *testing.T) {
 	if answer := must(service.Search(w.ctx, words("hello"))); answer.GetTotal() != 1 {
 		t.Errorf("by gRPC: %v", answer)
 	}
-	for range maxQueries {
-		s.queries <- struct{}{}
+	for range maxNetworkQueries {
+		must(s.admit(from(w.ctx, "127.0.0.2:1")))
 	}
 	if _, err := service.Search(w.ctx, words("hello")); status.Code(err) != codes.ResourceExhausted {
-		t.Errorf("with too many queries: %v", err)
+		t.Errorf("by gRPC with too many queries: %v", err)
 	}
+	if _, body, _ := post(t, address, "{}", "Accept", "*/*"); !strings.Contains(body, "from this network") {
+		t.Errorf("by HTTP with too many queries: %s", body)
+	}
+}
+
+func TestEachCallerHasAShare(t *testing.T) {
+	s := &Server{cluster: &cluster{secure: true}, queries: newQueryPool()}
+	var running []func()
+	expect := func(token, address string, want int, refusal string) {
+		t.Helper()
+		ctx, before := must(s.cluster.signIn(from(t.Context(), address), "Bearer "+token)), len(running)
+		done, err := s.admit(ctx)
+		for ; err == nil; done, err = s.admit(ctx) {
+			running = append(running, done)
+		}
+		got := len(running) - before
+		if got != want || !errors.Is(err, tidemark.ErrOverloaded) || !strings.HasSuffix(err.Error(), refusal) {
+			t.Errorf("%s at %s runs %d queries, want %d; then: %v", token, address, got, want, err)
+		}
+	}
+	expect("a", "10.0.1.1:1", 16, "16 queries with this token")
+	expect("a", "10.0.2.1:1", 0, "16 queries with this token")
+	expect("b", "10.0.1.2:1", 16, "16 queries with this token")
+	expect("c", "10.0.1.3:1", 0, "32 queries from this network")
+	expect("c", "10.0.2.1:1", 16, "16 queries with this token")
+	expect("d", "10.0.3.1:1", 16, "64 queries")
+	running[0]()
+	expect("a", "10.0.1.1:1", 1, "64 queries")
 }

@@ -8,14 +8,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
 	// queryTimeout is longer than an election, so a caller does not notice one.
 	queryTimeout = 10 * time.Second
-	maxQueries   = 64
 	// maxCandidates bounds the hits that one pass keeps for the nodes to judge.
 	maxCandidates = 8192
 )
@@ -27,12 +25,11 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	if err != nil {
 		return nil, err
 	}
-	select {
-	case s.queries <- struct{}{}:
-		defer func() { <-s.queries }()
-	default:
-		return nil, fmt.Errorf("%w: this search server runs %d queries already", tidemark.ErrOverloaded, maxQueries)
+	done, err := s.admit(ctx)
+	if err != nil {
+		return nil, err
 	}
+	defer done()
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	v, err := s.sightOf(ctx, r)

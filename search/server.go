@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
+	"tidemark/internal/overload"
 	"tidemark/internal/signin"
 )
 
@@ -73,8 +74,8 @@ type Server struct {
 	progress atomic.Pointer[progress]
 	// listing is held while the documents of timelines are compared with a listing.
 	listing sync.Mutex
-	// queries has an element for each query that runs.
-	queries chan struct{}
+	// queries counts the queries that run.
+	queries *overload.Pool
 }
 
 // Open checks the server's grants, and opens or creates its index. Call Run to keep the index up to date, and Close
@@ -104,7 +105,7 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 	if o.Interval <= 0 || o.AttributesInterval <= 0 {
 		return nil, tidemark.Invalid("interval", "must be positive")
 	}
-	s = &Server{options: o, index: newIndex(o.Dir), maxListed: maxListed, queries: make(chan struct{}, maxQueries)}
+	s = &Server{options: o, index: newIndex(o.Dir), maxListed: maxListed, queries: newQueryPool()}
 	s.progress.Store(&progress{})
 	s.metrics = newMetrics(s)
 	if s.door, err = newDoor(s); err != nil {
