@@ -59,17 +59,21 @@ func (s *Server) indexedTimelines(ctx context.Context) (map[string]bool, error) 
 	})
 }
 
-// putIfChanged is put, unless the index has the same already.
+// putIfChanged is put, unless the index has the same already. indexed says that it had the timeline before the listing
+// began. If the timeline is gone now, the feed has reported its deletion, and hit may be older than that.
 func (b *batch) putIfChanged(hit *pb.SearchHit, indexed bool) error {
-	var before *pb.SearchHit
-	err := b.index.view(func(reader *snapshot) (err error) {
-		if indexed {
-			before, err = load(reader, idOf(hit))
+	if !indexed {
+		b.put(hit)
+		return nil
+	}
+	return b.index.view(func(reader *snapshot) error {
+		if present, err := reader.has(idOf(hit)); !present {
+			return err
+		}
+		before, err := load(reader, idOf(hit))
+		if !proto.Equal(hit, before) {
+			b.put(hit)
 		}
 		return err
 	})
-	if !proto.Equal(hit, before) {
-		b.put(hit)
-	}
-	return err
 }

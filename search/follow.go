@@ -79,6 +79,7 @@ func (s *Server) apply(ctx context.Context, b *batch, c *client.Change) error {
 	case c.Kind == tidemark.ChangeTrimmed:
 		return b.removeThrough(c.Timeline, max(c.SeqID, 1)-1)
 	case c.Kind == tidemark.ChangeDeleted:
+		b.remove(c.Timeline, 0) // the document of its attributes
 		return b.removeThrough(c.Timeline, c.SeqID)
 	case c.Message == nil: // a later change says why it is gone
 	case c.Message.Revises == nil:

@@ -57,7 +57,13 @@ func TestAttributesOfTimelines(t *testing.T) {
 	w.expect(s, words("lunch"), "c/0:1")
 	must(w.UpdateTimeline(w.ctx, "c/1", map[string]string{"title": "Dinner"}))
 	must(w.UpdateTimeline(w.ctx, "c/2", nil, "title"))
+	stale := timelineHit(&client.Timeline{ID: "c/3", Attributes: map[string]string{"title": "Lunch club"}})
 	must(w.DeleteTimeline(w.ctx, "c/3"))
+	check(s.keepUp(w.ctx))
+	b := s.index.newBatch()
+	check(b.putIfChanged(stale, true)) // a listing that began before the deletion
+	check(b.write(nil))
+	w.expect(s, lunch, "c/4:0 c/2:0 c/1:0")
 	w.update(s)
 	w.expect(s, lunch, "c/4:0")
 	w.expect(s, &pb.SearchRequest{Timelines: true, Attributes: map[string]string{"title": "Dinner"}}, "c/1:0")

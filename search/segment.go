@@ -18,6 +18,11 @@ type snapshot struct {
 	segments []segment
 }
 
+func (s *snapshot) has(id string) (bool, error) {
+	d, err := s.Document(id)
+	return d != nil, err
+}
+
 // segment is an immutable part of the index. It numbers its documents from 0. A removed document stays in it, marked
 // as deleted, until a merge replaces the segment.
 type segment struct {
