@@ -15,7 +15,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/blevesearch/bleve/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
@@ -35,6 +34,8 @@ type Options struct {
 	Prefix string
 	// Interval is how often the change feed is read, and AttributesInterval how often the timelines are listed.
 	Interval, AttributesInterval time.Duration
+	// PurgeInterval is how often removed messages are erased from the files of the index.
+	PurgeInterval time.Duration
 	// StartTimeout bounds the first contact with the cluster.
 	StartTimeout time.Duration
 	// Origins and LocalOnly guard against the pages of other sites, as those of web.Options do.
@@ -49,7 +50,7 @@ type Options struct {
 func DefaultOptions() Options {
 	return Options{
 		Dir: "tidemark-search", Interval: 200 * time.Millisecond, AttributesInterval: 30 * time.Second,
-		StartTimeout: 10 * time.Second, Logger: slog.New(slog.DiscardHandler),
+		PurgeInterval: 10 * time.Minute, StartTimeout: 10 * time.Second, Logger: slog.New(slog.DiscardHandler),
 	}
 }
 
@@ -102,7 +103,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 
 // connect returns a server whose index is not open yet.
 func connect(ctx context.Context, o Options) (s *Server, err error) {
-	if o.Interval <= 0 || o.AttributesInterval <= 0 {
+	if o.Interval <= 0 || o.AttributesInterval <= 0 || o.PurgeInterval <= 0 {
 		return nil, tidemark.Invalid("interval", "must be positive")
 	}
 	s = &Server{options: o, index: newIndex(o.Dir), maxListed: maxListed, queries: newQueryPool()}
@@ -129,10 +130,11 @@ func (s *Server) Close() error { return errors.Join(s.cluster.close(), s.index.c
 // refuses the server's credentials: an index that can no longer learn of redactions must not be served.
 func (s *Server) Run(ctx context.Context) error {
 	running, stop := context.WithCancelCause(ctx)
-	var both sync.WaitGroup
-	both.Go(func() { stop(s.repeat(running, s.options.Interval, s.keepUp)) })
-	both.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.readAttributes)) })
-	if both.Wait(); ctx.Err() != nil {
+	var all sync.WaitGroup
+	all.Go(func() { stop(s.repeat(running, s.options.Interval, s.keepUp)) })
+	all.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.readAttributes)) })
+	all.Go(func() { stop(s.repeat(running, s.options.PurgeInterval, s.index.purge)) })
+	if all.Wait(); ctx.Err() != nil {
 		return nil
 	}
 	return context.Cause(running)
@@ -177,8 +179,11 @@ func (s *Server) lagSeconds() float64 {
 
 // documents returns 0 if the index cannot be read. Queries report that.
 func (s *Server) documents() (count uint64) {
-	_ = s.index.use(func(b bleve.Index) (err error) {
-		count, err = b.DocCount()
+	_ = s.index.view(func(reader *snapshot) (err error) {
+		count, err = reader.DocCount()
+		if spacer, _ := reader.has(spacerID); spacer {
+			count--
+		}
 		return err
 	})
 	return count

@@ -43,6 +43,8 @@ credentials need the verbs read and changes on --prefix.`,
 	flags.DurationVar(&cfg.Interval, "interval", cfg.Interval, "how often the change feed is read")
 	flags.DurationVar(&cfg.AttributesInterval, "attributes-interval", cfg.AttributesInterval,
 		"how often the timelines are listed for their attributes")
+	flags.DurationVar(&cfg.PurgeInterval, "purge-interval", cfg.PurgeInterval,
+		"how often removed messages are erased from the files of the index")
 	return cmd
 }
 

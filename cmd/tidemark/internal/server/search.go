@@ -47,8 +47,8 @@ func (c *SearchConfig) check() error {
 	switch {
 	case (c.Cert == "") != (c.Key == ""):
 		return exit.Usagef("--search-cert and --search-key must be given together")
-	case c.Interval <= 0 || c.AttributesInterval <= 0:
-		return exit.Usagef("--interval and --attributes-interval must be positive")
+	case c.Interval <= 0 || c.AttributesInterval <= 0 || c.PurgeInterval <= 0:
+		return exit.Usagef("--interval, --attributes-interval and --purge-interval must be positive")
 	case !local && !c.Insecure && c.Credentials.TLS == nil:
 		return exit.Usagef("--search-listen %s is not on loopback, and without certificates in the cluster anybody "+
 			"could find every message; sign in to a secure cluster, or confirm with --insecure", c.Listen)

@@ -1,0 +1,130 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/blevesearch/bleve/v2"
+	"github.com/blevesearch/bleve/v2/document"
+	"github.com/blevesearch/bleve/v2/index/scorch"
+	"github.com/blevesearch/bleve/v2/index/scorch/mergeplan"
+	segmentapi "github.com/blevesearch/scorch_segment_api/v2"
+)
+
+const (
+	// spacerID is the id of a document without fields, which no query finds. See rewrite.
+	spacerID = "spacer"
+	// removalTimeout bounds the wait for the queries that still read a replaced file.
+	removalTimeout = 6 * queryTimeout
+	removalPoll    = 200 * time.Millisecond
+)
+
+// rewriteDeleted plans a merge for each segment with deleted documents, and leaves the others alone. No number of
+// segments is within its budget, and Bleve skips the merge of a single segment that has nothing to drop.
+var rewriteDeleted = mergeplan.MergePlanOptions{
+	MaxSegmentSize: mergeplan.MaxSegmentSizeLimit, SegmentsPerMergeTask: 1,
+	CalcBudget: func(int64, int64, *mergeplan.MergePlanOptions) int { return 0 },
+}
+
+// purge returns when no file has a document that was removed or replaced before the call. It writes nothing if there
+// is no such document. It must not be called concurrently.
+func (x *index) purge(ctx context.Context) error {
+	// A merge that is under way may still copy such a document into a new file. An empty plan waits for its end.
+	if err := x.merge(ctx, &mergeplan.MergePlanOptions{}); err != nil {
+		return err
+	}
+	var files []os.DirEntry
+	err := x.use(func(bleve.Index) (err error) {
+		files, err = os.ReadDir(x.storePath())
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := x.rewrite(ctx); err != nil {
+		return err
+	}
+	return x.awaitRemoval(ctx, files)
+}
+
+func (x *index) storePath() string { return filepath.Join(x.path, "store") }
+
+// rewrite replaces the segments that have deleted documents.
+func (x *index) rewrite(ctx context.Context) error {
+	if err := x.merge(ctx, &rewriteDeleted); err != nil {
+		return err
+	}
+	skipped := false
+	err := x.view(func(reader *snapshot) error {
+		skipped = len(reader.segments) == 1 && reader.segments[0].LiveSize() < reader.segments[0].FullSize()
+		return nil
+	})
+	if !skipped {
+		return err
+	}
+	// Bleve plans no merge for an index of one segment. The spacer makes a second one.
+	if err := x.touch(document.NewDocument(spacerID)); err != nil {
+		return err
+	}
+	return x.merge(ctx, &rewriteDeleted)
+}
+
+// merge does not hold x.mu while it waits: a clear that needs the lock would block all queries.
+func (x *index) merge(ctx context.Context, plan *mergeplan.MergePlanOptions) error {
+	var engine *scorch.Scorch
+	if err := x.use(func(bleve.Index) error { engine = x.engine; return nil }); err != nil {
+		return err
+	}
+	return errors.Join(engine.ForceMerge(ctx, plan), ctx.Err())
+}
+
+// touch writes a batch, which may be empty.
+func (x *index) touch(documents ...*document.Document) error {
+	return x.use(func(to bleve.Index) error {
+		changes := to.NewBatch()
+		for _, d := range documents {
+			if err := changes.IndexAdvanced(d); err != nil {
+				return err
+			}
+		}
+		return to.Batch(changes)
+	})
+}
+
+// awaitRemoval returns when each of files that holds a segment is gone, or part of the index.
+func (x *index) awaitRemoval(ctx context.Context, files []os.DirEntry) error {
+	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
+	defer cancel()
+	for {
+		err := x.view(func(reader *snapshot) error {
+			files = slices.DeleteFunc(files, func(file os.DirEntry) bool {
+				_, err := file.Info()
+				return os.IsNotExist(err) || filepath.Ext(file.Name()) != ".zap" || reader.usesFile(file.Name())
+			})
+			return nil
+		})
+		if err != nil || len(files) == 0 {
+			return err
+		}
+		if err := x.touch(); err != nil { // Bleve removes old files only after a write
+			return err
+		}
+		select {
+		case <-time.After(removalPoll):
+		case <-ctx.Done():
+			return fmt.Errorf("purge: the replaced file %s is still there: %w", files[0].Name(), ctx.Err())
+		}
+	}
+}
+
+func (s *snapshot) usesFile(name string) bool {
+	return slices.ContainsFunc(s.segments, func(s segment) bool {
+		file, ok := s.Segment().(segmentapi.PersistedSegment)
+		return ok && filepath.Base(file.Path()) == name
+	})
+}
