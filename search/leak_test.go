@@ -22,7 +22,9 @@ func (w *world) signedIn(s *Server, p tidemark.Principal) context.Context {
 
 // probes are requests for words that are in readable timelines, in hidden ones, and in both.
 func probes() (all []*pb.SearchRequest) {
-	for _, query := range []string{"", "plan", "plan merger", "merger", "takeover", `"the plan"`, "plan -merger"} {
+	for _, query := range []string{
+		"", "plan", "plan merger", "merger", "takeover", `"the plan"`, "plan -merger", "mer*", "tak*",
+	} {
 		for _, order := range []pb.SearchOrder{pb.SearchOrder_SEARCH_ORDER_NEWEST, pb.SearchOrder_SEARCH_ORDER_SCORE} {
 			all = append(all, &pb.SearchRequest{Query: query, Order: order, PageSize: 2})
 		}
@@ -85,7 +87,7 @@ func TestNothingLeaks(t *testing.T) {
 			}
 		}
 	}
-	fill(hidden, slices.Repeat([]string{"takeover", "merger", "plan plan", "the plan merger"}, 10)...)
+	fill(hidden, slices.Repeat([]string{"takeover", "merger merit", "plan plan", "the plan merger"}, 10)...)
 	same("with hidden messages")
 	if got := must(s.search(w.signedIn(s, "bob"), words("takeover"))); got.GetTotal() != 10 {
 		t.Errorf("the hidden messages are not in the index: bob gets %v", got)

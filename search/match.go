@@ -91,6 +91,11 @@ func (m *matcher) having(docs *roaring.Bitmap, field string, terms []string) *ro
 }
 
 func (m *matcher) documents(field, term string) *roaring.Bitmap {
+	if prefix, ok := strings.CutSuffix(term, wildcard); ok && field == fieldText {
+		union := roaring.New()
+		m.ok(m.eachTerm(m.ctx, field, prefix, func(_ string, docs *roaring.Bitmap) { union.Or(docs) }))
+		return union
+	}
 	if list, err := m.postings(field, term); m.ok(err) {
 		return documentsOf(list)
 	}
@@ -149,7 +154,8 @@ func following(ends []uint64, locations []segmentapi.Location) []uint64 {
 	return next
 }
 
-// score adds up, for each term, the square root of the share of a document's words that the term makes up.
+// score adds up, for each term, the square root of the share of a document's words that the term makes up. A term with
+// a wildcard has no postings, and adds nothing.
 func score(terms []*cursor, doc uint32) (sum float64) {
 	for _, term := range terms {
 		if p := term.posting(doc); p != nil {

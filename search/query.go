@@ -20,6 +20,8 @@ const (
 	maxAttributes   = 16
 	defaultPageSize = 20
 	maxPageSize     = 100
+	// minPrefix is how many characters a wildcard needs before it. With fewer, it is punctuation.
+	minPrefix = 3
 )
 
 // query is a valid request in the terms of the index.
@@ -128,14 +130,20 @@ func parseTime(field string, t *timestamppb.Timestamp, absent int64) (int64, err
 // clause is a word or a quoted phrase, with or without a minus. A quote may stay open, as it does while a user types.
 var clause = regexp.MustCompile(`-?"[^"]*"?|[^\s\p{Z}"]+`)
 
-// parseText has no wildcards and no fuzzy words. Both expand to the terms of all documents, so their cost and their
-// errors would tell of documents that the caller may not read.
+// A term of a query that ends in wildcard stands for all terms that begin with the rest. No term of a text has it.
+const wildcard = "*"
+
+// parseText puts no limit on the terms that a wildcard stands for. They come from all documents, so a limit would tell
+// of documents that the caller may not read.
 func (q *query) parseText(text string) error {
 	terms := 0
 	for _, part := range clause.FindAllString(text, -1) {
 		var phrase []string
 		for _, token := range (analyzer{}).Analyze([]byte(part)) {
 			phrase = append(phrase, string(token.Term))
+		}
+		if len(phrase) == 1 && strings.HasSuffix(part, wildcard) && utf8.RuneCountInString(phrase[0]) >= minPrefix {
+			phrase[0] += wildcard
 		}
 		switch terms += len(phrase); {
 		case len(phrase) == 0:

@@ -27,6 +27,8 @@ func TestWords(t *testing.T) {
 		"北京": "c:4", "京": "c:5 c:4", "北京　开会": "c:4", "北京会": "", "ubuntu": "c:6", "ubuntu系统": "c:6",
 		"サーバー": "c:6", "サーハー": "", "서울": "c:7", "привет": "c:8", "👍": "c:8", "❤": "c:8", "full": "c:9",
 		"กรุงเทพ": "c:10", "-the -京": "c:10 c:9 c:8 c:7 c:6 c:3",
+		"KERN*": "c:2 c:1", "kernel*": "c:2 c:1", "ke*": "", "no*": "c:2", "pan* -upg*": "c:2", "при*": "c:8",
+		"zzz*": "", "kernel-pan*": "",
 	} {
 		w.expect(s, words(query), want)
 	}
@@ -88,6 +90,7 @@ func TestSnippets(t *testing.T) {
 	for _, c := range []struct{ text, query, want string }{
 		{"<b>Café</b> or cafe?", "cafe", "<b>[Café]</b> or [cafe]?"},
 		{"a b c a", `"a b" "b c"`, "[a b c] a"},
+		{"Kernels, a kern, no ker", "kern*", "[Kernels], a [kern], no ker"},
 		{"去北京吧北", "北京", "去[北京]吧北"},
 		{long + " fox " + long, "fox", "…" + long[:60] + " [fox] " + long[:174] + "…"},
 		{long, "", long[:240] + "…"},

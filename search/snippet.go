@@ -2,6 +2,7 @@ package search
 
 import (
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/blevesearch/bleve/v2/analysis"
@@ -60,7 +61,12 @@ func spansOf(text string, phrases [][]string) (spans []span) {
 }
 
 func beginsWith(tokens analysis.TokenStream, phrase []string) bool {
-	is := func(token *analysis.Token, term string) bool { return string(token.Term) == term }
+	is := func(token *analysis.Token, term string) bool {
+		if prefix, ok := strings.CutSuffix(term, wildcard); ok {
+			return strings.HasPrefix(string(token.Term), prefix)
+		}
+		return string(token.Term) == term
+	}
 	return len(tokens) >= len(phrase) && slices.EqualFunc(tokens[:len(phrase)], phrase, is)
 }
 
