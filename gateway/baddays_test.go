@@ -34,7 +34,8 @@ func trickle(t *testing.T, address net.Addr, beginning string) (*http.Response, 
 func TestSlowSendersAreDropped(t *testing.T) {
 	t.Parallel()
 	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Heartbeat = time.Second })
-	for name, first := range map[string]string{"a hello": "", "a request": raw(fin|text, `{"hello": {"user": "a", "device": "d"}}`)} {
+	hello := raw(fin|text, `{"hello": {"user": "a", "device": "d"}}`)
+	for name, first := range map[string]string{"a hello": "", "a request": hello} {
 		_, frames := trickle(t, s.server.Listener.Addr(), handshake+first+announced(60_000))
 		if !strings.Contains(frames, "SILENT") {
 			t.Errorf("%s that never ends gets %q", name, frames)
@@ -44,7 +45,8 @@ func TestSlowSendersAreDropped(t *testing.T) {
 	impatient.Config.ReadTimeout = time.Second
 	impatient.Start()
 	defer impatient.Close()
-	response, _ := trickle(t, impatient.Listener.Addr(), "POST /v1/push HTTP/1.1\r\nHost: h\r\nContent-Length: 9999\r\n\r\n")
+	const push = "POST /v1/push HTTP/1.1\r\nHost: h\r\nContent-Length: 9999\r\n\r\n"
+	response, _ := trickle(t, impatient.Listener.Addr(), push)
 	if response.StatusCode != http.StatusRequestTimeout {
 		t.Errorf("a body that never ends gets %s", response.Status)
 	}
@@ -79,7 +81,8 @@ func TestSubscriptionBeyondTheLimitOfANode(t *testing.T) {
 	for f.GetEnded() == nil {
 		f = d.next()
 	}
-	if p := f.GetEnded(); p.GetTitle() != "OVERLOADED" || p.GetRetryAfterMillis() == 0 || p.GetMetadata()["timeline"] != "b" {
+	p := f.GetEnded()
+	if p.GetTitle() != "OVERLOADED" || p.GetRetryAfterMillis() == 0 || p.GetMetadata()["timeline"] != "b" {
 		t.Errorf("got %v", p)
 	}
 	w.append("a", 1, 1)

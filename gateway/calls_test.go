@@ -17,7 +17,8 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, refused := newCalls(), make(chan error, maxCalls)
 		reader := func(n int) overload.Client {
-			return overload.Client{Class: rpc.ClassOf(pb.TimelineService_Read_FullMethodName), Principal: fmt.Sprint(n % 100)}
+			class := rpc.ClassOf(pb.TimelineService_Read_FullMethodName)
+			return overload.Client{Class: class, Principal: fmt.Sprint(n % 100)}
 		}
 		for n := range maxCallsUnderWay {
 			must(0, c.enter(t.Context(), reader(n)))

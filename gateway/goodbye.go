@@ -79,7 +79,8 @@ const (
 func checkElsewhere(gateways []string) error {
 	for _, address := range gateways {
 		u, err := url.Parse(address)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || len(address) > maxElsewhereBytes ||
+		if err != nil || u.Scheme != "http" && u.Scheme != "https" ||
+			u.Host == "" || len(address) > maxElsewhereBytes ||
 			address != u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/") {
 			return tidemark.Invalid(elsewhereKey, "must be http[s]://HOST[:PORT][/PATH] of at most %d bytes, "+
 				"without a / at the end; it is %q", maxElsewhereBytes, address)

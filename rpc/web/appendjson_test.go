@@ -62,7 +62,7 @@ func TestAppendResponseAsProtojson(t *testing.T) {
 		response := &pb.AppendResponse{
 			SeqId: rand.Uint64() >> rand.N(65), Digest: some(33), Duplicate: i%3 == 0, Position: some(40),
 			Inboxes: rand.Uint32(), RecipientsVersion: rand.Uint64() >> rand.N(65),
-			ServerTime: &timestamppb.Timestamp{Seconds: rand.Int64N(1<<33) / 60 * 60, Nanos: rand.Int32N(1e9) / unit * unit},
+			ServerTime: &timestamppb.Timestamp{Seconds: rand.Int64N(1 << 33), Nanos: rand.Int32N(1e9) / unit * unit},
 		}
 		want, err := byProtojson(response)
 		if got := appendResponseJSON(response); err != nil || !bytes.Equal(got, want) {
