@@ -60,8 +60,9 @@ func (r *SearchReport) Tables() []Table {
 	}}
 }
 
-// searchPoll is how often the benchmark asks whether the index has something.
-const searchPoll = 5 * time.Millisecond
+// searchPoll is how often the benchmark asks whether the index has something. The lag that it reports is too long
+// by up to as much. More questions would take the processors from the index, and so cause lag themselves.
+const searchPoll = 25 * time.Millisecond
 
 type searchBench struct {
 	SearchConfig
