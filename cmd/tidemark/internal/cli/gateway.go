@@ -37,7 +37,6 @@ SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the
 			if err != nil {
 				return err
 			}
-			collectEarly()
 			return server.RunGateway(cmd.Context(), cfg, logger)
 		},
 	}

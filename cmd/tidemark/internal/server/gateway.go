@@ -71,6 +71,7 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 		return err
 	}
 	defer g.Close()
+	go collectAhead(g.Failed())
 	ports.callers = g.Listener(ports.callers)
 	public := newHTTPServer(g, logger)
 	disconnect := ports.serve(public, gatewayAdmin(g, ports.metrics))
