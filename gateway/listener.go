@@ -23,7 +23,11 @@ func (g *Gateway) Listener(l net.Listener) net.Listener {
 		g.metrics.refused.WithLabelValues(limit).Inc()
 	})
 	perSecond := max(leastAccepts, g.options.SessionRate*acceptPercent/100)
-	return idleListener{overload.Paced(bounded, perSecond)}
+	perNetwork := 0
+	if g.options.MaxPerAddress > 0 {
+		perNetwork = perSecond / 2
+	}
+	return idleListener{overload.Paced(bounded, perSecond, perNetwork)}
 }
 
 type idleListener struct{ net.Listener }

@@ -3,6 +3,7 @@ package overload
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -38,22 +39,42 @@ func (l *listener) Accept() (net.Conn, error) {
 }
 
 // Paced returns a listener that accepts up to a number of connections in a second, and a tenth of them at once. The
-// others wait in the kernel's queue.
-func Paced(l net.Listener, perSecond int) net.Listener {
-	return &pacedListener{l, rate.NewLimiter(rate.Limit(perSecond), max(1, perSecond/10))}
+// others wait in the kernel's queue. One network gets at most perNetwork in a second, unless that is 0. Its further
+// connections are closed, and take nobody's turn. Only one goroutine may accept.
+func Paced(l net.Listener, perSecond, perNetwork int) net.Listener {
+	pace := rate.NewLimiter(rate.Limit(perSecond), max(1, perSecond/10))
+	return &pacedListener{Listener: l, pace: pace, perNetwork: perNetwork}
 }
 
 type pacedListener struct {
 	net.Listener
-	pace *rate.Limiter
+	pace       *rate.Limiter
+	perNetwork int
+	// accepted counts by network, since the beginning of a second.
+	accepted map[netip.Prefix]int
+	second   time.Time
 }
 
 func (l *pacedListener) Accept() (net.Conn, error) {
-	accepted, err := l.Listener.Accept()
-	if err == nil {
-		time.Sleep(l.pace.Reserve().Delay())
+	for {
+		accepted, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+		if l.perNetwork == 0 || l.count(NetworkOfAddr(accepted.RemoteAddr())) <= l.perNetwork {
+			time.Sleep(l.pace.Reserve().Delay())
+			return accepted, nil
+		}
+		accepted.Close()
 	}
-	return accepted, err
+}
+
+func (l *pacedListener) count(network netip.Prefix) int {
+	if time.Since(l.second) >= time.Second {
+		l.accepted, l.second = map[netip.Prefix]int{}, time.Now()
+	}
+	l.accepted[network]++
+	return l.accepted[network]
 }
 
 type conn struct {

@@ -18,7 +18,7 @@ func (pipes) Accept() (net.Conn, error) {
 
 func TestAcceptsArePaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, began := Paced(pipes{}, 100), time.Now()
+		l, began := Paced(pipes{}, 100, 0), time.Now()
 		for range 210 {
 			if _, err := l.Accept(); err != nil {
 				t.Fatal(err)
@@ -26,6 +26,37 @@ func TestAcceptsArePaced(t *testing.T) {
 		}
 		if took := time.Since(began).Round(10 * time.Millisecond); took != 2*time.Second {
 			t.Errorf("ten at once and 200 more took %v", took)
+		}
+	})
+}
+
+// flood accepts 999 connections of one network for each of another.
+type flood struct {
+	pipes
+	n int
+}
+
+type addressed struct {
+	net.Conn
+	from net.Addr
+}
+
+func (c addressed) RemoteAddr() net.Addr { return c.from }
+
+func (f *flood) Accept() (net.Conn, error) {
+	f.n++
+	c, err := f.pipes.Accept()
+	return addressed{c, &net.TCPAddr{IP: net.IPv4(10, 0, byte(min(1, f.n%1000)), 1)}}, err
+}
+
+func TestOneNetworkCannotTakeThePace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := Paced(&flood{}, 100, 20)
+		for range 20 {
+			_, _ = l.Accept()
+		}
+		if c, _ := l.Accept(); c.RemoteAddr().String() != "10.0.0.1:0" {
+			t.Errorf("the flood goes on, from %v", c.RemoteAddr())
 		}
 	})
 }

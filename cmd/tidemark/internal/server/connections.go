@@ -57,5 +57,5 @@ func limitConnections(l net.Listener, most int64, shares overload.Shares, logger
 				"listen", l.Addr().String(), "limit", most, "reached", why, "omitted", omitted)
 		}
 	})
-	return overload.Paced(bounded, acceptsPerSecond)
+	return overload.Paced(bounded, acceptsPerSecond, int(shares.Of(acceptsPerSecond).Network))
 }
