@@ -22,6 +22,8 @@ const (
 	maxPageSize     = 100
 	// minPrefix is how many characters a wildcard needs before it. With fewer, it is punctuation.
 	minPrefix = 3
+	// maxWildcards is low because each takes time for hidden words too, and many would make that easy to measure.
+	maxWildcards = 2
 )
 
 // query is a valid request in the terms of the index.
@@ -136,7 +138,7 @@ const wildcard = "*"
 // parseText puts no limit on the terms that a wildcard stands for. They come from all documents, so a limit would tell
 // of documents that the caller may not read.
 func (q *query) parseText(text string) error {
-	terms := 0
+	terms, wildcards := 0, 0
 	for _, part := range clause.FindAllString(text, -1) {
 		var phrase []string
 		for _, token := range (analyzer{}).Analyze([]byte(part)) {
@@ -144,6 +146,9 @@ func (q *query) parseText(text string) error {
 		}
 		if len(phrase) == 1 && strings.HasSuffix(part, wildcard) && utf8.RuneCountInString(phrase[0]) >= minPrefix {
 			phrase[0] += wildcard
+			if wildcards++; wildcards > maxWildcards {
+				return tidemark.Invalid("query", "must have at most %d words that end in *", maxWildcards)
+			}
 		}
 		switch terms += len(phrase); {
 		case len(phrase) == 0:

@@ -114,6 +114,7 @@ func TestErrorsNameFieldAndLimit(t *testing.T) {
 	for want, r := range map[string]*pb.SearchRequest{
 		"query: has 1025 bytes; limit is 1024": words(strings.Repeat("a", 1025)),
 		"query: has 65 words; limit is 64":     words(strings.Repeat("界", 65)),
+		"query: must have at most 2 words":     words("abc* abd* -abe*"),
 		"query: must have a word":              words("?!"),
 		"sender: has 256 bytes; limit is 255":  {Sender: strings.Repeat("a", 256)},
 		"attributes: has 17 keys; limit is 16": {Attributes: many},
