@@ -73,15 +73,16 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 	if m.Revises != nil {
 		return differs, nil // the id belongs to a revision, so there is no message to compare
 	}
-	intact := m.Revision == nil
+	// To tell another sender whether the content is the same would let it guess what it may not read.
+	compared := m.Revision == nil && m.Sender == d.Sender
 	for _, field := range []struct {
 		name string
 		same bool
 	}{
 		{"sender", m.Sender == d.Sender},
-		{"type", !intact || m.Type == d.Type},
-		{"payload", !intact || bytes.Equal(m.Payload, d.Payload)},
-		{"attributes", !intact || slices.Equal(m.Attributes, d.Attributes)},
+		{"type", !compared || m.Type == d.Type},
+		{"payload", !compared || bytes.Equal(m.Payload, d.Payload)},
+		{"attributes", !compared || slices.Equal(m.Attributes, d.Attributes)},
 		{"client_time", m.ClientTime == d.ClientTime},
 	} {
 		if !field.same {
