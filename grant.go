@@ -88,16 +88,19 @@ const (
 	VerbAdmin
 )
 
+// VerbInspect is a verb on timelines. It allows calls that ask for messages without their content.
+const VerbInspect Verbs = 1 << 17
+
 // ClusterVerbs are granted on the whole cluster only. AllVerbs has every verb.
 const (
 	ClusterVerbs = VerbBackup | VerbAudit | VerbMember | VerbAdmin
-	AllVerbs     = VerbAdmin<<1 - 1
+	AllVerbs     = VerbInspect<<1 - 1
 )
 
 // verbNames has the name of the verb 1<<i at index i.
 var verbNames = [...]string{
 	"read", "tail", "append", "append-as", "ack", "ack-any", "revise", "trim", "delete", "recipients", "policy",
-	"import", "changes", "backup", "audit", "member", "admin",
+	"import", "changes", "backup", "audit", "member", "admin", "inspect",
 }
 
 // ParseVerbs returns the verbs with these names, or an *InvalidError that names field.

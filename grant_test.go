@@ -42,7 +42,7 @@ func TestBadGrants(t *testing.T) {
 	for field, grants := range map[string][]tidemark.Grant{
 		"subject": {{Subject: "admin#x", Verbs: tidemark.VerbRead}, {Subject: "role:", Verbs: tidemark.VerbRead}},
 		"verbs": {
-			{Subject: "a"}, {Subject: "a", Verbs: tidemark.VerbAdmin << 1},
+			{Subject: "a"}, {Subject: "a", Verbs: tidemark.AllVerbs + 1},
 			{Subject: "role:everyone", Verbs: tidemark.VerbAdmin},
 		},
 		"scope": {
@@ -65,9 +65,9 @@ func TestBadGrants(t *testing.T) {
 // The values of verbs are stored, and their names are in the API.
 func TestVerbs(t *testing.T) {
 	const want = "read,tail,append,append-as,ack,ack-any,revise,trim,delete," +
-		"recipients,policy,import,changes,backup,audit,member,admin"
+		"recipients,policy,import,changes,backup,audit,member,admin,inspect"
 	parsed, err := tidemark.ParseVerbs("verbs", strings.Split(want, ","))
-	if err != nil || parsed != tidemark.AllVerbs || parsed.String() != want || parsed != 1<<17-1 {
+	if err != nil || parsed != tidemark.AllVerbs || parsed.String() != want || parsed != 1<<18-1 {
 		t.Errorf("got %v (%#x), %v", parsed, uint32(parsed), err)
 	}
 	if got := (tidemark.VerbChanges | tidemark.ClusterVerbs).String(); got != "changes,backup,audit,member,admin" {

@@ -7,8 +7,8 @@ import (
 	"tidemark/internal/access"
 )
 
-// ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess.
-// Its result is a ChangeAccessResult.
+// ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess,
+// and LevelInspect for that verb. Its result is a ChangeAccessResult.
 type ChangeAccess struct {
 	tidemark.AccessChange
 	// FirstAdmin, if it is not empty, becomes an admin with this change if the cluster has none.
@@ -60,7 +60,7 @@ func (e accessEdit) on(rules *access.Rules) *access.Rules {
 
 // changeAccess applies one ChangeAccess.
 func (t *transition) changeAccess(c *ChangeAccess) (ChangeAccessResult, error) {
-	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule10Verbs != 0 {
+	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule11Verbs != 0 {
 		return ChangeAccessResult{}, fmt.Errorf("%w: change_access has the action %d and the verbs %#x",
 			tidemark.ErrNewerFormat, c.Action, uint32(c.Grant.Verbs))
 	}

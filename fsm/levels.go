@@ -42,7 +42,10 @@ const (
 
 	// LevelAccess adds grants, roles, API keys, revocations, and the audit trail.
 	LevelAccess uint32 = 10
+
+	// LevelInspect adds the verb inspect.
+	LevelInspect uint32 = 11
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 10
+const Level uint32 = 11

@@ -44,11 +44,13 @@ const (
 	rule9NameBytes       = 255
 
 	// Since feature level 10.
-	rule10Verbs         = 1<<17 - 1
 	rule10SubjectGrants = 1000
 	rule10Roles         = 16
 	rule10AccessRecords = 1_000_000
 	rule10KeyLifetime   = 20 * 365 * 24 * time.Hour
+
+	// Since feature level 11. Versions before it stop at the highest of these verbs.
+	rule11Verbs = 1<<18 - 1
 )
 
 // nameRules bound the names in a command, in bytes.
@@ -90,7 +92,7 @@ const (
 	_ uint = rule9DeleteCursors - tidemark.MaxDeleteCursors
 	_ uint = uint(tidemark.CursorLifeInterval) - uint(rule9CursorLife)
 	_ uint = rule9NameBytes - tidemark.MaxPrincipalBytes
-	_ uint = rule10Verbs - uint(tidemark.AllVerbs)
+	_ uint = rule11Verbs - uint(tidemark.AllVerbs)
 	_ uint = rule10SubjectGrants - tidemark.MaxSubjectGrants
 	_ uint = rule10Roles - tidemark.MaxRoles
 	_ uint = rule10AccessRecords - tidemark.MaxAccessRecords

@@ -26,7 +26,7 @@ func (s *Server) Changes(
 }
 
 func parseChanges(req *tidemarkv1.ChangesRequest) (r service.ChangesRequest, err error) {
-	r.Prefix, r.Waits = req.GetPrefix(), req.GetConsistency() != nil
+	r.Prefix, r.Waits, r.WithoutContent = req.GetPrefix(), req.GetConsistency() != nil, req.GetWithoutContent()
 	switch start := req.GetStart().(type) {
 	case *tidemarkv1.ChangesRequest_Position:
 		r.From, err = tidemark.ParseChangePosition("position", start.Position)

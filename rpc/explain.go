@@ -23,7 +23,7 @@ func parseExplain(req *tidemarkv1.ExplainRequest) (*service.ExplainRequest, erro
 	return &service.ExplainRequest{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), SeqID: tidemark.SeqID(req.GetSeqId()),
 		ID:       tidemark.MessageID(req.GetMessageId()),
-		MaxItems: int(req.GetMaxItems()), MaxBytes: int(req.GetMaxBytes()),
+		MaxItems: int(req.GetMaxItems()), MaxBytes: int(req.GetMaxBytes()), WithoutContent: req.GetWithoutContent(),
 	}, nil
 }
 

@@ -20,7 +20,7 @@ func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) 
 	r = &service.ReadRequest{Range: query.Range{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), Reader: tidemark.ReaderID(req.GetReader()),
 		Limit: int(req.GetLimit()), MaxBytes: int(req.GetMaxBytes()),
-	}, ReuseMemory: true}
+	}, ReuseMemory: true, WithoutContent: req.GetWithoutContent()}
 	if ack := req.GetAck(); ack != nil {
 		r.Ack = &fsm.AckItem{Delivered: given(ack.GetDeliveredSeqId()), Read: given(ack.GetReadSeqId())}
 	}
@@ -113,7 +113,7 @@ func (s *Server) Get(ctx context.Context, req *tidemarkv1.GetRequest) (*tidemark
 }
 
 func parseGet(req *tidemarkv1.GetRequest) (r *service.GetRequest, err error) {
-	r = &service.GetRequest{Timeline: tidemark.TimelineID(req.GetTimeline())}
+	r = &service.GetRequest{Timeline: tidemark.TimelineID(req.GetTimeline()), WithoutContent: req.GetWithoutContent()}
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return r, err
 	}

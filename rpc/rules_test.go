@@ -47,7 +47,10 @@ var callRules = []callRule{
 	{"Read", `{"timeline": "_audit/admin"}`, "audit"},
 	{"Read", `{"timeline": "conv/1", "reader": "bob"}`, "read ack-any"},
 	{"Read", `{"timeline": "conv/1", "reader": "ME", "ack": {"read_seq_id": 1}}`, "read ack|ack-any"},
+	{"Read", `{"timeline": "conv/1", "without_content": true}`, "read|inspect"},
+	{"Read", `{"timeline": "conv/1", "without_content": true, "reader": "bob"}`, "read ack-any"},
 	{"Get", `{"timeline": "conv/1", "seq_id": 1}`, "read"},
+	{"Get", `{"timeline": "conv/1", "seq_id": 1, "without_content": true}`, "read|inspect"},
 	{"Sync", `{"have": [{"timeline": "conv/1"}]}`, "read"},
 	{"Sync", `{"reader": "ME"}`, ""},
 	{"Sync", `{"reader": "bob"}`, "ack-any"},
@@ -55,16 +58,18 @@ var callRules = []callRule{
 	{"Verify", `{"timeline": "conv/1", "points": [{"seq_id": 1, "digest": "AAAAAAAAAAAAAAAAAAAAAQ=="}]}`, "read"},
 	{"Tail", `{"subscribe": [{"timeline": "conv/1"}]}`, "tail"},
 	{"Explain", `{"timeline": "conv/1", "seq_id": 1}`, "read"},
+	{"Explain", `{"timeline": "conv/1", "seq_id": 1, "without_content": true}`, "read|inspect"},
 	{"Revise", `{"timeline": "conv/own/ME", "seq_id": 1, "message_id": "r", "sender": "ME", "content": {}}`, "revise"},
 	{"Revise", `{"timeline": "conv/1", "seq_id": 1, "message_id": "r-ME", "sender": "ME", "content": {}}`,
 		"revise append-as"},
 	{"Changes", `{"prefix": "conv/", "now": true}`, "changes"},
+	{"Changes", `{"prefix": "conv/", "now": true, "without_content": true}`, "changes|inspect"},
 	{"Ack", `{"reader": "ME#phone", "items": [{"timeline": "conv/1", "read_seq_id": 1}]}`, "ack|ack-any"},
 	{"Ack", `{"reader": "bob", "partial_success": true, "items": [{"timeline": "conv/1", "read_seq_id": 1}]}`,
 		"ack-any"},
 	{"DeleteCursors", `{"reader": "ME", "timelines": ["conv/1"]}`, "ack|ack-any"},
 	{"DeleteCursors", `{"reader": "MEx", "timelines": ["conv/1"]}`, "ack-any"},
-	{"ListCursors", `{"timeline": "conv/1"}`, "read"},
+	{"ListCursors", `{"timeline": "conv/1"}`, "read|inspect"},
 	{"ListCursors", `{"reader": "ME"}`, ""},
 	{"ListCursors", `{"reader": "bob"}`, "ack-any"},
 	{"SetRecipients", `{"timeline": "conv/1"}`, "recipients"},
@@ -79,6 +84,7 @@ var callRules = []callRule{
 	{"ListPolicies", `{}`, ""},
 	{"Import", `{"timeline": "conv/old", ` + importedItems + `}`, "import"},
 	{"GetTimeline", `{"timeline": "conv/1"}`, "read"},
+	{"GetTimeline", `{"timeline": "conv/1", "without_content": true}`, "read|inspect"},
 	{"ListTimelines", `{}`, ""},
 
 	{"Status", `{}`, ""},
@@ -117,6 +123,14 @@ func (r callRule) allows(verbs tidemark.Verbs) bool {
 		}
 	}
 	return true
+}
+
+// allBut returns the verbs of an admin to whom one is denied.
+func allBut(denied tidemark.Verbs) tidemark.Verbs {
+	if denied == tidemark.VerbRead {
+		denied |= tidemark.VerbInspect
+	}
+	return tidemark.AllVerbs &^ denied
 }
 
 // apiMethods returns all methods of the API by their names.
@@ -162,10 +176,8 @@ func invoke(t *testing.T, conn *grpc.ClientConn, method protoreflect.MethodDescr
 	return protojson.Format(out)
 }
 
-// Every call is made by principals with each verb alone, with all verbs but each one, with all verbs in another
-// scope, and with none. A new call fails this test until it has a rule.
-func TestEveryCallHasItsRule(t *testing.T) {
-	methods := apiMethods()
+// A new call fails this test until it has a rule.
+func TestEveryCallHasARule(t *testing.T) {
 	uncovered := apiMethods()
 	for _, rule := range callRules {
 		delete(uncovered, rule.method)
@@ -173,6 +185,12 @@ func TestEveryCallHasItsRule(t *testing.T) {
 	for name := range uncovered {
 		t.Errorf("%s has no rule: give it one in service/rules.go, in docs/security.md, and here", name)
 	}
+}
+
+// Every call is made by principals with each verb alone, with all verbs but each one, with all verbs in another
+// scope, and with none.
+func TestEveryCallHasItsRule(t *testing.T) {
+	methods := apiMethods()
 	c := startSecure(t)
 	c.append("conv/1", "bob")
 	c.grant(tidemark.Grant{Subject: tidemark.Everyone.Subject(), Verbs: tidemark.VerbAppend, Scope: "open/"})
@@ -196,7 +214,7 @@ func TestEveryCallHasItsRule(t *testing.T) {
 		return func(rule callRule) string {
 			// A grant that denies wins on the audit trail too.
 			if rule.allows(verbs) &&
-				(rule.request != `{"timeline": "_audit/admin"}` || verbs != tidemark.AllVerbs&^tidemark.VerbRead) {
+				(rule.request != `{"timeline": "_audit/admin"}` || verbs != allBut(tidemark.VerbRead)) {
 				return "allowed"
 			}
 			return "PERMISSION_DENIED"
@@ -206,13 +224,16 @@ func TestEveryCallHasItsRule(t *testing.T) {
 		c.append(tidemark.TimelineID("conv/own/"+name), name)
 		check(name, c.signIn(tidemark.Principal(name), grants...), having(effective))
 	}
-	for verb := tidemark.Verbs(1); verb < tidemark.VerbAdmin; verb <<= 1 {
+	for verb := tidemark.Verbs(1); verb < tidemark.AllVerbs; verb <<= 1 {
+		if verb == tidemark.VerbAdmin {
+			continue
+		}
 		scope := "conv/"
 		if verb&tidemark.ClusterVerbs != 0 {
 			scope = ""
 		}
 		principal("only-"+verb.String(), verb, tidemark.Grant{Verbs: verb, Scope: scope})
-		principal("not-"+verb.String(), tidemark.AllVerbs&^verb, tidemark.Grant{Verbs: tidemark.VerbAdmin},
+		principal("not-"+verb.String(), allBut(verb), tidemark.Grant{Verbs: tidemark.VerbAdmin},
 			tidemark.Grant{Verbs: verb, Deny: true})
 	}
 	principal("only-admin", tidemark.AllVerbs, tidemark.Grant{Verbs: tidemark.VerbAdmin})

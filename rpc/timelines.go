@@ -17,7 +17,7 @@ func (s *Server) GetTimeline(
 }
 
 func parseGetTimeline(req *tidemarkv1.GetTimelineRequest) (r service.GetTimelineRequest, err error) {
-	r.Timeline = tidemark.TimelineID(req.GetTimeline())
+	r.Timeline, r.WithoutContent = tidemark.TimelineID(req.GetTimeline()), req.GetWithoutContent()
 	r.Consistency, err = parseConsistency(req.GetConsistency())
 	return r, err
 }
@@ -42,7 +42,9 @@ func (s *Server) ListTimelines(
 }
 
 func parseListTimelines(req *tidemarkv1.ListTimelinesRequest) (r *service.ListTimelinesRequest, err error) {
-	r = &service.ListTimelinesRequest{Prefix: req.GetPrefix(), CountOnly: req.GetCountOnly()}
+	r = &service.ListTimelinesRequest{
+		Prefix: req.GetPrefix(), CountOnly: req.GetCountOnly(), WithoutContent: req.GetWithoutContent(),
+	}
 	r.Listing, err = parseListing(req)
 	return r, err
 }

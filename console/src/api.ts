@@ -429,6 +429,7 @@ export interface ExplainRequest {
   message_id: string;
   max_items: number;
   max_bytes: number;
+  without_content: boolean;
 }
 
 export interface ExplainResponse {
@@ -452,6 +453,7 @@ export interface GetRequest {
   seq_id?: string;
   message_id?: string;
   consistency?: Consistency;
+  without_content: boolean;
 }
 
 export interface GetResponse {
@@ -464,6 +466,7 @@ export interface GetResponse {
 export interface GetTimelineRequest {
   timeline: string;
   consistency?: Consistency;
+  without_content: boolean;
 }
 
 export interface GetTimelineResponse {
@@ -539,6 +542,7 @@ export interface ListTimelinesRequest {
   page_token: string;
   consistency?: Consistency;
   count_only: boolean;
+  without_content: boolean;
 }
 
 export interface ListTimelinesResponse {
@@ -561,6 +565,7 @@ export interface ReadRequest {
   consistency?: Consistency;
   reader: string;
   ack?: ReadAck;
+  without_content: boolean;
 }
 
 export interface ReadResponse {
@@ -690,6 +695,7 @@ export interface ChangesRequest {
   now?: boolean;
   prefix: string;
   consistency?: Consistency;
+  without_content: boolean;
 }
 
 export interface ChangesResponse {

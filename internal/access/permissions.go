@@ -59,6 +59,9 @@ func (p *Permissions) add(g *tidemark.Grant) {
 	if g.Deny {
 		e = effect{deny: g.Verbs}
 	}
+	if e.deny.Has(tidemark.VerbRead) {
+		e.deny |= tidemark.VerbInspect // admins have it, and must not see a timeline that was hidden from them
+	}
 	name := strings.ReplaceAll(g.Scope, tidemark.CallerPlaceholder, string(p.principal))
 	if !g.Deny && name != g.Scope && strings.Contains(string(p.principal), "/") {
 		return // inbox/{sub} would give the principal alice/x a part of what belongs to alice
@@ -135,26 +138,26 @@ type Range struct {
 	Exact bool
 }
 
-// Ranges returns where the timelines with a prefix are on which the verb may be allowed. The ranges
-// do not overlap, and are in byte order. With them, a listing costs as much as the caller may see.
-func (p *Permissions) Ranges(verb tidemark.Verbs, prefix string) []Range {
-	if e := p.above(prefix); e.deny.Has(verb) {
+// Ranges returns where the timelines with a prefix are on which one of the verbs may be allowed. The
+// ranges do not overlap, and are in byte order. With them, a listing costs as much as the caller may see.
+func (p *Permissions) Ranges(verbs tidemark.Verbs, prefix string) []Range {
+	if e := p.above(prefix); e.deny.Has(verbs) {
 		return nil
-	} else if e.allow.Has(verb) {
+	} else if e.allow&verbs != 0 {
 		return []Range{{Start: prefix}}
 	}
 	var all []Range
-	if strings.HasPrefix(string(tidemark.AuditTrail), prefix) && p.On(tidemark.AuditTrail).Has(verb) {
+	if strings.HasPrefix(string(tidemark.AuditTrail), prefix) && p.On(tidemark.AuditTrail)&verbs != 0 {
 		all = append(all, Range{string(tidemark.AuditTrail), true})
 	}
 	for name, s := range p.scopes {
 		if !strings.HasPrefix(name, prefix) {
 			continue
 		}
-		if s.self.allow.Has(verb) {
+		if s.self.allow&verbs != 0 {
 			all = append(all, Range{name, true})
 		}
-		if s.below.allow.Has(verb) {
+		if s.below.allow&verbs != 0 {
 			all = append(all, Range{Start: name + "/"})
 		}
 	}

@@ -45,7 +45,11 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 		return changed, fmt.Errorf("%w: this is its only key; rotate the key, or create another one first",
 			tidemark.ErrLastAdmin)
 	}
-	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+	level := fsm.LevelAccess
+	if c.Grant.Verbs.Has(tidemark.VerbInspect) {
+		level = fsm.LevelInspect
+	}
+	if err := s.needLevel(ctx, level); err != nil {
 		return changed, err
 	}
 	command := fsm.ChangeAccess{

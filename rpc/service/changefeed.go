@@ -22,6 +22,8 @@ type ChangesRequest struct {
 	// Consistency is what the node must have applied before the stream begins, if Waits or Now is set.
 	Consistency Consistency
 	Waits       bool
+	// WithoutContent is as in ReadRequest.
+	WithoutContent bool
 }
 
 // Changes is one response of the change feed.
@@ -41,7 +43,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 			return err
 		}
 	}
-	if err := s.authorize(ctx, followsChanges(r.Prefix)); err != nil {
+	if err := s.authorize(ctx, followsChanges(r.Prefix, r.WithoutContent)); err != nil {
 		return err
 	}
 	ctx, end := s.follow(ctx)
@@ -49,7 +51,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 	if err := s.beginChanges(ctx, r); err != nil {
 		return orCause(ctx, err)
 	}
-	f := changesStream{service: s, send: send, next: query.ChangesQuery{
+	f := changesStream{service: s, send: send, withoutContent: r.WithoutContent, next: query.ChangesQuery{
 		From: r.From, Prefix: r.Prefix, MaxChanges: tailResponseEvents, MaxBytes: tailResponseBytes,
 	}}
 	return orCause(ctx, f.run(ctx))
@@ -87,8 +89,9 @@ func (s *Service) beginChanges(ctx context.Context, r *ChangesRequest) error {
 // when the one before is sent. Therefore a slow client costs one page, and appending and applying
 // do not know of it.
 type changesStream struct {
-	service *Service
-	send    func(*Changes) error
+	service        *Service
+	send           func(*Changes) error
+	withoutContent bool
 	// next asks for the next page.
 	next query.ChangesQuery
 	// sent is when the last response was sent, and caughtUp whether it said so.
@@ -129,14 +132,20 @@ func (f *changesStream) read(ctx context.Context) (query.ChangesPage, error) {
 	return page, f.hide(ctx, &page)
 }
 
-// hide takes the changes that the caller may not see out of a page. It fails if the caller may no longer follow
+// hide takes what the caller may not see out of a page. It fails if the caller may no longer follow
 // the feed.
 func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error {
+	for i, c := range page.Changes {
+		if f.withoutContent && c.Message != nil {
+			page.Changes[i].Message = new(envelopeOf(c.Message))
+		}
+	}
+	verbs := either(tidemark.VerbChanges, f.withoutContent)
 	return f.service.authorize(ctx, func(p *access.Permissions) error {
 		page.Changes = slices.DeleteFunc(page.Changes, func(c query.Change) bool {
-			return !c.Timeline.SelectedBy(f.next.Prefix) || !p.On(c.Timeline).Has(tidemark.VerbChanges)
+			return !c.Timeline.SelectedBy(f.next.Prefix) || p.On(c.Timeline)&verbs == 0
 		})
-		return followsChanges(f.next.Prefix)(p)
+		return followsChanges(f.next.Prefix, f.withoutContent)(p)
 	})
 }
 

@@ -18,6 +18,8 @@ type ExplainRequest struct {
 	// most query.MaxExplained. MaxBytes bounds the answer; 0 for the default, at most
 	// tidemark.MaxPageBytes.
 	MaxItems, MaxBytes int
+	// WithoutContent is as in ReadRequest.
+	WithoutContent bool
 }
 
 // Explanation is the answer to an ExplainRequest.
@@ -43,7 +45,7 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err := r.validate(); err != nil {
 		return e, err
 	}
-	p, _, err := s.awaitAllowed(ctx, &Consistency{}, reads(r.Timeline))
+	p, _, err := s.awaitAllowed(ctx, &Consistency{}, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return e, err
 	}
@@ -51,8 +53,11 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 		return e, err
 	}
 	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
-		return !p.On(entry.Inbox).Has(tidemark.VerbRead)
+		return p.On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0
 	})
+	if r.WithoutContent {
+		e.Message, e.Head = envelopeOf(&e.Message), outlineOf(&e.Head)
+	}
 	e.Shown = s.shown(&Consistency{}, e.Applied, 0)
 	e.Replicas = replicas(s.node.Status(ctx).Members, e.Index, e.Applied)
 	e.shorten(r.MaxBytes)

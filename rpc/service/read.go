@@ -18,6 +18,8 @@ type ReadRequest struct {
 	ReuseMemory bool
 	// Ack, if not nil, acknowledges the page before for Range.Reader; its Timeline is not used.
 	Ack *fsm.AckItem
+	// WithoutContent withholds payloads, attributes of messages, and digests. See content.go.
+	WithoutContent bool
 }
 
 // Page is the answer to a ReadRequest. Release must follow.
@@ -113,6 +115,12 @@ func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err 
 	if page.Page, err = s.store.Read(r.Range); err != nil {
 		return page, err
 	}
+	if r.WithoutContent {
+		page.Head, page.PreviousDigest = outlineOf(&page.Head), tidemark.Digest{}
+		for i := range page.Messages {
+			page.Messages[i] = envelopeOf(&page.Messages[i])
+		}
+	}
 	page.Shown = s.shown(&r.Consistency, page.Page.Applied, age)
 	done = true
 	return page, nil
@@ -124,6 +132,8 @@ type GetRequest struct {
 	ID          tidemark.MessageID
 	SeqID       tidemark.SeqID
 	Consistency Consistency
+	// WithoutContent is as in ReadRequest.
+	WithoutContent bool
 }
 
 // Message is the answer to a GetRequest.
@@ -145,7 +155,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	if err != nil {
 		return m, err
 	}
-	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return m, err
 	}
@@ -157,6 +167,9 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	}
 	if err != nil {
 		return m, err
+	}
+	if r.WithoutContent {
+		m.Message = envelopeOf(&m.Message)
 	}
 	m.Shown = s.shown(&r.Consistency, applied, age)
 	return m, nil

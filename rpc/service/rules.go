@@ -39,6 +39,16 @@ func reads(id tidemark.TimelineID) rule {
 	return func(p *access.Permissions) error { return need(p, tidemark.VerbRead, id) }
 }
 
+// sees is reads for a call that may ask for no content.
+func sees(id tidemark.TimelineID, withoutContent bool) rule {
+	return func(p *access.Permissions) error {
+		if p.On(id)&either(tidemark.VerbRead, withoutContent) != 0 {
+			return nil
+		}
+		return need(p, tidemark.VerbRead, id)
+	}
+}
+
 func follows(id tidemark.TimelineID) rule {
 	return func(p *access.Permissions) error { return need(p, tidemark.VerbTail, id) }
 }
@@ -154,12 +164,12 @@ func coversPolicy(p *access.Permissions, prefix string) bool {
 
 // followsChanges needs the verb on the whole prefix: a consumer must not take a part of the feed for all of it.
 // Only timelines that a grant denies are left out.
-func followsChanges(prefix string) rule {
+func followsChanges(prefix string, withoutContent bool) rule {
 	return func(p *access.Permissions) error {
 		if prefix == string(tidemark.AuditTrail) {
 			return need(p, tidemark.VerbChanges, tidemark.AuditTrail)
 		}
-		if allowed, _ := p.Below(prefix); !allowed.Has(tidemark.VerbChanges) {
+		if allowed, _ := p.Below(prefix); allowed&either(tidemark.VerbChanges, withoutContent) == 0 {
 			return lacks(tidemark.VerbChanges, "on all timelines with the prefix")
 		}
 		return nil
@@ -167,6 +177,9 @@ func followsChanges(prefix string) rule {
 }
 
 func (r *ReadRequest) allowed(p *access.Permissions) error {
+	if r.Reader == "" {
+		return sees(r.Timeline, r.WithoutContent)(p)
+	}
 	return need(p, toRead(p, r.Reader), r.Timeline)
 }
 
@@ -188,7 +201,7 @@ func (r *ListRecipientsRequest) allowed(p *access.Permissions) error {
 
 func (r *ListCursorsRequest) allowed(p *access.Permissions) error {
 	if r.Reader == "" {
-		return need(p, tidemark.VerbRead, r.Timeline)
+		return sees(r.Timeline, true)(p)
 	}
 	return needReader(p, r.Reader)
 }

@@ -11,6 +11,8 @@ import (
 type GetTimelineRequest struct {
 	Timeline    tidemark.TimelineID
 	Consistency Consistency
+	// WithoutContent is as in ReadRequest.
+	WithoutContent bool
 }
 
 // Timeline is the answer to a GetTimelineRequest.
@@ -24,13 +26,16 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return t, err
 	}
-	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
+	_, age, err := s.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return t, err
 	}
 	var applied uint64
 	if t.TimelineInfo, applied, err = s.store.Describe(r.Timeline); err != nil {
 		return t, err
+	}
+	if r.WithoutContent {
+		t.Head = outlineOf(&t.Head)
 	}
 	t.Shown = s.shown(&r.Consistency, applied, age)
 	return t, nil
@@ -40,6 +45,8 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 type ListTimelinesRequest struct {
 	Prefix    string
 	CountOnly bool
+	// WithoutContent is as in ReadRequest.
+	WithoutContent bool
 	Listing
 }
 
@@ -74,7 +81,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	if err != nil {
 		return list, err
 	}
-	visible := visibleTimelines{s.store, p, r.Prefix}
+	visible := visibleTimelines{s.store, p, either(tidemark.VerbRead, r.WithoutContent), r.Prefix}
 	var applied uint64
 	if r.CountOnly {
 		list.Count, applied, err = visible.count(ctx)
@@ -88,6 +95,9 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	list.Timelines = page.Timelines
 	room := roomFor(tidemark.MaxPageBytes)
 	for i := range list.Timelines {
+		if r.WithoutContent {
+			list.Timelines[i].Head = outlineOf(&list.Timelines[i].Head)
+		}
 		if room -= timelineBytes(&list.Timelines[i]); room < 0 {
 			list.Timelines = list.Timelines[:i]
 			break

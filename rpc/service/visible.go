@@ -16,11 +16,13 @@ import (
 type visibleTimelines struct {
 	store       Store
 	permissions *access.Permissions
-	prefix      string
+	// verbs are those of which the caller needs one.
+	verbs  tidemark.Verbs
+	prefix string
 }
 
 func (v visibleTimelines) shows(id tidemark.TimelineID) bool {
-	return id.SelectedBy(v.prefix) && v.permissions.On(id).Has(tidemark.VerbRead)
+	return id.SelectedBy(v.prefix) && v.permissions.On(id)&v.verbs != 0
 }
 
 // page returns up to limit timelines after one of them.
@@ -39,7 +41,7 @@ func (v visibleTimelines) page(
 // count returns how many there are.
 func (v visibleTimelines) count(ctx context.Context) (count, applied uint64, err error) {
 	allowed, exceptions := v.permissions.Below(v.prefix)
-	if !(allowed &^ exceptions).Has(tidemark.VerbRead) || tidemark.TimelineID(v.prefix).Reserved() {
+	if (allowed&^exceptions)&v.verbs == 0 || tidemark.TimelineID(v.prefix).Reserved() {
 		applied, err = v.each(ctx, "", tidemark.MaxListItems, func(*query.TimelineInfo) bool { count++; return true })
 		return count, applied, err
 	}
@@ -62,7 +64,7 @@ func (v visibleTimelines) each(
 	ctx context.Context, after tidemark.TimelineID, step int, visit func(*query.TimelineInfo) bool,
 ) (applied uint64, err error) {
 	applied = v.store.Applied().Index
-	for _, r := range v.permissions.Ranges(tidemark.VerbRead, v.prefix) {
+	for _, r := range v.permissions.Ranges(v.verbs, v.prefix) {
 		for from, more := after, true; more; step = tidemark.MaxListItems {
 			page, err := v.read(r, from, step)
 			if err = errors.Join(err, ctx.Err()); err != nil {

@@ -85,7 +85,7 @@ type Grant struct {
 	// A principal, or "role:" and a role. Every principal has the role "everyone".
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// read, tail, append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import,
-	// changes; and without a scope backup, audit, member, admin.
+	// changes, inspect; and without a scope backup, audit, member, admin.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// A prefix of timeline ids; empty for the whole cluster. It matches whole parts only, which "/"
 	// separates. The part "{sub}" stands for the caller.

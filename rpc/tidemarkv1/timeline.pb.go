@@ -1918,9 +1918,12 @@ type ReadRequest struct {
 	Reader string `protobuf:"bytes,10,opt,name=reader,proto3" json:"reader,omitempty"`
 	// Acknowledges the page before this one, before anything is read. If that fails the
 	// read fails; if the read fails later, the acknowledgement stands.
-	Ack           *ReadAck `protobuf:"bytes,11,opt,name=ack,proto3" json:"ack,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Ack *ReadAck `protobuf:"bytes,11,opt,name=ack,proto3" json:"ack,omitempty"`
+	// Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
+	// zeros. The verb inspect then allows the call too, unless it names a reader.
+	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ReadRequest) Reset() {
@@ -2043,6 +2046,13 @@ func (x *ReadRequest) GetAck() *ReadAck {
 		return x.Ack
 	}
 	return nil
+}
+
+func (x *ReadRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
+	}
+	return false
 }
 
 type isReadRequest_Start interface {
@@ -2261,10 +2271,12 @@ type GetRequest struct {
 	//
 	//	*GetRequest_SeqId
 	//	*GetRequest_MessageId
-	By            isGetRequest_By `protobuf_oneof:"by"`
-	Consistency   *Consistency    `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	By          isGetRequest_By `protobuf_oneof:"by"`
+	Consistency *Consistency    `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// As in ReadRequest.
+	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *GetRequest) Reset() {
@@ -2334,6 +2346,13 @@ func (x *GetRequest) GetConsistency() *Consistency {
 		return x.Consistency
 	}
 	return nil
+}
+
+func (x *GetRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
+	}
+	return false
 }
 
 type isGetRequest_By interface {
@@ -3880,9 +3899,11 @@ type ChangesRequest struct {
 	Prefix string `protobuf:"bytes,3,opt,name=prefix,proto3" json:"prefix,omitempty"`
 	// What the node must have applied before it begins. Without, a stream from now waits for
 	// what was acknowledged, and others for nothing: their positions say it all.
-	Consistency   *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// As in ReadRequest.
+	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ChangesRequest) Reset() {
@@ -3952,6 +3973,13 @@ func (x *ChangesRequest) GetConsistency() *Consistency {
 		return x.Consistency
 	}
 	return nil
+}
+
+func (x *ChangesRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
+	}
+	return false
 }
 
 type isChangesRequest_Start interface {
@@ -5426,9 +5454,11 @@ type ExplainRequest struct {
 	// is 0. All are counted.
 	MaxItems uint32 `protobuf:"varint,4,opt,name=max_items,json=maxItems,proto3" json:"max_items,omitempty"`
 	// Of the whole answer, of which only the two lists are cut. At most 4 MiB; 0 is 2 MiB.
-	MaxBytes      uint32 `protobuf:"varint,5,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	MaxBytes uint32 `protobuf:"varint,5,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// As in ReadRequest.
+	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ExplainRequest) Reset() {
@@ -5494,6 +5524,13 @@ func (x *ExplainRequest) GetMaxBytes() uint32 {
 		return x.MaxBytes
 	}
 	return 0
+}
+
+func (x *ExplainRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
+	}
+	return false
 }
 
 type ExplainResponse struct {
@@ -6829,11 +6866,13 @@ func (x *DeleteTimelineResponse) GetPosition() []byte {
 }
 
 type GetTimelineRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Consistency   *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Timeline    string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// As in ReadRequest.
+	WithoutContent bool `protobuf:"varint,3,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *GetTimelineRequest) Reset() {
@@ -6878,6 +6917,13 @@ func (x *GetTimelineRequest) GetConsistency() *Consistency {
 		return x.Consistency
 	}
 	return nil
+}
+
+func (x *GetTimelineRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
+	}
+	return false
 }
 
 type GetTimelineResponse struct {
@@ -6950,9 +6996,11 @@ type ListTimelinesRequest struct {
 	PageToken   string       `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// No timelines in the reply, only their count. Takes no page_token.
-	CountOnly     bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	CountOnly bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
+	// As in ReadRequest.
+	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ListTimelinesRequest) Reset() {
@@ -7016,6 +7064,13 @@ func (x *ListTimelinesRequest) GetConsistency() *Consistency {
 func (x *ListTimelinesRequest) GetCountOnly() bool {
 	if x != nil {
 		return x.CountOnly
+	}
+	return false
+}
+
+func (x *ListTimelinesRequest) GetWithoutContent() bool {
+	if x != nil {
+		return x.WithoutContent
 	}
 	return false
 }
@@ -7388,7 +7443,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05Local\x125\n" +
 	"\x14max_staleness_millis\x18\x01 \x01(\x04H\x00R\x12maxStalenessMillis\x88\x01\x01B\x17\n" +
 	"\x15_max_staleness_millisB\a\n" +
-	"\x05level\"\xb4\x03\n" +
+	"\x05level\"\xdd\x03\n" +
 	"\vReadRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\vfrom_seq_id\x18\x02 \x01(\x04H\x00R\tfromSeqId\x12$\n" +
@@ -7401,7 +7456,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vconsistency\x18\t \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x16\n" +
 	"\x06reader\x18\n" +
 	" \x01(\tR\x06reader\x12&\n" +
-	"\x03ack\x18\v \x01(\v2\x14.tidemark.v1.ReadAckR\x03ackB\a\n" +
+	"\x03ack\x18\v \x01(\v2\x14.tidemark.v1.ReadAckR\x03ack\x12'\n" +
+	"\x0fwithout_content\x18\f \x01(\bR\x0ewithoutContentB\a\n" +
 	"\x05start\"S\n" +
 	"\aReadAck\x12(\n" +
 	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
@@ -7419,14 +7475,15 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x10staleness_millis\x18\t \x01(\x04R\x0fstalenessMillis\x12 \n" +
 	"\ffloor_seq_id\x18\n" +
 	" \x01(\x04R\n" +
-	"floorSeqId\"\xa4\x01\n" +
+	"floorSeqId\"\xcd\x01\n" +
 	"\n" +
 	"GetRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x17\n" +
 	"\x06seq_id\x18\x02 \x01(\x04H\x00R\x05seqId\x12\x1f\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tH\x00R\tmessageId\x12:\n" +
-	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistencyB\x04\n" +
+	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
+	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContentB\x04\n" +
 	"\x02by\"\xa9\x01\n" +
 	"\vGetResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1a\n" +
@@ -7536,12 +7593,13 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vTailTrimmed\x12 \n" +
 	"\ffirst_seq_id\x18\x01 \x01(\x04R\n" +
 	"firstSeqId\"\x12\n" +
-	"\x10TailUnsubscribed\"\x9f\x01\n" +
+	"\x10TailUnsubscribed\"\xc8\x01\n" +
 	"\x0eChangesRequest\x12\x1c\n" +
 	"\bposition\x18\x01 \x01(\fH\x00R\bposition\x12\x12\n" +
 	"\x03now\x18\x02 \x01(\bH\x00R\x03now\x12\x16\n" +
 	"\x06prefix\x18\x03 \x01(\tR\x06prefix\x12:\n" +
-	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistencyB\a\n" +
+	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
+	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContentB\a\n" +
 	"\x05start\"\xf9\x01\n" +
 	"\x0fChangesResponse\x12-\n" +
 	"\achanges\x18\x01 \x03(\v2\x13.tidemark.v1.ChangeR\achanges\x12\x1a\n" +
@@ -7669,14 +7727,15 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"g\n" +
 	"\x16UpdateTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"\x9c\x01\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\xc5\x01\n" +
 	"\x0eExplainRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x1b\n" +
 	"\tmax_items\x18\x04 \x01(\rR\bmaxItems\x12\x1b\n" +
-	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\"\x90\x04\n" +
+	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\x12'\n" +
+	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\"\x90\x04\n" +
 	"\x0fExplainResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1f\n" +
@@ -7788,14 +7847,15 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x15_expected_last_seq_id\"g\n" +
 	"\x16DeleteTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"l\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\x95\x01\n" +
 	"\x12GetTimelineRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12:\n" +
-	"\vconsistency\x18\x02 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\x89\x01\n" +
+	"\vconsistency\x18\x02 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
+	"\x0fwithout_content\x18\x03 \x01(\bR\x0ewithoutContent\"\x89\x01\n" +
 	"\x13GetTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\"\xc5\x01\n" +
+	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\"\xee\x01\n" +
 	"\x14ListTimelinesRequest\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\rR\bpageSize\x12\x1d\n" +
@@ -7803,7 +7863,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"page_token\x18\x03 \x01(\tR\tpageToken\x12:\n" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
 	"\n" +
-	"count_only\x18\x05 \x01(\bR\tcountOnly\"\xcb\x01\n" +
+	"count_only\x18\x05 \x01(\bR\tcountOnly\x12'\n" +
+	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\"\xcb\x01\n" +
 	"\x15ListTimelinesResponse\x12\x14\n" +
 	"\x05count\x18\x05 \x01(\x04R\x05count\x123\n" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +

@@ -49,13 +49,17 @@ var routes = []Route{{
 	Name: "getMessages", Method: http.MethodGet, Path: "/v1/timelines/{id}/messages",
 	Summary: "Read a page of a timeline.",
 	Request: &pb.ReadRequest{}, Response: &pb.MessagePage{}, Reads: true,
-	Query: []string{"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader"},
-	call:  pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
+	Query: []string{
+		"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader",
+		"without_content",
+	},
+	call: pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
 }, {
 	Name: "getMessage", Method: http.MethodGet, Path: "/v1/timelines/{id}/message",
 	Summary: "Find one message by its message id or its SeqId.",
-	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true, Query: []string{"message_id", "seq_id"},
-	call: pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
+	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true,
+	Query: []string{"message_id", "seq_id", "without_content"},
+	call:  pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "followTimeline", Method: http.MethodGet, Path: "/v1/timelines/{id}/events",
 	Summary: "Follow a timeline as Server-Sent Events.",
@@ -70,7 +74,7 @@ var routes = []Route{{
 	Name: "getTimelines", Method: http.MethodGet, Path: "/v1/timelines",
 	Summary: "Find timelines by the beginning of their ids.",
 	Request: &pb.ListTimelinesRequest{}, Response: &pb.ListTimelinesResponse{}, Reads: true,
-	Query: []string{"prefix", "count_only", "page_size", "page_token"},
+	Query: []string{"prefix", "count_only", "page_size", "page_token", "without_content"},
 	call:  pb.TimelineService_ListTimelines_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",

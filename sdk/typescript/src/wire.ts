@@ -222,6 +222,11 @@ export interface ReadRequest {
    * read fails; if the read fails later, the acknowledgement stands.
    */
   ack?: ReadAck;
+  /**
+   * Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
+   * zeros. The verb inspect then allows the call too, unless it names a reader.
+   */
+  without_content?: boolean;
 }
 
 export interface VerifyRequest {

@@ -20,8 +20,8 @@ import (
 
 const grantHelp = `SUBJECT is a principal, or role:NAME. Every principal has the role everyone.
 
-VERBS are separated by commas. On timelines: read, tail, append, append-as, ack, ack-any, revise, trim,
-delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit, member, admin.
+VERBS are separated by commas. On timelines: read, inspect, tail, append, append-as, ack, ack-any, revise,
+trim, delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit, member, admin.
 
 SCOPE is a prefix of timeline ids. It matches whole parts only: inbox/al matches inbox/al and inbox/al/x,
 but not inbox/alice. The part {sub} stands for the caller.`
