@@ -51,6 +51,23 @@ func (c *Client) listTimelines(
 	return ask(ctx, c, call{name: "ListTimelines"}, pb.TimelineServiceClient.ListTimelines, request)
 }
 
+// TopTimelines returns the first n of the timelines that Timelines would yield, in another order. n is at most
+// [tidemark.MaxListItems]. The node looks at every timeline with the prefix. It returns fewer than n if their
+// attributes do not fit into one answer.
+func (c *Client) TopTimelines(
+	ctx context.Context, prefix string, order pb.TimelineOrder, n uint32, consistency ...Consistency,
+) (timelines []Timeline, err error) {
+	request := &pb.ListTimelinesRequest{
+		Prefix: prefix, Order: order, PageSize: n, Consistency: c.requestConsistency(consistency...),
+	}
+	reply, err := ask(ctx, c, call{name: "ListTimelines", blameless: true}, pb.TimelineServiceClient.ListTimelines,
+		request)
+	for _, timeline := range reply.GetTimelines() {
+		timelines = append(timelines, timelineOf(timeline))
+	}
+	return timelines, err
+}
+
 // CountTimelines returns how many timelines Timelines would yield.
 func (c *Client) CountTimelines(ctx context.Context, prefix string, consistency ...Consistency) (uint64, error) {
 	request := &pb.ListTimelinesRequest{

@@ -302,7 +302,18 @@ func (v *view) addCursor(page *query.CursorPage, h *tidemark.Head, c *tidemark.C
 
 // Timelines lists the timelines whose ids start with prefix, in byte order. The page starts after a given id (""
 // for the first page).
-func (s *Store) Timelines(prefix string, after tidemark.TimelineID, limit int) (page query.TimelinePage, err error) {
+func (s *Store) Timelines(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error) {
+	return s.timelines(prefix, after, limit, (*view).describe)
+}
+
+// Heads is Timelines without attributes and Head.NonMessages, which cost two look-ups for each timeline.
+func (s *Store) Heads(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error) {
+	return s.timelines(prefix, after, limit, func(*view, *query.TimelineInfo) error { return nil })
+}
+
+func (s *Store) timelines(
+	prefix string, after tidemark.TimelineID, limit int, describe func(*view, *query.TimelineInfo) error,
+) (page query.TimelinePage, err error) {
 	if err := validateLimit(limit); err != nil {
 		return page, err
 	}
@@ -336,7 +347,7 @@ func (s *Store) Timelines(prefix string, after tidemark.TimelineID, limit int) (
 		if err != nil {
 			break
 		}
-		err = v.describe(&page.Timelines[i])
+		err = describe(v, &page.Timelines[i])
 	}
 	return page, err
 }

@@ -210,6 +210,9 @@ func (s *fakeStore) ChangesTrimPoint(uint64, tidemark.Time) (keep uint64, more b
 	return 0, false, nil
 }
 func (s *fakeStore) Level() uint32 { return fsm.Level - s.missingLevels }
+func (s *fakeStore) Heads(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error) {
+	return s.Timelines(prefix, after, limit)
+}
 func (s *fakeStore) Timelines(_ string, after tidemark.TimelineID, limit int) (page query.TimelinePage, err error) {
 	for _, id := range []tidemark.TimelineID{"t", "u"} {
 		if id > after && len(page.Timelines) < limit {

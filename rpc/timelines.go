@@ -44,6 +44,7 @@ func (s *Server) ListTimelines(
 func parseListTimelines(req *tidemarkv1.ListTimelinesRequest) (r *service.ListTimelinesRequest, err error) {
 	r = &service.ListTimelinesRequest{
 		Prefix: req.GetPrefix(), CountOnly: req.GetCountOnly(), WithoutContent: req.GetWithoutContent(),
+		Order: service.TimelineOrder(req.GetOrder()),
 	}
 	r.Listing, err = parseListing(req)
 	return r, err

@@ -1,6 +1,7 @@
 package rpc_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -128,5 +129,41 @@ func TestHiddenInboxesAndPolicies(t *testing.T) {
 	}
 	if got := must(api.ListPolicies(ctx, &pb.ListPoliciesRequest{}))(t).GetPolicies(); len(got) != 1 {
 		t.Errorf("the policies are %v", got)
+	}
+}
+
+func TestTimelinesAreSortedAcrossPages(t *testing.T) {
+	api, asAdmin := partlyHidden(t)
+	ctx := within(t)
+	for i, id := range []string{"conv/z", "conv/z", "conv/board", "conv/board", "conv/board", "inbox/alice", "conv/2"} {
+		must(asAdmin.Append(ctx,
+			&pb.AppendRequest{Timeline: id, MessageId: fmt.Sprint(i), Payload: make([]byte, 100*i)}))(t)
+	}
+	for i := range 3 { // these entries are no messages
+		must(asAdmin.Revise(ctx, &pb.ReviseRequest{
+			Timeline: "inbox/alice/x", SeqId: 1, MessageId: fmt.Sprint(i),
+			Change: &pb.ReviseRequest_Content{Content: &pb.RevisedContent{Payload: []byte("edited")}},
+		}))(t)
+	}
+	for order, want := range map[pb.TimelineOrder]string{
+		pb.TimelineOrder_TIMELINE_ORDER_MESSAGES: "[conv/z conv/2 inbox/alice conv/1 inbox/alice/x]",
+		pb.TimelineOrder_TIMELINE_ORDER_BYTES:    "[conv/2 inbox/alice conv/z inbox/alice/x conv/1]",
+		pb.TimelineOrder_TIMELINE_ORDER_ACTIVITY: "[inbox/alice/x conv/2 inbox/alice conv/z conv/1]",
+	} {
+		var got []string
+		for request := (&pb.ListTimelinesRequest{Order: order, PageSize: 1}); len(got) < 10; {
+			page := must(api.ListTimelines(ctx, request))(t)
+			got = append(got, page.GetTimelines()[0].GetTimeline())
+			if request.PageToken = page.GetNextPageToken(); request.PageToken == "" {
+				break
+			}
+			_, err := api.ListTimelines(ctx, &pb.ListTimelinesRequest{PageToken: request.PageToken})
+			if reason(err) != "INVALID_ARGUMENT" {
+				t.Errorf("the token of another order: %v", err)
+			}
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("%v: got %v, want %s", order, got, want)
+		}
 	}
 }

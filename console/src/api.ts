@@ -543,6 +543,7 @@ export interface ListTimelinesRequest {
   consistency?: Consistency;
   count_only: boolean;
   without_content: boolean;
+  order: TimelineOrder;
 }
 
 export interface ListTimelinesResponse {
@@ -924,6 +925,12 @@ export interface Policy {
   cursor_max_idle?: string;
   compact_revisions_after?: string;
 }
+
+export type TimelineOrder =
+  | "TIMELINE_ORDER_UNSPECIFIED"
+  | "TIMELINE_ORDER_MESSAGES"
+  | "TIMELINE_ORDER_BYTES"
+  | "TIMELINE_ORDER_ACTIVITY";
 
 export type Direction =
   | "DIRECTION_UNSPECIFIED"

@@ -60,6 +60,8 @@ type TimelineStore interface {
 	// Describe is GetHead with the attributes.
 	Describe(tidemark.TimelineID) (query.TimelineInfo, uint64, error)
 	Timelines(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error)
+	// Heads is Timelines without attributes and Head.NonMessages, and much faster.
+	Heads(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error)
 	CountTimelines(prefix string) (count, applied uint64, err error)
 	// Recipients pages the recipient set of a timeline, after one of its inboxes ("" for the start).
 	Recipients(timeline, after tidemark.TimelineID, limit int) (query.RecipientPage, error)

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"fmt"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -45,6 +46,7 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 type ListTimelinesRequest struct {
 	Prefix    string
 	CountOnly bool
+	Order     TimelineOrder
 	// WithoutContent is as in ReadRequest.
 	WithoutContent bool
 	Listing
@@ -60,9 +62,14 @@ type TimelineList struct {
 }
 
 // name is what page tokens of the listing are bound to.
-func (r *ListTimelinesRequest) name() string { return "timelines " + r.Prefix }
+func (r *ListTimelinesRequest) name() string {
+	if r.Order == ByID {
+		return "timelines " + r.Prefix
+	}
+	return fmt.Sprintf("order %d of timelines %s", r.Order, r.Prefix)
+}
 
-// ListTimelines returns one page of the timelines that the caller may read, in byte order of their ids.
+// ListTimelines returns one page of the timelines that the caller may read.
 // A page has fewer than PageSize if their attributes are large.
 func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (list TimelineList, err error) {
 	if r.Prefix != "" {
@@ -73,7 +80,14 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	if r.CountOnly && r.PageToken != "" {
 		return list, tidemark.Invalid("page_token", "must be empty with count_only, which has one page")
 	}
-	after, err := r.prepareAfter(r.name(), "timelines")
+	if r.Order < ByID || r.Order > ByActivity {
+		return list, tidemark.Invalid("order", "is %d; it must be one of 0 to %d", r.Order, ByActivity)
+	}
+	end, err := r.prepare(r.name(), "timelines")
+	if err != nil {
+		return list, err
+	}
+	after, err := r.Order.decode(end)
 	if err != nil {
 		return list, err
 	}
@@ -88,7 +102,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 		list.Shown = s.shown(&r.Consistency, applied, age)
 		return list, err
 	}
-	page, err := visible.page(ctx, after, r.PageSize)
+	page, ranks, err := visible.ranked(ctx, r.Order, after, r.PageSize)
 	if err != nil {
 		return list, err
 	}
@@ -104,7 +118,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 		}
 	}
 	if n := len(list.Timelines); n > 0 && (page.More || n < len(page.Timelines)) {
-		list.NextPageToken = s.pageToken(r.name(), []byte(list.Timelines[n-1].Head.Timeline))
+		list.NextPageToken = s.pageToken(r.name(), r.Order.encode(ranks[n-1]))
 	}
 	list.Shown = s.shown(&r.Consistency, page.Applied, age)
 	return list, nil

@@ -25,11 +25,14 @@ func (v visibleTimelines) shows(id tidemark.TimelineID) bool {
 	return id.SelectedBy(v.prefix) && v.permissions.On(id)&v.verbs != 0
 }
 
+// lister is Store.Timelines or Store.Heads.
+type lister func(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error)
+
 // page returns up to limit timelines after one of them.
 func (v visibleTimelines) page(
 	ctx context.Context, after tidemark.TimelineID, limit int,
 ) (page query.TimelinePage, err error) {
-	page.Applied, err = v.each(ctx, after, limit+1, func(t *query.TimelineInfo) bool {
+	page.Applied, err = v.each(ctx, v.store.Timelines, after, limit+1, func(t *query.TimelineInfo) bool {
 		if page.More = len(page.Timelines) == limit; !page.More {
 			page.Timelines = append(page.Timelines, *t)
 		}
@@ -42,7 +45,8 @@ func (v visibleTimelines) page(
 func (v visibleTimelines) count(ctx context.Context) (count, applied uint64, err error) {
 	allowed, exceptions := v.permissions.Below(v.prefix)
 	if (allowed&^exceptions)&v.verbs == 0 || tidemark.TimelineID(v.prefix).Reserved() {
-		applied, err = v.each(ctx, "", tidemark.MaxListItems, func(*query.TimelineInfo) bool { count++; return true })
+		applied, err = v.each(ctx, v.store.Heads, "", tidemark.MaxListItems,
+			func(*query.TimelineInfo) bool { count++; return true })
 		return count, applied, err
 	}
 	// The store counts much faster than it lists. The trail is looked for first, because it is never deleted.
@@ -61,12 +65,12 @@ func (v visibleTimelines) count(ctx context.Context) (count, applied uint64, err
 // each visits the timelines after one of them, in byte order, until visit returns false. It reads step of them
 // at a time, and returns an applied index that covers all.
 func (v visibleTimelines) each(
-	ctx context.Context, after tidemark.TimelineID, step int, visit func(*query.TimelineInfo) bool,
+	ctx context.Context, list lister, after tidemark.TimelineID, step int, visit func(*query.TimelineInfo) bool,
 ) (applied uint64, err error) {
 	applied = v.store.Applied().Index
 	for _, r := range v.permissions.Ranges(v.verbs, v.prefix) {
 		for from, more := after, true; more; step = tidemark.MaxListItems {
-			page, err := v.read(r, from, step)
+			page, err := v.read(list, r, from, step)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return 0, err
 			}
@@ -81,9 +85,11 @@ func (v visibleTimelines) each(
 	return applied, nil
 }
 
-func (v visibleTimelines) read(r access.Range, after tidemark.TimelineID, limit int) (query.TimelinePage, error) {
+func (v visibleTimelines) read(
+	list lister, r access.Range, after tidemark.TimelineID, limit int,
+) (query.TimelinePage, error) {
 	if !r.Exact {
-		return v.store.Timelines(r.Start, after, limit)
+		return list(r.Start, after, limit)
 	}
 	if r.Start <= string(after) {
 		return query.TimelinePage{}, nil

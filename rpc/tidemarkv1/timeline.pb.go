@@ -235,6 +235,63 @@ func (CursorOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
+// TimelineOrder puts the highest value first. Timelines with equal values are in byte order of their ids.
+type TimelineOrder int32
+
+const (
+	// In byte order of the ids.
+	TimelineOrder_TIMELINE_ORDER_UNSPECIFIED TimelineOrder = 0
+	// By Timeline.count.
+	TimelineOrder_TIMELINE_ORDER_MESSAGES TimelineOrder = 1
+	// By Timeline.bytes.
+	TimelineOrder_TIMELINE_ORDER_BYTES TimelineOrder = 2
+	// By Timeline.last_server_time.
+	TimelineOrder_TIMELINE_ORDER_ACTIVITY TimelineOrder = 3
+)
+
+// Enum value maps for TimelineOrder.
+var (
+	TimelineOrder_name = map[int32]string{
+		0: "TIMELINE_ORDER_UNSPECIFIED",
+		1: "TIMELINE_ORDER_MESSAGES",
+		2: "TIMELINE_ORDER_BYTES",
+		3: "TIMELINE_ORDER_ACTIVITY",
+	}
+	TimelineOrder_value = map[string]int32{
+		"TIMELINE_ORDER_UNSPECIFIED": 0,
+		"TIMELINE_ORDER_MESSAGES":    1,
+		"TIMELINE_ORDER_BYTES":       2,
+		"TIMELINE_ORDER_ACTIVITY":    3,
+	}
+)
+
+func (x TimelineOrder) Enum() *TimelineOrder {
+	p := new(TimelineOrder)
+	*p = x
+	return p
+}
+
+func (x TimelineOrder) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (TimelineOrder) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[4].Descriptor()
+}
+
+func (TimelineOrder) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[4]
+}
+
+func (x TimelineOrder) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use TimelineOrder.Descriptor instead.
+func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+}
+
 // Message is one message of a timeline.
 type Message struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
@@ -6999,8 +7056,11 @@ type ListTimelinesRequest struct {
 	CountOnly bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
 	// As in ReadRequest.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// With an order, each page looks at every timeline with the prefix, as count_only does. A timeline
+	// that changes between two pages may be on both, or on neither.
+	Order         TimelineOrder `protobuf:"varint,7,opt,name=order,proto3,enum=tidemark.v1.TimelineOrder" json:"order,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListTimelinesRequest) Reset() {
@@ -7073,6 +7133,13 @@ func (x *ListTimelinesRequest) GetWithoutContent() bool {
 		return x.WithoutContent
 	}
 	return false
+}
+
+func (x *ListTimelinesRequest) GetOrder() TimelineOrder {
+	if x != nil {
+		return x.Order
+	}
+	return TimelineOrder_TIMELINE_ORDER_UNSPECIFIED
 }
 
 type ListTimelinesResponse struct {
@@ -7855,7 +7922,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x13GetTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\"\xee\x01\n" +
+	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\"\xa0\x02\n" +
 	"\x14ListTimelinesRequest\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\rR\bpageSize\x12\x1d\n" +
@@ -7864,7 +7931,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
 	"\n" +
 	"count_only\x18\x05 \x01(\bR\tcountOnly\x12'\n" +
-	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\"\xcb\x01\n" +
+	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\x120\n" +
+	"\x05order\x18\a \x01(\x0e2\x1a.tidemark.v1.TimelineOrderR\x05order\"\xcb\x01\n" +
 	"\x15ListTimelinesResponse\x12\x14\n" +
 	"\x05count\x18\x05 \x01(\x04R\x05count\x123\n" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
@@ -7887,7 +7955,12 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x11TAIL_PRIORITY_LOW\x10\x03*F\n" +
 	"\vCursorOrder\x12\x1c\n" +
 	"\x18CURSOR_ORDER_UNSPECIFIED\x10\x00\x12\x19\n" +
-	"\x15CURSOR_ORDER_ACTIVITY\x10\x012\xa0\x0e\n" +
+	"\x15CURSOR_ORDER_ACTIVITY\x10\x01*\x83\x01\n" +
+	"\rTimelineOrder\x12\x1e\n" +
+	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
+	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
+	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xa0\x0e\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -7926,270 +7999,272 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
 var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 92)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
 	(TailPriority)(0),                // 2: tidemark.v1.TailPriority
 	(CursorOrder)(0),                 // 3: tidemark.v1.CursorOrder
-	(*Message)(nil),                  // 4: tidemark.v1.Message
-	(*Revision)(nil),                 // 5: tidemark.v1.Revision
-	(*Revises)(nil),                  // 6: tidemark.v1.Revises
-	(*Source)(nil),                   // 7: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 8: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 9: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 10: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 11: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 12: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 13: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 14: tidemark.v1.Error
-	(*TimelineError)(nil),            // 15: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 16: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 17: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 18: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 19: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 20: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 21: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 22: tidemark.v1.History
-	(*Consistency)(nil),              // 23: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 24: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 25: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 26: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 27: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 28: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 29: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 30: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 31: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 32: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 33: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 34: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 35: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 36: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 37: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 38: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 39: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 40: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 41: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 42: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 43: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 44: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 45: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 46: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 47: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 48: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 49: tidemark.v1.Change
-	(*AckRequest)(nil),               // 50: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 51: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 52: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 53: tidemark.v1.Cursor
-	(*DeleteCursorsRequest)(nil),     // 54: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 55: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 56: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 57: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 58: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 59: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 60: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 61: tidemark.v1.ListRecipientsResponse
-	(*Timeline)(nil),                 // 62: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 63: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 64: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 65: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 66: tidemark.v1.ExplainResponse
-	(*InboxEntry)(nil),               // 67: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 68: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 69: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 70: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 71: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 72: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 73: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 74: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 75: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 76: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 77: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 78: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 79: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 80: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 81: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 82: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 83: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 84: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 85: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 86: tidemark.v1.ListTimelinesResponse
-	nil,                              // 87: tidemark.v1.Message.AttributesEntry
-	nil,                              // 88: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 89: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 90: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 91: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 92: tidemark.v1.Consistency.Local
-	nil,                              // 93: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 94: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 95: tidemark.v1.RevisedContent.AttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 96: google.protobuf.Timestamp
-	(*Session)(nil),                  // 97: tidemark.v1.Session
-	(*durationpb.Duration)(nil),      // 98: google.protobuf.Duration
+	(TimelineOrder)(0),               // 4: tidemark.v1.TimelineOrder
+	(*Message)(nil),                  // 5: tidemark.v1.Message
+	(*Revision)(nil),                 // 6: tidemark.v1.Revision
+	(*Revises)(nil),                  // 7: tidemark.v1.Revises
+	(*Source)(nil),                   // 8: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 9: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 10: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 11: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 12: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 13: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 14: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 15: tidemark.v1.Error
+	(*TimelineError)(nil),            // 16: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 17: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 18: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 19: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 20: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 21: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 22: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 23: tidemark.v1.History
+	(*Consistency)(nil),              // 24: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 25: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 26: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 27: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 28: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 29: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 30: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 31: tidemark.v1.SyncPosition
+	(*SeqInterval)(nil),              // 32: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 33: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 34: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 35: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 36: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 37: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 38: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 39: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 40: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 41: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 42: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 43: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 44: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 45: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 46: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 47: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 48: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 49: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 50: tidemark.v1.Change
+	(*AckRequest)(nil),               // 51: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 52: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 53: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 54: tidemark.v1.Cursor
+	(*DeleteCursorsRequest)(nil),     // 55: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 56: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 57: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 58: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 59: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 60: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 61: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 62: tidemark.v1.ListRecipientsResponse
+	(*Timeline)(nil),                 // 63: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 64: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 65: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 66: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 67: tidemark.v1.ExplainResponse
+	(*InboxEntry)(nil),               // 68: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 69: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 70: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 71: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 72: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 73: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 74: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 75: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 76: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 77: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 78: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 79: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 80: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 81: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 82: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 83: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 84: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 85: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 86: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 87: tidemark.v1.ListTimelinesResponse
+	nil,                              // 88: tidemark.v1.Message.AttributesEntry
+	nil,                              // 89: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 90: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 91: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 92: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 93: tidemark.v1.Consistency.Local
+	nil,                              // 94: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 95: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 96: tidemark.v1.RevisedContent.AttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 97: google.protobuf.Timestamp
+	(*Session)(nil),                  // 98: tidemark.v1.Session
+	(*durationpb.Duration)(nil),      // 99: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	87,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	96,  // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	96,  // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	7,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	5,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	6,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	96,  // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	88,  // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	96,  // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	9,   // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	96,  // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	8,   // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	13,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	10,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	14,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	89,  // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	14,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	8,   // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	17,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	18,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	19,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	10,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	14,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	21,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	14,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	90,  // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	91,  // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	92,  // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	96,  // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	88,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	97,  // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	97,  // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	8,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	6,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	7,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	97,  // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	89,  // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	97,  // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	10,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	97,  // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	9,   // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	14,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	11,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	15,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	90,  // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	15,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	9,   // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	18,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	19,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	20,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	11,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	15,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	22,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	15,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	91,  // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	92,  // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	93,  // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	97,  // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	23,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	25,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	4,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	62,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	30,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	51,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	23,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	24,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	26,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	5,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	63,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	24,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	5,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	31,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	52,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	24,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	1,   // 39: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	36,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	31,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	33,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	22,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	15,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	62,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	4,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	53,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	34,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	36,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	23,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	62,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	39,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	37,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	32,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	34,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	23,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	16,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	63,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	5,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	54,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	35,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	37,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	24,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	63,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	40,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	2,   // 53: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	36,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	41,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	22,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	42,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	43,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	44,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	45,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	14,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	46,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	4,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	23,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	49,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	22,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	4,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	51,  // 68: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	53,  // 69: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	15,  // 70: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	96,  // 71: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	96,  // 72: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	23,  // 73: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	37,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	42,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	23,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	43,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	44,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	45,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	46,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	15,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	47,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	5,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	24,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	50,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	23,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	5,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	52,  // 68: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	54,  // 69: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	16,  // 70: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	97,  // 71: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	97,  // 72: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	24,  // 73: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 74: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	53,  // 75: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	22,  // 76: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	15,  // 77: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	23,  // 78: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	96,  // 79: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	96,  // 80: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	93,  // 81: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	94,  // 82: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	62,  // 83: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	4,   // 84: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	67,  // 85: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	53,  // 86: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	68,  // 87: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	97,  // 88: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	70,  // 89: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	95,  // 90: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	96,  // 91: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	62,  // 92: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	98,  // 93: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	98,  // 94: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	98,  // 95: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	74,  // 96: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	4,   // 97: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	4,   // 98: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	62,  // 99: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 100: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	74,  // 101: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	62,  // 102: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 103: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	62,  // 104: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	23,  // 105: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	62,  // 106: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	8,   // 107: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	11,  // 108: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	16,  // 109: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	24,  // 110: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	27,  // 111: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	29,  // 112: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	35,  // 113: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	38,  // 114: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	65,  // 115: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	69,  // 116: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	47,  // 117: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	50,  // 118: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	54,  // 119: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	56,  // 120: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	58,  // 121: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	60,  // 122: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	63,  // 123: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	72,  // 124: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	81,  // 125: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	75,  // 126: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	79,  // 127: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	77,  // 128: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	83,  // 129: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	85,  // 130: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	10,  // 131: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	12,  // 132: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	20,  // 133: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	26,  // 134: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	28,  // 135: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	32,  // 136: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	37,  // 137: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	40,  // 138: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	66,  // 139: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	71,  // 140: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	48,  // 141: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	52,  // 142: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	55,  // 143: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	57,  // 144: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	59,  // 145: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	61,  // 146: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	64,  // 147: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	73,  // 148: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	82,  // 149: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	76,  // 150: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	80,  // 151: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	78,  // 152: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	84,  // 153: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	86,  // 154: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	131, // [131:155] is the sub-list for method output_type
-	107, // [107:131] is the sub-list for method input_type
-	107, // [107:107] is the sub-list for extension type_name
-	107, // [107:107] is the sub-list for extension extendee
-	0,   // [0:107] is the sub-list for field type_name
+	54,  // 75: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	23,  // 76: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	16,  // 77: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	24,  // 78: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	97,  // 79: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	97,  // 80: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	94,  // 81: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	95,  // 82: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	63,  // 83: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	5,   // 84: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	68,  // 85: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	54,  // 86: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	69,  // 87: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	98,  // 88: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	71,  // 89: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	96,  // 90: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	97,  // 91: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	63,  // 92: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	99,  // 93: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	99,  // 94: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	99,  // 95: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	75,  // 96: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	5,   // 97: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	5,   // 98: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	63,  // 99: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	24,  // 100: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	75,  // 101: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	63,  // 102: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	24,  // 103: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	63,  // 104: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	24,  // 105: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 106: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	63,  // 107: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	9,   // 108: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	12,  // 109: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	17,  // 110: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	25,  // 111: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	28,  // 112: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	30,  // 113: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	36,  // 114: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	39,  // 115: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	66,  // 116: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	70,  // 117: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	48,  // 118: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	51,  // 119: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	55,  // 120: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	57,  // 121: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	59,  // 122: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	61,  // 123: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	64,  // 124: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	73,  // 125: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	82,  // 126: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	76,  // 127: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	80,  // 128: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	78,  // 129: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	84,  // 130: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	86,  // 131: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	11,  // 132: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	13,  // 133: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	21,  // 134: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	27,  // 135: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	29,  // 136: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	33,  // 137: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	38,  // 138: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	41,  // 139: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	67,  // 140: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	72,  // 141: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	49,  // 142: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	53,  // 143: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	56,  // 144: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	58,  // 145: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	60,  // 146: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	62,  // 147: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	65,  // 148: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	74,  // 149: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	83,  // 150: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	77,  // 151: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	81,  // 152: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	79,  // 153: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	85,  // 154: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	87,  // 155: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	132, // [132:156] is the sub-list for method output_type
+	108, // [108:132] is the sub-list for method input_type
+	108, // [108:108] is the sub-list for extension type_name
+	108, // [108:108] is the sub-list for extension extendee
+	0,   // [0:108] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -8268,7 +8343,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
-			NumEnums:      4,
+			NumEnums:      5,
 			NumMessages:   92,
 			NumExtensions: 0,
 			NumServices:   1,

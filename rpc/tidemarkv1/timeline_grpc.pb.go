@@ -124,7 +124,7 @@ type TimelineServiceClient interface {
 	Import(ctx context.Context, in *ImportRequest, opts ...grpc.CallOption) (*ImportResponse, error)
 	// GetTimeline returns a timeline's head.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
-	// ListTimelines lists timelines by prefix, in byte order of their ids.
+	// ListTimelines lists timelines by prefix, in byte order of their ids unless it is asked for another.
 	ListTimelines(ctx context.Context, in *ListTimelinesRequest, opts ...grpc.CallOption) (*ListTimelinesResponse, error)
 }
 
@@ -470,7 +470,7 @@ type TimelineServiceServer interface {
 	Import(context.Context, *ImportRequest) (*ImportResponse, error)
 	// GetTimeline returns a timeline's head.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
-	// ListTimelines lists timelines by prefix, in byte order of their ids.
+	// ListTimelines lists timelines by prefix, in byte order of their ids unless it is asked for another.
 	ListTimelines(context.Context, *ListTimelinesRequest) (*ListTimelinesResponse, error)
 	mustEmbedUnimplementedTimelineServiceServer()
 }

@@ -74,7 +74,7 @@ var routes = []Route{{
 	Name: "getTimelines", Method: http.MethodGet, Path: "/v1/timelines",
 	Summary: "Find timelines by the beginning of their ids.",
 	Request: &pb.ListTimelinesRequest{}, Response: &pb.ListTimelinesResponse{}, Reads: true,
-	Query: []string{"prefix", "count_only", "page_size", "page_token", "without_content"},
+	Query: []string{"prefix", "count_only", "order", "page_size", "page_token", "without_content"},
 	call:  pb.TimelineService_ListTimelines_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",

@@ -3,24 +3,28 @@ package cli
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/rpc/tidemarkv1"
 )
 
 func (a *app) timelinesCommand() *cobra.Command {
 	var consistency consistencyFlags
 	var prefix string
 	var count bool
+	var sorting sortFlags
 	cmd := &cobra.Command{
 		Use:        "timelines [TIMELINE…]",
 		SuggestFor: []string{"list", "ls"},
 		Short:      "List timelines",
 		Long:       "List the named timelines or, without names, all timelines.",
 		Example: `  tidemark timelines --prefix conv/
+  tidemark timelines --sort bytes --top 10
   tidemark timelines conv/7 conv/42`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			chosen, err := consistency.value()
@@ -33,6 +37,10 @@ func (a *app) timelinesCommand() *cobra.Command {
 			if len(args) > 0 && count {
 				return exit.Usagef("--count excludes timeline ids")
 			}
+			order, err := sorting.order(cmd, count || len(args) > 0)
+			if err != nil {
+				return err
+			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
 					return a.countTimelines(ctx, c, prefix, chosen)
@@ -40,7 +48,12 @@ func (a *app) timelinesCommand() *cobra.Command {
 				if len(args) > 0 {
 					return a.namedTimelines(ctx, c, args, chosen)
 				}
-				timelines, err := collect(c.Timelines(ctx, prefix, chosen))
+				var timelines []client.Timeline
+				if order == tidemarkv1.TimelineOrder_TIMELINE_ORDER_UNSPECIFIED {
+					timelines, err = collect(c.Timelines(ctx, prefix, chosen))
+				} else {
+					timelines, err = c.TopTimelines(ctx, prefix, order, sorting.top, chosen)
+				}
 				if err != nil {
 					return err
 				}
@@ -49,9 +62,40 @@ func (a *app) timelinesCommand() *cobra.Command {
 		},
 	}
 	consistency.register(cmd)
+	sorting.register(cmd)
 	cmd.Flags().StringVar(&prefix, "prefix", "", prefixUsage)
 	cmd.Flags().BoolVar(&count, "count", false, "print only the number of timelines")
 	return cmd
+}
+
+// sortFlags ask for the largest or newest timelines.
+type sortFlags struct {
+	by  string
+	top uint32
+}
+
+func (f *sortFlags) register(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.by, "sort", "",
+		"list the highest by this `value`: messages, bytes or activity; it looks at every timeline")
+	cmd.Flags().Uint32Var(&f.top, "top", 20, "`number` of timelines that --sort lists, at most 1000")
+	complete(cmd, "sort", "messages", "bytes", "activity")
+}
+
+// order returns the order of --sort. excluded says that the command does something else than list by prefix.
+func (f *sortFlags) order(cmd *cobra.Command, excluded bool) (tidemarkv1.TimelineOrder, error) {
+	order := tidemarkv1.TimelineOrder(tidemarkv1.TimelineOrder_value["TIMELINE_ORDER_"+strings.ToUpper(f.by)])
+	switch {
+	case f.by == "" && cmd.Flags().Changed("top"):
+		return 0, exit.Usagef("--top needs --sort")
+	case f.by == "":
+	case order == 0:
+		return 0, exit.Usagef("--sort must be messages, bytes or activity; it is %q", f.by)
+	case excluded:
+		return 0, exit.Usagef("--sort excludes --count and timeline ids")
+	case f.top < 1 || f.top > tidemark.MaxListItems:
+		return 0, exit.Usagef("--top must be 1 to %d; it is %d", tidemark.MaxListItems, f.top)
+	}
+	return order, nil
 }
 
 // namedTimelines prints the timelines that exist, and returns the errors of the others.

@@ -1,0 +1,124 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+
+	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/internal/top"
+)
+
+// TimelineOrder is the order of a listing of timelines. The values are those of the API.
+type TimelineOrder int
+
+// All orders but ByID put the highest value first.
+const (
+	ByID TimelineOrder = iota
+	ByMessages
+	ByBytes
+	ByActivity
+)
+
+// rank is the place of a timeline in an order.
+type rank struct {
+	value int64
+	id    tidemark.TimelineID
+}
+
+func (o TimelineOrder) rank(h *tidemark.Head) rank {
+	switch o {
+	case ByMessages:
+		return rank{int64(h.Count()), h.Timeline}
+	case ByBytes:
+		return rank{int64(h.Bytes), h.Timeline}
+	case ByActivity:
+		return rank{int64(h.LastTime), h.Timeline}
+	}
+	return rank{0, h.Timeline}
+}
+
+func (r rank) compare(other rank) int {
+	return cmp.Or(cmp.Compare(other.value, r.value), cmp.Compare(r.id, other.id))
+}
+
+// encode returns the end of a page token. By id it has no value, as in the tokens of older versions.
+func (o TimelineOrder) encode(r rank) []byte {
+	if o == ByID {
+		return []byte(r.id)
+	}
+	return append(binary.BigEndian.AppendUint64(nil, uint64(r.value)), r.id...)
+}
+
+// decode returns the zero rank for the first page.
+func (o TimelineOrder) decode(end []byte) (r rank, err error) {
+	if end == nil {
+		return r, nil
+	}
+	if o != ByID {
+		if len(end) < 8 {
+			return r, errNoPageToken
+		}
+		r.value, end = int64(binary.BigEndian.Uint64(end)), end[8:]
+	}
+	r.id = tidemark.TimelineID(end)
+	return r, r.id.Validate("page_token")
+}
+
+// ranked returns up to limit timelines after a rank, and the rank that each had when it was chosen. The store has no
+// index for an order but ByID, so the others scan all heads.
+func (v visibleTimelines) ranked(
+	ctx context.Context, order TimelineOrder, after rank, limit int,
+) (page query.TimelinePage, ranks []rank, err error) {
+	if order == ByID {
+		page, err = v.page(ctx, after.id, limit)
+		for i := range page.Timelines {
+			ranks = append(ranks, order.rank(&page.Timelines[i].Head))
+		}
+		return page, ranks, err
+	}
+	first, applied, err := v.first(ctx, order, after, limit+1)
+	if err != nil {
+		return page, nil, err
+	}
+	page.Applied, page.More = applied, len(first) > limit
+	for _, r := range first[:min(limit, len(first))] {
+		info, applied, err := v.store.Describe(r.id)
+		if errors.Is(err, tidemark.ErrTimelineNotFound) {
+			continue // it was deleted meanwhile
+		} else if err != nil {
+			return page, nil, err
+		}
+		page.Timelines, page.Applied, ranks = append(page.Timelines, info), applied, append(ranks, r)
+	}
+	return page, ranks, nil
+}
+
+// first returns the first n ranks after one.
+func (v visibleTimelines) first(
+	ctx context.Context, order TimelineOrder, after rank, n int,
+) (_ []rank, applied uint64, err error) {
+	var failed error
+	best := top.New(n, rank.compare)
+	applied, err = v.each(ctx, v.store.Heads, "", tidemark.MaxListItems, func(t *query.TimelineInfo) bool {
+		r := order.rank(&t.Head)
+		// The bare head counts all entries. That is an upper bound, so few timelines need the exact number.
+		if order == ByMessages && best.Admits(r) {
+			info, _, err := v.store.Describe(r.id)
+			if err != nil {
+				if !errors.Is(err, tidemark.ErrTimelineNotFound) {
+					failed = err
+				}
+				return failed == nil
+			}
+			r = order.rank(&info.Head)
+		}
+		if after.id == "" || after.compare(r) < 0 {
+			best.Add(r)
+		}
+		return true
+	})
+	return best.Sorted(), applied, errors.Join(err, failed)
+}
