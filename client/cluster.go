@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -109,6 +111,35 @@ func (s *Cluster) TransferLeadership(ctx context.Context, nodeID string) (string
 	kind := call{name: "TransferLeadership", write: true}
 	reply, err := operate(ctx, s, kind, pb.ClusterServiceClient.TransferLeadership, request)
 	return reply.GetLeaderId(), err
+}
+
+// Drain has a member give up leadership and send its clients to other nodes, until Resume or a restart. It returns
+// how many streams the member has ended. The client must reach the member at its advertised address.
+func (s *Cluster) Drain(ctx context.Context, nodeID string) (streams int, err error) {
+	reply, err := s.drain(ctx, &pb.DrainRequest{NodeId: nodeID})
+	return int(reply.GetStreams()), err
+}
+
+// Resume undoes Drain.
+func (s *Cluster) Resume(ctx context.Context, nodeID string) error {
+	_, err := s.drain(ctx, &pb.DrainRequest{NodeId: nodeID, Resume: true})
+	return err
+}
+
+func (s *Cluster) drain(ctx context.Context, request *pb.DrainRequest) (*pb.DrainResponse, error) {
+	members, err := s.Members(ctx)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(members, func(m *pb.Member) bool { return m.GetNodeId() == request.GetNodeId() })
+	switch {
+	case i < 0:
+		return nil, fmt.Errorf("%w: %s", tidemark.ErrMemberNotFound, request.GetNodeId())
+	case !members[i].GetReachable():
+		return nil, fmt.Errorf("%w: %s does not answer", tidemark.ErrMemberNotReady, request.GetNodeId())
+	}
+	kind := call{name: "Drain", write: true, repeatable: true}
+	return operate(ctx, s.At(members[i].GetClientAddress()), kind, pb.ClusterServiceClient.Drain, request)
 }
 
 // ResetClock sets the cluster clock to the median of the members' clocks at once. Make sure that

@@ -89,6 +89,7 @@ type Node struct {
 	// raftDone is closed when Raft has shut down.
 	raftDone     chan struct{}
 	stopping     atomic.Bool
+	drained      atomic.Bool
 	stopOnce     sync.Once
 	stopErr      error
 	stopMetrics  func()

@@ -53,6 +53,7 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 		LeaderID:      string(leader),
 		Level:         n.cfg.Levels.Supported,
 		DiskLow:       n.retention.isDiskLow(),
+		Drained:       n.drained.Load(),
 	}
 	for _, m := range n.members.peers() {
 		info.Members = append(info.Members, n.atCurrentAddress(m))

@@ -80,11 +80,11 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 			Voter: server.Suffrage == raft.Voter, Leader: string(server.ID) == leader.ID,
 		}
 		if m.ID == n.cfg.NodeID {
-			m.Reachable, m.Version = true, n.cfg.Version
+			m.Reachable, m.Version, m.Drained = true, n.cfg.Version, n.drained.Load()
 			m.ClientAddress, m.HTTPAddress = n.cfg.ClientAddress, n.cfg.HTTPAddress
 			m.AppliedIndex, m.LastLogIndex = s.AppliedIndex, s.LastLogIndex
 		} else if info, ok := infos[m.ID]; ok {
-			m.Reachable, m.Version = true, info.Version
+			m.Reachable, m.Version, m.Drained = true, info.Version, info.Drained
 			m.ClientAddress, m.HTTPAddress = info.ClientAddress, info.HTTPAddress
 			m.AppliedIndex, m.LastLogIndex = info.AppliedIndex, info.LastIndex
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/peer"
 )
 
 // TransferLeadership transfers leadership to the voter id, or to the most up-to-date voter if id is
@@ -76,7 +77,8 @@ func (n *Node) transferTo(ctx context.Context, id string) (string, error) {
 }
 
 // chooseSuccessor returns the voter id, or the one with the longest log if id is empty. The voter
-// must answer and be nearly up to date. Voters with enough disk space come first.
+// must answer and be nearly up to date. Drained voters come last, and those that are short
+// of disk space before them.
 func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, error) {
 	c := n.members.configuration()
 	if id != "" {
@@ -89,14 +91,14 @@ func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, err
 	infos := n.survey(ctx, c)
 	var best raft.Server
 	var longest uint64
-	short := true // best is short of disk space
+	var least int // the reluctance of best
 	for _, v := range voters(c) {
 		info, ok := infos[string(v.ID)]
 		if !ok || id != "" && string(v.ID) != id {
 			continue
 		}
-		if best.ID == "" || short && !info.DiskLow || short == info.DiskLow && info.LastIndex > longest {
-			best, longest, short = v, info.LastIndex, info.DiskLow
+		if r := reluctance(&info); best.ID == "" || r < least || r == least && info.LastIndex > longest {
+			best, longest, least = v, info.LastIndex, r
 		}
 	}
 	if best.ID == "" {
@@ -107,6 +109,21 @@ func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, err
 	}
 	return best, nil
 }
+
+// reluctance is higher for a voter that is less fit to lead.
+func reluctance(info *peer.Info) int {
+	switch {
+	case info.Drained:
+		return 2
+	case info.DiskLow:
+		return 1
+	}
+	return 0
+}
+
+// SetDrained says whether an operator has drained this node. Members show it in their status, and transfer
+// leadership to a drained node only by name, or if no other voter answers. It still votes, and can be elected.
+func (n *Node) SetDrained(drained bool) { n.drained.Store(drained) }
 
 // handOver waits until the successor has every entry of the term, and then asks Raft to transfer
 // leadership.

@@ -288,6 +288,7 @@ func (n *fakeNode) PromoteMember(_ context.Context, id string) error { return n.
 func (n *fakeNode) TransferLeadership(_ context.Context, id string) (string, error) {
 	return "n2", n.change("transfer", id)
 }
+func (n *fakeNode) SetDrained(bool) {}
 func (n *fakeNode) ResetClock(context.Context) (time.Duration, error) {
 	return time.Hour, n.change("reset", "clock")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -36,8 +37,9 @@ func (s *Server) callUnary(
 		s.metrics.done(method, status.Code(err), time.Since(start))
 	}()
 	call := service.Call{
-		Bytes:  int64(proto.Size(req.(proto.Message))),
-		Always: info.FullMethod == tidemarkv1.ClusterService_Status_FullMethodName,
+		Bytes:     int64(proto.Size(req.(proto.Message))),
+		Always:    info.FullMethod == tidemarkv1.ClusterService_Status_FullMethodName,
+		Operating: isOperating(info.FullMethod),
 	}
 	if call.IfHistoryOf, err = parseIfHistoryOf(ctx); err != nil {
 		return nil, err
@@ -79,7 +81,8 @@ func (s *Server) callStream(
 		return err
 	}
 	stream = clientStream{stream, ofClient(stream.Context(), method.name)}
-	ended, err := s.service.BeginStream(stream.Context(), service.Call{IfHistoryOf: bound})
+	call := service.Call{IfHistoryOf: bound, Operating: isOperating(info.FullMethod)}
+	ended, err := s.service.BeginStream(stream.Context(), call)
 	if err != nil {
 		return err
 	}
@@ -88,6 +91,12 @@ func (s *Server) callStream(
 		stream = oldSDKStream{stream}
 	}
 	return handler(srv, stream)
+}
+
+// isOperating reports whether a call is about the cluster or about access.
+func isOperating(fullMethod string) bool {
+	return strings.HasPrefix(fullMethod, "/tidemark.v1.ClusterService/") ||
+		strings.HasPrefix(fullMethod, "/tidemark.v1.AccessService/")
 }
 
 // ifHistoryOf is the metadata by which a caller binds a call to the history of a position.

@@ -79,7 +79,7 @@ func toMembers(members []cluster.Member) []*tidemarkv1.Member {
 		converted[i] = &tidemarkv1.Member{
 			NodeId: m.ID, RaftAddress: m.RaftAddress, ClientAddress: m.ClientAddress,
 			Role: tidemarkv1.MemberRole_MEMBER_ROLE_NON_VOTER, Leader: m.Leader, Reachable: m.Reachable,
-			AppliedIndex: m.AppliedIndex, Version: m.Version, Lag: m.Lag,
+			AppliedIndex: m.AppliedIndex, Version: m.Version, Lag: m.Lag, Drained: m.Drained,
 		}
 		if m.Voter {
 			converted[i].Role = tidemarkv1.MemberRole_MEMBER_ROLE_VOTER
@@ -150,6 +150,15 @@ func (s *Server) TransferLeadership(
 
 func toTransferLeadershipResponse(leader string) *tidemarkv1.TransferLeadershipResponse {
 	return &tidemarkv1.TransferLeadershipResponse{LeaderId: leader}
+}
+
+// Drain implements tidemarkv1.ClusterServiceServer.
+func (s *Server) Drain(ctx context.Context, req *tidemarkv1.DrainRequest) (*tidemarkv1.DrainResponse, error) {
+	if err := refuseUnknownFields(req); err != nil {
+		return nil, err
+	}
+	streams, err := s.service.DrainMember(ctx, service.DrainRequest{NodeID: req.GetNodeId(), Resume: req.GetResume()})
+	return &tidemarkv1.DrainResponse{Streams: uint32(streams)}, err
 }
 
 // ResetClock implements tidemarkv1.ClusterServiceServer.

@@ -46,13 +46,9 @@ func (s *Server) relay(stream appendServer, to *leaderConnection) error {
 	}
 	r := &appendRelay{server: s, downstream: stream, upstream: upstream}
 	go r.up()
-	go func() {
-		select {
-		case <-s.service.Stopping():
-			r.finish(tidemark.ErrStopping)
-		case <-ctx.Done():
-		}
-	}()
+	following, end := s.service.Follow(ctx)
+	defer end()
+	defer context.AfterFunc(following, func() { r.finish(context.Cause(following)) })()
 	return r.down(ctx)
 }
 

@@ -18,8 +18,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// callRule is one call and what it needs. ME in the request stands for the caller. If the call is allowed, it may
-// still fail for another reason: that keeps it harmless.
+// callRule is one call and what it needs. ME in the request stands for the caller, and DOOR for the node. If the
+// call is allowed, it may still fail for another reason: that keeps it harmless.
 type callRule struct {
 	method, request string
 	// needs has the verbs, all of which are needed; "a|b" is either of two. It is empty for a call that any
@@ -92,6 +92,7 @@ var callRules = []callRule{
 	{"RemoveMember", `{"node_id": "n8"}`, "member"},
 	{"PromoteMember", `{"node_id": "n8"}`, "member"},
 	{"TransferLeadership", `{"node_id": "n8"}`, "member"},
+	{"Drain", `{"node_id": "DOOR", "resume": true}`, "member"},
 	{"ResetClock", `{}`, "admin"},
 	{"TakeSnapshot", `{}`, "member"},
 	{"Backup", `{}`, "backup"},
@@ -198,7 +199,8 @@ func TestEveryCallHasItsRule(t *testing.T) {
 	check := func(name string, credentials signin.Credentials, want func(callRule) string) {
 		conn := door.Dial(credentials)
 		for _, rule := range callRules {
-			answer := invoke(t, conn, methods[rule.method], strings.ReplaceAll(rule.request, "ME", name))
+			answer := invoke(t, conn, methods[rule.method],
+				strings.NewReplacer("ME", name, "DOOR", door.ID).Replace(rule.request))
 			got := "allowed"
 			for _, refusal := range []string{"PERMISSION_DENIED", "UNAUTHENTICATED", "INVALID_ARGUMENT"} {
 				if strings.Contains(answer, refusal) {

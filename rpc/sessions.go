@@ -161,12 +161,10 @@ func (s *Server) relayAttach(gateway grpc.ServerStream, to *leaderConnection) er
 		}
 	}()
 	go func() { end(relayError(ctx, pass(leader, gateway).err, false)) }()
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-s.service.Stopping():
-		return tidemark.ErrStopping
-	}
+	following, leave := s.service.Follow(ctx)
+	defer leave()
+	<-following.Done()
+	return context.Cause(following)
 }
 
 type messageStream interface {

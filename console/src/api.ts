@@ -18,6 +18,7 @@ export interface Calls {
   "AccessService/WhoAmI": [WhoAmIRequest, WhoAmIResponse];
   "ClusterService/AddMember": [AddMemberRequest, AddMemberResponse];
   "ClusterService/Audit": [AuditRequest, AuditResponse];
+  "ClusterService/Drain": [DrainRequest, DrainResponse];
   "ClusterService/PromoteMember": [PromoteMemberRequest, PromoteMemberResponse];
   "ClusterService/RemoveMember": [RemoveMemberRequest, RemoveMemberResponse];
   "ClusterService/ResetClock": [ResetClockRequest, ResetClockResponse];
@@ -92,6 +93,7 @@ export interface InfoResponse {
   members: Member[];
   level: number;
   short_of_disk: boolean;
+  drained: boolean;
 }
 
 export interface IntroduceRequest {
@@ -217,6 +219,15 @@ export interface AuditResponse {
   last_is: string;
   more: boolean;
   applied_index: string;
+}
+
+export interface DrainRequest {
+  node_id: string;
+  resume: boolean;
+}
+
+export interface DrainResponse {
+  streams: number;
 }
 
 export interface PromoteMemberRequest {
@@ -782,6 +793,7 @@ export interface Member {
   lag: string;
   clock_offset?: string;
   clock_error?: string;
+  drained: boolean;
 }
 
 export interface AuditPart {

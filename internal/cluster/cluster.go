@@ -29,6 +29,8 @@ type Member struct {
 	Reachable                           bool
 	ClientAddress, HTTPAddress, Version string
 	AppliedIndex, LastLogIndex          uint64
+	// Drained says that an operator has drained it.
+	Drained bool
 	// Lag is the number of entries between AppliedIndex and the commit index that this node knows.
 	Lag uint64
 	// ClockKnown reports whether the member's time is known. Its wall clock is then ahead of the

@@ -159,7 +159,7 @@ func (c *Client) Info(ctx context.Context) (Info, error) {
 		Term: r.GetTerm(), AppliedIndex: r.GetAppliedIndex(),
 		CommitIndex: r.GetCommitIndex(), LastIndex: r.GetLastIndex(),
 		Role: r.GetRole(), LeaderID: r.GetLeaderId(), NotServingReason: r.GetNotServingReason(), Level: r.GetLevel(),
-		DiskLow: r.GetShortOfDisk(),
+		DiskLow: r.GetShortOfDisk(), Drained: r.GetDrained(),
 	}
 	for _, m := range r.GetMembers() {
 		i.Members = append(i.Members, Member{ID: m.GetNodeId(), RaftAddress: m.GetRaftAddress(), Voter: m.GetVoter()})

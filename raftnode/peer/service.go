@@ -131,6 +131,8 @@ type Info struct {
 	Level uint32
 	// DiskLow says that its disk is nearly full. It should not lead if another node can.
 	DiskLow bool
+	// Drained says that an operator has drained it. It should not lead either.
+	Drained bool
 	// Members is the node's latest configuration. A node that was down during a membership change
 	// learns from it which nodes to accept.
 	Members []Member
@@ -221,7 +223,7 @@ func (s server) Info(ctx context.Context, _ *peerpb.InfoRequest) (*peerpb.InfoRe
 		NodeId: i.NodeID, ClientAddress: i.ClientAddress, HttpAddress: i.HTTPAddress, Version: i.Version,
 		Term: i.Term, AppliedIndex: i.AppliedIndex, CommitIndex: i.CommitIndex, LastIndex: i.LastIndex,
 		Role: i.Role, LeaderId: i.LeaderID, NotServingReason: i.NotServingReason,
-		Level: i.Level, ShortOfDisk: i.DiskLow,
+		Level: i.Level, ShortOfDisk: i.DiskLow, Drained: i.Drained,
 	}
 	for _, m := range i.Members {
 		r.Members = append(r.Members, &peerpb.Member{NodeId: m.ID, RaftAddress: m.RaftAddress, Voter: m.Voter})

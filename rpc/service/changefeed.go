@@ -46,7 +46,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 	if err := s.authorize(ctx, followsChanges(r.Prefix, r.WithoutContent)); err != nil {
 		return err
 	}
-	ctx, end := s.follow(ctx)
+	ctx, end := s.Follow(ctx)
 	defer end()
 	if err := s.beginChanges(ctx, r); err != nil {
 		return orCause(ctx, err)

@@ -20,9 +20,9 @@ type followers struct {
 	ends     map[*context.CancelCauseFunc]struct{}
 }
 
-// follow returns the context of such a stream. Its cause is tidemark.ErrStopping if Drain or Stop ends it. end must
-// follow.
-func (s *Service) follow(ctx context.Context) (_ context.Context, end func()) {
+// Follow returns the context of such a stream. Its cause wraps tidemark.ErrStopping if Drain, DrainMember or Stop
+// ends it. end must follow.
+func (s *Service) Follow(ctx context.Context) (_ context.Context, end func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		select {
@@ -56,21 +56,29 @@ func (s *Service) Drain(ctx context.Context, within time.Duration) {
 	f := &s.followers
 	f.mu.Lock()
 	f.draining = true
+	f.mu.Unlock()
+	f.sendAway(ctx, within, tidemark.ErrStopping)
+}
+
+// sendAway ends the open streams at even intervals within a time, and returns how many it has ended.
+func (f *followers) sendAway(ctx context.Context, within time.Duration, why error) int {
+	f.mu.Lock()
 	ends := slices.Collect(maps.Keys(f.ends))
 	f.mu.Unlock()
 	began := time.Now()
 	for i, end := range ends {
 		gap := min(drainGap, within/time.Duration(len(ends)))
 		if !pause(ctx, time.Until(began.Add(gap*time.Duration(i)))) {
-			return
+			return i
 		}
-		(*end)(tidemark.ErrStopping)
+		(*end)(why)
 	}
+	return len(ends)
 }
 
-// Draining reports whether Drain was called.
+// Draining reports whether Drain was called, or an operator has drained this node.
 func (s *Service) Draining() bool {
 	s.followers.mu.Lock()
 	defer s.followers.mu.Unlock()
-	return s.followers.draining
+	return s.followers.draining || s.Drained() != nil
 }

@@ -48,8 +48,8 @@ type Clock interface {
 	AgreedTime() (time.Time, error)
 }
 
-// Operator does what operators ask for. All but Status, OpenIncrement and TakeSnapshot run on
-// the leader, and return tidemark.ErrNotLeader elsewhere.
+// Operator does what operators ask for. All but Status, SetDrained, OpenIncrement and TakeSnapshot run
+// on the leader, and return tidemark.ErrNotLeader elsewhere.
 type Operator interface {
 	Status(ctx context.Context) cluster.Status
 	AddMember(ctx context.Context, id, raftAddress string) error
@@ -58,6 +58,8 @@ type Operator interface {
 	// TransferLeadership hands over to the voter with the id, or to the best one if the id is
 	// empty, and returns who leads afterwards.
 	TransferLeadership(ctx context.Context, id string) (string, error)
+	// SetDrained has the members show this node as drained, and prefer other nodes as the next leader.
+	SetDrained(bool)
 	// ResetClock sets the cluster clock to the median of the voters' wall clocks, and returns
 	// how far that moved it.
 	ResetClock(ctx context.Context) (time.Duration, error)

@@ -21,7 +21,9 @@ func (s *Service) Status(ctx context.Context) (status cluster.Status, saving err
 	if s.options.Full != nil {
 		saving = s.options.Full()
 	}
-	return s.node.Status(ctx), saving
+	status = s.node.Status(ctx)
+	status.NotServing = cmp.Or(status.NotServing, s.Drained())
+	return status, saving
 }
 
 // NewMember names a node that is to become a member.

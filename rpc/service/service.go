@@ -86,6 +86,7 @@ type Service struct {
 	failures repeats.Lines[string]
 
 	followers followers
+	drainage  drainage
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -150,6 +151,8 @@ type Call struct {
 	Bytes int64
 	// Always has the call answered even if the node cannot open its store.
 	Always bool
+	// Operating has the call answered even if the node is drained.
+	Operating bool
 	// IfHistoryOf, if it is not zero, binds the call to the history of a position: a SeqId that
 	// the caller has from there may be that of another message in another history.
 	IfHistoryOf tidemark.Position
@@ -167,6 +170,9 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 	}
 	if s.isStopping() {
 		return nil, nil, tidemark.ErrStopping
+	}
+	if err := s.turnAway(c); err != nil {
+		return nil, nil, err
 	}
 	if err := s.admission.enterCall(ctx, c.Bytes); err != nil {
 		return nil, nil, err
@@ -197,6 +203,9 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 	}
 	if s.isStopping() {
 		return nil, tidemark.ErrStopping
+	}
+	if err := s.turnAway(c); err != nil {
+		return nil, err
 	}
 	if err := s.admission.enterStream(ctx); err != nil {
 		return nil, err

@@ -111,7 +111,7 @@ func (s *Service) Tail(ctx context.Context, client TailClient) error {
 	if s.options.Tails == nil {
 		return errors.New("service: Options.Tails is required for a tail")
 	}
-	ctx, end := s.follow(ctx)
+	ctx, end := s.Follow(ctx)
 	defer end()
 	t := &tailStream{
 		service: s, client: client, ctx: ctx, first: true,

@@ -88,8 +88,10 @@ type Member struct {
 	Lag uint64 `protobuf:"varint,9,opt,name=lag,proto3" json:"lag,omitempty"`
 	// By how much the machine's wall clock is ahead of the cluster clock, and how far off that may be, to
 	// either side. Both are absent if the member has not told its time to the answering node.
-	ClockOffset   *durationpb.Duration `protobuf:"bytes,10,opt,name=clock_offset,json=clockOffset,proto3" json:"clock_offset,omitempty"`
-	ClockError    *durationpb.Duration `protobuf:"bytes,11,opt,name=clock_error,json=clockError,proto3" json:"clock_error,omitempty"`
+	ClockOffset *durationpb.Duration `protobuf:"bytes,10,opt,name=clock_offset,json=clockOffset,proto3" json:"clock_offset,omitempty"`
+	ClockError  *durationpb.Duration `protobuf:"bytes,11,opt,name=clock_error,json=clockError,proto3" json:"clock_error,omitempty"`
+	// See ClusterService.Drain.
+	Drained       bool `protobuf:"varint,12,opt,name=drained,proto3" json:"drained,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -199,6 +201,13 @@ func (x *Member) GetClockError() *durationpb.Duration {
 		return x.ClockError
 	}
 	return nil
+}
+
+func (x *Member) GetDrained() bool {
+	if x != nil {
+		return x.Drained
+	}
+	return false
 }
 
 type StatusRequest struct {
@@ -1009,6 +1018,105 @@ func (x *TransferLeadershipResponse) GetLeaderId() string {
 	return ""
 }
 
+type DrainRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Must be the id of the node that is asked. It guards against a wrong address, or a load balancer.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// Has the node serve clients again.
+	Resume        bool `protobuf:"varint,2,opt,name=resume,proto3" json:"resume,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainRequest) Reset() {
+	*x = DrainRequest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainRequest) ProtoMessage() {}
+
+func (x *DrainRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
+func (*DrainRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *DrainRequest) GetNodeId() string {
+	if x != nil {
+		return x.NodeId
+	}
+	return ""
+}
+
+func (x *DrainRequest) GetResume() bool {
+	if x != nil {
+		return x.Resume
+	}
+	return false
+}
+
+type DrainResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How many streams the node has ended: tails, change feeds, and those that it passed on to the leader.
+	Streams       uint32 `protobuf:"varint,1,opt,name=streams,proto3" json:"streams,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainResponse) Reset() {
+	*x = DrainResponse{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainResponse) ProtoMessage() {}
+
+func (x *DrainResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
+func (*DrainResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *DrainResponse) GetStreams() uint32 {
+	if x != nil {
+		return x.Streams
+	}
+	return 0
+}
+
 type TakeSnapshotRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1017,7 +1125,7 @@ type TakeSnapshotRequest struct {
 
 func (x *TakeSnapshotRequest) Reset() {
 	*x = TakeSnapshotRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1029,7 +1137,7 @@ func (x *TakeSnapshotRequest) String() string {
 func (*TakeSnapshotRequest) ProtoMessage() {}
 
 func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1042,7 +1150,7 @@ func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotRequest.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 type TakeSnapshotResponse struct {
@@ -1055,7 +1163,7 @@ type TakeSnapshotResponse struct {
 
 func (x *TakeSnapshotResponse) Reset() {
 	*x = TakeSnapshotResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1067,7 +1175,7 @@ func (x *TakeSnapshotResponse) String() string {
 func (*TakeSnapshotResponse) ProtoMessage() {}
 
 func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1080,7 +1188,7 @@ func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotResponse.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TakeSnapshotResponse) GetIndex() uint64 {
@@ -1108,7 +1216,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1120,7 +1228,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1133,7 +1241,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *BackupRequest) GetAfter() *LogPlace {
@@ -1154,7 +1262,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1166,7 +1274,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1179,7 +1287,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *BackupResponse) GetChunk() []byte {
@@ -1207,7 +1315,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1327,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1340,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AuditRequest) GetAuditId() string {
@@ -1330,7 +1438,7 @@ type AuditPart struct {
 
 func (x *AuditPart) Reset() {
 	*x = AuditPart{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1342,7 +1450,7 @@ func (x *AuditPart) String() string {
 func (*AuditPart) ProtoMessage() {}
 
 func (x *AuditPart) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1355,7 +1463,7 @@ func (x *AuditPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditPart.ProtoReflect.Descriptor instead.
 func (*AuditPart) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AuditPart) GetAfterKey() []byte {
@@ -1391,7 +1499,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1403,7 +1511,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1416,7 +1524,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *AuditResponse) GetRecords() uint64 {
@@ -1472,7 +1580,7 @@ var File_rpc_tidemarkv1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x99\x03\n" +
+	"\x1crpc/tidemarkv1/cluster.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb3\x03\n" +
 	"\x06Member\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12%\n" +
@@ -1486,7 +1594,8 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\fclock_offset\x18\n" +
 	" \x01(\v2\x19.google.protobuf.DurationR\vclockOffset\x12:\n" +
 	"\vclock_error\x18\v \x01(\v2\x19.google.protobuf.DurationR\n" +
-	"clockError\"\x0f\n" +
+	"clockError\x12\x18\n" +
+	"\adrained\x18\f \x01(\bR\adrained\"\x0f\n" +
 	"\rStatusRequest\"\xca\a\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
@@ -1543,7 +1652,12 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\x19TransferLeadershipRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\"9\n" +
 	"\x1aTransferLeadershipResponse\x12\x1b\n" +
-	"\tleader_id\x18\x01 \x01(\tR\bleaderId\"\x15\n" +
+	"\tleader_id\x18\x01 \x01(\tR\bleaderId\"?\n" +
+	"\fDrainRequest\x12\x17\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
+	"\x06resume\x18\x02 \x01(\bR\x06resume\")\n" +
+	"\rDrainResponse\x12\x18\n" +
+	"\astreams\x18\x01 \x01(\rR\astreams\"\x15\n" +
 	"\x13TakeSnapshotRequest\"@\n" +
 	"\x14TakeSnapshotResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
@@ -1575,13 +1689,14 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"MemberRole\x12\x1b\n" +
 	"\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n" +
-	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\xdc\x05\n" +
+	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\x9c\x06\n" +
 	"\x0eClusterService\x12A\n" +
 	"\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n" +
 	"\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n" +
 	"\fRemoveMember\x12 .tidemark.v1.RemoveMemberRequest\x1a!.tidemark.v1.RemoveMemberResponse\x12V\n" +
 	"\rPromoteMember\x12!.tidemark.v1.PromoteMemberRequest\x1a\".tidemark.v1.PromoteMemberResponse\x12e\n" +
-	"\x12TransferLeadership\x12&.tidemark.v1.TransferLeadershipRequest\x1a'.tidemark.v1.TransferLeadershipResponse\x12M\n" +
+	"\x12TransferLeadership\x12&.tidemark.v1.TransferLeadershipRequest\x1a'.tidemark.v1.TransferLeadershipResponse\x12>\n" +
+	"\x05Drain\x12\x19.tidemark.v1.DrainRequest\x1a\x1a.tidemark.v1.DrainResponse\x12M\n" +
 	"\n" +
 	"ResetClock\x12\x1e.tidemark.v1.ResetClockRequest\x1a\x1f.tidemark.v1.ResetClockResponse\x12S\n" +
 	"\fTakeSnapshot\x12 .tidemark.v1.TakeSnapshotRequest\x1a!.tidemark.v1.TakeSnapshotResponse\x12C\n" +
@@ -1601,7 +1716,7 @@ func file_rpc_tidemarkv1_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(MemberRole)(0),                    // 0: tidemark.v1.MemberRole
 	(*Member)(nil),                     // 1: tidemark.v1.Member
@@ -1618,51 +1733,55 @@ var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(*ResetClockResponse)(nil),         // 12: tidemark.v1.ResetClockResponse
 	(*TransferLeadershipRequest)(nil),  // 13: tidemark.v1.TransferLeadershipRequest
 	(*TransferLeadershipResponse)(nil), // 14: tidemark.v1.TransferLeadershipResponse
-	(*TakeSnapshotRequest)(nil),        // 15: tidemark.v1.TakeSnapshotRequest
-	(*TakeSnapshotResponse)(nil),       // 16: tidemark.v1.TakeSnapshotResponse
-	(*BackupRequest)(nil),              // 17: tidemark.v1.BackupRequest
-	(*BackupResponse)(nil),             // 18: tidemark.v1.BackupResponse
-	(*AuditRequest)(nil),               // 19: tidemark.v1.AuditRequest
-	(*AuditPart)(nil),                  // 20: tidemark.v1.AuditPart
-	(*AuditResponse)(nil),              // 21: tidemark.v1.AuditResponse
-	(*durationpb.Duration)(nil),        // 22: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),      // 23: google.protobuf.Timestamp
+	(*DrainRequest)(nil),               // 15: tidemark.v1.DrainRequest
+	(*DrainResponse)(nil),              // 16: tidemark.v1.DrainResponse
+	(*TakeSnapshotRequest)(nil),        // 17: tidemark.v1.TakeSnapshotRequest
+	(*TakeSnapshotResponse)(nil),       // 18: tidemark.v1.TakeSnapshotResponse
+	(*BackupRequest)(nil),              // 19: tidemark.v1.BackupRequest
+	(*BackupResponse)(nil),             // 20: tidemark.v1.BackupResponse
+	(*AuditRequest)(nil),               // 21: tidemark.v1.AuditRequest
+	(*AuditPart)(nil),                  // 22: tidemark.v1.AuditPart
+	(*AuditResponse)(nil),              // 23: tidemark.v1.AuditResponse
+	(*durationpb.Duration)(nil),        // 24: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),      // 25: google.protobuf.Timestamp
 }
 var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	0,  // 0: tidemark.v1.Member.role:type_name -> tidemark.v1.MemberRole
-	22, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
-	22, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
+	24, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
+	24, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
 	1,  // 3: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
-	23, // 4: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
+	25, // 4: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
 	4,  // 5: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
-	23, // 6: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	25, // 6: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	1,  // 7: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
 	1,  // 8: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
 	1,  // 9: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
-	22, // 10: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
-	23, // 11: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	24, // 10: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
+	25, // 11: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	4,  // 12: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
-	20, // 13: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
+	22, // 13: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
 	2,  // 14: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
 	5,  // 15: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
 	7,  // 16: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
 	9,  // 17: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
 	13, // 18: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
-	11, // 19: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
-	15, // 20: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
-	17, // 21: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
-	19, // 22: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
-	3,  // 23: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
-	6,  // 24: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
-	8,  // 25: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
-	10, // 26: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
-	14, // 27: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
-	12, // 28: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
-	16, // 29: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
-	18, // 30: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
-	21, // 31: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
-	23, // [23:32] is the sub-list for method output_type
-	14, // [14:23] is the sub-list for method input_type
+	15, // 19: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
+	11, // 20: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
+	17, // 21: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
+	19, // 22: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
+	21, // 23: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
+	3,  // 24: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
+	6,  // 25: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
+	8,  // 26: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
+	10, // 27: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
+	14, // 28: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
+	16, // 29: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
+	12, // 30: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
+	18, // 31: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
+	20, // 32: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
+	23, // 33: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
+	24, // [24:34] is the sub-list for method output_type
+	14, // [14:24] is the sub-list for method input_type
 	14, // [14:14] is the sub-list for extension type_name
 	14, // [14:14] is the sub-list for extension extendee
 	0,  // [0:14] is the sub-list for field type_name
@@ -1673,7 +1792,7 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 	if File_rpc_tidemarkv1_cluster_proto != nil {
 		return
 	}
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[18].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[20].OneofWrappers = []any{
 		(*AuditRequest_Arm)(nil),
 		(*AuditRequest_Advance)(nil),
 		(*AuditRequest_Part)(nil),
@@ -1685,7 +1804,7 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_cluster_proto_rawDesc), len(file_rpc_tidemarkv1_cluster_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   21,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

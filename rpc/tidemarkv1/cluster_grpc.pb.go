@@ -24,6 +24,7 @@ const (
 	ClusterService_RemoveMember_FullMethodName       = "/tidemark.v1.ClusterService/RemoveMember"
 	ClusterService_PromoteMember_FullMethodName      = "/tidemark.v1.ClusterService/PromoteMember"
 	ClusterService_TransferLeadership_FullMethodName = "/tidemark.v1.ClusterService/TransferLeadership"
+	ClusterService_Drain_FullMethodName              = "/tidemark.v1.ClusterService/Drain"
 	ClusterService_ResetClock_FullMethodName         = "/tidemark.v1.ClusterService/ResetClock"
 	ClusterService_TakeSnapshot_FullMethodName       = "/tidemark.v1.ClusterService/TakeSnapshot"
 	ClusterService_Backup_FullMethodName             = "/tidemark.v1.ClusterService/Backup"
@@ -48,6 +49,9 @@ type ClusterServiceClient interface {
 	PromoteMember(ctx context.Context, in *PromoteMemberRequest, opts ...grpc.CallOption) (*PromoteMemberResponse, error)
 	// TransferLeadership hands leadership to a voter.
 	TransferLeadership(ctx context.Context, in *TransferLeadershipRequest, opts ...grpc.CallOption) (*TransferLeadershipResponse, error)
+	// Drain prepares this node for a stop, or undoes that. A drained node gives up leadership, is not ready,
+	// and sends its clients to other nodes. It keeps its vote and its data up to date. A restart ends it.
+	Drain(ctx context.Context, in *DrainRequest, opts ...grpc.CallOption) (*DrainResponse, error)
 	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once, which it follows
 	// slowly otherwise. Whoever calls it vouches for them: what is old by the new time may be deleted from then on.
 	ResetClock(ctx context.Context, in *ResetClockRequest, opts ...grpc.CallOption) (*ResetClockResponse, error)
@@ -122,6 +126,16 @@ func (c *clusterServiceClient) TransferLeadership(ctx context.Context, in *Trans
 	return out, nil
 }
 
+func (c *clusterServiceClient) Drain(ctx context.Context, in *DrainRequest, opts ...grpc.CallOption) (*DrainResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DrainResponse)
+	err := c.cc.Invoke(ctx, ClusterService_Drain_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *clusterServiceClient) ResetClock(ctx context.Context, in *ResetClockRequest, opts ...grpc.CallOption) (*ResetClockResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ResetClockResponse)
@@ -189,6 +203,9 @@ type ClusterServiceServer interface {
 	PromoteMember(context.Context, *PromoteMemberRequest) (*PromoteMemberResponse, error)
 	// TransferLeadership hands leadership to a voter.
 	TransferLeadership(context.Context, *TransferLeadershipRequest) (*TransferLeadershipResponse, error)
+	// Drain prepares this node for a stop, or undoes that. A drained node gives up leadership, is not ready,
+	// and sends its clients to other nodes. It keeps its vote and its data up to date. A restart ends it.
+	Drain(context.Context, *DrainRequest) (*DrainResponse, error)
 	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once, which it follows
 	// slowly otherwise. Whoever calls it vouches for them: what is old by the new time may be deleted from then on.
 	ResetClock(context.Context, *ResetClockRequest) (*ResetClockResponse, error)
@@ -227,6 +244,9 @@ func (UnimplementedClusterServiceServer) PromoteMember(context.Context, *Promote
 }
 func (UnimplementedClusterServiceServer) TransferLeadership(context.Context, *TransferLeadershipRequest) (*TransferLeadershipResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method TransferLeadership not implemented")
+}
+func (UnimplementedClusterServiceServer) Drain(context.Context, *DrainRequest) (*DrainResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Drain not implemented")
 }
 func (UnimplementedClusterServiceServer) ResetClock(context.Context, *ResetClockRequest) (*ResetClockResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ResetClock not implemented")
@@ -351,6 +371,24 @@ func _ClusterService_TransferLeadership_Handler(srv interface{}, ctx context.Con
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ClusterService_Drain_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DrainRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ClusterServiceServer).Drain(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ClusterService_Drain_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ClusterServiceServer).Drain(ctx, req.(*DrainRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ClusterService_ResetClock_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ResetClockRequest)
 	if err := dec(in); err != nil {
@@ -442,6 +480,10 @@ var ClusterService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "TransferLeadership",
 			Handler:    _ClusterService_TransferLeadership_Handler,
+		},
+		{
+			MethodName: "Drain",
+			Handler:    _ClusterService_Drain_Handler,
 		},
 		{
 			MethodName: "ResetClock",

@@ -897,7 +897,9 @@ type InfoResponse struct {
 	// The highest feature level that the node understands; 0 if it does not report one.
 	Level uint32 `protobuf:"varint,13,opt,name=level,proto3" json:"level,omitempty"`
 	// Its disk is nearly full: it should not lead if another node can.
-	ShortOfDisk   bool `protobuf:"varint,14,opt,name=short_of_disk,json=shortOfDisk,proto3" json:"short_of_disk,omitempty"`
+	ShortOfDisk bool `protobuf:"varint,14,opt,name=short_of_disk,json=shortOfDisk,proto3" json:"short_of_disk,omitempty"`
+	// An operator has drained it: it should not lead if another node can.
+	Drained       bool `protobuf:"varint,15,opt,name=drained,proto3" json:"drained,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1030,6 +1032,13 @@ func (x *InfoResponse) GetShortOfDisk() bool {
 	return false
 }
 
+func (x *InfoResponse) GetDrained() bool {
+	if x != nil {
+		return x.Drained
+	}
+	return false
+}
+
 var File_raftnode_peer_peerpb_peer_proto protoreflect.FileDescriptor
 
 const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
@@ -1087,7 +1096,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x06Member\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12\x14\n" +
-	"\x05voter\x18\x03 \x01(\bR\x05voter\"\xd3\x03\n" +
+	"\x05voter\x18\x03 \x01(\bR\x05voter\"\xed\x03\n" +
 	"\fInfoResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -1104,7 +1113,8 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\tleader_id\x18\v \x01(\tR\bleaderId\x122\n" +
 	"\amembers\x18\f \x03(\v2\x18.tidemark.peer.v1.MemberR\amembers\x12\x14\n" +
 	"\x05level\x18\r \x01(\rR\x05level\x12\"\n" +
-	"\rshort_of_disk\x18\x0e \x01(\bR\vshortOfDisk2\xae\x04\n" +
+	"\rshort_of_disk\x18\x0e \x01(\bR\vshortOfDisk\x12\x18\n" +
+	"\adrained\x18\x0f \x01(\bR\adrained2\xae\x04\n" +
 	"\vPeerService\x12E\n" +
 	"\x04Term\x12\x1d.tidemark.peer.v1.TermRequest\x1a\x1e.tidemark.peer.v1.TermResponse\x12T\n" +
 	"\tReadIndex\x12\".tidemark.peer.v1.ReadIndexRequest\x1a#.tidemark.peer.v1.ReadIndexResponse\x12E\n" +

@@ -192,8 +192,12 @@ func clusterRows(t *table, replies []*tidemarkv1.StatusResponse) {
 func memberRows(t *table, members []*tidemarkv1.Member) {
 	t.row("MEMBER", "VOTER", "LEADER", "RAFT", "CLIENTS", "REACHABLE", "APPLIED", "LAG", "VERSION", "CLOCK")
 	for _, m := range members {
+		var reachable any = m.GetReachable()
+		if m.GetDrained() {
+			reachable = "drained"
+		}
 		t.row(m.GetNodeId(), m.GetRole() == tidemarkv1.MemberRole_MEMBER_ROLE_VOTER, m.GetLeader(), m.GetRaftAddress(),
-			m.GetClientAddress(), m.GetReachable(), m.GetAppliedIndex(), m.GetLag(), m.GetVersion(), clockText(m))
+			m.GetClientAddress(), reachable, m.GetAppliedIndex(), m.GetLag(), m.GetVersion(), clockText(m))
 	}
 }
 
@@ -253,25 +257,28 @@ you trust. "tidemark status" shows how far each is from the cluster clock.`,
 	return cmd
 }
 
+// members returns a command's function that makes a call, and prints the members that it returns.
+func (a *app) members(
+	call func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error),
+) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			list, err := call(ctx, c.Cluster(), args)
+			if err != nil {
+				return err
+			}
+			return a.printMembers(list)
+		})
+	}
+}
+
 func (a *app) memberCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "member", Short: "List and change members", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
-	type call func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error)
-	members := func(change call) func(*cobra.Command, []string) error {
-		return func(cmd *cobra.Command, args []string) error {
-			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				list, err := change(ctx, c.Cluster(), args)
-				if err != nil {
-					return err
-				}
-				return a.printMembers(list)
-			})
-		}
-	}
 	cmd.AddCommand(
 		&cobra.Command{
 			Use: "list", Short: "List the members", Args: cobra.NoArgs,
-			RunE: members(func(ctx context.Context, c *client.Cluster, _ []string) ([]*tidemarkv1.Member, error) {
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, _ []string) ([]*tidemarkv1.Member, error) {
 				return c.Members(ctx)
 			}),
 		},
@@ -279,14 +286,14 @@ func (a *app) memberCommand() *cobra.Command {
 			Use: "add NODE-ID RAFT-HOST:PORT", Short: "Add a node as a non-voter", Args: cobra.ExactArgs(2),
 			Long:    `Add a node as a member without a vote. "tidemark serve --join" does this by itself.`,
 			Example: "  tidemark member add n4 10.0.0.4:7401",
-			RunE: members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
 				return c.AddMember(ctx, args[0], args[1])
 			}),
 		},
 		&cobra.Command{
 			Use: "promote NODE-ID", Short: "Promote a non-voter to a voter", Args: cobra.ExactArgs(1),
 			Long: `Give a member a vote. It must have caught up. "tidemark serve --join" does this by itself.`,
-			RunE: members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
 				return c.PromoteMember(ctx, args[0])
 			}),
 		},
@@ -295,8 +302,28 @@ func (a *app) memberCommand() *cobra.Command {
 			Long: `Remove a member for good. Its data directory cannot come back; the node can join again with an
 empty one.`,
 			Example: "  tidemark member remove n4",
-			RunE: members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
 				return c.RemoveMember(ctx, args[0])
+			}),
+		},
+		&cobra.Command{
+			Use: "drain NODE-ID", Short: "Move leadership and clients away from a member", Args: cobra.ExactArgs(1),
+			Long: `Prepare a member for a stop. It gives up leadership, is not ready, and sends its clients to other
+nodes. It keeps its vote, and follows the log. "tidemark member resume" or a restart undoes it.`,
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
+				if _, err := c.Drain(ctx, args[0]); err != nil {
+					return nil, err
+				}
+				return c.Members(ctx)
+			}),
+		},
+		&cobra.Command{
+			Use: "resume NODE-ID", Short: "Let a drained member serve clients again", Args: cobra.ExactArgs(1),
+			RunE: a.members(func(ctx context.Context, c *client.Cluster, args []string) ([]*tidemarkv1.Member, error) {
+				if err := c.Resume(ctx, args[0]); err != nil {
+					return nil, err
+				}
+				return c.Members(ctx)
 			}),
 		},
 	)

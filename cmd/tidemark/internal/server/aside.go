@@ -109,6 +109,9 @@ func (n asideNode) Status(context.Context) cluster.Status {
 func (n asideNode) Now() time.Time                 { return time.Now() }
 func (n asideNode) AgreedTime() (time.Time, error) { return time.Now(), n.Ready() }
 
+// SetDrained has no member to tell.
+func (n asideNode) SetDrained(bool) {}
+
 // The API calls the following methods only on a leader.
 
 func (n asideNode) Propose(context.Context, []byte) (p raftlog.Proposal, err error) {

@@ -260,18 +260,18 @@ func (s *server) ready() error {
 	return f.node.Ready()
 }
 
-// readiness returns the same as ready and, for a node that can serve, the members that it does not
-// reach.
+// readiness returns the same as ready, or that the node is drained. For a node that can serve, it also
+// returns the members that it does not reach.
 func (s *server) readiness() (remarks []string, err error) {
 	if err := s.ready(); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.floors != nil {
-		remarks = s.floors.node.Unreached()
+	if s.floors == nil {
+		return nil, nil
 	}
-	return remarks, nil
+	return s.floors.node.Unreached(), s.floors.api.Service().Drained()
 }
 
 func (s *server) setReason(reason error) {

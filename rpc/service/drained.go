@@ -1,0 +1,126 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/cluster"
+)
+
+const (
+	// drainTime bounds the time over which DrainMember ends streams. It is below the SDK's patience with a call.
+	drainTime = 2 * time.Second
+	// drainedLook is how soon a drained node that was elected hands leadership over again.
+	drainedLook = time.Second
+)
+
+// drainedError is tidemark.ErrStopping in the words of a drained node.
+type drainedError struct{}
+
+func (drainedError) Error() string { return "this node is drained; use another one" }
+func (drainedError) Unwrap() error { return tidemark.ErrStopping }
+
+// drainage is the state of a drain that an operator has asked for.
+type drainage struct {
+	drained atomic.Bool
+	// mu lets one step run at a time, so that none of a drain follows its undoing.
+	mu sync.Mutex
+	// watch starts stayDrained.
+	watch sync.Once
+}
+
+// Drained returns an error that wraps tidemark.ErrStopping while an operator has drained this node.
+func (s *Service) Drained() error {
+	if s.drainage.drained.Load() {
+		return drainedError{}
+	}
+	return nil
+}
+
+// turnAway refuses the call of an application at a drained node. A leader serves even so: no other node can take
+// its writes.
+func (s *Service) turnAway(c Call) error {
+	if err := s.Drained(); err != nil && !c.Operating && !s.node.IsLeader() {
+		return err
+	}
+	return nil
+}
+
+// DrainRequest asks the node with an id to drain, or to resume.
+type DrainRequest struct {
+	NodeID string
+	Resume bool
+}
+
+// DrainMember has this node give up leadership and send its clients away, or undoes that. It returns how many
+// streams it has ended. If it fails, the node is not drained. The error wraps tidemark.ErrMemberNotReady if no
+// other voter could take over.
+func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int, err error) {
+	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+		return 0, err
+	}
+	if r.NodeID != s.nodeID {
+		return 0, tidemark.Invalid("node_id", "must be that of the node that is asked, which is %s", s.nodeID)
+	}
+	s.drainage.mu.Lock()
+	defer s.drainage.mu.Unlock()
+	if r.Resume {
+		return 0, s.recorded(ctx, "member.resume", s.nodeID, func() error { s.setDrained(false); return nil })
+	}
+	err = s.recorded(ctx, "member.drain", s.nodeID, func() error {
+		if s.Drained() != nil {
+			return nil
+		}
+		if err := s.yield(ctx); err != nil {
+			return err
+		}
+		s.setDrained(true)
+		s.drainage.watch.Do(func() { go s.stayDrained() })
+		return nil
+	})
+	if err != nil || s.node.IsLeader() {
+		return 0, err
+	}
+	return s.followers.sendAway(ctx, drainTime, drainedError{}), nil
+}
+
+func (s *Service) setDrained(drained bool) {
+	s.drainage.drained.Store(drained)
+	s.node.SetDrained(drained)
+	s.logger.Info("an operator has changed whether this node serves clients", "drained", drained)
+}
+
+// yield hands leadership over if this node leads. It fails unless another voter can take the clients.
+func (s *Service) yield(ctx context.Context) error {
+	if !slices.ContainsFunc(s.node.Status(ctx).Members, func(m cluster.Member) bool {
+		return m.ID != s.nodeID && m.Voter && m.Reachable && !m.Drained
+	}) {
+		return fmt.Errorf("%w: no other voter answers and is not drained", tidemark.ErrMemberNotReady)
+	}
+	if !s.node.IsLeader() {
+		return nil
+	}
+	_, err := s.node.TransferLeadership(ctx, "")
+	return err
+}
+
+// stayDrained runs until the service stops. A drained node can win an election, and takes streams while it leads.
+func (s *Service) stayDrained() {
+	ctx, end := context.WithCancel(context.Background())
+	go func() {
+		<-s.stopping
+		end()
+	}()
+	for pause(ctx, drainedLook) {
+		s.drainage.mu.Lock()
+		if s.Drained() != nil && (!s.node.IsLeader() || s.yield(ctx) == nil) {
+			s.followers.sendAway(ctx, drainTime, drainedError{})
+		}
+		s.drainage.mu.Unlock()
+	}
+}
