@@ -38,6 +38,9 @@ const (
 
 var validVersion = regexp.MustCompile(`^[A-Za-z0-9._+/-]{0,32}$`)
 
+// deliveryBuckets are in seconds.
+var deliveryBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 10, 60, 600, 3600}
+
 // delivery counts the stages of messages by the version of the app.
 type delivery struct {
 	messages *prometheus.CounterVec
@@ -67,7 +70,7 @@ func newDelivery() *delivery {
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "tidemark_gateway_delivery_seconds",
 			Help:    "Time from the append of a message until it has reached a stage.",
-			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 10, 60, 600, 3600},
+			Buckets: deliveryBuckets,
 		}, labels),
 		versions: map[string]*version{},
 	}

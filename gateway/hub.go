@@ -140,8 +140,8 @@ func (h *hub) end(sub *subscription) {
 	s.detach(sub)
 }
 
-// eachLive calls visit with the sessions that follow a timeline live, until it returns false.
-func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session) bool) {
+// eachLive calls visit with the sessions that follow a timeline live.
+func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session)) {
 	s := h.shardOf(id)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,9 +151,7 @@ func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session) bool) {
 	}
 	for _, f := range append([]*feed{shared}, shared.joining...) {
 		for _, sub := range f.members {
-			if !visit(sub.session) {
-				return
-			}
+			visit(sub.session)
 		}
 	}
 }
@@ -161,12 +159,11 @@ func (h *hub) eachLive(id tidemark.TimelineID, visit func(*session) bool) {
 // signal sends a signal to the sessions that follow one of its timelines live, and have room.
 func (h *hub) signal(id tidemark.TimelineID, signal *pb.SignalRequest) {
 	var news *frame
-	h.eachLive(id, func(s *session) bool {
+	h.eachLive(id, func(s *session) {
 		if news == nil {
 			news = signalFrame(id, signal)
 		}
 		s.sendIfRoom(news)
-		return true
 	})
 }
 

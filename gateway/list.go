@@ -1,27 +1,38 @@
 package gateway
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/top"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 // maxListedSubscriptions bounds those of one session in a list, and maxListBytes the list.
 const maxListedSubscriptions, maxListBytes = 16, 1 << 20
 
-// listSessions answers a question of the leader.
+// listSessions answers a question of the leader with the first sessions by user and device.
 func (g *Gateway) listSessions(question *pb.SessionsQuestion) *pb.SessionsAnswer {
 	asked, answer := question.GetRequest(), &pb.SessionsAnswer{Id: question.GetId()}
+	if asked.GetWithFigures() {
+		answer.Figures = g.figures()
+	}
 	timelines, room := slices.Sorted(slices.Values(asked.GetTimelines())), maxListBytes
-	for s := range g.candidates(asked) {
-		described := s.describe(timelines)
-		if len(timelines) > 0 && len(described.GetSubscriptions()) == 0 {
-			continue
+	after := &session{user: asked.GetAfterUser(), device: asked.GetAfterDevice()}
+	first := top.New(int(asked.GetLimit())+1, byName)
+	for _, s := range g.candidates(asked) {
+		// Where both are empty, an anonymous session must not be taken for the end of a page.
+		if (after.user+after.device == "" || byName(after, s) < 0) && first.Admits(s) && s.meets(asked, timelines) {
+			first.Add(s)
 		}
+	}
+	for _, s := range first.Sorted() {
+		described := s.describe(timelines)
 		if room -= proto.Size(described); room < 0 || len(answer.Sessions) == int(asked.GetLimit()) {
 			answer.Truncated = true
 			break
@@ -31,32 +42,40 @@ func (g *Gateway) listSessions(question *pb.SessionsQuestion) *pb.SessionsAnswer
 	return answer
 }
 
-// candidates returns sessions that are signed in and may be asked for. It stops soon after the limit.
-func (g *Gateway) candidates(asked *pb.ListSessionsRequest) map[*session]struct{} {
-	found := map[*session]struct{}{}
-	add := func(s *session) bool {
-		found[s] = struct{}{}
-		return len(found) <= int(asked.GetLimit())
-	}
+func byName(a, b *session) int {
+	return cmp.Or(cmp.Compare(a.user, b.user), cmp.Compare(a.device, b.device))
+}
+
+// candidates returns sessions that are signed in and may be asked for, each once.
+func (g *Gateway) candidates(asked *pb.ListSessionsRequest) (all []*session) {
 	switch {
 	case asked.GetUser() != "":
-		for _, s := range g.sessionsOf(asked.GetUser()) {
-			add(s)
-		}
+		return g.sessionsOf(asked.GetUser())
 	case len(asked.GetTimelines()) > 0:
+		found := map[*session]bool{}
 		for _, timeline := range asked.GetTimelines() {
-			g.hub.eachLive(tidemark.TimelineID(timeline), add)
+			g.hub.eachLive(tidemark.TimelineID(timeline), func(s *session) { found[s] = true })
 		}
-	default:
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		for _, sessions := range g.users {
-			if slices.ContainsFunc(sessions, func(s *session) bool { return !add(s) }) {
-				break
-			}
-		}
+		return slices.Collect(maps.Keys(found))
 	}
-	return found
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, sessions := range g.users {
+		all = append(all, sessions...)
+	}
+	return all
+}
+
+// meets reports whether a session is as slow as is asked for, and follows one of the sorted timelines if there are any.
+func (s *session) meets(asked *pb.ListSessionsRequest, timelines []string) bool {
+	return (!asked.GetSlowOnly() || s.isSlow()) && (len(timelines) == 0 || len(s.describe(timelines).Subscriptions) > 0)
+}
+
+// isSlow reports whether the session gets heads in place of messages.
+func (s *session) isSlow() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.hasRoom()
 }
 
 // describe lists the subscriptions to the sorted timelines, or any if there are none.
@@ -66,7 +85,7 @@ func (s *session) describe(timelines []string) *pb.Session {
 	described := &pb.Session{
 		User: s.user, Device: s.device, Transport: s.link.name(), AppVersion: s.version.Load().name,
 		AgeMillis:   uint64((time.Since(s.gateway.began) - s.began).Milliseconds()),
-		UnsentBytes: uint64(s.unsent + s.backlog),
+		UnsentBytes: uint64(s.unsent + s.backlog), Slow: !s.hasRoom(),
 	}
 	for _, sub := range s.subscriptions {
 		_, asked := slices.BinarySearch(timelines, string(sub.timeline))

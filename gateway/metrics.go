@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -63,11 +62,8 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		return len(g.users)
 	})
 	gauge("slow_sessions", "Sessions that get heads in place of messages now.", func() int {
-		return len(slices.DeleteFunc(g.allSessions(), func(s *session) bool {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			return s.hasRoom()
-		}))
+		_, slow := g.countSessions()
+		return slow
 	})
 	if g.options.Registerer == nil {
 		return m, nil

@@ -57,7 +57,7 @@ func (s *Server) ListSessions(
 	return onBoard(ctx, s, req, func(ctx context.Context) (*tidemarkv1.ListSessionsResponse, error) {
 		asked := &service.SessionsRequest{
 			User: tidemark.Principal(req.GetUser()), Timelines: timelineIDs(req.GetTimelines()),
-			Limit: int(req.GetLimit()),
+			AfterUser: req.GetAfterUser(), AfterDevice: req.GetAfterDevice(), Limit: int(req.GetLimit()),
 		}
 		if err := s.service.AdmitSessions(ctx, asked); err != nil {
 			return nil, err

@@ -348,6 +348,10 @@ export interface ListSessionsRequest {
   user: string;
   timelines: string[];
   limit: number;
+  after_user: string;
+  after_device: string;
+  slow_only: boolean;
+  with_figures: boolean;
 }
 
 export interface ListSessionsResponse {
@@ -355,6 +359,7 @@ export interface ListSessionsResponse {
   truncated: boolean;
   gateways: string[];
   silent_gateways: string[];
+  figures: GatewayFigures[];
 }
 
 export interface SignalRequest {
@@ -838,6 +843,16 @@ export interface Session {
   age_millis: string;
   unsent_bytes: string;
   subscriptions: Pushed[];
+  slow: boolean;
+}
+
+export interface GatewayFigures {
+  gateway: string;
+  uptime_millis: string;
+  sessions: number;
+  slow_sessions: number;
+  bucket_seconds: number[];
+  stages: StageFigures[];
 }
 
 export interface AckItem {
@@ -1038,6 +1053,12 @@ export interface Pushed {
   timeline: string;
   after_seq_id: string;
   last_seq_id: string;
+}
+
+export interface StageFigures {
+  stage: string;
+  messages: string;
+  buckets: string[];
 }
 
 export interface Error {

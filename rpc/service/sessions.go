@@ -65,6 +65,8 @@ func (s *Service) AdmitPresence(ctx context.Context, users []string) ([]string, 
 type SessionsRequest struct {
 	User      tidemark.Principal
 	Timelines []tidemark.TimelineID
+	// AfterUser and AfterDevice are where the page before ended.
+	AfterUser, AfterDevice string
 	// Limit is at most tidemark.MaxListedSessions. AdmitSessions sets 0 to the default.
 	Limit int
 }
@@ -82,6 +84,12 @@ func (s *Service) AdmitSessions(ctx context.Context, r *SessionsRequest) error {
 		return err
 	}
 	if err := validateTimelines("timelines", r.Timelines); err != nil {
+		return err
+	}
+	if err := AtMost("after_user", len(r.AfterUser), tidemark.MaxPrincipalBytes, "bytes"); err != nil {
+		return err
+	}
+	if err := AtMost("after_device", len(r.AfterDevice), tidemark.MaxReaderIDBytes, "bytes"); err != nil {
 		return err
 	}
 	if err := setLimit("limit", &r.Limit, defaultListedSessions, tidemark.MaxListedSessions, "sessions"); err != nil {

@@ -28,30 +28,42 @@ func (b *Board) ListSessions(ctx context.Context, request *pb.ListSessionsReques
 	reply := &pb.ListSessionsResponse{Gateways: slices.Sorted(maps.Values(silent))}
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
+	// known is the earliest end of an answer that was cut. Beyond it, sessions of that gateway would be missing.
+	var known *pb.Session
 	for len(silent) > 0 && ctx.Err() == nil {
 		select {
 		case a := <-answers:
 			for _, s := range a.GetSessions() {
 				s.Gateway = silent[a.line]
 			}
+			if figures := a.GetFigures(); figures != nil {
+				figures.Gateway, reply.Figures = silent[a.line], append(reply.Figures, figures)
+			}
 			delete(silent, a.line)
 			reply.Sessions = append(reply.Sessions, a.GetSessions()...)
-			reply.Truncated = reply.Truncated || a.GetTruncated()
+			if reply.Truncated = reply.Truncated || a.GetTruncated(); a.GetTruncated() && len(a.GetSessions()) > 0 {
+				if last := slices.MaxFunc(a.GetSessions(), byName); known == nil || byName(last, known) < 0 {
+					known = last
+				}
+			}
 		case <-ctx.Done():
 		}
 	}
 	reply.SilentGateways = slices.Sorted(maps.Values(silent))
-	slices.SortFunc(reply.Sessions, func(x, y *pb.Session) int {
-		return cmp.Or(cmp.Compare(x.GetUser(), y.GetUser()), cmp.Compare(x.GetDevice(), y.GetDevice()))
-	})
+	slices.SortFunc(reply.Figures, func(x, y *pb.GatewayFigures) int { return cmp.Compare(x.Gateway, y.Gateway) })
+	slices.SortFunc(reply.Sessions, byName)
 	room := tidemark.MaxPageBytes / 2
 	for i, s := range reply.Sessions {
-		if room -= proto.Size(s); room < 0 || i == int(request.GetLimit()) {
+		if room -= proto.Size(s); room < 0 || i == int(request.GetLimit()) || known != nil && byName(s, known) > 0 {
 			reply.Sessions, reply.Truncated = reply.Sessions[:i], true
 			break
 		}
 	}
 	return reply
+}
+
+func byName(x, y *pb.Session) int {
+	return cmp.Or(cmp.Compare(x.GetUser(), y.GetUser()), cmp.Compare(x.GetDevice(), y.GetDevice()))
 }
 
 // ask puts a question to all gateways, and returns their names.

@@ -296,7 +296,14 @@ type ListSessionsRequest struct {
 	// Only the sessions that follow one of these timelines, of which there are up to 1,000.
 	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
 	// At most 1,000; 0 is 100.
-	Limit         uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	// Only the sessions after this user and device. For the next page, give those of the last session.
+	AfterUser   string `protobuf:"bytes,4,opt,name=after_user,json=afterUser,proto3" json:"after_user,omitempty"`
+	AfterDevice string `protobuf:"bytes,5,opt,name=after_device,json=afterDevice,proto3" json:"after_device,omitempty"`
+	// Only the sessions that are slow.
+	SlowOnly bool `protobuf:"varint,6,opt,name=slow_only,json=slowOnly,proto3" json:"slow_only,omitempty"`
+	// Each gateway also reports its figures, which cover all its sessions.
+	WithFigures   bool `protobuf:"varint,7,opt,name=with_figures,json=withFigures,proto3" json:"with_figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -352,6 +359,34 @@ func (x *ListSessionsRequest) GetLimit() uint32 {
 	return 0
 }
 
+func (x *ListSessionsRequest) GetAfterUser() string {
+	if x != nil {
+		return x.AfterUser
+	}
+	return ""
+}
+
+func (x *ListSessionsRequest) GetAfterDevice() string {
+	if x != nil {
+		return x.AfterDevice
+	}
+	return ""
+}
+
+func (x *ListSessionsRequest) GetSlowOnly() bool {
+	if x != nil {
+		return x.SlowOnly
+	}
+	return false
+}
+
+func (x *ListSessionsRequest) GetWithFigures() bool {
+	if x != nil {
+		return x.WithFigures
+	}
+	return false
+}
+
 type ListSessionsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// By user and device.
@@ -361,8 +396,10 @@ type ListSessionsResponse struct {
 	// All gateways that are attached, and those of them that did not answer in time.
 	Gateways       []string `protobuf:"bytes,3,rep,name=gateways,proto3" json:"gateways,omitempty"`
 	SilentGateways []string `protobuf:"bytes,4,rep,name=silent_gateways,json=silentGateways,proto3" json:"silent_gateways,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Only with with_figures, by gateway. A gateway of an older version reports none.
+	Figures       []*GatewayFigures `protobuf:"bytes,5,rep,name=figures,proto3" json:"figures,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListSessionsResponse) Reset() {
@@ -423,6 +460,164 @@ func (x *ListSessionsResponse) GetSilentGateways() []string {
 	return nil
 }
 
+func (x *ListSessionsResponse) GetFigures() []*GatewayFigures {
+	if x != nil {
+		return x.Figures
+	}
+	return nil
+}
+
+// GatewayFigures are what a gateway has counted since it started, as in its metrics, for all versions of apps together.
+type GatewayFigures struct {
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Gateway      string                 `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
+	UptimeMillis uint64                 `protobuf:"varint,2,opt,name=uptime_millis,json=uptimeMillis,proto3" json:"uptime_millis,omitempty"`
+	// Those that are open now.
+	Sessions     uint32 `protobuf:"varint,3,opt,name=sessions,proto3" json:"sessions,omitempty"`
+	SlowSessions uint32 `protobuf:"varint,4,opt,name=slow_sessions,json=slowSessions,proto3" json:"slow_sessions,omitempty"`
+	// The upper bounds of the buckets of each stage, in rising order.
+	BucketSeconds []float64       `protobuf:"fixed64,5,rep,packed,name=bucket_seconds,json=bucketSeconds,proto3" json:"bucket_seconds,omitempty"`
+	Stages        []*StageFigures `protobuf:"bytes,6,rep,name=stages,proto3" json:"stages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatewayFigures) Reset() {
+	*x = GatewayFigures{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatewayFigures) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatewayFigures) ProtoMessage() {}
+
+func (x *GatewayFigures) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatewayFigures.ProtoReflect.Descriptor instead.
+func (*GatewayFigures) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *GatewayFigures) GetGateway() string {
+	if x != nil {
+		return x.Gateway
+	}
+	return ""
+}
+
+func (x *GatewayFigures) GetUptimeMillis() uint64 {
+	if x != nil {
+		return x.UptimeMillis
+	}
+	return 0
+}
+
+func (x *GatewayFigures) GetSessions() uint32 {
+	if x != nil {
+		return x.Sessions
+	}
+	return 0
+}
+
+func (x *GatewayFigures) GetSlowSessions() uint32 {
+	if x != nil {
+		return x.SlowSessions
+	}
+	return 0
+}
+
+func (x *GatewayFigures) GetBucketSeconds() []float64 {
+	if x != nil {
+		return x.BucketSeconds
+	}
+	return nil
+}
+
+func (x *GatewayFigures) GetStages() []*StageFigures {
+	if x != nil {
+		return x.Stages
+	}
+	return nil
+}
+
+// StageFigures count the messages that have reached a stage. They fall when a gateway forgets a version of an app.
+type StageFigures struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// pushed, delivered or read.
+	Stage string `protobuf:"bytes,1,opt,name=stage,proto3" json:"stage,omitempty"`
+	// Counted for each session.
+	Messages uint64 `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"`
+	// How many times from the append were at most each of bucket_seconds, and then how many were measured.
+	Buckets       []uint64 `protobuf:"varint,3,rep,packed,name=buckets,proto3" json:"buckets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StageFigures) Reset() {
+	*x = StageFigures{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StageFigures) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StageFigures) ProtoMessage() {}
+
+func (x *StageFigures) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StageFigures.ProtoReflect.Descriptor instead.
+func (*StageFigures) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *StageFigures) GetStage() string {
+	if x != nil {
+		return x.Stage
+	}
+	return ""
+}
+
+func (x *StageFigures) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
+func (x *StageFigures) GetBuckets() []uint64 {
+	if x != nil {
+		return x.Buckets
+	}
+	return nil
+}
+
 type CloseSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -434,7 +629,7 @@ type CloseSessionRequest struct {
 
 func (x *CloseSessionRequest) Reset() {
 	*x = CloseSessionRequest{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -446,7 +641,7 @@ func (x *CloseSessionRequest) String() string {
 func (*CloseSessionRequest) ProtoMessage() {}
 
 func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -459,7 +654,7 @@ func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionRequest.ProtoReflect.Descriptor instead.
 func (*CloseSessionRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CloseSessionRequest) GetUser() string {
@@ -486,7 +681,7 @@ type CloseSessionResponse struct {
 
 func (x *CloseSessionResponse) Reset() {
 	*x = CloseSessionResponse{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -498,7 +693,7 @@ func (x *CloseSessionResponse) String() string {
 func (*CloseSessionResponse) ProtoMessage() {}
 
 func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -511,7 +706,7 @@ func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionResponse.ProtoReflect.Descriptor instead.
 func (*CloseSessionResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *CloseSessionResponse) GetFound() bool {
@@ -534,13 +729,15 @@ type Session struct {
 	UnsentBytes uint64 `protobuf:"varint,7,opt,name=unsent_bytes,json=unsentBytes,proto3" json:"unsent_bytes,omitempty"`
 	// Those of the request's timelines, or else the first 16.
 	Subscriptions []*Pushed `protobuf:"bytes,8,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
+	// It gets heads in place of messages now.
+	Slow          bool `protobuf:"varint,9,opt,name=slow,proto3" json:"slow,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -552,7 +749,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -565,7 +762,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Session) GetUser() string {
@@ -624,6 +821,13 @@ func (x *Session) GetSubscriptions() []*Pushed {
 	return nil
 }
 
+func (x *Session) GetSlow() bool {
+	if x != nil {
+		return x.Slow
+	}
+	return false
+}
+
 // Pushed says that the messages after after_seq_id and up to last_seq_id were passed to a session's connection, or
 // are among its unsent bytes.
 type Pushed struct {
@@ -637,7 +841,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +853,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +866,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -704,7 +908,7 @@ type AttachRequest struct {
 
 func (x *AttachRequest) Reset() {
 	*x = AttachRequest{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -716,7 +920,7 @@ func (x *AttachRequest) String() string {
 func (*AttachRequest) ProtoMessage() {}
 
 func (x *AttachRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -729,7 +933,7 @@ func (x *AttachRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachRequest.ProtoReflect.Descriptor instead.
 func (*AttachRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *AttachRequest) GetGateway() string {
@@ -792,7 +996,7 @@ type SessionChange struct {
 
 func (x *SessionChange) Reset() {
 	*x = SessionChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -804,7 +1008,7 @@ func (x *SessionChange) String() string {
 func (*SessionChange) ProtoMessage() {}
 
 func (x *SessionChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -817,7 +1021,7 @@ func (x *SessionChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionChange.ProtoReflect.Descriptor instead.
 func (*SessionChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SessionChange) GetId() uint64 {
@@ -873,7 +1077,7 @@ type WatchChange struct {
 
 func (x *WatchChange) Reset() {
 	*x = WatchChange{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -885,7 +1089,7 @@ func (x *WatchChange) String() string {
 func (*WatchChange) ProtoMessage() {}
 
 func (x *WatchChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -898,7 +1102,7 @@ func (x *WatchChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchChange.ProtoReflect.Descriptor instead.
 func (*WatchChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchChange) GetTimeline() string {
@@ -935,7 +1139,7 @@ type AttachResponse struct {
 
 func (x *AttachResponse) Reset() {
 	*x = AttachResponse{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -947,7 +1151,7 @@ func (x *AttachResponse) String() string {
 func (*AttachResponse) ProtoMessage() {}
 
 func (x *AttachResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -960,7 +1164,7 @@ func (x *AttachResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachResponse.ProtoReflect.Descriptor instead.
 func (*AttachResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AttachResponse) GetClockMicros() uint64 {
@@ -1023,7 +1227,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1239,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1252,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Receipt) GetTimeline() string {
@@ -1114,7 +1318,7 @@ type Eviction struct {
 
 func (x *Eviction) Reset() {
 	*x = Eviction{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1126,7 +1330,7 @@ func (x *Eviction) String() string {
 func (*Eviction) ProtoMessage() {}
 
 func (x *Eviction) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1139,7 +1343,7 @@ func (x *Eviction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eviction.ProtoReflect.Descriptor instead.
 func (*Eviction) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Eviction) GetId() uint64 {
@@ -1180,7 +1384,7 @@ type SessionsQuestion struct {
 
 func (x *SessionsQuestion) Reset() {
 	*x = SessionsQuestion{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1192,7 +1396,7 @@ func (x *SessionsQuestion) String() string {
 func (*SessionsQuestion) ProtoMessage() {}
 
 func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1205,7 +1409,7 @@ func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsQuestion.ProtoReflect.Descriptor instead.
 func (*SessionsQuestion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *SessionsQuestion) GetId() uint64 {
@@ -1227,13 +1431,14 @@ type SessionsAnswer struct {
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Sessions      []*Session             `protobuf:"bytes,2,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	Truncated     bool                   `protobuf:"varint,3,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	Figures       *GatewayFigures        `protobuf:"bytes,4,opt,name=figures,proto3" json:"figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SessionsAnswer) Reset() {
 	*x = SessionsAnswer{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1245,7 +1450,7 @@ func (x *SessionsAnswer) String() string {
 func (*SessionsAnswer) ProtoMessage() {}
 
 func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1463,7 @@ func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsAnswer.ProtoReflect.Descriptor instead.
 func (*SessionsAnswer) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *SessionsAnswer) GetId() uint64 {
@@ -1282,6 +1487,13 @@ func (x *SessionsAnswer) GetTruncated() bool {
 	return false
 }
 
+func (x *SessionsAnswer) GetFigures() *GatewayFigures {
+	if x != nil {
+		return x.Figures
+	}
+	return nil
+}
+
 var File_rpc_tidemarkv1_sessions_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
@@ -1301,21 +1513,38 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\"8\n" +
 	"\bPresence\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\adevices\x18\x02 \x01(\rR\adevices\"]\n" +
+	"\adevices\x18\x02 \x01(\rR\adevices\"\xdf\x01\n" +
 	"\x13ListSessionsRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
 	"\ttimelines\x18\x02 \x03(\tR\ttimelines\x12\x14\n" +
-	"\x05limit\x18\x03 \x01(\rR\x05limit\"\xab\x01\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x1d\n" +
+	"\n" +
+	"after_user\x18\x04 \x01(\tR\tafterUser\x12!\n" +
+	"\fafter_device\x18\x05 \x01(\tR\vafterDevice\x12\x1b\n" +
+	"\tslow_only\x18\x06 \x01(\bR\bslowOnly\x12!\n" +
+	"\fwith_figures\x18\a \x01(\bR\vwithFigures\"\xe2\x01\n" +
 	"\x14ListSessionsResponse\x120\n" +
 	"\bsessions\x18\x01 \x03(\v2\x14.tidemark.v1.SessionR\bsessions\x12\x1c\n" +
 	"\ttruncated\x18\x02 \x01(\bR\ttruncated\x12\x1a\n" +
 	"\bgateways\x18\x03 \x03(\tR\bgateways\x12'\n" +
-	"\x0fsilent_gateways\x18\x04 \x03(\tR\x0esilentGateways\"A\n" +
+	"\x0fsilent_gateways\x18\x04 \x03(\tR\x0esilentGateways\x125\n" +
+	"\afigures\x18\x05 \x03(\v2\x1b.tidemark.v1.GatewayFiguresR\afigures\"\xea\x01\n" +
+	"\x0eGatewayFigures\x12\x18\n" +
+	"\agateway\x18\x01 \x01(\tR\agateway\x12#\n" +
+	"\ruptime_millis\x18\x02 \x01(\x04R\fuptimeMillis\x12\x1a\n" +
+	"\bsessions\x18\x03 \x01(\rR\bsessions\x12#\n" +
+	"\rslow_sessions\x18\x04 \x01(\rR\fslowSessions\x12%\n" +
+	"\x0ebucket_seconds\x18\x05 \x03(\x01R\rbucketSeconds\x121\n" +
+	"\x06stages\x18\x06 \x03(\v2\x19.tidemark.v1.StageFiguresR\x06stages\"Z\n" +
+	"\fStageFigures\x12\x14\n" +
+	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x1a\n" +
+	"\bmessages\x18\x02 \x01(\x04R\bmessages\x12\x18\n" +
+	"\abuckets\x18\x03 \x03(\x04R\abuckets\"A\n" +
 	"\x13CloseSessionRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\",\n" +
 	"\x14CloseSessionResponse\x12\x14\n" +
-	"\x05found\x18\x01 \x01(\bR\x05found\"\x8b\x02\n" +
+	"\x05found\x18\x01 \x01(\bR\x05found\"\x9f\x02\n" +
 	"\aSession\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\tR\x06device\x12\x18\n" +
@@ -1326,7 +1555,8 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\n" +
 	"age_millis\x18\x06 \x01(\x04R\tageMillis\x12!\n" +
 	"\funsent_bytes\x18\a \x01(\x04R\vunsentBytes\x129\n" +
-	"\rsubscriptions\x18\b \x03(\v2\x13.tidemark.v1.PushedR\rsubscriptions\"f\n" +
+	"\rsubscriptions\x18\b \x03(\v2\x13.tidemark.v1.PushedR\rsubscriptions\x12\x12\n" +
+	"\x04slow\x18\t \x01(\bR\x04slow\"f\n" +
 	"\x06Pushed\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
@@ -1374,11 +1604,12 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"byOperator\"^\n" +
 	"\x10SessionsQuestion\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
-	"\arequest\x18\x02 \x01(\v2 .tidemark.v1.ListSessionsRequestR\arequest\"p\n" +
+	"\arequest\x18\x02 \x01(\v2 .tidemark.v1.ListSessionsRequestR\arequest\"\xa7\x01\n" +
 	"\x0eSessionsAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\bsessions\x18\x02 \x03(\v2\x14.tidemark.v1.SessionR\bsessions\x12\x1c\n" +
-	"\ttruncated\x18\x03 \x01(\bR\ttruncated2\x96\x03\n" +
+	"\ttruncated\x18\x03 \x01(\bR\ttruncated\x125\n" +
+	"\afigures\x18\x04 \x01(\v2\x1b.tidemark.v1.GatewayFiguresR\afigures2\x96\x03\n" +
 	"\x0eSessionService\x12A\n" +
 	"\x06Signal\x12\x1a.tidemark.v1.SignalRequest\x1a\x1b.tidemark.v1.SignalResponse\x12P\n" +
 	"\vGetPresence\x12\x1f.tidemark.v1.GetPresenceRequest\x1a .tidemark.v1.GetPresenceResponse\x12S\n" +
@@ -1398,7 +1629,7 @@ func file_rpc_tidemarkv1_sessions_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_sessions_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SignalRequest)(nil),        // 0: tidemark.v1.SignalRequest
 	(*SignalResponse)(nil),       // 1: tidemark.v1.SignalResponse
@@ -1407,48 +1638,53 @@ var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*Presence)(nil),             // 4: tidemark.v1.Presence
 	(*ListSessionsRequest)(nil),  // 5: tidemark.v1.ListSessionsRequest
 	(*ListSessionsResponse)(nil), // 6: tidemark.v1.ListSessionsResponse
-	(*CloseSessionRequest)(nil),  // 7: tidemark.v1.CloseSessionRequest
-	(*CloseSessionResponse)(nil), // 8: tidemark.v1.CloseSessionResponse
-	(*Session)(nil),              // 9: tidemark.v1.Session
-	(*Pushed)(nil),               // 10: tidemark.v1.Pushed
-	(*AttachRequest)(nil),        // 11: tidemark.v1.AttachRequest
-	(*SessionChange)(nil),        // 12: tidemark.v1.SessionChange
-	(*WatchChange)(nil),          // 13: tidemark.v1.WatchChange
-	(*AttachResponse)(nil),       // 14: tidemark.v1.AttachResponse
-	(*Receipt)(nil),              // 15: tidemark.v1.Receipt
-	(*Eviction)(nil),             // 16: tidemark.v1.Eviction
-	(*SessionsQuestion)(nil),     // 17: tidemark.v1.SessionsQuestion
-	(*SessionsAnswer)(nil),       // 18: tidemark.v1.SessionsAnswer
+	(*GatewayFigures)(nil),       // 7: tidemark.v1.GatewayFigures
+	(*StageFigures)(nil),         // 8: tidemark.v1.StageFigures
+	(*CloseSessionRequest)(nil),  // 9: tidemark.v1.CloseSessionRequest
+	(*CloseSessionResponse)(nil), // 10: tidemark.v1.CloseSessionResponse
+	(*Session)(nil),              // 11: tidemark.v1.Session
+	(*Pushed)(nil),               // 12: tidemark.v1.Pushed
+	(*AttachRequest)(nil),        // 13: tidemark.v1.AttachRequest
+	(*SessionChange)(nil),        // 14: tidemark.v1.SessionChange
+	(*WatchChange)(nil),          // 15: tidemark.v1.WatchChange
+	(*AttachResponse)(nil),       // 16: tidemark.v1.AttachResponse
+	(*Receipt)(nil),              // 17: tidemark.v1.Receipt
+	(*Eviction)(nil),             // 18: tidemark.v1.Eviction
+	(*SessionsQuestion)(nil),     // 19: tidemark.v1.SessionsQuestion
+	(*SessionsAnswer)(nil),       // 20: tidemark.v1.SessionsAnswer
 }
 var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	4,  // 0: tidemark.v1.GetPresenceResponse.users:type_name -> tidemark.v1.Presence
-	9,  // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
-	10, // 2: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	12, // 3: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
-	13, // 4: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
-	18, // 5: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
-	0,  // 6: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
-	15, // 7: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
-	4,  // 8: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	16, // 9: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	17, // 10: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
-	5,  // 11: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	9,  // 12: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
-	0,  // 13: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
-	2,  // 14: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
-	5,  // 15: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	7,  // 16: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
-	11, // 17: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 18: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 19: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 20: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	8,  // 21: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
-	14, // 22: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	18, // [18:23] is the sub-list for method output_type
-	13, // [13:18] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	11, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
+	7,  // 2: tidemark.v1.ListSessionsResponse.figures:type_name -> tidemark.v1.GatewayFigures
+	8,  // 3: tidemark.v1.GatewayFigures.stages:type_name -> tidemark.v1.StageFigures
+	12, // 4: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	14, // 5: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
+	15, // 6: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
+	20, // 7: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
+	0,  // 8: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
+	17, // 9: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
+	4,  // 10: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
+	18, // 11: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	19, // 12: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	5,  // 13: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
+	11, // 14: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	7,  // 15: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
+	0,  // 16: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
+	2,  // 17: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
+	5,  // 18: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
+	9,  // 19: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	13, // 20: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 21: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 22: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 23: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	10, // 24: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	16, // 25: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	21, // [21:26] is the sub-list for method output_type
+	16, // [16:21] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_sessions_proto_init() }
@@ -1462,7 +1698,7 @@ func file_rpc_tidemarkv1_sessions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_sessions_proto_rawDesc), len(file_rpc_tidemarkv1_sessions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
