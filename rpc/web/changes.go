@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"google.golang.org/grpc"
 
@@ -11,6 +12,15 @@ import (
 
 // ChangesRoute is where a node serves Changes.
 const ChangesRoute = "POST /v1/changes"
+
+// DescribeChanges returns ChangesRoute for the OpenAPI description. It is not among Routes: only nodes serve it.
+func DescribeChanges() Route {
+	method, path, _ := strings.Cut(ChangesRoute, " ")
+	return Route{
+		Name: "postChanges", Method: method, Path: path, Request: &pb.ChangesRequest{}, Response: &pb.ChangesResponse{},
+		Summary: "Read a page of the change feed. Its position asks for the next one. Gateways do not serve this.",
+	}
+}
 
 // Changes returns a route for Options.Others that serves the change feed in pages. The body is a ChangesRequest, and
 // the answer is the first response of its stream. The position in there asks for the next page.

@@ -59,7 +59,7 @@ func run(descriptors io.Reader, file string) error {
 
 func (s *schemas) document() object {
 	paths := map[string]object{}
-	for _, route := range web.Routes() {
+	for _, route := range append(slices.Clone(web.Routes()), web.DescribeChanges()) {
 		if paths[route.Path] == nil {
 			paths[route.Path] = object{}
 		}
