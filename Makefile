@@ -17,6 +17,7 @@ SPIKES ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),20m)
 SOAK ?= 45m
 DRILL ?= 2048
 TRIALS ?= 20
+TIMELINES ?= 1000000
 SUBSCRIPTIONS ?= 100000
 PEERS ?=
 GROWTH ?=
@@ -28,7 +29,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	verify-generated verify-bench fix-format fix-tidy fix-generated test-chat test-search test-older test-snapshot-1gib \
 	test-restart-5m restore-drill fuzz sim sim-bugs device-model device-bugs jepsen-smoke jepsen jepsen-scripts \
 	jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench-tail bench-fanout bench-device bench-devices bench-growth bench-peers clean \
-	dist test-packages test-deploy fix-chart verify-deploy test-web fix-chat fix-console bench-console
+	dist test-packages test-deploy fix-chart verify-deploy test-web fix-chat fix-console bench-console test-console-scale
 
 help: ## print the targets
 	@grep -hE '^[a-z0-9%-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-22s %s\n", $$1, $$2}'
@@ -141,6 +142,9 @@ test-web: build sdk/typescript/node_modules examples/chat/node_modules console/n
 	npm --prefix console run --silent check
 	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
 	npm --prefix console run --silent test
+
+test-console-scale: build console/node_modules ## use the console on TIMELINES (1,000,000) timelines over a slow link; print calls, bytes and times
+	TIMELINES=$(TIMELINES) node --test --test-reporter=spec console/test/scale.test.js
 
 fix-console: console/node_modules ## build the bundle of the console from its sources
 	$(BUNDLE_CONSOLE) --outfile=console/page/console.js

@@ -25,10 +25,14 @@ const Path = "/console/"
 //go:embed page
 var files embed.FS
 
-// Options name the other servers that the page may call. All are optional.
+// Options name the other servers that the page may call, or link to. All are optional.
 type Options struct {
-	// SearchURL is the HTTP port of a search server. The page sends it the caller's key or token.
-	SearchURL string `json:"search_url"`
+	// SearchURLs are the HTTP ports of search servers whose prefixes do not overlap. The page sends each of them the
+	// caller's key or token.
+	SearchURLs []string `json:"search_urls"`
+	// TraceURL is the template of a link to the traces of a message. The page replaces {log_index}, and {from} and
+	// {to} by milliseconds since 1970.
+	TraceURL string `json:"trace_url"`
 	// Issuer and ClientID turn on signing in by OpenID Connect.
 	Issuer   string `json:"oidc_issuer"`
 	ClientID string `json:"oidc_client_id"`
@@ -40,8 +44,11 @@ func (o Options) policy() (string, error) {
 	if (o.Issuer == "") != (o.ClientID == "") {
 		return "", errors.New("--oidc-issuer and --oidc-client-id must be given together")
 	}
-	connect := "'self'"
-	for _, other := range [][2]string{{"--search-url", o.SearchURL}, {"--oidc-issuer", o.Issuer}} {
+	connect, others := "'self'", [][2]string{{"--oidc-issuer", o.Issuer}}
+	for _, search := range o.SearchURLs {
+		others = append(others, [2]string{"--search-url", search})
+	}
+	for _, other := range others {
 		if other[1] == "" {
 			continue
 		}
@@ -68,6 +75,16 @@ func parseURL(flag, text string) (*url.URL, error) {
 	return u, nil
 }
 
+// checkTraceURL refuses a link that could run a script, or show a password to whoever loads the page's settings.
+func checkTraceURL(template string) error {
+	origin := template[:strings.IndexAny(template+"?", "?#")]
+	if _, err := parseURL("--trace-url", origin); template != "" &&
+		(err != nil || !strings.Contains(template, "{log_index}")) {
+		return errors.New("--trace-url must begin with http://HOST or https://HOST, and contain {log_index}")
+	}
+	return nil
+}
+
 // Mount serves the page at Path, for a node that serves the API and its metrics on the same port. The error
 // names the flag of an option that is not valid.
 func Mount(mux *http.ServeMux, o Options) error { return mount(mux, o, []string{""}) }
@@ -75,7 +92,7 @@ func Mount(mux *http.ServeMux, o Options) error { return mount(mux, o, []string{
 // mount tells the page the path below which it reaches each node.
 func mount(mux *http.ServeMux, o Options, nodes []string) error {
 	policy, err := o.policy()
-	if err != nil {
+	if err = errors.Join(err, checkTraceURL(o.TraceURL)); err != nil {
 		return err
 	}
 	settings, err := json.Marshal(struct {

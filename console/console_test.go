@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -22,7 +23,10 @@ func serve(handler http.Handler, method, url string, header ...string) *httptest
 
 func TestPageHasAStrictPolicy(t *testing.T) {
 	mux := http.NewServeMux()
-	if err := Mount(mux, Options{SearchURL: "https://search.example.com:7442/below"}); err != nil {
+	if err := Mount(mux, Options{
+		SearchURLs: []string{"https://search.example.com:7442/below", "https://b"},
+		TraceURL:   `https://traces.example.com/explore?q={"index":{log_index}}#{from}`,
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if to := serve(mux, "GET", "/console").Header().Get("Location"); to != Path {
@@ -32,7 +36,7 @@ func TestPageHasAStrictPolicy(t *testing.T) {
 		w := serve(mux, "GET", Path+name)
 		policy := w.Header().Get("Content-Security-Policy")
 		if w.Code != http.StatusOK || strings.Contains(policy, "unsafe") ||
-			!strings.Contains(policy, "connect-src 'self' https://search.example.com:7442;") {
+			!strings.Contains(policy, "connect-src 'self' https://search.example.com:7442 https://b;") {
 			t.Errorf("%q: status %d with the policy %s", name, w.Code, policy)
 		}
 		if again := serve(mux, "GET", Path+name, "If-None-Match", w.Header().Get("ETag")); again.Body.Len() > 0 {
@@ -43,8 +47,11 @@ func TestPageHasAStrictPolicy(t *testing.T) {
 
 func TestBadOptionsAreRefused(t *testing.T) {
 	for _, o := range []Options{
-		{SearchURL: "search:7442"}, {SearchURL: "https://a;script-src"}, {SearchURL: "https://*"},
-		{SearchURL: "https://me:secret@a"}, {Issuer: "https://id.example.com"}, {ClientID: "console"},
+		{SearchURLs: []string{"search:7442"}}, {SearchURLs: []string{"https://a", "https://a;script-src"}},
+		{SearchURLs: []string{"https://*"}}, {SearchURLs: []string{"https://me:secret@a"}},
+		{TraceURL: "javascript:alert({log_index})"}, {TraceURL: "https://a/traces"}, {TraceURL: "//a/{log_index}"},
+		{TraceURL: "https://me:secret@a/{log_index}"}, {TraceURL: "?{log_index}"},
+		{Issuer: "https://id.example.com"}, {ClientID: "console"},
 	} {
 		if Mount(http.NewServeMux(), o) == nil {
 			t.Errorf("%+v is taken", o)
@@ -81,6 +88,13 @@ func TestRemoteLendsNoCredentials(t *testing.T) {
 	}
 }
 
+// thresholdsOf returns the numbers in an expression. It leaves out durations, truth values, and 1000 for milliseconds.
+func thresholdsOf(expression string) []string {
+	return slices.DeleteFunc(regexp.MustCompile(`\b\d[\w.]*`).FindAllString(expression, -1), func(n string) bool {
+		return strings.ContainsAny(n, "mhd") || n == "0" || n == "1" || n == "1000"
+	})
+}
+
 func TestPageKnowsEveryAlert(t *testing.T) {
 	rules, err := os.ReadFile("../deploy/prometheus/rules.yaml")
 	if err != nil {
@@ -91,12 +105,17 @@ func TestPageKnowsEveryAlert(t *testing.T) {
 		t.Fatal(err)
 	}
 	judged, unjudged, _ := strings.Cut(string(source), "export const unjudged")
-	alerts := regexp.MustCompile(`(?s)alert: (\w+).*?severity: (\w+).*?summary: ([^\n]+)`).
-		FindAllStringSubmatch(string(rules), -1)
+	const rule = `(?s)alert: (\w+)\s+expr:(.*?)\n +(?:for: \w+\s+)?labels: .severity: (\w+).*?summary: ([^\n]+)`
+	alerts := regexp.MustCompile(rule).FindAllStringSubmatch(string(rules), -1)
 	for _, a := range alerts {
-		if want := fmt.Sprintf("[%q, %q, %q,", a[1], a[2], a[3]); !strings.Contains(judged, want) &&
-			!strings.Contains(unjudged, `"`+a[1]+`"`) {
-			t.Errorf("src/alerts.ts lacks %s", want)
+		if strings.Contains(unjudged, `"`+a[1]+`"`) {
+			continue
+		}
+		want := fmt.Sprintf("[%q, %q, %q,", a[1], a[3], a[4])
+		_, check, found := strings.Cut(judged, want)
+		check, _, _ = strings.Cut(check, "],\n")
+		if got, limits := thresholdsOf(check), thresholdsOf(a[2]); !found || !slices.Equal(got, limits) {
+			t.Errorf("src/alerts.ts must have %s with the thresholds %v; it has %v", want, limits, got)
 		}
 	}
 	if known := strings.Count(string(source), `"Tidemark`); known != len(alerts) {

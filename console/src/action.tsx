@@ -12,9 +12,11 @@ export interface Action {
   /** What it does, and what it risks. */
   effect: string;
   fields?: Fields;
+  /** What the fields hold at first. */
+  values?: Params;
   command(values: Params): string;
-  /** Returns the report. It is absent if only the command line can do it. */
-  run?(signal: AbortSignal, values: Params): Promise<string>;
+  /** Returns the report, and may say how far it is meanwhile. It is absent if only the command line can do it. */
+  run?(signal: AbortSignal, values: Params, say: (progress: string) => void): Promise<string>;
 }
 
 /** Session is who has signed in, and how to open the dialog. */
@@ -39,7 +41,7 @@ function reportOf(error: Error): string {
 export function Dialog({ action, closed }: { action: Action; closed: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [controller] = useState(() => new AbortController());
-  const [values, setValues] = useState<Params>({});
+  const [values, setValues] = useState(action.values ?? {});
   const [report, setReport] = useState<{ tone: Tone; text: string }>();
   const [running, done] = [report?.tone === "", report?.tone === "good"];
   useLayoutEffect(() => dialog.current!.showModal(), []);
@@ -47,9 +49,10 @@ export function Dialog({ action, closed }: { action: Action; closed: () => void 
   async function submit(event: Event) {
     event.preventDefault();
     if (running || done) return;
-    setReport({ tone: "", text: "Waiting for the cluster. Closing this does not undo what was sent." });
+    const say = (text: string) => setReport({ tone: "", text: `${text} Closing this does not undo what was sent.` });
+    say("Waiting for the cluster.");
     try {
-      setReport({ tone: "good", text: await action.run!(controller.signal, values) });
+      setReport({ tone: "good", text: await action.run!(controller.signal, values, say) });
     } catch (error) {
       setReport({ tone: "bad", text: reportOf(error as Error) });
     }
@@ -60,7 +63,7 @@ export function Dialog({ action, closed }: { action: Action; closed: () => void 
       <form onSubmit={submit} onInput={(event) => setValues(valuesOf(event.currentTarget))}>
         <h2 id="action">{action.title}</h2>
         <p id="effect">{action.effect}</p>
-        <Inputs fields={action.fields ?? {}} />
+        <Inputs fields={action.fields ?? {}} values={action.values} readOnly={running || done} />
         <h3>On the command line</h3>
         <pre>{action.command(values)}</pre>
         <div aria-live="polite">{report && <Note tone={report.tone}>{report.text}</Note>}</div>

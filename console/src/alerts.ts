@@ -1,11 +1,12 @@
 // The alerts of deploy/prometheus/rules.yaml, judged by what this page has seen. A test compares the names, the
-// severities and the summaries. An alert shows at once here: Prometheus waits some minutes first.
+// severities, the summaries and the thresholds. An alert shows at once here: Prometheus waits some minutes first.
 
+import type { Member } from "./api.js";
 import { bestStatus, spanOf, type Node, type Sample } from "./cluster.js";
 import { increase, p99, value, values, type Span } from "./metrics.js";
 
 /** Check returns who an alert is about. */
-type Check = (history: Sample[]) => string[];
+type Check = (history: Sample[], backupOverdue?: boolean) => string[];
 
 const now = (history: Sample[]) => history.at(-1)!.nodes;
 
@@ -25,9 +26,8 @@ const used = (metric: (name: string) => number) => 1 - metric("disk_free_bytes")
 const unreachable: Check = (history) => now(history)
   .flatMap((node) => node.status?.members ?? []).filter((member) => !member.reachable).map((member) => member.node_id);
 
-const clocksApart: Check = (history) => (bestStatus(now(history))?.members ?? [])
-  .filter((m) => Math.abs(parseFloat(m.clock_offset ?? "")) - parseFloat(m.clock_error ?? "") > 0.5)
-  .map((m) => m.node_id);
+const members = (test: (member: Member) => boolean): Check => (history) =>
+  (bestStatus(now(history))?.members ?? []).filter(test).map((member) => member.node_id);
 
 const rules: [name: string, severity: "critical" | "warning", summary: string, Check][] = [
   ["TidemarkNodeDown", "critical", "A node does not answer.", nodes((_, node) => !node.status)],
@@ -39,7 +39,7 @@ const rules: [name: string, severity: "critical" | "warning", summary: string, C
   ["TidemarkDiskAlmostFull", "critical", "A disk is more than 90 % full, or close to the reserve of its node.",
     nodes((metric) => used(metric) > 0.9 || metric("disk_free_bytes") < 4 * metric("disk_reserve_bytes"))],
   ["TidemarkNodeRestarts", "warning", "A node ends and starts again and again.",
-    past((all) => new Set(all.flatMap((node) => node.status?.started_at ?? [])).size > 3)],
+    past((all) => new Set(all.flatMap((node) => node.status?.started_at ?? [])).size - 1 > 2)],
   ["TidemarkLeaderChanges", "warning", "The leader changes again and again.",
     spans((span) => increase(span, "raft_leader_changes_total") > 12)],
   ["TidemarkFollowerLags", "warning", "A node is more than ten seconds behind the leader.",
@@ -56,18 +56,20 @@ const rules: [name: string, severity: "critical" | "warning", summary: string, C
     nodes((metric) => metric("insecure") === 1)],
   ["TidemarkCallsRefused", "warning", "A node refuses calls because too much is in flight.",
     spans((span) => increase(span, "rpc_calls_refused_total") / span.seconds > 0.1)],
-  ["TidemarkClocksApart", "warning", "The clock of a member is more than 500 ms off.", clocksApart],
+  ["TidemarkClocksApart", "warning", "The clock of a member is more than 500 ms off.",
+    members((m) => Math.abs(parseFloat(m.clock_offset ?? "")) - parseFloat(m.clock_error ?? "") > 0.5)],
   ["TidemarkRetentionHeldBack", "warning", "Nothing is deleted by age, because the clocks disagree.",
     nodes((metric) => metric("raft_clock_agreed") === 0 && metric("raft_is_leader") === 1)],
   ["TidemarkSnapshotInstallsRepeat", "warning", "A node needs one snapshot after the other.",
     spans((span) => increase(span, "raft_snapshots_installed_total") > 2.5)],
+  ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
+    (_, backupOverdue) => (backupOverdue ? ["cluster"] : [])],
 ];
 
-/** These need Prometheus: its own state, the verdicts of jobs, or a day of history. */
-export const unjudged =
-  ["TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld", "TidemarkBackupTooOld"];
+/** These need Prometheus: its own state, or the verdicts of jobs. No node learns how a comparison has ended. */
+export const unjudged = ["TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld"];
 
 /** Returns the alerts that would fire, the critical ones first. */
-export const firing = (history: Sample[]) => rules
-  .map(([name, severity, summary, check]) => ({ name, severity, summary, about: [...new Set(check(history))] }))
+export const firing = (...seen: Parameters<Check>) => rules
+  .map(([name, severity, summary, check]) => ({ name, severity, summary, about: [...new Set(check(...seen))] }))
   .filter((alert) => alert.about.length);

@@ -6,7 +6,8 @@ import type { Calls } from "./api.js";
 export interface Settings {
   /** The path below which each node is reached. */
   nodes: string[];
-  search_url: string;
+  search_urls: string[] | null;
+  trace_url: string;
   oidc_issuer: string;
   oidc_client_id: string;
 }

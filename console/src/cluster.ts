@@ -1,6 +1,6 @@
 // What the nodes say about themselves, and the last minutes of it.
 
-import type { StatusResponse } from "./api.js";
+import type { Member, StatusResponse } from "./api.js";
 import { call, prefer, send, settings } from "./client.js";
 import { parse, type Metrics, type Span } from "./metrics.js";
 
@@ -17,6 +17,8 @@ export interface Sample {
   millis: number;
   nodes: Node[];
 }
+
+export const votes = (m: Member) => m.role === "MEMBER_ROLE_VOTER";
 
 export const historyMillis = 5 * 60_000;
 

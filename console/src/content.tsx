@@ -1,13 +1,20 @@
-// What a message says. It is masked until somebody asks for it, so that a shared screen shows no private text.
+// What a message says. Pages ask the nodes for it only when somebody who may read it presses Show payloads.
 
 import { fromBase64, sizeOf } from "@sdk/encoding.js";
 import type { Message } from "./api.js";
+import { call } from "./client.js";
 import { bytes, hex } from "./format.js";
+import { useLoad } from "./load.js";
 import { Badge, MessageLink, Toggle } from "./ui.js";
 
 const mostShown = 2000;
 
-export const Reveal = (p: { on: boolean; set: (on: boolean) => void }) => <Toggle {...p}>Show payloads</Toggle>;
+/** Reveal is offered to a caller who has the verb on the timeline, or else on the whole cluster. */
+export function Reveal(p: { verb: string; timeline?: string; on: boolean; set: (on: boolean) => void }) {
+  const { data: can } = useLoad((signal) => call("AccessService/Can", { timeline: p.timeline }, signal), [p.timeline]);
+  if (p.on || can?.verbs.includes(p.verb)) return <Toggle on={p.on} set={p.set}>Show payloads</Toggle>;
+  return can ? <span class="soft">Payloads need the verb {p.verb}.</span> : null;
+}
 
 /** Returns a payload as text, or in hex if it is no UTF-8. */
 export function textOf(payload: string): string {
@@ -49,11 +56,14 @@ function History({ of: { timeline, source, revision, revises } }: { of: Message 
   );
 }
 
+const isEmptied = ({ source, revision, revises }: Message) =>
+  source?.gone || revision?.redacted || revises?.redacted || revises?.superseded || revises?.gone;
+
 export const Content = ({ of, shown }: { of: Message; shown: boolean }) => (
   <>
     <History of={of} />
     {shown
       ? <><div class="payload">{textOf(of.payload)}</div><div class="payload soft">{pairs(of.attributes)}</div></>
-      : of.payload && <div class="soft">masked, {bytes(sizeOf(of.payload))}</div>}
+      : !isEmptied(of) && <div class="soft">masked</div>}
   </>
 );

@@ -37,7 +37,7 @@ export interface Span {
 export const increase = ({ from, to }: Span, name: string) =>
   Math.max(0, sum(values(to, name)) - sum(values(from, name)));
 
-/** Returns the 99th percentile of what a histogram has counted within spans, as histogram_quantile does. */
+/** Returns the 99th percentile of what a histogram has counted within spans. */
 export function p99(spans: Span[], name: string): number {
   const counts = new Map<number, number>();
   for (const { from, to } of spans) {
@@ -48,9 +48,14 @@ export function p99(spans: Span[], name: string): number {
       }
     }
   }
-  const rank = 0.99 * (counts.get(Infinity) ?? 0);
+  return quantile(0.99, [...counts].sort(([a], [b]) => a - b));
+}
+
+/** Does what histogram_quantile does. The buckets are in rising order, and the last bound is Infinity. */
+export function quantile(share: number, buckets: [bound: number, upTo: number][]): number {
+  const rank = share * (buckets.at(-1)?.[1] ?? 0);
   let [lower, below] = [0, 0];
-  for (const [bound, upTo] of rank > 0 ? [...counts].sort(([a], [b]) => a - b) : []) {
+  for (const [bound, upTo] of rank > 0 ? buckets : []) {
     if (upTo >= rank) return bound === Infinity ? lower : lower + ((bound - lower) * (rank - below)) / (upTo - below);
     [lower, below] = [bound, upTo];
   }

@@ -108,13 +108,13 @@ export type Fields = Record<string, { label: string; hint?: string; required?: b
 
 export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Params;
 
-export const Inputs = ({ fields, values = {} }: { fields: Fields; values?: Params }) => (
+export const Inputs = ({ fields, values = {}, readOnly }: { fields: Fields; values?: Params; readOnly?: boolean }) => (
   <>
     {Object.entries(fields).map(([name, { label, hint, ...more }]) => (
       <label key={name + values[name]}>
         {label}
         <input
-          name={name} defaultValue={values[name]} placeholder={hint} required={more.required}
+          name={name} defaultValue={values[name]} placeholder={hint} required={more.required} readOnly={readOnly}
           type={more.type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false}
         />
       </label>

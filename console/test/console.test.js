@@ -15,6 +15,8 @@ const draft = (timeline, message_id, text, more) =>
   ({ timeline, message_id, sender: "bob", type: "text", payload: btoa(text), ...more });
 const append = (...args) => world.call("TimelineService/Append", draft(...args));
 const grant = (grant) => world.call("AccessService/ChangeAccess", { grant });
+const search = (request) =>
+  Promise.all(world.searchURLs.map((url) => world.call("SearchService/Search", request, url)));
 const open = (t, key = world.admin, url = world.url) => Tab.open(t, browser, url, key);
 
 before(async () => {
@@ -39,9 +41,8 @@ before(async () => {
   await world.cli("backup", join(world.dir, "full.tmb"));
   phone = await world.device(alice, "phone", "conv/7");
   await eventually(async () => assert.equal((await world.call("SessionService/ListSessions")).sessions.length, 1));
-  await world.startSearch();
-  await eventually(async () =>
-    assert.equal((await world.call("SearchService/Search", { query: "secret" }, world.searchURL)).total, "1"));
+  await world.startSearch("conv/", "room/");
+  await eventually(async () => assert.deepEqual((await search({ sender: "bob" })).map((r) => r.total), ["59", "60"]));
 });
 after(() => Promise.all([browser?.close(), world.stop()]));
 
@@ -53,7 +54,7 @@ const pages = [
   ["timeline?id=conv/7", /Redacts #3.*redacted.*masked.*beyond the newest 1,000.*alice#phone.*inbox\/bob/, 0],
   ["message?timeline=conv/7&seq=2", /Replicas 3 of 3.*Inboxes 2.*Stored by 1 of 2 alice#phone Read by 1 of 2/, 0],
   ["search?query=secret", /1 hit\. .*conv\/7 #1/, 0],
-  ["devices", /g1 answers.*alice phone g1/, 1 / 3],
+  ["devices", /g1 answers 1 0.*g1 pushed.*alice phone g1/, 1 / 3],
   ["changes", /No change yet/, 1 / 3],
   ["policies", /conv\/ Trims what is beyond the newest 1,000/, 0],
   ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],
@@ -153,6 +154,72 @@ test("a node serves the page, and a key gets only its own rights", async (t) => 
   await tab.shows(/API key or token/);
 });
 
+test("a node withholds payloads from an operator, and from a reader until they are asked for", async (t) => {
+  await grant({ subject: "olga", verbs: ["inspect"] });
+  const [olga, reader, answers] = [await open(t, await world.keyOf("olga")), await open(t), []];
+  for (const { page } of [olga, reader]) {
+    page.on("requestfinished", (request) => answers.push(request.response().then((response) => response.text())));
+  }
+  const fetched = async () => (await Promise.all(answers)).some((text) => text.includes(btoa("hello")));
+  for (const [tab, offer] of [[olga, /Payloads need the verb/], [reader, /Show payloads/]]) {
+    await tab.go("timelines?prefix=room/", /room\/101 1 /);
+    for (const route of ["timeline?id=room/101", "message?timeline=room/101&seq=1", "changes?prefix=room/"]) {
+      await tab.go(route, route.startsWith("changes") ? /No change yet/ : RegExp(`^${route[0]}.*masked`, "i"));
+      await tab.shows(offer);
+    }
+    await tab.click("Live");
+    await tab.shows(/room\/101 appended #1 [^#]* bob masked/);
+  }
+  assert.equal(await fetched(), false);
+  await olga.go("timeline?id=room/101", /Payloads need the verb read/);
+  await olga.inspect("inspect");
+  const forced = await olga.page.evaluate(() => fetch("/nodes/0/tidemark.v1.TimelineService/Read", {
+    method: "POST", body: `{"timeline": "room/101"}`,
+    headers: { "Content-Type": "application/json", Authorization: "Bearer " + sessionStorage.token },
+  }).then((response) => response.status));
+  assert.equal(forced, 403);
+  await reader.click("Show payloads");
+  await reader.shows(/room\/101 appended #1 [^#]* bob hello/);
+  await reader.go("message?timeline=room/101&seq=1", /masked/);
+  await reader.click("Show payloads");
+  await reader.shows(/hello Digest [0-9a-f]{32}/);
+  assert.equal(await fetched(), true);
+});
+
+test("the hits of two search servers are merged into pages", async (t) => {
+  const tab = await open(t);
+  const links = () => tab.page.locator("tbody td:nth-child(2) a").evaluateAll((all) => all.map((a) => a.hash));
+  for (const best of ["", "1"]) {
+    await tab.go(`search?sender=bob&best=${best}`, /119 hits.*begin with conv\/ or room\//);
+    const seen = new Set();
+    for (let page = 1; page <= 6; page++) {
+      await eventually(async () => {
+        const shown = await links();
+        assert.ok(shown.length === (page < 6 ? 20 : 19) && !shown.some((link) => seen.has(link)), `page ${page}`);
+        shown.forEach((link) => seen.add(link));
+      });
+      if (page === 1) await tab.shows(/Text conv\/7 #2 .* conv\/7 #1 .* room\/159 #1/);
+      if (page < 6) await tab.click("Next");
+    }
+    assert.ok(await tab.page.getByRole("button", { name: "Next" }).isDisabled());
+  }
+});
+
+test("the trail tells whether a backup is overdue", async (t) => {
+  const tab = await open(t);
+  let hours = 25;
+  await tab.page.route("**/Status", async (route) => {
+    const cluster_time = new Date(Date.now() + hours * 3600_000).toISOString();
+    return route.fulfill({ json: { ...(await world.call("ClusterService/Status")), cluster_time } });
+  });
+  await tab.page.reload();
+  await tab.shows(/TidemarkComparisonTooOld\. Appends/);
+  assert.doesNotMatch(await tab.text(), /TidemarkBackupTooOld/);
+  hours = 27;
+  await tab.page.reload();
+  await tab.shows(/TidemarkBackupTooOld No node has delivered/);
+});
+
 test("a cluster without certificates asks nobody to sign in", async (t) => {
   const port = world.port + 40;
   await world.spawn(["dev", "--nodes=1", `--data-dir=${join(world.dir, "open")}`, `--base-port=${port}`], /^Ctrl-C/);
@@ -198,6 +265,16 @@ test("timelines are paged, read both ways and tailed, and their text is never HT
   await tab.click("Next");
   await tab.click("Count them");
   await tab.shows(/60 timelines.* entry room\/150 .*Page 2/);
+  await append("room/155", "large", "x".repeat(500));
+  for (const order of ["activity", "messages", "size"]) {
+    await tab.click(order);
+    await eventually(async () => assert.match(await tab.text("[aria-pressed=true]"), RegExp(order)));
+    await tab.shows(/looks at each timeline.* entry room\/155 2 .*Page 1/);
+  }
+  await tab.click("Next");
+  await tab.shows(/entry room\/149 .* room\/159 .*Page 2/);
+  const largest = await world.cli("timelines", "--prefix=room/", "--sort=bytes", "--top=1");
+  assert.match(largest, /^TIMELINE.*\nroom\/155 .*\n$/);
   await tab.go("timeline?id=conv/long", /Content #60 .* #11 /);
   await tab.click("Older");
   await tab.shows(/Content #10 .*Everything before #4 is gone/);
@@ -241,12 +318,49 @@ test("a message is followed to a device, whose session is closed", async (t) => 
     await tab.shows(/Pushed to/);
     assert.match(await tab.text(), /Pushed to 1 alice#phone at g1/);
   });
+  const trace = new URL(await tab.page.getByRole("link", { name: "tidemark.log_index" }).getAttribute("href"));
+  const { log_index, message } = await world.call("TimelineService/Explain", { timeline: "conv/7", message_id: "b" });
+  const millis = Date.parse(message.server_time);
+  assert.equal(trace.search, `?index=${log_index}&from=${millis - 60_000}&to=${millis + 60_000}`);
   await tab.go("devices?user=alice", /alice phone/);
   await tab.click("Position of alice#phone");
   await tab.shows(/conv\/7 4 4 0/);
   await tab.act("Close: Close the session of alice#phone", {}, /^tidemark session close alice phone$/, /was told/);
   await eventually(() => assert.match(phone.heard(), /"CLOSED"/));
   await assert.rejects(world.cli("session", "close", "alice", "phone"), /knows no session/);
+});
+
+test("all sessions are paged, a slow one is found, and delivery is measured", async (t) => {
+  const [tab, devices] = [await open(t), []];
+  t.after(() => devices.forEach((device) => device.leave()));
+  for (const user of ["u1", "u2", "u3", "u4"]) {
+    const key = await world.keyOf(user);
+    for (let i = 10; i < 24; i++) devices.push(await world.device(key, `d${i}`, "conv/busy"));
+  }
+  const slow = await world.device(alice, "tunnel", "conv/heavy");
+  devices.push(slow);
+  slow.stall();
+  await tab.go("devices", /g1 answers 57 0 .* alice tunnel .* u4 d16 [^#]* Page 1/);
+  await tab.click("Next");
+  await tab.shows(/Actions u4 d17 .* u4 d23 .*Page 2/);
+
+  await append("conv/busy", "m1", "news");
+  await eventually(() => assert.match(devices[0].heard(), /"m1"/));
+  const ack = { reader: "u1#d10", items: [{ timeline: "conv/busy", read_seq_id: "1" }] };
+  assert.equal(await world.status(world.gateway + "/v1/acks", ack), 200);
+  await tab.shows(RegExp(["pushed", "delivered", "read"]
+    .map((stage) => `g1 ${stage} \\d+ [\\d.]*[1-9]\\d* [\\d.]+ m?s [\\d.]+ m?s`).join(".*")));
+
+  await tab.click("Slow ones only");
+  await eventually(async () => { // until the buffers of the connection are full
+    for (let i = 0; i < 4; i++) await append("conv/heavy", String(Math.random()), "x".repeat(200_000));
+    assert.equal((await world.call("SessionService/ListSessions", { slow_only: true })).sessions.length, 1);
+  });
+  await tab.shows(/g1 answers 57 1 .*Actions alice tunnel [^#]* slow Position Close$/);
+  await tab.click("Position of alice#tunnel");
+  await tab.shows(/Behind conv\/heavy \d+ \d+ \d+/);
+  await tab.inspect("slow");
+  await world.call("TimelineService/DeleteTimeline", { timeline: "conv/heavy" });
 });
 
 test("policies, grants and keys are changed, and the trail proves it", async (t) => {
@@ -296,9 +410,16 @@ test("members are changed by keyboard", async (t) => {
   assert.equal(await tab.page.locator(":focus").innerText(), "Add a member");
   const n9 = { "Node id": "n9", "Raft address": `127.0.0.1:${world.port + 71}` };
   await tab.act("Add a member", n9, /member add n9 127/, /without a vote/);
-  await tab.click("Promote: Promote n9");
-  await tab.shows(/member promote n9/, "dialog");
-  await tab.click("Cancel");
+  await tab.act("Promote: Promote n9", {}, /member promote n9/, /^Failed.*n9/);
+  const [client, http] = [70, 72].map((offset) => `127.0.0.1:${world.port + offset}`);
+  await world.paste([ // without --join, the node does not ask for its vote
+    "tidemark cert node n9 --host=127.0.0.1",
+    `tidemark serve --node-id=n9 --data-dir=n9 --listen=${client} --raft-listen=${n9["Raft address"]} ` +
+      `--http-listen=${http} --tls-cert=certs/node-n9.crt --tls-key=certs/node-n9.key --tls-ca=certs/ca.crt`,
+  ]);
+  await tab.shows(/n9 non-voter reachable [1-9][\d,]* [01] /);
+  await tab.act("Promote: Promote n9", {}, /member promote n9/, /n9 votes now/);
+  await tab.shows(/of its 4 voters.*n9 voter reachable/);
   await tab.act("Remove: Remove n9 for good", {}, /member remove n9/, /members are n1, n2, n3\./);
   await tab.act("Snapshot: Take a snapshot of n2", {}, /snapshot --endpoints 127/, /snapshot at log index/);
   await tab.page.route("**/nodes/2/**/Audit", async (route) => {
@@ -307,7 +428,15 @@ test("members are changed by keyboard", async (t) => {
   });
   await tab.act("Compare all members", {}, /audit --state/, /^Failed: the nodes differ: n1 has .*; n3 has /);
   const { leader_id } = await world.call("ClusterService/Status");
-  await tab.act(`Drain: Prepare ${leader_id} for a stop`, {}, /leader transfer$/, /leads now.*SIGTERM/);
+  const ready = () => world.status(world.nodes.find((node) => node.name === leader_id).url + "/readyz");
+  await tab.act(`Drain: Prepare ${leader_id} for a stop`, {}, /member drain n\d$/, /is drained.*can stop it now/);
+  await tab.shows(RegExp(`${leader_id} voter drained`));
+  await tab.inspect("drained");
+  assert.equal(await ready(), 503);
+  await tab.act(`Resume: Let ${leader_id} serve again`, {}, /member resume n\d$/, /serves again/);
+  assert.equal(await ready(), 200);
+  assert.match(await world.cli("member", "drain", leader_id), /drained/);
+  assert.doesNotMatch(await world.cli("member", "resume", leader_id), /drained/);
   await tab.act(`Hand over: Make ${leader_id} the leader`, {}, /leader transfer n\d/, RegExp(`${leader_id} leads now`));
 });
 
@@ -336,8 +465,15 @@ test("a night: the leader's machine dies, and the operator replaces it", async (
     await tail.shows(/Replicas 2 of 3 n1 unreachable/);
   });
   await t.test("4. the repair", async () => {
-    await tab.act("Replace: Replace n1", {}, /member remove n1 tidemark serve --join/, /members are n2, n3\./);
-    await world.replace(world.nodes[0]);
+    await tab.click("Replace: Replace n1");
+    await tab.fill({ "Its empty data directory": "new" });
+    await tab.shows(/^tidemark member remove n1 .* cert node n4 .* serve --node-id=n4 --data-dir=new /, "dialog pre");
+    await tab.click("Confirm");
+    await tab.shows(/n1 is removed\. Start n4 now/, "dialog");
+    await tab.inspect("replace");
+    await world.paste((await tab.page.locator("dialog pre").innerText()).split("\n").slice(2));
+    await tab.shows(/n4 has joined, has caught up, and votes\. The members are n2, n3, n4\./, "dialog");
+    await tab.click("Close");
     await tab.shows(/survives the loss of 1 of its 3/);
   });
   await t.test("5. the proof", async () => {

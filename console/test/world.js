@@ -4,16 +4,16 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { get } from "node:https";
+import { get, request } from "node:https";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { chromium } from "playwright-core";
 
-const binary = process.env.TIDEMARK_BINARY ?? fileURLToPath(new URL("../../bin/tidemark", import.meta.url));
+const binary = resolve(process.env.TIDEMARK_BINARY ?? fileURLToPath(new URL("../../bin/tidemark", import.meta.url)));
 
 export const patience = 90_000;
 
@@ -49,7 +49,7 @@ export class World {
 
   /** Runs a command until the world stops. It returns the lines that it prints up to one that matches. */
   async spawn(args, last) {
-    const child = spawn(binary, args, { stdio: ["ignore", "pipe", last ? "inherit" : "ignore"] });
+    const child = spawn(binary, args, { cwd: this.dir, stdio: ["ignore", "pipe", last ? "inherit" : "ignore"] });
     const [exited, lines] = [once(child, "exit"), []];
     this.#stops.push(() => (child.kill(), exited));
     if (!last) return lines;
@@ -70,21 +70,23 @@ export class World {
     this.gateway = rows.find(([name]) => name === "g1")[1];
     this.ca = join(this.dir, "certs/ca.crt");
     this.admin = (await readFile(join(this.dir, "certs/admin.token"), "utf8")).trim();
-    this.searchURL = `http://127.0.0.1:${this.port + 7}`;
+    this.searchURLs = [7, 17].map((offset) => `http://127.0.0.1:${this.port + offset}`);
     const [line] = await this.spawn([
       "console", "--port=0", `--ca=${this.ca}`, `--nodes=${this.nodes.map((node) => node.url)}`,
-      `--search-url=${this.searchURL}`, `--oidc-issuer=${issuer}`, "--oidc-client-id=console",
+      `--search-url=${this.searchURLs}`, `--oidc-issuer=${issuer}`, "--oidc-client-id=console",
+      "--trace-url=https://traces.example.com/search?index={log_index}&from={from}&to={to}",
     ], /^The console is at/);
     this.url = line.split(" ").at(-1);
   }
 
-  startSearch() {
-    return this.spawn([
+  /** Starts a search server for each prefix. */
+  startSearch(...prefixes) {
+    return Promise.all(prefixes.map((prefix, i) => this.spawn([
       "search", "serve", `--endpoints=${this.nodes.map((node) => node.address)}`, `--ca=${this.ca}`,
-      `--token-file=${join(this.dir, "certs/admin.token")}`, `--index-dir=${join(this.dir, "index")}`,
-      `--search-listen=127.0.0.1:${this.port + 7}`, `--search-admin-listen=127.0.0.1:${this.port + 9}`,
-      `--origins=${new URL(this.url).origin}`,
-    ]);
+      "--token-file=certs/admin.token", `--index-dir=index${i}`, `--prefix=${prefix}`,
+      `--search-listen=${new URL(this.searchURLs[i]).host}`, `--origins=${new URL(this.url).origin}`,
+      `--search-admin-listen=127.0.0.1:${this.port + 9 + 10 * i}`,
+    ])));
   }
 
   async stop() {
@@ -107,11 +109,19 @@ export class World {
     return response.json();
   }
 
+  /** Returns the HTTP status of an address with TLS, as the admin: by POST if there is a body, and else by GET. */
+  async status(url, body) {
+    const headers = { "Content-Type": "application/json", Authorization: "Bearer " + this.admin };
+    const sent = request(url, { method: body ? "POST" : "GET", ca: await readFile(this.ca), headers, agent: false });
+    const [response] = await once(sent.end(JSON.stringify(body)), "response");
+    return response.resume().statusCode;
+  }
+
   async keyOf(principal) {
     return /tmk_[\w-]+/.exec(await this.cli("key", "create", principal, `--principal=${principal}`))[0];
   }
 
-  /** Connects a device by events. `heard` returns all that it has got. */
+  /** Connects a device by events. `heard` returns all that it has got, and `stall` has it read no more. */
   async device(key, device, timeline) {
     const url = `${this.gateway}/v1/timelines/${timeline}/events?device=${device}&app_version=2.4.1`;
     const request = get(url, { ca: await readFile(this.ca), headers: { Authorization: "Bearer " + key } });
@@ -119,19 +129,15 @@ export class World {
     const [response] = await once(request, "response");
     let heard = "";
     response.on("data", (text) => (heard += text)).on("error", () => {});
-    return { heard: () => heard };
+    return { heard: () => heard, stall: () => response.pause(), leave: () => request.destroy() };
   }
 
-  /** Starts a node with the addresses and the certificate of another one, but with an empty directory. */
-  async replace({ name, address, url }) {
-    const [host, port] = address.split(":");
-    const certs = join(this.dir, "certs");
-    await this.spawn([
-      "serve", `--node-id=${name}`, `--data-dir=${join(this.dir, "new")}`, "--disk-reserve=64MiB",
-      `--listen=${address}`, `--raft-listen=${host}:${Number(port) + 1}`, `--http-listen=${new URL(url).host}`,
-      `--tls-cert=${certs}/node-${name}.crt`, `--tls-key=${certs}/node-${name}.key`, `--tls-ca=${this.ca}`,
-      `--join=${this.nodes.filter((node) => node.name !== name).map((node) => node.address)}`,
-    ]);
+  /** Runs command lines as the console shows them, in the directory with the certificates. It waits for no node. */
+  async paste(lines) {
+    for (const [, ...args] of lines.map((line) => line.split(" "))) {
+      if (args[0] === "serve") await this.spawn([...args, "--disk-reserve=64MiB"]);
+      else await promisify(execFile)(binary, args, { cwd: this.dir });
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import type { Change, ChangesResponse } from "../api.js";
-import { post } from "../client.js";
+import type { Change, ChangesRequest, ChangesResponse } from "../api.js";
+import { post, type Sparse } from "../client.js";
 import { Content, Reveal } from "../content.js";
 import { liveMillis, useLoad } from "../load.js";
 import { go, type Params } from "../route.js";
@@ -21,16 +21,18 @@ interface Feed {
   more: boolean;
 }
 
+type Asked = Sparse<ChangesRequest>;
+
 /** Keeps the newest changes. It skips ahead if the feed is faster than the page, so a busy cluster costs no more. */
-async function follow(prefix: string | undefined, signal: AbortSignal, last?: Feed): Promise<Feed> {
+async function follow(asked: Asked, signal: AbortSignal, last?: Feed): Promise<Feed> {
   const start = last && !last.more ? { position: last.position } : { now: true };
-  const page = await post<ChangesResponse>("/v1/changes", { prefix, ...start }, signal);
+  const page = await post<ChangesResponse>("/v1/changes", { ...asked, ...start }, signal);
   const changes = [...page.changes.toReversed(), ...(last?.changes ?? [])].slice(0, pageSize);
   return { changes, position: page.position, more: "position" in start && !page.caught_up };
 }
 
-async function browse(prefix: string | undefined, position: string, signal: AbortSignal): Promise<Feed> {
-  const page = await post<ChangesResponse>("/v1/changes", { prefix, position: position || undefined }, signal);
+async function browse(asked: Asked, position: string, signal: AbortSignal): Promise<Feed> {
+  const page = await post<ChangesResponse>("/v1/changes", { ...asked, position: position || undefined }, signal);
   const [changes, cut] = [page.changes.slice(0, pageSize), page.changes.length > pageSize];
   return { changes, position: cut ? changes.at(-1)!.position : page.position, more: cut || !page.caught_up };
 }
@@ -38,9 +40,15 @@ async function browse(prefix: string | undefined, position: string, signal: Abor
 export function Changes({ params: { prefix } }: { params: Params }) {
   const [[live, setLive], [shown, setShown]] = [useState(true), useState(false)];
   const { token, buttons } = usePages(prefix, live);
-  const feed = useLoad<Feed>((signal, last) => (live ? follow(prefix, signal, last) : browse(prefix, token, signal)),
-    [prefix, live, token], live ? liveMillis : 0);
-  const tools = <><Toggle on={live} set={setLive}>Live</Toggle><Reveal on={shown} set={setShown} /></>;
+  const asked = { prefix, without_content: !shown };
+  const feed = useLoad<Feed>((signal, last) => (live ? follow(asked, signal, last) : browse(asked, token, signal)),
+    [asked, live, token], live ? liveMillis : 0);
+  const tools = (
+    <>
+      <Toggle on={live} set={setLive}>Live</Toggle>
+      <Reveal verb="changes" timeline={prefix} on={shown} set={setShown} />
+    </>
+  );
   return (
     <>
       <Form fields={{ prefix: { label: "Prefix" } }} values={{ prefix }} button="List" send={(v) => go("changes", v)} />

@@ -1,28 +1,23 @@
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { Act } from "../action.js";
 import type { ListSessionsResponse, Session } from "../api.js";
 import { call, ignoring } from "../client.js";
 import { bytes, command, count, duration } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
-import { sum } from "../metrics.js";
 import { go, type Params } from "../route.js";
-import { Badge, Form, Note, Section, Show, Table, TimelineLink, Toggle } from "../ui.js";
-
-const mostSessions = 100;
-
-/** From this much on, a gateway sends heads in place of messages. */
-const isSlow = (s: Session) => Number(s.unsent_bytes) >= 256 << 10;
+import { Badge, Form, pageSize, Section, Show, Table, TimelineLink, Toggle, usePages } from "../ui.js";
+import { Gateways } from "./gateways.js";
 
 const nameOf = (s: Session) => `${s.user}#${s.device}`;
 
 /** Positions asks once for the session, and then for the heads of its timelines, of which it names at most 16. */
 function Positions({ of }: { of: Session }) {
   const positions = useLoad(async (signal) => {
-    const { sessions } = await call("SessionService/ListSessions", { user: of.user }, signal);
+    const { sessions } = await call("SessionService/ListSessions", { user: of.user, limit: 1000 }, signal);
     const subscriptions = sessions.find((s) => s.device === of.device)?.subscriptions ?? [];
     return Promise.all(subscriptions.map(async (pushed) => {
-      const got = await call("TimelineService/GetTimeline", { timeline: pushed.timeline }, signal)
-        .catch(ignoring(403, 404));
+      const got = await call("TimelineService/GetTimeline", { timeline: pushed.timeline, without_content: true },
+        signal).catch(ignoring(403, 404));
       return { ...pushed, head: got?.timeline!.last_seq_id };
     }));
   }, [nameOf(of)]);
@@ -33,27 +28,11 @@ function Positions({ of }: { of: Session }) {
           <Table name="Positions" rows={rows} empty="It follows no timeline." columns={{
             Timeline: (p) => <TimelineLink id={p.timeline} />,
             "Pushed up to": (p) => count(p.last_seq_id),
-            Head: (p) => (p.head ? count(p.head) : "empty, or not yours to read"),
+            Head: (p) => (p.head ? count(p.head) : "empty, or not yours to see"),
             Behind: (p) => p.head && count(BigInt(p.head) - BigInt(p.last_seq_id)),
           }} />
         )}
       </Show>
-    </Section>
-  );
-}
-
-function Gateways({ of }: { of: ListSessionsResponse }) {
-  const at = (gateway: string) => of.sessions.filter((s) => s.gateway === gateway);
-  return (
-    <Section title="Gateways">
-      <Table name="Gateways" rows={of.gateways} empty="No gateway is attached." columns={{
-        Gateway: (g) => g,
-        State: (g) => of.silent_gateways.includes(g)
-          ? <Badge tone="bad">silent</Badge> : <Badge tone="good">answers</Badge>,
-        "Sessions listed": (g) => at(g).length,
-        Slow: (g) => at(g).filter(isSlow).length,
-        Unsent: (g) => bytes(sum(at(g).map((s) => Number(s.unsent_bytes)))),
-      }} />
     </Section>
   );
 }
@@ -71,39 +50,45 @@ const Close = ({ of: { user, device } }: { of: Session }) => (
 export function Devices({ params }: { params: Params }) {
   const { user, timeline } = params;
   const [[slowOnly, setSlowOnly], [chosen, choose]] = [useState(false), useState<Session>()];
-  const listed = useLoad((signal) => call("SessionService/ListSessions",
-    { user, timelines: timeline ? [timeline] : [], limit: mostSessions }, signal), [user, timeline], liveMillis);
+  const { token, buttons } = usePages(user, timeline, slowOnly);
+  const request = {
+    user, timelines: timeline ? [timeline] : [], slow_only: slowOnly, limit: pageSize, with_figures: true,
+    ...JSON.parse(token || "{}"),
+  };
+  const listed = useLoad((signal) => call("SessionService/ListSessions", request, signal), [request], liveMillis);
+  const last = listed.data?.truncated ? listed.data.sessions.at(-1) : undefined;
+  // The gateways stay in view, and keep their history, while another page of sessions is loaded.
+  const latest = useRef<ListSessionsResponse>(undefined);
+  latest.current = listed.data ?? latest.current;
   return (
     <>
-      <Form
-        fields={{ user: { label: "User" }, timeline: { label: "Follows timeline" } }} values={params} button="List"
-        send={(values) => go("devices", values)}
-      />
-      <Show of={listed}>
-        {(all) => (
-          <>
-            <Gateways of={all} />
-            {chosen && <Positions of={chosen} />}
-            <Section title="Sessions" tools={<Toggle on={slowOnly} set={setSlowOnly}>Slow ones only</Toggle>}>
-              {all.truncated && <Note tone="warn">These are {mostSessions} of more. Name a user or a timeline.</Note>}
-              <Table name="Sessions" rows={all.sessions.filter((s) => !slowOnly || isSlow(s))} id={nameOf} columns={{
-                User: (s) => s.user,
-                Device: (s) => s.device,
-                Gateway: (s) => `${s.gateway}, by ${s.transport}`,
-                App: (s) => s.app_version,
-                Age: (s) => duration(Number(s.age_millis) / 1000),
-                Unsent: (s) => <>{bytes(s.unsent_bytes)} {isSlow(s) && <Badge tone="warn">slow</Badge>}</>,
-                Actions: (s) => (
-                  <div class="row">
-                    <button aria-label={`Position of ${nameOf(s)}`} onClick={() => choose(s)}>Position</button>
-                    <Close of={s} />
-                  </div>
-                ),
-              }} />
-            </Section>
-          </>
-        )}
-      </Show>
+      {latest.current && <Gateways of={latest.current} />}
+      {chosen && <Positions of={chosen} />}
+      <Section title="Sessions" tools={<Toggle on={slowOnly} set={setSlowOnly}>Slow ones only</Toggle>}>
+        <Form
+          fields={{ user: { label: "User" }, timeline: { label: "Follows timeline" } }} values={params} button="List"
+          send={(values) => go("devices", values)}
+        />
+        <Show of={listed}>
+          {({ sessions }) => (
+            <Table name="Sessions" rows={sessions} id={nameOf} columns={{
+              User: (s) => s.user,
+              Device: (s) => s.device,
+              Gateway: (s) => `${s.gateway}, by ${s.transport}`,
+              App: (s) => s.app_version,
+              Age: (s) => duration(Number(s.age_millis) / 1000),
+              Unsent: (s) => <>{bytes(s.unsent_bytes)} {s.slow && <Badge tone="warn">slow</Badge>}</>,
+              Actions: (s) => (
+                <div class="row">
+                  <button aria-label={`Position of ${nameOf(s)}`} onClick={() => choose(s)}>Position</button>
+                  <Close of={s} />
+                </div>
+              ),
+            }} />
+          )}
+        </Show>
+        {buttons(last && JSON.stringify({ after_user: last.user, after_device: last.device }))}
+      </Section>
     </>
   );
 }

@@ -2,19 +2,19 @@ import type { ComponentChildren } from "preact";
 import { Act, useVerb } from "../action.js";
 import type { Member } from "../api.js";
 import { call } from "../client.js";
-import { askNodes, bestStatus, type Node } from "../cluster.js";
+import { askNodes, bestStatus, votes, type Node } from "../cluster.js";
 import { compare } from "../compare.js";
-import { command, count, duration } from "../format.js";
+import { command, count, duration, plural } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { Badge, Note, Section, Show, Table } from "../ui.js";
-
-const votes = (m: Member) => m.role === "MEMBER_ROLE_VOTER";
+import { Replace } from "./replace.js";
 
 export const MemberTable = (p: { members: Member[]; actions?: (m: Member) => ComponentChildren }) => (
   <Table name="Members" rows={p.members} id={(m) => m.node_id} columns={{
     Member: (m) => <strong>{m.node_id}</strong>,
     Role: (m) => (m.leader ? "leader" : votes(m) ? "voter" : "non-voter"),
-    State: (m) => <Badge tone={m.reachable ? "good" : "bad"}>{m.reachable ? "reachable" : "unreachable"}</Badge>,
+    State: (m) => !m.reachable ? <Badge tone="bad">unreachable</Badge>
+      : m.drained ? <Badge tone="warn">drained</Badge> : <Badge tone="good">reachable</Badge>,
     Applied: (m) => m.reachable && count(m.applied_index),
     Lag: (m) => m.reachable && count(m.lag),
     Clock: (m) => m.clock_error && `${duration(m.clock_offset)} ± ${duration(m.clock_error)}`,
@@ -31,9 +31,14 @@ async function remove(node_id: string, signal: AbortSignal) {
   return `${node_id} is removed. The members are ${members.map((m) => m.node_id).join(", ")}.`;
 }
 
+async function drain(node_id: string, node: Node, signal: AbortSignal) {
+  const { streams } = await call("ClusterService/Drain", { node_id }, signal, node.path);
+  return `${node_id} is drained, and has sent ${plural(streams, "stream")} to other nodes. You can stop it now.`;
+}
+
 function Actions({ member: m, members, node }: { member: Member; members: Member[]; node?: Node }) {
   const id = m.node_id;
-  const other = members.find((peer) => peer.reachable && peer !== m)?.client_address ?? "HOST:PORT";
+  const beyond = node ? "" : " This page does not reach it.";
   return (
     <div class="row">
       {!votes(m) && <Act
@@ -41,18 +46,24 @@ function Actions({ member: m, members, node }: { member: Member; members: Member
         command={() => command("member", "promote", id)}
         run={(signal) => call("ClusterService/PromoteMember", { node_id: id }, signal).then(() => `${id} votes now.`)}
       />}
-      {votes(m) && m.reachable && !m.leader && <Act
+      {votes(m) && m.reachable && !m.leader && !m.drained && <Act
         label="Hand over" title={`Make ${id} the leader`} effect="Writes pause for a moment."
         command={() => command("leader", "transfer", id)} run={(signal) => transfer(id, signal)}
       />}
-      {m.leader && <Act
-        label="Drain" title={`Prepare ${id} for a stop`} command={() => command("leader", "transfer")}
-        effect="The voter that is best caught up takes over. The node keeps its vote, and serves until you stop it."
-        run={async (signal) => `${await transfer("", signal)} Stop ${id} with SIGTERM: it finishes its calls first.`}
+      {m.reachable && !m.drained && <Act
+        label="Drain" title={`Prepare ${id} for a stop`} command={() => command("member", "drain", id)}
+        effect={"It gives up leadership, is not ready, and sends its clients away. It keeps its vote." + beyond}
+        run={node && ((signal) => drain(id, node, signal))}
+      />}
+      {m.drained && <Act
+        label="Resume" title={`Let ${id} serve again`} command={() => command("member", "resume", id)}
+        effect={"It is ready again, and takes clients." + beyond}
+        run={node && ((signal) => call("ClusterService/Drain", { node_id: id, resume: true }, signal, node.path)
+          .then(() => `${id} serves again.`))}
       />}
       {m.reachable && <Act
         label="Snapshot" title={`Take a snapshot of ${id}`}
-        effect={"It makes its state durable, and shortens its log." + (node ? "" : " This page does not reach it.")}
+        effect={"It makes its state durable, and shortens its log." + beyond}
         command={() => command("snapshot", "--endpoints", m.client_address)}
         run={node && (async (signal) => {
           const { index } = await call("ClusterService/TakeSnapshot", {}, signal, node.path);
@@ -62,13 +73,7 @@ function Actions({ member: m, members, node }: { member: Member; members: Member
       {m.reachable || !votes(m) ? <Act
         label="Remove" title={`Remove ${id} for good`} effect="Its data directory can never come back."
         command={() => command("member", "remove", id)} run={(signal) => remove(id, signal)}
-      /> : <Act
-        label="Replace" title={`Replace ${id}`}
-        effect={`This removes ${id} for good: its data directory can never come back. If it is only stopped, start it
-          instead. You then start a new node with an empty directory, which catches up and gets its vote by itself.`}
-        command={() => `${command("member", "remove", id)}\n${command("serve", "--join", other)} …`}
-        run={async (signal) => `${await remove(id, signal)} Now start the new node with --join ${other}.`}
-      />}
+      /> : <Replace member={m} members={members} />}
     </div>
   );
 }

@@ -1,8 +1,8 @@
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { useVerb } from "../action.js";
-import type { ExplainResponse } from "../api.js";
-import { call } from "../client.js";
+import type { ExplainResponse, Message as Entry } from "../api.js";
+import { call, settings } from "../client.js";
 import { Content, Reveal } from "../content.js";
 import { command, count, hex } from "../format.js";
 import { useLoad } from "../load.js";
@@ -56,12 +56,27 @@ function Way({ of: e }: { of: ExplainResponse }) {
   );
 }
 
+function Revealed({ of: { timeline, seq_id } }: { of: Entry }) {
+  return (
+    <Show of={useLoad((signal) => call("TimelineService/Get", { timeline, seq_id }, signal))}>
+      {({ message }) => <><Content of={message!} shown /><small>Digest <code>{hex(message!.digest)}</code></small></>}
+    </Show>
+  );
+}
+
+/** Spans have the log index as an attribute. The cluster keeps no trace id, and most appends are not sampled. */
+function Trace({ of: { log_index, message } }: { of: ExplainResponse }) {
+  const [millis, attribute] = [Date.parse(message!.server_time!), <code>tidemark.log_index={log_index}</code>];
+  const url = settings.trace_url.replaceAll("{log_index}", log_index)
+    .replaceAll("{from}", String(millis - 60_000)).replaceAll("{to}", String(millis + 60_000));
+  return <>If it was traced: {url ? <a href={url} target="_blank" rel="noreferrer">{attribute}</a> : attribute}</>;
+}
+
 function Explained({ timeline, seq, id }: Params) {
   const [[shown, setShown], [asked, setAsked]] = [useState(false), useState(0)];
   // This page is not live, because Explain reads all cursors and asks every member and gateway.
-  const explained = useLoad((signal) =>
-    call("TimelineService/Explain", { timeline, seq_id: seq, message_id: id, max_items: pageSize }, signal),
-  [timeline, seq, id, asked]);
+  const explained = useLoad((signal) => call("TimelineService/Explain",
+    { timeline, seq_id: seq, message_id: id, max_items: pageSize, without_content: true }, signal), [asked]);
   return (
     <Show of={explained}>
       {(e) => {
@@ -74,10 +89,11 @@ function Explained({ timeline, seq, id }: Params) {
               {e.truncated && <Note>All are counted, but at most {pageSize} inboxes and readers are named.</Note>}
               <small class="soft">Stored and read go by the cursors of this timeline. An inbox has its own.</small>
             </Section>
-            <Section title="The message" tools={<Reveal on={shown} set={setShown} />}>
+            <Section title="The message" tools={<Reveal verb="read" timeline={timeline} on={shown} set={setShown} />}>
               <Facts of={{
                 Timeline: <TimelineLink id={m.timeline} />, SeqId: m.seq_id, "Message id": m.message_id,
-                Sender: m.sender, Type: m.type, Content: <Content of={m} shown={shown} />,
+                Sender: m.sender, Type: m.type,
+                Content: shown ? <Revealed of={m} /> : <Content of={m} shown={false} />,
                 "Client time": m.client_time && <Time of={m.client_time} />,
                 "Server time": <Time of={m.server_time} />,
                 "Last revision": revision && (
@@ -86,8 +102,7 @@ function Explained({ timeline, seq, id }: Params) {
                     , <Time of={revision.time} />
                   </>
                 ),
-                Digest: <code>{hex(m.digest)}</code>,
-                Trace: e.log_index !== "0" && <>If it was traced: <code>tidemark.log_index={e.log_index}</code></>,
+                Trace: e.log_index !== "0" && <Trace of={e} />,
                 Command: <code>{command("explain", m.timeline, "--seq", m.seq_id)}</code>,
               }} />
             </Section>

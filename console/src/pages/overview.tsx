@@ -1,3 +1,4 @@
+import { useVerb } from "../action.js";
 import { firing, unjudged } from "../alerts.js";
 import { settings } from "../client.js";
 import { askNodes, bestStatus, historyMillis, spanOf, type Node, type Sample } from "../cluster.js";
@@ -5,6 +6,7 @@ import { bytes, count, duration, plural, rounded } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { increase, p99, sum, value, type Span } from "../metrics.js";
 import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
+import { isBackupOverdue } from "./backups.js";
 import { MemberTable } from "./members.js";
 
 const wanted = new RegExp(`^(${[
@@ -68,7 +70,7 @@ function Charts({ history }: { history: Sample[] }) {
   );
 }
 
-function Alerts({ alerts }: { alerts: ReturnType<typeof firing> }) {
+function Alerts({ alerts, knowsBackups }: { alerts: ReturnType<typeof firing>; knowsBackups: boolean }) {
   return (
     <Section title="Alerts that would fire">
       <div aria-live="polite">
@@ -79,7 +81,10 @@ function Alerts({ alerts }: { alerts: ReturnType<typeof firing> }) {
           Runbook: (a) => <code>docs/runbooks.md#{a.name.toLowerCase()}</code>,
         }} />
       </div>
-      <small class="soft">Only Prometheus can judge {unjudged.join(", ")}.</small>
+      <small class="soft">
+        Only Prometheus can judge {unjudged.join(", ")}.
+        {!knowsBackups && " The age of the last backup is not known: it needs audit, and a trail that tells."}
+      </small>
     </Section>
   );
 }
@@ -112,11 +117,13 @@ const Nodes = ({ nodes }: { nodes: Node[] }) => (
 );
 
 export function Overview() {
+  const audits = useVerb("audit");
+  const overdue = useLoad(async (signal) => (audits ? isBackupOverdue(signal) : undefined), [], historyMillis).data;
   return (
     <Show of={useLoad(sample, [], liveMillis)}>
       {(history) => {
         const { nodes } = history.at(-1)!;
-        const [status, alerts] = [bestStatus(nodes), firing(history)];
+        const [status, alerts] = [bestStatus(nodes), firing(history, overdue)];
         return (
           <>
             <Note tone={!status?.leader_id ? "bad" : alerts.length ? "warn" : "good"}>
@@ -124,7 +131,7 @@ export function Overview() {
                 : `${status.leader_id} leads, in term ${status.term}.`}
               {alerts.length > 0 && ` ${plural(alerts.length, "alert")} would fire.`}
             </Note>
-            <Alerts alerts={alerts} />
+            <Alerts alerts={alerts} knowsBackups={overdue !== undefined} />
             <Charts history={history} />
             {status && status.members.length > settings.nodes.length && (
               <p class="soft">

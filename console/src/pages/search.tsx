@@ -1,11 +1,13 @@
 import { useState } from "preact/hooks";
 import type { SearchRequest, SearchResponse } from "../api.js";
 import { send, settings, type Sparse } from "../client.js";
-import { Reveal } from "../content.js";
 import { duration, plural } from "../format.js";
 import { useLoad } from "../load.js";
+import { merge } from "../merge.js";
 import { go, type Params } from "../route.js";
 import { Form, MessageLink, Note, Section, Show, Table, Time, TimelineLink, Toggle, usePages } from "../ui.js";
+
+const [servers, pageSize] = [settings.search_urls ?? [], 20];
 
 const Hits = ({ found, shown }: { found: SearchResponse; shown: boolean }) => (
   <>
@@ -32,15 +34,21 @@ function Results({ params }: { params: Params }) {
   const { token, buttons } = usePages(params);
   const { query, prefix, sender, type, timelines, best } = params;
   const request: Sparse<SearchRequest> = {
-    query, prefix, sender, type, timelines: !!timelines, page_token: token,
+    query, prefix, sender, type, timelines: !!timelines, page_size: pageSize, page_token: token,
     order: best ? "SEARCH_ORDER_SCORE" : "SEARCH_ORDER_NEWEST",
   };
-  const url = settings.search_url.replace(/\/$/, "") + "/tidemark.v1.SearchService/Search";
-  const found = useLoad<SearchResponse>(async (signal) => JSON.parse(await send(url, request, signal)), [request]);
+  const found = useLoad(async (signal) => {
+    const ask = async (url: string): Promise<SearchResponse> =>
+      JSON.parse(await send(url.replace(/\/$/, "") + "/tidemark.v1.SearchService/Search", request, signal));
+    return merge(await Promise.all(servers.map(ask)), !!best, pageSize);
+  }, [request]);
   const option = (name: string, label: string) =>
     <Toggle on={!!params[name]} set={(on) => go("search", { ...params, [name]: on ? "1" : "" })}>{label}</Toggle>;
   const tools = (
-    <>{option("best", "Best first")}{option("timelines", "Find timelines")}<Reveal on={shown} set={setShown} /></>
+    <>
+      {option("best", "Best first")}{option("timelines", "Find timelines")}
+      <Toggle on={shown} set={setShown}>Show payloads</Toggle>
+    </>
   );
   return (
     <Section title="Hits" tools={tools}>
@@ -51,7 +59,7 @@ function Results({ params }: { params: Params }) {
 }
 
 export function Search({ params }: { params: Params }) {
-  if (!settings.search_url) {
+  if (!servers.length) {
     return <Note>No search server is known. Start one, and give its address with <code>--search-url</code>.</Note>;
   }
   return (

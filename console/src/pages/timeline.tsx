@@ -22,16 +22,17 @@ async function startOf({ id, from, before }: Params, signal: AbortSignal): Promi
     const [, day, clock = "00:00", zone = "Z"] = time;
     return { from_time: new Date(`${day}T${clock}${zone.replace(" UTC", "Z")}`).toISOString() };
   }
-  const { message } = await call("TimelineService/Get", { timeline: id, message_id: from }, signal);
+  const request = { timeline: id, message_id: from, without_content: true };
+  const { message } = await call("TimelineService/Get", request, signal);
   return { from_seq_id: message!.seq_id };
 }
 
 /** Reads a page. A read before the first retained message is an error, so it moves up to there. */
-async function read(params: Params, head: Head, signal: AbortSignal): Promise<ReadResponse> {
+async function read(params: Params, head: Head, shown: boolean, signal: AbortSignal): Promise<ReadResponse> {
   const start = await startOf(params, signal);
   if (start.from_seq_id && BigInt(start.from_seq_id) < BigInt(head.first_seq_id)) start.from_seq_id = head.first_seq_id;
-  const request = { timeline: head.timeline, limit: pageSize, max_bytes: 256 << 10, ...start };
-  return call("TimelineService/Read", request, signal);
+  const request = { timeline: head.timeline, limit: pageSize, max_bytes: 256 << 10, without_content: !shown };
+  return call("TimelineService/Read", { ...request, ...start }, signal);
 }
 
 function Messages({ params, page, head, shown }: { params: Params; page: ReadResponse; head: Head; shown: boolean }) {
@@ -130,18 +131,25 @@ function Retention({ timeline }: { timeline: string }) {
   );
 }
 
+const placeOf = (head: Head) => [head.first_seq_id, head.last_seq_id, head.count].join();
+
 export function Timeline({ params }: { params: Params }) {
   const { id: timeline = "", from, before } = params;
   const [[shown, setShown], [live, setLive]] = [useState(false), useState(false)];
   // The tail asks for the head, and reads when that has moved. It costs the same however fast the timeline grows.
   const loaded = useLoad<{ head: Head; page: ReadResponse }>(async (signal, last) => {
-    const head = (await call("TimelineService/GetTimeline", { timeline }, signal)).timeline!;
-    const same = last?.head.digest === head.digest && last.head.first_seq_id === head.first_seq_id;
-    return { head, page: same ? last.page : await read(params, head, signal) };
-  }, [from, before], live && !from && !before ? tailMillis : 0);
+    const head = (await call("TimelineService/GetTimeline", { timeline, without_content: !shown }, signal)).timeline!;
+    const same = last && placeOf(last.head) === placeOf(head);
+    return { head, page: same ? last.page : await read(params, head, shown, signal) };
+  }, [from, before, shown], live && !from && !before ? tailMillis : 0);
   const head = loaded.data?.head;
   const tail = (on: boolean) => (setLive(on), go("timeline", { id: timeline }));
-  const tools = <><Toggle on={live && !from && !before} set={tail}>Live</Toggle><Reveal on={shown} set={setShown} /></>;
+  const tools = (
+    <>
+      <Toggle on={live && !from && !before} set={tail}>Live</Toggle>
+      <Reveal verb="read" timeline={timeline} on={shown} set={setShown} />
+    </>
+  );
   return (
     <>
       <Section title="Messages" tools={tools}>
@@ -158,7 +166,7 @@ export function Timeline({ params }: { params: Params }) {
               Holds: `${plural(head.count, "message")}, ${bytes(head.bytes)}`,
               SeqIds: `${count(head.first_seq_id)} to ${count(head.last_seq_id)}`,
               Created: <Time of={head.created_at} />,
-              Digest: <code>{hex(head.digest)}</code>,
+              Digest: shown && <code>{hex(head.digest)}</code>,
               Attributes: pairs(head.attributes) && <span class="payload">{pairs(head.attributes)}</span>,
             }} />
           </Section>

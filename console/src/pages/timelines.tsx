@@ -1,49 +1,57 @@
 import { useState } from "preact/hooks";
-import type { Timeline } from "../api.js";
-import { call } from "../client.js";
+import type { ListTimelinesRequest, TimelineOrder } from "../api.js";
+import { call, Failure, type Sparse } from "../client.js";
 import { bytes, count, plural } from "../format.js";
 import { useLoad } from "../load.js";
 import { go, type Params } from "../route.js";
 import { Form, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages } from "../ui.js";
 
-/** The cluster lists by id only, so the other orders hold within a page. */
-const orders: Record<string, (t: Timeline) => number> = {
-  id: () => 0,
-  messages: (t) => Number(t.count),
-  size: (t) => Number(t.bytes),
-  activity: (t) => Date.parse(t.last_server_time ?? "") || 0,
-};
+const orders = new Map<string, TimelineOrder>([
+  ["id", "TIMELINE_ORDER_UNSPECIFIED"], ["messages", "TIMELINE_ORDER_MESSAGES"], ["size", "TIMELINE_ORDER_BYTES"],
+  ["activity", "TIMELINE_ORDER_ACTIVITY"],
+]);
+
+/** A call that looks at each timeline is not repeated by itself: it may have failed because there are too many. */
+async function list(request: Sparse<ListTimelinesRequest>, scans: boolean, signal: AbortSignal) {
+  try {
+    return await call("TimelineService/ListTimelines", { ...request, without_content: true }, signal);
+  } catch (error) {
+    const transient = error instanceof Failure && error.transient;
+    throw scans && transient ? new Error(`${error.message}. Ask again, or give a longer prefix`) : error;
+  }
+}
 
 /** Count is on request only, because the node looks at every timeline with the prefix. */
 function Count({ prefix }: { prefix?: string }) {
-  const counted = useLoad((signal) => call("TimelineService/ListTimelines", { prefix, count_only: true }, signal));
+  const counted = useLoad((signal) => list({ prefix, count_only: true }, true, signal));
   return <Show of={counted}>{(all) => <span role="status">{plural(all.count, "timeline")}</span>}</Show>;
 }
 
-export function Timelines({ params: { prefix } }: { params: Params }) {
-  const [order, setOrder] = useState("id");
-  const [counted, setCounted] = useState<{ prefix?: string }>();
-  const { token, buttons } = usePages(prefix);
-  const page = useLoad(
-    (signal) => call("TimelineService/ListTimelines", { prefix, page_size: pageSize, page_token: token }, signal),
-    [prefix, token]);
-  const descending = (a: Timeline, b: Timeline) => orders[order]!(b) - orders[order]!(a);
+export function Timelines({ params: { prefix, by = "id" } }: { params: Params }) {
+  const [[counted, setCounted], [asked, setAsked]] = [useState<{ prefix?: string }>(), useState(0)];
+  const { token, buttons } = usePages(prefix, by);
+  const request = { prefix, order: orders.get(by), page_size: pageSize, page_token: token };
+  const page = useLoad((signal) => list(request, by !== "id", signal), [request, asked]);
   const total = counted && counted.prefix === prefix
     ? <Count key={prefix} prefix={prefix} /> : <button onClick={() => setCounted({ prefix })}>Count them</button>;
+  const sort = (name: string) => (name === by ? setAsked(asked + 1) : go("timelines", { prefix, by: name }));
   return (
     <>
       <Form
         fields={{ prefix: { label: "Prefix", hint: "conv/" } }} values={{ prefix }} button="List"
         send={(values) => go("timelines", values)}
       />
-      <Section title={prefix ? `Beginning with ${prefix}` : "All that you may read"} tools={total}>
+      <Section title={prefix ? `Beginning with ${prefix}` : "All that you may see"} tools={total}>
         <div class="row">
-          <span class="soft">Sort this page by</span>
-          {Object.keys(orders).map((name) => <Toggle on={name === order} set={() => setOrder(name)}>{name}</Toggle>)}
+          <span class="soft">Sort by</span>
+          {[...orders.keys()].map((name) => <Toggle on={name === by} set={() => sort(name)}>{name}</Toggle>)}
         </div>
+        <small class="soft">
+          To count, and for each page in another order than by id, the node looks at each timeline with the prefix.
+        </small>
         <Show of={page}>
           {({ timelines }) => (
-            <Table name="Timelines" rows={timelines.toSorted(descending)} columns={{
+            <Table name="Timelines" rows={timelines} columns={{
               Timeline: (t) => <TimelineLink id={t.timeline} />,
               Messages: (t) => count(t.count),
               Size: (t) => bytes(t.bytes),

@@ -24,6 +24,7 @@ function bears(g: Grant, principal: string, verb: string, timeline: string): boo
   if (scope && scope !== timeline && !below) return false;
   const trail = timeline === "_audit/admin";
   if (g.verbs.includes(verb) && (g.deny || !trail)) return true;
+  if (verb === "inspect" && g.deny && g.verbs.includes("read")) return true;
   return g.verbs.includes("admin") || (trail && g.verbs.includes("audit"));
 }
 

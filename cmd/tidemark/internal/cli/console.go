@@ -58,7 +58,10 @@ You sign in on the page. The command uses --ca, but none of your credentials.`,
 
 // registerConsole adds the flags of the page, which a node serves too.
 func registerConsole(flags *pflag.FlagSet, o *console.Options) {
-	flags.StringVar(&o.SearchURL, "search-url", "", "`URL` at which the console reaches a search server")
+	flags.StringSliceVar(&o.SearchURLs, "search-url", nil,
+		"search servers that the console asks, one for each prefix, `URL`,…")
+	flags.StringVar(&o.TraceURL, "trace-url", "",
+		"`URL` by which the console links to traces, with {log_index}, and optionally {from} and {to}")
 	flags.StringVar(&o.Issuer, "oidc-issuer", "", "`URL` of the OpenID provider at which users of the console sign in")
 	flags.StringVar(&o.ClientID, "oidc-client-id", "", "`id` of the console as a public client of --oidc-issuer")
 }
