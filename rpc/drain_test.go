@@ -37,17 +37,14 @@ func TestDrainedNodeSendsClientsAwayUntilItResumes(t *testing.T) {
 	}
 	c.append("conv/1", "bob")
 
-	// It does not stay the leader, and hands over to the one node that is not drained.
-	last := c.Leader()
-	for _, follower := range c.Followers() {
-		must(operator.Drain(ctx, follower.ID))(t)
+	// A second drain would invite a stop that loses the majority.
+	if _, err := operator.Drain(ctx, c.Leader().ID); !errors.Is(err, tidemark.ErrMemberNotReady) {
+		t.Errorf("a drain of a second node: %v", err)
 	}
+	// It does not stay the leader.
 	must(operator.TransferLeadership(ctx, node.ID))(t)
-	for must(own.Status(ctx, &pb.StatusRequest{}))(t).GetLeaderId() != last.ID {
+	for must(own.Status(ctx, &pb.StatusRequest{}))(t).GetNotServingReason() == "" {
 		time.Sleep(20 * time.Millisecond)
-	}
-	if _, err := operator.Drain(ctx, last.ID); !errors.Is(err, tidemark.ErrMemberNotReady) {
-		t.Errorf("a drain of the last node: %v", err)
 	}
 
 	if err := operator.Resume(ctx, node.ID); err != nil {

@@ -3,13 +3,11 @@ package service
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
 )
 
 const (
@@ -34,21 +32,21 @@ type drainage struct {
 	watch sync.Once
 }
 
-// Drained returns an error that wraps tidemark.ErrStopping while an operator has drained this node.
+// Drained returns an error that wraps tidemark.ErrStopping while an operator has drained this node. A leader serves
+// even so: no other node can take its writes.
 func (s *Service) Drained() error {
-	if s.drainage.drained.Load() {
+	if s.drainage.drained.Load() && !s.node.IsLeader() {
 		return drainedError{}
 	}
 	return nil
 }
 
-// turnAway refuses the call of an application at a drained node. A leader serves even so: no other node can take
-// its writes.
+// turnAway refuses the call of an application at a drained node.
 func (s *Service) turnAway(c Call) error {
-	if err := s.Drained(); err != nil && !c.Operating && !s.node.IsLeader() {
-		return err
+	if c.Operating {
+		return nil
 	}
-	return nil
+	return s.Drained()
 }
 
 // DrainRequest asks the node with an id to drain, or to resume.
@@ -58,8 +56,8 @@ type DrainRequest struct {
 }
 
 // DrainMember has this node give up leadership and send its clients away, or undoes that. It returns how many
-// streams it has ended. If it fails, the node is not drained. The error wraps tidemark.ErrMemberNotReady if no
-// other voter could take over.
+// streams it has ended. If it fails, the node is not drained. The error wraps tidemark.ErrMemberNotReady if the
+// other voters could not go on without it.
 func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int, err error) {
 	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return 0, err
@@ -73,7 +71,7 @@ func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int,
 		return 0, s.recorded(ctx, "member.resume", s.nodeID, func() error { s.setDrained(false); return nil })
 	}
 	err = s.recorded(ctx, "member.drain", s.nodeID, func() error {
-		if s.Drained() != nil {
+		if s.drainage.drained.Load() {
 			return nil
 		}
 		if err := s.yield(ctx); err != nil {
@@ -95,12 +93,21 @@ func (s *Service) setDrained(drained bool) {
 	s.logger.Info("an operator has changed whether this node serves clients", "drained", drained)
 }
 
-// yield hands leadership over if this node leads. It fails unless another voter can take the clients.
+// yield hands leadership over if this node leads. It fails unless this node could be stopped: the other voters that
+// answer must be a majority. Those that are drained do not count, because they are about to be stopped too.
 func (s *Service) yield(ctx context.Context) error {
-	if !slices.ContainsFunc(s.node.Status(ctx).Members, func(m cluster.Member) bool {
-		return m.ID != s.nodeID && m.Voter && m.Reachable && !m.Drained
-	}) {
-		return fmt.Errorf("%w: no other voter answers and is not drained", tidemark.ErrMemberNotReady)
+	voters, others := 0, 0
+	for _, m := range s.node.Status(ctx).Members {
+		if m.Voter {
+			voters++
+		}
+		if m.Voter && m.ID != s.nodeID && m.Reachable && !m.Drained {
+			others++
+		}
+	}
+	if others <= voters/2 {
+		return fmt.Errorf("%w: %d other voters answer and are not drained, and a majority is %d",
+			tidemark.ErrMemberNotReady, others, voters/2+1)
 	}
 	if !s.node.IsLeader() {
 		return nil
@@ -118,7 +125,7 @@ func (s *Service) stayDrained() {
 	}()
 	for pause(ctx, drainedLook) {
 		s.drainage.mu.Lock()
-		if s.Drained() != nil && (!s.node.IsLeader() || s.yield(ctx) == nil) {
+		if s.drainage.drained.Load() && (!s.node.IsLeader() || s.yield(ctx) == nil) {
 			s.followers.sendAway(ctx, drainTime, drainedError{})
 		}
 		s.drainage.mu.Unlock()
