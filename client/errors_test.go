@@ -79,7 +79,8 @@ func TestReasonsBecomeWords(t *testing.T) {
 		ctx, cancel := context.WithCancel(testContext(t))
 		go func() {
 			before := c.nodes[0].count("GetTimeline")
-			for c.nodes[0].count("GetTimeline") < before+2 {
+			// The first may be the cancelled attempt of the round before, which arrives late.
+			for c.nodes[0].count("GetTimeline") < before+3 {
 				time.Sleep(time.Millisecond)
 			}
 			cancel()
