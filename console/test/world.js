@@ -1,4 +1,4 @@
-// The cluster that the tests share: three nodes with certificates, a gateway, search, and `tidemark console`.
+// The cluster that the tests share: three nodes with certificates, two gateways, search, and `tidemark console`.
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -63,7 +63,7 @@ export class World {
     this.dir = await mkdtemp(join(tmpdir(), "tidemark-console-"));
     this.#stops.push(() => rm(this.dir, { recursive: true }));
     this.port = await ownPorts();
-    const dev = ["dev", "--secure", "--gateways=1", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
+    const dev = ["dev", "--secure", "--gateways=2", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
     const rows = (await this.spawn(dev, /^Ctrl-C/)).map((line) => line.split(/\s+/));
     this.nodes = rows.filter(([name]) => /^n\d$/.test(name))
       .map(([name, address, url, , , pid]) => ({ name, address, url, pid: Number(pid) }));
