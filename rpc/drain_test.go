@@ -53,6 +53,9 @@ func TestDrainedNodeSendsClientsAwayUntilItResumes(t *testing.T) {
 	must(api.Read(ctx, &pb.ReadRequest{Timeline: "conv/1"}))(t)
 	for _, act := range []string{"member.drain", "member.resume"} {
 		for want := "admin certificate " + act + " " + node.ID + ": done"; !slices.Contains(c.trail(), want); {
+			if ctx.Err() != nil {
+				t.Fatalf("the trail lacks %q", want)
+			}
 			time.Sleep(20 * time.Millisecond)
 		}
 	}
