@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"tidemark"
 	"tidemark/client"
@@ -15,7 +16,8 @@ import (
 func TestRealTrimAndDelete(t *testing.T) {
 	cluster := rpctest.Start(t, 3, rpctest.Options{})
 	ctx := testContext(t)
-	c := dialReal(t, cluster.Addresses())
+	// A deletion is not repeated after a stall, and takes seconds with the race detector.
+	c := dialReal(t, cluster.Addresses(), client.WithStallTimeout(time.Minute))
 	if _, err := c.SetRecipients(ctx, "conv/1", tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/bob"}}); err != nil {
 		t.Fatal(err)
 	}

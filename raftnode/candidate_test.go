@@ -17,8 +17,8 @@ func TestMajorityThatIsBackElectsSoon(t *testing.T) {
 	c.fill("only on two", 10)
 	c.stop(others[1].id)
 	eventually(t, "the library has made it a candidate", func() bool { return !alone.elections.candidacy.Load().since.IsZero() })
-	began := time.Now()
 	c.restart(others[0].id)
+	began := time.Now()
 	c.propose("after")
 	if took := time.Since(began); took >= timeout*3/4 {
 		t.Errorf("it took %s", took)

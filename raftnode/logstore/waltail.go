@@ -1,6 +1,7 @@
 package logstore
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -84,11 +85,9 @@ func lastByte(f io.ReaderAt, from, to int64) (int64, error) {
 		if _, err := f.ReadAt(b, off); err != nil {
 			return 0, err
 		}
-		for i := len(b); i > 0; i-- {
-			if b[i-1] != 0 {
-				last = off + int64(i)
-				break
-			}
+		// Most of a preallocated segment is zeros, which Count passes many at a time.
+		if bytes.Count(b, []byte{0}) < len(b) {
+			last = off + int64(len(bytes.TrimRight(b, "\x00")))
 		}
 	}
 	return last, nil
