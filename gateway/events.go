@@ -54,7 +54,7 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 	s := &session{
 		gateway: g, link: link, token: tokenOf(r.Context()), unnamed: r.URL.Query().Get("device") == "", working: true,
 	}
-	if err := g.admit(s); err != nil {
+	if err := g.admit(s, r); err != nil {
 		return err
 	}
 	defer func() { <-link.done }()

@@ -54,7 +54,7 @@ type Options struct {
 	MaxConnections, MaxPerAddress int
 	// MaxDevices bounds the sessions of one user, at all gateways. Beyond it the oldest one is closed.
 	MaxDevices int
-	// SessionRate is how many sessions may begin in a second. Others are told when to come again.
+	// SessionRate is how many sessions may begin in a second. Others wait, or are told when to come again.
 	SessionRate int
 	// Heartbeat is how often a device must send something.
 	Heartbeat time.Duration
@@ -97,6 +97,8 @@ type Gateway struct {
 	began       time.Time
 	connections *overload.Pool
 	attachment  *attachment
+	// backlog is that of the Listener, or nil.
+	backlog atomic.Pointer[overload.Backlog]
 	// accessChanges counts the changes of access that the gateway has heard of.
 	accessChanges atomic.Uint64
 
@@ -173,7 +175,10 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 }
 
 // ServeHTTP implements http.Handler.
-func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) { g.door.ServeHTTP(w, r) }
+func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	defer g.endHandshake(r)
+	g.door.ServeHTTP(w, r)
+}
 
 // drainingError is tidemark.ErrStopping in the words of a gateway.
 type drainingError struct{}
@@ -234,14 +239,15 @@ func (g *Gateway) allSessions() []*session {
 }
 
 // admit counts a new session, or returns why it may not begin now. release must follow a success.
-func (g *Gateway) admit(s *session) error {
+func (g *Gateway) admit(s *session, r *http.Request) error {
+	turn := g.awaitTurn(r)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
 	case g.draining || g.ctx.Err() != nil:
 		g.metrics.refused.WithLabelValues(refusedDraining).Inc()
 		return errDraining
-	case !g.begins.Allow():
+	case !turn:
 		g.metrics.refused.WithLabelValues(refusedRate).Inc()
 		return fmt.Errorf("%w: too many devices are connecting", tidemark.ErrOverloaded)
 	}

@@ -195,6 +195,33 @@ func TestStampedeGetsSlots(t *testing.T) {
 	}
 }
 
+// A device whose turn is near waits for it, and makes no second handshake.
+func TestSessionWaitsForItsTurn(t *testing.T) {
+	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.SessionRate = 2 })
+	s.begins.Allow()
+	s.connect(`"user": "a", "device": "d"`)
+}
+
+// Strangers that say nothing fill the handshakes. Devices still get in, and are told when to come again as long as
+// more connections wait than the gateway can take in time.
+func TestLongBacklogIsToldWhenToCome(t *testing.T) {
+	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.SessionRate = 2 })
+	var strangers []net.Conn
+	eventually(t, "a backlog of a minute", func() bool {
+		strangers = append(strangers, must(net.Dial("tcp", s.server.Listener.Addr().String())))
+		waiting, _ := s.waiting()
+		return waiting > 120
+	})
+	s.begins.Allow()
+	if s.awaitTurn(&http.Request{}) {
+		t.Error("a session has waited for its turn")
+	}
+	s.connect(`"user": "a", "device": "d"`)
+	for _, stranger := range strangers {
+		stranger.Close()
+	}
+}
+
 func TestDrainIsSpread(t *testing.T) {
 	other := "https://" + strings.Repeat("b", maxElsewhereBytes-len("https://"))
 	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Elsewhere = []string{other} })

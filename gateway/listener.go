@@ -1,19 +1,34 @@
 package gateway
 
 import (
+	"context"
 	"crypto/tls"
 	"net"
+	"net/http"
 	"os"
+	"time"
 
 	"tidemark/internal/overload"
 )
 
 // acceptPercent of the session rate leaves room for POSTs, and for those who are told to come later. With less, the
-// kernel's queue overflows, and devices come in the waves of their SYNs. With more, refusals take the processors.
+// kernel's queue overflows, and devices come in the waves of their SYNs.
 const acceptPercent, leastAccepts = 300, 200
 
+const (
+	// A handshake lasts until its session has begun, or its first request is answered. As many may be under way as
+	// sessions begin in handshakeTime, which has room for the round trip of a mobile network.
+	handshakeTime, leastHandshakes = 500 * time.Millisecond, 64
+	// handshakeLapse is how long one counts at most. Silent clients can slow sessions to a third of their rate.
+	handshakeLapse = 3 * handshakeTime
+	// turnTime is how long a session waits for its turn. A refusal would cost a second handshake.
+	turnTime = 2 * handshakeTime
+	// backlogPatience is how long a connection may wait for its handshake. The SDKs have given up by then.
+	backlogPatience = 30 * time.Second
+)
+
 // Listener returns a listener that keeps to the gateway's bounds on connections, and paces their beginning. Put TLS
-// on top of it, so that handshakes are paced too. A connection beyond a bound is closed at once.
+// on top of it, so that handshakes are paced too. A connection beyond a bound is closed at once. A gateway has one.
 func (g *Gateway) Listener(l net.Listener) net.Listener {
 	bounded := overload.Listener(l, g.connections, func(why error) {
 		limit := refusedConnections
@@ -23,30 +38,69 @@ func (g *Gateway) Listener(l net.Listener) net.Listener {
 		g.metrics.refused.WithLabelValues(limit).Inc()
 	})
 	perSecond := max(leastAccepts, g.options.SessionRate*acceptPercent/100)
+	o := overload.BacklogOptions{
+		Handshakes: max(leastHandshakes, int(float64(g.options.SessionRate)*handshakeTime.Seconds())),
+		Lapse:      handshakeLapse, Patience: backlogPatience,
+		Dropped: g.metrics.refused.WithLabelValues(refusedBacklog).Inc,
+	}
 	perNetwork := 0
 	if g.options.MaxPerAddress > 0 {
-		perNetwork = perSecond / 2
+		perNetwork, o.PerNetwork = perSecond/2, o.Handshakes/2
 	}
-	return idleListener{overload.Paced(bounded, perSecond, perNetwork)}
+	backlog := overload.NewBacklog(overload.Paced(bounded, perSecond, perNetwork), o)
+	g.backlog.Store(backlog)
+	return idleListener{backlog}
 }
 
-type idleListener struct{ net.Listener }
+// endHandshake makes room for the next connection.
+func (g *Gateway) endHandshake(r *http.Request) {
+	if backlog := g.backlog.Load(); backlog != nil {
+		backlog.Done(r.RemoteAddr)
+	}
+}
+
+// waiting is that of overload.Backlog.
+func (g *Gateway) waiting() (connections int, longest time.Duration) {
+	if backlog := g.backlog.Load(); backlog != nil {
+		return backlog.Waiting()
+	}
+	return 0, 0
+}
+
+// awaitTurn reports whether a session may begin. Its handshake counts while it waits, so the backlog goes at the
+// session rate. One that is too long for that goes faster: sessions beyond the rate are told when to come again.
+func (g *Gateway) awaitTurn(r *http.Request) bool {
+	defer g.endHandshake(r)
+	if g.begins.Allow() {
+		return true
+	}
+	connections, longest := g.waiting()
+	if longest+time.Duration(connections)*time.Second/time.Duration(g.options.SessionRate) > backlogPatience {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(g.ctx, turnTime)
+	defer cancel()
+	return g.begins.Wait(ctx) == nil
+}
+
+type idleListener struct{ *overload.Backlog }
 
 func (l idleListener) Accept() (net.Conn, error) {
-	conn, err := l.Listener.Accept()
+	conn, err := l.Backlog.Accept()
 	if err != nil {
 		return nil, err
 	}
-	return &idleConn{Conn: conn}, nil
+	return &idleConn{Conn: conn, backlog: l.Backlog}, nil
 }
 
 // idleConn is a connection that can be waited for below its TLS, which would need a larger stack. One goroutine at a
 // time reads it.
 type idleConn struct {
 	net.Conn
+	backlog *overload.Backlog
 	// ahead was read into small, which has room for a ping, and is not taken yet.
 	ahead []byte
-	small [39]byte
+	small [31]byte
 	// hasty has Read fail instead of waiting.
 	hasty bool
 }
@@ -78,6 +132,12 @@ func (c *idleConn) Read(p []byte) (int, error) {
 		return 0, os.ErrDeadlineExceeded // TLS goes on after this error, and after no other
 	}
 	return c.Conn.Read(p)
+}
+
+// Close also ends a handshake that has failed, or that of a probe of the port.
+func (c *idleConn) Close() error {
+	c.backlog.Done(c.RemoteAddr().String())
+	return c.Conn.Close()
 }
 
 // CloseWrite is that of a TCP connection.

@@ -10,6 +10,7 @@ import (
 const (
 	refusedConnections = "connections"
 	refusedAddress     = "address"
+	refusedBacklog     = "backlog"
 	refusedRate        = "rate"
 	refusedDraining    = "draining"
 )
@@ -48,7 +49,7 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		delivery: newDelivery(),
 	}
 	g.cluster.count = g.forwarded
-	for _, limit := range []string{refusedConnections, refusedAddress, refusedRate, refusedDraining} {
+	for _, limit := range []string{refusedConnections, refusedAddress, refusedBacklog, refusedRate, refusedDraining} {
 		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
 	}
 	gauge := func(name, help string, value func() int) {
@@ -56,6 +57,10 @@ func newMetrics(g *Gateway) (*metrics, error) {
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts(opts(name, help)), func() float64 { return float64(value()) }))
 	}
 	gauge("connections", "Open connections of devices.", func() int { return int(g.connections.Used()) })
+	gauge("waiting_connections", "Connections that wait for their handshake.", func() int {
+		connections, _ := g.waiting()
+		return connections
+	})
 	gauge("users", "Users with a session.", func() int {
 		g.mu.Lock()
 		defer g.mu.Unlock()

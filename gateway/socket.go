@@ -79,7 +79,7 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	s := &session{gateway: g, link: c, token: tokenOf(r.Context())}
 	c.done.Add(1)
 	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.
-	if err := g.admit(s); err != nil {
+	if err := g.admit(s, r); err != nil {
 		s.close(g.goodbyeOf(err))
 	}
 	c.listen(s, true)

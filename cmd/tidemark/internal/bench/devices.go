@@ -306,6 +306,9 @@ func (b *devicesBench) deliver(ctx context.Context) error {
 
 // stampede drops all devices. Appends go on for as long as the gateway's pace needs to take them back.
 func (b *devicesBench) stampede(ctx context.Context) error {
+	if err := b.sites[0].fleet.call(ctx, "Prepare", struct{}{}, nil); err != nil {
+		return err
+	}
 	b.Progress("a stampede")
 	s, seconds := b.sites[0], &bySecond{began: time.Now()}
 	var appends load.Measured

@@ -18,7 +18,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/gateway"
 	"tidemark/internal/load"
 	"tidemark/internal/pki"
 	pb "tidemark/rpc/tidemarkv1"
@@ -27,10 +26,10 @@ import (
 // Fleet is many devices of one gateway. Each follows its user's inbox, and comes again as it is told to. Its exported
 // methods are those of package net/rpc, and are called one at a time.
 type Fleet struct {
-	ctx     context.Context
-	address string
-	tls     *tls.Config
-	devices []*connected
+	ctx          context.Context
+	address, url string
+	tls          *tls.Config
+	devices      []*connected
 	// online counts the devices that have caught up, and arrived the arrivals.
 	online, arrived atomic.Int64
 	// dropping keeps devices from connecting.
@@ -59,6 +58,7 @@ type connected struct {
 	// inbox and broadcast are the last SeqIds that the device has.
 	inbox, broadcast uint64
 	conn             atomic.Pointer[net.TCPConn]
+	prepared         atomic.Pointer[attempt]
 }
 
 const (
@@ -79,8 +79,8 @@ func inboxOf(user string) string { return "inbox/" + user }
 
 // Aim comes first.
 func (f *Fleet) Aim(site Site, _ *struct{}) (err error) {
-	if f.address = "ws://" + site.Address + "/v1/connect"; site.CA != "" {
-		f.address = "wss" + f.address[len("ws"):]
+	if f.address, f.url = site.Address, "ws://"+site.Address+"/v1/connect"; site.CA != "" {
+		f.url = "wss" + f.url[len("ws"):]
 		f.tls, err = pki.Files{CA: site.CA}.ClientConfig()
 	}
 	return err
@@ -137,6 +137,15 @@ func (f *Fleet) Take(messages int, arrivals *[]Arrival) error {
 	return err
 }
 
+// Prepare has each device prepare its next connection, so that all can come in the same moment.
+func (f *Fleet) Prepare(struct{}, *struct{}) error {
+	for _, d := range f.devices {
+		d.prepared.Store(f.prepare(d))
+	}
+	runtime.GC()
+	return nil
+}
+
 // Drop breaks all connections, and only then lets the devices come again. From now on the process has a low
 // priority: real devices bring their own processors.
 func (f *Fleet) Drop(struct{}, *struct{}) error {
@@ -154,20 +163,7 @@ func (f *Fleet) Drop(struct{}, *struct{}) error {
 // connect serves one session, and returns how long to wait before the next one. A device that was online comes
 // again at once, which is the worst for the gateway.
 func (f *Fleet) connect(d *connected) (pause time.Duration) {
-	f.dropping.RLock()
-	dialer := ws.Dialer{
-		Protocols: []string{gateway.ProtobufProtocol}, TLSConfig: d.tls,
-		NetDial: func(ctx context.Context, network, address string) (net.Conn, error) {
-			conn, err := (&net.Dialer{LocalAddr: d.from}).DialContext(ctx, network, address)
-			if err == nil {
-				d.conn.Store(conn.(*net.TCPConn))
-				err = conn.(*net.TCPConn).SetLinger(0) // or its port would stay taken
-			}
-			return conn, err
-		},
-	}
-	f.dropping.RUnlock()
-	conn, early, _, err := dialer.Dial(f.ctx, f.address)
+	conn, early, err := f.dial(d)
 	if err != nil {
 		return rand.N(firstRetry)
 	}
