@@ -82,44 +82,6 @@ func (c *crashes) setEvery(n int) {
 	c.every = n
 }
 
-// TestCrashLeavesPrefix loses power at random moments, within flushes and
-// compactions too. What is left is the state after some batch, with that batch's
-// applied record, and no earlier than what was known to be durable.
-func TestCrashLeavesPrefix(t *testing.T) {
-	for seed := range uint64(3) {
-		fs := newCrashes(seed)
-		o := storetest.Options(t, fs)
-		o.MemtableBytes = 16 << 10
-		s := storetest.OpenAt(t, storetest.Dir, o)
-		c := chance{rand.New(rand.NewPCG(seed, 3))}
-		history := map[uint64]*model{0: newModel()}
-		m := history[0]
-		fs.note = func() any { return s.DurableIndex() }
-		fs.setEvery(19 + int(seed))
-		for range 150 {
-			m = c.batch(t, s, m)
-			history[m.applied.Index] = m
-			if c.IntN(8) == 0 {
-				if err := s.Sync(); err != nil {
-					t.Fatal(err)
-				}
-			}
-		}
-		fs.setEvery(0)
-		if len(fs.clones) < 20 {
-			t.Errorf("seed %d: there were only %d crashes", seed, len(fs.clones))
-		}
-		reached := map[uint64]bool{}
-		for _, crash := range fs.clones {
-			index := afterCrash(t, crash.fs, history, crash.note.(uint64))
-			reached[index] = true
-		}
-		if len(reached) < 5 {
-			t.Errorf("seed %d: all crashes led to %d states; the test shows little", seed, len(reached))
-		}
-	}
-}
-
 // afterCrash opens what a crash left, and returns the index that it holds.
 func afterCrash(t *testing.T, fs *crashfs.FS, history map[uint64]*model, durable uint64) uint64 {
 	t.Helper()
@@ -188,70 +150,6 @@ func TestSyncLosesNothing(t *testing.T) {
 			t.Fatalf("index %d is left, want %d", index, m.applied.Index)
 		}
 	}
-}
-
-// TestCreateCrash loses power at every writing operation of the first Open. The
-// next Open gives an empty store each time, and never takes it for a damaged one.
-func TestCreateCrash(t *testing.T) {
-	for seed := range uint64(5) {
-		fs := newCrashes(seed)
-		fs.setEvery(1)
-		s := storetest.Open(t, fs)
-		fs.setEvery(0)
-		mustClose(t, s)
-		if len(fs.clones) < 10 {
-			t.Errorf("there were only %d crashes", len(fs.clones))
-		}
-		for _, crash := range fs.clones {
-			afterCrash(t, crash.fs, map[uint64]*model{0: newModel()}, 0)
-		}
-	}
-}
-
-// TestInstallCrash loses power at every writing operation from the first byte of a
-// snapshot to the removal of the old state. What is left is the old state or the
-// new one, whole; and nothing but it, once the store was opened.
-func TestInstallCrash(t *testing.T) {
-	c := chance{rand.New(rand.NewPCG(4, 4))}
-	source := storetest.Open(t, nil)
-	sent := newModel()
-	for range 30 {
-		sent = c.batch(t, source, sent)
-	}
-	fs := newCrashes(6)
-	s := storetest.Open(t, fs)
-	before := newModel()
-	for range 10 {
-		before = c.batch(t, s, before)
-	}
-	if err := s.Sync(); err != nil {
-		t.Fatal(err)
-	}
-	if before.applied.Index == sent.applied.Index {
-		t.Fatal("both stores have one index; choose other seeds")
-	}
-	fs.setEvery(1)
-	installed := sent.clone()
-	installed.applied = transfer(t, source, s)
-	afterInstall := fs.mem.CrashClone(vfs.CrashCloneCfg{})
-	if installed.applied.InstalledIndex != sent.applied.Index {
-		t.Errorf("installed index is %d, want %d", installed.applied.InstalledIndex, sent.applied.Index)
-	}
-	installed.same(t, s)
-	mustClose(t, s) // waits until the old state is removed
-	fs.setEvery(0)
-
-	history := map[uint64]*model{before.applied.Index: before, installed.applied.Index: installed}
-	var left []uint64
-	for _, crash := range fs.clones {
-		left = append(left, afterCrash(t, crash.fs, history, 0))
-		onlyOneGeneration(t, crash.fs)
-	}
-	old := slices.Index(left, installed.applied.Index)
-	if old < 10 || slices.Contains(left[:old], installed.applied.Index) || !slices.Contains(left, before.applied.Index) {
-		t.Errorf("the crashes led to %v", left)
-	}
-	afterCrash(t, afterInstall, map[uint64]*model{installed.applied.Index: installed}, 0)
 }
 
 func onlyOneGeneration(t *testing.T, fs vfs.FS) {

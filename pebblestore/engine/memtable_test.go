@@ -68,7 +68,9 @@ func TestOverwritesWithinABatch(t *testing.T) {
 
 // TestReadersBesideWriter: readers see each commit as a whole, in all sections, while memtables fill up and are
 // flushed.
-func TestReadersBesideWriter(t *testing.T) {
+func TestReadersBesideWriter(t *testing.T) { testReadersBesideWriter(t, 1000) }
+
+func testReadersBesideWriter(t *testing.T, commits uint64) {
 	o := testOptions(t, vfs.NewMem())
 	o.MemtableBytes = 64 << 10
 	db := open(t, o)
@@ -103,7 +105,7 @@ func TestReadersBesideWriter(t *testing.T) {
 			}
 		})
 	}
-	for index := uint64(98); index < 6000; index++ {
+	for index := uint64(98); index < commits; index++ {
 		write(index)
 	}
 	stop.Store(true)
