@@ -176,7 +176,11 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 
 // ServeHTTP implements http.Handler.
 func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	defer g.endHandshake(r)
+	if asksForSession(r) {
+		defer g.endHandshake(r) // it may be refused before its turn
+	} else {
+		g.endHandshake(r) // it may wait for the cluster
+	}
 	g.door.ServeHTTP(w, r)
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/coder/websocket"
+	"golang.org/x/time/rate"
 
 	"tidemark"
 	"tidemark/rpc/rpctest"
@@ -212,10 +213,10 @@ func TestLongBacklogIsToldWhenToCome(t *testing.T) {
 		waiting, _ := s.waiting()
 		return waiting > 120
 	})
-	s.begins.Allow()
-	if s.awaitTurn(&http.Request{}) {
+	if s.awaitTurn(&http.Request{}) && s.awaitTurn(&http.Request{}) { // the first one takes the burst
 		t.Error("a session has waited for its turn")
 	}
+	s.begins.SetLimit(rate.Inf)
 	s.connect(`"user": "a", "device": "d"`)
 	for _, stranger := range strangers {
 		stranger.Close()

@@ -3,9 +3,11 @@ package gateway
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"time"
 
 	"tidemark/internal/overload"
@@ -16,7 +18,7 @@ import (
 const acceptPercent, leastAccepts = 300, 200
 
 const (
-	// A handshake lasts until its session has begun, or its first request is answered. As many may be under way as
+	// A handshake lasts until its session has begun, or until another request has come. As many may be under way as
 	// sessions begin in handshakeTime, which has room for the round trip of a mobile network.
 	handshakeTime, leastHandshakes = 500 * time.Millisecond, 64
 	// handshakeLapse is how long one counts at most. Silent clients can slow sessions to a third of their rate.
@@ -24,7 +26,8 @@ const (
 	// turnTime is how long a session waits for its turn. A refusal would cost a second handshake.
 	turnTime = 2 * handshakeTime
 	// backlogPatience is how long a connection may wait for its handshake. The SDKs have given up by then.
-	backlogPatience = 30 * time.Second
+	// A backlog that would take longer than backlogTime leaves them too little for the rest.
+	backlogPatience, backlogTime = 30 * time.Second, 25 * time.Second
 )
 
 // Listener returns a listener that keeps to the gateway's bounds on connections, and paces their beginning. Put TLS
@@ -52,6 +55,11 @@ func (g *Gateway) Listener(l net.Listener) net.Listener {
 	return idleListener{backlog}
 }
 
+// asksForSession reports whether a request is one for a WebSocket or for Server-Sent Events.
+func asksForSession(r *http.Request) bool {
+	return r.URL.Path == connectPath || strings.HasSuffix(r.URL.Path, "/events")
+}
+
 // endHandshake makes room for the next connection.
 func (g *Gateway) endHandshake(r *http.Request) {
 	if backlog := g.backlog.Load(); backlog != nil {
@@ -71,11 +79,14 @@ func (g *Gateway) waiting() (connections int, longest time.Duration) {
 // session rate. One that is too long for that goes faster: sessions beyond the rate are told when to come again.
 func (g *Gateway) awaitTurn(r *http.Request) bool {
 	defer g.endHandshake(r)
+	if errors.Is(g.Ready(), errDraining) {
+		return false
+	}
 	if g.begins.Allow() {
 		return true
 	}
 	connections, longest := g.waiting()
-	if longest+time.Duration(connections)*time.Second/time.Duration(g.options.SessionRate) > backlogPatience {
+	if longest+time.Duration(connections)*time.Second/time.Duration(g.options.SessionRate) > backlogTime {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(g.ctx, turnTime)
@@ -98,7 +109,7 @@ func (l idleListener) Accept() (net.Conn, error) {
 type idleConn struct {
 	net.Conn
 	backlog *overload.Backlog
-	// ahead was read into small, which has room for a ping, and is not taken yet.
+	// ahead was read into small, which has room for a binary ping, and is not taken yet.
 	ahead []byte
 	small [31]byte
 	// hasty has Read fail instead of waiting.

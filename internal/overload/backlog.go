@@ -13,7 +13,7 @@ import (
 type BacklogOptions struct {
 	// Handshakes is the most that are under way.
 	Handshakes int
-	// PerNetwork is how many of them one network can take, or 0 for all. Its further ones are not counted.
+	// PerNetwork is how many of them one network can take, or 0 for all. Its further connections wait.
 	PerNetwork int
 	// Lapse is how long a handshake counts at most. So slow clients leave at least Handshakes per Lapse.
 	Lapse time.Duration
@@ -49,7 +49,8 @@ type Backlog struct {
 
 type arrival struct {
 	net.Conn
-	at time.Time
+	network netip.Prefix
+	at      time.Time
 }
 
 type handshake struct {
@@ -73,7 +74,7 @@ func (b *Backlog) fill() {
 		conn, err := b.Listener.Accept()
 		if err == nil {
 			b.mu.Lock()
-			b.waiting = append(b.waiting, arrival{conn, time.Now()})
+			b.waiting = append(b.waiting, arrival{conn, NetworkOfAddr(conn.RemoteAddr()), time.Now()})
 			b.mu.Unlock()
 			b.wake()
 			continue
@@ -127,7 +128,7 @@ func (b *Backlog) Accept() (net.Conn, error) {
 	}
 }
 
-// next takes the connections that have waited too long, and the newest one if its handshake may begin.
+// next takes the connections that have waited too long, and the newest one whose handshake may begin.
 func (b *Backlog) next() (next net.Conn, stale []arrival) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -135,18 +136,23 @@ func (b *Backlog) next() (next net.Conn, stale []arrival) {
 		stale = append(stale, b.waiting[0])
 		b.waiting[0], b.waiting = arrival{}, b.waiting[1:]
 	}
-	if last := len(b.waiting) - 1; last >= 0 && len(b.handshakes) < b.options.Handshakes {
-		next = b.waiting[last].Conn
-		b.waiting = slices.Delete(b.waiting, last, last+1)
-		b.begin(next.RemoteAddr())
+	if len(b.handshakes) >= b.options.Handshakes {
+		return nil, stale
 	}
-	return next, stale
+	for i, a := range slices.Backward(b.waiting) {
+		if b.options.PerNetwork == 0 || b.networks[a.network] < b.options.PerNetwork {
+			b.waiting = slices.Delete(b.waiting, i, i+1)
+			b.begin(a)
+			return a.Conn, stale
+		}
+	}
+	return nil, stale
 }
 
 // begin is called with mu held.
-func (b *Backlog) begin(from net.Addr) {
-	remote, h := from.String(), &handshake{network: NetworkOfAddr(from)}
-	if b.handshakes[remote] != nil || b.options.PerNetwork > 0 && b.networks[h.network] >= b.options.PerNetwork {
+func (b *Backlog) begin(a arrival) {
+	remote, h := a.RemoteAddr().String(), &handshake{network: a.network}
+	if b.handshakes[remote] != nil { // the address may be connected to another one of this machine
 		return
 	}
 	b.handshakes[remote] = h

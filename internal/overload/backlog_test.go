@@ -113,9 +113,12 @@ func TestOneNetworkCannotTakeAllHandshakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := serveBacklog(BacklogOptions{Handshakes: 2, PerNetwork: 1, Lapse: time.Second, Patience: time.Minute})
 		defer c.backlog.Close()
-		all := []string{"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1", "10.0.1.1:1"}
-		c.call(append(all, "10.0.2.1:1")...)
-		c.expect(t, all...)
+		c.call("10.0.0.1:1", "10.0.0.2:1", "10.0.1.1:1", "10.0.2.1:1", "10.0.0.3:1")
+		c.expect(t, "10.0.0.1:1", "10.0.1.1:1")
+		c.backlog.Done("10.0.1.1:1")
+		c.expect(t, "10.0.2.1:1")
+		c.backlog.Done("10.0.0.1:1")
+		c.expect(t, "10.0.0.3:1")
 	})
 }
 
