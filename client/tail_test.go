@@ -4,8 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/client"
@@ -106,6 +112,38 @@ func TestTailOnLeader(t *testing.T) {
 		if got, want := <-served, cluster.Leader().Address; got != want {
 			t.Errorf("%s has served the tail, and the leader is %s", got, want)
 		}
+	}
+}
+
+func TestTailLeavesALeaderThatRefusesIt(t *testing.T) {
+	cluster := rpctest.Start(t, 3, rpctest.Options{})
+	leader := cluster.Leader().Address
+	var refusals atomic.Int32
+	refuse := func(
+		ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer,
+		options ...grpc.CallOption,
+	) (grpc.ClientStream, error) {
+		if desc.StreamName == "Tail" && strings.HasSuffix(conn.Target(), leader) {
+			refusals.Add(1)
+			return nil, status.Error(codes.Unavailable, "no more streams")
+		}
+		return open(ctx, desc, conn, method, options...)
+	}
+	c := dialReal(t, cluster.Addresses(), client.WithTailOnLeader(),
+		client.WithDialOptions(grpc.WithChainStreamInterceptor(refuse)))
+	mustAppendWith(t, c, client.Draft{Timeline: "conv/1"})
+	tail, err := c.Tail()
+	if err == nil {
+		_, err = tail.Follow("conv/1")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer tail.Close()
+	collectTail(testContext(t), t, tail, map[tidemark.TimelineID]tidemark.SeqID{},
+		map[tidemark.TimelineID]tidemark.SeqID{"conv/1": 1})
+	if refusals.Load() == 0 {
+		t.Error("the tail has not tried the leader")
 	}
 }
 
