@@ -183,10 +183,17 @@ func once[T any](
 		r.timeouts++
 	}
 	// Neither a short deadline nor a caller that gives up is the fault of the node.
-	if ctx.Err() == nil && r.call.node == nil && !r.call.blameless && (!timeout || time.Since(begin) >= minBlame) {
+	if !givenUp(ctx) && r.call.node == nil && !r.call.blameless && (!timeout || time.Since(begin) >= minBlame) {
 		r.c.nodes.failed(node, f)
 	}
 	return result, f
+}
+
+// givenUp reports whether the caller waits no longer. gRPC goes by the clock, and may fail an attempt before the
+// timer of the context has fired.
+func givenUp(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ctx.Err() != nil || ok && !time.Now().Before(deadline)
 }
 
 // patience returns how long the next attempt may take. It doubles with each attempt that took too
@@ -250,7 +257,7 @@ func (r *retrier) unknown(cause error) error {
 
 // conclude returns the error of the call if this failure ends it, or nil.
 func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) error {
-	if ctx.Err() == nil || r.last == nil {
+	if !givenUp(ctx) || r.last == nil {
 		// A failure because the caller gave up explains nothing, so the one before it stays.
 		r.last = f.err
 	}
