@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -65,7 +64,7 @@ func TestAppendBatchItems(t *testing.T) {
 	lost := fault{err: reasoned(codes.Unavailable, "OUTCOME_UNKNOWN", 0)}
 	//                                    conv/0      conv/1   conv/0   conv/1 conv/0
 	c.nodes[0].script("item", overloaded, refused, fault{}, fault{}, lost)
-	results, err := dial(t, c.endpoints()).AppendBatch(testContext(t), drafts(5))
+	results, err := dial(t, c.endpoints(), noStalls).AppendBatch(testContext(t), drafts(5))
 	var batch *client.BatchError
 	if !errors.As(err, &batch) || batch.Failed != 2 || batch.First != 0 || !errors.Is(err, tidemark.ErrOverloaded) || !errors.Is(err, tidemark.ErrMessageIDConflict) {
 		t.Fatalf("got %v", err)
@@ -82,9 +81,9 @@ func TestAppendBatchItems(t *testing.T) {
 func TestAppendBatchUnknown(t *testing.T) {
 	c := newCluster(t, 1)
 	c.nodes[0].script("AppendBatch", fault{mute: true})
-	cl := dial(t, c.endpoints())
-	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
-	defer cancel()
+	cl := dial(t, c.endpoints(), noStalls)
+	last := string(drafts(2)[1].Timeline)
+	ctx := expireWhen(func() bool { return len(c.ids(last)) > 0 })
 	results, err := cl.AppendBatch(ctx, drafts(2), client.Atomic())
 	if !errors.Is(err, tidemark.ErrOutcomeUnknown) || !errors.Is(err, context.DeadlineExceeded) || len(results) != 2 {
 		t.Fatalf("got %v, %v", results, err)
@@ -101,7 +100,7 @@ func TestAppendBatchUnknown(t *testing.T) {
 func TestAppendBatchCallFails(t *testing.T) {
 	c := newCluster(t, 1)
 	c.nodes[0].setDeny(reasoned(codes.InvalidArgument, "INVALID_ARGUMENT", 0, "field", "items", "rule", "are too many"))
-	results, err := dial(t, c.endpoints()).AppendBatch(testContext(t), drafts(2))
+	results, err := dial(t, c.endpoints(), noStalls).AppendBatch(testContext(t), drafts(2))
 	var invalid *tidemark.InvalidError
 	if !errors.As(err, &invalid) || invalid.Field != "items" || len(results) != 2 || !errors.Is(results[1].Err, tidemark.ErrInvalid) {
 		t.Errorf("got %v, %v", results, err)

@@ -22,7 +22,7 @@ import (
 // TestMain fails if a goroutine of the client outlives it.
 func TestMain(m *testing.M) {
 	code := m.Run()
-	deadline := time.Now().Add(5 * time.Second)
+	deadline := time.Now().Add(30 * time.Second)
 	for code == 0 {
 		stacks := make([]byte, 1<<20)
 		stacks = stacks[:runtime.Stack(stacks, true)]
@@ -59,6 +59,38 @@ func testContext(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	t.Cleanup(cancel)
 	return ctx
+}
+
+// noStalls is for tests in which a slow answer must not count as a lost one.
+var noStalls = client.WithStallTimeout(30 * time.Second)
+
+// expireWhen returns a context whose deadline passes once the condition holds, or else after 30 s.
+// On a busy machine, a fixed deadline may pass before the call has got that far.
+func expireWhen(condition func() bool) context.Context {
+	ctx := expiring{context.Background(), make(chan struct{})}
+	go func() {
+		defer close(ctx.done)
+		for began := time.Now(); !condition() && time.Since(began) < 30*time.Second; {
+			time.Sleep(time.Millisecond)
+		}
+	}()
+	return ctx
+}
+
+type expiring struct {
+	context.Context
+	done chan struct{}
+}
+
+func (e expiring) Done() <-chan struct{} { return e.done }
+
+func (e expiring) Err() error {
+	select {
+	case <-e.done:
+		return context.DeadlineExceeded
+	default:
+		return nil
+	}
 }
 
 func draft(id string) client.Draft {

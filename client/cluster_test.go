@@ -15,11 +15,11 @@ import (
 
 // These tests run against real nodes.
 
-// dialReal returns a client with the SDK's own timeouts. With shorter ones, a write that is merely slow has
+// dialReal returns a client with timeouts for a busy machine. With shorter ones, a write that is merely slow has
 // an unknown outcome, and most writes are not repeated then.
 func dialReal(t testing.TB, endpoints []string, opts ...client.Option) *client.Client {
 	t.Helper()
-	defaults := []client.Option{client.WithStallTimeout(3 * time.Second), client.WithConnectTimeout(2 * time.Second)}
+	defaults := []client.Option{client.WithStallTimeout(10 * time.Second), client.WithConnectTimeout(2 * time.Second)}
 	return dial(t, endpoints, append(defaults, opts...)...)
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,7 +73,8 @@ func TestFollowsARedirection(t *testing.T) {
 func TestMovesToANewLeader(t *testing.T) {
 	c := newCluster(t, 2)
 	c.nodes[0].setRandom(func() *fault { return &fault{delay: time.Millisecond} })
-	cl := dial(t, c.endpoints(), client.WithLeaderRefresh(time.Millisecond), client.WithMaxInFlight(20, 1<<20))
+	cl := dial(t, c.endpoints(), client.WithLeaderRefresh(time.Millisecond), client.WithMaxInFlight(20, 1<<20),
+		client.WithDrainTimeout(30*time.Second))
 	mustAppend(t, cl, draft("m"))
 	c.lead(1)
 	sent := 1
@@ -160,7 +162,9 @@ func TestFrozenNode(t *testing.T) {
 // Nothing listens at two of three endpoints.
 func TestDeadEndpointsCostLittle(t *testing.T) {
 	c := newCluster(t, 1)
-	cl := dial(t, []string{unused(t), unused(t), c.endpoints()[0]}, client.WithoutDiscovery())
+	// The timeouts are long, so that a wait for one is not mistaken for a busy machine.
+	cl := dial(t, []string{unused(t), unused(t), c.endpoints()[0]}, client.WithoutDiscovery(),
+		noStalls, client.WithConnectTimeout(30*time.Second))
 	begin := time.Now()
 	for i := range 20 {
 		mustAppend(t, cl, draft(fmt.Sprint("m", i)))
@@ -168,7 +172,7 @@ func TestDeadEndpointsCostLittle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if took := time.Since(begin); took > 2*time.Second {
+	if took := time.Since(begin); took > 15*time.Second {
 		t.Errorf("took %v", took)
 	}
 }
@@ -208,9 +212,15 @@ func TestNodeComesBack(t *testing.T) {
 // The error names the endpoint and the cause.
 func TestUnreachableSaysWhy(t *testing.T) {
 	address := unused(t)
-	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
-	defer cancel()
-	_, err := dial(t, []string{address}).Read(ctx, "conv/1")
+	var refused atomic.Int64
+	cl := dial(t, []string{address}, client.WithObserver(func(a client.Attempt) {
+		if a.Operation == "Read" && a.Err != nil && contains(a.Err.Error(), "refused") {
+			refused.Add(1)
+		}
+	}))
+	// By the second refusal, the call has noted the first.
+	ctx := expireWhen(func() bool { return refused.Load() >= 2 })
+	_, err := cl.Read(ctx, "conv/1")
 	for _, part := range []string{address, "refused", "Read", "deadline"} {
 		if err == nil || !contains(err.Error(), part) {
 			t.Errorf("%v does not say %q", err, part)

@@ -49,7 +49,7 @@ func TestEveryReasonIsUnderstood(t *testing.T) {
 // errors.Is finds the errors of the root package.
 func TestReasonsBecomeWords(t *testing.T) {
 	c := newCluster(t, 1)
-	cl := dial(t, c.endpoints())
+	cl := dial(t, c.endpoints(), noStalls)
 	for reason, want := range map[string]error{
 		"MESSAGE_ID_CONFLICT": tidemark.ErrMessageIDConflict,
 		"BATCH_ABORTED":       tidemark.ErrBatchAborted,

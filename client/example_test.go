@@ -112,7 +112,7 @@ func ExampleUnknownOutcomeError() {
 
 	// The leader applies the append and does not answer in time.
 	cluster.nodes[0].script("AppendStream", fault{mute: true})
-	short, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	short, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	_, err = c.Append(short, client.Draft{Timeline: "conv/42", Payload: []byte("hello")})
 	var unknown *client.UnknownOutcomeError

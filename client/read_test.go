@@ -72,7 +72,8 @@ func TestMessages(t *testing.T) {
 }
 
 func TestMessagesEndEarly(t *testing.T) {
-	c, cl := filled(t, 10)
+	c, _ := filled(t, 10)
+	cl := dial(t, c.endpoints(), noStalls)
 	for m, err := range cl.Messages(testContext(t), "conv/1", client.PageSize(2)) {
 		if err != nil {
 			t.Fatal(err)
@@ -310,7 +311,7 @@ func TestCursors(t *testing.T) {
 
 func TestTimelines(t *testing.T) {
 	c := newCluster(t, 1)
-	cl := dial(t, c.endpoints())
+	cl := dial(t, c.endpoints(), noStalls)
 	for _, name := range []string{"a/1", "b/1", "b/2", "b/3", "c/1"} {
 		mustAppend(t, cl, client.Draft{Timeline: tidemark.TimelineID(name), ID: "m"})
 	}
@@ -337,7 +338,7 @@ func TestTimelines(t *testing.T) {
 
 func TestCluster(t *testing.T) {
 	c := newCluster(t, 2)
-	cl := dial(t, c.endpoints()[:1])
+	cl := dial(t, c.endpoints()[:1], noStalls)
 	ctx := testContext(t)
 	if status, err := cl.Cluster().Status(ctx); err != nil || status.GetNodeId() != "n1" {
 		t.Errorf("%v, %v", status, err)

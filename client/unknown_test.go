@@ -38,8 +38,9 @@ func TestDeadlineAfterSendingIsUnknown(t *testing.T) {
 			c := newCluster(t, 1)
 			c.nodes[0].script("AppendStream", f)
 			cl := dial(t, c.endpoints(), client.WithStallTimeout(400*time.Millisecond))
-			ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
-			defer cancel()
+			ctx := expireWhen(func() bool {
+				return c.nodes[0].count("AppendStream") > 0 && (f.skip || len(c.ids("conv/1")) > 0)
+			})
 			_, err := cl.Append(ctx, client.Draft{Timeline: "conv/1", Payload: []byte("hello")})
 			unknown := notKnown(t, err, context.DeadlineExceeded)
 			if unknown.Draft.ID == "" || unknown.Draft.ClientTime.IsZero() {
@@ -61,15 +62,12 @@ func TestDeadlineAfterSendingIsUnknown(t *testing.T) {
 func TestUnknownSurvivesRetries(t *testing.T) {
 	c := newCluster(t, 1)
 	c.nodes[0].script("AppendStream", fault{cut: true})
-	go func() {
-		for c.nodes[0].count("AppendStream") == 0 {
-			time.Sleep(time.Millisecond)
-		}
-		c.nodes[0].setDeny(reasoned(codes.Unavailable, "NO_LEADER", time.Millisecond))
-	}()
 	c.nodes[0].script("AppendStream", fault{delay: 50 * time.Millisecond, skip: true, err: reasoned(codes.Unavailable, "NO_LEADER", 0)})
-	ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
-	defer cancel()
+	// Every later attempt is refused. By the third attempt, the client has seen a refusal.
+	c.nodes[0].setRandom(func() *fault {
+		return &fault{skip: true, err: reasoned(codes.Unavailable, "NO_LEADER", time.Millisecond)}
+	})
+	ctx := expireWhen(func() bool { return c.nodes[0].count("AppendStream") >= 3 })
 	_, err := dial(t, c.endpoints()).Append(ctx, draft("m1"))
 	notKnown(t, err, context.DeadlineExceeded)
 }
@@ -144,8 +142,14 @@ func TestRefusedEverywhereIsNotSent(t *testing.T) {
 			defer cancel()
 			var refused atomic.Int64
 			// The caller gives up between two attempts. The second is some time away.
-			err := write(ctx, dial(t, c.endpoints(), client.WithObserver(func(a client.Attempt) {
-				if a.Operation == name && errors.Is(a.Err, tidemark.ErrNoLeader) && refused.Add(1) == 2 {
+			err := write(ctx, dial(t, c.endpoints(), noStalls, client.WithObserver(func(a client.Attempt) {
+				if a.Operation != name || !errors.Is(a.Err, tidemark.ErrNoLeader) {
+					return
+				}
+				switch refused.Add(1) {
+				case 1: // the pause after the next refusal must outlast a late timer
+					c.nodes[0].setDeny(reasoned(codes.Unavailable, "NO_LEADER", 10*time.Second))
+				case 2:
 					time.AfterFunc(50*time.Millisecond, cancel)
 				}
 			})))
@@ -164,12 +168,12 @@ func TestFinalAfterRefusal(t *testing.T) {
 	later := fault{skip: true, err: reasoned(codes.Unavailable, "NOT_LEADER", 0)}
 	never := fault{skip: true, err: itemError{toItem(reasoned(codes.FailedPrecondition, "UPGRADE_INCOMPLETE", 0))}}
 	c.nodes[0].script("AppendStream", later, later, never)
-	if _, err := dial(t, c.endpoints()).Append(testContext(t), draft("m1")); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
+	if _, err := dial(t, c.endpoints(), noStalls).Append(testContext(t), draft("m1")); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
 		t.Errorf("Append got %v", err)
 	}
 	c.nodes[0].script("AppendBatch", later)
 	c.nodes[0].script("item", fault{skip: true, err: reasoned(codes.FailedPrecondition, "UPGRADE_INCOMPLETE", 0)})
-	if _, err := dial(t, c.endpoints()).AppendBatch(testContext(t), []client.Draft{draft("m2")}); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
+	if _, err := dial(t, c.endpoints(), noStalls).AppendBatch(testContext(t), []client.Draft{draft("m2")}); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
 		t.Errorf("AppendBatch got %v", err)
 	}
 }
@@ -194,7 +198,7 @@ func TestMembershipIsNotRepeated(t *testing.T) {
 		fault{skip: true, err: reasoned(codes.Unavailable, "NOT_LEADER", 0)},
 		fault{skip: true, err: reasoned(codes.Unavailable, "NO_LEADER", 0)},
 		fault{err: status.Error(codes.Unavailable, "gone")})
-	_, err := dial(t, c.endpoints()).Cluster().AddMember(testContext(t), "n4", "x:1")
+	_, err := dial(t, c.endpoints(), noStalls).Cluster().AddMember(testContext(t), "n4", "x:1")
 	if !errors.Is(err, tidemark.ErrOutcomeUnknown) || c.nodes[0].count("AddMember") != 3 {
 		t.Errorf("got %v after %d calls", err, c.nodes[0].count("AddMember"))
 	}
@@ -236,9 +240,8 @@ func TestWaitDoesNotEndTheAppend(t *testing.T) {
 func TestAsyncContextEndsTheAppend(t *testing.T) {
 	c := newCluster(t, 1)
 	c.nodes[0].script("AppendStream", fault{mute: true})
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
-	defer cancel()
-	pending, err := dial(t, c.endpoints()).AppendAsync(ctx, draft("m1"))
+	ctx := expireWhen(func() bool { return c.nodes[0].count("AppendStream") > 0 })
+	pending, err := dial(t, c.endpoints(), noStalls).AppendAsync(ctx, draft("m1"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,9 +18,9 @@ func TestMajorityThatIsBackElectsSoon(t *testing.T) {
 	c.stop(others[1].id)
 	eventually(t, "the library has made it a candidate", func() bool { return !alone.elections.candidacy.Load().since.IsZero() })
 	c.restart(others[0].id)
-	began := time.Now()
+	elapsed := stopwatch(t)
 	c.propose("after")
-	if took := time.Since(began); took >= timeout*3/4 {
+	if took := elapsed(); took >= timeout*3/4 {
 		t.Errorf("it took %s", took)
 	}
 }
@@ -55,7 +55,7 @@ func TestRefusedVoteEndsTheElection(t *testing.T) {
 			})
 		}
 		eventually(t, "the candidate supports nobody else any more", func() bool { return candidate.elections.canvass.begin(before, 0) })
-		began := time.Now()
+		elapsed := stopwatch(t)
 		if !candidate.elections.canvass.decide() {
 			t.Fatal("the candidate supports another one")
 		}
@@ -63,7 +63,7 @@ func TestRefusedVoteEndsTheElection(t *testing.T) {
 			t.Fatal(err)
 		}
 		eventually(t, "the voter leads", func() bool { return voter.IsLeader() })
-		if took := time.Since(began); took >= electionSupportTime {
+		if took := elapsed(); took >= electionSupportTime {
 			t.Errorf("%d members: it took %s", members, took)
 		}
 	}

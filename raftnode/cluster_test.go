@@ -258,10 +258,11 @@ func TestStaleness(t *testing.T) {
 	apply.close()
 	defer apply.open()
 	c.propose("b")
-	eventually(t, "it grows stale", func() bool { return follower.Staleness() > 500*time.Millisecond })
-	if age := time.Since(follower.raft.LastContact()); age > 300*time.Millisecond {
-		t.Fatalf("no heartbeat for %s", age)
-	}
+	// A busy machine can delay a heartbeat, so this waits until both hold at once.
+	eventually(t, "it grows stale while heartbeats arrive", func() bool {
+		contact := follower.raft.LastContact()
+		return follower.Staleness() > 500*time.Millisecond && time.Since(contact) <= 300*time.Millisecond
+	})
 }
 
 // A leader is stale until it has applied everything that was acknowledged before its term.

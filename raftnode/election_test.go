@@ -288,14 +288,14 @@ func TestElectionBesideConnectionsThatCarryNothing(t *testing.T) {
 	silent := c.leader()
 	stuck.Store(true)
 	c.network.isolate(silent.id)
-	began := time.Now()
+	elapsed := stopwatch(t)
 	if campaign := <-campaigns; campaign.Cause != causeSilent || campaign.Leader != silent.id {
 		t.Errorf("campaign is %+v", campaign)
 	}
 	eventually(t, "another node leads", func() bool {
 		return slices.ContainsFunc(c.followers(silent), func(n *testNode) bool { return n.IsLeader() })
 	})
-	if took := time.Since(began); took > timeout {
+	if took := elapsed(); took > timeout {
 		t.Errorf("it took %s, in which the library's own timers end", took)
 	}
 }
@@ -337,7 +337,7 @@ func TestOneElectionIsEnoughOnSlowDisks(t *testing.T) {
 		c.propose("before")
 		dead := c.leader()
 		slow.Store(int64(delay))
-		began := time.Now()
+		elapsed := stopwatch(t)
 		if err := dead.mux.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -345,7 +345,7 @@ func TestOneElectionIsEnoughOnSlowDisks(t *testing.T) {
 			return slices.ContainsFunc(c.followers(dead), func(n *testNode) bool { return n.IsLeader() && n.leads(n.raft.CurrentTerm()) })
 		})
 		// Six writes in a row, and the rest of an election.
-		if took := time.Since(began); took > 6*delay+time.Second {
+		if took := elapsed(); took > 6*delay+time.Second {
 			t.Errorf("it took %s with %s for each write", took, delay)
 		}
 		slow.Store(0)

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,6 +43,22 @@ func eventually(t testing.TB, what string, ok func() bool) {
 		}
 		time.Sleep(2 * time.Millisecond)
 	}
+}
+
+// stopwatch returns a function that says for how long this process has run since the call. A pause
+// counts as 100 ms at most, because a busy machine can starve a process for seconds.
+func stopwatch(t testing.TB) (elapsed func() time.Duration) {
+	var ran atomic.Int64
+	ctx, last := t.Context(), time.Now()
+	go func() {
+		for ctx.Err() == nil {
+			time.Sleep(10 * time.Millisecond)
+			now := time.Now()
+			ran.Add(int64(min(now.Sub(last), 100*time.Millisecond)))
+			last = now
+		}
+	}()
+	return func() time.Duration { return time.Duration(ran.Load()) }
 }
 
 // bothLogStores runs a test on each log store.

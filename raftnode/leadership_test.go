@@ -59,9 +59,9 @@ func TestMemberThatWasAwayIsSentTheLogAtOnce(t *testing.T) {
 	eventually(t, "many attempts have failed", func() bool { return count.(*atomic.Int64).Load() > before+100 })
 	c.stop(other.id)
 	c.restart(away.id)
-	back := time.Now()
+	elapsed := stopwatch(t)
 	c.propose("b")
-	if late := time.Since(back); late > time.Second {
+	if late := elapsed(); late > time.Second {
 		t.Errorf("nothing could be committed for %s after the member was back", late)
 	}
 }

@@ -122,17 +122,18 @@ func TestIsolatedLeaderServesNoReads(t *testing.T) {
 }
 
 func TestReadIndexNeedsOnlyAMajority(t *testing.T) {
-	c := newCluster(t, logstore.WAL, 3, nil)
+	// Each round must succeed, so neither the lease nor a request may end on a busy machine.
+	c, _ := patientCluster(t, 3, 4*time.Second, func(cfg *Config) { cfg.PeerTimeout = testTimeout })
 	c.propose("a")
 	leader := c.leader()
 	c.stop(c.followers(leader)[0].id)
-	start := time.Now()
+	elapsed := stopwatch(t)
 	for range 20 {
 		if _, err := leader.ReadIndex(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if took := time.Since(start); took > time.Second {
+	if took := elapsed(); took > time.Second {
 		t.Errorf("20 rounds waited %s for a dead member", took)
 	}
 }

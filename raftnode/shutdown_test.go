@@ -25,18 +25,19 @@ import (
 )
 
 func TestShutdownHandsLeadershipOver(t *testing.T) {
-	c := newCluster(t, logstore.WAL, 3, nil)
+	// The one transfer must succeed, so none of its limits may end on a busy machine.
+	c, _ := patientCluster(t, 3, 4*time.Second, func(cfg *Config) { cfg.PeerTimeout = testTimeout })
 	c.propose("a")
 	c.agree()
 	leader := c.leader()
-	start := time.Now()
+	elapsed := stopwatch(t)
 	if err := leader.Shutdown(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	if err := leader.Shutdown(testContext(t)); err != nil {
 		t.Fatalf("a second call: %v", err)
 	}
-	took := time.Since(start)
+	took := elapsed()
 	var successors []*testNode
 	for _, node := range c.followers(leader) {
 		if node.raft.State() == raft.Leader {
@@ -53,7 +54,7 @@ func TestShutdownHandsLeadershipOver(t *testing.T) {
 	if now := next.raft.CurrentTerm(); now != term {
 		t.Errorf("it led term %d right after the shutdown, and takes proposals in term %d", term, now)
 	}
-	if took > 10*leader.cfg.ElectionTimeout {
+	if took > 3*time.Second {
 		t.Errorf("handing over and stopping took %s", took)
 	}
 	if _, err := leader.ReadIndex(testContext(t)); !errors.Is(err, tidemark.ErrStopping) {

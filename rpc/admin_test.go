@@ -140,10 +140,18 @@ func TestIsolatedFollower(t *testing.T) {
 	session := &pb.Consistency{
 		Level: &pb.Consistency_Session_{Session: &pb.Consistency_Session{Position: missed.Position}},
 	}
-	short, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
-	defer cancel()
-	if _, err := api.Read(short, &pb.ReadRequest{Timeline: "t", Consistency: session}); reason(err) != "NOT_CAUGHT_UP" {
-		t.Errorf("a session read got %v", err)
+	var refusal error
+	for range 8 { // the refusal is due 50 ms before the deadline, and a busy machine can make it late
+		began := time.Now()
+		short, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
+		_, refusal = api.Read(short, &pb.ReadRequest{Timeline: "t", Consistency: session})
+		cancel()
+		if refusal == nil || time.Since(began) < 500*time.Millisecond {
+			break
+		}
+	}
+	if reason(refusal) != "NOT_CAUGHT_UP" {
+		t.Errorf("a session read got %v", refusal)
 	}
 	local := func(bound *uint64) (*pb.ReadResponse, error) {
 		return api.Read(ctx,

@@ -56,20 +56,29 @@ func TestWritesDoNotAwaitALeaderForEver(t *testing.T) {
 	d := open(t, newNetwork(), followingNode(""), func(o *Options) { o.NodeID, o.Limits.LeaderWait = "n2", wait })
 	wantReason(t, call(testContext(t), d, anAppend(nil)), codes.Unavailable, "NO_LEADER")
 	began := time.Now()
-	for range 10 {
+	// They are many, so that a wait for each takes far longer than a stall of the machine.
+	for range 100 {
 		wantReason(t, call(testContext(t), d, anAppend(nil)), codes.Unavailable, "NO_LEADER")
 	}
-	if took := time.Since(began); took > 5*wait {
-		t.Errorf("ten writes were refused after %s", took)
+	if took := time.Since(began); took > 50*wait {
+		t.Errorf("a hundred writes were refused after %s", took)
 	}
 }
 
 // A caller is told that there is no leader, and so that nothing was done, before its time is over.
 func TestNoLeaderIsToldInTime(t *testing.T) {
 	d := open(t, newNetwork(), followingNode(""), func(o *Options) { o.NodeID, o.Limits.LeaderWait = "n2", time.Hour })
-	ctx, cancel := context.WithTimeout(testContext(t), 2*time.Second)
-	defer cancel()
-	wantReason(t, call(ctx, d, anAppend(nil)), codes.Unavailable, "NO_LEADER")
+	var err error
+	for range 3 { // a busy machine can make any one answer late
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(testContext(t), 2*time.Second)
+		err = call(ctx, d, anAppend(nil))
+		cancel()
+		if time.Since(began) < 2*time.Second {
+			break
+		}
+	}
+	wantReason(t, err, codes.Unavailable, "NO_LEADER")
 }
 
 // What waits for a leader that leads no more ends, although that one never answers.

@@ -199,6 +199,7 @@ func TestDeadlineIsForwarded(t *testing.T) {
 	defer close(leader.hold)
 	deadline := make(chan time.Duration, 1)
 	open(t, w, leader, func(o *Options) {
+		o.Limits.CallTimeout = time.Hour // so that the default is not taken for the caller's deadline
 		o.ServerOptions = []grpc.ServerOption{grpc.ChainUnaryInterceptor(
 			func(ctx context.Context, req any, _ *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
 				end, _ := ctx.Deadline()
@@ -206,13 +207,19 @@ func TestDeadlineIsForwarded(t *testing.T) {
 				return handler(ctx, req)
 			})}
 	})
-	d := open(t, w, followingNode("n1"), func(o *Options) { o.NodeID = "n2" })
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	d := open(t, w, followingNode("n1"), func(o *Options) { o.NodeID, o.Limits.CallTimeout = "n2", time.Hour })
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
+	go func() { // the caller need not wait until its deadline
+		for leader.count() == 0 && ctx.Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+		cancel()
+	}()
 	if err := call(ctx, d, anAppend(nil)); err == nil {
 		t.Error("it succeeded")
 	}
-	if left := <-deadline; left <= 0 || left > 200*time.Millisecond {
+	if left := <-deadline; left <= 0 || left > 30*time.Second {
 		t.Errorf("the leader had %v left", left)
 	}
 }

@@ -125,7 +125,13 @@ func TestDefaultDeadline(t *testing.T) {
 	node.hold = make(chan struct{})
 	defer close(node.hold)
 	d := open(t, newNetwork(), node, func(o *Options) { o.Limits.CallTimeout = 20 * time.Millisecond })
-	wantReason(t, call(context.WithoutCancel(t.Context()), d, anAppend(nil)), codes.Unavailable, "OUTCOME_UNKNOWN")
+	var err error
+	// On a busy machine, the deadline may pass before anything is proposed.
+	eventually(t, "an append is proposed", func() bool {
+		err = call(context.WithoutCancel(t.Context()), d, anAppend(nil))
+		return node.count() > 0
+	})
+	wantReason(t, err, codes.Unavailable, "OUTCOME_UNKNOWN")
 }
 
 // A panic fails its call, is counted and logged by its stack, and the node goes on.

@@ -236,9 +236,14 @@ func TestStreamItemTimesOut(t *testing.T) {
 	node.hold = make(chan struct{})
 	defer close(node.hold)
 	d := open(t, newNetwork(), node, func(o *Options) { o.Limits.CallTimeout = 20 * time.Millisecond })
-	stream := openStream(t, testContext(t), d)
-	send(t, stream, tagged(1, nil))
-	_, err := drain(t, stream)
+	var err error
+	// On a busy machine, the time may be over before anything is proposed.
+	eventually(t, "an append is proposed", func() bool {
+		stream := openStream(t, testContext(t), d)
+		send(t, stream, tagged(1, nil))
+		_, err = drain(t, stream)
+		return node.count() > 0
+	})
 	wantReason(t, err, codes.Unavailable, "OUTCOME_UNKNOWN")
 }
 

@@ -209,7 +209,6 @@ type forgetful struct{ Registry }
 func (forgetful) Known(string) (string, bool) { return "", false }
 
 func TestRawPrefaces(t *testing.T) {
-	n2 := openMux(t, "n2", func(c *Config) { c.HandshakeTimeout = 200 * time.Millisecond })
 	for name, c := range map[string]struct {
 		send   string
 		want   Reason
@@ -223,6 +222,12 @@ func TestRawPrefaces(t *testing.T) {
 		"slow":          {"TMRP\x01", ReasonTimeout, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			// Only the slow preface may run out of time, also on a busy machine.
+			timeout := 30 * time.Second
+			if c.want == ReasonTimeout {
+				timeout = 200 * time.Millisecond
+			}
+			n2 := openMux(t, "n2", func(c *Config) { c.HandshakeTimeout = timeout })
 			conn := rawDial(t, n2.Advertise())
 			if _, err := conn.Write([]byte(c.send)); err != nil {
 				t.Fatal(err)

@@ -75,8 +75,11 @@ func openLeader(t *testing.T, trans raft.Transport) (*raft.Raft, *gatedLog) {
 }
 
 // heartbeatUnderWrite holds a leader's main loop in a write, sends it a heartbeat with a newer
-// term, and returns whether its term changed before the write ended.
-func heartbeatUnderWrite(t *testing.T, r *raft.Raft, log *gatedLog, heartbeat func(term uint64) error) bool {
+// term, and returns whether its term changed before the write ended. If a change is expected, the
+// write waits for it, because a busy machine can deliver the heartbeat late.
+func heartbeatUnderWrite(
+	t *testing.T, r *raft.Raft, log *gatedLog, expected bool, heartbeat func(term uint64) error,
+) bool {
 	t.Helper()
 	term := r.CurrentTerm()
 	open := log.shut()
@@ -86,6 +89,10 @@ func heartbeatUnderWrite(t *testing.T, r *raft.Raft, log *gatedLog, heartbeat fu
 	go func() { answered <- heartbeat(term + 10) }()
 	changed := false
 	for deadline := time.Now().Add(300 * time.Millisecond); !changed && time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+		changed = r.CurrentTerm() != term || r.State() != raft.Leader
+	}
+	for end := time.Now().Add(30 * time.Second); expected && !changed && time.Now().Before(end); {
+		time.Sleep(time.Millisecond)
 		changed = r.CurrentTerm() != term || r.State() != raft.Leader
 	}
 	open()
@@ -113,7 +120,7 @@ func TestBareLibraryChangesTermUnderALeader(t *testing.T) {
 	defer sender.Close()
 	r, log := openLeader(t, trans)
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n2"), Addr: []byte("b:1")}
-	changed := heartbeatUnderWrite(t, r, log, func(term uint64) error {
+	changed := heartbeatUnderWrite(t, r, log, true, func(term uint64) error {
 		req := &raft.AppendEntriesRequest{RPCHeader: header, Term: term}
 		return sender.AppendEntries("n1", trans.LocalAddr(), req, &raft.AppendEntriesResponse{})
 	})
@@ -125,7 +132,7 @@ func TestBareLibraryChangesTermUnderALeader(t *testing.T) {
 func TestHeartbeatWaitsForTheMainLoop(t *testing.T) {
 	n1, n2 := openTransport(t, "n1", nil), openTransport(t, "n2", nil)
 	r, log := openLeader(t, n1.Transport)
-	changed := heartbeatUnderWrite(t, r, log, func(term uint64) error {
+	changed := heartbeatUnderWrite(t, r, log, false, func(term uint64) error {
 		req := &raft.AppendEntriesRequest{RPCHeader: n2.header(), Term: term}
 		return n2.AppendEntries("n1", n1.LocalAddr(), req, &raft.AppendEntriesResponse{})
 	})

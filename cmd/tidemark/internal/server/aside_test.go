@@ -219,9 +219,6 @@ func TestStalenessWithoutRoom(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	if _, err := c.Read(ctx, "conv/1", client.Local(time.Hour)); !errors.Is(err, tidemark.ErrStale) {
-		t.Errorf("a node that has never caught up says that its data is at most an hour old: %v", err)
-	}
+	n := &lonely{T: t, client: c}
+	n.until("a read of data that is at most an hour old", tidemark.ErrStale, n.read(client.Local(time.Hour)))
 }
