@@ -213,7 +213,8 @@ func TestLongBacklogIsToldWhenToCome(t *testing.T) {
 		waiting, _ := s.waiting()
 		return waiting > 120
 	})
-	if s.awaitTurn(&http.Request{}) && s.awaitTurn(&http.Request{}) { // the first one takes the burst
+	s.begins.Allow() // the burst
+	if s.awaitTurn(&http.Request{}) {
 		t.Error("a session has waited for its turn")
 	}
 	s.begins.SetLimit(rate.Inf)
