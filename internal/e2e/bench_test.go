@@ -38,7 +38,7 @@ func TestBenchTail(t *testing.T) {
 
 // tidemark bench read measures every combination as many times as asked.
 func TestBenchRead(t *testing.T) {
-	measured := tidemark(t, "", "bench", "read", "--local", "3", "--callers", "4", "--timelines", "5", "--messages", "30", "--page", "10", "--warmup", "50ms", "--duration", "100ms", "--repeats", "2", "-o", "json")
+	measured := tidemark(t, "", "bench", "read", "--local", "3", "--callers", "4", "--timelines", "5", "--messages", "30", "--page", "10", "--warmup", "50ms", "--duration", "500ms", "--repeats", "2", "-o", "json")
 	if measured.status != 0 {
 		t.Fatalf("%+v", measured)
 	}
@@ -168,7 +168,7 @@ func wantRun(t *testing.T, r benchRun, per string) {
 // the news.
 func TestBenchSync(t *testing.T) {
 	measured := tidemark(t, "", "bench", "sync", "--local", "3", "--callers", "4", "--timelines", "50", "--messages", "10", "--positions", "30", "--changed", "7", "--news", "3",
-		"--levels", "linearizable,local", "--warmup", "50ms", "--duration", "200ms", "-o", "json")
+		"--levels", "linearizable,local", "--warmup", "50ms", "--duration", "500ms", "-o", "json")
 	if measured.status != 0 {
 		t.Fatalf("%+v", measured)
 	}

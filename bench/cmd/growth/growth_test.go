@@ -18,7 +18,7 @@ func grow(t *testing.T, page string, args ...string) (dimensions []growth.Dimens
 	cmd := command()
 	cmd.SetOut(io.Discard)
 	cmd.SetArgs(append([]string{
-		"--markdown", page, "--fixed-messages", "1000", "--callers", "4", "--warmup", "20ms", "--duration", "200ms",
+		"--markdown", page, "--fixed-messages", "1000", "--callers", "4", "--warmup", "20ms", "--duration", "1s",
 	}, args...))
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatal(err)

@@ -94,7 +94,7 @@ func do(ctx context.Context, cluster system.Cluster, work system.Work, way strin
 	case system.Tail:
 		return driver.CatchUp(ctx)
 	case system.Day:
-		day, err := driver.Simulate(ctx, load.Load{Callers: work.Callers, Rate: 200, Duration: 100 * time.Millisecond})
+		day, err := driver.Simulate(ctx, load.Load{Callers: work.Callers, Rate: 200, Duration: time.Second})
 		if err == nil && (day.Calls == 0 || day.Latency.P99 == 0 || day.Servers.Processor == 0) {
 			err = fmt.Errorf("it lacks figures: %+v", day)
 		}
