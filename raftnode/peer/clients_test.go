@@ -191,7 +191,7 @@ func TestClientFindsARestartedPeerSoon(t *testing.T) {
 		start := time.Now()
 		if _, _, err := client.Term(testContext(t)); err == nil {
 			t.Fatal("a stopped peer answered")
-		} else if took := time.Since(start); took > 5*time.Second { // half of what the context allows
+		} else if took := time.Since(start); took > 2*time.Second {
 			t.Fatalf("it took %v to learn that the peer is away: %v", took, err)
 		}
 		time.Sleep(50 * time.Millisecond)
