@@ -48,15 +48,17 @@ dist: ## build binaries, packages, images and their checksums into build/dist
 	go run -C deploy ./cmd/dist
 
 # The test cache is off, because some tests build and run programs that it does not know. Packages that
-# start many clusters of real processes run one after the other: in parallel they take so much processor
-# time from each other that they time out. Tests that judge histories or simulate the cluster run without
-# the race detector, which makes them ten times slower. So do those of the built binary, which it cannot see into.
+# test timers, or start many clusters of real processes, run one after the other: beside another package they
+# wait so long for a processor or the disk that they time out. Tests that judge histories or simulate the
+# cluster run without the race detector, which makes them ten times slower. So do those of the built binary,
+# which it cannot see into.
+TIMED := client|gateway|raftnode|rpc|search|cmd/tidemark/internal/server
 CLUSTERS := cmd|disk|host|nemesis
 JUDGED := hunt|run
 VIRTUAL := checker|sim
 test: ## run all tests, with the race detector for the server and the SDK
-	go test -race -count=1 -timeout 20m $$(go list ./... | grep -vE '/e2e$$|/jepsen/($(CLUSTERS)|$(JUDGED)|$(VIRTUAL))')
-	go test -race -count=1 -timeout 20m -p 1 $$(go list ./... | grep -E '/jepsen/($(CLUSTERS))')
+	go test -race -count=1 -timeout 20m $$(go list ./... | grep -vE '^tidemark/($(TIMED))$$|/e2e$$|/jepsen/($(CLUSTERS)|$(JUDGED)|$(VIRTUAL))')
+	go test -race -count=1 -timeout 20m -p 1 $$(go list ./... | grep -E '^tidemark/($(TIMED))$$|/jepsen/($(CLUSTERS))')
 	go test -count=1 -timeout 20m $$(go list ./... | grep -E '/jepsen/($(VIRTUAL))')
 	go test -count=1 -timeout 20m -p 1 $$(go list ./... | grep -E '/e2e$$|/jepsen/($(JUDGED))')
 	@echo "tests that are excluded with the race detector"

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"encoding/json"
+	"encoding/gob"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -180,7 +180,8 @@ func (m *fakeMachine) commands() []string {
 	return slices.Clone(m.state.Commands)
 }
 
-// fakeSnapshot is a checksum followed by the state as JSON.
+// fakeSnapshot is a checksum followed by the state as a gob. JSON would take the race detector a second for some
+// megabytes, which the watchdog would rightly call a standstill.
 type fakeSnapshot struct {
 	io.Reader
 	machine *fakeMachine
@@ -192,11 +193,11 @@ type fakeSnapshot struct {
 func (m *fakeMachine) OpenSnapshot() (raftlog.SnapshotReader, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	body, err := json.Marshal(m.state)
-	if err != nil {
+	var body bytes.Buffer
+	if err := gob.NewEncoder(&body).Encode(m.state); err != nil {
 		return nil, err
 	}
-	data := append(binary.BigEndian.AppendUint32(nil, crc32.ChecksumIEEE(body)), body...)
+	data := append(binary.BigEndian.AppendUint32(nil, crc32.ChecksumIEEE(body.Bytes())), body.Bytes()...)
 	m.open++
 	var r io.Reader = bytes.NewReader(data)
 	if m.snapshotReader != nil {
@@ -229,7 +230,7 @@ func (w *fakeIncoming) Finish() (raftlog.Applied, error) {
 	if len(data) < 4 || binary.BigEndian.Uint32(data) != crc32.ChecksumIEEE(data[4:]) {
 		return raftlog.Applied{}, tidemark.ErrCorrupt
 	}
-	err := json.Unmarshal(data[4:], &w.state)
+	err := gob.NewDecoder(bytes.NewReader(data[4:])).Decode(&w.state)
 	return w.state.Applied, err
 }
 
