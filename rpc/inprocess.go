@@ -13,13 +13,15 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/rpc/tidemarkv1"
 )
 
 // InProcess returns a connection to the server for another door of the same process. Its calls are validated,
 // authorized, admitted, forwarded, traced and counted like those from the network. That door authenticates: it
 // puts the caller into the context of each call (authn.WithCaller), and passes on only metadata that a client may set.
 //
-// Call options and Options.ServerOptions have no effect on these calls.
+// Call options and Options.ServerOptions have no effect on these calls. The payload of an append is not copied, so
+// the door must not change it afterwards.
 func (s *Server) InProcess() grpc.ClientConnInterface { return s.inProcess }
 
 type inProcess struct {
@@ -83,6 +85,9 @@ func (c *inProcess) begin(ctx context.Context, method string) (_ context.Context
 
 // Invoke implements grpc.ClientConnInterface.
 func (c *inProcess) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+	if method == tidemarkv1.TimelineService_Append_FullMethodName {
+		return c.append(ctx, request.(*tidemarkv1.AppendRequest), reply.(*tidemarkv1.AppendResponse))
+	}
 	desc, ok := c.unary[method]
 	if !ok {
 		return status.Errorf(codes.Unimplemented, "unknown method %s", method)
@@ -106,6 +111,28 @@ func (c *inProcess) Invoke(ctx context.Context, method string, request, reply an
 		return err
 	}
 	return c.decodeReply(encoded, reply)
+}
+
+var appendInfo = &grpc.UnaryServerInfo{FullMethod: tidemarkv1.TimelineService_Append_FullMethodName}
+
+// append is Invoke for the most frequent call, without encoding its request and reply. The codec has nothing to
+// add here: validation checks all text of an append, and of its parts only the fan-out and the time are messages.
+func (c *inProcess) append(
+	ctx context.Context, request *tidemarkv1.AppendRequest, reply *tidemarkv1.AppendResponse,
+) error {
+	ctx, end, err := c.begin(ctx, appendInfo.FullMethod)
+	if err != nil {
+		return err
+	}
+	defer end()
+	answer, err := c.around(ctx, request, appendInfo, func(ctx context.Context, _ any) (any, error) {
+		return c.server.Append(ctx, request)
+	})
+	if err == nil {
+		reply.Reset()
+		proto.Merge(reply, answer.(*tidemarkv1.AppendResponse))
+	}
+	return err
 }
 
 // around is the chain of the server's unary interceptors.
