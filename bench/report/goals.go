@@ -139,13 +139,16 @@ func (g *goal) bound() string {
 	return sign + g.figure.text(g.value)
 }
 
-// reached says whether that is reached, or nothing if it was not measured.
+// reached says whether that is reached, or nothing if it was not measured. One run in which Tidemark
+// fell behind or failed misses the goal, whatever the other runs reached.
 func (g *goal) reached(own, other *contender) string {
 	s, ok := own.over(g.figure)
 	if g.ratio > 0 {
 		s, ok = own.ratio(other, g.figure)
 	}
 	switch bound := max(g.ratio, g.value); {
+	case own.behind() || len(own.failed) > 0:
+		return "**no**"
 	case !ok:
 		return ""
 	case s.median == bound || g.figure.less == (s.median < bound):

@@ -55,6 +55,28 @@ func TestRatioIsByRound(t *testing.T) {
 	}
 }
 
+// A run in which Tidemark fell behind or failed has no figure, but it is no run that was left out.
+func TestGoalIsMissedByRunWithoutFigure(t *testing.T) {
+	g := goal{figure: longest, value: 250 * millisecond}
+	good := result.Run{Round: 1, Latency: load.Latency{Count: 9, Max: time.Millisecond}}
+	behind, failed := result.Run{Round: 2, Behind: true}, result.Run{Round: 2, Failed: "3 of 100 calls failed"}
+	for name, c := range map[string]struct {
+		own  contender
+		want string
+	}{
+		"not measured":        {contender{}, ""},
+		"within the bound":    {contender{runs: []result.Run{good}}, "yes"},
+		"behind":              {contender{runs: []result.Run{behind}}, "**no**"},
+		"behind in one round": {contender{runs: []result.Run{good, behind}}, "**no**"},
+		"failed":              {contender{failed: []result.Run{failed}}, "**no**"},
+		"failed in one round": {contender{runs: []result.Run{good}, failed: []result.Run{failed}}, "**no**"},
+	} {
+		if got := g.reached(&c.own, new(contender)); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestFormat(t *testing.T) {
 	for got, want := range map[string]string{
 		count(0): "0", count(999): "999", count(1000): "1,000", count(1234567): "1,234,567",
