@@ -12,20 +12,21 @@ import (
 const plantedSync = 16
 
 // plantedOverwrite is a planted bug in place of the rename of CURRENT: it copies a received state over
-// the database in force, key by key, and syncs now and then. The record of the last commit comes
-// first. A crash therefore leaves the index of the new state without its data.
+// the database in force, key by key, and syncs now and then. The leading keys of one byte come first:
+// they are the records of the whole store, among them its format and its last commit. A crash therefore
+// leaves a store that opens, and has the index of the new state without its data.
 func (db *DB) plantedOverwrite(received *generation) error {
 	g := db.present()
 	g.flushAll(&g.writer)
 	g.filter.complete.Store(false) // it does not know the keys that come here
 	last := received.last.Load()
-	err := errors.Join(
-		g.db.DeleteRange([]byte{0}, []byte{255}, pebble.Sync),
-		g.db.Set(g.layout.CommitKey, last.record, pebble.Sync),
-	)
+	err := g.db.DeleteRange([]byte{0}, []byte{255}, pebble.Sync)
 	keys, iterErr := received.db.NewIter(nil)
 	if err := errors.Join(err, iterErr); err != nil {
 		return err
+	}
+	for ok := keys.First(); ok && err == nil && len(keys.Key()) == 1; ok = keys.Next() {
+		err = g.db.Set(keys.Key(), keys.Value(), pebble.Sync)
 	}
 	copied := 0
 	for ok := keys.Last(); ok && err == nil; ok = keys.Prev() {
