@@ -83,7 +83,11 @@ func (s Search) once(ctx context.Context, o run.Options, found *Found) error {
 	}
 	found.Summary = result.Reason
 	s.look(h, result.Verdict.Anomalies, found)
-	return nil
+	if !found.OK || o.KeepData {
+		return nil
+	}
+	// The run failed as it must, so nobody needs its data, which is about a gigabyte.
+	return run.DropData(o.Out)
 }
 
 const (

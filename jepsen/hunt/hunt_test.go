@@ -99,6 +99,9 @@ func TestBugsThatNeedNoNemesisAreFound(t *testing.T) {
 			if !found.OK {
 				t.Errorf("not found: %s", found.Summary)
 			}
+			if kept, _ := filepath.Glob(filepath.Join(found.Folder, "nodes", "*", "data")); len(kept) > 0 {
+				t.Errorf("the data of a run that found its bug stays: %v", kept)
+			}
 			t.Logf("%s found it in %v: %s", found.Checker, found.Took.Round(time.Millisecond), found.Summary)
 		})
 	}

@@ -65,7 +65,7 @@ func (r *run) form(ctx context.Context) error {
 	r.env = &workload.Environment{
 		Recorder: r.recorder, Board: workload.NewBoard(r.Hot, r.Cold), Seed: r.Seed, Patience: r.Patience,
 		Upgrading: r.OldBinary != "",
-		Archive:   workload.Archive{Folder: r.path("nodes/backups")},
+		Archive:   workload.Archive{Folder: r.path(backupsName)},
 	}
 	if err := os.MkdirAll(r.env.Archive.Folder, 0o755); err != nil {
 		return err

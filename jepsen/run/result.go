@@ -92,7 +92,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	}
 	err := errors.Join(report.WriteFile(r.path("report.html"), page), result.write(r.path("result.json")))
 	if result.Pass && !r.KeepData {
-		err = errors.Join(err, r.dropData())
+		err = errors.Join(err, DropData(r.Out))
 	}
 	r.watch.enter(Finished)
 	return result, err
@@ -170,11 +170,15 @@ func (r *run) parameters() []report.Parameter {
 	return parameters
 }
 
-// dropData removes the nodes' data, and the backups. Their logs stay.
-func (r *run) dropData() error {
-	errs := []error{os.RemoveAll(r.env.Archive.Folder)}
+// backupsName is where a run keeps its backups, below its folder.
+const backupsName = "nodes/backups"
+
+// DropData removes the nodes' data and the backups from the folder of a run that has ended.
+// The history, the report and the nodes' logs stay.
+func DropData(folder string) error {
+	errs := []error{os.RemoveAll(filepath.Join(folder, backupsName))}
 	for _, name := range []string{"data", "disk"} {
-		dirs, err := filepath.Glob(filepath.Join(r.path("nodes"), "*", name))
+		dirs, err := filepath.Glob(filepath.Join(folder, "nodes", "*", name))
 		errs = append(errs, err)
 		for _, dir := range dirs {
 			errs = append(errs, os.RemoveAll(dir))
