@@ -1,6 +1,9 @@
 package checker
 
 import (
+	"math"
+	"strconv"
+
 	"tidemark/jepsen/history"
 )
 
@@ -58,8 +61,12 @@ func judgeKept(
 ) {
 	this := []*history.Operation{op}
 	if kept := op.HeadLast + 1 - op.FirstSeqID; op.FirstSeqID > 1 && kept < op.Keep {
-		f.add(op.Timeline, this, "the timeline holds %d to %d, which are %d messages, and the policy keeps %d",
-			op.FirstSeqID, op.HeadLast, kept, op.Keep)
+		keeps := strconv.FormatUint(op.Keep, 10)
+		if op.Keep == math.MaxUint64 {
+			keeps = "all"
+		}
+		f.add(op.Timeline, this, "the timeline holds %d to %d, which are %d messages, and the policy keeps %s",
+			op.FirstSeqID, op.HeadLast, kept, keeps)
 	}
 	if op.BadDigest != 0 {
 		f.add(op.Timeline, this, "the digest of %d is not that of the chain", op.BadDigest)

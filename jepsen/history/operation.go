@@ -207,7 +207,7 @@ type Operation struct {
 	Audit     *Audit     `json:"audit,omitempty"`
 	// Attributes are those of the timeline, in the answer of a KindAttributes.
 	Attributes map[string]string `json:"attributes,omitempty"`
-	// Keep is how many of the newest messages of the timeline the policy keeps.
+	// Keep is how many of the newest messages of the timeline the policy keeps; math.MaxUint64 for all.
 	Keep uint64 `json:"keep,omitempty"`
 	// Inboxes are those that a KindFanOut delivers to.
 	Inboxes []string `json:"inboxes,omitempty"`
