@@ -70,7 +70,7 @@ var Searches = []Search{
 	},
 	{
 		Bug: planted.AppliedOutsideBatch, Mix: []string{"power"}, Checkers: lost, Duration: 12 * time.Second,
-		Adjust: hasty,
+		Adjust: flushing,
 	},
 	{
 		Bug: planted.RestoreWithoutRename, Mix: []string{"install"},
@@ -191,7 +191,7 @@ var Searches = []Search{
 	{Bug: planted.EarlyAck, Mix: []string{"power-all"}, Checkers: lost, Duration: 12 * time.Second, Adjust: hasty},
 	{
 		Bug: planted.AppliedOutsideBatch, Mix: []string{"kill"}, Checkers: lost, Duration: 12 * time.Second,
-		Adjust: hasty,
+		Adjust: flushing,
 	},
 	{
 		Bug: planted.AppliedOutsideBatch, Mix: []string{"disk-failing"}, Checkers: lost, Duration: 15 * time.Second,
@@ -244,6 +244,13 @@ func crowd(workloads ...string) func(*run.Options) {
 func throughGateways(o *run.Options) {
 	hasty(o)
 	o.Gateways, o.Workloads = 2, []string{"stream"}
+}
+
+// flushing has nodes flush their stores all the time, since each snapshot begins with that. A flush
+// takes milliseconds: with one in five seconds, hardly any crash comes in the middle of one.
+func flushing(o *run.Options) {
+	hasty(o)
+	o.Args = append(slices.Clone(o.Args), "--snapshot-interval=20ms")
 }
 
 // keepLogs has nodes keep their whole logs, in which to look.

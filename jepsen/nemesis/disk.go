@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"syscall"
 	"time"
 
 	"tidemark/jepsen/disk"
@@ -36,11 +35,8 @@ func disks() []named {
 			_, err := c.Stall(disk.Rule{Ops: disk.OpsSync}, 0)
 			return "fsync hangs", err
 		}),
-		diskFault("disk-failing", "one disk call of a node fails", func(w *World, c disk.Control) (string, error) {
-			ops := []disk.Ops{disk.OpWrite, disk.OpsSync, disk.OpRead}[w.Rand.IntN(3)]
-			_, err := c.Fail(disk.Rule{Ops: ops, Skip: w.Rand.IntN(50), Probability: 0.2}, syscall.EIO)
-			return fmt.Sprintf("EIO for operations %#x", uint32(ops)), err
-		}),
+		named{name: "disk-failing", lane: Processes, needs: needs,
+			what: "disk calls of one node fail: of any file, or of its store during a flush", inject: failCalls},
 		named{name: eioPower, lane: Processes, needs: needs,
 			what: "from one fsync of the log on, all of one node fail; it ends, is started again, serves, and then " +
 				"loses power",
