@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/pebblestore"
 	"tidemark/rpc/rpctest"
 )
 
@@ -84,17 +85,13 @@ func TestRealAuditFindsOneRecord(t *testing.T) {
 	}
 	cluster.WaitApplied()
 	victim := cluster.Followers()[0]
-	// Nobody else writes meanwhile.
-	b := victim.Store.NewBatch()
-	head, _, err := b.Head("conv/3")
-	if err != nil {
-		t.Fatal(err)
-	}
-	b.PutCursor(head.Number, tidemark.Cursor{Timeline: "conv/3", Reader: "bob", Delivered: 7, Read: 6})
-	b.SetApplied(victim.Store.Applied())
-	if err := b.Commit(); err != nil {
-		t.Fatal(err)
-	}
+	victim.Alter(func(b *pebblestore.Batch) {
+		head, _, err := b.Head("conv/3")
+		if err != nil {
+			t.Error(err)
+		}
+		b.PutCursor(head.Number, tidemark.Cursor{Timeline: "conv/3", Reader: "bob", Delivered: 7, Read: 6})
+	})
 	audited, err := c.Cluster().Audit(ctx, nil)
 	if err != nil || audited.Difference == nil {
 		t.Fatalf("%+v, %v", audited, err)

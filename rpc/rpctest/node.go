@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -14,6 +15,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/housekeeping"
+	"tidemark/internal/cluster"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 	"tidemark/raftnode"
@@ -28,7 +30,8 @@ type Node struct {
 	// it. Both stay the same when it is started again.
 	Address, RaftAddress string
 
-	// Raft, Server and Store are nil while the node does not run.
+	// Raft, Server and Store are nil while the node does not run. Store is for reading: its one
+	// writer is the state machine. See Alter.
 	Raft   *raftnode.Node
 	Server *rpc.Server
 	Store  *pebblestore.Store
@@ -178,6 +181,31 @@ func (n *Node) Crash() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	n.end(ctx)
+}
+
+// Alter changes this node's state without an entry in the log, so that it differs from the other
+// replicas. It stops the node, commits what change puts into the batch, and starts the node again.
+// It returns when the leader reaches the node and all nodes are ready.
+func (n *Node) Alter(change func(*pebblestore.Batch)) {
+	tb := n.cluster.tb
+	tb.Helper()
+	n.Stop()
+	store, err := pebblestore.Open(n.storeDir(), n.storeOptions())
+	if err != nil {
+		tb.Fatalf("alter %s: %v", n.ID, err)
+	}
+	batch := store.NewBatch()
+	change(batch)
+	batch.SetApplied(store.Applied())
+	if err := errors.Join(batch.Commit(), store.Close()); err != nil {
+		tb.Fatalf("alter %s: %v", n.ID, err)
+	}
+	n.Start()
+	n.cluster.eventually("the leader reaches "+n.ID, func() bool {
+		members := n.cluster.Leader().Raft.Status(tb.Context()).Members
+		return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == n.ID && m.Reachable })
+	})
+	n.cluster.WaitReady()
 }
 
 // Isolate cuts the node off from the other nodes, but not from clients.
