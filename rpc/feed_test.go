@@ -208,9 +208,7 @@ func errorInfo(err error) *errdetails.ErrorInfo {
 // A client that does not read holds up neither appends nor the end of the node.
 func TestChangesSlowClient(t *testing.T) {
 	c := rpctest.Start(t, 1, rpctest.Options{})
-	// The stream outlives all the appends, each of which has its own time limit.
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := within(t)
 	f := openFeed(t, ctx, c.Leader(), &pb.ChangesRequest{})
 	f.recv()
 	api := timelines(c.Leader())
@@ -218,7 +216,7 @@ func TestChangesSlowClient(t *testing.T) {
 	for n := 1; n <= messages; n++ { // 20 MiB, more than any window
 		m := message("conv/1", n)
 		m.Payload = make([]byte, 200<<10)
-		must(api.Append(within(t), m))(t)
+		must(api.Append(ctx, m))(t)
 	}
 	next := uint64(1)
 	for next <= messages {
