@@ -18,10 +18,6 @@ import (
 	"tidemark/internal/localcluster"
 )
 
-// patience bounds each wait for the server: a start, the next acknowledgement, one read. It does not
-// bound a whole test, whose hundreds of steps take as long as the tests beside it leave them.
-const patience = 30 * time.Second
-
 // server is a node alone, whose data directory is on a disk.
 type server struct {
 	t      *testing.T
@@ -67,22 +63,18 @@ func newServer(t *testing.T, dir, store string) *server {
 	return s
 }
 
-func (s *server) start() error {
+func (s *server) start(ctx context.Context) error {
 	if err := s.node.Start(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
-	defer cancel()
 	return s.node.WaitReady(ctx)
 }
 
 // load appends from several goroutines until that many more are acknowledged, and
 // kills the server while they go on.
-func (s *server) load(round, more int) {
+func (s *server) load(ctx context.Context, round, more int) {
 	s.t.Helper()
-	ctx, stop := context.WithCancel(s.t.Context())
-	silence := time.NewTimer(patience)
-	defer silence.Stop()
+	ctx, stop := context.WithCancel(ctx)
 	enough := make(chan struct{})
 	before := len(s.acknowledged)
 	var writers sync.WaitGroup
@@ -96,7 +88,6 @@ func (s *server) load(round, more int) {
 					continue
 				}
 				s.mu.Lock()
-				silence.Reset(patience)
 				s.acknowledged[address{timeline, sent.SeqID}] = payload
 				if len(s.acknowledged) == before+more {
 					close(enough)
@@ -107,8 +98,8 @@ func (s *server) load(round, more int) {
 	}
 	select {
 	case <-enough:
-	case <-silence.C:
-		s.t.Errorf("no append was acknowledged for %v; the server's log:\n%s", patience, s.node.Log())
+	case <-ctx.Done():
+		s.t.Error(ctx.Err())
 	}
 	must(s.t, s.node.Kill())
 	stop()
@@ -116,17 +107,15 @@ func (s *server) load(round, more int) {
 }
 
 // lost returns how many acknowledged messages are not there.
-func (s *server) lost() (int, error) {
+func (s *server) lost(ctx context.Context) (int, error) {
 	lost := 0
 	for at, payload := range s.acknowledged {
-		ctx, cancel := context.WithTimeout(s.t.Context(), patience)
 		message, err := s.client.Get(ctx, at.timeline, at.seq)
-		cancel()
 		switch {
 		case errors.Is(err, tm.ErrTimelineNotFound), errors.Is(err, tm.ErrMessageNotFound):
 			lost++
 		case err != nil:
-			return 0, fmt.Errorf("read %s at %d: %w; the server's log:\n%s", at.timeline, at.seq, err, s.node.Log())
+			return 0, err
 		case string(message.Payload) != payload:
 			lost++
 		}
@@ -163,26 +152,29 @@ func (s *server) formUnderFailures(d *Disk, seed uint64) int {
 }
 
 // TestServerKeepsWhatItAcknowledged takes the power of a whole server again and again.
+//
+// The tests of a server run one at a time. This process serves every disk, so a test beside them
+// would spend their time limit.
 func TestServerKeepsWhatItAcknowledged(t *testing.T) {
-	t.Parallel()
 	for seed, store := range []string{"wal", "boltdb", "wal", "boltdb"} {
 		t.Run(fmt.Sprint(store, seed), func(t *testing.T) {
-			t.Parallel()
 			d, dir := mounted(t, Options{OneJournal: seed == 3})
 			s := newServer(t, dir, store)
+			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+			defer cancel()
 			if seed < 2 {
 				failures := s.formUnderFailures(d, uint64(seed))
 				t.Logf("the power failed %d times before the server was ready", failures)
 			}
-			must(t, s.start())
+			must(t, s.start(ctx))
 			_, err := d.Stall(Rule{Ops: OpsSync, Probability: 0.2}, 2*time.Millisecond)
 			must(t, err)
-			s.load(0, 100+200*seed)
+			s.load(ctx, 0, 100+200*seed)
 			loss, err := d.PowerFailure(uint64(seed))
 			must(t, err)
 			t.Logf("%d acknowledged, lost %+v", len(s.acknowledged), loss)
-			must(t, s.start())
-			lost, err := s.lost()
+			must(t, s.start(ctx))
+			lost, err := s.lost(ctx)
 			must(t, err)
 			if lost > 0 {
 				t.Fatalf("%d of %d acknowledged messages are lost", lost, len(s.acknowledged))
@@ -193,17 +185,18 @@ func TestServerKeepsWhatItAcknowledged(t *testing.T) {
 
 // TestServerOnADiskThatLiesIsFoundOut proves that the test above can fail.
 func TestServerOnADiskThatLiesIsFoundOut(t *testing.T) {
-	t.Parallel()
 	d, dir := mounted(t, Options{})
 	s := newServer(t, dir, "wal")
-	must(t, s.start())
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	must(t, s.start(ctx))
 	_, err := d.Lie(Rule{Ops: OpSync, Path: "data/raft/**"})
 	must(t, err)
-	s.load(0, 100)
+	s.load(ctx, 0, 100)
 	_, err = d.LoseUnsynced()
 	must(t, err)
-	must(t, s.start())
-	lost, err := s.lost()
+	must(t, s.start(ctx))
+	lost, err := s.lost(ctx)
 	must(t, err)
 	if lost == 0 {
 		t.Fatal("nothing is lost")
