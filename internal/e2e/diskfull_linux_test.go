@@ -252,14 +252,22 @@ func TestFullClusterHelpsItself(t *testing.T) {
 	}
 	// Slowly, because a node checks its disk once a second: what is written in between must not use
 	// up the reserve.
-	var full *client.NotSentError
-	for appended := 0; full == nil; appended++ {
+	//
+	// One refusal does not mean that the disks stay full. Within five seconds, the time limit of a call, a
+	// node with a nearly full disk drops the log that it keeps for others, and may then have room again. If
+	// the next call is refused too, the nodes have freed all that they can without a deletion.
+	for appended, refusalsInARow := 0, 0; refusalsInARow < 2; appended++ {
 		err := appendSome("large")
 		if appended > 400 {
 			t.Fatalf("the disks do not fill up; the last append ended with %v", err)
 		}
-		// Retry a call that the time limit interrupted.
-		if errors.As(err, &full); full != nil && (!errors.Is(err, tm.ErrDiskFull) || errors.Is(err, tm.ErrOutcomeUnknown)) {
+		var refusal *client.NotSentError
+		switch {
+		case !errors.As(err, &refusal): // accepted, or interrupted by the time limit
+			refusalsInARow = 0
+		case errors.Is(err, tm.ErrDiskFull) && !errors.Is(err, tm.ErrOutcomeUnknown):
+			refusalsInARow++
+		default:
 			t.Fatalf("appends ended with %v", err)
 		}
 		time.Sleep(100 * time.Millisecond)
