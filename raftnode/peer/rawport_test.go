@@ -43,7 +43,7 @@ func TestBareLibraryPanicsHelper(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	openLeader(t, trans)
+	r, _ := openLeader(t, trans)
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n2"), Addr: []byte("b:1")}
 	switch c := crafted(header)[name].(type) {
 	case *raft.AppendEntriesRequest:
@@ -51,7 +51,9 @@ func TestBareLibraryPanicsHelper(t *testing.T) {
 	case *raft.InstallSnapshotRequest:
 		err = sender.InstallSnapshot("n1", trans.LocalAddr(), c, &raft.InstallSnapshotResponse{}, strings.NewReader(""))
 	}
-	t.Fatalf("the bare library answered %v", err)
+	// An answer proves nothing: raft sends it in a deferred call, which also runs during a panic.
+	// VerifyLeader returns only if the main loop is still there.
+	t.Fatalf("the bare library answered %v, and then %v", err, r.VerifyLeader().Error())
 }
 
 // TestBareLibraryPanics shows why validate is needed. If it fails for a message, upstream has fixed
