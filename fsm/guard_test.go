@@ -16,13 +16,17 @@ import (
 // The cost of an append, in counts that do not depend on the machine. Update them after every
 // intended change, also after an improvement, so that it lasts.
 const (
-	recordedAllocationsPerAppend = 4.09
+	recordedAllocationsPerAppend = 2.53
 	// recordedLogBytesPerAppend is the size of an append of 256 bytes in the data of an entry.
 	recordedLogBytesPerAppend = 345.2
 )
 
 func TestAppendCosts(t *testing.T) {
-	store, err := pebblestore.Open(storetest.Dir, storetest.Options(t, vfs.NewMem()))
+	// AllocsPerRun counts for the whole process. How much of the flushes and merges in the background falls
+	// into a measurement depends on the scheduler. So the memtable never fills, and the test flushes it.
+	options := storetest.Options(t, vfs.NewMem())
+	options.MemtableBytes = 64 << 20
+	store, err := pebblestore.Open(storetest.Dir, options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +39,12 @@ func TestAppendCosts(t *testing.T) {
 		index++
 		machine.ApplyBatch([]raftlog.Entry{benchEntry(random, index)})
 	}
+	flush := func() {
+		if err := store.Sync(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	flush()
 	const runs = 200
 	prepared := make([][]raftlog.Entry, runs+1)
 	for i := range prepared {
@@ -45,7 +55,9 @@ func TestAppendCosts(t *testing.T) {
 	next := 0
 	allocations := testing.AllocsPerRun(runs, func() {
 		machine.ApplyBatch(prepared[next])
-		next++
+		if next++; next == len(prepared) {
+			flush()
+		}
 	})
 	storetest.Guard(t, "allocations of an append that is applied", allocations/benchCommands, recordedAllocationsPerAppend)
 	storetest.Guard(t, "bytes of the log for an append of 256 bytes", float64(size)/float64(len(prepared)*benchCommands), recordedLogBytesPerAppend)
