@@ -19,12 +19,12 @@ type Batch struct {
 	unknown  Hint // of a call without a hint
 	wrote    bool
 	done     bool
-	purged   [][]byte
+	purges   purgeRecord
 	freed    []Range
 }
 
-// NewBatch starts a batch, and waits while the memtable is full and the one before it is being
-// flushed. It panics if another batch is open: two writers would be a bug that costs data. It returns
+// NewBatch starts a batch. It waits a little if compactions are behind, and while the memtable is full
+// and the one before it is being flushed. It panics if another batch is open: two writers would be a bug that costs data. It returns
 // tidemark.ErrStopping after Close.
 func (db *DB) NewBatch() (*Batch, error) {
 	if !db.batchOpen.CompareAndSwap(false, true) {
@@ -35,6 +35,7 @@ func (db *DB) NewBatch() (*Batch, error) {
 		db.batchOpen.Store(false)
 		return nil, err
 	}
+	db.events.pace.admit()
 	g.writer.Lock()
 	g.makeRoom()
 	b := &Batch{db: db}
@@ -42,7 +43,7 @@ func (db *DB) NewBatch() (*Batch, error) {
 	defer g.mu.Unlock()
 	g.state.references++
 	b.memtable = g.state.active
-	b.view = View{generation: g, state: g.state, last: g.last.Load(), live: true, filtered: g.filter.complete.Load()}
+	b.view = View{generation: g, state: g.state, last: g.last.Load(), live: true, filtered: g.filters.completed.Load()}
 	b.view.memtables = append(b.view.memtables, b.memtable.live())
 	b.view.addImmutable()
 	b.iterator = b.view.Iterator()
@@ -83,9 +84,18 @@ func (b *Batch) Free(r Range) {
 	b.freed = append(b.freed, r)
 }
 
-// Purge has the values that the key had before this batch removed from the disk soon, even if the
-// process ends in between; see Options.PurgeDelay. The key must not be changed afterwards.
-func (b *Batch) Purge(key []byte) { b.purged = append(b.purged, key) }
+// Purge has the values that the key had before this batch removed from all files, even if the process
+// ends in between; see Options.PurgeDelay.
+func (b *Batch) Purge(key []byte) { b.PurgeRange(Range{key, after(key)}, 0) }
+
+// PurgeRange is Purge for all keys of a range. size is about that of their old values: a purge that
+// frees much of the store does not wait for its time.
+func (b *Batch) PurgeRange(r Range, size uint64) {
+	if bytes.Compare(r.Start, r.End) < 0 {
+		b.purges.addRange(r)
+		b.purges.bytes += size
+	}
+}
 
 // Wrote reports whether the batch has written anything since its last commit.
 func (b *Batch) Wrote() bool { return b.wrote }
@@ -96,6 +106,26 @@ func (b *Batch) Iterator() *Iterator { return b.iterator }
 
 // MayHave returns false only if a key of a table with a filter certainly does not exist.
 func (b *Batch) MayHave(key []byte) bool { return b.view.mayHave(key) }
+
+// Buffered reports whether a write or a deletion of the key is in a memtable. It reads nothing from the disk.
+func (b *Batch) Buffered(key []byte) bool {
+	_, known := b.iterator.findBuffered(key)
+	return known
+}
+
+// LastFlushed returns the greatest key of a range that is on the disk and still exists, or nil. Unlike
+// Iterator.SeekLT, it does not sort the keys of a Hashed table in the memtables.
+func (b *Batch) LastFlushed(r Range) ([]byte, error) {
+	it := b.iterator
+	it.at = -1
+	for it.disk.seekLT(r.End, nil); it.disk.valid() && bytes.Compare(it.disk.key(), r.Start) >= 0; it.disk.prev() {
+		it.progress()
+		if value, known := it.findBuffered(it.disk.key()); value != nil || !known {
+			return bytes.Clone(it.disk.key()), nil
+		}
+	}
+	return nil, it.Err()
+}
 
 // Index returns the log index of the last commit, and Record its record, which must not be changed.
 func (b *Batch) Index() uint64  { return b.view.last.index }
@@ -113,10 +143,12 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 	if last := b.view.last; index < last.index {
 		return fmt.Errorf("commit batch: index %d is lower than the present one, %d", index, last.index)
 	}
-	if err := b.db.purger.prepare(b.purged); err != nil {
-		return fmt.Errorf("commit batch: %w", err)
-	}
 	g := b.view.generation
+	if b.purges.ranges > 0 {
+		b.purges.since = g.layout.timeOf(record)
+		b.memtable.purges.join(&b.purges)
+	}
+	size := b.memtable.allocated.Load()
 	before := b.view.last.tombstones.len()
 	last := b.memtable.commit(index, record)
 	g.last.Store(last)
@@ -124,7 +156,10 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 	if before == 0 && last.tombstones.len() > 0 && g.tombstoneDelay > 0 {
 		g.due.Reset(g.tombstoneDelay)
 	}
-	b.db.purger.committed(b.purged)
+	if b.purges.ranges > 0 {
+		b.db.purger.committed(b.purges.backlog)
+	}
+	b.db.events.pace.wrote(b.memtable.allocated.Load() - size)
 	b.db.reclaimer.add(b.freed)
 	return nil
 }

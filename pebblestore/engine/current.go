@@ -136,18 +136,6 @@ func (f durableFS) Create(name string) (durable.File, error) {
 
 func (f durableFS) OpenDir(name string) (durable.File, error) { return f.FS.OpenDir(name) }
 
-func writeFileSync(fsys FS, path string, data []byte) error {
-	file, err := fsys.Create(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err == nil {
-		err = file.Sync()
-	}
-	return errors.Join(err, file.Close())
-}
-
 func syncDir(fsys FS, dir string) error {
 	if err := durable.SyncDirFS(durableFS{fsys}, dir); err != nil {
 		return wrapDiskFull(fmt.Errorf("sync directory %s: %w", dir, err))

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/durable"
 	"tidemark/internal/progress"
 )
 
@@ -152,7 +153,7 @@ func (db *DB) removeLeftovers() error {
 	for _, name := range names {
 		n, isGeneration := parseNumbered(name, generationPrefix)
 		_, isCheckpoint := parseNumbered(name, checkpointPrefix)
-		if isGeneration && n == db.generation.number || !isGeneration && !isCheckpoint && name != currentTmpName {
+		if isGeneration && n == db.generation.number || !isGeneration && !isCheckpoint && !isTemporary(name) {
 			continue
 		}
 		path := db.fs.PathJoin(db.dir, name)
@@ -162,6 +163,11 @@ func (db *DB) removeLeftovers() error {
 		}
 	}
 	return nil
+}
+
+// isTemporary reports whether a file was about to replace CURRENT or PURGE.
+func isTemporary(name string) bool {
+	return name == currentTmpName || name == purgeName+durable.TempSuffix
 }
 
 // Close waits for views to be closed and for a replaced state to be removed, and closes the store. It

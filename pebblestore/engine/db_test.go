@@ -42,9 +42,9 @@ func testLayout() Layout {
 			}
 			return binary.BigEndian.Uint64(record), nil
 		},
-		Create:      func() ([]byte, [][2][]byte) { return make([]byte, 8), nil },
-		Installed:   func(present, _ []byte) ([]byte, error) { return present, nil },
-		Overwritten: func(*View, int) ([][]byte, error) { return nil, nil },
+		Create:    func() ([]byte, [][2][]byte) { return make([]byte, 8), nil },
+		Installed: func(present, _ []byte) ([]byte, error) { return present, nil },
+		Cuts:      []byte{tableSeries, tableFilteredSeries},
 	}
 }
 

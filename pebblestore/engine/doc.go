@@ -11,8 +11,9 @@
 //	table        the keys that share their first byte; a table on the disk is one of Pebble's files
 //	memtable     the newest writes in memory; an immutable one is being flushed
 //	section      the part of a memtable that has one table of keys
-//	flush        turning a memtable into a table on the disk, which Pebble ingests
+//	flush        turning a memtable into tables on the disk, which Pebble ingests
 //	compaction   Pebble's merging of tables
+//	purge        removing overwritten and deleted values from all files
 //	view         the state behind one commit
 //	generation   one Pebble database with its memtables; an installed snapshot is a new one
 //
@@ -21,5 +22,5 @@
 //	CURRENT              names the generation that is in force; see current.go
 //	generation-NNNNNN/   a Pebble database
 //	checkpoint-NNNNNN/   hard links that keep an open snapshot alive
-//	PURGE                empty; overwritten values have to be removed; see purge.go
+//	PURGE                the keys whose old values have to be removed; see purgelog.go
 package engine

@@ -33,6 +33,10 @@ type events struct {
 
 	// pace is how fast flushes and compactions work.
 	pace pace
+	// purges is where a flush notes what is to be purged.
+	purges purgeLog
+	// unfiltered counts the lookups that read the disk in vain because a filter was given up.
+	unfiltered atomic.Uint64
 	// work is in progress during a flush. Its steps are those of everything that writers wait for.
 	work progress.Work
 	// batchReads counts the steps of the open batch. They are no sign that a flush makes progress.

@@ -1,32 +1,30 @@
 package engine
 
 import (
-	"bytes"
-	"hash/maphash"
 	"math/bits"
 	"sync"
 	"sync/atomic"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // keyFilter answers lookups of keys that do not exist, for one or two misses of the processor's
-// cache. It has the keys of hashed tables and the prefixes of series, where Table.Filter asks for it.
+// cache. It has the hashes of the keys of one hashed table, or of the prefixes of one table of series.
 // It consists of blocked Bloom filters (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient
 // Bloom Filters", 2007).
 //
 // The filter never denies a key that exists. It forgets no key until the next start, so it lets
-// lookups of deleted keys through. When a generation is opened, its keys are read in the background.
-// Until that is done, the filter denies nothing.
+// lookups of deleted keys through.
 type keyFilter struct {
-	// seed is also that of the memtables, which therefore hash each key only once.
-	seed maphash.Seed
-	// limit bounds the memory of all parts.
+	// limit bounds the memory of all parts. They take it from free, which the filters of a generation share.
 	limit int64
+	free  *atomic.Int64
 	// parts are the newest first, each of four times the size of the one before. A key is in one of them.
 	parts atomic.Pointer[[]filterPart]
-	// complete says that the filter has all keys, and off that it was given up.
-	complete, off atomic.Bool
+	// off says that the filter was given up.
+	off atomic.Bool
+	// completed is 0 until the filter has the keys on the disk too, and then its place among those that have.
+	completed atomic.Uint32
+	// misses counts the lookups that it might have answered until then.
+	misses atomic.Uint64
 
 	// adding guards the fields below. room is how many more keys the newest part takes, and crowded
 	// says that these are more than it was sized for.
@@ -47,14 +45,15 @@ const (
 	// 1,000 missing keys through.
 	keysPerBlock = 32
 	filterBits   = 6
-	// firstPartBytes is enough for 130,000 keys.
+	// firstPartBytes is enough for 130,000 keys. A first part has at most one of firstPartShare parts of the limit.
 	firstPartBytes = 256 << 10
+	firstPartShare = 8
 	// filterMix is 2^64 divided by the golden ratio.
 	filterMix = 0x9e3779b97f4a7c15
 )
 
-func newKeyFilter(limit int64) *keyFilter {
-	f := &keyFilter{seed: maphash.MakeSeed(), limit: limit}
+func newKeyFilter(limit int64, free *atomic.Int64) *keyFilter {
+	f := &keyFilter{limit: limit, free: free}
 	f.parts.Store(&[]filterPart{})
 	f.grow()
 	return f
@@ -65,13 +64,15 @@ func newKeyFilter(limit int64) *keyFilter {
 // is alone with the filter.
 func (f *keyFilter) grow() {
 	parts := *f.parts.Load()
-	size := min(int64(firstPartBytes)<<(2*len(parts)), f.limit-f.bytes)
+	size := min(firstPartBytes, f.limit/firstPartShare)
 	least := int64(filterBlockBytes)
 	if len(parts) > 0 {
-		least = int64(len(parts[0])) * filterBlockBytes / 2 // each part costs every lookup
+		newest := int64(len(parts[0])) * filterBlockBytes
+		size = min(4*newest, f.limit-f.bytes)
+		least = max(least, newest/2) // each part costs every lookup
 	}
-	switch {
-	case size >= least:
+	switch size = f.take(size, least); {
+	case size > 0:
 		part := make(filterPart, size/filterBlockBytes)
 		parts = append([]filterPart{part}, parts...)
 		f.parts.Store(&parts)
@@ -82,13 +83,25 @@ func (f *keyFilter) grow() {
 		f.room = len(parts[0]) * keysPerBlock
 	default:
 		f.off.Store(true)
-		f.complete.Store(false)
 		f.parts.Store(&[]filterPart{})
+		f.free.Add(f.bytes)
+		f.bytes = 0
 	}
 }
 
-// hash returns the hash of a key, or of a prefix.
-func (f *keyFilter) hash(key []byte) uint64 { return maphash.Bytes(f.seed, key) }
+// take returns how much it could take from free: at least least and at most most, or 0.
+func (f *keyFilter) take(most, least int64) int64 {
+	for {
+		free := f.free.Load()
+		size := min(most, free)
+		if size < least {
+			return 0
+		}
+		if f.free.CompareAndSwap(free, free-size) {
+			return size
+		}
+	}
+}
 
 // place returns the block of a hash, and a number whose 9-bit pieces are the bits in it.
 func (p filterPart) place(hash uint64) (*filterBlock, uint64) {
@@ -99,6 +112,9 @@ func (p filterPart) place(hash uint64) (*filterBlock, uint64) {
 // add adds the key or prefix with a hash. Each memtable adds the keys that it has for the first time, so
 // many are known already.
 func (f *keyFilter) add(hash uint64) {
+	if f.off.Load() {
+		return
+	}
 	f.adding.Lock()
 	defer f.adding.Unlock()
 	for _, part := range *f.parts.Load() {
@@ -122,9 +138,6 @@ func (f *keyFilter) add(hash uint64) {
 
 // mayHave returns false only for a hash that was never added.
 func (f *keyFilter) mayHave(hash uint64) bool {
-	if !f.complete.Load() {
-		return true
-	}
 	parts := *f.parts.Load()
 	for _, part := range parts {
 		if part.mayHave(hash) {
@@ -143,84 +156,4 @@ func (p filterPart) mayHave(hash uint64) bool {
 		set >>= 9
 	}
 	return true
-}
-
-// keysAtATime is how many keys load reads with one iterator, so that it keeps no files for long.
-const keysAtATime = 50_000
-
-// load adds the keys of a database as of the call. The writer adds those that come later.
-func (f *keyFilter) load(db *pebble.DB, tables []Table, stop <-chan struct{}) error {
-	for table := range tables {
-		if !tables[table].Filter {
-			continue
-		}
-		suffix := 0
-		if tables[table].Shape == Series {
-			suffix = numberBytes
-		}
-		for from := []byte{byte(table)}; from != nil && !f.off.Load(); {
-			select {
-			case <-stop:
-				return nil
-			default:
-			}
-			var err error
-			if from, err = f.loadSome(db, from, suffix); err != nil {
-				return err
-			}
-		}
-	}
-	f.adding.Lock()
-	defer f.adding.Unlock()
-	f.complete.Store(!f.off.Load())
-	return nil
-}
-
-// loadSome adds the keys of a table from a key on, each once without its suffix. It returns where to
-// continue, or nil at the end of the table.
-func (f *keyFilter) loadSome(db *pebble.DB, from []byte, suffix int) (next []byte, err error) {
-	iter, err := db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: []byte{from[0] + 1}})
-	if err != nil {
-		return nil, wrapError(err)
-	}
-	var last []byte
-	n := 0
-	for ok := iter.First(); ok && n < keysAtATime; ok = iter.Next() {
-		n++
-		key := iter.Key()
-		if key = key[:max(0, len(key)-suffix)]; !bytes.Equal(key, last) || len(last) == 0 {
-			last = append(last[:0], key...)
-			f.add(f.hash(key))
-		}
-	}
-	if iter.Valid() {
-		next = bytes.Clone(iter.Key())
-	}
-	return next, wrapError(iter.Close())
-}
-
-// loadFilter starts to fill the filter of a generation that was just opened.
-func (g *generation) loadFilter() {
-	if g.filter.off.Load() {
-		return
-	}
-	g.loading.Go(func() {
-		if err := g.filter.load(g.db, g.layout.Tables, g.stop); err != nil {
-			g.events.log.Error("cannot read the keys of the store for the filter; every lookup goes to the disk",
-				"error", err)
-		}
-	})
-}
-
-// mayHave returns false only if the view does not have the key.
-func (v *View) mayHave(key []byte) bool {
-	t := v.generation.layout.table(key[0])
-	return !v.filtered || !t.Filter || t.Shape != Hashed || v.generation.filter.mayHave(v.generation.filter.hash(key))
-}
-
-// mayHaveSeries does the same for all keys that begin with the prefix of a series.
-func (v *View) mayHaveSeries(prefix []byte) bool {
-	t := v.generation.layout.table(prefix[0])
-	return !v.filtered || !t.Filter || t.Shape != Series ||
-		v.generation.filter.mayHave(v.generation.filter.hash(prefix))
 }

@@ -2,18 +2,30 @@ package engine
 
 import (
 	"fmt"
+	"hash/maphash"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+var testSeed = maphash.MakeSeed()
+
+// filterOf returns a filter that shares its memory with no other.
+func filterOf(limit int64) *keyFilter {
+	free := new(atomic.Int64)
+	free.Store(limit)
+	return newKeyFilter(limit, free)
+}
+
 // The filter denies no key that was added, and nearly all others, also after it has grown.
 func TestFilter(t *testing.T) {
 	t.Parallel()
 	const ids = 200_000
-	f := newKeyFilter(32 << 20)
-	f.complete.Store(true)
-	hash := func(table byte, i int) uint64 { return f.hash(fmt.Appendf(nil, "%c-message-%08d", table, i)) }
+	f := filterOf(32 << 20)
+	hash := func(table byte, i int) uint64 {
+		return maphash.Bytes(testSeed, fmt.Appendf(nil, "%c-message-%08d", table, i))
+	}
 	for i := range ids {
 		f.add(hash(byte(i%7), i))
 	}
@@ -44,9 +56,12 @@ func TestFilter(t *testing.T) {
 func TestFilterFull(t *testing.T) {
 	t.Parallel()
 	const limit = firstPartBytes + filterBlockBytes // no room for a second part
-	f := newKeyFilter(limit)
-	f.complete.Store(true)
-	hash := func(table byte, i int) uint64 { return f.hash(fmt.Appendf(nil, "%c-message-%08d", table, i)) }
+	free := new(atomic.Int64)
+	free.Store(limit)
+	f := newKeyFilter(1<<30, free)
+	hash := func(table byte, i int) uint64 {
+		return maphash.Bytes(testSeed, fmt.Appendf(nil, "%c-message-%08d", table, i))
+	}
 	const sized = firstPartBytes / filterBlockBytes * keysPerBlock
 	for i := range sized + sized/3 {
 		f.add(hash(1, i))
@@ -66,11 +81,11 @@ func TestFilterFull(t *testing.T) {
 	for i := range 2 * sized {
 		f.add(hash(2, i))
 	}
-	if !f.off.Load() || !f.mayHave(hash(1, -1)) {
-		t.Error("the filter is not given up")
+	if !f.off.Load() || !f.mayHave(hash(1, -1)) || free.Load() != limit {
+		t.Error("the filter is not given up, or keeps its memory")
 	}
 	for _, none := range []int64{-1, 0, filterBlockBytes - 1} {
-		if f := newKeyFilter(none); !f.mayHave(7) || !f.off.Load() {
+		if f := filterOf(none); !f.mayHave(7) || !f.off.Load() {
 			t.Errorf("a filter of %d bytes is not off", none)
 		}
 	}
@@ -82,7 +97,7 @@ func TestFilterAfterOpen(t *testing.T) {
 	t.Parallel()
 	const keys = 3000
 	o := testOptions(t, vfs.NewMem())
-	o.FilterBytes = 16 << 10
+	o.FilterBytes = 32 << 10
 	key := func(i int) string { return fmt.Sprintf("%ckey%d", tableFilteredHashed, i) }
 	entry := func(i int) string { return fmt.Sprintf("%cseries%04d%08d", tableFilteredSeries, i%100, i) }
 	for round := range 3 {
@@ -99,7 +114,7 @@ func TestFilterAfterOpen(t *testing.T) {
 		}
 		exist(round * keys)
 		db.generation.loading.Wait()
-		if !db.generation.filter.complete.Load() {
+		if db.generation.filters.completed.Load() != 2 {
 			t.Fatal("the filter is not complete")
 		}
 		exist(round * keys)
@@ -126,16 +141,65 @@ func TestFilterCompletedLater(t *testing.T) {
 	}
 	g := db.generation
 	g.loading.Wait()
-	g.filter = newKeyFilter(1 << 20) // it is being filled
+	g.filters = newFilters(g.layout.Tables, 1<<20) // they are being filled
 	view, err := db.View()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer view.Close()
-	g.filter.complete.Store(true)
+	g.filters.of(tableFilteredHashed).completed.Store(g.filters.completed.Add(1))
 	it := view.Iterator()
 	defer it.Close()
 	if value, err := it.Find(key); string(value) != "value" || err != nil {
 		t.Errorf("the view finds %q, %v", value, err)
+	}
+}
+
+// A start does not read the keys of a large store for a filter. Lookups that miss it do. A table that outgrows the
+// memory leaves the others their filters.
+func TestFilterIsFilledOnDemand(t *testing.T) {
+	t.Parallel()
+	o := testOptions(t, vfs.NewMem())
+	o.Compression, o.FilterBytes = CompressionNone, 16<<10
+	db := open(t, o)
+	entry := func(series, i int) string { return fmt.Sprintf("%cseries%04d%08d", tableFilteredSeries, series, i) }
+	pairs := []string{ordered("large"), string(make([]byte, smallStoreBytes))}
+	for i := range 10 * 2 * stepsBeforeSeek {
+		pairs = append(pairs, entry(i%10, i), "x")
+	}
+	for i := range 50_000 {
+		pairs = append(pairs, fmt.Sprintf("%ckey%d", tableFilteredHashed, i), "x")
+	}
+	db.commitPairs(t, 1, pairs...)
+	mustClose(t, db)
+	db = open(t, o)
+	defer mustClose(t, db)
+	g := db.generation
+	found := func(series int) bool {
+		v, _ := db.View()
+		defer v.Close()
+		it := v.Iterator()
+		defer it.Close()
+		return it.SeekGE([]byte(entry(series, 0)), SameSeries)
+	}
+	for i := range missesBeforeLoad {
+		if g.loading.Wait(); g.filters.completed.Load() > 0 {
+			t.Fatalf("a filter was filled after %d misses", i)
+		}
+		found(10 + i)
+		db.value(t, fmt.Sprintf("%cnew%d", tableFilteredHashed, i))
+	}
+	g.loading.Wait()
+	if g.filters.of(tableFilteredSeries).completed.Load() == 0 || !g.filters.of(tableFilteredHashed).off.Load() {
+		t.Fatal("the small table has no filter, or the large one has")
+	}
+	for series := range 12 {
+		if found(series) != (series < 10) {
+			t.Errorf("series %d is found: %v", series, found(series))
+		}
+	}
+	before := db.Metrics().UnfilteredLookups
+	if db.value(t, fmt.Sprintf("%cnew", tableFilteredHashed)); db.Metrics().UnfilteredLookups != before+1 {
+		t.Error("a lookup without a filter is not counted")
 	}
 }

@@ -1,29 +1,20 @@
 package engine
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
-	"github.com/cockroachdb/pebble/v2/sstable"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark/internal/planted"
 )
 
 // A full memtable becomes immutable, and is flushed: all of it, with the record of its last commit,
-// becomes one table, which Pebble ingests past its own log and memtable. So Pebble's database is at
+// becomes tables, which Pebble ingests together past its own log and memtable. So Pebble's database is at
 // every moment the state behind some entry of the caller's log, and after a crash that log is applied
 // again from there.
-
-// flushName is the name of the table that is being written, in the directory of the generation.
-// Pebble ignores it. What a crash leaves of it is overwritten.
-const flushName = "flush"
 
 // held takes the place of a lock that the caller holds already.
 type held struct{}
@@ -116,11 +107,8 @@ func (g *generation) flushUntilStopped() {
 		case <-g.wake:
 			g.flushImmutable()
 		case <-g.obsolete:
-			g.mu.Lock()
-			tables := g.state.tables
-			tables.references++ // so that no flush closes them
-			g.mu.Unlock()
-			g.events.pace.sublevels.Store(g.db.Metrics().Levels[0].Sublevels)
+			tables := g.holdTables() // so that no flush closes them
+			g.measureDebt()
 			tables.compacted()
 			g.releaseTables(tables)
 		}
@@ -161,7 +149,7 @@ func (g *generation) flushImmutable() {
 	if err := g.events.guard("flush", func() error { return g.write(m, pace) }); err != nil {
 		g.events.fatal(fmt.Sprintf("flush: %v", wrapDiskFull(err)))
 	}
-	tables := newSharedTables(g.db)
+	tables := g.newSharedTables()
 	g.mu.Lock()
 	last := g.setState(&state{active: g.state.active, tables: tables})
 	g.flushed.Broadcast()
@@ -179,27 +167,27 @@ func (g *generation) write(m *memtable, pace flushPace) error {
 		}
 	}
 	g.awaitCompactions()
-	path := g.fs.PathJoin(g.dir, flushName)
-	if err := g.writeTable(path, m, last, pace); err != nil {
+	if err := g.events.purges.append(g.number, &m.purges); err != nil {
+		return fmt.Errorf("note what is to be erased: %w", err)
+	}
+	paths, err := g.writeTables(m, last, pace)
+	if err != nil {
 		return fmt.Errorf("write table: %w", err)
 	}
-	return g.db.Ingest(context.Background(), []string{path})
+	defer g.measureDebt()
+	return g.db.Ingest(context.Background(), paths)
 }
 
-// awaitCompactions waits while there are too many fresh tables.
+// awaitCompactions waits while there are too many fresh tables. The writer is slowed down long before, so that
+// happens only if compactions fail or hang.
 func (g *generation) awaitCompactions() {
-	sublevels := func() int32 {
-		n := g.db.Metrics().Levels[0].Sublevels
-		g.events.pace.sublevels.Store(n)
-		return n
-	}
-	if sublevels() < l0StopThreshold {
+	if g.measureDebt() < l0StopThreshold {
 		return
 	}
 	defer g.events.pace.hurry()()
 	look := time.NewTicker(time.Second)
 	defer look.Stop()
-	for sublevels() >= l0StopThreshold {
+	for g.measureDebt() >= l0StopThreshold {
 		select {
 		case <-g.compacted:
 		case <-look.C:
@@ -211,104 +199,3 @@ func (g *generation) awaitCompactions() {
 		}
 	}
 }
-
-// writeTable makes a table of a memtable, and syncs it. All keys of an ingested table are of one
-// moment, at which a range tombstone does not hide the keys of its own table.
-func (g *generation) writeTable(path string, m *memtable, last *commit, pace flushPace) (err error) {
-	file, err := g.fs.Create(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	file = vfs.NewSyncingFile(file, vfs.SyncingFileOptions{BytesPerSync: g.options.BytesPerSync})
-	options := g.options.MakeWriterOptions(0, g.db.TableFormat())
-	out := sstable.NewWriter(objstorageprovider.NewFileWritable(file), options)
-	defer func() { err = errors.Join(err, out.Close()) }()
-	for _, r := range last.tombstones.ranges() {
-		g.events.work.Step()
-		if err := out.DeleteRange(r.Start, r.End); err != nil {
-			return err
-		}
-	}
-	w := tableWriter{out: out, events: g.events, view: m.view(last), pace: pace}
-	for table := range 256 {
-		if byte(table) == g.layout.CommitKey[0] {
-			err = out.Set(g.layout.CommitKey, last.record)
-		} else {
-			err = w.table(byte(table))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// tableWriter writes the keys of a memtable in order.
-type tableWriter struct {
-	out    *sstable.Writer
-	events *events
-	view   memview
-	pace   flushPace
-}
-
-// table writes the keys that begin with a byte.
-func (w *tableWriter) table(first byte) error {
-	start := []byte{first}
-	var own, strays sectionIterator = none{}, none{}
-	of := w.view.section(first)
-	if of != nil {
-		own = of.iterate(w.view.end, true)
-		own.seekGE(start, nil)
-	}
-	if w.view.ordered.len() > 0 && (of == nil || w.view.strays[first].Load()) {
-		strays = &orderedIterator{iter: w.view.ordered.tree.Iter(), table: first}
-		strays.seekGE(start, nil)
-	}
-	for own.valid() || strays.valid() {
-		next, order := own, 0
-		if !own.valid() {
-			next = strays
-		} else if strays.valid() {
-			if order = bytes.Compare(own.key(), strays.key()); order > 0 {
-				next = strays
-			}
-		}
-		key := next.key()
-		value, at := next.record()
-		if own.valid() && strays.valid() && order == 0 {
-			if stray, strayAt := strays.record(); strayAt > at {
-				value, at = stray, strayAt
-			}
-			strays.next()
-		}
-		if err := w.set(key, value, at); err != nil {
-			return err
-		}
-		next.next()
-	}
-	return nil
-}
-
-func (w *tableWriter) set(key, value []byte, at place) error {
-	w.events.work.Step()
-	w.pace.wrote(len(key) + len(value))
-	switch {
-	case w.view.tombstones.covering(key).at > at:
-		return nil
-	case value == nil:
-		return w.out.Delete(key)
-	default:
-		return w.out.Set(key, value)
-	}
-}
-
-// none is an iterator over nothing.
-type none struct{}
-
-func (none) seekGE(_, _ []byte)      {}
-func (none) seekLT(_, _ []byte)      {}
-func (none) next()                   {}
-func (none) prev()                   {}
-func (none) valid() bool             { return false }
-func (none) key() []byte             { return nil }
-func (none) record() ([]byte, place) { return nil, 0 }

@@ -30,8 +30,10 @@ type generation struct {
 	// compacted and obsolete receive a signal when a compaction has ended, for a flush that waits for it,
 	// and for the iterators that keep its inputs.
 	compacted, obsolete chan struct{}
-	filter              *keyFilter
-	// loading is the goroutine that fills the filter.
+	filters             *filters
+	// lastFilters says that the block cache has room for the filters of the last level.
+	lastFilters atomic.Bool
+	// loading are the goroutines that fill filters.
 	loading sync.WaitGroup
 
 	// memtableBytes and tombstoneDelay are from Options.
@@ -42,13 +44,13 @@ type generation struct {
 	// writer is held by whoever changes or replaces the active memtable: the open batch, and a
 	// rotation.
 	writer progress.Mutex
-	// mu guards state, the references in it, and the two counts: memtables is the number of the last
-	// memtable, and openTables how many sharedTables are not closed. flushed is signalled when there
-	// is no immutable memtable any more.
+	// mu guards state, the references in it, and the next two fields: memtables is the number of the
+	// last memtable, and openTables are those that are not closed, the oldest first. flushed is
+	// signalled when there is no immutable memtable any more.
 	mu         sync.Mutex
 	state      *state
 	memtables  uint64
-	openTables int
+	openTables []*sharedTables
 	flushed    *sync.Cond
 
 	// flushing is held by whoever flushes.
@@ -114,10 +116,13 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	if g.db, err = pebble.Open(dir, g.options); err != nil {
 		return nil, found.suspect(openError(dir, err))
 	}
-	if err := g.load(found, o); err != nil {
+	if err = g.removeUnflushed(); err == nil {
+		err = g.load(found, o)
+	}
+	if err != nil {
 		return nil, errors.Join(err, g.db.Close())
 	}
-	g.loadFilter()
+	g.loadSmallFilters()
 	go g.flushUntilStopped()
 	if e.backgroundErrors.Load() == failures {
 		// Open replays Pebble's log into tables and waits until they are synced. Without a failure on
@@ -150,12 +155,13 @@ func (g *generation) load(found *finding, o *Options) error {
 			return err
 		}
 	}
-	g.filter = newKeyFilter(o.FilterBytes)
+	g.filters = newFilters(g.layout.Tables, o.FilterBytes)
+	g.measureDebt()
 	last := &commit{index: index, record: record}
 	g.last.Store(last)
 	g.due = time.AfterFunc(math.MaxInt64, g.rotateTombstones)
 	g.memtables = 1
-	g.setState(&state{active: g.newMemtable(1, last), tables: newSharedTables(g.db)})
+	g.setState(&state{active: g.newMemtable(1, last), tables: g.newSharedTables()})
 	return nil
 }
 

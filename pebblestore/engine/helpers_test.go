@@ -2,7 +2,11 @@ package engine
 
 import (
 	"encoding/binary"
+	"errors"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // recordOf returns the record of a commit at an index.
@@ -45,3 +49,23 @@ func (db *DB) value(t testing.TB, key string) string {
 
 // ordered is a key of the table Ordered.
 func ordered(name string) string { return string(tableOrdered) + name }
+
+func writeFileSync(fsys FS, path string, data []byte) error {
+	file, err := fsys.Create(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	if err == nil {
+		err = file.Sync()
+	}
+	return errors.Join(err, file.Close())
+}
+
+// smallTables lets a small store have many tables and levels.
+func smallTables(o *pebble.Options) {
+	o.LBaseMaxBytes = 128 << 10
+	for level := range o.TargetFileSizes {
+		o.TargetFileSizes[level] = 32 << 10
+	}
+}

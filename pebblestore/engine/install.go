@@ -67,7 +67,7 @@ func (db *DB) Install(in *Incoming) error {
 	in.installed = true
 	db.log.Info("installed snapshot", "generation", in.number, "index", in.generation.last.Load().index)
 
-	db.purger.installed()
+	db.purger.installed(in.number)
 	db.reclaimer.forget()
 	db.endPin()
 	old.replaced.Store(true)

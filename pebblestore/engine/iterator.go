@@ -113,18 +113,30 @@ func (it *Iterator) Find(key []byte) (value []byte, err error) {
 	it.at = -1
 	it.progress()
 	v := it.view
-	for i := range v.memtables {
-		if value, known := v.memtables[i].find(key); known {
-			return value, nil
-		}
+	if value, known := it.findBuffered(key); known {
+		return value, nil
 	}
-	if !v.mayHave(key) || !it.disk.open() || !it.disk.iter.SeekPrefixGE(key) {
+	if !v.mayHave(key) || !it.disk.open() {
+		return nil, it.Err()
+	}
+	if !it.disk.iter.SeekPrefixGE(key) {
+		v.missed(key[0], Hashed)
 		return nil, it.Err()
 	}
 	if value, err = it.disk.iter.ValueAndErr(); value == nil && err == nil {
 		value = []byte{}
 	}
 	return value, wrapError(err)
+}
+
+// findBuffered is memview.find for all memtables.
+func (it *Iterator) findBuffered(key []byte) (value []byte, known bool) {
+	for i := range it.view.memtables {
+		if value, known = it.view.memtables[i].find(key); known {
+			break
+		}
+	}
+	return value, known
 }
 
 // readsPerStep is how many reads of a batch count as one step. Few enough for a disk that needs 100 ms for each.
@@ -156,7 +168,7 @@ func (it *Iterator) SeekGE(key []byte, scope int) bool {
 		}
 	}
 	it.backward = false
-	return it.settle()
+	return it.settleSeek()
 }
 
 // SeekLT moves to the last key that is less than key, and reports whether there is one. scope is as
@@ -169,7 +181,16 @@ func (it *Iterator) SeekLT(key []byte, scope int) bool {
 		}
 	}
 	it.backward = true
-	return it.settle()
+	return it.settleSeek()
+}
+
+// settleSeek is settle for a seek, which a filter might have spared.
+func (it *Iterator) settleSeek() bool {
+	found := it.settle()
+	if !found && it.oneSeries {
+		it.view.missed(it.scope[0], Series)
+	}
+	return found
 }
 
 // enter chooses the leaves for a seek.

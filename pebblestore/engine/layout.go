@@ -1,6 +1,11 @@
 package engine
 
-import "github.com/cockroachdb/pebble/v2"
+import (
+	"bytes"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+)
 
 // Layout describes what a caller keeps in the store. The engine knows keys and values as bytes only.
 type Layout struct {
@@ -26,9 +31,51 @@ type Layout struct {
 	// installed. announced is the record that the stream began with. Installed refuses a snapshot
 	// whose two records do not belong together.
 	Installed func(present, announced []byte) ([]byte, error)
-	// Overwritten returns keys whose overwritten values must not be on the disk any more, at most
-	// limit of them. See Batch.Purge.
+	// Time, if not nil, returns when the writes of a commit record were first made, or zero. Options.PurgeDelay
+	// counts from then, also if the caller's log is applied again.
+	Time func(record []byte) time.Time
+	// Purged are the tables that a purge searches if it does not know the keys, as in an installed snapshot. nil
+	// means all.
+	Purged []byte
+	// Cuts are tables, in rising order, whose keys never share a file with lower ones. Compactions then take the
+	// parts one by one, and the filter of a file has one kind of key.
+	Cuts []byte
+
+	// Deprecated: It has no effect. A purge finds old values in the tables of Purged by itself.
 	Overwritten func(v *View, limit int) ([][]byte, error)
+}
+
+// timeOf returns the time of a commit record, or the present one if that is earlier.
+func (l *Layout) timeOf(record []byte) time.Time {
+	now := time.Now()
+	if l.Time == nil {
+		return now
+	}
+	if t := l.Time(record); !t.IsZero() && t.Before(now) {
+		return t
+	}
+	return now
+}
+
+// purged returns the keys of Purged.
+func (l *Layout) purged() (ranges []Range) {
+	if l.Purged == nil {
+		return []Range{{[]byte{0}, bytes.Repeat([]byte{0xff}, 1<<10)}}
+	}
+	for _, table := range l.Purged {
+		ranges = append(ranges, Range{[]byte{table}, []byte{table + 1}})
+	}
+	return ranges
+}
+
+// spanPolicy makes compactions end their tables at Cuts.
+func (l *Layout) spanPolicy(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
+	for _, cut := range l.Cuts {
+		if len(start) == 0 || start[0] < cut {
+			return policy, []byte{cut}, nil
+		}
+	}
+	return policy, nil, nil
 }
 
 // Table describes a table.

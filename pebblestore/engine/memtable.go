@@ -32,6 +32,8 @@ type memtable struct {
 	last atomic.Pointer[commit]
 	// allocated is the size as of the last commit, for whoever is not the writer.
 	allocated atomic.Uint64
+	// purges are those of all commits. The writer owns them, and then the flush.
+	purges purgeRecord
 	// references counts the states that have the memtable. generation.mu guards it.
 	references int
 }
@@ -57,15 +59,12 @@ func (g *generation) newMemtable(number uint64, last *commit) *memtable {
 	m.arena.init(&g.chunks)
 	m.fresh = m.arena.next()
 	for i := range tables {
-		var filter *keyFilter
-		if tables[i].Filter {
-			filter = g.filter
-		}
+		filter := g.filters.of(byte(i))
 		switch tables[i].Shape {
 		case Series:
-			m.sections[i] = newSeriesSection(&m.arena, g.filter.seed, filter)
+			m.sections[i] = newSeriesSection(&m.arena, g.filters.seed, filter)
 		case Hashed:
-			m.sections[i] = newHashedSection(&m.arena, g.filter.seed, filter, &m.fresh)
+			m.sections[i] = newHashedSection(&m.arena, g.filters.seed, filter, &m.fresh)
 		}
 	}
 	m.last.Store(&commit{number: last.number, index: last.index, record: last.record})
@@ -77,7 +76,7 @@ func (m *memtable) empty() bool { return m.last.Load().end == 0 }
 
 // size returns the memory that the memtable takes, in bytes.
 func (m *memtable) size() int {
-	size := m.arena.size() + m.ordered.len()*orderedOverhead
+	size := m.arena.size() + m.ordered.len()*orderedOverhead + len(m.purges.encoded)
 	for _, s := range m.sections {
 		if s != nil {
 			size += s.size()

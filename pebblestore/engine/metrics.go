@@ -51,8 +51,18 @@ type Metrics struct {
 	// long, in all.
 	WriteStalls  uint64
 	WriteStalled time.Duration
+	// WriteSlowed is how long the writer has rested so that compactions keep up.
+	WriteSlowed time.Duration
 	// DiskSlow counts the operations on the disk that took longer than 2 s.
 	DiskSlow uint64
+
+	// UnfilteredLookups counts the lookups that read the disk in vain because Options.FilterBytes is too small.
+	UnfilteredLookups uint64
+
+	// PurgePendingSince is the time of the oldest write whose old values may still be in a file, or zero.
+	PurgePendingSince time.Time
+	// PurgeDoneBytes of the PurgeTotalBytes of tables are behind the purge that runs. Both are 0 if none does.
+	PurgeDoneBytes, PurgeTotalBytes uint64
 
 	// OpenSnapshots is the number of snapshots that keep files from being removed.
 	OpenSnapshots int64
@@ -79,6 +89,9 @@ func (db *DB) Metrics() Metrics {
 		DurableIndex:     db.DurableIndex(),
 	}
 	m.AppliedIndex = m.Index
+	m.WriteSlowed = time.Duration(db.events.pace.slowedNanos.Load())
+	m.UnfilteredLookups = db.events.unfiltered.Load()
+	db.purger.report(&m)
 	g, err := db.acquire()
 	if err != nil {
 		return m

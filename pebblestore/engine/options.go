@@ -29,8 +29,8 @@ type Options struct {
 	// MemtableBytes is the size at which a memtable is flushed. Up to as much again is being flushed
 	// meanwhile. After a crash it is applied again from the caller's log.
 	MemtableBytes int
-	// FilterBytes bounds the memory of the filter that Table.Filter asks for; 0 means no filter. A
-	// key takes 16 bits. The filter is given up when it has a third more keys than that.
+	// FilterBytes bounds the memory of all filters that Table.Filter asks for; 0 means none. A key
+	// takes 16 bits. The filter of a table is given up when it has far more keys than room.
 	FilterBytes int64
 	// BloomBitsPerKey sizes the filter of each table on the disk; 0 means no filter.
 	BloomBitsPerKey int
@@ -42,8 +42,8 @@ type Options struct {
 	// memtable; 0 means forever. The space of what they delete comes back by compactions, which see
 	// only what was flushed.
 	TombstoneFlushDelay time.Duration
-	// PurgeDelay is how long after Batch.Purge the overwritten values are removed; 0 leaves that to
-	// ordinary compactions.
+	// PurgeDelay is how long after Batch.Purge the removal of the old values begins; 0 leaves that to
+	// ordinary compactions and DB.Purge.
 	PurgeDelay time.Duration
 	// Compression is that of new tables. Old ones keep theirs until a compaction rewrites them.
 	Compression Compression
@@ -85,12 +85,14 @@ const (
 	// level. More of them cost lookups; fewer cost rewrites, because nearly all of that level is
 	// rewritten each time.
 	freshTables = 16
-	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction. Filters
-	// keep lookups cheap far beyond it; it only bounds how far compactions fall behind.
+	// slowTables is the number of fresh tables from which the writer is slowed down; see pace.go.
+	slowTables = 20
+	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction.
 	l0StopThreshold = 40
-	// baseLevelBytes is the size of the first level below the fresh tables: some flushes. Small
-	// stores therefore have one level, and large ones have few.
-	baseLevelBytes = 256 << 20
+	// baseMemtables is the size of the first level below the fresh tables, in memtables. Each merge of
+	// fresh tables rewrites it, so it must not be much larger than they are.
+	baseMemtables  = 13
+	leastBaseBytes = 16 << 20
 	// blockBytes is the unit of reads and writes. A page of messages is in two or three blocks.
 	blockBytes = 16 << 10
 	// firstFileBytes is the size of tables that are merged from fresh ones. Each level doubles it.
@@ -121,7 +123,7 @@ func (o *Options) pebbleOptions(fsys FS, e *events) *pebble.Options {
 		CompactionConcurrencyRange: func() (int, int) { return 1, max(1, o.MaxCompactions) },
 		L0CompactionThreshold:      2 * freshTables, // Pebble counts each run of fresh tables twice
 		L0StopWritesThreshold:      l0StopThreshold,
-		LBaseMaxBytes:              baseLevelBytes,
+		LBaseMaxBytes:              max(leastBaseBytes, baseMemtables*int64(o.MemtableBytes)),
 		BytesPerSync:               syncBytes,
 		// Explicit, because the default is the oldest one. The newest one distinguishes a torn end of
 		// the log from damage before it.
@@ -134,6 +136,7 @@ func (o *Options) pebbleOptions(fsys FS, e *events) *pebble.Options {
 	// An ingested table has to be in the manifest, where inspect reads it, and not in Pebble's log,
 	// where it would go while Pebble's memtable has some of its keys.
 	options.Experimental.DisableIngestAsFlushable = func() bool { return true }
+	options.Experimental.SpanPolicyFunc = o.Layout.spanPolicy
 	options.TargetFileSizes[0] = firstFileBytes
 	// The levels below the first one copy these.
 	options.Levels[0].BlockSize = blockBytes

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"math/rand/v2"
 	"sync/atomic"
 	"time"
@@ -10,7 +11,8 @@ import (
 
 // Flushes and compactions are paced: they rest after each bit of work, so they take a small, steady share
 // of a processor and of the disk instead of all of it for seconds. They work without a rest when
-// somebody waits for them, and when they fall behind what is written.
+// somebody waits for them, and when they fall behind what is written. If they fall behind even so, the writer is
+// paced: a little before each batch, and the more the further they are behind, until both go at the same speed.
 
 const (
 	// restFactor is how long background work rests, as a multiple of how long it has worked.
@@ -18,6 +20,17 @@ const (
 	// workAtOnce is how long it works at once. Less would cost more wake-ups, and more would delay
 	// whoever needs the processor.
 	workAtOnce = time.Millisecond
+	// A level is behind when it has behindFill times its size.
+	behindFill = 1.5
+	// At slowTables fresh tables the writer may fill its memtable with slowRate bytes a second. Each further one
+	// multiplies that by slowStep, so that hardly anything is written at l0StopThreshold.
+	slowRate = 32 << 20
+	slowStep = 0.75
+	// longestDelay bounds the wait before one batch. It is far below what a watchdog takes for a standstill.
+	longestDelay = time.Second
+	// tableBytesPerFilterByte estimates the filters that lookups ask: 10 bits for each of the keys of some 50 bytes
+	// that make up a third of the tables.
+	tableBytesPerFilterByte = 120
 	// compactionCategory is Pebble's name for the files that compactions write.
 	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 )
@@ -28,6 +41,46 @@ type pace struct {
 	waiting atomic.Int32
 	// sublevels is the number of runs of fresh tables after the last flush or compaction.
 	sublevels atomic.Int32
+	// behind says that a lower level is much larger than it should be.
+	behind atomic.Bool
+	// admitted is when the last batch began, and next is when the one after it may. Only the writer uses them.
+	admitted, next time.Time
+	// slowedNanos sums up the waits for next.
+	slowedNanos atomic.Int64
+}
+
+// measureDebt notes how far compactions are behind, and returns the number of runs of fresh tables.
+func (g *generation) measureDebt() int32 {
+	m := g.db.Metrics()
+	behind := false
+	for i := 1; i < len(m.Levels)-1; i++ {
+		behind = behind || m.Levels[i].FillFactor >= behindFill
+	}
+	g.events.pace.behind.Store(behind)
+	g.events.pace.sublevels.Store(m.Levels[0].Sublevels)
+	// Pebble reads the filter of a table as one block. That costs far more than the one block of keys that it
+	// spares, unless it stays in the cache.
+	last := m.Levels[len(m.Levels)-1].TablesSize
+	g.lastFilters.Store(last/tableBytesPerFilterByte <= g.options.CacheSize/2)
+	return m.Levels[0].Sublevels
+}
+
+// admit waits until the writer may begin a batch.
+func (p *pace) admit() {
+	p.admitted = time.Now()
+	if wait := p.next.Sub(p.admitted); wait > 0 {
+		time.Sleep(wait)
+		p.slowedNanos.Add(int64(wait))
+		p.admitted = p.next
+	}
+}
+
+// wrote is called after a batch has added bytes to the memtable.
+func (p *pace) wrote(bytes uint64) {
+	if over := p.sublevels.Load() - slowTables; over >= 0 {
+		seconds := float64(bytes) / (slowRate * math.Pow(slowStep, float64(over)))
+		p.next = p.admitted.Add(time.Duration(min(seconds, longestDelay.Seconds()) * float64(time.Second)))
+	}
 }
 
 // hurry lets the background work go on without rests until the caller calls done.
@@ -36,11 +89,13 @@ func (p *pace) hurry() (done func()) {
 	return func() { p.waiting.Add(-1) }
 }
 
-// compactionRest returns the factor for compactions. It falls to 0 as fresh tables pile up, long before
-// flushes have to wait.
+// compactionRest returns the factor for compactions. It falls to 0 before the writer is slowed down.
 func (p *pace) compactionRest() float64 {
-	behind := float64(p.sublevels.Load()-freshTables) / (l0StopThreshold - freshTables)
-	return restFactor * (1 - 2*max(0, behind))
+	if p.behind.Load() {
+		return 0
+	}
+	piled := float64(p.sublevels.Load()-freshTables) / (slowTables - freshTables)
+	return restFactor * (1 - max(0, piled))
 }
 
 // worker is one flush, or one compaction's writing of a table.

@@ -1,9 +1,13 @@
 package engine
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -46,4 +50,48 @@ func TestNoRestWhileACallWaits(t *testing.T) {
 		}
 		mustClose(t, db)
 	}
+}
+
+// slowCompactions is a disk on which compactions write 2 MB a second.
+type slowCompactions struct{ FS }
+
+type slowFile struct{ vfs.File }
+
+func (s slowCompactions) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	file, err := s.FS.Create(name, category)
+	if category == compactionCategory {
+		file = slowFile{file}
+	}
+	return file, err
+}
+
+func (f slowFile) Write(p []byte) (int, error) {
+	time.Sleep(time.Duration(len(p)) * time.Second / 2e6)
+	return f.File.Write(p)
+}
+
+// A writer that is faster than compactions is slowed down a little before each batch. It never waits for a whole one.
+func TestWriterIsPacedNotStopped(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := testOptions(t, slowCompactions{vfs.NewMem()})
+		o.MemtableBytes, o.Compression = 128<<10, CompressionNone
+		db := open(t, o)
+		defer mustClose(t, db)
+		random, value := rand.New(rand.NewPCG(1, 2)), strings.Repeat("x", 1000)
+		var slowest time.Duration
+		for index := range uint64(2000) {
+			var pairs []string
+			for range 4 {
+				pairs = append(pairs, ordered(fmt.Sprint(random.Uint64())), value)
+			}
+			began := time.Now()
+			db.commitPairs(t, index+1, pairs...)
+			slowest = max(slowest, time.Since(began))
+			time.Sleep(200 * time.Microsecond) // 20 MB a second
+		}
+		if m := db.Metrics(); slowest > 200*time.Millisecond || m.WriteSlowed == 0 {
+			t.Errorf("the slowest batch took %v; all were slowed by %v", slowest, m.WriteSlowed)
+		}
+	})
 }

@@ -18,7 +18,11 @@ const plantedSync = 16
 func (db *DB) plantedOverwrite(received *generation) error {
 	g := db.present()
 	g.flushAll(&g.writer)
-	g.filter.complete.Store(false) // it does not know the keys that come here
+	for _, filter := range g.filters.byTable {
+		if filter != nil {
+			filter.completed.Store(0) // it does not know the keys that come here
+		}
+	}
 	last := received.last.Load()
 	err := g.db.DeleteRange([]byte{0}, []byte{255}, pebble.Sync)
 	keys, iterErr := received.db.NewIter(nil)
@@ -39,7 +43,7 @@ func (db *DB) plantedOverwrite(received *generation) error {
 	g.writer.Lock()
 	defer g.writer.Unlock()
 	g.mu.Lock()
-	before := g.setState(&state{active: g.newMemtable(g.memtables+1, last), tables: newSharedTables(g.db)})
+	before := g.setState(&state{active: g.newMemtable(g.memtables+1, last), tables: g.newSharedTables()})
 	g.memtables++
 	g.mu.Unlock()
 	g.drop(before)

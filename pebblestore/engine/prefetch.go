@@ -10,8 +10,8 @@ type prefetchKey struct {
 	series *series
 	index  *hashIndex
 	hash   uint64
-	// filtered says that the table of the key has a filter.
-	filtered bool
+	// filter is that of the key's table, or nil.
+	filter *keyFilter
 }
 
 // PlanPrefetch adds a key to those of the next Prefetch. The key is one of a Hashed table, or the prefix of a series.
@@ -24,7 +24,7 @@ func (b *Batch) PlanPrefetch(hint *Hint, key []byte) {
 	s := b.memtable.sections[table]
 	if hint == nil || hint.at == 0 || hint.memtable != uint32(b.memtable.number) {
 		g := b.view.generation
-		next := prefetchKey{index: s.index(), hash: g.filter.hash(key), filtered: g.layout.Tables[table].Filter}
+		next := prefetchKey{index: s.index(), hash: g.filters.hash(key), filter: g.filters.of(key[0])}
 		b.db.prefetching = append(b.db.prefetching, next)
 	} else if s, ok := s.(*seriesSection); ok {
 		b.db.prefetching = append(b.db.prefetching, prefetchKey{series: s.all.at(hint.at - 1)})
@@ -43,9 +43,9 @@ func (b *Batch) Prefetch() {
 		cells := *k.index.cells.Load()
 		cells[uint32(k.hash>>32)&uint32(len(cells)-1)].Load()
 	}
-	for _, part := range *b.view.generation.filter.parts.Load() {
-		for i := range keys {
-			if k := &keys[i]; k.filtered {
+	for i := range keys {
+		if k := &keys[i]; k.filter != nil {
+			for _, part := range *k.filter.parts.Load() {
 				block, _ := part.place(k.hash)
 				block[0].Load()
 			}

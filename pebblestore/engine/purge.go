@@ -1,65 +1,85 @@
 package engine
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"io/fs"
 	"sync"
 	"time"
+
+	"tidemark"
 )
 
-// Overwriting a value in a log-structured store only hides the old one, which stays in an older table
-// until a compaction happens to meet both. A purge compacts the tables with such keys on purpose, so
-// the old values are soon gone from the disk.
+// Overwriting or deleting a value in a log-structured store only hides the old one, which stays in an older table
+// until a compaction happens to meet both. A purge removes such values on purpose.
 //
-// An empty file beside the generations says that there is something to purge. It exists before the
-// first write of a purged key is committed, and is removed after the last purge. Whoever finds it
-// purges all keys that Layout.Overwritten names. So does an installed snapshot, whose tables may have
-// old values.
+// A batch names the keys (Batch.Purge). Its flush notes them in the file PURGE (purgelog.go). Options.PurgeDelay
+// after the first of them, one sweep removes the old values of all (sweep.go). This file says when.
 
-// purgeName is the name of that file.
-const purgeName = "PURGE"
+const (
+	// purgeRetry is the longest wait after a purge has failed.
+	purgeRetry = time.Minute
+	// A purge does not wait for its time if it frees one of spaceShare parts of the store, and at least leastSpace.
+	// It then waits spaceDelay for further deletions.
+	spaceShare = 4
+	leastSpace = 16 << 20
+	spaceDelay = 5 * time.Second
+	// purgeSpacing divides Options.PurgeDelay into the least time between two purges that are due by their age.
+	// Otherwise a clock that is far ahead would start one for each batch.
+	purgeSpacing = 8
+)
 
-// maxPurgeRanges is how many keys are compacted one by one. More are compacted together with all
-// that is between them.
-const maxPurgeRanges = 128
+// backlog sums up what is to be purged. The zero value is nothing.
+type backlog struct {
+	// since is the time of the oldest write.
+	since time.Time
+	// bytes is about the size of the old values, and ranges the number of their ranges.
+	bytes  uint64
+	ranges int
+	// all says that the keys are not known, and neither is their age.
+	all bool
+}
+
+func (b *backlog) add(more backlog) {
+	if b.since.IsZero() || !more.since.IsZero() && more.since.Before(b.since) {
+		b.since = more.since
+	}
+	b.bytes += more.bytes
+	b.ranges += more.ranges
+	b.all = b.all || more.all
+}
 
 type purger struct {
 	db    *DB
 	delay time.Duration
-	wake  chan struct{} // has room for one
-	stop  context.CancelFunc
-	// done is closed when the background work has ended. It is nil if there is none.
+	log   *purgeLog
+	// wake has room for one. So has turn, which the running purge holds.
+	wake, turn chan struct{}
+	stop       context.CancelFunc
+	// done is closed when the background work has ended.
 	done chan struct{}
 
 	// mu guards the fields below.
 	mu sync.Mutex
-	// pending are the keys to purge. all says that Layout.Overwritten knows more of them. committing
-	// are those of a batch that is about to be committed: a purge may not find their new values yet.
-	pending    map[string]bool
-	committing [][]byte
-	all        bool
-	marked     bool // the file exists
-	// interrupt ends the purge that runs.
+	// waiting is left to the next purge, and running belongs to the present one.
+	waiting, running backlog
+	// doneBytes of totalBytes are behind the present purge.
+	doneBytes, totalBytes uint64
+	// interrupt ends the present purge.
 	interrupt context.CancelFunc
 }
 
-// start starts the background work, unless it is switched off.
-func (p *purger) start(db *DB) error {
-	p.db, p.delay, p.pending, p.interrupt = db, db.options.PurgeDelay, make(map[string]bool), func() {}
-	if p.delay == 0 {
-		return nil
-	}
-	_, err := db.fs.Stat(p.path())
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+// start reads what the process before has left, and starts the background work.
+func (p *purger) start(db *DB) (err error) {
+	p.db = db
+	p.delay = db.options.PurgeDelay
+	p.wake = make(chan struct{}, 1)
+	p.turn = make(chan struct{}, 1)
+	p.done = make(chan struct{})
+	p.interrupt = func() {}
+	p.log = &db.events.purges
+	*p.log = purgeLog{fs: db.fs, path: db.fs.PathJoin(db.dir, purgeName), off: p.delay == 0}
+	if p.waiting, err = p.log.open(db.generation.number, db.Index() == 0); err != nil {
 		return err
-	}
-	p.marked = err == nil
-	p.wake, p.done = make(chan struct{}, 1), make(chan struct{})
-	if p.marked {
-		p.all = true
-		signal(p.wake)
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	p.stop = stop
@@ -67,185 +87,169 @@ func (p *purger) start(db *DB) error {
 	return nil
 }
 
-func (p *purger) path() string { return p.db.fs.PathJoin(p.db.dir, purgeName) }
-
-// shutDown interrupts a purge and waits for its end. What is left is purged after the next Open.
+// shutDown interrupts a purge. What is left is purged after the next Open.
 func (p *purger) shutDown() {
-	if p.done == nil {
-		return
-	}
 	p.stop()
+	p.mu.Lock()
+	p.interrupt()
+	p.mu.Unlock()
 	<-p.done
 }
 
-// prepare is called before a batch is committed that overwrites the keys.
-func (p *purger) prepare(keys [][]byte) error {
-	if len(keys) == 0 || p.done == nil {
-		return nil
-	}
+// committed is called after a batch was committed that has something to purge.
+func (p *purger) committed(more backlog) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if err := p.mark(); err != nil {
-		return err
+	before := p.waiting
+	p.waiting.add(more)
+	// Finding out what is due costs more than a batch, so only a large step asks for it.
+	if p.waiting.since != before.since || p.waiting.bytes>>20 != before.bytes>>20 || p.waiting.ranges >= maxPurgeRanges {
+		signal(p.wake)
 	}
-	p.committing = keys
-	return nil
 }
 
-// committed is called after the batch was committed. The purge runs some time later.
-func (p *purger) committed(keys [][]byte) {
-	if len(keys) == 0 || p.done == nil {
-		return
-	}
+// installed is called when a snapshot has replaced the state. Its sender may not have purged it yet.
+func (p *purger) installed(generation uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.committing = nil
-	for _, key := range keys {
-		if p.all = p.all || len(p.pending) >= maxPurgeRanges; p.all {
-			break
-		}
-		p.pending[string(key)] = true
-	}
-	signal(p.wake)
-}
-
-// installed is called when a snapshot has replaced the state.
-func (p *purger) installed() {
-	if p.done == nil {
-		return
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.all = true
 	p.interrupt()
-	if err := p.mark(); err != nil {
-		// Old values then stay longer if the process ends before the purge.
-		p.db.log.Warn("cannot note that the installed snapshot has to be purged", "error", err)
-	}
+	p.waiting.add(backlog{since: time.Now(), all: true})
+	p.log.restart(generation, p.waiting)
 	signal(p.wake)
 }
 
-// mark creates the file. The caller holds mu.
-func (p *purger) mark() error {
-	if p.marked {
-		return nil
-	}
-	if err := writeFileSync(p.db.fs, p.path(), nil); err != nil {
-		return wrapDiskFull(err)
-	}
-	if err := syncDir(p.db.fs, p.db.dir); err != nil {
-		return err
-	}
-	p.marked = true
-	return nil
-}
-
-// run purges delay after the first of some writes, so that many cost as much as one, and again after
-// delay if it failed.
 func (p *purger) run(ctx context.Context) {
 	defer close(p.done)
+	if p.delay == 0 {
+		return
+	}
+	var ended, retryAt time.Time
+	var due <-chan time.Time
+	var dueAt time.Time
 	for {
+		if at, ok := p.nextAt(ended); ok && (due == nil || at.Before(dueAt)) {
+			dueAt = at
+			due = time.After(max(time.Until(at), time.Until(retryAt)))
+		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-p.wake:
+			continue
+		case <-due:
+			due = nil
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(p.delay):
-		}
-		if err := p.purge(ctx); err != nil && ctx.Err() == nil {
-			p.db.events.lines.Warn(p.db.log, "purge", "cannot purge overwritten values; trying again", "error", err)
-			signal(p.wake)
+		err := p.purge(ctx, false)
+		ended = time.Now()
+		if err != nil && !errors.Is(err, context.Canceled) && ctx.Err() == nil {
+			p.db.events.lines.Warn(p.db.log, "purge", "cannot erase old values; trying again", "error", err)
+			retryAt = ended.Add(min(p.delay, purgeRetry))
 		}
 	}
 }
 
-// errPurgeHeldUp says that old values are still in use.
-var errPurgeHeldUp = errors.New("a view that is still open has the overwritten values")
+// nextAt returns when the next purge is due, or false if there is nothing to purge. ended is the end of the last one.
+func (p *purger) nextAt(ended time.Time) (time.Time, bool) {
+	p.mu.Lock()
+	waiting := p.waiting
+	p.mu.Unlock()
+	now := time.Now()
+	switch {
+	case waiting.since.IsZero():
+		return now, false
+	case waiting.all || waiting.ranges >= maxPurgeRanges:
+		return now, true
+	}
+	wait := max(min(waiting.since.Sub(now), 0)+p.delay, ended.Sub(now)+p.delay/purgeSpacing)
+	if waiting.bytes >= leastSpace && waiting.bytes >= uint64(p.db.Metrics().TableBytes)/spaceShare {
+		wait = min(wait, spaceDelay)
+	}
+	return now.Add(wait), true
+}
 
-// purge removes the values that were overwritten by now.
-func (p *purger) purge(ctx context.Context) (err error) {
+// Purge removes from all files what Batch.Purge and Batch.PurgeRange have named so far. It does not wait for
+// Options.PurgeDelay, and does not rest. It waits for views and snapshots that still have the old values.
+func (db *DB) Purge(ctx context.Context) error {
+	defer db.events.pace.hurry()()
+	for {
+		err := db.purger.purge(ctx, true)
+		if !errors.Is(err, context.Canceled) || ctx.Err() != nil {
+			return err
+		}
+		// An install has interrupted it, or Close has: then the next try fails.
+	}
+}
+
+// purge removes the old values of what was committed by now. asked says that a caller waits for it.
+func (p *purger) purge(ctx context.Context, asked bool) (err error) {
+	select {
+	case p.turn <- struct{}{}:
+		defer func() { <-p.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	p.mu.Lock()
-	pending, all := p.pending, p.all
-	p.pending, p.all, p.interrupt = make(map[string]bool), false, cancel
-	p.mu.Unlock()
-	defer func() { err = p.finish(err) }()
+	taken := p.begin(cancel)
+	defer func() { p.end(err) }()
 	g, err := p.db.acquire()
 	if err != nil {
 		return err
 	}
 	defer g.release()
-	g.flushAll(&g.writer)
-	if all {
-		if pending, err = p.overwritten(); err != nil {
-			return err
-		}
-	}
-	if len(pending) == 0 {
+	if taken.since.IsZero() && !(asked && p.log.off) {
 		return nil
 	}
-	// Compactions keep old values for older states. A view that opens later sees the flushed ones.
-	if g.hasOlderTables() {
-		return errPurgeHeldUp
+	g.flushAll(&g.writer)
+	ranges, read, err := p.log.read(g)
+	if err != nil {
+		return err
 	}
-	for _, r := range purgeRanges(pending) {
-		if err := g.compact(ctx, r); err != nil {
-			return err
-		}
+	s := sweep{generation: g, worker: g.events.pace.worker(), progress: p.progress}
+	if err := s.run(ctx, ranges); err != nil {
+		return err
 	}
-	return nil
+	if err := p.db.awaitRemovals(ctx, g); err != nil {
+		return err
+	}
+	return p.log.drop(g.number, read)
 }
 
-// finish removes the file if nothing is left to purge.
-func (p *purger) finish(err error) error {
+// begin gives all that waits to a purge.
+func (p *purger) begin(interrupt context.CancelFunc) backlog {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running, p.waiting = p.waiting, backlog{}
+	p.interrupt = interrupt
+	return p.running
+}
+
+// end leaves the work of a purge that has failed to the next one.
+func (p *purger) end(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err != nil {
-		p.all = true
-		return err
-	}
-	if len(p.pending)+len(p.committing) == 0 && !p.all && p.marked {
-		err = errors.Join(p.db.fs.Remove(p.path()), syncDir(p.db.fs, p.db.dir))
-		p.marked = err != nil
-	}
-	return err
-}
-
-// overwritten returns the keys that the caller names.
-func (p *purger) overwritten() (map[string]bool, error) {
-	v, err := p.db.View()
-	if err != nil {
-		return nil, err
-	}
-	defer v.Close()
-	keys, err := p.db.options.Layout.Overwritten(v, maxPurgeRanges+1)
-	found := make(map[string]bool, len(keys))
-	for _, key := range keys {
-		found[string(key)] = true
-	}
-	return found, err
-}
-
-func purgeRanges(keys map[string]bool) (ranges []Range) {
-	var lowest, highest []byte
-	for text := range keys {
-		key := []byte(text)
-		end := append([]byte(text), 0) // the next key in byte order
-		ranges = append(ranges, Range{key, end})
-		if lowest == nil || bytes.Compare(key, lowest) < 0 {
-			lowest = key
-		}
-		if bytes.Compare(end, highest) > 0 {
-			highest = end
+		p.waiting.add(p.running)
+		if !errors.Is(err, tidemark.ErrStopping) {
+			signal(p.wake)
 		}
 	}
-	if len(keys) > maxPurgeRanges {
-		// There are more of them than were named, in the same tables.
-		return []Range{{lowest[:1], []byte{highest[0] + 1}}}
-	}
-	return ranges
+	p.running = backlog{}
+	p.doneBytes, p.totalBytes = 0, 0
+}
+
+func (p *purger) progress(done, total uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.doneBytes, p.totalBytes = done, total
+}
+
+// report fills in the metrics of purges.
+func (p *purger) report(m *Metrics) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pending := p.running
+	pending.add(p.waiting)
+	m.PurgePendingSince = pending.since
+	m.PurgeDoneBytes, m.PurgeTotalBytes = p.doneBytes, p.totalBytes
 }

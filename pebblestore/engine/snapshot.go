@@ -60,7 +60,7 @@ func (db *DB) OpenSnapshot() (*Snapshot, error) {
 		return nil, fmt.Errorf("open snapshot: %w", err)
 	}
 	again.release()
-	s := &Snapshot{db: db, all: sha256.New(), tables: tableOptions(db.fs)}
+	s := &Snapshot{db: db, tables: tableOptions(db.fs)}
 	s.dir = db.fs.PathJoin(db.dir, checkpointName(db.lastNumber.Add(1)))
 	if err := s.open(g); err != nil {
 		return nil, errors.Join(fmt.Errorf("open snapshot: %w", err), db.fs.RemoveAll(s.dir))
@@ -87,9 +87,8 @@ func (s *Snapshot) open(g *generation) error {
 		}
 		s.files = append(s.files, streamFile{name: name, size: uint64(info.Size())})
 	}
-	total := streamSize(s.record, s.files)
-	s.size = int64(total)
-	s.pending = appendStreamHeader(nil, &streamHeader{total: total, files: uint32(len(names)), record: s.record})
+	s.size = int64(streamSize(s.record, s.files))
+	s.begin()
 	return nil
 }
 
@@ -203,6 +202,27 @@ func (s *Snapshot) awaitVerified() error {
 	err := <-s.verified
 	s.verified = nil
 	return err
+}
+
+// Rewind makes Read begin anew, with the same bytes.
+func (s *Snapshot) Rewind() (err error) {
+	if s.closed {
+		return errors.New("rewind snapshot: it is closed")
+	}
+	err = s.awaitVerified()
+	if s.file != nil {
+		err = errors.Join(err, s.file.Close())
+	}
+	s.begin()
+	return err
+}
+
+// begin goes to the start of the stream.
+func (s *Snapshot) begin() {
+	header := streamHeader{total: uint64(s.size), files: uint32(len(s.files)), record: s.record}
+	s.pending = appendStreamHeader(nil, &header)
+	s.all = sha256.New()
+	s.next, s.file, s.left, s.crc, s.err = 0, nil, 0, 0, nil
 }
 
 // Close removes the copy. Further calls have no effect.

@@ -49,7 +49,7 @@ type streamFile struct {
 	size uint64
 }
 
-func (f *streamFile) isTable() bool { return strings.HasSuffix(f.name, ".sst") }
+func (f *streamFile) isTable() bool { return strings.HasSuffix(f.name, tableSuffix) }
 
 type streamHeader struct {
 	total  uint64

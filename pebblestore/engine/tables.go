@@ -40,6 +40,12 @@ func (db *DB) CheckFiles(progress func(done, total int)) (count int, size uint64
 	return count, size, wrapError(g.db.CheckLevels(nil))
 }
 
+const tableSuffix = ".sst"
+
+func tableName(table *pebble.SSTableInfo) string {
+	return fmt.Sprintf("%06d%s", uint64(table.FileNum), tableSuffix)
+}
+
 // liveTables returns the file names of the tables of a database.
 func liveTables(db *pebble.DB) ([]string, error) {
 	levels, err := db.SSTables()
@@ -49,7 +55,7 @@ func liveTables(db *pebble.DB) ([]string, error) {
 	var names []string
 	for _, tables := range levels {
 		for i := range tables {
-			names = append(names, fmt.Sprintf("%06d.sst", uint64(tables[i].FileNum)))
+			names = append(names, tableName(&tables[i]))
 		}
 	}
 	return names, nil

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -16,9 +17,9 @@ type View struct {
 	last       *commit
 	// live says that this is what the open batch sees, its own writes included.
 	live bool
-	// filtered says that the filter was complete when the view was opened. One that is completed later does
+	// filtered is how many filters were complete when the view was opened. One that is completed later does
 	// not have what was deleted meanwhile, and the view still sees.
-	filtered bool
+	filtered uint32
 }
 
 // Index returns the log index of the last commit that the view shows.
@@ -60,17 +61,25 @@ func (g *generation) setState(next *state) (last *state) {
 		next.immutable.references++
 	}
 	if next.tables.references++; next.tables.references == 1 {
-		g.openTables++
+		g.openTables = append(g.openTables, next.tables)
 	}
 	last, g.state = g.state, next
 	return last
 }
 
-// hasOlderTables reports whether a view is open that does not see the last flush.
-func (g *generation) hasOlderTables() bool {
+// holdTables returns the tables of the last flush, which stay open until releaseTables.
+func (g *generation) holdTables() *sharedTables {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.openTables > 1
+	g.state.tables.references++
+	return g.state.tables
+}
+
+// oldestTables returns the oldest tables that somebody still reads.
+func (g *generation) oldestTables() *sharedTables {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.openTables[0]
 }
 
 // releaseState gives up a reference to a state.
@@ -104,7 +113,7 @@ func (g *generation) releaseTables(t *sharedTables) {
 	t.references--
 	last := t.references == 0
 	if last {
-		g.openTables--
+		g.openTables = slices.DeleteFunc(g.openTables, func(open *sharedTables) bool { return open == t })
 	}
 	g.mu.Unlock()
 	if last {
@@ -117,7 +126,7 @@ func (g *generation) view() *View {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.state.references++
-	v := &View{generation: g, state: g.state, last: g.state.active.last.Load(), filtered: g.filter.complete.Load()}
+	v := &View{generation: g, state: g.state, last: g.state.active.last.Load(), filtered: g.filters.completed.Load()}
 	if v.last.end != 0 {
 		v.memtables = append(v.memtables, g.state.active.view(v.last))
 	}
@@ -135,6 +144,8 @@ func (v *View) addImmutable() {
 // other, because opening one costs more than most reads.
 type sharedTables struct {
 	snapshot *pebble.Snapshot
+	// lastFilters says that lookups ask the filters of the last level too.
+	lastFilters bool
 	// references counts the states that have the tables. generation.mu guards it.
 	references int
 
@@ -149,7 +160,9 @@ type sharedTables struct {
 // maxIdleIterators bounds the iterators that are kept.
 const maxIdleIterators = 16
 
-func newSharedTables(db *pebble.DB) *sharedTables { return &sharedTables{snapshot: db.NewSnapshot()} }
+func (g *generation) newSharedTables() *sharedTables {
+	return &sharedTables{snapshot: g.db.NewSnapshot(), lastFilters: g.lastFilters.Load()}
+}
 
 // iterator returns an iterator, which release takes back with the version.
 func (t *sharedTables) iterator() (iter *pebble.Iterator, version int, err error) {
@@ -160,8 +173,7 @@ func (t *sharedTables) iterator() (iter *pebble.Iterator, version int, err error
 		t.idle = t.idle[:last]
 		return iter, t.version, nil
 	}
-	// Pebble leaves the filters of the last level out unless asked, and most keys are there.
-	iter, err = t.snapshot.NewIter(&pebble.IterOptions{UseL6Filters: true})
+	iter, err = t.snapshot.NewIter(&pebble.IterOptions{UseL6Filters: t.lastFilters})
 	return iter, t.version, err
 }
 

@@ -1,0 +1,162 @@
+package engine
+
+import (
+	"bytes"
+	"hash/maphash"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// filters has a filter for each table that asks for one, so that a table that outgrows the memory costs the others
+// nothing. A filter denies nothing until it has read the keys on the disk. In a large store it does so only when
+// lookups have missed it: a start must not read what nobody asks for.
+type filters struct {
+	// seed is also that of the memtables, which therefore hash each key only once.
+	seed    maphash.Seed
+	byTable []*keyFilter
+	// wanted is false if there is no memory for filters on purpose.
+	wanted bool
+	free   atomic.Int64
+	// completed counts the filters that have all keys.
+	completed atomic.Uint32
+}
+
+const (
+	// smallStoreBytes is the size up to which a start fills all filters.
+	smallStoreBytes = 32 << 20
+	// missesBeforeLoad is the number of vain lookups on the disk after which a filter is filled.
+	missesBeforeLoad = 1024
+	// keysAtATime is how many keys a filter reads with one iterator, so that it keeps no files for long.
+	keysAtATime = 50_000
+	// stepsBeforeSeek is the number of entries after which the rest of a series is skipped.
+	stepsBeforeSeek = 32
+)
+
+func newFilters(tables []Table, limit int64) *filters {
+	f := &filters{seed: maphash.MakeSeed(), byTable: make([]*keyFilter, len(tables)), wanted: limit > 0}
+	f.free.Store(limit)
+	for i := range tables {
+		if tables[i].Filter && tables[i].Shape != Ordered {
+			f.byTable[i] = newKeyFilter(limit-limit/4, &f.free)
+		}
+	}
+	return f
+}
+
+// of returns the filter of a table, or nil.
+func (f *filters) of(table byte) *keyFilter {
+	if int(table) < len(f.byTable) {
+		return f.byTable[table]
+	}
+	return nil
+}
+
+// hash returns the hash of a key, or of a prefix.
+func (f *filters) hash(key []byte) uint64 { return maphash.Bytes(f.seed, key) }
+
+// loadSmallFilters fills the filters of a generation that was just opened, if that is little work.
+func (g *generation) loadSmallFilters() {
+	if g.db.Metrics().Total().TablesSize > smallStoreBytes {
+		return
+	}
+	for table, filter := range g.filters.byTable {
+		if filter != nil {
+			filter.misses.Store(missesBeforeLoad)
+			g.loadFilter(byte(table))
+		}
+	}
+}
+
+// loadFilter starts to add the keys that the disk has of a table. The writer adds those that come later.
+func (g *generation) loadFilter(table byte) {
+	filter := g.filters.of(table)
+	g.loading.Go(func() {
+		worker := g.events.pace.worker()
+		for from := []byte{table}; from != nil; {
+			if g.isStopped() || filter.off.Load() {
+				return
+			}
+			var err error
+			if from, err = g.loadSome(from, &worker); err != nil {
+				g.events.log.Error("cannot read the keys of the store for a filter; its lookups go to the disk",
+					"error", err)
+				return
+			}
+		}
+		filter.completed.Store(g.filters.completed.Add(1))
+	})
+}
+
+// loadSome adds the keys of a table from a key on, and of a series the prefix. It returns where to continue, or nil
+// at the end of the table.
+func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err error) {
+	table := from[0]
+	suffix := 0
+	if g.layout.table(table).Shape == Series {
+		suffix = numberBytes
+	}
+	iter, err := g.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: []byte{table + 1}})
+	if err != nil {
+		return nil, wrapError(err)
+	}
+	var last []byte
+	repeats := 0
+	for n, ok := 0, iter.First(); ok && n < keysAtATime; n++ {
+		name := iter.Key()[:max(0, len(iter.Key())-suffix)]
+		if repeats++; !bytes.Equal(name, last) || len(last) == 0 {
+			repeats = 0
+			last = append(last[:0], name...)
+			g.filters.of(table).add(g.filters.hash(name))
+		}
+		if repeats == stepsBeforeSeek {
+			ok = iter.SeekGE(after(append(last, bytes.Repeat([]byte{0xff}, suffix)...)))
+		} else {
+			ok = iter.Next()
+		}
+		if n%1024 == 0 {
+			worker.rest(1)
+		}
+	}
+	if iter.Valid() {
+		next = bytes.Clone(iter.Key())
+	}
+	return next, wrapError(iter.Close())
+}
+
+// filterOf returns the filter of a table with a shape, if the view may trust it.
+func (v *View) filterOf(table byte, shape Shape) *keyFilter {
+	filter := v.generation.filters.of(table)
+	if filter == nil || v.generation.layout.Tables[table].Shape != shape {
+		return nil
+	}
+	if at := filter.completed.Load(); at == 0 || at > v.filtered {
+		return nil
+	}
+	return filter
+}
+
+// mayHave returns false only if the view does not have the key.
+func (v *View) mayHave(key []byte) bool {
+	filter := v.filterOf(key[0], Hashed)
+	return filter == nil || filter.mayHave(v.generation.filters.hash(key))
+}
+
+// mayHaveSeries does the same for all keys that begin with the prefix of a series.
+func (v *View) mayHaveSeries(prefix []byte) bool {
+	filter := v.filterOf(prefix[0], Series)
+	return filter == nil || filter.mayHave(v.generation.filters.hash(prefix))
+}
+
+// missed is called when the lookup of a key or of a series has found nothing.
+func (v *View) missed(table byte, shape Shape) {
+	g := v.generation
+	filter := g.filters.of(table)
+	switch {
+	case filter == nil || !g.filters.wanted || g.layout.Tables[table].Shape != shape:
+	case filter.off.Load():
+		g.events.unfiltered.Add(1)
+	case filter.completed.Load() == 0 && filter.misses.Add(1) == missesBeforeLoad:
+		g.loadFilter(table)
+	}
+}

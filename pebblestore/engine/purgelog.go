@@ -1,0 +1,261 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"io/fs"
+	"sync"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"tidemark/internal/durable"
+)
+
+// The file PURGE has the ranges that are still to be purged. A flush appends those of its memtable, and syncs them,
+// before its table counts. Those of a memtable that a crash takes are named again when the caller's log is applied.
+// The file has one record or more:
+//
+//	length u32  crc32c u32    of the rest
+//	generation u64  since i64, in nanoseconds, or 0  bytes u64  all u8
+//	ranges until the end: start text  end text
+//
+// A file that is missing, empty, damaged or of another generation says nothing, so all keys of Layout.Purged are
+// searched. Former versions leave no file or an empty one. They take any file as a reason to purge all that they
+// know of, and then remove it.
+const purgeName = "PURGE"
+
+const (
+	purgeFrameBytes = 4 + 4
+	purgeHeadBytes  = 8 + 8 + 8 + 1
+	// maxPurgeRanges starts a purge before its time, because a sweep has all of its ranges in memory.
+	maxPurgeRanges = 1 << 19
+)
+
+// purgeRecord is what some batches have to purge.
+type purgeRecord struct {
+	backlog
+	// encoded has the ranges as in the file.
+	encoded []byte
+}
+
+func (r *purgeRecord) addRange(next Range) {
+	r.ranges++
+	for _, key := range [][]byte{next.Start, next.End} {
+		r.encoded = append(binary.AppendUvarint(r.encoded, uint64(len(key))), key...)
+	}
+}
+
+func (r *purgeRecord) join(more *purgeRecord) {
+	r.add(more.backlog)
+	r.encoded = append(r.encoded, more.encoded...)
+}
+
+func (r *purgeRecord) encode(generation uint64) []byte {
+	var since int64
+	if !r.since.IsZero() {
+		since = r.since.UnixNano()
+	}
+	var all byte
+	if r.all {
+		all = 1
+	}
+	b := make([]byte, purgeFrameBytes, purgeFrameBytes+purgeHeadBytes+len(r.encoded))
+	b = binary.BigEndian.AppendUint64(b, generation)
+	b = binary.BigEndian.AppendUint64(b, uint64(since))
+	b = binary.BigEndian.AppendUint64(b, r.bytes)
+	b = append(append(b, all), r.encoded...)
+	binary.BigEndian.PutUint32(b, uint32(len(b)-purgeFrameBytes))
+	binary.BigEndian.PutUint32(b[4:], crc32.Checksum(b[purgeFrameBytes:], castagnoli))
+	return b
+}
+
+// parsePurges returns what a file says. If ok is false, that is only its beginning.
+func parsePurges(file []byte, generation uint64) (sum backlog, ranges []Range, ok bool) {
+	for len(file) >= purgeFrameBytes {
+		size := int64(binary.BigEndian.Uint32(file))
+		if size < purgeHeadBytes || size > int64(len(file)-purgeFrameBytes) {
+			break
+		}
+		record := file[purgeFrameBytes:][:size]
+		if crc32.Checksum(record, castagnoli) != binary.BigEndian.Uint32(file[4:]) ||
+			binary.BigEndian.Uint64(record) != generation {
+			break
+		}
+		more := backlog{bytes: binary.BigEndian.Uint64(record[16:]), all: record[24] != 0}
+		if since := int64(binary.BigEndian.Uint64(record[8:])); since != 0 {
+			more.since = time.Unix(0, since)
+		}
+		sum.add(more)
+		if ranges, ok = parseRanges(ranges, record[purgeHeadBytes:]); !ok {
+			break
+		}
+		file = file[purgeFrameBytes+size:]
+	}
+	sum.ranges = len(ranges)
+	return sum, ranges, ok && len(file) == 0
+}
+
+func parseRanges(ranges []Range, encoded []byte) ([]Range, bool) {
+	for len(encoded) > 0 {
+		var keys [2][]byte
+		for i := range keys {
+			size, n := binary.Uvarint(encoded)
+			if n <= 0 || size > uint64(len(encoded)-n) {
+				return ranges, false
+			}
+			keys[i] = encoded[n:][:size:size]
+			encoded = encoded[n+int(size):]
+		}
+		ranges = append(ranges, Range{keys[0], keys[1]})
+	}
+	return ranges, true
+}
+
+// purgeLog is the file PURGE. It is safe for concurrent use.
+type purgeLog struct {
+	fs   FS
+	path string
+	// off says that nothing is purged by itself. There is no file then, because it would only grow.
+	off bool
+
+	// mu guards the fields below.
+	mu         sync.Mutex
+	generation uint64
+	size       int64
+	// unwritten is the content that the file should have, if writing it has failed.
+	unwritten []byte
+}
+
+// open returns what is to be purged. empty says that the store has never had anything.
+func (l *purgeLog) open(generation uint64, empty bool) (backlog, error) {
+	l.generation = generation
+	if l.off {
+		if err := l.fs.Remove(l.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return backlog{}, err
+		}
+		return backlog{}, nil
+	}
+	file, err := l.content()
+	if err != nil {
+		return backlog{}, err
+	}
+	sum, _, ok := parsePurges(file, generation)
+	if ok {
+		l.size = int64(len(file))
+		return sum, nil
+	}
+	if !empty {
+		sum.add(backlog{since: time.Now(), all: true})
+	}
+	l.restart(generation, sum)
+	return sum, nil
+}
+
+func (l *purgeLog) content() ([]byte, error) {
+	if l.unwritten != nil {
+		return l.unwritten, nil
+	}
+	file, err := l.fs.Open(l.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	content, err := io.ReadAll(file)
+	return content, errors.Join(err, file.Close())
+}
+
+// restart begins the file of a generation. A failure loses nothing: the file before does not count for this
+// generation, and the next write tries again.
+func (l *purgeLog) restart(generation uint64, first backlog) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.generation = generation
+	if !l.off {
+		_ = l.replace((&purgeRecord{backlog: first}).encode(generation))
+	}
+}
+
+func (l *purgeLog) replace(content []byte) error {
+	l.size = int64(len(content))
+	l.unwritten = content
+	if err := durable.WriteFileFS(durableFS{l.fs}, l.path, content); err != nil {
+		return wrapDiskFull(fmt.Errorf("note what is to be erased: %w", err))
+	}
+	l.unwritten = nil
+	return nil
+}
+
+// append adds a record durably, unless its generation was replaced.
+func (l *purgeLog) append(generation uint64, r *purgeRecord) error {
+	if r.ranges == 0 || l.off {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if generation != l.generation {
+		return nil
+	}
+	record := r.encode(generation)
+	if l.unwritten != nil {
+		return l.replace(append(l.unwritten, record...))
+	}
+	file, err := l.fs.OpenReadWrite(l.path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	if _, err = file.WriteAt(record, l.size); err == nil {
+		err = file.Sync()
+	}
+	l.size += int64(len(record))
+	return errors.Join(err, file.Close())
+}
+
+// read returns the ranges of a generation, and how many bytes of the file they take. It waits for a flush, whose
+// ranges are in the file before its table hides their values.
+func (l *purgeLog) read(g *generation) (ranges []Range, size int64, err error) {
+	if l.off {
+		return g.layout.purged(), 0, nil
+	}
+	g.flushing.Lock()
+	defer g.flushing.Unlock()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if g.number != l.generation {
+		return nil, 0, context.Canceled // an install is about to interrupt the purge
+	}
+	file, err := l.content()
+	if err != nil {
+		return nil, 0, err
+	}
+	sum, ranges, ok := parsePurges(file, g.number)
+	if sum.all || !ok {
+		ranges = append(ranges, g.layout.purged()...)
+	}
+	return ranges, l.size, nil
+}
+
+// drop removes the bytes that read has returned.
+func (l *purgeLog) drop(generation uint64, size int64) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.off || generation != l.generation {
+		return nil
+	}
+	file, err := l.content()
+	if err != nil {
+		return err
+	}
+	rest := bytes.Clone(file[min(size, int64(len(file))):])
+	if len(rest) == 0 {
+		rest = new(purgeRecord).encode(generation)
+	}
+	return l.replace(rest)
+}
