@@ -231,6 +231,8 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.deleteCursors(&c.deleteCursors))
 	case kindTidy:
 		return boxed(t.tidy(&c.tidy))
+	case kindSettle:
+		return boxed(t.settle(&c.settle))
 	case kindChangeAccess:
 		return boxed(t.changeAccess(c.changeAccess))
 	case kindAct:
@@ -250,6 +252,12 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 		t.batch.SetLevel(c.Level)
 		if before < LevelChangeFeed && c.Level >= LevelChangeFeed {
 			if err := t.batch.StartFeed(t.feedID(), t.index); err != nil {
+				return RaiseLevelResult{}, err
+			}
+		}
+		if before < LevelSettle {
+			// Nothing says what earlier deletions have left.
+			if err := t.unsettle(); err != nil {
 				return RaiseLevelResult{}, err
 			}
 		}

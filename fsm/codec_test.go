@@ -151,6 +151,7 @@ var golden = []struct {
 	{"set-policy-upkeep", someUpkeep.Encode(), command{kind: kindSetPolicy, setPolicy: someUpkeep}},
 	{"delete-cursors", someLeave.Encode(), command{kind: kindDeleteCursors, deleteCursors: someLeave}},
 	{"delete-cursors-idle", someIdle.Encode(), command{kind: kindDeleteCursors, deleteCursors: someIdle}},
+	{"settle", Settle{Index: 4711}.Encode(), command{kind: kindSettle, settle: Settle{Index: 4711}}},
 	{"tidy", someTidy.Encode(), command{kind: kindTidy, tidy: someTidy}},
 	{"change-access-grant", someGrant.Encode(), command{kind: kindChangeAccess, changeAccess: &someGrant}},
 	{"change-access-key", someKey.Encode(), command{kind: kindChangeAccess, changeAccess: &someKey}},

@@ -92,6 +92,13 @@ type Tidy struct {
 // ErrTimelineNotFound.
 type TidyResult struct{ Err error }
 
+// Settle records that Tidy has marked all references whose messages were gone at a log index. The leader proposes
+// it after it has looked through all inboxes. It needs LevelSettle. Its result is a SettleResult.
+type Settle struct{ Index uint64 }
+
+// SettleResult is the outcome of a Settle.
+type SettleResult struct{}
+
 // SetRecipients changes the recipient set of a timeline, and creates the timeline if it does not
 // exist. It needs LevelFanOut. Its result is a SetRecipientsResult.
 type SetRecipients struct {

@@ -128,7 +128,7 @@ func Grows(command []byte) bool {
 	kind, _, _ := protowire.ConsumeTag(command)
 	switch kind {
 	case kindAck, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
-		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindChangeAccess:
+		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess:
 		return false
 	case kindAct:
 		return actGrows(command)

@@ -31,6 +31,7 @@ const (
 	kindTidy          = 17
 	kindChangeAccess  = 18
 	kindAct           = 19
+	kindSettle        = 20
 )
 
 // kindNames has the name of each kind, for errors.
@@ -53,6 +54,7 @@ var kindNames = [...]string{
 	kindTidy:          "tidy",
 	kindChangeAccess:  "change_access",
 	kindAct:           "act",
+	kindSettle:        "settle",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -75,7 +77,8 @@ func (n NameCluster) Encode() []byte    { return encode(&command{kind: kindNameC
 func (d DeleteCursors) Encode() []byte {
 	return encode(&command{kind: kindDeleteCursors, deleteCursors: d})
 }
-func (t Tidy) Encode() []byte { return encode(&command{kind: kindTidy, tidy: t}) }
+func (t Tidy) Encode() []byte   { return encode(&command{kind: kindTidy, tidy: t}) }
+func (s Settle) Encode() []byte { return encode(&command{kind: kindSettle, settle: s}) }
 func (c ChangeAccess) Encode() []byte {
 	return encode(&command{kind: kindChangeAccess, changeAccess: &c})
 }
@@ -101,6 +104,7 @@ type command struct {
 	nameCluster    NameCluster
 	deleteCursors  DeleteCursors
 	tidy           Tidy
+	settle         Settle
 	// These are large and rare. As values they would make every append clear more memory.
 	changeAccess *ChangeAccess
 	act          *Act
@@ -138,6 +142,8 @@ func (cmd *command) fields(c *coder) {
 		cmd.deleteCursors.fields(c)
 	case kindTidy:
 		cmd.tidy.fields(c)
+	case kindSettle:
+		number(c, 1, &cmd.settle.Index)
 	case kindChangeAccess:
 		allocated(&cmd.changeAccess).fields(c)
 	case kindAct:

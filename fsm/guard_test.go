@@ -19,7 +19,7 @@ import (
 const (
 	recordedAllocationsPerAppend = 2.53
 	// recordedAllocationsWithMerges is the same with a memtable of 1 MiB, which is flushed and merged often.
-	recordedAllocationsWithMerges = 4.09
+	recordedAllocationsWithMerges = 4.91
 	// recordedLogBytesPerAppend is the size of an append of 256 bytes in the data of an entry.
 	recordedLogBytesPerAppend = 345.2
 )

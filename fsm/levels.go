@@ -1,5 +1,7 @@
 package fsm
 
+import "tidemark/pebblestore"
+
 // A feature level is a set of commands and fields, and of rules for applying them. The leader
 // raises the cluster to a level when every member runs a version that knows it (RaiseLevel). Only
 // then may the commands and fields of that level be proposed.
@@ -45,7 +47,12 @@ const (
 
 	// LevelInspect adds the verb inspect.
 	LevelInspect uint32 = 11
+
+	// LevelSummaries gives heads a summary of their ids and senders, which spares appends two lookups.
+	LevelSummaries uint32 = pebblestore.SummaryLevel
+	// LevelSettle adds Settle, and records in the state whether references are left to mark.
+	LevelSettle uint32 = 12
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 11
+const Level uint32 = 12

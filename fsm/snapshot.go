@@ -19,14 +19,14 @@ func (m *Machine) OpenSnapshot() (raftlog.SnapshotReader, error) {
 
 // watchedSnapshot reports reads of a snapshot to a meter, so that a watchdog sees one that hangs.
 type watchedSnapshot struct {
-	raftlog.SnapshotReader
+	*pebblestore.Snapshot
 	reading *progress.Work
 }
 
 func (s watchedSnapshot) Read(p []byte) (int, error) {
 	s.reading.Begin()
 	defer s.reading.End()
-	return s.SnapshotReader.Read(p)
+	return s.Snapshot.Read(p)
 }
 
 // ReceiveSnapshot returns a writer for a stream of OpenSnapshot. The present state is not affected

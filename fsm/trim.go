@@ -48,7 +48,11 @@ func (t *transition) deleteTimeline(c *DeleteTimeline) (DeleteTimelineResult, er
 		return DeleteTimelineResult{}, err
 	}
 	t.delivered += writes
-	result.Left = left
+	if result.Left = left; left {
+		if err := t.unsettle(); err != nil {
+			return DeleteTimelineResult{}, err
+		}
+	}
 	plantedDeleteRestarts(head)
 	t.batch.PutHead(*head)
 	return result, nil
@@ -82,6 +86,27 @@ func (t *transition) tidy(c *Tidy) (TidyResult, error) {
 	}
 	t.batch.PutHead(*head)
 	return TidyResult{}, nil
+}
+
+// unsettle records that inboxes may have references that are not marked although their messages are gone.
+func (t *transition) unsettle() error {
+	if t.batch.Level() < LevelSettle {
+		return nil
+	}
+	some, err := t.batch.HasTimelines()
+	if err == nil && some {
+		t.batch.SetUnsettled(t.index)
+	}
+	return err
+}
+
+// settle applies one Settle. A deletion after its index keeps the references unsettled.
+func (t *transition) settle(c *Settle) (SettleResult, error) {
+	unsettled, err := t.batch.Unsettled()
+	if err == nil && unsettled != 0 && unsettled <= c.Index {
+		t.batch.SetUnsettled(0)
+	}
+	return SettleResult{}, err
 }
 
 // existing returns the head of a timeline. If the head is nil, the error is the command's result;

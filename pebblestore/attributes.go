@@ -57,6 +57,7 @@ func (b *Batch) SetAttributes(number uint64, attributes tidemark.Attributes) err
 		return b.err
 	}
 	b.key = appendAttributesKey(b.key[:0], number)
+	b.engine.Purge(b.key)
 	if len(attributes) == 0 {
 		b.engine.Delete(b.key)
 		return nil

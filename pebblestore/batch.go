@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"sync/atomic"
 
 	"tidemark"
 	"tidemark/internal/access"
@@ -38,6 +39,8 @@ type Batch struct {
 	// changed. found is the one that was looked for last.
 	heads []residentHead
 	found residentHead
+	// touched are timelines whose cursors or marks the batch has changed.
+	touched []uint64
 	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
 	nextNumber uint64
 	// changes are those since the last EndEntry.
@@ -60,13 +63,20 @@ type writer struct {
 	recipients  recipientSets
 	batch       Batch // the last one, for its memory
 	prefetching prefetching
+	// absent has the ids that the last Prefetch of the open batch has not found.
+	absent map[absentID]bool
+	// changedHeads counts the heads that batches wrote, and coldHeads those that they read from the store.
+	// evicted says that heads were dropped for want of memory. These three are safe for concurrent use.
+	changedHeads, coldHeads atomic.Uint64
+	evicted                 atomic.Bool
 }
 
 func newWriter(o *Options) writer {
 	return writer{
-		// A head takes twice as much as the ordinal of one user.
-		heads:      newResident[headRow](o.ResidentBytes / 3 * 2),
-		sent:       newResident[sentRow](o.ResidentBytes / 3),
+		// A head takes four times as much as the ordinal of one user.
+		heads:      newResident[headRow](o.ResidentBytes / 5 * 4),
+		sent:       newResident[sentRow](o.ResidentBytes / 5),
+		absent:     make(map[absentID]bool),
 		sentEpochs: make(map[uint64]uint32),
 		recipients: recipientSets{sets: make(map[uint64]*RecipientSet)},
 	}
@@ -102,7 +112,10 @@ func (s *Store) NewBatch() *Batch {
 	}
 	s.shared.withdraw()
 	w := &s.writer
-	w.heads.trim()
+	if w.heads.trim() {
+		w.evicted.Store(true)
+	}
+	clear(w.absent)
 	w.sent.trim()
 	last := &w.batch
 	clear(last.heads)
@@ -150,8 +163,11 @@ func (b *Batch) Lookup(number uint64, id tidemark.MessageID) (DedupeEntry, bool,
 	if b.err != nil {
 		return DedupeEntry{}, false, b.err
 	}
+	if b.knownSummary(number).excludes(id) {
+		return DedupeEntry{}, false, nil
+	}
 	b.key = appendDedupeKey(b.key[:0], number, id)
-	if !b.engine.MayHave(b.key) {
+	if !b.engine.MayHave(b.key) || b.store.writer.absent[absentID{number, id}] && !b.engine.Buffered(b.key) {
 		return DedupeEntry{}, false, nil
 	}
 	return b.view.dedupe(number, id)
@@ -214,6 +230,9 @@ func (b *Batch) PutRevisionEntry(number uint64, m *tidemark.Message, request tid
 }
 
 func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) (record []byte) {
+	if b.err == nil {
+		b.err = b.raiseCeiling(number, m)
+	}
 	if b.err != nil {
 		return nil
 	}
@@ -231,10 +250,11 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	return record
 }
 
-// ReplaceMessage writes a message that exists already, with its revision.
+// ReplaceMessage writes a message that exists already, with its revision. Its former content is erased.
 func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 	if b.err == nil {
 		b.putRecord(number, m)
+		b.engine.Purge(b.key)
 	}
 }
 
@@ -297,6 +317,7 @@ func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
 		b.engine.Set(appendReaderKey(b.key[:0], c.Reader, number), nil)
 	}
 	b.cursorFound = true
+	b.touched = append(b.touched, number)
 }
 
 // DeleteCursor deletes a cursor, which need not exist.
@@ -307,6 +328,7 @@ func (b *Batch) DeleteCursor(number uint64, reader tidemark.ReaderID) {
 	b.engine.Delete(b.key)
 	b.engine.Delete(appendReaderKey(b.key[:0], reader, number))
 	b.cursorFound = false
+	b.touched = append(b.touched, number)
 }
 
 // SetApplied sets the applied record that the batch leads to. Its index is at least the present one.
@@ -337,6 +359,7 @@ func (b *Batch) Commit() error {
 		return err
 	}
 	b.store.level.Store(level)
+	b.store.touched.committed(b.heads, b.touched)
 	b.store.shared.share(&b.store.writer.heads, record)
 	b.end()
 	return nil

@@ -42,6 +42,7 @@ type CheckReport struct {
 //     reference refers to a message;
 //   - each message with a sender has its entry in the index of senders, which counts the
 //     messages of each user without a gap, and has no others;
+//   - the summary of a head agrees with these two indexes;
 //   - each message that was revised has its revision entry, which says what it has become;
 //     delivery lists name references to their message, the index of redactions counts
 //     the redacted messages and no others, and that of gone references none whose message is there;
@@ -79,6 +80,8 @@ type checker struct {
 	// sent counts the messages with a sender of the timeline that is checked, and own
 	// those that are no references.
 	sent, own uint64
+	// summary is that of its head.
+	summary summary
 }
 
 func (c *checker) run(s *Store) (err error) {
@@ -118,7 +121,7 @@ func (c *checker) run(s *Store) (err error) {
 
 // checkSingles checks the tables that have only one key, and that there are no unknown tables.
 func (c *checker) checkSingles() (err error) {
-	for _, key := range [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed} {
+	for _, key := range [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed, keySettled} {
 		value, found, err := c.look.find(key)
 		if err != nil {
 			return err
@@ -133,6 +136,8 @@ func (c *checker) checkSingles() (err error) {
 			c.next, err = c.look.nextNumber()
 		case key[0] == tableLevel:
 			_, err = decodeLevel(value)
+		case key[0] == tableSettled:
+			_, err = c.look.unsettled()
 		}
 		if err != nil {
 			return err
@@ -150,7 +155,7 @@ func (c *checker) checkSingles() (err error) {
 // table.
 func (c *checker) checkStrays(table byte) error {
 	switch {
-	case table >= tableEnd, table == tableLevel, table == tableFeed, table <= tableNextNumber:
+	case table >= tableEnd, table == tableLevel, table == tableFeed, table == tableSettled, table <= tableNextNumber:
 	default:
 		return nil
 	}
@@ -205,10 +210,11 @@ func (c *checker) checkTimelines() error {
 }
 
 func (c *checker) checkTimeline(number uint64, id tidemark.TimelineID) error {
-	h, found, err := c.look.anyHead(id)
+	h, summary, found, err := c.look.storedHead(id)
 	if err != nil {
 		return err
 	}
+	c.summary = summary
 	if !found || h.Number != number {
 		return damaged(appendNumberKey(nil, number), "timeline %q has no head with this number", id)
 	}

@@ -23,7 +23,7 @@ func TestCheckSees(t *testing.T) {
 			t.Fatal(err)
 		}
 		change(&h)
-		return appendHead(nil, &h)
+		return appendHead(nil, &h, &summary{})
 	}
 	message := func(s *Store, change func(*tidemark.Message)) []byte {
 		m, _, err := s.Get("a", 1)
@@ -34,6 +34,12 @@ func TestCheckSees(t *testing.T) {
 		return appendMessage(nil, &m)
 	}
 	type write struct{ key, value []byte } // a nil value deletes
+	summarized := func(wrong summary) func(*Store) write {
+		return func(s *Store) write {
+			h, _ := s.Head("a")
+			return write{appendHeadKey(nil, "a"), appendHead(nil, &h, &wrong)}
+		}
+	}
 	for name, damage := range map[string]func(s *Store) write{
 		"no format":            func(*Store) write { return write{keyFormat, nil} },
 		"no applied record":    func(*Store) write { return write{keyApplied, nil} },
@@ -63,7 +69,9 @@ func TestCheckSees(t *testing.T) {
 		"created later": func(s *Store) write {
 			return write{appendHeadKey(nil, "a"), head(s, func(h *tidemark.Head) { h.CreatedTime = 9 })}
 		},
-		"no message": func(*Store) write { return write{appendMessageKey(nil, 1, 1), nil} },
+		"id above the ceiling": summarized(summary{hasCeiling: true, ceiling: prefixOf("!")}),
+		"ordinal of no sender": summarized(summary{senders: [2]recentSender{{keyOfUser("nobody"), 1}}}),
+		"no message":           func(*Store) write { return write{appendMessageKey(nil, 1, 1), nil} },
 		"message of no timeline": func(s *Store) write {
 			return write{appendMessageKey(nil, 2, 1), message(s, func(*tidemark.Message) {})}
 		},

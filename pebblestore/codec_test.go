@@ -52,7 +52,7 @@ func FuzzRecordsRoundTrip(f *testing.F) {
 	f.Fuzz(func(t *testing.T, id, reader string, number, first, last, size uint64, at int64, blob []byte) {
 		h := tidemark.Head{Timeline: tidemark.TimelineID(id), Number: max(1, number), First: tidemark.SeqID(max(1, min(first, last))), Last: tidemark.SeqID(last), Bytes: size,
 			CreatedTime: tidemark.Time(at), LastTime: tidemark.Time(-at), Digest: tidemark.InitialDigest(tidemark.TimelineID(id))}
-		if got, err := decodeHead(appendHeadKey(nil, h.Timeline), appendHead(nil, &h)); err != nil || got != h {
+		if got, err := decodeHead(appendHeadKey(nil, h.Timeline), appendHead(nil, &h, &summary{})); err != nil || got != h {
 			t.Errorf("head: got %+v, %v; want %+v", got, err, h)
 		}
 		if len(reader) > tidemark.MaxReaderIDBytes {
@@ -81,7 +81,11 @@ func FuzzDecode(f *testing.F) {
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", Sender: "s", Type: "t", Payload: []byte("p"), ClientTime: 4, Attributes: tidemark.Attributes{{Key: "k", Value: "v"}}}, SeqID: 1}
 	h := tidemark.Head{Timeline: "a", Number: 1, First: 1, Last: 2}
 	f.Add(appendMessage(nil, &m), appendMessageKey(nil, 1, 1))
-	f.Add(appendHead(nil, &h), appendHeadKey(nil, "a"))
+	f.Add(appendHead(nil, &h, &summary{}), appendHeadKey(nil, "a"))
+	summarized := summary{ceiling: prefixOf("m7"), hasCeiling: true}
+	summarized.sent("ann", 3)
+	summarized.sent("a user with a long name", 300)
+	f.Add(appendHead(nil, &h, &summarized), appendHeadKey(nil, "a"))
 	f.Add(appendCursor(nil, &tidemark.Cursor{Delivered: 2, Read: 1}), appendCursorKey(nil, 1, "r"))
 	f.Add(appendApplied(nil, &raftlog.Applied{Index: 300, Membership: []byte("x")}), appendReaderKey(nil, "r", 1))
 	f.Add([]byte{1, 0x80, 0}, []byte{tableDedupe})
@@ -96,8 +100,8 @@ func FuzzDecode(f *testing.F) {
 			}
 		}
 		if len(key) > 0 {
-			h, err := decodeHead(key, record)
-			check("head", err, appendHead(nil, &h))
+			h, s, err := decodeSummarized(key, record)
+			check("head", err, appendHead(nil, &h, &s))
 		}
 		m, err := decodeMessage("a", appendMessageKey(nil, 1, 1), record)
 		again := appendMessage(nil, &m)
@@ -152,10 +156,10 @@ func TestKeyOrder(t *testing.T) {
 func TestNewerRecords(t *testing.T) {
 	t.Parallel()
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}}
-	message, head := appendMessage(nil, &m), appendHead(nil, &tidemark.Head{Number: 1, First: 1})
+	message, head := appendMessage(nil, &m), appendHead(nil, &tidemark.Head{Number: 1, First: 1}, &summary{})
 	flagged := bytes.Clone(message)
 	flagged[1] |= 1 << 7
-	message[0], head[0] = 2, 3
+	message[0], head[0] = 2, headVersion+1
 	key := appendMessageKey(nil, 1, 1)
 	for name, err := range map[string]error{
 		"message": second(decodeMessage("a", key, message)),

@@ -39,6 +39,7 @@
 //	                                      count uvarint of redacted messages in the block
 //	0x13  …                               the same of references whose message is gone
 //	0x14  name, see access.NameOf         access record, see access.go
+//	0x15                                  log index u64, if references are unsettled; see settled.go
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -72,6 +73,14 @@
 //	created time i64  last time i64  digest 16 bytes
 //	flags u8  trimmed digest 16 bytes      only in version 2, of a timeline that was trimmed
 //	                                       or deleted; bit 0 of the flags: it is deleted
+//
+// Version 3 has a summary (summary.go). After the digest come:
+//
+//	flags u8                  bit 0: it is deleted; bit 3: the senders below are all
+//	trimmed digest 16 bytes   only with bit 1
+//	ceiling text              only with bit 2; at most 20 bytes, and the last one is not 0
+//	up to two senders:        length u8  user of up to 15 bytes  ordinal uvarint; of a
+//	                          longer user 0xff and the first 15 bytes of its SHA-256
 //
 // Message record; the timeline id and the SeqID are known from the key:
 //

@@ -16,6 +16,7 @@ type headRow struct {
 	changedIn uint32
 	// record and messages say where the head and the messages of the timeline were written last.
 	record, messages engine.Hint
+	summary          summary
 }
 
 func (r *headRow) head(id tidemark.TimelineID) tidemark.Head {
@@ -77,11 +78,14 @@ func (b *Batch) headRow(id tidemark.TimelineID) (*headRow, error) {
 	if !b.engine.MayHave(b.view.key) {
 		return nil, nil
 	}
-	h, found, err := b.view.anyHead(id)
+	h, s, found, err := b.view.storedHead(id)
 	if err != nil || !found {
 		return nil, err
 	}
-	return b.addHead(&h), nil
+	b.store.writer.coldHeads.Add(1)
+	row := b.addHead(&h)
+	row.summary = s
+	return row, nil
 }
 
 // addHead adds the row of a timeline that has none.
@@ -105,9 +109,14 @@ func (b *Batch) PutHead(h tidemark.Head) {
 	} else {
 		row.set(&h)
 	}
-	if row.changedIn != b.number {
-		row.changedIn = b.number
-		b.heads = append(b.heads, residentHead{h.Timeline, row})
+	b.changeHead(residentHead{h.Timeline, row})
+}
+
+// changeHead has a head written at the commit.
+func (b *Batch) changeHead(h residentHead) {
+	if h.row.changedIn != b.number {
+		h.row.changedIn = b.number
+		b.heads = append(b.heads, h)
 	}
 }
 
@@ -138,6 +147,7 @@ func (b *Batch) CreateTimeline(id tidemark.TimelineID, now tidemark.Time) tidema
 	b.nextNumber++
 	b.engine.Set(appendNumberKey(b.key[:0], h.Number), []byte(id))
 	b.PutHead(h)
+	b.resetSummary(h.Number)
 	return h
 }
 
@@ -153,10 +163,11 @@ func (b *Batch) headOf(number uint64) (tidemark.Head, error) {
 
 // writeHeads writes the changed heads.
 func (b *Batch) writeHeads() {
+	b.store.writer.changedHeads.Add(uint64(len(b.heads)))
 	for i := range b.heads {
 		row := b.heads[i].row
 		h := row.head(b.heads[i].timeline)
-		b.value = appendHead(b.value[:0], &h)
+		b.value = appendHead(b.value[:0], &h, &row.summary)
 		b.key = appendHeadKey(b.key[:0], h.Timeline)
 		copy(b.engine.PutAt(&row.record, b.key, len(b.value)), b.value)
 	}

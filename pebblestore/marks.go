@@ -75,14 +75,11 @@ func describeMarkKey(key []byte) string {
 // PutRedacted counts a message as redacted. user is who sent it, or "". The message must not be counted
 // yet.
 func (b *Batch) PutRedacted(number uint64, seq tidemark.SeqID, user string) error {
-	if err := b.mark(tableRedacted, number, seq, user); err != nil {
-		return err
-	}
-	b.engine.Purge(appendMessageKey(nil, number, seq))
-	return nil
+	return b.mark(tableRedacted, number, seq, user)
 }
 
 func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
+	b.touched = append(b.touched, number)
 	// The mark for everyone names the user whose entries a trim deletes with it.
 	if err := b.markFor(everyone, table, number, seq, []byte(user)); err != nil || user == "" {
 		return err

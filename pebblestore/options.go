@@ -22,9 +22,9 @@ type Options struct {
 	// ResidentBytes bounds the memory for what the writer remembers: the heads of timelines, and how many
 	// messages each user has sent in them. If twice as much as is in use fits into it, appends read no table.
 	ResidentBytes int64
-	// FilterBytes bounds the memory of the filter that spares appends the lookup of new names: message ids,
-	// timelines, and users in a timeline. A name takes 16 bits. The filter is given up when it has a third
-	// more names than that. 0 means no filter.
+	// FilterBytes bounds the memory of the filters that spare appends the lookup of new names: message ids,
+	// timelines, and users in a timeline. A name takes 16 bits, and one kind of name gets at most three quarters.
+	// Ids that rise with time need no filter. 0 means none.
 	FilterBytes int64
 	// BloomBitsPerKey sizes the filter of each table on the disk; 0 means no filter.
 	BloomBitsPerKey int
@@ -35,8 +35,8 @@ type Options struct {
 	// TrimFlushDelay is how long a trim may stay in memory if no other writes fill the memtable; 0 means forever.
 	// The space of what was trimmed comes back by compactions, which see only what was flushed.
 	TrimFlushDelay time.Duration
-	// PurgeDelay is how long after a redaction the message's old records are removed from the disk; 0 leaves that
-	// to ordinary compactions.
+	// PurgeDelay is how long after a redaction, an edit, a trim or a deletion the store begins to remove the old
+	// text from its files; 0 leaves that to ordinary compactions and Erase.
 	PurgeDelay time.Duration
 	// Compression is that of new tables. Old ones keep theirs until a compaction rewrites them.
 	Compression engine.Compression
@@ -72,9 +72,9 @@ func DefaultOptions() Options {
 		// A larger memtable makes fewer and larger tables, so less is rewritten, but it takes twice as much memory.
 		// This one is applied again from the log in a second or two.
 		MemtableBytes: 20 << 20,
-		// Enough for two million timelines with one sender each. It is only taken when it is needed.
+		// Enough for a million timelines with two senders each. It is only taken when it is needed.
 		ResidentBytes: 512 << 20,
-		// Enough for some 17 million names. It starts with a quarter of a mebibyte.
+		// Enough for some 12 million random ids. It is only taken when it is needed.
 		FilterBytes: 32 << 20,
 		// 10 bits a key answer 99 of 100 lookups of missing keys without reading a block.
 		BloomBitsPerKey: 10,
@@ -83,11 +83,11 @@ func DefaultOptions() Options {
 		// One more than the flush, which leaves two cores to the clients. Pebble starts it only when compactions
 		// fall behind.
 		MaxCompactions: 2,
-		// Retention trims once a minute by default, so each of its rounds makes one table, and some rounds later
-		// there is a compaction.
-		TrimFlushDelay: 10 * time.Second,
-		// A purge writes a table, and rewrites one on each level, and all fresh tables that overlap.
-		PurgeDelay:  10 * time.Second,
+		// Sixteen flushes start a merge of the first level, however small they are. A large trim does not wait for
+		// this: it starts a purge.
+		TrimFlushDelay: 12 * time.Hour,
+		// Half of a day's deadline. The longer the delay, the more old values ordinary compactions have dropped.
+		PurgeDelay:  12 * time.Hour,
 		Compression: engine.CompressionFast,
 	}
 }

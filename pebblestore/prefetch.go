@@ -23,12 +23,13 @@ type prefetching struct {
 	hashes [MaxPrefetch]uint64
 	heads  [MaxPrefetch]*residentRow[headRow]
 	sent   [MaxPrefetch]*residentRow[sentRow]
+	cold   [MaxPrefetch]coldLookup
 	// sum is a sum of what was read. Without it, the compiler would remove the reads.
 	sum uint64
 }
 
-// Prefetch loads what the next entries need into the processor's cache. It changes nothing, and it reports no errors:
-// the writes that follow do.
+// Prefetch loads what the next entries need from the disk, and into the processor's cache. It changes no result, and it
+// reports no errors: the writes that follow do.
 func (b *Batch) Prefetch(entries []Upcoming) {
 	if b.err != nil || len(entries) < 2 {
 		return
@@ -40,6 +41,7 @@ func (b *Batch) Prefetch(entries []Upcoming) {
 		hashes[i] = w.heads.young.hash(string(entries[i].Timeline))
 	}
 	p.sum += w.heads.young.prefetch(hashes, p.heads[:])
+	b.loadHeads(entries, p.heads[:])
 	for i := range entries {
 		hashes[i] = 0
 		if head := p.heads[i]; head != nil {
@@ -47,6 +49,7 @@ func (b *Batch) Prefetch(entries []Upcoming) {
 		}
 	}
 	p.sum += w.sent.young.prefetch(hashes, p.sent[:])
+	b.loadRest(entries, p.heads[:], p.sent[:])
 	for i := range entries {
 		b.planPrefetch(&entries[i], p.heads[i], p.sent[i])
 	}

@@ -112,11 +112,14 @@ func TestPurge(t *testing.T) {
 			options.PurgeDelay = time.Millisecond
 			s = open()
 			deadline := time.Now().Add(2 * time.Minute)
-			for names := holding(t, dir, secret); len(names) > 0; names = holding(t, dir, secret) {
+			for !s.Metrics().PurgePendingSince.IsZero() {
 				if time.Now().After(deadline) {
-					t.Fatalf("still in %v", names)
+					t.Fatal("the purge does not end")
 				}
 				time.Sleep(5 * time.Millisecond)
+			}
+			if names := holding(t, dir, secret); len(names) > 0 {
+				t.Fatalf("still in %v", names)
 			}
 			if len(holding(t, dir, "not a secret")) == 0 {
 				t.Fatal("more than the secret is gone")
@@ -124,7 +127,9 @@ func TestPurge(t *testing.T) {
 			if err := s.Close(); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := os.Stat(filepath.Join(dir, "PURGE")); err == nil {
+			s = open()
+			defer mustClose(t, s)
+			if !s.Metrics().PurgePendingSince.IsZero() {
 				t.Error("the purge is not noted as done")
 			}
 		})

@@ -17,10 +17,6 @@ const (
 	cursorVersion = 2
 	// appliedVersion is the version of an applied record that names a history.
 	appliedVersion = 2
-	// headVersion is the version of the head of a timeline that was trimmed or deleted.
-	headVersion = 2
-
-	flagDeleted byte = 1 << 0
 
 	dedupeEntryBytes = 8 + 16
 )
@@ -196,59 +192,6 @@ func (d *decoder) history() (h tidemark.History) {
 	h.Epoch = d.u32()
 	d.bad = d.bad || h.Cluster.IsZero() != (h.Epoch == 0)
 	return h
-}
-
-func appendHead(b []byte, h *tidemark.Head) []byte {
-	trimmed := hasTrimmedDigest(h)
-	version := byte(recordVersion)
-	if trimmed {
-		version = headVersion
-	}
-	b = append(b, version)
-	b = binary.AppendUvarint(b, h.Number)
-	b = binary.AppendUvarint(b, uint64(h.First))
-	b = binary.AppendUvarint(b, uint64(h.Last))
-	b = binary.AppendUvarint(b, h.Bytes)
-	b = appendTime(b, h.CreatedTime)
-	b = appendTime(b, h.LastTime)
-	b = append(b, h.Digest[:]...)
-	if !trimmed {
-		return b
-	}
-	var flags byte
-	if h.Deleted {
-		flags = flagDeleted
-	}
-	return append(append(b, flags), h.TrimmedDigest[:]...)
-}
-
-// hasTrimmedDigest reports whether the record of a head has that field.
-func hasTrimmedDigest(h *tidemark.Head) bool { return h.First > 1 || h.Deleted }
-
-func decodeHead(key, record []byte) (tidemark.Head, error) {
-	d := decoder{rest: record}
-	version, err := d.versionUpTo(headVersion, key)
-	if err != nil {
-		return tidemark.Head{}, err
-	}
-	h := tidemark.Head{
-		Timeline: tidemark.TimelineID(key[1:]),
-		Number:   d.uvarint(), First: tidemark.SeqID(d.uvarint()), Last: tidemark.SeqID(d.uvarint()),
-		Bytes:       d.uvarint(),
-		CreatedTime: d.time(), LastTime: d.time(), Digest: d.digest(),
-	}
-	if version == headVersion {
-		flags := d.u8()
-		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
-		d.bad = d.bad || flags&^flagDeleted != 0
-	}
-	if err := d.finish(key); err != nil {
-		return tidemark.Head{}, err
-	}
-	if h.Number == 0 || h.First == 0 || h.First-1 > h.Last || version == recordVersion && h.First > 1 {
-		return tidemark.Head{}, damaged(key, "number %d, first %d and last %d cannot be", h.Number, h.First, h.Last)
-	}
-	return h, nil
 }
 
 func appendCursor(b []byte, c *tidemark.Cursor) []byte {

@@ -23,11 +23,13 @@ func newResident[R any](limit int64) resident[R] {
 	return resident[R]{limit: int(limit / 2), young: newResidentTable[R](), old: newResidentTable[R]()}
 }
 
-// trim forgets rows if there are too many. Pointers to rows are good until the next call.
-func (c *resident[R]) trim() {
+// trim forgets rows if there are too many, and reports whether it did. Pointers to rows are good until the next call.
+func (c *resident[R]) trim() (forgot bool) {
 	if c.young.size() > c.limit {
+		forgot = c.old.n > 0
 		c.young, c.old = newResidentTable[R](), c.young
 	}
+	return forgot
 }
 
 // find returns the row of a key, or nil if it is not in memory.

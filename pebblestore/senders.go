@@ -68,12 +68,20 @@ func decodeSent(key, value []byte) (ordinal, run uint64, err error) {
 
 // countSent writes the entry of a message.
 func (b *Batch) countSent(number uint64, user string, seq tidemark.SeqID) {
+	head, err := b.summarized(number)
+	if err != nil {
+		b.fail(err)
+		return
+	}
 	sent, err := b.sent(number, user)
 	if err != nil {
 		b.fail(err)
 		return
 	}
 	sent.ordinal++
+	if head != nil && user != revisions {
+		head.summary.sent(user, sent.ordinal)
+	}
 	b.key = appendSenderKey(b.key[:0], number, user, seq)
 	binary.PutUvarint(b.engine.PutAt(&sent.entries, b.key, uvarintSize(sent.ordinal)), sent.ordinal)
 }
@@ -93,9 +101,12 @@ func (b *Batch) sent(number uint64, user string) (*sentRow, error) {
 	if row := w.sent.find(name); row != nil {
 		return row, nil
 	}
-	last, err := b.view.lastSent(number, user)
-	if err != nil {
-		return nil, err
+	last, known := b.knownSummary(number).lastSent(user)
+	if !known {
+		var err error
+		if last, err = b.view.lastSent(number, user); err != nil {
+			return nil, err
+		}
 	}
 	row := w.sent.add(name)
 	*row = sentRow{ordinal: last}

@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"sync/atomic"
+	"time"
 
-	"tidemark"
 	"tidemark/internal/access"
 	"tidemark/internal/progress"
 	"tidemark/internal/raftlog"
@@ -27,7 +27,8 @@ type Store struct {
 	// writer is used by the one batch, and by Install, which excludes it.
 	writer writer
 	// shared offers the writer's heads to reads between batches.
-	shared sharedHeads
+	shared  sharedHeads
+	touched touched
 }
 
 type decodedApplied struct {
@@ -79,10 +80,20 @@ func layout() engine.Layout {
 			first := binary.BigEndian.AppendUint64(nil, 1)
 			return appendApplied(nil, &raftlog.Applied{}), [][2][]byte{{keyNextNumber, first}}
 		},
-		Migrate:     migrate,
-		Installed:   installed,
-		Overwritten: redactions,
+		Migrate:   migrate,
+		Installed: installed,
+		Time:      appliedTime,
+		Purged:    []byte{tableMessage, tableAttributes},
+		Cuts:      []byte{tableMessage, tableDedupe, tableCursor},
 	}
+}
+
+// appliedTime returns the leader's time in an applied record, or zero if it has none.
+func appliedTime(record []byte) time.Time {
+	if a, err := decodeApplied(record); err == nil && a.Time > 0 {
+		return time.Unix(0, int64(a.Time))
+	}
+	return time.Time{}
 }
 
 // Applied returns the applied record of the last committed batch. Its Membership must not be changed.
@@ -116,6 +127,16 @@ func (s *Store) DurableIndex() uint64 { return s.db.DurableIndex() }
 // It needs room for what is left of the tables that it merges.
 func (s *Store) Reclaim(ctx context.Context) error { return s.db.Reclaim(ctx) }
 
+// Erase removes from all files what was redacted, edited, trimmed or deleted so far. It does not wait for
+// Options.PurgeDelay. It waits for reads, pins and snapshots that still have the text.
+func (s *Store) Erase(ctx context.Context) error { return s.db.Purge(ctx) }
+
+// HeadLoads returns how many heads batches have written, and how many they have read from the store. evicted says
+// that Options.ResidentBytes has not been enough for all.
+func (s *Store) HeadLoads() (written, read uint64, evicted bool) {
+	return s.writer.changedHeads.Load(), s.writer.coldHeads.Load(), s.writer.evicted.Load()
+}
+
 // Meters returns the meters by which a watchdog finds work that hangs.
 func (s *Store) Meters() []progress.Meter { return s.db.Meters() }
 
@@ -128,18 +149,3 @@ type Metrics = engine.Metrics
 
 // Metrics returns the present numbers.
 func (s *Store) Metrics() Metrics { return s.db.Metrics() }
-
-// redactions returns the keys of up to limit redacted messages, whose old records must vanish.
-func redactions(of *engine.View, limit int) (keys [][]byte, err error) {
-	v := view{iter: of.Iterator()}
-	defer v.closeIterators()
-	prefix := []byte{tableRedacted}
-	err = v.scan(prefix, prefix, func(key, _ []byte) (bool, error) {
-		number, user, kind, at, ok := splitMarkKey(key)
-		if ok && user == everyone && kind == markEntries {
-			keys = append(keys, appendMessageKey(nil, number, tidemark.SeqID(at)))
-		}
-		return len(keys) < limit, nil
-	})
-	return keys, err
-}

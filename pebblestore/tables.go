@@ -30,6 +30,7 @@ const (
 	tableRedacted
 	tableGone
 	tableAccess
+	tableSettled
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -94,7 +95,8 @@ func tables() [tableEnd]table {
 		tableGone: {
 			Table: filtered, numbered: true, deleted: true, describe: describeMarkKey, check: (*checker).checkGone,
 		},
-		tableAccess: {describe: named("access record %q")},
+		tableAccess:  {describe: named("access record %q")},
+		tableSettled: {describe: always("index of unsettled references")},
 	}
 }
 

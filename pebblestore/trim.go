@@ -25,7 +25,7 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		return 0, fmt.Errorf("trim %q to %d, which holds %d to %d", h.Timeline, first, h.First, h.Last)
 	}
 	senders := make(map[string]tidemark.SeqID) // the last message of each user that is deleted
-	from := h.First
+	from, size, own := h.First, h.Bytes, uint64(0)
 	for seq := h.First; seq < first; seq++ {
 		record, err := b.record(h.Number, seq)
 		if err != nil {
@@ -37,6 +37,7 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		}
 		if r.number == 0 {
 			h.Bytes -= countedSize(record, &m)
+			own++
 			b.forgetID(h.Number, m.ID)
 			if references > 0 {
 				n, err := b.markGone(h.Number, &m)
@@ -61,11 +62,20 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if err := b.trimIndexes(h.Number, from, first); err != nil {
 		return 0, err
 	}
-	h.First = first
 	b.changed(tidemark.ChangeTrimmed, h.Number, first)
 	b.engine.Free(messageRange(h.Number, from, first))
+	if own > 0 { // references have no text, and ordinary compactions free their space
+		b.engine.PurgeRange(messageRange(h.Number, from, first), size-h.Bytes+own*entryOverhead)
+	}
+	if 2*own >= h.Entries() { // the ids lie among all others of the timeline, which a purge has to read
+		b.engine.PurgeRange(tableRange(tableDedupe, h.Number), 0)
+	}
+	h.First = first
 	return met, nil
 }
+
+// entryOverhead is about what the keys and records of an entry take on the disk beside its content.
+const entryOverhead = 64
 
 // messageRange returns the keys of the entries from a SeqID on, up to before another one.
 func messageRange(number uint64, from, to tidemark.SeqID) engine.Range {
@@ -181,11 +191,15 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 		b.engine.Delete(appendReaderKey(b.key[:0], reader, h.Number))
 	}
 	b.engine.Free(tableRange(tableMessage, h.Number))
+	b.engine.PurgeRange(tableRange(tableMessage, h.Number), h.Bytes+h.Entries()*entryOverhead)
 	for i, table := range tables() {
 		if table.deleted {
 			b.engine.DeleteRange(tableRange(byte(i), h.Number))
+			b.engine.PurgeRange(tableRange(byte(i), h.Number), 0)
 		}
 	}
+	b.engine.Purge(appendAttributesKey(b.key[:0], h.Number))
+	b.resetSummary(h.Number)
 	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
 	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
 	b.store.writer.forgetTimeline(h.Number)

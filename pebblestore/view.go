@@ -91,13 +91,19 @@ func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err
 			return h, true, nil
 		}
 	}
+	h, _, found, err = v.storedHead(id)
+	return h, found, err
+}
+
+// storedHead reads the record of a head.
+func (v *view) storedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
 	v.key = appendHeadKey(v.key[:0], id)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
-		return tidemark.Head{}, false, err
+		return h, s, false, err
 	}
-	h, err = decodeHead(v.key, record)
-	return h, err == nil, err
+	h, s, err = decodeSummarized(v.key, record)
+	return h, s, err == nil, err
 }
 
 // mustHead returns tidemark.ErrTimelineNotFound for a timeline that does not exist.

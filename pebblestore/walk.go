@@ -170,6 +170,7 @@ func (c *checker) checkSender(h *tidemark.Head, seq tidemark.SeqID, user string)
 func (c *checker) countSenders(h *tidemark.Head) error {
 	w := c.walkers[tableSender]
 	count, before, user := uint64(0), uint64(0), ""
+	users, recent := 0, make(map[userKey]uint64, len(c.summary.senders))
 	for ; w.at(h.Number); w.next() {
 		key := w.iter.Key()
 		_, name, seq, ok := splitSenderKey(key)
@@ -194,6 +195,12 @@ func (c *checker) countSenders(h *tidemark.Head) error {
 			return damaged(key, "it is of a message that is gone, and not the first of its user")
 		}
 		user, before = name, ordinal
+		if !same && name != revisions {
+			users++
+		}
+		if last, _ := c.summary.lastSent(name); last > 0 {
+			recent[keyOfUser(name)] = ordinal
+		}
 	}
 	if err := w.ended(); err != nil {
 		return err
@@ -202,7 +209,7 @@ func (c *checker) countSenders(h *tidemark.Head) error {
 		return damaged(appendNumberPrefix(nil, tableSender, h.Number),
 			"there are %d entries of senders for %d messages", count, c.sent)
 	}
-	return nil
+	return c.checkSummary(h, recent, users)
 }
 
 // checkRecipients counts the inboxes of a timeline's recipient set.
@@ -230,6 +237,9 @@ func (c *checker) countDedupe(h *tidemark.Head) error {
 	count := uint64(0)
 	for ; w.at(h.Number); w.next() {
 		count++
+		if key := w.iter.Key(); c.summary.excludes(tidemark.MessageID(key[numberPrefixBytes:])) {
+			return damaged(key, "the head of %q says that it has no such id", h.Timeline)
+		}
 	}
 	if err := w.ended(); err != nil {
 		return err

@@ -122,6 +122,7 @@ type Command struct {
 	//	*Command_Tidy
 	//	*Command_ChangeAccess
 	//	*Command_Act
+	//	*Command_Settle
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -326,6 +327,15 @@ func (x *Command) GetAct() *Act {
 	return nil
 }
 
+func (x *Command) GetSettle() *Settle {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Settle); ok {
+			return x.Settle
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -402,6 +412,10 @@ type Command_Act struct {
 	Act *Act `protobuf:"bytes,19,opt,name=act,proto3,oneof"`
 }
 
+type Command_Settle struct {
+	Settle *Settle `protobuf:"bytes,20,opt,name=settle,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -437,6 +451,8 @@ func (*Command_Tidy) isCommand_Kind() {}
 func (*Command_ChangeAccess) isCommand_Kind() {}
 
 func (*Command_Act) isCommand_Kind() {}
+
+func (*Command_Settle) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -1918,6 +1934,51 @@ func (x *Tidy) GetCompact() bool {
 	return false
 }
 
+// Settle records that all references are marked whose messages were gone at a log index.
+type Settle struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Settle) Reset() {
+	*x = Settle{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Settle) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Settle) ProtoMessage() {}
+
+func (x *Settle) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Settle.ProtoReflect.Descriptor instead.
+func (*Settle) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Settle) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
 // ChangeAccess changes who may do what. The action says which other fields count.
 type ChangeAccess struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1953,7 +2014,7 @@ type ChangeAccess struct {
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1965,7 +2026,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1978,7 +2039,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ChangeAccess) GetAction() uint32 {
@@ -2113,7 +2174,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2125,7 +2186,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2138,7 +2199,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Act) GetMessageId() []byte {
@@ -2213,7 +2274,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xbb\b\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xee\b\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -2235,7 +2296,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0edelete_cursors\x18\x10 \x01(\v2\x1e.tidemark.fsm.v1.DeleteCursorsH\x00R\rdeleteCursors\x12+\n" +
 	"\x04tidy\x18\x11 \x01(\v2\x15.tidemark.fsm.v1.TidyH\x00R\x04tidy\x12D\n" +
 	"\rchange_access\x18\x12 \x01(\v2\x1d.tidemark.fsm.v1.ChangeAccessH\x00R\fchangeAccess\x12(\n" +
-	"\x03act\x18\x13 \x01(\v2\x14.tidemark.fsm.v1.ActH\x00R\x03actB\x06\n" +
+	"\x03act\x18\x13 \x01(\v2\x14.tidemark.fsm.v1.ActH\x00R\x03act\x121\n" +
+	"\x06settle\x18\x14 \x01(\v2\x17.tidemark.fsm.v1.SettleH\x00R\x06settleB\x06\n" +
 	"\x04kind\"\xfb\x03\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -2379,7 +2441,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
 	"firstSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x18\n" +
-	"\acompact\x18\x04 \x01(\bR\acompact\"\xac\x03\n" +
+	"\acompact\x18\x04 \x01(\bR\acompact\"\x1e\n" +
+	"\x06Settle\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xac\x03\n" +
 	"\fChangeAccess\x12\x16\n" +
 	"\x06action\x18\x01 \x01(\rR\x06action\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\fR\asubject\x12\x14\n" +
@@ -2424,7 +2488,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),          // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),        // 1: tidemark.fsm.v1.Command
@@ -2450,8 +2514,9 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*DeleteCursors)(nil),  // 21: tidemark.fsm.v1.DeleteCursors
 	(*CursorName)(nil),     // 22: tidemark.fsm.v1.CursorName
 	(*Tidy)(nil),           // 23: tidemark.fsm.v1.Tidy
-	(*ChangeAccess)(nil),   // 24: tidemark.fsm.v1.ChangeAccess
-	(*Act)(nil),            // 25: tidemark.fsm.v1.Act
+	(*Settle)(nil),         // 24: tidemark.fsm.v1.Settle
+	(*ChangeAccess)(nil),   // 25: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),            // 26: tidemark.fsm.v1.Act
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -2470,23 +2535,24 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	20, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
 	21, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
 	23, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	24, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
-	25, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
-	3,  // 18: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 19: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 20: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	3,  // 21: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	15, // 22: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 23: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	16, // 24: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	17, // 25: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 26: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	22, // 27: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	25, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	26, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	24, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
+	3,  // 19: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 20: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 21: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	3,  // 22: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	15, // 23: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 24: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	16, // 25: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	17, // 26: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 27: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	22, // 28: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	29, // [29:29] is the sub-list for method output_type
+	29, // [29:29] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -2513,6 +2579,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_Tidy)(nil),
 		(*Command_ChangeAccess)(nil),
 		(*Command_Act)(nil),
+		(*Command_Settle)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -2531,7 +2598,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

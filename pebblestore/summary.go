@@ -1,0 +1,240 @@
+package pebblestore
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+
+	"tidemark"
+)
+
+// An append needs three facts of its timeline: the head, that its id is new, and the ordinal of its sender's last
+// message. The last two are in tables that grow with the messages, where a lookup costs more the older the store is.
+// So the record of a head also has a summary that nearly always answers both, and a cold append is one lookup in a
+// table that only grows with the timelines.
+
+// SummaryLevel is the feature level from which heads get summaries. Nodes of lower levels cannot read them.
+const SummaryLevel uint32 = 12
+
+// summary is a part of the replicated state: it must follow from the log alone. The zero value knows nothing.
+type summary struct {
+	// ceiling is at least the beginning of each id that the timeline has, if hasCeiling. Most kinds of id rise with
+	// time, so a new one is above it.
+	ceiling    idPrefix
+	hasCeiling bool
+	// allSenders says that no other user has ever sent a message.
+	allSenders bool
+	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
+	senders [2]recentSender
+}
+
+// idPrefix is the beginning of a message id, filled with zeros. It has room for the time in a UUIDv7, a ULID or a
+// Snowflake id, after a short fixed word.
+type idPrefix [20]byte
+
+func prefixOf[T ~string | ~[]byte](id T) (p idPrefix) {
+	copy(p[:], id)
+	return p
+}
+
+func (p *idPrefix) above(other *idPrefix) bool { return bytes.Compare(p[:], other[:]) > 0 }
+
+type recentSender struct {
+	user    userKey
+	ordinal uint64
+}
+
+// userKey is a length and a short user's name, or hashedUser and the beginning of the SHA-256 of a long one.
+type userKey [16]byte
+
+const hashedUser = 0xff
+
+func keyOfUser(user string) (key userKey) {
+	if len(user) < len(key) {
+		key[0] = byte(len(user))
+		copy(key[1:], user)
+		return key
+	}
+	var name [tidemark.MaxSenderBytes]byte
+	hash := sha256.Sum256(append(name[:0], user...))
+	key[0] = hashedUser
+	copy(key[1:], hash[:])
+	return key
+}
+
+// emptySummary is that of a timeline without messages.
+var emptySummary = summary{hasCeiling: true, allSenders: true}
+
+// excludes reports whether the timeline certainly has no message with the id.
+func (s *summary) excludes(id tidemark.MessageID) bool {
+	prefix := prefixOf(id)
+	return s.hasCeiling && prefix.above(&s.ceiling)
+}
+
+// lastSent returns the ordinal of a user's last message, or false if the summary does not know it.
+func (s *summary) lastSent(user string) (ordinal uint64, known bool) {
+	if user == revisions {
+		return 0, false
+	}
+	key := keyOfUser(user)
+	for _, sender := range s.senders {
+		if sender.ordinal > 0 && sender.user == key {
+			return sender.ordinal, true
+		}
+	}
+	return 0, s.allSenders
+}
+
+// sent notes the last message of a user.
+func (s *summary) sent(user string, ordinal uint64) {
+	key := keyOfUser(user)
+	if s.senders[0].user != key {
+		s.allSenders = s.allSenders && (s.senders[1].ordinal == 0 || s.senders[1].user == key)
+		s.senders[1] = s.senders[0]
+	}
+	s.senders[0] = recentSender{key, ordinal}
+}
+
+const (
+	flagCeiling    byte = 1 << 2
+	flagAllSenders byte = 1 << 3
+)
+
+func (s *summary) flags() (flags byte) {
+	if s.hasCeiling {
+		flags |= flagCeiling
+	}
+	if s.allSenders {
+		flags |= flagAllSenders
+	}
+	return flags
+}
+
+func (s *summary) append(b []byte) []byte {
+	if s.hasCeiling {
+		b = appendText(b, bytes.TrimRight(s.ceiling[:], "\x00"))
+	}
+	for i := range s.senders {
+		if sender := &s.senders[i]; sender.ordinal > 0 {
+			b = append(b, sender.user[:min(1+int(sender.user[0]), len(sender.user))]...)
+			b = binary.AppendUvarint(b, sender.ordinal)
+		}
+	}
+	return b
+}
+
+// summary reads the rest of the record.
+func (d *decoder) summary(flags byte) (s summary) {
+	s.hasCeiling = flags&flagCeiling != 0
+	s.allSenders = flags&flagAllSenders != 0
+	if s.hasCeiling {
+		ceiling := d.text()
+		s.ceiling = prefixOf(ceiling)
+		d.bad = d.bad || len(ceiling) > len(s.ceiling) || bytes.HasSuffix(ceiling, []byte{0})
+	}
+	for i := 0; i < len(s.senders) && len(d.rest) > 0; i++ {
+		sender := &s.senders[i]
+		size := d.u8()
+		sender.user[0] = size
+		copy(sender.user[1:], d.take(min(int(size), len(sender.user)-1)))
+		sender.ordinal = d.uvarint()
+		d.bad = d.bad || sender.ordinal == 0 || size == 0 || int(size) >= len(sender.user) && size != hashedUser
+	}
+	d.bad = d.bad || s == summary{}
+	return s
+}
+
+// summarized returns the row of a timeline whose summary a write has to change, or nil if the level has no summaries.
+func (b *Batch) summarized(number uint64) (*headRow, error) {
+	if b.Level() < SummaryLevel {
+		return nil, nil
+	}
+	if b.found.row == nil || b.found.row.number != number {
+		if _, err := b.headOf(number); err != nil {
+			return nil, err
+		}
+	}
+	if b.found.row == nil || b.found.row.number != number {
+		return nil, damaged(appendNumberKey(nil, number), "no head has this number")
+	}
+	b.changeHead(b.found)
+	return b.found.row, nil
+}
+
+// resetSummary is called for a timeline that has no ids and no senders.
+func (b *Batch) resetSummary(number uint64) {
+	row, err := b.summarized(number)
+	if row != nil {
+		row.summary = emptySummary
+	}
+	b.fail(err)
+}
+
+// raiseCeiling is called before a message id is written.
+func (b *Batch) raiseCeiling(number uint64, m *tidemark.Message) error {
+	row, err := b.summarized(number)
+	if row == nil {
+		return err
+	}
+	s := &row.summary
+	if !s.hasCeiling {
+		greatest, err := b.greatestID(row, m.SeqID)
+		if err != nil {
+			return err
+		}
+		s.ceiling, s.hasCeiling = prefixOf(greatest), true
+	}
+	if prefix := prefixOf(m.ID); prefix.above(&s.ceiling) {
+		s.ceiling = prefix
+	}
+	return nil
+}
+
+// greatestID searches the ids of a timeline from before SummaryLevel. That happens once for each.
+func (b *Batch) greatestID(row *headRow, next tidemark.SeqID) (id []byte, err error) {
+	ids := tableRange(tableDedupe, row.number)
+	var key []byte
+	// A search of the memtable sorts all of its ids. It has none of a timeline whose last message is not there.
+	// The caller may have put the head with the next message already.
+	buffered := func(seq tidemark.SeqID) bool { return b.engine.Buffered(appendMessageKey(nil, row.number, seq)) }
+	if !buffered(row.last) && !buffered(next-1) {
+		key, err = b.engine.LastFlushed(ids)
+	} else if b.view.iter.SeekLT(ids.End, 1) && bytes.HasPrefix(b.view.iter.Key(), ids.Start) {
+		key = b.view.iter.Key()
+	} else {
+		err = b.view.iter.Err()
+	}
+	if err != nil {
+		return nil, wrap(ids.Start, err)
+	}
+	return bytes.TrimPrefix(key, ids.Start), nil
+}
+
+// knownSummary returns the summary of a timeline if its head was the last one to be looked for, or an empty one.
+func (b *Batch) knownSummary(number uint64) *summary {
+	if row := b.found.row; row != nil && row.number == number {
+		return &row.summary
+	}
+	return &noSummary
+}
+
+// noSummary must not be changed.
+var noSummary summary
+
+// checkSummary checks the senders of a summary. users is how many the timeline has.
+func (c *checker) checkSummary(h *tidemark.Head, last map[userKey]uint64, users int) error {
+	known := 0
+	for _, sender := range c.summary.senders {
+		if sender.ordinal != last[sender.user] {
+			return damaged(appendHeadKey(nil, h.Timeline), "it has the ordinal %d for a sender whose last one is %d",
+				sender.ordinal, last[sender.user])
+		}
+		if sender.ordinal > 0 {
+			known++
+		}
+	}
+	if c.summary.allSenders && known != users {
+		return damaged(appendHeadKey(nil, h.Timeline), "it says that there are %d senders; there are %d", known, users)
+	}
+	return nil
+}
