@@ -2,6 +2,8 @@
 // policies, trims the change feed, removes idle cursors, compacts revision entries, and counts out
 // references to messages that are gone.
 //
+// A round looks only at the timelines that were written to or have become due; see schedule.go.
+//
 // It decides nothing on a replica: it proposes commands, and every replica applies the same ones,
 // whatever its clock says. What is deleted by its age is judged by the time that a majority's clocks
 // agree on (Node.AgreedTime); while they do not agree, nothing is old.

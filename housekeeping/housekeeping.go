@@ -115,6 +115,8 @@ type memory struct {
 	// there was none. Revision entries that were old enough then were looked at.
 	policies []tidemark.Policy
 	begun    time.Time
+	// schedule has the timelines that the next round has to look at; nil means all.
+	schedule *schedule
 	// inboxes says that all inboxes were looked through.
 	inboxes bool
 	// held says that the clocks keep it from deleting what is old.
@@ -137,6 +139,9 @@ func (k *Keeper) run(ctx context.Context) {
 	for pause(ctx, k.Interval) {
 		if !k.Node.IsLeader() || k.Store.Level() < fsm.LevelPolicies {
 			last = memory{held: last.held}
+			if store, ok := k.Store.(scheduler); ok {
+				store.TakeTouched(nil)
+			}
 			continue
 		}
 		k.round(ctx, &last)
@@ -150,12 +155,7 @@ func (k *Keeper) round(ctx context.Context, last *memory) {
 	k.report(ctx, "trimming the change feed was given up for now", k.trimChanges(ctx))
 	k.report(ctx, "trimming by the retention policies was given up for now", k.retain(ctx, last))
 	k.trims.begin() // what a round left that was given up must not come later
-	if left := k.referencesLeft.Swap(false); k.Store.Level() < fsm.LevelTidy || last.inboxes && !left {
-		return
-	}
-	err := k.settleInboxes(ctx)
-	last.inboxes = err == nil
-	k.report(ctx, "looking for references to what is gone was given up for now", err)
+	k.report(ctx, "looking for references to what is gone was given up for now", k.settle(ctx, last))
 }
 
 func (k *Keeper) report(ctx context.Context, message string, err error) {

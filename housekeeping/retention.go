@@ -3,7 +3,9 @@ package housekeeping
 import (
 	"context"
 	"errors"
+	"maps"
 	"reflect"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -12,7 +14,8 @@ import (
 	"tidemark/internal/raftlog"
 )
 
-// retain does for each timeline what the policy that holds for it asks for.
+// retain does what the policies ask for. It looks at the timelines that were written to or have become due since the
+// last round, or at all if it does not know which those are.
 func (k *Keeper) retain(ctx context.Context, last *memory) error {
 	k.trims.begin()
 	policies, _, err := k.Store.Policies()
@@ -24,30 +27,136 @@ func (k *Keeper) retain(ctx context.Context, last *memory) error {
 		begun = time.Time{}
 	}
 	if imported := k.revisionsImported.Swap(false); imported || !reflect.DeepEqual(policies, last.policies) {
-		last.policies, last.begun = policies, time.Time{}
+		last.policies, last.begun, last.schedule = policies, time.Time{}, nil
 	}
-	for i := range policies {
-		prefix := policies[i].Prefix
-		if err := query.EachTimeline(k.Store, prefix, func(id tidemark.TimelineID) error {
-			if longest(policies, id) != &policies[i] {
+	r := retention{Keeper: k, policies: policies, last: last.begun, begun: begun}
+	r.store, _ = k.Store.(scheduler)
+	if r.resume(last.schedule) {
+		err = r.visitDue(ctx)
+	} else {
+		err = r.visitAll(ctx)
+	}
+	last.schedule = r.schedule
+	if err == nil && !begun.IsZero() {
+		last.begun = begun
+	}
+	return err
+}
+
+// retention is one round of retain.
+type retention struct {
+	*Keeper
+	// store is nil if the Store is no scheduler.
+	store    scheduler
+	schedule *schedule
+	policies []tidemark.Policy
+	// last and begun are the beginnings of the last finished round and of this one. begun is zero while the clocks do
+	// not agree.
+	last, begun time.Time
+	// passedOver says that the policies or the clocks have changed during the round.
+	passedOver bool
+}
+
+// resume adds what was written to a schedule, and reports whether that has all timelines then.
+func (r *retention) resume(s *schedule) bool {
+	if r.store == nil {
+		return false
+	}
+	var prefixes []string
+	for i := range r.policies {
+		prefixes = append(prefixes, r.policies[i].Prefix)
+	}
+	touched, complete := r.store.TakeTouched(prefixes)
+	if s == nil || !complete {
+		return false
+	}
+	for _, number := range touched {
+		s.now[number] = struct{}{}
+	}
+	r.schedule = s
+	return true
+}
+
+// visitAll leaves a schedule if it ends well.
+func (r *retention) visitAll(ctx context.Context) (err error) {
+	if r.store != nil && !r.begun.IsZero() {
+		r.schedule = newSchedule()
+	}
+	defer func() {
+		if err != nil {
+			r.schedule = nil
+		}
+	}()
+	for i := range r.policies {
+		if err := query.EachTimeline(r.Store, r.policies[i].Prefix, func(id tidemark.TimelineID) error {
+			if longest(r.policies, id) != &r.policies[i] {
 				return ctx.Err() // it has its turn with its own policy
 			}
-			// Cursors first: a trim may wait for them.
-			if err := k.removeIdle(ctx, id); err != nil {
-				return err
-			}
-			if err := k.trimTimeline(ctx, id); err != nil {
-				return err
-			}
-			return k.compactRevisions(ctx, id, last.begun, begun)
+			return r.visit(ctx, id)
 		}); err != nil {
 			return err
 		}
 	}
-	if !begun.IsZero() {
-		last.begun = begun
+	return r.finish(ctx)
+}
+
+// visitDue keeps its timelines for the next round unless it ends well.
+func (r *retention) visitDue(ctx context.Context) error {
+	if !r.begun.IsZero() {
+		r.schedule.advance(timeOf(r.begun))
 	}
-	return k.trims.flush(ctx)
+	// In the order of their keys, which the store reads fastest.
+	for _, number := range slices.Sorted(maps.Keys(r.schedule.now)) {
+		id, err := r.store.TimelineOf(number)
+		if err == nil {
+			err = r.visit(ctx, id)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := r.finish(ctx); err != nil {
+		return err
+	}
+	if r.schedule != nil && !r.begun.IsZero() {
+		r.schedule.now = make(map[uint64]struct{})
+	}
+	return nil
+}
+
+// finish applies the last trims. It drops the schedule if the round may have passed over something for good.
+func (r *retention) finish(ctx context.Context) error {
+	if err := r.trims.flush(ctx); err != nil {
+		return err
+	}
+	if r.passedOver && !r.begun.IsZero() {
+		r.schedule = nil
+	}
+	return nil
+}
+
+// visit does for a timeline what the policy that holds for it asks for, and notes when it is due again. A command
+// that changes the timeline brings it back in the next round.
+func (r *retention) visit(ctx context.Context, id tidemark.TimelineID) error {
+	// Cursors first: a trim may wait for them.
+	if err := r.removeIdle(ctx, id); err != nil {
+		return err
+	}
+	if err := r.trimTimeline(ctx, id); err != nil {
+		return err
+	}
+	if err := r.compactRevisions(ctx, id, r.last, r.begun); err != nil {
+		return err
+	}
+	policy := longest(r.policies, id)
+	if policy == nil || r.schedule == nil || r.begun.IsZero() {
+		return nil
+	}
+	number, due, ok, err := r.store.NextDue(id, policy, timeOf(r.begun))
+	if ok {
+		r.schedule.add(number, due)
+	}
+	return err
 }
 
 // longest returns the policy that holds for the timeline: the one with the longest prefix, or nil.
@@ -63,8 +172,9 @@ func longest(policies []tidemark.Policy, id tidemark.TimelineID) (longest *tidem
 
 // policyOf returns the policy that holds for a timeline now, empty if there is none. A round takes
 // long, and what it deletes is gone for good: therefore it asks each time.
-func (k *Keeper) policyOf(id tidemark.TimelineID) (policy tidemark.Policy, err error) {
-	policies, _, err := k.Store.Policies()
+func (r *retention) policyOf(id tidemark.TimelineID) (policy tidemark.Policy, err error) {
+	policies, _, err := r.Store.Policies()
+	r.passedOver = r.passedOver || !reflect.DeepEqual(policies, r.policies)
 	if holds := longest(policies, id); holds != nil {
 		policy = *holds
 	}
@@ -72,20 +182,21 @@ func (k *Keeper) policyOf(id tidemark.TimelineID) (policy tidemark.Policy, err e
 }
 
 // trimTimeline trims one timeline by the policy that holds for it now.
-func (k *Keeper) trimTimeline(ctx context.Context, id tidemark.TimelineID) error {
+func (r *retention) trimTimeline(ctx context.Context, id tidemark.TimelineID) error {
 	for ctx.Err() == nil {
-		if err := k.trims.rest(ctx); err != nil {
+		if err := r.trims.rest(ctx); err != nil {
 			return err
 		}
-		policy, err := k.policyOf(id)
+		policy, err := r.policyOf(id)
 		if err != nil || policy.Empty() {
 			return err
 		}
-		now, err := k.Node.AgreedTime()
+		now, err := r.Node.AgreedTime()
 		if err != nil && policy.MaxAge > 0 {
+			r.passedOver = true
 			return nil // the clocks do not say what is old
 		}
-		point, err := k.Store.TrimPoint(id, &policy, timeOf(now))
+		point, err := r.Store.TrimPoint(id, &policy, timeOf(now))
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil
 		}
@@ -94,7 +205,7 @@ func (k *Keeper) trimTimeline(ctx context.Context, id tidemark.TimelineID) error
 			return err
 		}
 		first = min(first, head.First+raftlog.MaxTrimMessages)
-		err = k.trims.add(ctx, fsm.Trim{Timeline: id, First: first}, uint64(first-head.First))
+		err = r.trims.add(ctx, fsm.Trim{Timeline: id, First: first}, uint64(first-head.First))
 		if err != nil || first < head.First+raftlog.MaxTrimMessages {
 			return err
 		}
@@ -104,18 +215,19 @@ func (k *Keeper) trimTimeline(ctx context.Context, id tidemark.TimelineID) error
 
 // removeIdle removes the cursors of a timeline that have had no sign of life for longer than the
 // policy says. Each may be one tidemark.CursorLifeInterval fresher than it says.
-func (k *Keeper) removeIdle(ctx context.Context, id tidemark.TimelineID) error {
-	p, err := k.policyOf(id)
+func (r *retention) removeIdle(ctx context.Context, id tidemark.TimelineID) error {
+	p, err := r.policyOf(id)
 	if err != nil || p.CursorMaxIdle == 0 {
 		return err
 	}
-	now, err := k.Node.AgreedTime()
+	now, err := r.Node.AgreedTime()
 	if err != nil {
+		r.passedOver = true
 		return nil // the clocks do not say who is idle
 	}
 	command := fsm.DeleteCursors{IdleSince: timeOf(now.Add(-p.CursorMaxIdle - tidemark.CursorLifeInterval))}
 	for {
-		readers, err := k.Store.IdleCursors(id, command.IdleSince, tidemark.MaxDeleteCursors)
+		readers, err := r.Store.IdleCursors(id, command.IdleSince, tidemark.MaxDeleteCursors)
 		if err != nil || len(readers) == 0 {
 			return err
 		}
@@ -123,7 +235,7 @@ func (k *Keeper) removeIdle(ctx context.Context, id tidemark.TimelineID) error {
 		for _, reader := range readers {
 			command.Cursors = append(command.Cursors, fsm.CursorName{Timeline: id, Reader: reader})
 		}
-		if err := k.propose(ctx, command.Encode()); err != nil || len(readers) < tidemark.MaxDeleteCursors {
+		if err := r.propose(ctx, command.Encode()); err != nil || len(readers) < tidemark.MaxDeleteCursors {
 			return err
 		}
 	}
@@ -132,8 +244,8 @@ func (k *Keeper) removeIdle(ctx context.Context, id tidemark.TimelineID) error {
 // compactRevisions compacts the superseded revision entries of a timeline that have become old enough
 // between the beginning of the last round, if there was one, and that of this one. While the clocks do
 // not agree, now is zero and nothing is old.
-func (k *Keeper) compactRevisions(ctx context.Context, id tidemark.TimelineID, last, now time.Time) error {
-	p, err := k.policyOf(id)
+func (r *retention) compactRevisions(ctx context.Context, id tidemark.TimelineID, last, now time.Time) error {
+	p, err := r.policyOf(id)
 	if err != nil || p.CompactRevisionsAfter == 0 || now.IsZero() {
 		return err
 	}
@@ -142,45 +254,13 @@ func (k *Keeper) compactRevisions(ctx context.Context, id tidemark.TimelineID, l
 		since = timeOf(last.Add(-p.CompactRevisionsAfter))
 	}
 	for from := tidemark.SeqID(0); ; {
-		first, end, err := k.Store.Superseded(id, from, since, before)
+		first, end, err := r.Store.Superseded(id, from, since, before)
 		if err != nil || first == 0 {
 			return err
 		}
-		if err := k.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: end, Compact: true}.Encode()); err != nil {
+		if err := r.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: end, Compact: true}.Encode()); err != nil {
 			return err
 		}
 		from = end + 1
 	}
-}
-
-// settleInboxes looks through all inboxes for references that still count although their message is
-// gone. Trims and deletions count them out themselves, except what was delivered before feature level
-// 8 or gone before 9, and deletions of messages that were delivered to very many inboxes.
-func (k *Keeper) settleInboxes(ctx context.Context) error {
-	return query.EachTimeline(k.Store, "", func(id tidemark.TimelineID) error {
-		for from := tidemark.SeqID(0); ; {
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			if !k.Node.IsLeader() {
-				return tidemark.ErrNotLeader
-			}
-			first, last, next, err := k.Store.Unmarked(id, from)
-			if err != nil {
-				return err
-			}
-			if first > 0 {
-				err = k.propose(ctx, fsm.Tidy{Timeline: id, First: first, Last: last}.Encode())
-			} else {
-				err = k.trims.rest(ctx) // reading is work, too
-			}
-			if err != nil {
-				return err
-			}
-			if next == 0 {
-				return nil
-			}
-			from = next
-		}
-	})
 }

@@ -1,0 +1,251 @@
+package housekeeping
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
+	"tidemark/pebblestore"
+	"tidemark/pebblestore/storetest"
+)
+
+// soleNode applies each command at once, at a time that the test sets.
+type soleNode struct {
+	Node
+	store   *pebblestore.Store
+	machine *fsm.Machine
+	now     time.Time
+}
+
+func newSoleNode(tb testing.TB, store *pebblestore.Store) *soleNode {
+	n := &soleNode{store: store, now: time.Unix(1_800_000_000, 0)}
+	n.machine = fsm.New(store, fsm.Options{Fatal: func(err error) { tb.Fatal(err) }})
+	n.apply(fsm.RaiseLevel{Level: fsm.Level}.Encode())
+	return n
+}
+
+func (n *soleNode) apply(commands ...[]byte) []any {
+	entry := raftlog.Entry{
+		Index: n.store.Applied().Index + 1, Term: 1, Kind: raftlog.EntryCommands,
+		Data: fsm.AppendEntry(nil, n.now, commands),
+	}
+	return n.machine.ApplyBatch([]raftlog.Entry{entry})[0]
+}
+
+type applied struct {
+	raftlog.Pending
+	results []any
+}
+
+func (a applied) Wait(context.Context) (raftlog.Proposal, error) {
+	return raftlog.Proposal{Results: a.results}, nil
+}
+
+func (n *soleNode) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
+	return applied{results: n.apply(command)}.Wait(ctx)
+}
+
+type solePipeline struct {
+	raftlog.Pipeline
+	node *soleNode
+}
+
+func (n *soleNode) NewPipeline() raftlog.Pipeline { return solePipeline{node: n} }
+
+func (p solePipeline) ProposeAsync(commands ...[]byte) raftlog.Pending {
+	return applied{results: p.node.apply(commands...)}
+}
+
+func (n *soleNode) IsLeader() bool                 { return true }
+func (n *soleNode) AgreedTime() (time.Time, error) { return n.now, nil }
+
+func appendTo(timeline string, id any, fanOut ...tidemark.TimelineID) []byte {
+	draft := tidemark.Draft{
+		Timeline: tidemark.TimelineID(timeline), ID: tidemark.MessageID(fmt.Sprint(id)), Sender: "ann",
+		Payload: []byte("text"), ClientTime: tidemark.NoTime,
+	}
+	return fsm.Append{Draft: draft, FanOut: tidemark.FanOut{Inboxes: fanOut}}.Encode()
+}
+
+// unscheduled hides what makes a store a scheduler.
+type unscheduled struct{ Store }
+
+// A keeper with a schedule leaves the same state after each round as one that looks at every timeline.
+func TestScheduleMissesNothing(t *testing.T) {
+	t.Parallel()
+	policies := []tidemark.Policy{
+		{Prefix: "age/", MaxAge: 5 * time.Hour, KeepAtLeast: 2},
+		{Prefix: "age/1", MaxAge: 9 * time.Hour, AckedByAll: true, CursorMaxIdle: 3 * time.Hour},
+		{Prefix: "count/", MaxMessages: 3, CompactRevisionsAfter: 2 * time.Hour},
+		{Prefix: "edits/", CompactRevisionsAfter: 4 * time.Hour, CursorMaxIdle: 2 * time.Hour},
+		{Prefix: "inbox/", MaxMessages: 6},
+	}
+	for seed := range uint64(3) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		scheduled, all := newSoleNode(t, storetest.Open(t, nil)), newSoleNode(t, storetest.Open(t, nil))
+		keepers := map[*Keeper]*memory{
+			New(Options{Node: scheduled, Store: scheduled.store}):  {},
+			New(Options{Node: all, Store: unscheduled{all.store}}): {},
+		}
+		both := func(command []byte) {
+			scheduled.apply(command)
+			all.apply(command)
+		}
+		for _, p := range policies {
+			both(fsm.SetPolicy{Policy: p}.Encode())
+		}
+		for round := range 120 {
+			for i := range random.IntN(8) * random.IntN(2) {
+				both(randomWrite(random, all.store, fmt.Sprint(round, "-", i)))
+			}
+			scheduled.now = scheduled.now.Add(time.Duration(random.IntN(3)) * 30 * time.Minute)
+			all.now = scheduled.now
+			// A command of one round can make another timeline due, in an order that differs between the two.
+			for range 3 {
+				for keeper, last := range keepers {
+					keeper.round(t.Context(), last)
+				}
+			}
+			if got, want := describe(t, scheduled.store), describe(t, all.store); got != want {
+				t.Fatalf("seed %d, round %d:\n%s\nwant\n%s", seed, round, got, want)
+			}
+		}
+	}
+}
+
+func randomWrite(random *rand.Rand, s *pebblestore.Store, id string) []byte {
+	timeline := fmt.Sprint([]string{"age/", "count/", "edits/"}[random.IntN(3)], random.IntN(2))
+	head, err := s.Head(tidemark.TimelineID(timeline))
+	if err != nil || head.Entries() == 0 {
+		return appendTo(timeline, id)
+	}
+	seq := head.First + tidemark.SeqID(random.Uint64N(head.Entries()))
+	switch random.IntN(4) {
+	case 0:
+		item := fsm.AckItem{Timeline: head.Timeline, Delivered: &seq}
+		return fsm.Ack{Reader: tidemark.ReaderID(fmt.Sprint("reader", random.IntN(2))), Items: []fsm.AckItem{item}}.Encode()
+	case 1:
+		edit := tidemark.Draft{
+			Timeline: head.Timeline, ID: tidemark.MessageID(id), Payload: []byte(id), ClientTime: tidemark.NoTime,
+		}
+		return fsm.Revise{Draft: edit, SeqID: head.First}.Encode()
+	}
+	return appendTo(timeline, id, "inbox/bob")
+}
+
+// describe says what retention has left of each timeline.
+func describe(t *testing.T, s *pebblestore.Store) (text string) {
+	t.Helper()
+	err := query.EachTimeline(s, "", func(id tidemark.TimelineID) error {
+		head, err := s.Head(id)
+		if err != nil {
+			return err
+		}
+		first, last, err := s.Superseded(id, 0, 0, 1<<62)
+		text += fmt.Sprintf("%s: %d to %d, superseded %d to %d\n", id, head.First, head.Last, first, last)
+		return err
+	})
+	report, checkErr := s.Check(nil)
+	if err != nil || checkErr != nil {
+		t.Fatal(err, checkErr)
+	}
+	return text + fmt.Sprint(report.Cursors, " cursors")
+}
+
+// watchedStore counts the timelines and inboxes that rounds look at.
+type watchedStore struct {
+	*pebblestore.Store
+	looks int
+}
+
+func (s *watchedStore) TrimPoint(id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time) (query.TrimPoint, error) {
+	s.looks++
+	return s.Store.TrimPoint(id, p, now)
+}
+
+func (s *watchedStore) Unmarked(id tidemark.TimelineID, from tidemark.SeqID) (first, last, next tidemark.SeqID, err error) {
+	s.looks++
+	return s.Store.Unmarked(id, from)
+}
+
+// withInboxes returns a keeper that has done its first round over inboxes with a policy by age.
+func withInboxes(tb testing.TB, n *soleNode, inboxes int) (*Keeper, *memory, *watchedStore) {
+	n.apply(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "inbox/", MaxAge: 24 * time.Hour}}.Encode())
+	for first := 0; first < inboxes; first += 100 {
+		var commands [][]byte
+		for i := range 100 {
+			commands = append(commands, appendTo(fmt.Sprint("inbox/", first+i), 1))
+		}
+		n.apply(commands...)
+	}
+	store := &watchedStore{Store: n.store}
+	keeper, last := New(Options{Node: n, Store: store}), &memory{}
+	keeper.round(tb.Context(), last)
+	return keeper, last, store
+}
+
+func TestRoundLooksOnlyAtWhatChanged(t *testing.T) {
+	t.Parallel()
+	n := newSoleNode(t, storetest.Open(t, nil))
+	keeper, last, store := withInboxes(t, n, 300)
+	if store.looks != 300 {
+		t.Errorf("a new leader looks %d times at 300 inboxes that are settled", store.looks)
+	}
+	store.looks = 0
+	n.apply(appendTo("inbox/7", 2), appendTo("conv/7", 2))
+	for range 3 {
+		n.now = n.now.Add(time.Hour)
+		keeper.round(t.Context(), last)
+	}
+	if store.looks != 1 {
+		t.Errorf("%d looks after one inbox was written to", store.looks)
+	}
+}
+
+// What one leader has settled, the next one does not look at. A later deletion stays unsettled.
+func TestSettledIsInTheState(t *testing.T) {
+	t.Parallel()
+	s := storetest.Open(t, nil)
+	n := &soleNode{store: s, machine: fsm.New(s, fsm.Options{}), now: time.Unix(1_800_000_000, 0)}
+	n.apply(fsm.RaiseLevel{Level: fsm.LevelSettle - 1}.Encode(), appendTo("conv/1", 1, "inbox/bob"))
+	n.apply(fsm.RaiseLevel{Level: fsm.LevelSettle}.Encode())
+	n.apply(fsm.Settle{Index: 1}.Encode())
+	for leader, want := range []int{2, 0} {
+		store := &watchedStore{Store: s}
+		New(Options{Node: n, Store: store}).round(t.Context(), &memory{})
+		if store.looks != want {
+			t.Errorf("leader %d looks at %d timelines; want %d", leader+1, store.looks, want)
+		}
+	}
+}
+
+// BenchmarkIdleRound is a round in which nothing is due.
+func BenchmarkIdleRound(b *testing.B) {
+	for _, inboxes := range []int{10_000, 1_000_000} {
+		b.Run(fmt.Sprint(inboxes), func(b *testing.B) {
+			options := pebblestore.DefaultOptions()
+			options.FS = vfs.NewMem()
+			store, err := pebblestore.Open("store", options)
+			if err != nil {
+				b.Fatal(err)
+			}
+			defer store.Close()
+			keeper, last, _ := withInboxes(b, newSoleNode(b, store), inboxes)
+			// Both sizes then read their few records from tables.
+			if err := store.Sync(); err != nil {
+				b.Fatal(err)
+			}
+			for b.Loop() {
+				keeper.round(b.Context(), last)
+			}
+		})
+	}
+}
