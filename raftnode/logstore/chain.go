@@ -13,6 +13,8 @@ type chain struct {
 	// and sum are those of last.
 	first, last, term uint64
 	sum               uint32
+	// before is the sum that the first entry added says of the entry before it.
+	before uint32
 	// want is what the mark says. wantSeen is true once the entry want.last was added, with the
 	// checksum of the mark.
 	want     bounds
@@ -44,7 +46,7 @@ func (c *chain) add(l *raft.Log) error {
 		c.wantSeen = true
 	}
 	if c.first == 0 {
-		c.first = l.Index
+		c.first, c.before = l.Index, t.prev
 	}
 	c.last, c.term, c.sum = l.Index, l.Term, t.sum
 	if c.visit != nil {

@@ -32,6 +32,8 @@ type log struct {
 	write writeLock
 	// prune is held by deletions. It is taken before write.
 	prune sync.Mutex
+	// reading is held for reading while an entry is read from the backend, and by scrub.
+	reading sync.RWMutex
 	// mu guards the fields below. first and last are 0 while the log is empty; sum is the checksum
 	// of entry last.
 	mu          sync.RWMutex
@@ -67,6 +69,8 @@ func (l *log) GetLog(index uint64, out *raft.Log) error {
 	if l.cache.get(index, out) {
 		return nil
 	}
+	l.reading.RLock()
+	defer l.reading.RUnlock()
 	if !l.holds(index) {
 		return raft.ErrLogNotFound
 	}

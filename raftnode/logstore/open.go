@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/hashicorp/raft"
+	"github.com/hashicorp/raft-wal/types"
 
 	"tidemark/internal/durable"
 )
@@ -15,7 +16,8 @@ import (
 const stableName = "stable.db"
 
 // Open opens the store in o.Dir, or creates it. It reads and checks every entry before a library
-// touches the files.
+// touches the files. Of a long log of kind WAL, it leaves the entries before Options.Durable to a
+// check in the background, which calls Options.Fatal if it finds damage.
 //
 // The error wraps tidemark.ErrCorrupt if the store is damaged, and names the file; ErrOtherKind if
 // the directory holds the other kind of log; tidemark.ErrNewerFormat if a newer version wrote it.
@@ -114,14 +116,17 @@ func create(o Options, path string) (slot, error) {
 
 // checked is what the scans found before a library opened the files.
 type checked struct {
-	log    chain
-	tail   walTail
-	values map[string]stableValue
+	log  chain
+	tail walTail
+	// unchecked are the segments that were left out.
+	unchecked []types.SegmentInfo
+	values    map[string]stableValue
 }
 
 // check reads and verifies the whole store, and changes nothing. visit, if not nil, is called for
 // each entry as it was appended, including those of a torn append at the end, which do not count.
-func check(o Options, s slot, visit func(*raft.Log)) (checked, error) {
+// It may leave out entries before needed.
+func check(o Options, s slot, needed uint64, visit func(*raft.Log)) (checked, error) {
 	c := checked{log: chain{want: s.bounds, visit: visit}, values: map[string]stableValue{}}
 	if s.creating {
 		return c, nil
@@ -136,7 +141,7 @@ func check(o Options, s slot, visit func(*raft.Log)) (checked, error) {
 	}
 	var err error
 	if o.Kind == WAL {
-		c.tail, err = scanWAL(o.logPath(), &c.log)
+		c.tail, c.unchecked, err = scanWAL(&o, &c.log, needed)
 	} else {
 		err = scanBolt(o.logPath(), &c.log)
 	}
@@ -161,7 +166,7 @@ func missingIsCorrupt(err error) error {
 // openChecked checks the files, and then lets the libraries open them. s is the slot of the mark
 // that counts.
 func openChecked(o Options, path string, s slot) (_ *Store, err error) {
-	c, err := check(o, s, nil)
+	c, err := check(o, s, min(o.Durable(), s.last), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -206,11 +211,9 @@ func openChecked(o Options, path string, s slot) (_ *Store, err error) {
 	if err := m.finish(bounds{first: l.first, last: l.last, sum: l.sum, stable: st.seq}); err != nil {
 		return nil, err
 	}
-	store := &Store{log: l, stable: st, mark: m, stopSync: make(chan struct{}), synced: make(chan struct{})}
-	go func() {
-		defer close(store.synced)
-		l.syncMark(store.stopSync)
-	}()
+	store := &Store{log: l, stable: st, mark: m, stop: make(chan struct{})}
+	store.background.Go(func() { l.syncMark(store.stop) })
+	store.background.Go(func() { l.checkOld(c.unchecked, c.log.before, store.stop) })
 	return store, nil
 }
 

@@ -67,6 +67,8 @@ type Options struct {
 	// Disk, if not nil, observes the writes and syncs of the log and the mark.
 	Disk Disk
 
+	// checkedAtOnce is the size of applied segments up to which Open checks them. Tests lower it.
+	checkedAtOnce int
 	// sync syncs a file or directory. Tests replace it.
 	sync func(path string) error
 }
@@ -102,6 +104,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.sync == nil {
 		o.sync = syncFile
 	}
+	setDefault(&o.checkedAtOnce, DefaultSegmentBytes)
 	setDefault(&o.SlowCall, DefaultSlowCall)
 	setDefault(&o.CacheEntries, DefaultCacheEntries)
 	setDefault(&o.CacheBytes, DefaultCacheBytes)

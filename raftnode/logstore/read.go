@@ -26,12 +26,12 @@ func read(o Options, visit func(*raft.Log) error) error {
 	if err != nil || !found {
 		return err
 	}
-	c, err := check(o, s, nil)
+	c, err := check(o, s, 0, nil)
 	if err != nil {
 		return err
 	}
 	var failed error
-	_, err = check(o, s, func(l *raft.Log) {
+	_, err = check(o, s, 0, func(l *raft.Log) {
 		// Entries of a torn append have higher indexes than the last one that counts.
 		if failed == nil && l.Index <= c.log.last {
 			failed = visit(l)

@@ -17,10 +17,11 @@ type Store struct {
 	stable *stable
 	mark   *mark
 
-	stopSync chan struct{}
-	synced   chan struct{}
-	closing  sync.Once
-	closeErr error
+	// stop ends the goroutines of background.
+	stop       chan struct{}
+	background sync.WaitGroup
+	closing    sync.Once
+	closeErr   error
 }
 
 // Log returns the log for hashicorp/raft. Do not wrap it in a raft.LogCache: it has a cache, and
@@ -52,8 +53,8 @@ func (s *Store) Stable() raft.StableStore { return s.stable }
 // error.
 func (s *Store) Close() error {
 	s.closing.Do(func() {
-		close(s.stopSync)
-		<-s.synced
+		close(s.stop)
+		s.background.Wait()
 		s.log.awaitWrite()
 		s.log.stop.close()
 		s.closeErr = errors.Join(s.log.inner.Close(), s.stable.db.Close(), s.mark.close())
@@ -97,6 +98,11 @@ func (s *Store) DiskBytes() (int64, error) { return dirsize.Of(s.log.o.Dir) }
 func (s *Store) SnapshotInstalled(index, term uint64) (conflict bool, err error) {
 	return s.log.snapshotInstalled(index, term)
 }
+
+// Scrub overwrites what the files still have of deleted entries, durably. It returns the index before which
+// they have nothing. That is less than FirstIndex if the last append has deleted entries: they can go only
+// after the next one.
+func (s *Store) Scrub() (before uint64, err error) { return s.log.scrub() }
 
 // Reset empties the log. It fails unless the state machine is durable up to the last entry.
 func (s *Store) Reset() error { return s.log.reset() }

@@ -15,29 +15,36 @@ import (
 
 // scanWAL reads and checks a whole raft-wal log without changing it, and adds its entries to c. It
 // must run before the library opens the log, because the library deletes all segments that the
-// metadata does not name, even if the metadata is damaged.
-func scanWAL(dir string, c *chain) (walTail, error) {
+// metadata does not name, even if the metadata is damaged. If the log is long, it leaves out the
+// segments that end before the entry needed, and returns them.
+func scanWAL(o *Options, c *chain, needed uint64) (t walTail, unchecked []types.SegmentInfo, err error) {
+	dir := o.logPath()
 	state, err := readWALMeta(dir)
 	if err != nil {
-		return walTail{}, err
+		return t, nil, err
 	}
 	if err := checkWALFiles(dir, state); err != nil {
-		return walTail{}, err
+		return t, nil, err
 	}
+	unchecked = o.checkedLater(state.Segments, needed)
 	for i, info := range state.Segments {
 		path := filepath.Join(dir, segment.FileName(info))
-		if i == len(state.Segments)-1 {
-			t, err := scanTail(path, info, c)
-			if err != nil {
-				return t, corrupt(path, "%v", err)
-			}
-			return t, nil
+		switch {
+		case i < len(unchecked):
+			_, err = os.Stat(path)
+		case i == len(state.Segments)-1:
+			t, err = scanTail(path, info, c)
+		default:
+			err = scanSealed(path, info, c)
 		}
-		if err := scanSealed(path, info, c); err != nil {
-			return walTail{}, corrupt(path, "%v", err)
+		if err != nil {
+			return t, nil, corrupt(path, "%v", err)
 		}
 	}
-	return walTail{}, nil // the log was never opened for writing
+	if len(unchecked) > 0 && c.first != 0 {
+		c.first = unchecked[0].MinIndex
+	}
+	return t, unchecked, nil
 }
 
 // readWALMeta reads the list of segments and checks that it is consistent.
