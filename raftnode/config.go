@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"net"
 	"time"
 
@@ -109,12 +110,16 @@ type Config struct {
 	HeartbeatTimeout, ElectionTimeout, LeaderLeaseTimeout time.Duration
 	// CommitTimeout is how soon followers learn of a commit when no further entry follows.
 	CommitTimeout time.Duration
-	// SnapshotInterval is the shortest time between two snapshots. Raft waits up to twice as long.
+	// SnapshotInterval is the shortest time between two snapshots. A node takes one when it wants to
+	// cut its log, and looks at that after up to twice this time.
 	SnapshotInterval time.Duration
 	// TrailingTime is how long a follower can be away and still catch up from the log alone.
 	// TrailingBytes limits the log that is kept for it.
 	TrailingTime  time.Duration
 	TrailingBytes uint64
+	// EraseAfter is the age from which an entry is erased from the files of the log, whatever
+	// TrailingTime says. That happens before it is one and a half times as old. 0 means never.
+	EraseAfter time.Duration
 	// MaxInFlightEntries limits the entries that are proposed and not yet applied: 1 to 4.
 	MaxInFlightEntries int
 	// MaxQueuedBytes and MaxQueuedCommands limit the commands that wait to be proposed.
@@ -164,10 +169,7 @@ func DefaultConfig() Config {
 		// reads on it wait for that: 5 to 10 ms, instead of 50 to 100 with the library's default.
 		// Three idle nodes use 1 % of a core more, as measured.
 		CommitTimeout: 5 * time.Millisecond,
-		// A snapshot flushes the store's memtable. Under full load the memtable fills up much
-		// sooner anyway. On a quiet node each snapshot writes a small table that spans all keys,
-		// and after a few of them the store merges them with its first level, which has hundreds of
-		// MiB.
+		// At full load, the log grows by some 100 MB beyond TrailingBytes in this time.
 		SnapshotInterval: 10 * time.Second,
 		// A reboot or an upgrade takes less than ten minutes.
 		TrailingTime: 10 * time.Minute,
@@ -315,10 +317,9 @@ func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	// A removed node stops voting but still answers. Its operator stops it.
 	rc.ShutdownOnRemove = false
 	// retention decides how much of the log is kept, through retainingLog.
-	rc.TrailingLogs = 64
-	// SnapshotInterval limits how often snapshots happen. The number of new entries does not
-	// matter.
-	rc.SnapshotThreshold = 1
+	rc.TrailingLogs = trailingEntries
+	// shortenLog decides when to take a snapshot.
+	rc.SnapshotThreshold = math.MaxUint64
 	rc.SnapshotInterval = c.SnapshotInterval
 	rc.NotifyCh = notify
 	rc.Logger = newRaftLogger(c.Logger)

@@ -214,7 +214,6 @@ func TestWritesBesideATransfer(t *testing.T) { bubble.Run(t, testWritesBesideATr
 
 func testWritesBesideATransfer(t *testing.T) {
 	c, away := behind(t, 20*time.Millisecond)
-	eventually(t, "no snapshot of its own is due", func() bool { return away.lastSnapshot() == away.raft.LastIndex() })
 	leader := c.leader()
 	leader.snapshots.retention.mu.Lock()
 	clear(leader.snapshots.retention.holds) // of attempts while it was cut off
@@ -235,6 +234,7 @@ func testWritesBesideATransfer(t *testing.T) {
 	installed := func() float64 { return counterValue(t, away.metrics.snapshotsInstalled) }
 	eventually(t, "it catches up under writes", func() bool {
 		_, _ = leader.ProposeAsync([]byte("busy")).Wait(testContext(t))
+		_, _, _ = leader.TakeSnapshot(testContext(t)) // by itself it takes none that could not cut its log
 		a := away.machine.Applied()
 		return a.Index > a.InstalledIndex && a.InstalledIndex > 0
 	})

@@ -80,6 +80,8 @@ type Node struct {
 	watchdog  watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
+	// erasureDue is when the oldest entry was applied that should have been erased; nil if there is none.
+	erasureDue atomic.Pointer[time.Time]
 	// stall is nil while entries are committed, or none is due.
 	stall atomic.Pointer[stall]
 
@@ -238,6 +240,7 @@ func (n *Node) listen() error {
 		// given up long before this node's watchdog takes the wait for a standstill.
 		StallTimeout:     n.cfg.StandstillLimit / 2,
 		ReceivedSnapshot: n.watchdog.receive.Step,
+		ResumeSnapshot:   n.resumeSnapshot,
 		Committed:        n.logs.Synced,
 		Follows:          n.follows,
 		Sends:            n.sends,
@@ -315,6 +318,8 @@ func (n *Node) start() {
 	n.tasks.Go(n.watchUnreachable)
 	n.tasks.Go(n.raiseLevels)
 	n.tasks.Go(n.nameCluster)
+	n.tasks.Go(n.shortenLog)
+	n.tasks.Go(n.eraseOldEntries)
 	n.tasks.Go(n.members.learn(n))
 	n.tasks.Go(func() { n.mux.Meet(n.ctx, n.members.peers) })
 	a := n.machine.Applied()

@@ -57,6 +57,7 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 		Drained:       n.drained.Load(),
 	}
 	info.MembershipIndex = applied.MembershipIndex
+	n.snapshots.describeTransfer(&info)
 	for _, m := range n.members.peers() {
 		m = n.atCurrentAddress(m)
 		m.Incarnation, _ = n.registry.Known(m.ID)

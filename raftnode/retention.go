@@ -123,6 +123,25 @@ func (r *retention) deletable(durable uint64) uint64 {
 	if len(r.marks) > 0 && r.expired(r.marks[0], now) {
 		index = min(r.marks[0].index, durable)
 	}
+	return r.unheld(index, now)
+}
+
+// erasable returns the last index up to the given one that no hold keeps.
+func (r *retention) erasable(index uint64) uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.unheld(index, r.now())
+}
+
+// appliedBytes returns the size of all entries that were applied since restart.
+func (r *retention) appliedBytes() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.bytes
+}
+
+// unheld is erasable for a caller that holds mu.
+func (r *retention) unheld(index uint64, now time.Time) uint64 {
 	for h := range r.holds {
 		if !h.until.IsZero() && now.After(h.until) && (!h.awaited || r.diskLow) {
 			delete(r.holds, h)

@@ -59,6 +59,8 @@ type snapshotStore struct {
 	pending map[string]*snapshotSink
 	// opened is the received snapshot that Raft is about to restore.
 	opened *snapshotSink
+	// broken waits for the rest of its transfer; see resume.go.
+	broken *brokenSnapshot
 	// streams counts the snapshots that are being sent.
 	streams  int
 	installs []time.Time
@@ -167,12 +169,15 @@ type snapshotStream struct {
 	raftlog.SnapshotReader
 	store *snapshotStore
 	hold  *hold
-	once  sync.Once
-	err   error
+	// read counts the bytes that were sent.
+	read int64
+	once sync.Once
+	err  error
 }
 
 func (r *snapshotStream) Read(p []byte) (int, error) {
 	n, err := r.SnapshotReader.Read(p)
+	r.read += int64(n)
 	r.store.retention.extend(r.hold)
 	r.store.metrics.snapshotBytesSent.Add(float64(n))
 	if errors.Is(err, tidemark.ErrCorrupt) {
@@ -214,6 +219,12 @@ type snapshotSink struct {
 	local  bool
 	writer raftlog.SnapshotWriter
 	closed bool
+	// got is what writer has taken. failed says that it has refused something.
+	got    received
+	failed bool
+	// broken is an earlier transfer that this one may continue, and first has the bytes that will tell.
+	broken *brokenSnapshot
+	first  []byte
 }
 
 // ID implements raft.SnapshotSink.
@@ -226,6 +237,20 @@ func (s *snapshotSink) ID() string {
 
 // Write implements raft.SnapshotSink. Only a received snapshot has data.
 func (s *snapshotSink) Write(p []byte) (int, error) {
+	if s.writer == nil && s.broken == nil {
+		s.broken = s.store.takeBroken()
+	}
+	if s.broken == nil {
+		return s.write(p)
+	}
+	rest, err := s.resume(p)
+	if err == nil && len(rest) > 0 {
+		_, err = s.write(rest)
+	}
+	return len(p), err
+}
+
+func (s *snapshotSink) write(p []byte) (int, error) {
 	if s.writer == nil {
 		if have := s.store.machine.Applied().Index; s.meta.Index < have {
 			return 0, fmt.Errorf("the leader's snapshot is at index %d, but this node has applied %d",
@@ -239,6 +264,8 @@ func (s *snapshotSink) Write(p []byte) (int, error) {
 		s.store.receive.Begin()
 	}
 	n, err := s.writer.Write(p)
+	_, _ = s.got.Write(p[:n])
+	s.failed = s.failed || err != nil
 	s.store.receive.Step()
 	s.meta.Size += int64(n)
 	s.store.metrics.snapshotBytesReceived.Add(float64(n))
@@ -257,6 +284,7 @@ func (s *snapshotSink) Close() error {
 		s.store.metrics.snapshotsTaken.Inc()
 		return nil
 	case s.writer == nil:
+		s.keepBroken()
 		return fmt.Errorf("the received snapshot is empty")
 	}
 	defer s.store.receive.End()
@@ -278,12 +306,25 @@ func (s *snapshotSink) Close() error {
 
 // Cancel implements raft.SnapshotSink.
 func (s *snapshotSink) Cancel() error {
+	s.keepBroken()
 	if s.closed || s.writer == nil {
 		return nil
 	}
 	s.closed = true
 	defer s.store.receive.End()
-	return s.writer.Abort()
+	if s.failed || s.got.bytes < leastResumed {
+		return s.writer.Abort()
+	}
+	s.store.keep(s.writer, s.got)
+	return nil
+}
+
+// keepBroken returns an earlier transfer to the store if this one ends before it is known whether it continues that.
+func (s *snapshotSink) keepBroken() {
+	if s.broken != nil {
+		s.store.keep(s.broken.writer, s.broken.received)
+		s.broken = nil
+	}
 }
 
 // install replaces the state with the snapshot that Raft opened last.
@@ -360,9 +401,12 @@ func (s *snapshotStore) countInstall(now time.Time) {
 
 // close drops the received snapshots that Raft never restored.
 func (s *snapshotStore) close() error {
+	var errs []error
+	if broken := s.takeBroken(); broken != nil {
+		errs = append(errs, broken.writer.Abort())
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var errs []error
 	for id, sink := range s.pending {
 		errs = append(errs, sink.writer.Abort())
 		delete(s.pending, id)

@@ -161,6 +161,7 @@ func (c *Client) Info(ctx context.Context) (Info, error) {
 		Role: r.GetRole(), LeaderID: r.GetLeaderId(), NotServingReason: r.GetNotServingReason(), Level: r.GetLevel(),
 		DiskLow: r.GetShortOfDisk(), Drained: r.GetDrained(),
 		MembershipIndex: r.GetMembershipIndex(), CommitStall: r.GetCommitStall(),
+		ReceivesSnapshot: r.GetReceivesSnapshot(), SnapshotBytes: r.GetSnapshotBytes(), SnapshotSum: r.GetSnapshotSum(),
 	}
 	for _, m := range r.GetMembers() {
 		i.Members = append(i.Members, Member{

@@ -50,6 +50,15 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	t.cfg.OnReplicated(string(id), args.Term, errNeedsSnapshot)
 	err := t.NetworkTransport.InstallSnapshot(id, Target(id, target), args, resp, data)
+	for err != nil && t.cfg.ResumeSnapshot != nil {
+		rest, size, ok := t.cfg.ResumeSnapshot(string(id), string(target), args.Term, data)
+		if !ok {
+			break
+		}
+		again := *args
+		again.Size = size
+		err = t.NetworkTransport.InstallSnapshot(id, Target(id, target), &again, resp, rest)
+	}
 	if err == nil {
 		return nil
 	}

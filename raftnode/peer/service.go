@@ -141,6 +141,11 @@ type Info struct {
 	// CommitStall says why the node has seen no commit for seconds although one is due. It is empty
 	// otherwise, and for nodes of older versions.
 	CommitStall string
+	// ReceivesSnapshot says that a snapshot is arriving. SnapshotBytes is how much the node has kept of
+	// one whose transfer broke, and SnapshotSum the CRC-32C of that.
+	ReceivesSnapshot bool
+	SnapshotBytes    uint64
+	SnapshotSum      uint32
 }
 
 // Member is one server of a configuration.
@@ -232,6 +237,7 @@ func (s server) Info(ctx context.Context, _ *peerpb.InfoRequest) (*peerpb.InfoRe
 		Role: i.Role, LeaderId: i.LeaderID, NotServingReason: i.NotServingReason,
 		Level: i.Level, ShortOfDisk: i.DiskLow, Drained: i.Drained,
 		MembershipIndex: i.MembershipIndex, CommitStall: i.CommitStall,
+		ReceivesSnapshot: i.ReceivesSnapshot, SnapshotBytes: i.SnapshotBytes, SnapshotSum: i.SnapshotSum,
 	}
 	for _, m := range i.Members {
 		r.Members = append(r.Members, &peerpb.Member{

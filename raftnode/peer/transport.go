@@ -38,6 +38,10 @@ type TransportConfig struct {
 	// ReceivedSnapshot, if not nil, is called for each part of an InstallSnapshot's body. Raft's
 	// main loop reads the body to its end, even if it refuses the snapshot.
 	ReceivedSnapshot func()
+	// ResumeSnapshot, if not nil, is called when sending data to a member has failed. If it returns
+	// true, the InstallSnapshot is repeated with the body rest of size bytes. It may block while Sends
+	// holds.
+	ResumeSnapshot func(id, address string, term uint64, data io.Reader) (rest io.Reader, size int64, ok bool)
 	// Committed, if not nil, returns the commit index to send to followers, given Raft's commit
 	// index.
 	Committed func(index uint64) uint64

@@ -912,7 +912,12 @@ type InfoResponse struct {
 	// The index of the last membership change that it has applied.
 	MembershipIndex uint64 `protobuf:"varint,16,opt,name=membership_index,json=membershipIndex,proto3" json:"membership_index,omitempty"`
 	// Why it has seen no commit for seconds although one is due; empty otherwise.
-	CommitStall   string `protobuf:"bytes,17,opt,name=commit_stall,json=commitStall,proto3" json:"commit_stall,omitempty"`
+	CommitStall string `protobuf:"bytes,17,opt,name=commit_stall,json=commitStall,proto3" json:"commit_stall,omitempty"`
+	// Whether the node is receiving a snapshot.
+	ReceivesSnapshot bool `protobuf:"varint,18,opt,name=receives_snapshot,json=receivesSnapshot,proto3" json:"receives_snapshot,omitempty"`
+	// What it has kept of one whose transfer broke: the number of bytes, and their CRC-32C.
+	SnapshotBytes uint64 `protobuf:"varint,19,opt,name=snapshot_bytes,json=snapshotBytes,proto3" json:"snapshot_bytes,omitempty"`
+	SnapshotSum   uint32 `protobuf:"varint,20,opt,name=snapshot_sum,json=snapshotSum,proto3" json:"snapshot_sum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1066,6 +1071,27 @@ func (x *InfoResponse) GetCommitStall() string {
 	return ""
 }
 
+func (x *InfoResponse) GetReceivesSnapshot() bool {
+	if x != nil {
+		return x.ReceivesSnapshot
+	}
+	return false
+}
+
+func (x *InfoResponse) GetSnapshotBytes() uint64 {
+	if x != nil {
+		return x.SnapshotBytes
+	}
+	return 0
+}
+
+func (x *InfoResponse) GetSnapshotSum() uint32 {
+	if x != nil {
+		return x.SnapshotSum
+	}
+	return 0
+}
+
 var File_raftnode_peer_peerpb_peer_proto protoreflect.FileDescriptor
 
 const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
@@ -1124,7 +1150,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12\x14\n" +
 	"\x05voter\x18\x03 \x01(\bR\x05voter\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xbb\x04\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xb2\x05\n" +
 	"\fInfoResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -1144,7 +1170,10 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\rshort_of_disk\x18\x0e \x01(\bR\vshortOfDisk\x12\x18\n" +
 	"\adrained\x18\x0f \x01(\bR\adrained\x12)\n" +
 	"\x10membership_index\x18\x10 \x01(\x04R\x0fmembershipIndex\x12!\n" +
-	"\fcommit_stall\x18\x11 \x01(\tR\vcommitStall2\xae\x04\n" +
+	"\fcommit_stall\x18\x11 \x01(\tR\vcommitStall\x12+\n" +
+	"\x11receives_snapshot\x18\x12 \x01(\bR\x10receivesSnapshot\x12%\n" +
+	"\x0esnapshot_bytes\x18\x13 \x01(\x04R\rsnapshotBytes\x12!\n" +
+	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum2\xae\x04\n" +
 	"\vPeerService\x12E\n" +
 	"\x04Term\x12\x1d.tidemark.peer.v1.TermRequest\x1a\x1e.tidemark.peer.v1.TermResponse\x12T\n" +
 	"\tReadIndex\x12\".tidemark.peer.v1.ReadIndexRequest\x1a#.tidemark.peer.v1.ReadIndexResponse\x12E\n" +

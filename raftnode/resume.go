@@ -1,0 +1,161 @@
+package raftnode
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"hash/crc32"
+	"io"
+	"time"
+
+	"tidemark/internal/raftlog"
+	"tidemark/raftnode/peer"
+)
+
+// The transfer of a large snapshot takes hours, and must not begin anew whenever a connection breaks. The receiver
+// keeps what it has for a while, and names its size and checksum in Info. The sender reads its checkpoint up to there
+// again, compares the checksum, and sends the rest as the body of the next InstallSnapshot, behind
+//
+//	"TMRESUME"  bytes received u64  their CRC-32C u32
+//
+// Former versions name nothing, and get a whole snapshot. So does a receiver that has restarted.
+
+const (
+	resumeMagic       = "TMRESUME"
+	resumeHeaderBytes = len(resumeMagic) + 8 + 4
+	// leastResumed is the number of bytes from which it is worth continuing.
+	leastResumed = 1 << 20
+	// resumePatience is how long the sender waits for the receiver. The receiver waits that long for the next
+	// question, and then a second for each rereadRate bytes that it has.
+	resumePatience = 2 * time.Minute
+	rereadRate     = 50 << 20
+	resumePoll     = 200 * time.Millisecond
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// received says how much of a snapshot's stream has passed.
+type received struct {
+	bytes uint64
+	sum   uint32
+}
+
+// Write implements io.Writer.
+func (r *received) Write(p []byte) (int, error) {
+	r.bytes += uint64(len(p))
+	r.sum = crc32.Update(r.sum, castagnoli, p)
+	return len(p), nil
+}
+
+func (r received) header() []byte {
+	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64([]byte(resumeMagic), r.bytes), r.sum)
+}
+
+// brokenSnapshot is what a transfer left that broke.
+type brokenSnapshot struct {
+	received
+	writer raftlog.SnapshotWriter
+	expiry *time.Timer
+}
+
+// keep has the beginning of a snapshot wait for its rest.
+func (s *snapshotStore) keep(writer raftlog.SnapshotWriter, got received) {
+	broken := &brokenSnapshot{received: got, writer: writer}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.broken = broken
+	broken.expiry = time.AfterFunc(2*resumePatience+time.Duration(got.bytes/rereadRate)*time.Second, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock() // so that close waits for the removal
+		if s.broken != broken {
+			return
+		}
+		s.broken = nil
+		if err := writer.Abort(); err != nil {
+			s.logger.Warn("cannot remove the beginning of a snapshot", "error", err)
+		}
+	})
+}
+
+// takeBroken returns what keep has kept, or nil. The caller continues or aborts it.
+func (s *snapshotStore) takeBroken() *brokenSnapshot {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	broken := s.broken
+	if s.broken = nil; broken != nil {
+		broken.expiry.Stop()
+	}
+	return broken
+}
+
+// describeTransfer tells a sender what it can continue.
+func (s *snapshotStore) describeTransfer(info *peer.Info) {
+	info.ReceivesSnapshot, _ = s.receive.Read()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.broken != nil {
+		info.SnapshotBytes, info.SnapshotSum = s.broken.bytes, s.broken.sum
+	}
+}
+
+// resume reads the first bytes of a body that may continue s.broken, and returns those that belong to the snapshot.
+// It returns none until it knows.
+func (s *snapshotSink) resume(p []byte) (rest []byte, err error) {
+	broken := s.broken
+	header := broken.header()
+	s.first = append(s.first, p...)
+	n := min(len(s.first), resumeHeaderBytes)
+	if !bytes.Equal(s.first[:n], header[:n]) {
+		s.broken = nil
+		return s.first, broken.writer.Abort()
+	}
+	if n == resumeHeaderBytes {
+		s.broken, s.writer, s.got = nil, broken.writer, broken.received
+		s.meta.Size = int64(broken.bytes)
+		s.store.receive.Begin()
+		s.store.logger.Info("the transfer of a snapshot continues", "index", s.meta.Index, "bytes", broken.bytes)
+	}
+	return s.first[n:], nil
+}
+
+// rewinder is a raftlog.SnapshotReader that can be read again from its start.
+type rewinder interface{ Rewind() error }
+
+// resumeSnapshot implements peer.TransportConfig.ResumeSnapshot.
+func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (rest io.Reader, size int64, ok bool) {
+	stream, ok := data.(*snapshotStream)
+	if !ok || stream.read < leastResumed {
+		return nil, 0, false
+	}
+	checkpoint, ok := stream.SnapshotReader.(rewinder)
+	if !ok {
+		return nil, 0, false
+	}
+	has := n.awaitReceiver(id, address, term)
+	if has.bytes == 0 || has.bytes >= uint64(stream.Size()) {
+		return nil, 0, false
+	}
+	var skipped received
+	err := checkpoint.Rewind()
+	for err == nil && skipped.bytes < has.bytes && n.sends(id, address, term) {
+		_, err = io.CopyN(&skipped, stream.SnapshotReader, int64(min(has.bytes-skipped.bytes, leastResumed)))
+		n.retention.extend(stream.hold)
+	}
+	if err != nil || skipped != has {
+		return nil, 0, false // a damaged table shows again in the next snapshot
+	}
+	size = int64(resumeHeaderBytes) + stream.Size() - int64(has.bytes)
+	return io.MultiReader(bytes.NewReader(has.header()), stream), size, true
+}
+
+// awaitReceiver returns what a member has of a snapshot when it has noticed the break.
+func (n *Node) awaitReceiver(id, address string, term uint64) received {
+	ctx, cancel := context.WithTimeout(n.ctx, resumePatience)
+	defer cancel()
+	for sleep(ctx, resumePoll) && n.sends(id, address, term) {
+		if info, err := n.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
+			return received{info.SnapshotBytes, info.SnapshotSum}
+		}
+	}
+	return received{}
+}
