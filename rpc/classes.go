@@ -16,7 +16,7 @@ import (
 var classes = map[overload.Class][]string{
 	overload.Cluster: {
 		"Status", "AddMember", "RemoveMember", "PromoteMember", "TransferLeadership", "ResetClock", "TakeSnapshot",
-		"Drain", "ChangeAccess", "Record", "CloseSession",
+		"Drain", "Erase", "ChangeAccess", "Record", "CloseSession",
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",

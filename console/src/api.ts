@@ -19,6 +19,7 @@ export interface Calls {
   "ClusterService/AddMember": [AddMemberRequest, AddMemberResponse];
   "ClusterService/Audit": [AuditRequest, AuditResponse];
   "ClusterService/Drain": [DrainRequest, DrainResponse];
+  "ClusterService/Erase": [EraseRequest, EraseResponse];
   "ClusterService/PromoteMember": [PromoteMemberRequest, PromoteMemberResponse];
   "ClusterService/RemoveMember": [RemoveMemberRequest, RemoveMemberResponse];
   "ClusterService/ResetClock": [ResetClockRequest, ResetClockResponse];
@@ -96,6 +97,9 @@ export interface InfoResponse {
   drained: boolean;
   membership_index: string;
   commit_stall: string;
+  receives_snapshot: boolean;
+  snapshot_bytes: string;
+  snapshot_sum: number;
 }
 
 export interface IntroduceRequest {
@@ -230,6 +234,20 @@ export interface DrainRequest {
 
 export interface DrainResponse {
   streams: number;
+}
+
+export interface EraseRequest {
+  begin?: boolean;
+  advance?: boolean;
+  before?: string;
+}
+
+export interface EraseResponse {
+  index: string;
+  done: boolean;
+  done_bytes: string;
+  total_bytes: string;
+  waits: string;
 }
 
 export interface PromoteMemberRequest {

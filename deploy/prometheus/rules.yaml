@@ -176,6 +176,22 @@ groups:
           summary: A node needs one snapshot after the other.
           runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
 
+      - alert: TidemarkErasureOverdue
+        expr: tidemark_erasure_pending_seconds > tidemark_erasure_deadline_seconds
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Removed text is not erased from a node's files in time.
+          runbook: docs/runbooks.md#tidemarkerasureoverdue
+
+      - alert: TidemarkCacheTooSmall
+        expr: avg_over_time(tidemark_store_memory_short[30m]) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The store has outgrown {{ $labels.flag }}.
+          runbook: docs/runbooks.md#tidemarkcachetoosmall
+
       # The value is the restore point, or 0 if none is known. A node forgets it when it restarts, so the rule looks
       # back a week. The part after "or" is for nodes that have not exported it for 26 hours yet.
       - alert: TidemarkBackupTooOld

@@ -345,6 +345,40 @@ tests:
       - {series: 'tidemark_raft_snapshots_installed_total{job="tidemark", instance="n1"}', values: '0x10 1x20'}
     alert_rule_test: [{alertname: TidemarkSnapshotInstallsRepeat, eval_time: 25m, exp_alerts: []}]
 
+  - name: TidemarkErasureOverdue fires
+    input_series:
+      - {series: 'tidemark_erasure_pending_seconds{job="tidemark", instance="n1"}', values: '3000+60x30'}
+      - {series: 'tidemark_erasure_deadline_seconds{job="tidemark", instance="n1"}', values: '3600x30'}
+    alert_rule_test:
+      - alertname: TidemarkErasureOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: warning}
+            exp_annotations:
+              summary: Removed text is not erased from a node's files in time.
+              runbook: docs/runbooks.md#tidemarkerasureoverdue
+  - name: TidemarkErasureOverdue is quiet
+    input_series:
+      - {series: 'tidemark_erasure_pending_seconds{job="tidemark", instance="n1"}', values: '1800+60x30'}
+      - {series: 'tidemark_erasure_deadline_seconds{job="tidemark", instance="n1"}', values: '3600x30'}
+    alert_rule_test: [{alertname: TidemarkErasureOverdue, eval_time: 30m, exp_alerts: []}]
+
+  - name: TidemarkCacheTooSmall fires
+    input_series:
+      - {series: 'tidemark_store_memory_short{job="tidemark", instance="n1", flag="--id-filter"}', values: '0x30 1x40'}
+    alert_rule_test:
+      - alertname: TidemarkCacheTooSmall
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, flag: --id-filter, severity: warning}
+            exp_annotations:
+              summary: The store has outgrown --id-filter.
+              runbook: docs/runbooks.md#tidemarkcachetoosmall
+  - name: TidemarkCacheTooSmall is quiet
+    input_series:
+      - {series: 'tidemark_store_memory_short{job="tidemark", instance="n1", flag="--id-filter"}', values: '0x30 1x10 0x30'}
+    alert_rule_test: [{alertname: TidemarkCacheTooSmall, eval_time: 60m, exp_alerts: []}]
+
   - name: TidemarkBackupTooOld fires
     input_series:
       - {series: 'tidemark_rpc_calls_total{job="tidemark", instance="n1", method="Backup", code="OK"}', values: '1x1700'}

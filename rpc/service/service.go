@@ -50,6 +50,8 @@ type Options struct {
 	OnCorrupt func(error)
 	// OnAck is told of each acknowledgement that this node has had applied; may be nil. It must not wait.
 	OnAck func(context.Context, *Ack, *Acked)
+	// Eraser erases on request; nil refuses Erase.
+	Eraser Eraser
 	// Housekeeper is told what its next round has to look at; may be nil.
 	Housekeeper Housekeeper
 	// Limits bound what is in flight; a zero field takes its value from DefaultLimits.

@@ -313,7 +313,8 @@ type StatusResponse struct {
 	// takes all.
 	SparingReason string `protobuf:"bytes,24,opt,name=sparing_reason,json=sparingReason,proto3" json:"sparing_reason,omitempty"`
 	// What is wrong with the security of the node: that it runs with --insecure, that new certificates or
-	// keys for tokens are not usable, or that its certificate expires within two weeks.
+	// keys for tokens are not usable, or that its certificate expires within two weeks. Also which cache is too
+	// small, and that an erasure is late.
 	Warnings      []string `protobuf:"bytes,25,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1612,6 +1613,188 @@ func (x *AuditResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
+type EraseRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Types that are valid to be assigned to Step:
+	//
+	//	*EraseRequest_Begin
+	//	*EraseRequest_Advance
+	//	*EraseRequest_Before
+	Step          isEraseRequest_Step `protobuf_oneof:"step"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseRequest) Reset() {
+	*x = EraseRequest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseRequest) ProtoMessage() {}
+
+func (x *EraseRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
+func (*EraseRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *EraseRequest) GetStep() isEraseRequest_Step {
+	if x != nil {
+		return x.Step
+	}
+	return nil
+}
+
+func (x *EraseRequest) GetBegin() bool {
+	if x != nil {
+		if x, ok := x.Step.(*EraseRequest_Begin); ok {
+			return x.Begin
+		}
+	}
+	return false
+}
+
+func (x *EraseRequest) GetAdvance() bool {
+	if x != nil {
+		if x, ok := x.Step.(*EraseRequest_Advance); ok {
+			return x.Advance
+		}
+	}
+	return false
+}
+
+func (x *EraseRequest) GetBefore() uint64 {
+	if x != nil {
+		if x, ok := x.Step.(*EraseRequest_Before); ok {
+			return x.Before
+		}
+	}
+	return 0
+}
+
+type isEraseRequest_Step interface {
+	isEraseRequest_Step()
+}
+
+type EraseRequest_Begin struct {
+	// Adds an entry to the log, behind every acknowledged write.
+	Begin bool `protobuf:"varint,1,opt,name=begin,proto3,oneof"`
+}
+
+type EraseRequest_Advance struct {
+	// Adds another one.
+	Advance bool `protobuf:"varint,2,opt,name=advance,proto3,oneof"`
+}
+
+type EraseRequest_Before struct {
+	// Has this node erase what was removed before that index, and its log up to there. The answer comes when it is
+	// done, or after a second.
+	Before uint64 `protobuf:"varint,3,opt,name=before,proto3,oneof"`
+}
+
+func (*EraseRequest_Begin) isEraseRequest_Step() {}
+
+func (*EraseRequest_Advance) isEraseRequest_Step() {}
+
+func (*EraseRequest_Before) isEraseRequest_Step() {}
+
+type EraseResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Of begin and advance: an index at or behind the new entry.
+	Index uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// No file of the node has the text any more.
+	Done bool `protobuf:"varint,2,opt,name=done,proto3" json:"done,omitempty"`
+	// So many of the bytes of its tables were searched.
+	DoneBytes  uint64 `protobuf:"varint,3,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	TotalBytes uint64 `protobuf:"varint,4,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
+	// What keeps it from finishing; empty while it works.
+	Waits         string `protobuf:"bytes,5,opt,name=waits,proto3" json:"waits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseResponse) Reset() {
+	*x = EraseResponse{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseResponse) ProtoMessage() {}
+
+func (x *EraseResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseResponse.ProtoReflect.Descriptor instead.
+func (*EraseResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *EraseResponse) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *EraseResponse) GetDone() bool {
+	if x != nil {
+		return x.Done
+	}
+	return false
+}
+
+func (x *EraseResponse) GetDoneBytes() uint64 {
+	if x != nil {
+		return x.DoneBytes
+	}
+	return 0
+}
+
+func (x *EraseResponse) GetTotalBytes() uint64 {
+	if x != nil {
+		return x.TotalBytes
+	}
+	return 0
+}
+
+func (x *EraseResponse) GetWaits() string {
+	if x != nil {
+		return x.Waits
+	}
+	return ""
+}
+
 var File_rpc_tidemarkv1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
@@ -1725,12 +1908,25 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\blast_key\x18\x04 \x01(\fR\alastKey\x12\x17\n" +
 	"\alast_is\x18\x05 \x01(\tR\x06lastIs\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12#\n" +
-	"\rapplied_index\x18\a \x01(\x04R\fappliedIndex*[\n" +
+	"\rapplied_index\x18\a \x01(\x04R\fappliedIndex\"d\n" +
+	"\fEraseRequest\x12\x16\n" +
+	"\x05begin\x18\x01 \x01(\bH\x00R\x05begin\x12\x1a\n" +
+	"\aadvance\x18\x02 \x01(\bH\x00R\aadvance\x12\x18\n" +
+	"\x06before\x18\x03 \x01(\x04H\x00R\x06beforeB\x06\n" +
+	"\x04step\"\x8f\x01\n" +
+	"\rEraseResponse\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
+	"\x04done\x18\x02 \x01(\bR\x04done\x12\x1d\n" +
+	"\n" +
+	"done_bytes\x18\x03 \x01(\x04R\tdoneBytes\x12\x1f\n" +
+	"\vtotal_bytes\x18\x04 \x01(\x04R\n" +
+	"totalBytes\x12\x14\n" +
+	"\x05waits\x18\x05 \x01(\tR\x05waits*[\n" +
 	"\n" +
 	"MemberRole\x12\x1b\n" +
 	"\x17MEMBER_ROLE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11MEMBER_ROLE_VOTER\x10\x01\x12\x19\n" +
-	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\x9c\x06\n" +
+	"\x15MEMBER_ROLE_NON_VOTER\x10\x022\xdc\x06\n" +
 	"\x0eClusterService\x12A\n" +
 	"\x06Status\x12\x1a.tidemark.v1.StatusRequest\x1a\x1b.tidemark.v1.StatusResponse\x12J\n" +
 	"\tAddMember\x12\x1d.tidemark.v1.AddMemberRequest\x1a\x1e.tidemark.v1.AddMemberResponse\x12S\n" +
@@ -1742,7 +1938,8 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"ResetClock\x12\x1e.tidemark.v1.ResetClockRequest\x1a\x1f.tidemark.v1.ResetClockResponse\x12S\n" +
 	"\fTakeSnapshot\x12 .tidemark.v1.TakeSnapshotRequest\x1a!.tidemark.v1.TakeSnapshotResponse\x12C\n" +
 	"\x06Backup\x12\x1a.tidemark.v1.BackupRequest\x1a\x1b.tidemark.v1.BackupResponse0\x01\x12>\n" +
-	"\x05Audit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
+	"\x05Audit\x12\x19.tidemark.v1.AuditRequest\x1a\x1a.tidemark.v1.AuditResponse\x12>\n" +
+	"\x05Erase\x12\x19.tidemark.v1.EraseRequest\x1a\x1a.tidemark.v1.EraseResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
 	file_rpc_tidemarkv1_cluster_proto_rawDescOnce sync.Once
@@ -1757,7 +1954,7 @@ func file_rpc_tidemarkv1_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(MemberRole)(0),                    // 0: tidemark.v1.MemberRole
 	(*Member)(nil),                     // 1: tidemark.v1.Member
@@ -1783,23 +1980,25 @@ var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(*AuditRequest)(nil),               // 21: tidemark.v1.AuditRequest
 	(*AuditPart)(nil),                  // 22: tidemark.v1.AuditPart
 	(*AuditResponse)(nil),              // 23: tidemark.v1.AuditResponse
-	(*durationpb.Duration)(nil),        // 24: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),      // 25: google.protobuf.Timestamp
+	(*EraseRequest)(nil),               // 24: tidemark.v1.EraseRequest
+	(*EraseResponse)(nil),              // 25: tidemark.v1.EraseResponse
+	(*durationpb.Duration)(nil),        // 26: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),      // 27: google.protobuf.Timestamp
 }
 var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	0,  // 0: tidemark.v1.Member.role:type_name -> tidemark.v1.MemberRole
-	24, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
-	24, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
-	25, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
+	26, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
+	26, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
+	27, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
 	1,  // 4: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
-	25, // 5: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
+	27, // 5: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
 	4,  // 6: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
-	25, // 7: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	27, // 7: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	1,  // 8: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
 	1,  // 9: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
 	1,  // 10: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
-	24, // 11: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
-	25, // 12: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	26, // 11: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
+	27, // 12: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	4,  // 13: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
 	22, // 14: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
 	2,  // 15: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
@@ -1812,18 +2011,20 @@ var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	17, // 22: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
 	19, // 23: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
 	21, // 24: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
-	3,  // 25: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
-	6,  // 26: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
-	8,  // 27: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
-	10, // 28: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
-	14, // 29: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
-	16, // 30: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
-	12, // 31: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
-	18, // 32: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
-	20, // 33: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
-	23, // 34: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
-	25, // [25:35] is the sub-list for method output_type
-	15, // [15:25] is the sub-list for method input_type
+	24, // 25: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
+	3,  // 26: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
+	6,  // 27: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
+	8,  // 28: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
+	10, // 29: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
+	14, // 30: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
+	16, // 31: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
+	12, // 32: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
+	18, // 33: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
+	20, // 34: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
+	23, // 35: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
+	25, // 36: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
+	26, // [26:37] is the sub-list for method output_type
+	15, // [15:26] is the sub-list for method input_type
 	15, // [15:15] is the sub-list for extension type_name
 	15, // [15:15] is the sub-list for extension extendee
 	0,  // [0:15] is the sub-list for field type_name
@@ -1840,13 +2041,18 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 		(*AuditRequest_Part)(nil),
 		(*AuditRequest_End)(nil),
 	}
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[23].OneofWrappers = []any{
+		(*EraseRequest_Begin)(nil),
+		(*EraseRequest_Advance)(nil),
+		(*EraseRequest_Before)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_cluster_proto_rawDesc), len(file_rpc_tidemarkv1_cluster_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   23,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

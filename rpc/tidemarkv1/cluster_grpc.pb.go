@@ -29,6 +29,7 @@ const (
 	ClusterService_TakeSnapshot_FullMethodName       = "/tidemark.v1.ClusterService/TakeSnapshot"
 	ClusterService_Backup_FullMethodName             = "/tidemark.v1.ClusterService/Backup"
 	ClusterService_Audit_FullMethodName              = "/tidemark.v1.ClusterService/Audit"
+	ClusterService_Erase_FullMethodName              = "/tidemark.v1.ClusterService/Erase"
 )
 
 // ClusterServiceClient is the client API for ClusterService service.
@@ -67,6 +68,11 @@ type ClusterServiceClient interface {
 	// side (part). The SDK's Audit and the command line's "audit --state" do all of it. arm,
 	// part and end are for the node that is asked; advance goes to the leader.
 	Audit(ctx context.Context, in *AuditRequest, opts ...grpc.CallOption) (*AuditResponse, error)
+	// Erase is one step in removing redacted, edited, trimmed and deleted text from the nodes' files before their
+	// deadline. Whoever erases gets a log index (begin), waits until the members have applied it, has the log go on
+	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
+	// begin and advance go to the leader; before is for the node that is asked.
+	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error)
 }
 
 type clusterServiceClient struct {
@@ -186,6 +192,16 @@ func (c *clusterServiceClient) Audit(ctx context.Context, in *AuditRequest, opts
 	return out, nil
 }
 
+func (c *clusterServiceClient) Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EraseResponse)
+	err := c.cc.Invoke(ctx, ClusterService_Erase_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ClusterServiceServer is the server API for ClusterService service.
 // All implementations must embed UnimplementedClusterServiceServer
 // for forward compatibility.
@@ -222,6 +238,11 @@ type ClusterServiceServer interface {
 	// side (part). The SDK's Audit and the command line's "audit --state" do all of it. arm,
 	// part and end are for the node that is asked; advance goes to the leader.
 	Audit(context.Context, *AuditRequest) (*AuditResponse, error)
+	// Erase is one step in removing redacted, edited, trimmed and deleted text from the nodes' files before their
+	// deadline. Whoever erases gets a log index (begin), waits until the members have applied it, has the log go on
+	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
+	// begin and advance go to the leader; before is for the node that is asked.
+	Erase(context.Context, *EraseRequest) (*EraseResponse, error)
 	mustEmbedUnimplementedClusterServiceServer()
 }
 
@@ -261,6 +282,9 @@ func (UnimplementedClusterServiceServer) Backup(*BackupRequest, grpc.ServerStrea
 }
 func (UnimplementedClusterServiceServer) Audit(context.Context, *AuditRequest) (*AuditResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Audit not implemented")
+}
+func (UnimplementedClusterServiceServer) Erase(context.Context, *EraseRequest) (*EraseResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Erase not implemented")
 }
 func (UnimplementedClusterServiceServer) mustEmbedUnimplementedClusterServiceServer() {}
 func (UnimplementedClusterServiceServer) testEmbeddedByValue()                        {}
@@ -456,6 +480,24 @@ func _ClusterService_Audit_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ClusterService_Erase_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EraseRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ClusterServiceServer).Erase(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ClusterService_Erase_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ClusterServiceServer).Erase(ctx, req.(*EraseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ClusterService_ServiceDesc is the grpc.ServiceDesc for ClusterService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -498,6 +540,10 @@ var ClusterService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Audit",
 			Handler:    _ClusterService_Audit_Handler,
+		},
+		{
+			MethodName: "Erase",
+			Handler:    _ClusterService_Erase_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

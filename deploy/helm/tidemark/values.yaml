@@ -32,7 +32,9 @@ tls:
 # Runs without TLS, and lets anybody who reaches a pod read and delete everything.
 insecure: false
 
-# Flags of `tidemark serve`; any other one can be added. These values are its defaults.
+# Flags of `tidemark serve`; any other one can be added. These values are its defaults, but id-filter,
+# store-cache and store-heads fit the memory that resources asks for. Set those to null, and a node sizes them by its
+# limit of memory.
 server:
   changes-max-age: 168h0m0s
   changes-max-entries: 50000000

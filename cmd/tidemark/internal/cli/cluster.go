@@ -374,7 +374,7 @@ func (a *app) snapshotCommand() *cobra.Command {
 		Use:   "snapshot",
 		Short: "Take a snapshot of a node now",
 		Long: `Make the state of a node durable, and shorten its Raft log. The first of the --endpoints that answers
-does it. Nodes also do it by themselves every few seconds.`,
+does it. Nodes also do it by themselves when their log is to be cut.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {

@@ -34,7 +34,8 @@ func TestDeploymentsKnowTheDefaults(t *testing.T) {
 		t.Fatal(err, values)
 	}
 	for name, value := range values.Server {
-		if flag := serve.Flag(name); flag == nil || flag.DefValue != value {
+		// Without a limit, a pod would size its caches by the whole machine.
+		if flag := serve.Flag(name); flag == nil || flag.DefValue != value && !strings.HasSuffix(flag.DefValue, "of the memory") {
 			t.Errorf("the chart has %s: %s, and the flag is %+v", name, value, flag)
 		}
 	}

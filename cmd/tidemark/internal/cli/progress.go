@@ -17,11 +17,13 @@ type progressBar struct {
 	verb string
 	bar  *progressbar.ProgressBar
 	// done returns the bytes processed so far; nil if the bar counts items.
-	done  func() int64
-	begin time.Time
-	items atomic.Int64
-	stop  chan struct{}
-	ended chan struct{}
+	done func() int64
+	// inPercent says that done returns a percentage instead.
+	inPercent bool
+	begin     time.Time
+	items     atomic.Int64
+	stop      chan struct{}
+	ended     chan struct{}
 }
 
 // progressInterval is how often the bar is drawn.
@@ -30,8 +32,16 @@ const progressInterval = 200 * time.Millisecond
 // progress starts a bar with the given total, or 0 if it is unknown. The function done returns the
 // bytes processed so far; if it is nil, the bar counts items.
 func (a *app) progress(verb string, total int64, done func() int64) *progressBar {
-	p := &progressBar{app: a, verb: verb, done: done, begin: time.Now()}
-	file, ok := a.Err.(*os.File)
+	return (&progressBar{app: a, verb: verb, done: done, begin: time.Now()}).start(total)
+}
+
+// progressOf starts a bar for work that has no messages. The function percent returns how far it is.
+func (a *app) progressOf(verb string, percent func() int64) *progressBar {
+	return (&progressBar{app: a, verb: verb, done: percent, inPercent: true}).start(100)
+}
+
+func (p *progressBar) start(total int64) *progressBar {
+	file, ok := p.app.Err.(*os.File)
 	if !ok || !term.IsTerminal(int(file.Fd())) {
 		return p
 	}
@@ -41,7 +51,8 @@ func (a *app) progress(verb string, total int64, done func() int64) *progressBar
 	}
 	p.bar = progressbar.NewOptions64(total,
 		progressbar.OptionSetWriter(file),
-		progressbar.OptionShowBytes(done != nil),
+		progressbar.OptionShowBytes(p.done != nil && !p.inPercent),
+		progressbar.OptionSetDescription(p.verb),
 		progressbar.OptionSetPredictTime(total > 0),
 		progressbar.OptionSetWidth(30),
 		progressbar.OptionClearOnFinish(),
@@ -62,8 +73,10 @@ func (p *progressBar) draw() {
 			return
 		case <-ticker.C:
 			items := p.items.Load()
-			rate := float64(items) / time.Since(p.begin).Seconds()
-			p.bar.Describe(fmt.Sprintf("%s: %d messages, %.0f/s", p.verb, items, rate))
+			if !p.inPercent {
+				rate := float64(items) / time.Since(p.begin).Seconds()
+				p.bar.Describe(fmt.Sprintf("%s: %d messages, %.0f/s", p.verb, items, rate))
+			}
 			done := items
 			if p.done != nil {
 				done = p.done()

@@ -148,8 +148,8 @@ func (a *app) root() *cobra.Command {
 		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand(),
 		a.searchCommand())
 	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
-		a.backupCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(), a.benchCommand(),
-		a.consoleCommand(), a.sessionCommand())
+		a.backupCommand(), a.eraseCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(),
+		a.benchCommand(), a.consoleCommand(), a.sessionCommand())
 	add(groupSecure, a.certCommand(), a.keyCommand(), a.grantCommand(), a.revokeCommand(), a.grantsCommand(),
 		a.roleCommand(), a.whoAmICommand(), a.canCommand())
 	add(groupOffline, a.checkCommand(), a.logCommand(), a.restoreCommand(), a.recoverCommand(), a.rebuildCommand())

@@ -49,6 +49,7 @@ token file again when they change, and on SIGHUP.`,
 		"how often the timelines are listed for their attributes")
 	flags.DurationVar(&cfg.PurgeInterval, "purge-interval", cfg.PurgeInterval,
 		"how often removed messages are erased from the files of the index")
+	registerEraseWithin(flags, &cfg.EraseWithin, "the index")
 	return cmd
 }
 

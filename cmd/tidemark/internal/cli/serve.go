@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"runtime/debug"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -168,6 +170,13 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 		"maximum memory for the newest state of timelines, which spares appends the reading of tables")
 	flags.Var((*byteSize)(&cfg.IDFilter), "id-filter",
 		"maximum memory for the filter of message ids, which speeds up appends; 0 for no filter")
+	// The help is the same on every machine.
+	for name, share := range map[string]int{
+		"store-cache": server.CacheShare, "store-heads": server.HeadsShare, "id-filter": server.FilterShare,
+	} {
+		flags.Lookup(name).DefValue = fmt.Sprintf("1/%d of the memory", share)
+	}
+	registerEraseWithin(flags, &cfg.EraseWithin, "the node")
 	flags.Var((*byteSize)(&cfg.DiskReserve), "disk-reserve",
 		"free disk space below which the node stops serving until there is more; 0 to disable")
 	flags.DurationVar(&cfg.StandstillLimit, "standstill-limit", cfg.StandstillLimit,
@@ -178,4 +187,11 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 		"`percent` of those, and of the connections, that one /24 or /48 may have")
 	flags.DurationVar(&cfg.ShutdownTimeout, "shutdown-timeout", cfg.ShutdownTimeout,
 		"time limit of a graceful shutdown")
+}
+
+// registerEraseWithin leaves 0 unless the flag is given: a node's default also depends on --trailing-time.
+func registerEraseWithin(flags *pflag.FlagSet, within *time.Duration, server string) {
+	flags.DurationVar(within, "erase-within", 0,
+		"time after which no file of "+server+" has text that was redacted, edited, trimmed or deleted")
+	flags.Lookup("erase-within").DefValue = "24h"
 }

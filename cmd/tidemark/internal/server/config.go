@@ -11,7 +11,6 @@ import (
 	"tidemark/console"
 	"tidemark/housekeeping"
 	"tidemark/internal/overload"
-	"tidemark/pebblestore"
 	"tidemark/raftnode"
 )
 
@@ -48,6 +47,9 @@ type Config struct {
 	// TrailingBytes bounds the log that is kept for that.
 	TrailingTime  time.Duration
 	TrailingBytes uint64
+	// EraseWithin is the time after which no file has text that was removed. 0 means DefaultEraseWithin, or
+	// twice TrailingTime if that is more.
+	EraseWithin time.Duration
 	// StoreCache, StoreBuffer, StoreHeads and IDFilter bound the memory of the store, in bytes: its
 	// block cache, its memtable (twice that during a flush), the heads of timelines, and its filter
 	// of message ids.
@@ -93,8 +95,8 @@ const (
 
 // DefaultConfig returns the defaults, with the reason for each.
 func DefaultConfig() Config {
-	raft, store := raftnode.DefaultConfig(), pebblestore.DefaultOptions()
-	return Config{
+	raft := raftnode.DefaultConfig()
+	cfg := Config{
 		Listen:     "127.0.0.1:7400",
 		RaftListen: "127.0.0.1:7401",
 		HTTPListen: "127.0.0.1:7402",
@@ -108,11 +110,6 @@ func DefaultConfig() Config {
 		TrailingTime:     raft.TrailingTime,
 		TrailingBytes:    raft.TrailingBytes,
 		StandstillLimit:  raft.StandstillLimit,
-		// See package pebblestore for the reasons.
-		StoreCache:  uint64(store.BlockCacheBytes),
-		StoreBuffer: uint64(store.MemtableBytes),
-		StoreHeads:  uint64(store.ResidentBytes),
-		IDFilter:    uint64(store.FilterBytes),
 		// This covers what can be written between two checks of the disk, a second apart, and
 		// during shutdown: the next log segment (64 MiB), a memtable and the tables of a
 		// compaction, and a second of appends at full speed.
@@ -128,6 +125,8 @@ func DefaultConfig() Config {
 		// Behind a proxy or a gateway, all callers have one address.
 		Shares: overload.Shares{Principal: 75, Network: 100},
 	}
+	cfg.fitMemory(memoryOfMachine())
+	return cfg
 }
 
 // check returns an error for the first setting that is wrong.

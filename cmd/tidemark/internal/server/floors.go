@@ -29,6 +29,7 @@ type floors struct {
 	tails     *service.Tails
 	node      *raftnode.Node
 	api       *rpc.Server
+	upkeep    *upkeep
 	// stopKeeper ends housekeeping, and keeperEnded is closed when it has ended; nil before it has begun.
 	stopKeeper  context.CancelFunc
 	keeperEnded <-chan struct{}
@@ -58,17 +59,7 @@ func (s *server) open() (f *floors, err error) {
 	if f.directory, err = raftnode.Claim(s.cfg.DataDir, s.cfg.NodeID, logstore.Kind(s.cfg.LogStore)); err != nil {
 		return f, err
 	}
-	options := pebblestore.DefaultOptions()
-	options.Logger = s.logger.With("floor", "pebblestore")
-	options.BlockCacheBytes, options.MemtableBytes = int64(s.cfg.StoreCache), int(s.cfg.StoreBuffer)
-	options.ResidentBytes, options.FilterBytes = int64(s.cfg.StoreHeads), int64(s.cfg.IDFilter)
-	options.Fatal = func(message string) { s.fatal(storeError(message)) }
-	options.OnBackgroundError = func(err error) {
-		if errors.Is(err, tidemark.ErrCorrupt) {
-			s.fatal(fmt.Errorf("background work of the store: %w", err))
-		}
-	}
-	if f.store, err = pebblestore.Open(storeDir(s.cfg.DataDir), options); err != nil {
+	if f.store, err = pebblestore.Open(storeDir(s.cfg.DataDir), s.storeOptions()); err != nil {
 		return f, err
 	}
 	s.guard.store.Store(f.store)
@@ -85,17 +76,38 @@ func (s *server) open() (f *floors, err error) {
 	}
 	s.guard.node.Store(f.node)
 	keeper := housekeeping.New(s.housekeepingOptions(f))
+	untilStopped, stop := context.WithCancel(context.Background())
+	f.upkeep = &upkeep{
+		cfg:       &s.cfg,
+		eraser:    &eraser{store: f.store, node: f.node, ctx: untilStopped},
+		shortages: &shortages{cfg: &s.cfg, logger: s.logger},
+	}
 	if f.api, err = rpc.New(s.apiOptions(f, keeper)); err != nil {
+		stop()
 		return f, err
 	}
-	untilStopped, stop := context.WithCancel(context.Background())
 	f.stopKeeper, f.keeperEnded = stop, keeper.Start(untilStopped)
-	guardedRegisterer{f.metrics}.MustRegister(&storeCollector{f.store})
+	guardedRegisterer{f.metrics}.MustRegister(&storeCollector{f.store}, f.upkeep)
 	s.logger.Info("serving", "client", s.cfg.Listen, "raft", s.cfg.RaftListen, "applied", f.machine.Applied().Index)
 	return f, nil
 }
 
 func storeDir(dataDir string) string { return filepath.Join(dataDir, "store") }
+
+func (s *server) storeOptions() pebblestore.Options {
+	options := pebblestore.DefaultOptions()
+	options.Logger = s.logger.With("floor", "pebblestore")
+	options.BlockCacheBytes, options.MemtableBytes = int64(s.cfg.StoreCache), int(s.cfg.StoreBuffer)
+	options.ResidentBytes, options.FilterBytes = int64(s.cfg.StoreHeads), int64(s.cfg.IDFilter)
+	options.PurgeDelay = s.cfg.eraseAfter()
+	options.Fatal = func(message string) { s.fatal(storeError(message)) }
+	options.OnBackgroundError = func(err error) {
+		if errors.Is(err, tidemark.ErrCorrupt) {
+			s.fatal(fmt.Errorf("background work of the store: %w", err))
+		}
+	}
+	return options
+}
 
 func (s *server) nodeConfig(f *floors) raftnode.Config {
 	cfg := raftnode.DefaultConfig()
@@ -108,6 +120,7 @@ func (s *server) nodeConfig(f *floors) raftnode.Config {
 	cfg.LogStore, cfg.LogSegmentBytes = logstore.Kind(s.cfg.LogStore), int(s.cfg.LogSegmentBytes)
 	cfg.SnapshotInterval = s.cfg.SnapshotInterval
 	cfg.TrailingTime, cfg.TrailingBytes = s.cfg.TrailingTime, s.cfg.TrailingBytes
+	cfg.EraseAfter = s.cfg.eraseAfter()
 	cfg.Machine = f.machine
 	cfg.Watched, cfg.Steps = f.machine.Meters(), f.machine.Steps
 	cfg.StandstillLimit = s.cfg.StandstillLimit
@@ -151,6 +164,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 			Tails:        f.tails,
 			OpenSnapshot: s.disk.withRoom(2*s.cfg.StoreBuffer, f.machine.OpenSnapshot),
 			Housekeeper:  keeper,
+			Eraser:       f.upkeep.eraser,
 			Limits:       service.Limits{Shares: s.cfg.Shares},
 			Logger:       s.logger.With("floor", "rpc"),
 		},
@@ -159,7 +173,7 @@ func (s *server) apiOptions(f *floors, keeper *housekeeping.Keeper) rpc.Options 
 		HandOver:    s.handOver(f),
 		Disk:        remembered(withDiskTimeout(s.disk.usage)),
 		StoreFormat: pebblestore.FormatVersion,
-		Warnings:    s.warnings,
+		Warnings:    func() []string { return append(s.warnings(), f.upkeep.warnings()...) },
 		Retries:     s.retries,
 	}
 }

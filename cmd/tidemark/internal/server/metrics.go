@@ -106,6 +106,8 @@ var storeMetrics = []storeMetric{
 		func(m *pebblestore.Metrics) float64 { return float64(m.WriteStalls) }),
 	storeNumber(counter, "write_stalled_seconds_total", "Seconds that writes waited for flushes or compactions.",
 		func(m *pebblestore.Metrics) float64 { return m.WriteStalled.Seconds() }),
+	storeNumber(counter, "write_slowed_seconds_total", "Seconds that writes rested so that compactions keep up.",
+		func(m *pebblestore.Metrics) float64 { return m.WriteSlowed.Seconds() }),
 	storeNumber(counter, "disk_slow_total", "Disk operations that took longer than two seconds.",
 		func(m *pebblestore.Metrics) float64 { return float64(m.DiskSlow) }),
 	storeNumber(gauge, "open_snapshots", "Open snapshots, which keep files from being deleted.",

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -37,6 +38,8 @@ func (c *Config) checkRanges() error {
 	switch {
 	case c.SnapshotInterval < minInterval:
 		return exit.Usagef("--snapshot-interval must be at least %v; it is %v", minInterval, c.SnapshotInterval)
+	case c.EraseWithin != 0 && c.EraseWithin < minEraseWithin:
+		return errEraseWithin(c.EraseWithin)
 	case c.DiskReserve > maxDiskReserve:
 		return exit.Usagef("--disk-reserve must be at most %d TiB; it is %d bytes", maxDiskReserve>>40, c.DiskReserve)
 	case c.LogSegmentBytes != 0 && c.LogSegmentBytes < minLogSegment || c.LogSegmentBytes > maxLogSegment:
@@ -45,9 +48,14 @@ func (c *Config) checkRanges() error {
 		return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, tokens.Leeway)
 	}
 	c.SnapshotInterval = min(c.SnapshotInterval, maxWait)
+	c.EraseWithin = min(c.EraseWithin, maxWait)
 	c.RetentionInterval = max(c.RetentionInterval, minInterval)
 	c.ShutdownTimeout = min(max(c.ShutdownTimeout, minShutdownTimeout), maxWait)
 	return nil
+}
+
+func errEraseWithin(given time.Duration) error {
+	return exit.Usagef("--erase-within must be at least %v; it is %v", minEraseWithin, given)
 }
 
 // checkRanges is Config.checkRanges for a gateway.
@@ -76,6 +84,12 @@ func (c *SearchConfig) checkRanges() error {
 	if c.Interval <= 0 || c.AttributesInterval <= 0 || c.PurgeInterval <= 0 {
 		return exit.Usagef("--interval, --attributes-interval and --purge-interval must be positive")
 	}
-	c.Interval = min(c.Interval, maxWait)
+	within := cmp.Or(c.EraseWithin, DefaultEraseWithin)
+	if within < minEraseWithin {
+		return errEraseWithin(within)
+	}
+	// A removal waits for the next reading of the feed, and then for the next purge.
+	c.Interval = min(c.Interval, within/4)
+	c.PurgeInterval = min(c.PurgeInterval, within/4)
 	return nil
 }

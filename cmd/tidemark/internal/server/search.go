@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"time"
 
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/overload"
@@ -13,6 +14,8 @@ import (
 type SearchConfig struct {
 	search.Options
 	startup.Ports
+	// EraseWithin bounds Interval and PurgeInterval; 0 means DefaultEraseWithin.
+	EraseWithin time.Duration
 }
 
 // DefaultSearchConfig returns the defaults.

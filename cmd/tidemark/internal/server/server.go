@@ -108,6 +108,7 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	s.logger.Info("starting",
 		"version", cfg.Version, "data_dir", cfg.DataDir, "http", cfg.HTTPListen, "pid", os.Getpid())
 	s.checkFiles()
+	s.logErasure()
 	err = s.run(ctx)
 	// Profiles may be in progress. Do not wait for them.
 	closing, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -212,6 +213,7 @@ func (s *server) serve(ctx context.Context) (full bool, err error) {
 		}
 	})
 	background.Go(func() { s.makeRoom(stopping, f) })
+	background.Go(func() { f.upkeep.shortages.watch(stopping, f.store) })
 	select {
 	case <-ctx.Done():
 		s.setReason(errors.New("stopping"))

@@ -1,0 +1,121 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"bytes"
+	"crypto/rand"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// filesWith returns an error that names a file below dir with one of the texts.
+func filesWith(dir string, texts ...string) error {
+	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		for _, text := range texts {
+			if bytes.Contains(content, []byte(text)) {
+				return fmt.Errorf("%s has %s", path, text)
+			}
+		}
+		if os.IsNotExist(err) { // a running node has removed it
+			return nil
+		}
+		return err
+	})
+}
+
+// removeTexts writes texts, has them flushed to tables, and removes each in another way. They do not compress, so
+// a search finds them in any file.
+func (c *testCluster) removeTexts() (removed []string, kept string) {
+	c.t.Helper()
+	kept = strings.ToLower(rand.Text())
+	for _, timeline := range []string{"redacted", "edited", "trimmed", "deleted"} {
+		removed = append(removed, strings.ToLower(rand.Text()))
+		c.cli("", "append", "conv/"+timeline, removed[len(removed)-1])
+	}
+	c.cli("", "append", "conv/trimmed", kept)
+	cl := c.client()
+	for _, node := range c.Nodes {
+		eventually(c.t, patience, func() error {
+			if _, _, err := cl.Cluster().At(node.Listen).TakeSnapshot(testContext(c.t, patience)); err != nil {
+				return err
+			}
+			if filesWith(filepath.Join(node.DataDir, "store"), kept) == nil {
+				return fmt.Errorf("no table of %s has the last text", node.ID)
+			}
+			return nil
+		})
+	}
+	c.cli("", "redact", "conv/redacted", "1")
+	c.cli("", "edit", "conv/edited", "1", "corrected")
+	c.cli("", "trim", "conv/trimmed", "--before", "2", "--yes")
+	c.cli("", "delete", "conv/deleted", "--yes")
+	return removed, kept
+}
+
+// Nobody writes after the removals, and all nodes are killed twice. The simulated clock of the packages' tests shows
+// that erasure keeps its deadline; this one shows that it reaches every file.
+func TestRemovedTextLeavesEveryFile(t *testing.T) {
+	t.Parallel()
+	c := start(t, 3, "--erase-within", "8s", "--log-segment-bytes", "1MiB")
+	removed, kept := c.removeTexts()
+	for range 2 {
+		if err := c.KillAll(); err != nil {
+			t.Fatal(err)
+		}
+		c.startAll()
+	}
+	for _, node := range c.Nodes {
+		eventually(t, patience, func() error { return filesWith(node.DataDir, removed...) })
+		eventually(t, patience, func() error {
+			_, metrics, err := node.HTTPGet(testContext(t, patience), "/metrics")
+			if err == nil && !strings.Contains(metrics, "\ntidemark_erasure_pending_seconds 0\n") {
+				err = fmt.Errorf("%s says that an erasure is pending", node.ID)
+			}
+			return err
+		})
+	}
+	if out := c.cli("", "read", "conv/trimmed"); !strings.Contains(out, kept) {
+		t.Errorf("the kept message is gone: %s", out)
+	}
+	c.stopAll()
+	checkStopped(t, c.Nodes...)
+}
+
+// When the command returns, the text is gone. It names a member that it could not reach.
+func TestErase(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"wal", "boltdb"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := start(t, 3, "--log-store", kind, "--log-segment-bytes", "1MiB")
+			removed, _ := c.removeTexts()
+			if filesWith(c.Nodes[0].DataDir, removed...) == nil {
+				t.Fatal("the texts are gone before their time")
+			}
+			if out := c.cli("", "erase"); strings.Count(out, "yes") != 3 {
+				t.Errorf("erase says:\n%s", out)
+			}
+			for _, node := range c.Nodes {
+				if err := filesWith(node.DataDir, removed...); err != nil {
+					t.Error(err)
+				}
+			}
+			away := c.follower(c.client())
+			if err := away.Kill(); err != nil {
+				t.Fatal(err)
+			}
+			if r := c.tryCLI("", "erase"); r.status == 0 || !strings.Contains(r.stderr, "member "+away.ID) {
+				t.Errorf("without %s: %+v", away.ID, r)
+			}
+		})
+	}
+}
