@@ -23,6 +23,7 @@ TESTFLAGS ?=
 PLATFORMS ?=
 PEERS ?=
 GROWTH ?=
+AGE ?=
 CHAT ?= $(CURDIR)/testdata/irc-sample.jsonl.gz
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 
@@ -31,8 +32,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	test-install test-long coverage fuzz test-chat test-search test-packages test-console-scale \
 	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
-	bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy verify-vet \
-	verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
+	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
+	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart
 
 help:
@@ -119,6 +120,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
+	go test -C bench -count=1 ./cmd/age
 	$(MAKE) sim sim-bugs device-model device-bugs jepsen-bugs fuzz test-packages jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
@@ -219,6 +221,9 @@ bench-peers: ## compare with other systems, and write docs/benchmarks.md; PEERS=
 
 bench-growth: ## measure what growth costs, and write docs/benchmarks.md; GROWTH=flags, such as GROWTH="--dimensions tails"
 	go run -C bench ./cmd/growth --markdown ../docs/benchmarks.md $(GROWTH)
+
+bench-age: ## measure what a store's age costs, for hours; AGE=flags, such as AGE="--aged 20000000"
+	go run -C bench ./cmd/age $(AGE)
 
 bench-tail: build ## measure tails of three nodes: memory of a subscription, latency of delivery, speed of catching up
 	$(BIN) bench tail --local 3 --subscriptions $(SUBSCRIPTIONS) --duration 30s --backlog 1000000

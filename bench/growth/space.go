@@ -3,14 +3,10 @@ package growth
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 
-	"tidemark/internal/localcluster"
+	"tidemark/bench/process"
 	"tidemark/internal/measure"
 )
 
@@ -77,22 +73,7 @@ func (g *growing) memory(ctx context.Context, space *Space) error {
 // peak is the largest resident memory of any node since its start.
 func (g *growing) peak() (most int64) {
 	for _, node := range g.cluster.Nodes {
-		most = max(most, peak(node))
+		most = max(most, process.PeakMemory(node.PID()))
 	}
 	return most
-}
-
-// peak is the largest resident memory of the process; 0 if the system does not report it.
-func peak(node *localcluster.Node) int64 {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", node.PID()))
-	if err != nil {
-		return 0
-	}
-	for line := range strings.Lines(string(status)) {
-		if value, ok := strings.CutPrefix(line, "VmHWM:"); ok {
-			kilobytes, _ := strconv.ParseInt(strings.TrimSuffix(strings.TrimSpace(value), " kB"), 10, 64)
-			return kilobytes << 10
-		}
-	}
-	return 0
 }

@@ -81,6 +81,12 @@ func LargestMemory(pids []int) (int64, error) {
 	return largest, nil
 }
 
+// PeakMemory returns the most resident memory that a process has had, or 0 if the system does not report it.
+func PeakMemory(pid int) int64 {
+	kilobytes, _ := readField(pid, "status", "VmHWM:")
+	return kilobytes << 10
+}
+
 func gone(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ESRCH)
 }

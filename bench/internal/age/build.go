@@ -1,0 +1,125 @@
+package age
+
+import (
+	"context"
+	"errors"
+	"os"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/measure"
+)
+
+const (
+	batchMessages = 512
+	// reportEvery is the time between two lines of progress.
+	reportEvery = 30 * time.Second
+)
+
+// build fills a new cluster, and writes its backup. One node does that with a third of the work of three.
+func (r *run) build(ctx context.Context, file string, messages int) error {
+	r.say("building %s", file)
+	return r.onCluster(ctx, 1, store{}, func(c *cluster) error {
+		if err := c.addRecipients(ctx); err != nil {
+			return err
+		}
+		if err := measure.InParallel(ctx, measure.Fillers, c.batches(messages), c.send); err != nil {
+			return err
+		}
+		if err := errors.Join(c.awaitErasure(ctx), c.settle(ctx)); err != nil {
+			return err
+		}
+		return c.backUp(ctx, file)
+	})
+}
+
+func (c *cluster) addRecipients(ctx context.Context) error {
+	conversations := func(pass func(int) bool) {
+		for conversation := 0; conversation < c.Conversations; conversation += fanOutEvery {
+			if !pass(conversation) {
+				return
+			}
+		}
+	}
+	return measure.InParallel(ctx, c.Callers, conversations, func(ctx context.Context, conversation int) error {
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		users := c.traffic.users(conversation)
+		change := tidemark.RecipientChange{Add: []tidemark.TimelineID{inboxOf(users[0]), inboxOf(users[1])}}
+		_, err := c.client.SetRecipients(ctx, timelineOf(conversation), change)
+		return err
+	})
+}
+
+// batches passes on the conversation of each message. Every conversation gets one of the first messages.
+func (c *cluster) batches(messages int) func(pass func([]int) bool) {
+	return func(pass func([]int) bool) {
+		reported := time.Now()
+		for first := 0; first < messages; first += batchMessages {
+			batch := make([]int, min(batchMessages, messages-first))
+			for i := range batch {
+				batch[i] = first + i
+				if batch[i] >= c.Conversations {
+					batch[i] = c.traffic.chooseAny()
+				}
+			}
+			if !pass(batch) {
+				return
+			}
+			if time.Since(reported) >= reportEvery {
+				reported = time.Now()
+				c.say("  %d of %d messages", first, messages)
+			}
+		}
+	}
+}
+
+// send appends a message to each conversation, and marks some as read, and recalls some.
+func (c *cluster) send(ctx context.Context, conversations []int) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	drafts := make([]client.Draft, len(conversations))
+	for i, conversation := range conversations {
+		drafts[i] = c.traffic.draft(conversation)
+	}
+	results, err := c.client.AppendBatch(ctx, drafts, client.FanOutEach())
+	if err != nil {
+		return err
+	}
+	for i, sent := range results {
+		if oneIn(ackEvery) {
+			reader := tidemark.ReaderID(drafts[i].Sender)
+			read := client.AckItem{Timeline: sent.Timeline, Read: sent.SeqID}
+			if _, err := c.client.Ack(ctx, reader, read); err != nil {
+				return err
+			}
+		}
+		if err := c.mayRecall(ctx, &sent.AppendResult); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mayRecall redacts one message in recallEvery.
+func (c *cluster) mayRecall(ctx context.Context, sent *client.AppendResult) error {
+	if !oneIn(recallEvery) {
+		return nil
+	}
+	_, err := c.client.Redact(ctx, sent.Timeline, sent.SeqID)
+	return err
+}
+
+// backUp leaves no file of that name unless the backup is whole: the next run would take it for a store.
+func (c *cluster) backUp(ctx context.Context, file string) error {
+	part, err := os.Create(file + ".part")
+	if err != nil {
+		return err
+	}
+	_, err = c.client.Cluster().At(c.nodes.Nodes[0].Listen).Backup(ctx, part)
+	if err := errors.Join(err, part.Sync(), part.Close()); err != nil {
+		return errors.Join(err, os.Remove(part.Name()))
+	}
+	return os.Rename(part.Name(), file)
+}

@@ -1,0 +1,94 @@
+package age
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"tidemark/internal/load"
+)
+
+const (
+	metricStalls = "tidemark_store_write_stalls_total"
+	// The end of a sustained load is the last of endParts parts: five of thirty minutes.
+	endParts = 6
+)
+
+// Sustained is a long full load of appends into all conversations, with recalls.
+type Sustained struct {
+	load.Measured
+	// Slowest has, for each second, the time of the slowest call that ended in it. It is 0 if none did.
+	Slowest []time.Duration
+	// Stalls is how often the store stopped all writes, on all nodes together.
+	Stalls int
+}
+
+// EndRate is the rate in the last sixth of the time.
+func (s *Sustained) EndRate() float64 {
+	end := s.Seconds[len(s.Seconds)-max(len(s.Seconds)/endParts, 1):]
+	calls := int64(0)
+	for _, n := range end {
+		calls += n
+	}
+	return float64(calls) / float64(len(end))
+}
+
+// slowest notes the slowest call of each second. It is safe for concurrent use.
+type slowest struct {
+	begin   time.Time
+	mu      sync.Mutex
+	seconds []time.Duration
+}
+
+// note counts a call that ends now. One that outlasts the load belongs to its last second: it may be a stall.
+func (s *slowest) note(begun time.Time) {
+	now := time.Now()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	second := min(int(now.Sub(s.begin)/time.Second), len(s.seconds)-1)
+	s.seconds[second] = max(s.seconds[second], now.Sub(begun))
+}
+
+func (r *run) sustained(ctx context.Context, from store) (*Sustained, error) {
+	r.say("%s store, full load for %v", Young, r.Sustained)
+	s := &Sustained{}
+	err := r.onCluster(ctx, clusterNodes, from, func(c *cluster) (err error) {
+		// The caches fill first, so that the slowest call is not one of a cold start.
+		if _, err := c.fullLoad(ctx, r.Warmup, c.appendTo(TimeOrdered)); err != nil {
+			return fmt.Errorf("warm up: %w", err)
+		}
+		calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, r.Sustained/time.Second)}
+		s.Measured, err = c.fullLoad(ctx, r.Sustained.Truncate(time.Second), func(ctx context.Context) error {
+			begun := time.Now()
+			sent, err := c.append(ctx, c.traffic.chooseAny())
+			if err != nil {
+				return err
+			}
+			calls.note(begun)
+			return c.mayRecall(ctx, sent)
+		})
+		if err != nil {
+			return err
+		}
+		s.Slowest = calls.seconds
+		s.Stalls, err = c.stalls(ctx)
+		return err
+	})
+	return s, err
+}
+
+func (c *cluster) stalls(ctx context.Context) (stalls int, err error) {
+	for _, address := range c.plan.HTTP {
+		metrics, err := c.plan.ReadMetrics(ctx, address)
+		if err != nil {
+			return 0, err
+		}
+		n, err := metrics.Value(metricStalls)
+		if err != nil {
+			return 0, err
+		}
+		stalls += int(n)
+	}
+	return stalls, nil
+}
