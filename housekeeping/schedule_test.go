@@ -131,7 +131,8 @@ func randomWrite(random *rand.Rand, s *pebblestore.Store, id string) []byte {
 	switch random.IntN(4) {
 	case 0:
 		item := fsm.AckItem{Timeline: head.Timeline, Delivered: &seq}
-		return fsm.Ack{Reader: tidemark.ReaderID(fmt.Sprint("reader", random.IntN(2))), Items: []fsm.AckItem{item}}.Encode()
+		reader := tidemark.ReaderID(fmt.Sprint("reader", random.IntN(2)))
+		return fsm.Ack{Reader: reader, Items: []fsm.AckItem{item}}.Encode()
 	case 1:
 		edit := tidemark.Draft{
 			Timeline: head.Timeline, ID: tidemark.MessageID(id), Payload: []byte(id), ClientTime: tidemark.NoTime,
@@ -166,12 +167,16 @@ type watchedStore struct {
 	looks int
 }
 
-func (s *watchedStore) TrimPoint(id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time) (query.TrimPoint, error) {
+func (s *watchedStore) TrimPoint(
+	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time,
+) (query.TrimPoint, error) {
 	s.looks++
 	return s.Store.TrimPoint(id, p, now)
 }
 
-func (s *watchedStore) Unmarked(id tidemark.TimelineID, from tidemark.SeqID) (first, last, next tidemark.SeqID, err error) {
+func (s *watchedStore) Unmarked(
+	id tidemark.TimelineID, from tidemark.SeqID,
+) (first, last, next tidemark.SeqID, err error) {
 	s.looks++
 	return s.Store.Unmarked(id, from)
 }

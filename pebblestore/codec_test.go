@@ -52,7 +52,8 @@ func FuzzRecordsRoundTrip(f *testing.F) {
 	f.Fuzz(func(t *testing.T, id, reader string, number, first, last, size uint64, at int64, blob []byte) {
 		h := tidemark.Head{Timeline: tidemark.TimelineID(id), Number: max(1, number), First: tidemark.SeqID(max(1, min(first, last))), Last: tidemark.SeqID(last), Bytes: size,
 			CreatedTime: tidemark.Time(at), LastTime: tidemark.Time(-at), Digest: tidemark.InitialDigest(tidemark.TimelineID(id))}
-		if got, err := decodeHead(appendHeadKey(nil, h.Timeline), appendHead(nil, &h, &summary{})); err != nil || got != h {
+		record := appendHead(nil, &h, &summary{})
+		if got, err := decodeHead(appendHeadKey(nil, h.Timeline), record); err != nil || got != h {
 			t.Errorf("head: got %+v, %v; want %+v", got, err, h)
 		}
 		if len(reader) > tidemark.MaxReaderIDBytes {

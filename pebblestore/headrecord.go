@@ -82,7 +82,8 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 			h.TrimmedDigest = d.digest()
 		}
 		s = d.summary(flags)
-		d.bad = d.bad || flags&^(flagDeleted|flagTrimmed) != s.flags() || hasTrimmedDigest(&h) != (flags&flagTrimmed != 0)
+		d.bad = d.bad || flags&^(flagDeleted|flagTrimmed) != s.flags()
+		d.bad = d.bad || hasTrimmedDigest(&h) != (flags&flagTrimmed != 0)
 	}
 	if err := d.finish(key); err != nil {
 		return tidemark.Head{}, summary{}, err

@@ -26,8 +26,10 @@ func fillLevel12(t *testing.T, s *pebblestore.Store) {
 	}
 	commit(t, s, 1, sent("before", "m1", "ann"), sent("across", "m9", "ann"))
 	raiseToSummaries(t, s)
-	commit(t, s, 3, sent("across", "m2", "bob"), sent("pair", "m1", "ann"), sent("pair", "m2", "a user with a long name"),
-		sent("group", "m1", "ann"), sent("group", "m2", "bob"), sent("group", "an id that is longer than a ceiling", "eve"),
+	commit(t, s, 3, sent("across", "m2", "bob"), sent("pair", "m1", "ann"),
+		sent("pair", "m2", "a user with a long name"),
+		sent("group", "m1", "ann"), sent("group", "m2", "bob"),
+		sent("group", "an id that is longer than a ceiling", "eve"),
 		sent("deleted", "m1", "ann"))
 	b := s.NewBatch()
 	remove(t, b, "group", nil, 1)

@@ -67,7 +67,8 @@ func summarize(t *testing.T, seed uint64, cold bool) [32]byte {
 		var upcoming []pebblestore.Upcoming
 		for range 24 {
 			// Ids mostly rise, and some are equal in all that a ceiling has.
-			id := fmt.Sprintf("%04d%s%d", max(0, round-random.IntN(3)*random.IntN(9)), strings.Repeat("-", 20), random.IntN(2))
+			sent := max(0, round-random.IntN(3)*random.IntN(9))
+			id := fmt.Sprintf("%04d%s%d", sent, strings.Repeat("-", 20), random.IntN(2))
 			d := draft(tidemark.TimelineID(fmt.Sprint("t", random.IntN(40))), id, "text")
 			d.Sender = users[(len(d.Timeline)+int(d.Timeline[1])+int(id[3])%3)%len(users)]
 			drafts = append(drafts, d)
@@ -83,7 +84,8 @@ func summarize(t *testing.T, seed uint64, cold bool) [32]byte {
 			}
 			seq, duplicate, err := appendDraft(b, d, tidemark.Time(round))
 			if want, known := has[d.Timeline][d.ID]; err != nil || duplicate != known || known && seq != want {
-				t.Fatalf("seed %d, %s in %s: %d, duplicate %v, %v; want %d", seed, d.ID, d.Timeline, seq, duplicate, err, want)
+				t.Fatalf("seed %d, %s in %s: %d, duplicate %v, %v; want %d",
+					seed, d.ID, d.Timeline, seq, duplicate, err, want)
 			}
 			if has[d.Timeline] == nil {
 				has[d.Timeline] = make(map[tidemark.MessageID]tidemark.SeqID)
@@ -103,7 +105,9 @@ func summarize(t *testing.T, seed uint64, cold bool) [32]byte {
 }
 
 // remove trims so many messages, or deletes the timeline for 0.
-func remove(t *testing.T, b *pebblestore.Batch, id tidemark.TimelineID, has map[tidemark.MessageID]tidemark.SeqID, n int) {
+func remove(
+	t *testing.T, b *pebblestore.Batch, id tidemark.TimelineID, has map[tidemark.MessageID]tidemark.SeqID, n int,
+) {
 	t.Helper()
 	h, found, err := b.Head(id)
 	switch {

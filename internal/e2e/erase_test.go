@@ -55,8 +55,8 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 		})
 	}
 	c.cli("", "redact", "conv/redacted", "1")
-	c.cli("", "edit", "conv/edited", "1", "corrected")
-	c.cli("", "trim", "conv/trimmed", "--before", "2", "--yes")
+	c.cli("", "revise", "conv/edited", "1", "corrected")
+	c.cli("", "trim", "conv/trimmed", "--first", "2")
 	c.cli("", "delete", "conv/deleted", "--yes")
 	return removed, kept
 }

@@ -24,8 +24,8 @@ type Batch struct {
 }
 
 // NewBatch starts a batch. It waits a little if compactions are behind, and while the memtable is full
-// and the one before it is being flushed. It panics if another batch is open: two writers would be a bug that costs data. It returns
-// tidemark.ErrStopping after Close.
+// and the one before it is being flushed. It panics if another batch is open: two writers would be a bug
+// that costs data. It returns tidemark.ErrStopping after Close.
 func (db *DB) NewBatch() (*Batch, error) {
 	if !db.batchOpen.CompareAndSwap(false, true) {
 		panic("engine: a batch is open already; there may be only one writer")
@@ -43,7 +43,8 @@ func (db *DB) NewBatch() (*Batch, error) {
 	defer g.mu.Unlock()
 	g.state.references++
 	b.memtable = g.state.active
-	b.view = View{generation: g, state: g.state, last: g.last.Load(), live: true, filtered: g.filters.completed.Load()}
+	b.view = View{generation: g, state: g.state, last: g.last.Load(), live: true}
+	b.view.filtered = g.filters.completed.Load()
 	b.view.memtables = append(b.view.memtables, b.memtable.live())
 	b.view.addImmutable()
 	b.iterator = b.view.Iterator()

@@ -103,7 +103,8 @@ func (p *purger) committed(more backlog) {
 	before := p.waiting
 	p.waiting.add(more)
 	// Finding out what is due costs more than a batch, so only a large step asks for it.
-	if p.waiting.since != before.since || p.waiting.bytes>>20 != before.bytes>>20 || p.waiting.ranges >= maxPurgeRanges {
+	larger := p.waiting.bytes>>20 != before.bytes>>20 || p.waiting.ranges >= maxPurgeRanges
+	if larger || p.waiting.since != before.since {
 		signal(p.wake)
 	}
 }

@@ -158,7 +158,8 @@ func TestPurgeOfBothValuesInTheLastLevel(t *testing.T) {
 		}
 		waiting, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		if err := db.Purge(waiting); !errors.Is(err, context.DeadlineExceeded) || db.Metrics().PurgePendingSince.IsZero() {
+		err := db.Purge(waiting)
+		if !errors.Is(err, context.DeadlineExceeded) || db.Metrics().PurgePendingSince.IsZero() {
 			t.Errorf("a purge beside a view of the old value ends with %v", err)
 		}
 		early.Close()

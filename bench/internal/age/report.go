@@ -22,10 +22,14 @@ func (r *Report) figures() []figure {
 		{"appends/s", func(t *Trial) float64 { return t.Appends.PerSecond }, whole},
 		{"p99 of an append", func(t *Trial) float64 { return float64(t.Appends.Latency.P99) }, plot.Duration},
 		{"bytes written for a message", func(t *Trial) float64 { return t.Appends.Written }, whole},
-		{"the same with recalls ÷ without", func(t *Trial) float64 { return t.Recalls.Written / t.Appends.Written }, ratio},
+		{"the same with recalls ÷ without", func(t *Trial) float64 {
+			return t.Recalls.Written / t.Appends.Written
+		}, ratio},
 		{"newest pages/s", func(t *Trial) float64 { return t.Pages }, whole},
 		{"start", func(t *Trial) float64 { return float64(t.Start) }, plot.Duration},
-		{"start ÷ an empty cluster's", func(t *Trial) float64 { return t.Start.Seconds() / r.EmptyStart.Seconds() }, ratio},
+		{"start ÷ an empty cluster's", func(t *Trial) float64 {
+			return t.Start.Seconds() / r.EmptyStart.Seconds()
+		}, ratio},
 		{"start after a kill", func(t *Trial) float64 { return float64(t.Killed) }, plot.Duration},
 		{"appends/s after a start ÷ warm", func(t *Trial) float64 { return t.Restarted / t.Appends.PerSecond }, ratio},
 		{"peak memory of a node, MiB", func(t *Trial) float64 { return float64(t.Peak) / (1 << 20) }, whole},

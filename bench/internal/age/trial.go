@@ -41,7 +41,9 @@ type Writes struct {
 // restore the aged store takes longer than a trial.
 func (r *run) trials(ctx context.Context, s *stores, report *Report) error {
 	for _, ids := range idKinds {
-		err := r.onCluster(ctx, clusterNodes, s.young, func(c *cluster) error { return c.trial(ctx, Young, ids, report) })
+		err := r.onCluster(ctx, clusterNodes, s.young, func(c *cluster) error {
+			return c.trial(ctx, Young, ids, report)
+		})
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,8 @@ func TestDeploymentsKnowTheDefaults(t *testing.T) {
 	}
 	for name, value := range values.Server {
 		// Without a limit, a pod would size its caches by the whole machine.
-		if flag := serve.Flag(name); flag == nil || flag.DefValue != value && !strings.HasSuffix(flag.DefValue, "of the memory") {
+		flag := serve.Flag(name)
+		if flag == nil || flag.DefValue != value && !strings.HasSuffix(flag.DefValue, "of the memory") {
 			t.Errorf("the chart has %s: %s, and the flag is %+v", name, value, flag)
 		}
 	}

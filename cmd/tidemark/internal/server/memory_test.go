@@ -17,7 +17,9 @@ import (
 
 func TestCachesFollowTheMemory(t *testing.T) {
 	t.Parallel()
-	for memory, want := range map[uint64]string{256 << 20: "16 8 32 2", 4 << 30: "256 20 512 32", 64 << 30: "4096 20 8192 512"} {
+	for memory, want := range map[uint64]string{
+		256 << 20: "16 8 32 2", 4 << 30: "256 20 512 32", 64 << 30: "4096 20 8192 512",
+	} {
 		var c Config
 		c.fitMemory(memory)
 		if got := fmt.Sprint(c.StoreCache>>20, c.StoreBuffer>>20, c.StoreHeads>>20, c.IDFilter>>20); got != want {
@@ -35,7 +37,9 @@ func TestShortagesNameTheirFlag(t *testing.T) {
 		"--store-heads": {StoreCache: 8 << 20, StoreHeads: 64 << 10, IDFilter: 1 << 20},
 	} {
 		options := storetest.Options(t, vfs.NewMem())
-		options.BlockCacheBytes, options.ResidentBytes, options.FilterBytes = int64(cfg.StoreCache), int64(cfg.StoreHeads), int64(cfg.IDFilter)
+		options.BlockCacheBytes = int64(cfg.StoreCache)
+		options.ResidentBytes = int64(cfg.StoreHeads)
+		options.FilterBytes = int64(cfg.IDFilter)
 		store := storetest.OpenAt(t, storetest.Dir, options)
 		machine := fsm.New(store, fsm.Options{})
 		s := shortages{cfg: &cfg, logger: slog.New(slog.DiscardHandler)}
@@ -45,7 +49,8 @@ func TestShortagesNameTheirFlag(t *testing.T) {
 			for i := range uint64(100) {
 				n := 100*index + i
 				draft := tidemark.Draft{
-					Timeline: tidemark.TimelineID(fmt.Sprint("conv/", n%1000)), ID: tidemark.MessageID(fmt.Sprint(99_999 - n)),
+					Timeline:   tidemark.TimelineID(fmt.Sprint("conv/", n%1000)),
+					ID:         tidemark.MessageID(fmt.Sprint(99_999 - n)),
 					ClientTime: tidemark.NoTime,
 				}
 				commands = append(commands, fsm.Append{Draft: draft}.Encode())
@@ -55,7 +60,8 @@ func TestShortagesNameTheirFlag(t *testing.T) {
 		}
 		s.observe(useOf(store))
 		warnings := s.warnings()
-		if len(warnings) != min(len(flag), 1) || flag != "" && (!strings.HasPrefix(warnings[0], flag+" is too small") || !s.has(flag)) {
+		named := len(warnings) == 1 && strings.HasPrefix(warnings[0], flag+" is too small") && s.has(flag)
+		if flag == "" && len(warnings) > 0 || flag != "" && !named {
 			t.Errorf("with too little for %q: %q", flag, warnings)
 		}
 		for range usePeriods {
