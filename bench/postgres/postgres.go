@@ -34,6 +34,7 @@ type System struct {
 const (
 	wayInsert = "insert"
 	waySelect = "select"
+	wayDay    = "SQL"
 )
 
 // Describe implements system.System.
@@ -44,7 +45,9 @@ func (s *System) Describe() system.Description {
 			Acknowledged: "fsynced by the primary and by one standby",
 			Retry:        retry,
 			Config:       "The same with two streaming standbys and `synchronous_standby_names = 'ANY 1 (s1, s2)'`.",
-			Ways:         map[system.Kind][]string{system.Append: {wayInsert}, system.Steady: {wayInsert}},
+			Ways: map[system.Kind][]string{
+				system.Append: {wayInsert}, system.Steady: {wayInsert}, system.Day: {wayDay},
+			},
 		}
 	}
 	return system.Description{

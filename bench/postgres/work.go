@@ -56,7 +56,7 @@ func (c *cluster) Fill(ctx context.Context, work *system.Work) error {
 
 // Open implements system.Cluster.
 func (c *cluster) Open(ctx context.Context, work *system.Work, way string) (*system.Driver, error) {
-	pool, err := connect(ctx, c.primary, min(work.Callers, poolSize))
+	pool, err := connect(ctx, c.primary, way, min(work.Callers, poolSize))
 	if err != nil {
 		return nil, err
 	}
@@ -73,19 +73,28 @@ func (c *cluster) Open(ctx context.Context, work *system.Work, way string) (*sys
 		}
 	case waySelect:
 		d.Call = func(ctx context.Context, _ int) error { return readPage(ctx, work, pool) }
+	case wayDay:
+		d.Call, err = c.openDay(ctx, work, pool)
 	default:
+		err = system.UnknownWay(work, way)
+	}
+	if err != nil {
 		pool.Close()
-		return nil, system.UnknownWay(work, way)
+		return nil, err
 	}
 	return d, nil
 }
 
 // connect returns a pool with all connections open, because each takes the server some
 // milliseconds.
-func connect(ctx context.Context, address string, connections int) (*pgxpool.Pool, error) {
+func connect(ctx context.Context, address, way string, connections int) (*pgxpool.Pool, error) {
 	config, err := pgxpool.ParseConfig(url(address))
 	if err != nil {
 		return nil, err
+	}
+	if way == wayDay {
+		// Each statement has one good plan. Planning it again for each call would cost more than running it.
+		config.ConnConfig.RuntimeParams["plan_cache_mode"] = "force_generic_plan"
 	}
 	config.MaxConns = int32(connections)
 	pool, err := pgxpool.NewWithConfig(ctx, config)

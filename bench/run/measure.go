@@ -42,10 +42,10 @@ func (m *measurement) measure(ctx context.Context) (err error) {
 	defer m.driver.Close()
 	runtime.GC() // of what filling the timelines and the run before have left
 	m.Begun = time.Now()
-	switch m.work.Kind {
-	case system.Tail:
+	switch {
+	case m.work.Kind == system.Tail:
 		err = m.catchUp(ctx)
-	case system.Day:
+	case m.driver.Simulate != nil:
 		err = m.simulate(ctx)
 	default:
 		err = m.call(ctx)

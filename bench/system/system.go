@@ -64,11 +64,11 @@ type Cluster interface {
 
 // Driver does a work in one way.
 type Driver struct {
-	// Call does one call of all kinds but Tail and Day.
+	// Call does one call of all kinds but Tail.
 	Call func(ctx context.Context, caller int) error
 	// CatchUp does Tail once.
 	CatchUp func(ctx context.Context) error
-	// Simulate does a Day with the load, and measures it.
+	// Simulate, if not nil, does a Day with the load in place of Call, and measures it.
 	Simulate func(ctx context.Context, l load.Load) (measure.Run, error)
 	// Close closes the clients.
 	Close func()

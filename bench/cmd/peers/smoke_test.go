@@ -90,18 +90,21 @@ func do(ctx context.Context, cluster system.Cluster, work system.Work, way strin
 		return err
 	}
 	defer driver.Close()
-	switch work.Kind {
-	case system.Tail:
+	// Often enough to come to the second page of a consumer.
+	calls := 3 * work.Callers
+	switch {
+	case work.Kind == system.Tail:
 		return driver.CatchUp(ctx)
-	case system.Day:
+	case work.Kind == system.Day && driver.Simulate == nil:
+		calls = 300 // for each kind of operation
+	case work.Kind == system.Day:
 		day, err := driver.Simulate(ctx, load.Load{Callers: work.Callers, Rate: 200, Duration: time.Second})
 		if err == nil && (day.Calls == 0 || day.Latency.P99 == 0 || day.Servers.Processor == 0) {
 			err = fmt.Errorf("it lacks figures: %+v", day)
 		}
 		return err
 	}
-	// Often enough to come to the second page of a consumer.
-	for call := range 3 * work.Callers {
+	for call := range calls {
 		if err := driver.Call(ctx, call%work.Callers); err != nil {
 			return err
 		}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/cmd/tidemark/internal/bench/imday"
+	"tidemark/internal/imday"
 	"tidemark/internal/load"
 	"tidemark/internal/measure"
 )

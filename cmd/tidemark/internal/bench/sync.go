@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/cmd/tidemark/internal/bench/imday"
+	"tidemark/internal/imday"
 	"tidemark/internal/measure"
 )
 

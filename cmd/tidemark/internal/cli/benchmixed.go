@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
-	"tidemark/cmd/tidemark/internal/bench/imday"
+	"tidemark/internal/imday"
 	"tidemark/internal/measure"
 )
 
