@@ -148,6 +148,8 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 	if b.purges.ranges > 0 {
 		b.purges.since = g.layout.timeOf(record)
 		b.memtable.purges.join(&b.purges)
+		// Before anybody sees the batch, and asks for a purge. The flush of a purge waits for its end.
+		b.db.purger.committing(b.purges.backlog)
 	}
 	size := b.memtable.allocated.Load()
 	before := b.view.last.tombstones.len()
@@ -156,9 +158,6 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 	b.wrote = false
 	if before == 0 && last.tombstones.len() > 0 && g.tombstoneDelay > 0 {
 		g.due.Reset(g.tombstoneDelay)
-	}
-	if b.purges.ranges > 0 {
-		b.db.purger.committed(b.purges.backlog)
 	}
 	b.db.events.pace.wrote(b.memtable.allocated.Load() - size)
 	b.db.reclaimer.add(b.freed)

@@ -71,6 +71,7 @@ func (db *DB) Install(in *Incoming) error {
 	db.reclaimer.forget()
 	db.endPin()
 	old.replaced.Store(true)
+	in.generation.measureDebt()
 	old.end()
 	old.readers.Wait()
 	db.retiring.Go(func() { db.retire(old) })

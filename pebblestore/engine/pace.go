@@ -56,8 +56,10 @@ func (g *generation) measureDebt() int32 {
 	for i := 1; i < len(m.Levels)-1; i++ {
 		behind = behind || m.Levels[i].FillFactor >= behindFill
 	}
-	g.events.pace.behind.Store(behind)
-	g.events.pace.sublevels.Store(m.Levels[0].Sublevels)
+	if !g.replaced.Load() { // the writer has moved on
+		g.events.pace.behind.Store(behind)
+		g.events.pace.sublevels.Store(m.Levels[0].Sublevels)
+	}
 	// Pebble reads the filter of a table as one block. That costs far more than the one block of keys that it
 	// spares, unless it stays in the cache.
 	last := m.Levels[len(m.Levels)-1].TablesSize

@@ -96,8 +96,8 @@ func (p *purger) shutDown() {
 	<-p.done
 }
 
-// committed is called after a batch was committed that has something to purge.
-func (p *purger) committed(more backlog) {
+// committing is called by a batch that has something to purge.
+func (p *purger) committing(more backlog) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := p.waiting
