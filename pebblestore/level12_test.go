@@ -13,7 +13,8 @@ import (
 	"tidemark/pebblestore/storetest"
 )
 
-const level12Fixture = "testdata/level-12.snapshot"
+// Each file in this package's own testdata is a transcript.
+const level12Fixture = "storetest/testdata/level-12.snapshot"
 
 var writeFixture = flag.Bool("write-level-12", false, "write "+level12Fixture+" if it is missing")
 

@@ -189,7 +189,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The store has outgrown {{ $labels.flag }}.
+          summary: A cache of the store is too small.
+          description: Raise {{ $labels.flag }}.
           runbook: docs/runbooks.md#tidemarkcachetoosmall
 
       # The value is the restore point, or 0 if none is known. A node forgets it when it restarts, so the rule looks

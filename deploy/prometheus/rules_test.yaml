@@ -372,7 +372,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: tidemark, instance: n1, flag: --id-filter, severity: warning}
             exp_annotations:
-              summary: The store has outgrown --id-filter.
+              summary: A cache of the store is too small.
+              description: Raise --id-filter.
               runbook: docs/runbooks.md#tidemarkcachetoosmall
   - name: TidemarkCacheTooSmall is quiet
     input_series:

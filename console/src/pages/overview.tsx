@@ -16,7 +16,7 @@ import { RunbookLink } from "./runbook.js";
 const wanted = new RegExp(`^(${[
   "insecure", "disk_.*", "tls_.*", "auth_token_keys_broken", "rpc_(messages_appended|calls_refused)_total",
   "raft_(commit|log_append)_seconds_bucket", "raft_(staleness|standstill)_seconds", "raft_(is_leader|clock_agreed)",
-  "raft_(leader_changes|snapshots_installed)_total", restorePointMetric,
+  "raft_(leader_changes|snapshots_installed)_total", "erasure_.*", "store_memory_short", restorePointMetric,
 ].join("|")})$`);
 
 async function sample(signal: AbortSignal, history: Sample[] = []): Promise<Sample[]> {

@@ -186,6 +186,7 @@ func TestDrainAtBothEndsOfItsRange(t *testing.T) {
 
 var searchRanges = map[string]ends{
 	"interval": positiveDurations, "attributes-interval": positiveDurations, "purge-interval": positiveDurations,
+	"erase-within": {"999ms", "1s", longestDuration, beyondDurations},
 }
 
 var pageSizeRange = commandRange{line: "search hello", flag: "page-size", ends: ends{"-1", "0", "100", "4294967296"}}

@@ -26,6 +26,9 @@ token file again when they change, and on SIGHUP.`,
       --prefix conv/ --search-listen :7407 --search-cert search.crt --search-key search-tls.key`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := refuseZeroDeadline(cmd, cfg.EraseWithin); err != nil {
+				return err
+			}
 			if err := a.completeIndex(&cfg.Options); err != nil {
 				return startup.CredentialsError(err)
 			}

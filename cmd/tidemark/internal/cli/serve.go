@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/internal/authn"
 )
@@ -39,7 +40,10 @@ a second signal.`,
       --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var err error
+			err := refuseZeroDeadline(cmd, cfg.EraseWithin)
+			if err != nil {
+				return err
+			}
 			if cfg.InitialCluster, err = server.ParseMembers("--initial-cluster", members); err != nil {
 				return err
 			}
@@ -194,4 +198,12 @@ func registerEraseWithin(flags *pflag.FlagSet, within *time.Duration, server str
 	flags.DurationVar(within, "erase-within", 0,
 		"time after which no file of "+server+" has text that was redacted, edited, trimmed or deleted")
 	flags.Lookup("erase-within").DefValue = "24h"
+}
+
+// refuseZeroDeadline keeps an operator from taking 0 for "at once" or for "never".
+func refuseZeroDeadline(cmd *cobra.Command, within time.Duration) error {
+	if cmd.Flags().Changed("erase-within") && within == 0 {
+		return exit.Usagef("--erase-within must not be 0; `tidemark erase` erases at once")
+	}
+	return nil
 }

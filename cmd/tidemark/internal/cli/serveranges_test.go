@@ -21,6 +21,7 @@ var serveRanges = map[string]ends{
 	"changes-max-age":     durations,
 	"changes-max-entries": unsigned,
 	"disk-reserve":        {"-1", "0", "1024TiB", "1025TiB"},
+	"erase-within":        {"0s", "1s", longestDuration, beyondDurations},
 	"id-filter":           {"-1", "0", "1TiB", "1099511627777"},
 	"jwt-leeway":          {"-1ns", "0s", "5m", "5m1ns"},
 	"log-segment-bytes":   {"4095", "4KiB", "1GiB", "1073741825"},
