@@ -45,7 +45,7 @@ func (m *measurement) measure(ctx context.Context) (err error) {
 	switch {
 	case m.work.Kind == system.Tail:
 		err = m.catchUp(ctx)
-	case m.driver.Simulate != nil:
+	case m.work.Kind == system.Day && m.driver.Simulate != nil:
 		err = m.simulate(ctx)
 	default:
 		err = m.call(ctx)

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -43,7 +44,7 @@ func (s *Service) Erase(ctx context.Context, before uint64) (cluster.Erasure, er
 	}
 	switch applied := s.store.Applied().Index; {
 	case s.options.Eraser == nil:
-		return cluster.Erasure{}, tidemark.Invalid("before", "cannot be served: this node does not erase on request")
+		return cluster.Erasure{}, errors.New("service: Options.Eraser is required for an erasure")
 	case before == 0:
 		return cluster.Erasure{}, tidemark.Invalid("before", "must not be 0")
 	case before > applied:
