@@ -76,8 +76,25 @@ func TestCommandsAndFlags(t *testing.T) {
 	t.Logf("compared %d commands and %d flags", len(pending), flags)
 }
 
+// acceptDefaults gives the flags of a release the defaults that defaults-accepted.txt names.
+func acceptDefaults(t *testing.T, command string, was help) {
+	t.Helper()
+	for _, line := range entries(t, "defaults-accepted.txt") {
+		parts := strings.Split(line, " | ")
+		if len(parts) != 3 {
+			t.Fatalf("testdata/defaults-accepted.txt: %q needs a flag, a default and a reason", line)
+		}
+		if name, ok := strings.CutPrefix(parts[0], command+" --"); ok {
+			f := was.flags[name]
+			f.Default = parts[1]
+			was.flags[name] = f
+		}
+	}
+}
+
 func compareHelp(t *testing.T, command string, was, is help) {
 	t.Helper()
+	acceptDefaults(t, command, was)
 	if !is.exists {
 		t.Errorf("tidemark %s is gone", command)
 		return
