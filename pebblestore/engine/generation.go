@@ -97,7 +97,6 @@ func formatRecord(l *Layout) []byte { return binary.BigEndian.AppendUint32(nil, 
 // openGeneration opens an existing database, which must hold the log index durable. What it holds
 // when it was opened is durable.
 func openGeneration(dir string, number, durable uint64, o *Options, e *events, fsys FS) (*generation, error) {
-	defer e.pace.hurry()() // Pebble's Open waits for each compaction that starts meanwhile
 	found, err := inspect(fsys, dir, durable, o, e)
 	if err != nil {
 		return nil, err
@@ -113,9 +112,12 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	}
 	g.flushed = sync.NewCond(&g.mu)
 	g.options.EventListener.CompactionEnd = g.compactionEnded
+	compactions := newScheduler()
+	g.options.Experimental.CompactionScheduler = compactions
 	if g.db, err = pebble.Open(dir, g.options); err != nil {
 		return nil, found.suspect(openError(dir, err))
 	}
+	compactions.start()
 	if err = g.removeUnflushed(); err == nil {
 		err = g.load(found, o)
 	}

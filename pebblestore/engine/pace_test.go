@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
@@ -21,7 +22,7 @@ func TestNoRestWhileACallWaits(t *testing.T) {
 		suffix string
 		call   func(*DB) error
 	}{
-		"open":    {".dbtmp", func(db *DB) error { return receive(t, db, streamOf(t, db), 1<<20) }},
+		"purge":   {".sst", func(db *DB) error { return db.Purge(t.Context()) }},
 		"reclaim": {".sst", func(db *DB) error { return db.Reclaim(t.Context()) }},
 	} {
 		var watched atomic.Pointer[pace]
@@ -92,6 +93,30 @@ func TestWriterIsPacedNotStopped(t *testing.T) {
 		}
 		if m := db.Metrics(); slowest > 200*time.Millisecond || m.WriteSlowed == 0 {
 			t.Errorf("the slowest batch took %v; all were slowed by %v", slowest, m.WriteSlowed)
+		}
+	})
+}
+
+// A store that was closed with compactions left opens without waiting for one, and then makes up for them.
+func TestOpenWaitsForNoCompaction(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := testOptions(t, slowCompactions{vfs.NewMem()})
+		o.Tune = func(o *pebble.Options) { o.DisableAutomaticCompactions = true }
+		db := open(t, o)
+		for index := range uint64(freshTables + 2) {
+			db.commitPairs(t, index+1, ordered("a"), "first", ordered(fmt.Sprint("b", index)), "last")
+			mustSync(t, db)
+		}
+		mustClose(t, db)
+		o.Tune = nil
+		db = open(t, o)
+		defer mustClose(t, db)
+		if m := db.Metrics(); m.Compactions > 0 {
+			t.Errorf("Open has waited for %d compactions", m.Compactions)
+		}
+		if time.Sleep(time.Minute); db.Metrics().L0Sublevels >= freshTables {
+			t.Error("no compaction has followed")
 		}
 	})
 }

@@ -1,0 +1,104 @@
+package engine
+
+import (
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// scheduler grants as many compactions as Pebble asks for, like Pebble's own, but none before start. Pebble's Open
+// waits for each compaction that begins meanwhile, so a store that was stopped with work left would keep its node away
+// for seconds. It implements pebble.CompactionScheduler and pebble.CompactionGrantHandle.
+type scheduler struct {
+	db pebble.DBForCompaction
+	// wake has room for one. It says that a compaction may be waiting, and may be allowed to run.
+	wake, stop chan struct{}
+	granting   sync.WaitGroup
+
+	// mu guards the fields below. Pebble holds its own lock while it calls TrySchedule.
+	mu      sync.Mutex
+	on      bool
+	running int
+}
+
+func newScheduler() *scheduler {
+	return &scheduler{wake: make(chan struct{}, 1), stop: make(chan struct{})}
+}
+
+// start is called when Open has returned.
+func (s *scheduler) start() {
+	s.mu.Lock()
+	s.on = true
+	s.mu.Unlock()
+	s.granting.Go(func() {
+		for {
+			select {
+			case <-s.stop:
+				return
+			case <-s.wake:
+				s.grant()
+			}
+		}
+	})
+}
+
+// grant starts the compactions that wait, as far as they are allowed.
+func (s *scheduler) grant() {
+	for s.reserve() {
+		if waiting, _ := s.db.GetWaitingCompaction(); !waiting || !s.db.Schedule(s) {
+			s.release()
+			return
+		}
+	}
+}
+
+func (s *scheduler) reserve() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.on || s.running >= s.db.GetAllowedWithoutPermission() {
+		return false
+	}
+	s.running++
+	return true
+}
+
+func (s *scheduler) release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.running--
+}
+
+// Register implements pebble.CompactionScheduler.
+func (s *scheduler) Register(_ int, db pebble.DBForCompaction) { s.db = db }
+
+// Unregister implements pebble.CompactionScheduler. Nothing calls the database afterwards.
+func (s *scheduler) Unregister() {
+	s.mu.Lock()
+	s.on = false
+	s.mu.Unlock()
+	close(s.stop)
+	s.granting.Wait()
+}
+
+// TrySchedule implements pebble.CompactionScheduler.
+func (s *scheduler) TrySchedule() (bool, pebble.CompactionGrantHandle) {
+	if s.reserve() {
+		return true, s
+	}
+	signal(s.wake) // grant may hold the last place without needing it
+	return false, nil
+}
+
+// UpdateGetAllowedWithoutPermission implements pebble.CompactionScheduler.
+func (s *scheduler) UpdateGetAllowedWithoutPermission() { signal(s.wake) }
+
+// Done implements pebble.CompactionGrantHandle.
+func (s *scheduler) Done() {
+	s.release()
+	signal(s.wake)
+}
+
+// The other methods of pebble.CompactionGrantHandle report what this scheduler does not need.
+func (s *scheduler) Started()                                          {}
+func (s *scheduler) MeasureCPU(pebble.CompactionGoroutineKind)         {}
+func (s *scheduler) CumulativeStats(pebble.CompactionGrantHandleStats) {}
