@@ -4,9 +4,10 @@ package e2e
 
 import (
 	"bytes"
-	"crypto/rand"
+	"encoding/base64"
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -32,16 +33,22 @@ func filesWith(dir string, texts ...string) error {
 	})
 }
 
-// removeTexts writes texts, has them flushed to tables, and removes each in another way. They do not compress, so
-// a search finds them in any file.
+// removeTexts writes texts, has them flushed to tables, and removes each in another way. It returns their middles:
+// those do not compress, while a text's first or last letter may become part of a repeat.
 func (c *testCluster) removeTexts() (removed []string, kept string) {
 	c.t.Helper()
-	kept = strings.ToLower(rand.Text())
-	for _, timeline := range []string{"redacted", "edited", "trimmed", "deleted"} {
-		removed = append(removed, strings.ToLower(rand.Text()))
-		c.cli("", "append", "conv/"+timeline, removed[len(removed)-1])
+	random := rand.NewChaCha8([32]byte{})
+	send := func(timeline string) (middle string) {
+		noise := make([]byte, 30)
+		_, _ = random.Read(noise)
+		text := "t" + base64.RawURLEncoding.EncodeToString(noise)
+		c.cli("", "append", "conv/"+timeline, text)
+		return text[12:28]
 	}
-	c.cli("", "append", "conv/trimmed", kept)
+	for _, timeline := range []string{"redacted", "edited", "trimmed", "deleted"} {
+		removed = append(removed, send(timeline))
+	}
+	kept = send("trimmed")
 	cl := c.client()
 	for _, node := range c.Nodes {
 		eventually(c.t, patience, func() error {
