@@ -63,6 +63,13 @@ func (n *Node) admitSnapshot(size int64) error {
 	}
 	free := int64(fs.Bavail) * int64(fs.Bsize)
 	if need := size + size/10; need > free {
+		if n.kept.broken.Load() != nil {
+			// This snapshot replaces the beginning of a former one, or cannot complete it.
+			if err := n.kept.drop(nil); err != nil {
+				return fmt.Errorf("remove the beginning of a former snapshot: %w", err)
+			}
+			return n.admitSnapshot(size)
+		}
 		return fmt.Errorf("%w: a snapshot of %d bytes needs %d, and %d are free",
 			tidemark.ErrDiskFull, size, need, free)
 	}

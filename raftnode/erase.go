@@ -20,6 +20,12 @@ const eraseChecks = 4
 // they were stored together with the last entry of the log.
 var ErrErasureHeld = errors.New("log entries are still in use")
 
+// dueErasure says that the entries before an index could not be erased. since is about when the oldest was applied.
+type dueErasure struct {
+	before uint64
+	since  time.Time
+}
+
 // scrubber is a Logs whose files keep deleted entries until Scrub; see logstore.Store.Scrub.
 type scrubber interface {
 	Scrub() (before uint64, err error)
@@ -52,13 +58,16 @@ func (n *Node) EraseLog(ctx context.Context, before uint64) error {
 	if left != 0 && left < before {
 		return ErrErasureHeld
 	}
+	if due := n.erasureDue.Load(); due != nil && due.before <= before {
+		n.erasureDue.CompareAndSwap(due, nil)
+	}
 	return nil
 }
 
 // ErasureDue returns about when the oldest entry was applied that the node has failed to erase, or zero.
 func (n *Node) ErasureDue() time.Time {
 	if due := n.erasureDue.Load(); due != nil {
-		return *due
+		return due.since
 	}
 	return time.Time{}
 }
@@ -80,10 +89,11 @@ func (n *Node) eraseOldEntries() {
 			n.proposeNoop(period)
 		}
 		seen[i%eraseChecks] = applied
-		switch err := n.EraseLog(n.ctx, min(old+1, n.machine.Applied().Index)); {
+		due := &dueErasure{before: min(old+1, n.machine.Applied().Index), since: oldest}
+		switch err := n.EraseLog(n.ctx, due.before); {
 		case err == nil:
 			n.erasureDue.Store(nil)
-		case n.erasureDue.CompareAndSwap(nil, &oldest) || n.ctx.Err() != nil:
+		case n.erasureDue.CompareAndSwap(nil, due) || n.ctx.Err() != nil:
 		default:
 			n.failures.Warn(n.logger, "erase", "cannot erase old log entries; trying again later", "error", err)
 		}

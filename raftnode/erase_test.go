@@ -100,3 +100,31 @@ func testSnapshotsOnlyCutTheLog(t *testing.T) {
 		t.Errorf("long after the last entry, the log has %d to %d", first, last)
 	}
 }
+
+// The operator's erasure ends what the node reports as overdue. The node's own next check may be hours away.
+func TestErasingByHandEndsWhatIsDue(t *testing.T) { bubble.Run(t, testErasingByHandEndsWhatIsDue) }
+func testErasingByHandEndsWhatIsDue(t *testing.T) {
+	const after = 20 * time.Second
+	c := newCluster(t, logstore.WAL, 1, func(cfg *Config) {
+		calm(cfg)
+		cfg.EraseAfter = after
+	})
+	node := c.leader()
+	backup := node.retention.hold(node.machine.Applied().Index)
+	c.propose("held")
+	for range 2 * after / time.Second {
+		node.retention.extend(backup)
+		time.Sleep(time.Second)
+	}
+	if node.ErasureDue().IsZero() {
+		t.Fatal("nothing is due although the log is held")
+	}
+	node.retention.release(backup)
+	c.propose("later")
+	if err := node.EraseLog(t.Context(), node.machine.Applied().Index); err != nil {
+		t.Fatal(err)
+	}
+	if due := node.ErasureDue(); !due.IsZero() {
+		t.Errorf("entries of %v are still due", due)
+	}
+}

@@ -80,8 +80,10 @@ type Node struct {
 	watchdog  watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
-	// erasureDue is when the oldest entry was applied that should have been erased; nil if there is none.
-	erasureDue atomic.Pointer[time.Time]
+	// erasureDue has the entries that should have been erased; nil if there are none.
+	erasureDue atomic.Pointer[dueErasure]
+	// kept belongs to snapshots. The transport, which exists first, uses it too.
+	kept keptSnapshot
 	// stall is nil while entries are committed, or none is due.
 	stall atomic.Pointer[stall]
 
@@ -264,6 +266,7 @@ func (n *Node) startRaft() error {
 	n.snapshots.installed, n.snapshots.missed = n.fitLog, n.membershipMissed
 	n.fsm = newFSMAdapter(&n.cfg, n.snapshots, n.retention)
 	n.snapshots.receive = &n.watchdog.receive
+	n.snapshots.kept = &n.kept
 	n.fsm.onMembership, n.fsm.awaitSynced = n.membershipApplied, n.logs.AwaitSynced
 	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
 	if err := n.bootstrap(); err != nil {

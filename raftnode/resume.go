@@ -6,6 +6,8 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"io"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"tidemark/internal/raftlog"
@@ -25,8 +27,8 @@ const (
 	resumeHeaderBytes = len(resumeMagic) + 8 + 4
 	// leastResumed is the number of bytes from which it is worth continuing.
 	leastResumed = 1 << 20
-	// resumePatience is how long the sender waits for the receiver. The receiver waits that long for the next
-	// question, and then a second for each rereadRate bytes that it has.
+	// resumePatience is how long the sender waits for the receiver. The receiver waits twice as long, and a
+	// second more for each rereadRate bytes that it has.
 	resumePatience = 2 * time.Minute
 	rereadRate     = 50 << 20
 	resumePoll     = 200 * time.Millisecond
@@ -58,43 +60,55 @@ type brokenSnapshot struct {
 	expiry *time.Timer
 }
 
-// keep has the beginning of a snapshot wait for its rest.
-func (s *snapshotStore) keep(writer raftlog.SnapshotWriter, got received) {
-	broken := &brokenSnapshot{received: got, writer: writer}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.broken = broken
-	broken.expiry = time.AfterFunc(2*resumePatience+time.Duration(got.bytes/rereadRate)*time.Second, func() {
-		s.mu.Lock()
-		defer s.mu.Unlock() // so that close waits for the removal
-		if s.broken != broken {
-			return
-		}
-		s.broken = nil
-		if err := writer.Abort(); err != nil {
-			s.logger.Warn("cannot remove the beginning of a snapshot", "error", err)
-		}
-	})
+// keptSnapshot holds at most one brokenSnapshot. The zero value holds none.
+type keptSnapshot struct {
+	// mu is held while broken changes, and while its files are removed. That takes seconds, so readers do without it.
+	mu     sync.Mutex
+	broken atomic.Pointer[brokenSnapshot]
 }
 
-// takeBroken returns what keep has kept, or nil. The caller continues or aborts it.
-func (s *snapshotStore) takeBroken() *brokenSnapshot {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	broken := s.broken
-	if s.broken = nil; broken != nil {
+// take returns what is kept, or nil. The caller continues or aborts it.
+func (k *keptSnapshot) take() *brokenSnapshot {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	broken := k.broken.Swap(nil)
+	if broken != nil {
 		broken.expiry.Stop()
 	}
 	return broken
 }
 
+// drop removes the files of what is kept. If only is not nil, it leaves any other.
+func (k *keptSnapshot) drop(only *brokenSnapshot) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	broken := k.broken.Load()
+	if broken == nil || only != nil && broken != only {
+		return nil
+	}
+	k.broken.Store(nil)
+	broken.expiry.Stop()
+	return broken.writer.Abort()
+}
+
+// keep has the beginning of a snapshot wait for its rest.
+func (s *snapshotStore) keep(writer raftlog.SnapshotWriter, got received) {
+	broken := &brokenSnapshot{received: got, writer: writer}
+	s.kept.mu.Lock()
+	defer s.kept.mu.Unlock()
+	s.kept.broken.Store(broken)
+	broken.expiry = time.AfterFunc(2*resumePatience+time.Duration(got.bytes/rereadRate)*time.Second, func() {
+		if err := s.kept.drop(broken); err != nil {
+			s.logger.Warn("cannot remove the beginning of a snapshot", "error", err)
+		}
+	})
+}
+
 // describeTransfer tells a sender what it can continue.
 func (s *snapshotStore) describeTransfer(info *peer.Info) {
 	info.ReceivesSnapshot, _ = s.receive.Read()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.broken != nil {
-		info.SnapshotBytes, info.SnapshotSum = s.broken.bytes, s.broken.sum
+	if broken := s.kept.broken.Load(); broken != nil {
+		info.SnapshotBytes, info.SnapshotSum = broken.bytes, broken.sum
 	}
 }
 

@@ -53,14 +53,14 @@ type snapshotStore struct {
 	restored uint64
 	// overtaken counts the local snapshots that were refused because of an installed one.
 	overtaken atomic.Uint64
+	// kept waits for the rest of its transfer; see resume.go.
+	kept *keptSnapshot
 
 	mu      sync.Mutex
 	serial  uint64
 	pending map[string]*snapshotSink
 	// opened is the received snapshot that Raft is about to restore.
 	opened *snapshotSink
-	// broken waits for the rest of its transfer; see resume.go.
-	broken *brokenSnapshot
 	// streams counts the snapshots that are being sent.
 	streams  int
 	installs []time.Time
@@ -78,6 +78,7 @@ func newSnapshotStore(cfg *Config, keep *retention) *snapshotStore {
 		installed: func(uint64, uint64) error { return nil },
 		missed:    func(raft.Configuration) {},
 		receive:   new(progress.Work),
+		kept:      new(keptSnapshot),
 		logger:    cfg.Logger,
 		metrics:   cfg.Metrics,
 		fatal:     cfg.Fatal,
@@ -238,7 +239,7 @@ func (s *snapshotSink) ID() string {
 // Write implements raft.SnapshotSink. Only a received snapshot has data.
 func (s *snapshotSink) Write(p []byte) (int, error) {
 	if s.writer == nil && s.broken == nil {
-		s.broken = s.store.takeBroken()
+		s.broken = s.store.kept.take()
 	}
 	if s.broken == nil {
 		return s.write(p)
@@ -401,10 +402,7 @@ func (s *snapshotStore) countInstall(now time.Time) {
 
 // close drops the received snapshots that Raft never restored.
 func (s *snapshotStore) close() error {
-	var errs []error
-	if broken := s.takeBroken(); broken != nil {
-		errs = append(errs, broken.writer.Abort())
-	}
+	errs := []error{s.kept.drop(nil)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for id, sink := range s.pending {
