@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"regexp"
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -168,6 +169,38 @@ func TestPurgeOfBothValuesInTheLastLevel(t *testing.T) {
 			t.Errorf("the files have %v", files)
 		}
 	})
+}
+
+// A purge that has begun before a commit does not take that commit's old values for purged.
+func TestPurgeBesideACommit(t *testing.T) {
+	t.Parallel()
+	o := purgeOptions(t, vfs.NewMem())
+	db := open(t, o)
+	defer mustClose(t, db)
+	db.commitPairs(t, 1, ordered("a"), "<<old>>")
+	mustSync(t, db)
+	replace(t, db, ordered("b"), "<<other>>")
+	purged := make(chan error)
+	commitOne(t, db, db.Index()+1, func(b *Batch) {
+		b.Set([]byte(ordered("a")), []byte("<<new>>"))
+		b.Purge([]byte(ordered("a")))
+		go func() { purged <- db.Purge(t.Context()) }()
+		for begun := false; !begun; runtime.Gosched() {
+			db.purger.mu.Lock()
+			begun = !db.purger.running.since.IsZero()
+			db.purger.mu.Unlock()
+		}
+	})
+	if err := <-purged; err != nil {
+		t.Fatal(err)
+	}
+	if marked(t, o.FS, "store")["<<old>>"] && db.Metrics().PurgePendingSince.IsZero() {
+		t.Error("the old value is there, and nothing is pending")
+	}
+	mustPurge(t, db)
+	if files := marked(t, o.FS, "store"); files["<<old>>"] || !files["<<new>>"] {
+		t.Errorf("the files have %v", files)
+	}
 }
 
 // A purge is not done while a snapshot that is being sent has the old value.

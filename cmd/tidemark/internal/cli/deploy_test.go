@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -33,10 +34,18 @@ func TestDeploymentsKnowTheDefaults(t *testing.T) {
 	if err = errors.Join(err, yaml.Unmarshal(chart, &values)); err != nil || len(values.Server) < 10 {
 		t.Fatal(err, values)
 	}
+	// Without a limit, a pod would size its caches by the whole machine. The chart has those of a machine with 4 GiB.
+	caches := map[string]int{
+		"store-cache": server.CacheShare, "store-heads": server.HeadsShare, "id-filter": server.FilterShare,
+	}
+	for name, share := range caches {
+		if got, want := values.Server[name], fmt.Sprintf("%dMiB", 4096/share); got != want {
+			t.Errorf("the chart has %s: %s, want %s", name, got, want)
+		}
+		delete(values.Server, name)
+	}
 	for name, value := range values.Server {
-		// Without a limit, a pod would size its caches by the whole machine.
-		flag := serve.Flag(name)
-		if flag == nil || flag.DefValue != value && !strings.HasSuffix(flag.DefValue, "of the memory") {
+		if flag := serve.Flag(name); flag == nil || flag.DefValue != value {
 			t.Errorf("the chart has %s: %s, and the flag is %+v", name, value, flag)
 		}
 	}
