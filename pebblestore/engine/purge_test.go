@@ -8,7 +8,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"regexp"
-	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -171,36 +170,39 @@ func TestPurgeOfBothValuesInTheLastLevel(t *testing.T) {
 	})
 }
 
-// A purge that has begun before a commit does not take that commit's old values for purged.
+// What is committed during a purge is left to the next one, also across a restart.
 func TestPurgeBesideACommit(t *testing.T) {
 	t.Parallel()
-	o := purgeOptions(t, vfs.NewMem())
-	db := open(t, o)
-	defer mustClose(t, db)
-	db.commitPairs(t, 1, ordered("a"), "<<old>>")
-	mustSync(t, db)
-	replace(t, db, ordered("b"), "<<other>>")
-	purged := make(chan error)
-	commitOne(t, db, db.Index()+1, func(b *Batch) {
-		b.Set([]byte(ordered("a")), []byte("<<new>>"))
-		b.Purge([]byte(ordered("a")))
+	synctest.Test(t, func(t *testing.T) {
+		o := purgeOptions(t, vfs.NewMem())
+		db := open(t, o)
+		defer func() { mustClose(t, db) }()
+		db.commitPairs(t, 1, ordered("a"), "<<old-a>>", ordered("b"), "<<old-b>>")
+		mustSync(t, db)
+		early, _ := db.View() // holds the purge up
+		replace(t, db, ordered("a"), "<<new-a>>")
+		purged := make(chan error)
 		go func() { purged <- db.Purge(t.Context()) }()
-		for begun := false; !begun; runtime.Gosched() {
-			db.purger.mu.Lock()
-			begun = !db.purger.running.since.IsZero()
-			db.purger.mu.Unlock()
+		synctest.Wait()
+		replace(t, db, ordered("b"), "<<new-b>>")
+		mustSync(t, db)
+		early.Close()
+		if err := <-purged; err != nil {
+			t.Fatal(err)
+		}
+		if db.Metrics().PurgePendingSince.IsZero() {
+			t.Error("the later commit is not pending")
+		}
+		mustClose(t, db)
+		db = open(t, o)
+		if db.Metrics().PurgePendingSince.IsZero() {
+			t.Error("after a restart, the later commit is not pending")
+		}
+		mustPurge(t, db)
+		if files := marked(t, o.FS, "store"); len(files) != 2 || !files["<<new-a>>"] || !files["<<new-b>>"] {
+			t.Errorf("the files have %v", files)
 		}
 	})
-	if err := <-purged; err != nil {
-		t.Fatal(err)
-	}
-	if marked(t, o.FS, "store")["<<old>>"] && db.Metrics().PurgePendingSince.IsZero() {
-		t.Error("the old value is there, and nothing is pending")
-	}
-	mustPurge(t, db)
-	if files := marked(t, o.FS, "store"); files["<<old>>"] || !files["<<new>>"] {
-		t.Errorf("the files have %v", files)
-	}
 }
 
 // A purge is not done while a snapshot that is being sent has the old value.
