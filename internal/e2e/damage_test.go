@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -184,30 +185,42 @@ func largest(t *testing.T, pattern string) string {
 // flipStart flips a bit in the first block.
 func flipStart(t *testing.T, path string) {
 	t.Helper()
-	flip(t, path, func(data []byte) int { return min(100, len(data)/2) })
+	flip(t, path, func(data []byte) []int { return []int{min(100, len(data)/2)} })
 }
 
-// flipPayload flips a bit in a message.
+// flipPayload flips a bit in each copy of one message. bbolt leaves former copies in free pages, which nobody reads.
 func flipPayload(t *testing.T, path string) {
 	t.Helper()
-	flip(t, path, func(data []byte) int { return bytes.Index(data, []byte("as long as a chat message is")) })
+	flip(t, path, func(data []byte) (places []int) {
+		text := regexp.MustCompile(` message \d+ of writer \d+,`).Find(data)
+		if text == nil {
+			return nil
+		}
+		for _, found := range regexp.MustCompile(string(text)).FindAllIndex(data, -1) {
+			places = append(places, found[0])
+		}
+		return places
+	})
 }
 
-func flip(t *testing.T, path string, where func([]byte) int) {
+func flip(t *testing.T, path string, where func([]byte) []int) {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := where(data)
-	if at < 0 {
+	places := where(data)
+	if len(places) == 0 {
 		t.Fatalf("%s holds no message", path)
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = file.WriteAt([]byte{data[at] ^ 0x10}, int64(at))
+	for _, at := range places {
+		_, failed := file.WriteAt([]byte{data[at] ^ 0x10}, int64(at))
+		err = errors.Join(err, failed)
+	}
 	if err := errors.Join(err, file.Close()); err != nil {
 		t.Fatal(err)
 	}
