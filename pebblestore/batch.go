@@ -63,6 +63,7 @@ type writer struct {
 	recipients  recipientSets
 	batch       Batch // the last one, for its memory
 	prefetching prefetching
+	warming     warming
 	// absent has the ids that the last Prefetch of the open batch has not found.
 	absent map[absentID]bool
 	// changedHeads counts the heads that batches wrote, and coldHeads those that they read from the store.
@@ -73,12 +74,11 @@ type writer struct {
 
 func newWriter(o *Options) writer {
 	return writer{
-		// A head takes four times as much as the ordinal of one user.
 		heads:      newResident[headRow](o.ResidentBytes / 5 * 4),
-		sent:       newResident[sentRow](o.ResidentBytes / 5),
+		sent:       newResident[sentRow](o.ResidentBytes / 10),
 		absent:     make(map[absentID]bool),
 		sentEpochs: make(map[uint64]uint32),
-		recipients: recipientSets{sets: make(map[uint64]*RecipientSet)},
+		recipients: newRecipientSets(o.ResidentBytes / 10),
 	}
 }
 
@@ -88,6 +88,7 @@ func (w *writer) forget() {
 	w.sent.clear()
 	clear(w.sentEpochs)
 	w.recipients.clear()
+	w.warming = warming{paid: w.coldHeads.Load()}
 }
 
 // maxSentEpochs bounds sentEpochs.
@@ -100,7 +101,6 @@ func (w *writer) forgetTimeline(number uint64) {
 		clear(w.sentEpochs)
 	}
 	w.sentEpochs[number]++
-	w.recipients.forget(number)
 }
 
 // NewBatch starts a batch. It panics if another one is open: two writers would be a bug that costs
@@ -128,6 +128,7 @@ func (s *Store) NewBatch() *Batch {
 		b.number = 1
 	}
 	b.view = view{iter: opened.Iterator(), index: opened.Index(), key: last.view.key}
+	b.warm()
 	return b
 }
 

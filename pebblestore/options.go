@@ -19,7 +19,7 @@ type Options struct {
 	// MemtableBytes is the size at which the memtable is flushed. Up to as much again is being flushed
 	// meanwhile. After a crash it is applied again from the Raft log.
 	MemtableBytes int
-	// ResidentBytes bounds the memory for what the writer remembers: the heads of timelines, and how many
+	// ResidentBytes bounds the memory for what the writer remembers: heads, recipient sets, and how many
 	// messages each user has sent in them. If twice as much as is in use fits into it, appends read no table.
 	ResidentBytes int64
 	// FilterBytes bounds the memory of the filters that spare appends the lookup of new names: message ids,

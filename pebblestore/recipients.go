@@ -64,53 +64,38 @@ func (v *view) recipients(
 	return inboxes, err
 }
 
-// recipientSets remembers sets that the writer has read. Messages of a group come one after the other, and
-// reading its set costs a step for each inbox.
-type recipientSets struct {
-	sets    map[uint64]*RecipientSet
-	inboxes int
-}
-
-// maxRememberedInboxes bounds the inboxes of all remembered sets.
-const maxRememberedInboxes = 1 << 18
-
-func (r *recipientSets) put(number uint64, set *RecipientSet) {
-	r.forget(number)
-	if r.inboxes+len(set.Inboxes) > maxRememberedInboxes {
-		r.clear()
-	}
-	r.sets[number] = set
-	r.inboxes += len(set.Inboxes)
-}
-
-func (r *recipientSets) forget(number uint64) {
-	if set := r.sets[number]; set != nil {
-		r.inboxes -= len(set.Inboxes)
-		delete(r.sets, number)
-	}
-}
-
-func (r *recipientSets) clear() {
-	clear(r.sets)
-	r.inboxes = 0
-}
-
 // Recipients returns the set of a timeline as this batch leaves it. It must not be changed.
 func (b *Batch) Recipients(number uint64) (*RecipientSet, error) {
 	if b.err != nil {
 		return nil, b.err
 	}
 	known := &b.store.writer.recipients
-	if set := known.sets[number]; set != nil {
-		return set, nil
+	set := known.sets[number]
+	if set == nil {
+		var err error
+		if set, err = b.view.wholeSet(number); err != nil {
+			return nil, err
+		}
+		known.put(number, set)
 	}
-	version, count, err := b.view.recipientSet(number)
-	if err != nil {
-		return nil, err
+	if row := b.found.row; row != nil && row.number == number {
+		known.sizes.put(b.found.timeline, len(set.Inboxes))
+	}
+	return set, nil
+}
+
+// noRecipients is the set of each timeline that never had one.
+var noRecipients RecipientSet
+
+// wholeSet reads the set of a timeline.
+func (v *view) wholeSet(number uint64) (*RecipientSet, error) {
+	version, count, err := v.recipientSet(number)
+	if err != nil || version == 0 {
+		return &noRecipients, err
 	}
 	set := &RecipientSet{Version: version}
 	if count > 0 {
-		if set.Inboxes, err = b.view.recipients(number, "", int(count)+1); err != nil {
+		if set.Inboxes, err = v.recipients(number, "", int(count)+1); err != nil {
 			return nil, err
 		}
 	}
@@ -118,7 +103,6 @@ func (b *Batch) Recipients(number uint64) (*RecipientSet, error) {
 		return nil, damaged(appendRecipientSetKey(nil, number), "it has %d inboxes, and there are %d", count,
 			len(set.Inboxes))
 	}
-	known.put(number, set)
 	return set, nil
 }
 
@@ -140,8 +124,9 @@ func (b *Batch) SetRecipients(number uint64, set *RecipientSet) error {
 	}
 	b.value = appendRecipientSet(b.value[:0], set.Version, uint64(len(set.Inboxes)))
 	b.engine.Set(appendRecipientSetKey(b.key[:0], number), b.value)
-	b.store.writer.recipients.forget(number) // the names belong to the caller
-	return nil
+	id, err := b.TimelineID(number)
+	b.store.writer.recipients.changed(id, number) // the names belong to the caller
+	return err
 }
 
 // Recipients pages the recipient set of a timeline, after one of its inboxes ("" for the
@@ -175,8 +160,11 @@ func (s *Store) Recipients(
 }
 
 // CountRecipients is how many inboxes the recipient set of a timeline has; 0 for a
-// timeline that does not exist.
+// timeline that does not exist. The count may include the changes of the open batch.
 func (s *Store) CountRecipients(id tidemark.TimelineID) (uint64, error) {
+	if count, known := s.writer.recipients.sizes.find(id); known {
+		return count, nil
+	}
 	v, err := s.view()
 	if err != nil {
 		return 0, err

@@ -50,8 +50,8 @@ type table struct {
 // tables returns all tables. A new one adds its constant and its line in this file, and has a file of its
 // own that reads and writes it. It is a function because descriptions refer to it in turn.
 //
-// Messages, and what belongs to them, are appended in the order of their SeqIDs. Heads and dedupe entries
-// are found by their exact keys.
+// Messages, and what belongs to them, are appended in the order of their SeqIDs. Heads, dedupe entries and
+// recipient sets are found by their exact keys.
 func tables() [tableEnd]table {
 	series, filtered := engine.Table{Shape: engine.Series}, engine.Table{Shape: engine.Series, Filter: true}
 	hashed := engine.Table{Shape: engine.Hashed, Filter: true}
@@ -79,7 +79,7 @@ func tables() [tableEnd]table {
 		tableRecipient: {
 			numbered: true, deleted: true, describe: numberedName("recipient %q of"), check: (*checker).checkRecipients,
 		},
-		tableRecipientSet: {numbered: true, describe: numbered("recipient set")},
+		tableRecipientSet: {Table: hashed, numbered: true, describe: numbered("recipient set")},
 		tableAttributes:   {numbered: true, describe: numbered("attributes")},
 		tablePolicy:       {describe: named("retention policy of the prefix %q")},
 		tableLevel:        {describe: always("feature level")},

@@ -203,6 +203,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
 	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
 	b.store.writer.forgetTimeline(h.Number)
+	b.store.writer.recipients.changed(h.Timeline, h.Number)
 	b.cursor = b.cursor[:0]
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
 	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true

@@ -128,6 +128,24 @@ func (b *Batch) LastFlushed(r Range) ([]byte, error) {
 	return nil, it.Err()
 }
 
+// EachFlushed visits, in order, the keys of a range whose present value is on the disk, until visit returns false. It
+// leaves out the keys that a memtable has written or deleted.
+func (b *Batch) EachFlushed(r Range, visit func(key, value []byte) bool) error {
+	it := b.iterator
+	it.at = -1
+	for it.disk.seekGE(r.Start, nil); it.disk.valid() && bytes.Compare(it.disk.key(), r.End) < 0; it.disk.next() {
+		it.progress()
+		if _, buffered := it.findBuffered(it.disk.key()); buffered {
+			continue
+		}
+		value, err := it.disk.iter.ValueAndErr()
+		if err != nil || !visit(it.disk.key(), value) {
+			return wrapError(err)
+		}
+	}
+	return it.Err()
+}
+
 // Index returns the log index of the last commit, and Record its record, which must not be changed.
 func (b *Batch) Index() uint64  { return b.view.last.index }
 func (b *Batch) Record() []byte { return b.view.last.record }

@@ -1,0 +1,61 @@
+package pebblestore
+
+import (
+	"bytes"
+
+	"tidemark/pebblestore/engine"
+)
+
+// After a start, the first append to each timeline looks its head up, and a million timelines stay slow for minutes.
+// Reading heads in the order of their keys costs far less. So each lookup pays for reading some more that way. A node
+// with few lookups reads nothing, and a start waits for nothing.
+
+const (
+	// lookupsBeforeWarming is the number of lookups that are accepted without it.
+	lookupsBeforeWarming = 1024
+	headsPerLookup       = 64
+	// maxWarmedHeads bounds what one batch waits for to a few milliseconds.
+	maxWarmedHeads = 4096
+)
+
+// warming is how far the heads were read. The zero value is at their beginning.
+type warming struct {
+	// next is the key to continue at.
+	next []byte
+	// paid is the value of writer.coldHeads up to which lookups are used up.
+	paid  uint64
+	ended bool
+}
+
+// warm reads more heads into memory. The batch must not have changed any. Errors are left to the write that needs
+// the head.
+func (b *Batch) warm() {
+	w := &b.store.writer
+	lookups := w.coldHeads.Load() - w.warming.paid
+	if w.warming.ended || lookups == 0 || w.warming.next == nil && lookups < lookupsBeforeWarming {
+		return
+	}
+	rest := engine.Range{Start: w.warming.next, End: []byte{tableHead + 1}}
+	if rest.Start == nil {
+		rest.Start = []byte{tableHead}
+	}
+	w.warming = warming{paid: w.warming.paid + lookups, ended: true}
+	// Heads that nobody has asked for must not push out those in use.
+	if w.heads.old.n > 0 || w.heads.young.size() > w.heads.limit/2 {
+		return
+	}
+	left := min(lookups*headsPerLookup, maxWarmedHeads)
+	_ = b.engine.EachFlushed(rest, func(key, record []byte) bool {
+		if left == 0 {
+			w.warming.next = bytes.Clone(key)
+			w.warming.ended = false
+			return false
+		}
+		left--
+		h, summary, err := decodeSummarized(key, record)
+		if err == nil && w.heads.peek(string(h.Timeline)) == nil {
+			b.addHead(&h).summary = summary
+		}
+		return true
+	})
+}
