@@ -26,7 +26,9 @@ func TestAge(t *testing.T) {
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, &progress)
 	}
-	for _, part := range []string{"| time-ordered ids |", "| random ids |", "one message a second", "write stalls"} {
+	for _, part := range []string{
+		"| time-ordered ids |", "| random ids |", "one message a second", "a fourth node joins", "write stalls",
+	} {
 		if !strings.Contains(out.String(), part) {
 			t.Errorf("the report does not have %q:\n%s", part, &out)
 		}

@@ -72,7 +72,8 @@ func register(set *pflag.FlagSet, cfg *age.Config) {
 	set.IntVar(&cfg.Young, "young", 5_000_000, "`messages` of the young store")
 	set.IntVar(&cfg.Aged, "aged", 50_000_000, "`messages` of the aged store")
 	set.IntVar(&cfg.Callers, "callers", 256, "calls in flight")
-	set.DurationVar(&cfg.Duration, "duration", time.Minute, "how long each kind of call is measured")
+	set.DurationVar(&cfg.Duration, "duration", time.Minute,
+		"how long each kind of call is measured; 0 leaves out all but the long full load")
 	set.DurationVar(&cfg.Warmup, "warmup", 30*time.Second,
 		"how long appends are made before that, and measured after a restart")
 	set.DurationVar(&cfg.Sustained, "sustained", 30*time.Minute, "how long the long full load lasts; 0 leaves it out")

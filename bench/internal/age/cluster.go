@@ -26,6 +26,8 @@ type cluster struct {
 	nodes  *localcluster.Cluster
 	client *client.Client
 	plan   measure.Plan
+	// cgroup is nil unless the nodes are starved.
+	cgroup *cgroup
 }
 
 // onCluster starts nodes on a store, calls use, and stops them. It removes their data, which can fill a disk, also
@@ -40,7 +42,7 @@ func (r *run) onCluster(ctx context.Context, nodes int, s store, use func(*clust
 		return errors.Join(err, os.Remove(dir))
 	}
 	c := &cluster{run: r, nodes: local}
-	if err = errors.Join(c.startAndUse(ctx, s, use), local.KillAll()); err == nil {
+	if err = errors.Join(c.startAndUse(ctx, s, use), local.KillAll(), c.cgroup.remove()); err == nil {
 		return os.RemoveAll(dir)
 	}
 	for _, node := range local.Nodes {
@@ -96,7 +98,11 @@ func (c *cluster) start(ctx context.Context) (time.Duration, error) {
 	defer cancel()
 	begin := time.Now()
 	err := c.nodes.Start(ctx)
-	return time.Since(begin), err
+	took := time.Since(begin)
+	if err == nil && c.cgroup != nil {
+		err = c.cgroup.take(c.nodes.Nodes)
+	}
+	return took, err
 }
 
 // restart stops all nodes in order, and returns the time of their start.

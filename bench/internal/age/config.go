@@ -27,6 +27,7 @@ type Config struct {
 	// Callers is the number of calls in flight.
 	Callers int
 	// Duration is that of each load, and Warmup that of the load before them and of the one after a restart.
+	// A Duration of 0 leaves out all but the sustained load.
 	Duration, Warmup time.Duration
 	// Sustained is the duration of the long load, and Quiet that of one message a second. 0 leaves them out.
 	Sustained, Quiet time.Duration
@@ -57,7 +58,7 @@ func (c *Config) Validate() error {
 		value    time.Duration
 		optional bool
 	}{
-		{"duration", c.Duration, false},
+		{"duration", c.Duration, c.Sustained > 0},
 		{"warmup", c.Warmup, false},
 		{"sustained", c.Sustained, true},
 		{"quiet", c.Quiet, true},
@@ -81,6 +82,10 @@ type Report struct {
 	EmptyStart time.Duration
 	// Quiet is the bytes that an aged node writes for each byte of its Raft log, at one message a second.
 	Quiet float64
+	// Join is nil if the trials were left out.
+	Join *Join
+	// PageCache is the memory of each starved node, with its page cache. It is 0 if no cgroup could be made.
+	PageCache int64
 	// Sustained is nil if it was left out.
 	Sustained *Sustained
 }
@@ -111,8 +116,10 @@ func Measure(ctx context.Context, c Config) (*Report, error) {
 	if report.EmptyStart, err = r.emptyStart(ctx); err != nil {
 		return nil, fmt.Errorf("an empty cluster: %w", err)
 	}
-	if err := r.trials(ctx, &stores, report); err != nil {
-		return nil, err
+	if c.Duration > 0 {
+		if err := r.trials(ctx, &stores, report); err != nil {
+			return nil, err
+		}
 	}
 	if c.Sustained > 0 {
 		if report.Sustained, err = r.sustained(ctx, stores.young); err != nil {

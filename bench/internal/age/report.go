@@ -39,26 +39,42 @@ func (r *Report) figures() []figure {
 func whole(value float64) string { return plot.Count(math.Round(value)) }
 func ratio(value float64) string { return fmt.Sprintf("%.2f", value) }
 
-// Markdown returns the tables of the report.
-func (r *Report) Markdown() string {
-	var b strings.Builder
+// writeTrials writes a table for each kind of id.
+func (r *Report) writeTrials(b *strings.Builder) {
 	for _, ids := range idKinds {
-		fmt.Fprintf(&b, "| %s ids | young | aged | starved | aged ÷ young | starved ÷ young |\n", ids)
+		fmt.Fprintf(b, "| %s ids | young | aged | starved | aged ÷ young | starved ÷ young |\n", ids)
 		b.WriteString("|---|--:|--:|--:|--:|--:|\n")
 		for _, f := range r.figures() {
 			young := f.value(r.Trial(Young, ids))
 			aged := f.value(r.Trial(Aged, ids))
 			starved := f.value(r.Trial(Starved, ids))
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n",
+			fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s |\n",
 				f.name, f.text(young), f.text(aged), f.text(starved), ratio(aged/young), ratio(starved/young))
 		}
 		b.WriteByte('\n')
+	}
+}
+
+// Markdown returns the tables of the report.
+func (r *Report) Markdown() string {
+	var b strings.Builder
+	if len(r.Trials) > 0 {
+		r.writeTrials(&b)
 	}
 	b.WriteString("| | |\n|---|--:|\n")
 	row := func(name, value string) { fmt.Fprintf(&b, "| %s | %s |\n", name, value) }
 	row("start of an empty cluster", plot.Duration(float64(r.EmptyStart)))
 	if r.Quiet > 0 {
 		row("aged, one message a second: bytes written ÷ those of the Raft log", ratio(r.Quiet))
+	}
+	if j := r.Join; j != nil {
+		row("aged: a fourth node joins under full load", plot.Duration(float64(j.Took)))
+		row("appends/s meanwhile, and the slowest", whole(j.PerSecond)+", "+plot.Duration(float64(j.Slowest)))
+		limit := "no limit"
+		if r.PageCache > 0 {
+			limit = whole(float64(r.PageCache>>20)) + " MiB"
+		}
+		row("starved: memory of a node with its page cache", limit)
 	}
 	if s := r.Sustained; s != nil {
 		slowest := float64(slices.Max(s.Slowest))

@@ -32,6 +32,9 @@ func (c *cluster) starve(ctx context.Context) error {
 	for _, node := range c.nodes.Nodes {
 		node.Args = append(node.Args, flags...)
 	}
+	if c.cgroup, err = newCgroup(); err != nil {
+		c.say("the page cache is not limited: %v", err)
+	}
 	_, err = c.restart(ctx)
 	return err
 }

@@ -30,6 +30,9 @@ func (r *run) stores(ctx context.Context) (s stores, err error) {
 	if s.young.backup, err = r.backupOf(ctx, r.Young); err != nil {
 		return s, fmt.Errorf("build the young store: %w", err)
 	}
+	if r.Duration == 0 {
+		return s, nil
+	}
 	if s.aged.backup, err = r.backupOf(ctx, r.Aged); err != nil {
 		return s, fmt.Errorf("build the aged store: %w", err)
 	}

@@ -59,8 +59,14 @@ func (r *run) trials(ctx context.Context, s *stores, report *Report) error {
 				return err
 			}
 		}
+		if report.Join, err = c.join(ctx); err != nil {
+			return fmt.Errorf("join: %w", err)
+		}
 		if err := c.starve(ctx); err != nil {
 			return err
+		}
+		if c.cgroup != nil {
+			report.PageCache = c.cgroup.limit / clusterNodes
 		}
 		for _, ids := range idKinds {
 			if err := c.trial(ctx, Starved, ids, report); err != nil {
