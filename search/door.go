@@ -20,6 +20,11 @@ import (
 // maxRequestBytes has room for the largest valid request, also as JSON with every character escaped.
 const maxRequestBytes = 64 << 10
 
+const (
+	searchPath = pb.SearchService_Search_FullMethodName
+	erasePath  = pb.SearchService_EraseIndex_FullMethodName
+)
+
 // door serves SearchService by gRPC, and through the HTTP door of the nodes by Connect and gRPC-Web.
 type door struct {
 	pb.UnimplementedSearchServiceServer
@@ -42,8 +47,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxRequestBytes)
 	kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), "+")
 	switch {
-	case r.URL.Path != pb.SearchService_Search_FullMethodName:
-		http.Error(w, "a search server answers only "+pb.SearchService_Search_FullMethodName, http.StatusNotFound)
+	case r.URL.Path != searchPath && r.URL.Path != erasePath:
+		http.Error(w, "a search server answers only "+searchPath+" and "+erasePath, http.StatusNotFound)
 	case kind == "application/grpc" && r.Header.Get("Origin") == "": // pages must pass the checks of the HTTP door
 		s.door.grpc.ServeHTTP(w, r)
 	default:
@@ -53,14 +58,27 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // Search implements pb.SearchServiceServer.
 func (d *door) Search(ctx context.Context, r *pb.SearchRequest) (answer *pb.SearchResponse, err error) {
-	if caller, ok := peer.FromContext(ctx); ok {
-		ctx = from(ctx, caller.Addr.String())
-	}
-	ctx, err = d.server.cluster.signIn(ctx, strings.Join(metadata.ValueFromIncomingContext(ctx, "authorization"), ","))
-	if err == nil {
+	if ctx, err = d.signIn(ctx); err == nil {
 		answer, err = d.server.search(ctx, r)
 	}
 	return answer, rpc.StatusOf(err, nil).Err()
+}
+
+// EraseIndex implements pb.SearchServiceServer.
+func (d *door) EraseIndex(ctx context.Context, _ *pb.EraseIndexRequest) (*pb.EraseIndexResponse, error) {
+	ctx, err := d.signIn(ctx)
+	if err == nil {
+		err = d.server.erase(ctx)
+	}
+	return &pb.EraseIndexResponse{}, rpc.StatusOf(err, nil).Err()
+}
+
+// signIn is authenticate for a call of gRPC.
+func (d *door) signIn(ctx context.Context) (context.Context, error) {
+	if caller, ok := peer.FromContext(ctx); ok {
+		ctx = from(ctx, caller.Addr.String())
+	}
+	return d.server.cluster.signIn(ctx, strings.Join(metadata.ValueFromIncomingContext(ctx, "authorization"), ","))
 }
 
 func (d *door) authenticate(r *http.Request, authorization string) (context.Context, error) {
@@ -70,8 +88,11 @@ func (d *door) authenticate(r *http.Request, authorization string) (context.Cont
 	return d.server.cluster.signIn(from(r.Context(), r.RemoteAddr), authorization)
 }
 
-// Invoke implements grpc.ClientConnInterface for the HTTP door. ServeHTTP lets only one method through.
-func (d *door) Invoke(ctx context.Context, _ string, request, reply any, _ ...grpc.CallOption) error {
+// Invoke implements grpc.ClientConnInterface for the HTTP door. ServeHTTP lets only two methods through.
+func (d *door) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+	if method == erasePath {
+		return d.server.erase(ctx)
+	}
 	answer, err := d.server.search(ctx, request.(*pb.SearchRequest))
 	if err == nil {
 		proto.Merge(reply.(proto.Message), answer)

@@ -25,6 +25,8 @@ func newMetrics(s *Server) *metrics {
 	}
 	gauge("lag_seconds", "Age of the oldest change that the index may lack; +Inf while it is built.", s.lagSeconds)
 	gauge("documents", "Messages and timelines in the index.", func() float64 { return float64(s.documents()) })
+	gauge("unerased_seconds", "Text that was removed longer ago than this is in no file of the index.",
+		s.erasure.unerasedSeconds)
 	return &metrics{
 		written:  counter("written_documents_total", "Documents that were added, replaced or removed."),
 		builds:   counter("builds_total", "Times that the index was begun from scratch."),

@@ -78,6 +78,7 @@ type Server struct {
 	listing sync.Mutex
 	// queries counts the queries that run.
 	queries *overload.Pool
+	erasure erasure
 }
 
 // Open checks the server's grants, and opens or creates its index. Call Run to keep the index up to date, and Close
@@ -111,6 +112,8 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 		options: o, index: newIndex(o.Dir), maxListed: maxListed, timeout: queryTimeout, queries: newQueryPool(),
 	}
 	s.progress.Store(&progress{})
+	s.erasure.turn = make(chan struct{}, 1)
+	s.erasure.through.Store(time.Now().UnixNano())
 	s.metrics = newMetrics(s)
 	if s.door, err = newDoor(s); err != nil {
 		return nil, err
@@ -136,7 +139,7 @@ func (s *Server) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	all.Go(func() { stop(s.repeat(running, s.options.Interval, s.keepUp)) })
 	all.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.readAttributes)) })
-	all.Go(func() { stop(s.repeat(running, s.options.PurgeInterval, s.index.purge)) })
+	all.Go(func() { stop(s.repeat(running, s.options.PurgeInterval, s.purge)) })
 	if all.Wait(); ctx.Err() != nil {
 		return nil
 	}

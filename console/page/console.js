@@ -499,7 +499,7 @@ cksApart","warning","The clock of a member is more than 500 ms off.",Ds(e=>Math.
 e.clock_error??"")>.5)],["TidemarkRetentionHeldBack","warning","Nothing is deleted by age, because the clocks disagree.",
 ce(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A node needs on\
 e snapshot after the other.",gt(e=>$e(e,"raft_snapshots_installed_total")>2.5)],["TidemarkErasureOverdue","warning","Rem\
-oved text is not erased from a node's files in time.",ce(e=>e("erasure_pending_seconds")>e("erasure_deadline_seconds"))],
+oved text is not erased from a server's files in time.",ce(e=>e("erasure_pending_seconds")>e("erasure_deadline_seconds"))],
 ["TidemarkCacheTooSmall","warning","A cache of the store is too small.",e=>be(e).flatMap(t=>(t.metrics?.get("store_memor\
 y_short")??[]).filter(n=>n.value>.5).map(n=>`${t.name} (${n.labels.flag})`))],["TidemarkBackupTooOld","warning","No node\
  has delivered a backup for 26 hours.",(e,t)=>t>26*3600?["cluster"]:[]]],mo=["TidemarkNotScraped","TidemarkNodesDiffer",

@@ -62,7 +62,7 @@ const rules: [name: string, severity: "critical" | "warning", summary: string, C
     nodes((metric) => metric("raft_clock_agreed") === 0 && metric("raft_is_leader") === 1)],
   ["TidemarkSnapshotInstallsRepeat", "warning", "A node needs one snapshot after the other.",
     spans((span) => increase(span, "raft_snapshots_installed_total") > 2.5)],
-  ["TidemarkErasureOverdue", "warning", "Removed text is not erased from a node's files in time.",
+  ["TidemarkErasureOverdue", "warning", "Removed text is not erased from a server's files in time.",
     nodes((metric) => metric("erasure_pending_seconds") > metric("erasure_deadline_seconds"))],
   ["TidemarkCacheTooSmall", "warning", "A cache of the store is too small.",
     (history) => now(history).flatMap((node) => (node.metrics?.get("store_memory_short") ?? [])

@@ -26,6 +26,7 @@ export interface Calls {
   "ClusterService/Status": [StatusRequest, StatusResponse];
   "ClusterService/TakeSnapshot": [TakeSnapshotRequest, TakeSnapshotResponse];
   "ClusterService/TransferLeadership": [TransferLeadershipRequest, TransferLeadershipResponse];
+  "SearchService/EraseIndex": [EraseIndexRequest, EraseIndexResponse];
   "SearchService/Search": [SearchRequest, SearchResponse];
   "SessionService/CloseSession": [CloseSessionRequest, CloseSessionResponse];
   "SessionService/GetPresence": [GetPresenceRequest, GetPresenceResponse];
@@ -320,6 +321,12 @@ export interface TransferLeadershipRequest {
 
 export interface TransferLeadershipResponse {
   leader_id: string;
+}
+
+export interface EraseIndexRequest {
+}
+
+export interface EraseIndexResponse {
 }
 
 export interface SearchRequest {

@@ -177,11 +177,13 @@ groups:
           runbook: docs/runbooks.md#tidemarksnapshotinstallsrepeat
 
       - alert: TidemarkErasureOverdue
-        expr: tidemark_erasure_pending_seconds > tidemark_erasure_deadline_seconds
+        expr: |-
+          tidemark_erasure_pending_seconds > tidemark_erasure_deadline_seconds
+            or tidemark_search_unerased_seconds > tidemark_search_erasure_deadline_seconds
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Removed text is not erased from a node's files in time.
+          summary: Removed text is not erased from a server's files in time.
           runbook: docs/runbooks.md#tidemarkerasureoverdue
 
       - alert: TidemarkCacheTooSmall

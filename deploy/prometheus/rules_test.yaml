@@ -355,7 +355,19 @@ tests:
         exp_alerts:
           - exp_labels: {job: tidemark, instance: n1, severity: warning}
             exp_annotations:
-              summary: Removed text is not erased from a node's files in time.
+              summary: Removed text is not erased from a server's files in time.
+              runbook: docs/runbooks.md#tidemarkerasureoverdue
+  - name: TidemarkErasureOverdue fires for a search server
+    input_series:
+      - {series: 'tidemark_search_unerased_seconds{job="search", instance="s1"}', values: '3000+60x30'}
+      - {series: 'tidemark_search_erasure_deadline_seconds{job="search", instance="s1"}', values: '3600x30'}
+    alert_rule_test:
+      - alertname: TidemarkErasureOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: search, instance: s1, severity: warning}
+            exp_annotations:
+              summary: Removed text is not erased from a server's files in time.
               runbook: docs/runbooks.md#tidemarkerasureoverdue
   - name: TidemarkErasureOverdue is quiet
     input_series:

@@ -5,6 +5,7 @@ package e2e
 import (
 	"bytes"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
@@ -49,6 +50,14 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 		removed = append(removed, send(timeline))
 	}
 	kept = send("trimmed")
+	for _, text := range removed {
+		eventually(c.t, patience, func() error {
+			if filesWith(c.Search.Dir, text) == nil {
+				return fmt.Errorf("no file of the index has %s", text)
+			}
+			return nil
+		})
+	}
 	cl := c.client()
 	for _, node := range c.Nodes {
 		eventually(c.t, patience, func() error {
@@ -68,18 +77,21 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 	return removed, kept
 }
 
-// Nobody writes after the removals, and all nodes are killed twice. The simulated clock of the packages' tests shows
-// that erasure keeps its deadline; this one shows that it reaches every file.
+// Nobody writes after the removals, and all servers are killed twice. The simulated clock of the packages' tests
+// shows that erasure keeps its deadline; this one shows that it reaches every file.
 func TestRemovedTextLeavesEveryFile(t *testing.T) {
 	t.Parallel()
 	c := start(t, 3, "--erase-within", "8s", "--log-segment-bytes", "1MiB")
+	c.startSearch("--erase-within", "8s")
 	removed, kept := c.removeTexts()
 	for range 2 {
-		if err := c.KillAll(); err != nil {
+		if err := errors.Join(c.Search.Kill(), c.KillAll()); err != nil {
 			t.Fatal(err)
 		}
 		c.startAll()
+		c.startSearch("--erase-within", "8s")
 	}
+	eventually(t, patience, func() error { return filesWith(c.Search.Dir, removed...) })
 	for _, node := range c.Nodes {
 		eventually(t, patience, func() error { return filesWith(node.DataDir, removed...) })
 		eventually(t, patience, func() error {
@@ -104,12 +116,16 @@ func TestErase(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			c := start(t, 3, "--log-store", kind, "--log-segment-bytes", "1MiB")
+			c.startSearch()
 			removed, _ := c.removeTexts()
 			if filesWith(c.Nodes[0].DataDir, removed...) == nil {
 				t.Fatal("the texts are gone before their time")
 			}
-			if out := c.cli("", "erase"); strings.Count(out, "yes") != 3 {
+			if out := c.cli("", "erase", "--search-url", "http://"+c.Search.Listen); strings.Count(out, "yes") != 4 {
 				t.Errorf("erase says:\n%s", out)
+			}
+			if err := filesWith(c.Search.Dir, removed...); err != nil {
+				t.Error(err)
 			}
 			for _, node := range c.Nodes {
 				if err := filesWith(node.DataDir, removed...); err != nil {

@@ -74,6 +74,78 @@ func (SearchOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{0}
 }
 
+type EraseIndexRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseIndexRequest) Reset() {
+	*x = EraseIndexRequest{}
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseIndexRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseIndexRequest) ProtoMessage() {}
+
+func (x *EraseIndexRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseIndexRequest.ProtoReflect.Descriptor instead.
+func (*EraseIndexRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{0}
+}
+
+type EraseIndexResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseIndexResponse) Reset() {
+	*x = EraseIndexResponse{}
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseIndexResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseIndexResponse) ProtoMessage() {}
+
+func (x *EraseIndexResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseIndexResponse.ProtoReflect.Descriptor instead.
+func (*EraseIndexResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{1}
+}
+
 // A hit meets all conditions of the request. An empty field is no condition.
 type SearchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -104,7 +176,7 @@ type SearchRequest struct {
 
 func (x *SearchRequest) Reset() {
 	*x = SearchRequest{}
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[0]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -116,7 +188,7 @@ func (x *SearchRequest) String() string {
 func (*SearchRequest) ProtoMessage() {}
 
 func (x *SearchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[0]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -129,7 +201,7 @@ func (x *SearchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchRequest.ProtoReflect.Descriptor instead.
 func (*SearchRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{0}
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *SearchRequest) GetQuery() string {
@@ -235,7 +307,7 @@ type SearchResponse struct {
 
 func (x *SearchResponse) Reset() {
 	*x = SearchResponse{}
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -247,7 +319,7 @@ func (x *SearchResponse) String() string {
 func (*SearchResponse) ProtoMessage() {}
 
 func (x *SearchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[1]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -260,7 +332,7 @@ func (x *SearchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResponse.ProtoReflect.Descriptor instead.
 func (*SearchResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{1}
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SearchResponse) GetHits() []*SearchHit {
@@ -327,7 +399,7 @@ type SearchHit struct {
 
 func (x *SearchHit) Reset() {
 	*x = SearchHit{}
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -339,7 +411,7 @@ func (x *SearchHit) String() string {
 func (*SearchHit) ProtoMessage() {}
 
 func (x *SearchHit) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[2]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -352,7 +424,7 @@ func (x *SearchHit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchHit.ProtoReflect.Descriptor instead.
 func (*SearchHit) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{2}
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *SearchHit) GetTimeline() string {
@@ -429,7 +501,7 @@ type SnippetPart struct {
 
 func (x *SnippetPart) Reset() {
 	*x = SnippetPart{}
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -441,7 +513,7 @@ func (x *SnippetPart) String() string {
 func (*SnippetPart) ProtoMessage() {}
 
 func (x *SnippetPart) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_search_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -454,7 +526,7 @@ func (x *SnippetPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnippetPart.ProtoReflect.Descriptor instead.
 func (*SnippetPart) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SnippetPart) GetText() string {
@@ -475,7 +547,9 @@ var File_rpc_tidemarkv1_search_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"\n" +
-	"\x1brpc/tidemarkv1/search.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xfe\x03\n" +
+	"\x1brpc/tidemarkv1/search.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x13\n" +
+	"\x11EraseIndexRequest\"\x14\n" +
+	"\x12EraseIndexResponse\"\xfe\x03\n" +
 	"\rSearchRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1a\n" +
@@ -529,9 +603,11 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"\vSearchOrder\x12\x1c\n" +
 	"\x18SEARCH_ORDER_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13SEARCH_ORDER_NEWEST\x10\x01\x12\x16\n" +
-	"\x12SEARCH_ORDER_SCORE\x10\x022R\n" +
+	"\x12SEARCH_ORDER_SCORE\x10\x022\xa1\x01\n" +
 	"\rSearchService\x12A\n" +
-	"\x06Search\x12\x1a.tidemark.v1.SearchRequest\x1a\x1b.tidemark.v1.SearchResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
+	"\x06Search\x12\x1a.tidemark.v1.SearchRequest\x1a\x1b.tidemark.v1.SearchResponse\x12M\n" +
+	"\n" +
+	"EraseIndex\x12\x1e.tidemark.v1.EraseIndexRequest\x1a\x1f.tidemark.v1.EraseIndexResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
 	file_rpc_tidemarkv1_search_proto_rawDescOnce sync.Once
@@ -546,32 +622,36 @@ func file_rpc_tidemarkv1_search_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_search_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpc_tidemarkv1_search_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_rpc_tidemarkv1_search_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_rpc_tidemarkv1_search_proto_goTypes = []any{
 	(SearchOrder)(0),              // 0: tidemark.v1.SearchOrder
-	(*SearchRequest)(nil),         // 1: tidemark.v1.SearchRequest
-	(*SearchResponse)(nil),        // 2: tidemark.v1.SearchResponse
-	(*SearchHit)(nil),             // 3: tidemark.v1.SearchHit
-	(*SnippetPart)(nil),           // 4: tidemark.v1.SnippetPart
-	nil,                           // 5: tidemark.v1.SearchRequest.AttributesEntry
-	nil,                           // 6: tidemark.v1.SearchHit.AttributesEntry
-	(*timestamppb.Timestamp)(nil), // 7: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),   // 8: google.protobuf.Duration
+	(*EraseIndexRequest)(nil),     // 1: tidemark.v1.EraseIndexRequest
+	(*EraseIndexResponse)(nil),    // 2: tidemark.v1.EraseIndexResponse
+	(*SearchRequest)(nil),         // 3: tidemark.v1.SearchRequest
+	(*SearchResponse)(nil),        // 4: tidemark.v1.SearchResponse
+	(*SearchHit)(nil),             // 5: tidemark.v1.SearchHit
+	(*SnippetPart)(nil),           // 6: tidemark.v1.SnippetPart
+	nil,                           // 7: tidemark.v1.SearchRequest.AttributesEntry
+	nil,                           // 8: tidemark.v1.SearchHit.AttributesEntry
+	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),   // 10: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_search_proto_depIdxs = []int32{
-	5,  // 0: tidemark.v1.SearchRequest.attributes:type_name -> tidemark.v1.SearchRequest.AttributesEntry
-	7,  // 1: tidemark.v1.SearchRequest.since:type_name -> google.protobuf.Timestamp
-	7,  // 2: tidemark.v1.SearchRequest.until:type_name -> google.protobuf.Timestamp
+	7,  // 0: tidemark.v1.SearchRequest.attributes:type_name -> tidemark.v1.SearchRequest.AttributesEntry
+	9,  // 1: tidemark.v1.SearchRequest.since:type_name -> google.protobuf.Timestamp
+	9,  // 2: tidemark.v1.SearchRequest.until:type_name -> google.protobuf.Timestamp
 	0,  // 3: tidemark.v1.SearchRequest.order:type_name -> tidemark.v1.SearchOrder
-	3,  // 4: tidemark.v1.SearchResponse.hits:type_name -> tidemark.v1.SearchHit
-	8,  // 5: tidemark.v1.SearchResponse.lag:type_name -> google.protobuf.Duration
-	7,  // 6: tidemark.v1.SearchHit.server_time:type_name -> google.protobuf.Timestamp
-	6,  // 7: tidemark.v1.SearchHit.attributes:type_name -> tidemark.v1.SearchHit.AttributesEntry
-	4,  // 8: tidemark.v1.SearchHit.snippet:type_name -> tidemark.v1.SnippetPart
-	1,  // 9: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
-	2,  // 10: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
-	10, // [10:11] is the sub-list for method output_type
-	9,  // [9:10] is the sub-list for method input_type
+	5,  // 4: tidemark.v1.SearchResponse.hits:type_name -> tidemark.v1.SearchHit
+	10, // 5: tidemark.v1.SearchResponse.lag:type_name -> google.protobuf.Duration
+	9,  // 6: tidemark.v1.SearchHit.server_time:type_name -> google.protobuf.Timestamp
+	8,  // 7: tidemark.v1.SearchHit.attributes:type_name -> tidemark.v1.SearchHit.AttributesEntry
+	6,  // 8: tidemark.v1.SearchHit.snippet:type_name -> tidemark.v1.SnippetPart
+	3,  // 9: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
+	1,  // 10: tidemark.v1.SearchService.EraseIndex:input_type -> tidemark.v1.EraseIndexRequest
+	4,  // 11: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
+	2,  // 12: tidemark.v1.SearchService.EraseIndex:output_type -> tidemark.v1.EraseIndexResponse
+	11, // [11:13] is the sub-list for method output_type
+	9,  // [9:11] is the sub-list for method input_type
 	9,  // [9:9] is the sub-list for extension type_name
 	9,  // [9:9] is the sub-list for extension extendee
 	0,  // [0:9] is the sub-list for field type_name
@@ -582,14 +662,14 @@ func file_rpc_tidemarkv1_search_proto_init() {
 	if File_rpc_tidemarkv1_search_proto != nil {
 		return
 	}
-	file_rpc_tidemarkv1_search_proto_msgTypes[1].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_search_proto_msgTypes[3].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_search_proto_rawDesc), len(file_rpc_tidemarkv1_search_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

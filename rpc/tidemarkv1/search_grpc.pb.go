@@ -19,7 +19,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	SearchService_Search_FullMethodName = "/tidemark.v1.SearchService/Search"
+	SearchService_Search_FullMethodName     = "/tidemark.v1.SearchService/Search"
+	SearchService_EraseIndex_FullMethodName = "/tidemark.v1.SearchService/EraseIndex"
 )
 
 // SearchServiceClient is the client API for SearchService service.
@@ -31,6 +32,9 @@ type SearchServiceClient interface {
 	// Search finds messages, or timelines by their attributes, among those that the caller may read.
 	// Only a search server answers it.
 	Search(ctx context.Context, in *SearchRequest, opts ...grpc.CallOption) (*SearchResponse, error)
+	// EraseIndex returns when no file of this search server has text that was redacted, edited, trimmed or deleted
+	// before the call. It needs the verb admin, and can take as long as a rewrite of the index.
+	EraseIndex(ctx context.Context, in *EraseIndexRequest, opts ...grpc.CallOption) (*EraseIndexResponse, error)
 }
 
 type searchServiceClient struct {
@@ -51,6 +55,16 @@ func (c *searchServiceClient) Search(ctx context.Context, in *SearchRequest, opt
 	return out, nil
 }
 
+func (c *searchServiceClient) EraseIndex(ctx context.Context, in *EraseIndexRequest, opts ...grpc.CallOption) (*EraseIndexResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EraseIndexResponse)
+	err := c.cc.Invoke(ctx, SearchService_EraseIndex_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SearchServiceServer is the server API for SearchService service.
 // All implementations must embed UnimplementedSearchServiceServer
 // for forward compatibility.
@@ -60,6 +74,9 @@ type SearchServiceServer interface {
 	// Search finds messages, or timelines by their attributes, among those that the caller may read.
 	// Only a search server answers it.
 	Search(context.Context, *SearchRequest) (*SearchResponse, error)
+	// EraseIndex returns when no file of this search server has text that was redacted, edited, trimmed or deleted
+	// before the call. It needs the verb admin, and can take as long as a rewrite of the index.
+	EraseIndex(context.Context, *EraseIndexRequest) (*EraseIndexResponse, error)
 	mustEmbedUnimplementedSearchServiceServer()
 }
 
@@ -72,6 +89,9 @@ type UnimplementedSearchServiceServer struct{}
 
 func (UnimplementedSearchServiceServer) Search(context.Context, *SearchRequest) (*SearchResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Search not implemented")
+}
+func (UnimplementedSearchServiceServer) EraseIndex(context.Context, *EraseIndexRequest) (*EraseIndexResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method EraseIndex not implemented")
 }
 func (UnimplementedSearchServiceServer) mustEmbedUnimplementedSearchServiceServer() {}
 func (UnimplementedSearchServiceServer) testEmbeddedByValue()                       {}
@@ -112,6 +132,24 @@ func _SearchService_Search_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _SearchService_EraseIndex_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EraseIndexRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SearchServiceServer).EraseIndex(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SearchService_EraseIndex_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SearchServiceServer).EraseIndex(ctx, req.(*EraseIndexRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // SearchService_ServiceDesc is the grpc.ServiceDesc for SearchService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -122,6 +160,10 @@ var SearchService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Search",
 			Handler:    _SearchService_Search_Handler,
+		},
+		{
+			MethodName: "EraseIndex",
+			Handler:    _SearchService_EraseIndex_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -4,39 +4,97 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 func (a *app) eraseCommand() *cobra.Command {
-	return &cobra.Command{
+	var urls []string
+	cmd := &cobra.Command{
 		Use:   "erase",
 		Short: "Erase removed text from the files of all nodes now",
 		Long: `Remove what was redacted, edited, trimmed or deleted from every file of every node, and wait until
 it is gone. Nodes do that by themselves within --erase-within of "tidemark serve". In a large store
 it can take hours, and slows the nodes down. They go on if you interrupt the command.
 
+The cluster does not know its search servers, so name each of them in --search-url. Backups and
+exports keep what they have.
+
 It also empties the Raft log. So a node that is down needs a snapshot afterwards, and the next
-backup has to be a full one. Search servers erase by themselves at each --purge-interval. Backups
-and exports keep what they have.`,
+backup has to be a full one.`,
+		Example: `  tidemark erase
+  tidemark erase --search-url http://127.0.0.1:7407`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.erase(cmd.Context()) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return a.erase(cmd.Context(), urls) },
 	}
+	cmd.Flags().StringSliceVar(&urls, "search-url", nil, "search servers that erase too, `URL`,…")
+	return cmd
 }
 
+// erasedDocument has either NodeID or URL.
 type erasedDocument struct {
-	NodeID string `json:"node_id"`
+	NodeID string `json:"node_id,omitempty"`
+	URL    string `json:"url,omitempty"`
 	Erased bool   `json:"erased"`
 	Error  string `json:"error,omitempty"`
 }
 
-func (a *app) erase(ctx context.Context) error {
-	c, err := a.client()
+func erased(d erasedDocument, err error) erasedDocument {
+	if err != nil {
+		d.Error = err.Error()
+	}
+	return d
+}
+
+func (a *app) erase(ctx context.Context, urls []string) error {
+	credentials, err := a.global.credentials.read()
 	if err != nil {
 		return err
+	}
+	servers := make([]pb.SearchServiceClient, len(urls))
+	for i, address := range urls {
+		conn, err := dialSearch(address, credentials)
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		servers[i] = pb.NewSearchServiceClient(conn)
+	}
+	nodes, err := a.eraseNodes(ctx)
+	if len(nodes) == 0 {
+		return err
+	}
+	indexes := make([]erasedDocument, len(urls))
+	var done atomic.Int64
+	bar := a.progressOf("erasing indexes", done.Load)
+	for i, server := range servers {
+		_, failed := server.EraseIndex(ctx, &pb.EraseIndexRequest{})
+		if failed != nil {
+			failed = searchError(urls[i], failed)
+		}
+		indexes[i] = erased(erasedDocument{URL: urls[i], Erased: failed == nil}, failed)
+		err = errors.Join(err, failed)
+		done.Store(int64(100 * (i + 1) / len(servers)))
+	}
+	bar.close()
+	return errors.Join(err, a.printOne(map[string]any{"nodes": nodes, "search_servers": indexes}, func(t *table) {
+		t.row("SERVER", "ERASED")
+		for _, d := range slices.Concat(nodes, indexes) {
+			t.row(d.NodeID+d.URL, map[bool]string{true: "yes", false: "no"}[d.Erased])
+		}
+	}))
+}
+
+// eraseNodes returns no documents if the erasure could not begin.
+func (a *app) eraseNodes(ctx context.Context) ([]erasedDocument, error) {
+	c, err := a.client()
+	if err != nil {
+		return nil, err
 	}
 	defer c.Close()
 	var done atomic.Int64
@@ -57,22 +115,11 @@ func (a *app) erase(ctx context.Context) error {
 		return err
 	})
 	bar.close()
-	if len(members) == 0 {
-		return err
-	}
 	documents := make([]erasedDocument, len(members))
 	for i, m := range members {
-		documents[i] = erasedDocument{NodeID: m.NodeID, Erased: m.Done}
-		if m.Err != nil {
-			documents[i].Error = m.Err.Error()
-		}
+		documents[i] = erased(erasedDocument{NodeID: m.NodeID, Erased: m.Done}, m.Err)
 	}
-	return errors.Join(err, a.printOne(map[string]any{"nodes": documents}, func(t *table) {
-		t.row("NODE", "ERASED")
-		for _, d := range documents {
-			t.row(d.NodeID, map[bool]string{true: "yes", false: "no"}[d.Erased])
-		}
-	}))
+	return documents, err
 }
 
 // erasedPercent returns how far the slowest member is.

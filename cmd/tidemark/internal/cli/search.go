@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -110,9 +111,8 @@ func (a *app) search(ctx context.Context, f *searchFlags) error {
 	return a.printMessage(answer, func(t *table) { searchRows(t, answer) })
 }
 
-func askSearch(
-	ctx context.Context, address string, credentials signin.Credentials, r *pb.SearchRequest,
-) (*pb.SearchResponse, error) {
+// dialSearch checks the URL of a search server. It connects with the first call.
+func dialSearch(address string, credentials signin.Credentials) (*grpc.ClientConn, error) {
 	scheme, port := "http", ":80"
 	if credentials.TLS != nil {
 		scheme, port = "https", ":443"
@@ -125,14 +125,24 @@ func askSearch(
 	if u.Port() == "" {
 		u.Host += port
 	}
-	conn, err := credentials.Dial(u.Host)
+	return credentials.Dial(u.Host)
+}
+
+func searchError(address string, err error) error {
+	return fmt.Errorf("search server %s: %s", address, printable(status.Convert(err).Message()))
+}
+
+func askSearch(
+	ctx context.Context, address string, credentials signin.Credentials, r *pb.SearchRequest,
+) (*pb.SearchResponse, error) {
+	conn, err := dialSearch(address, credentials)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
 	answer, err := pb.NewSearchServiceClient(conn).Search(ctx, r)
 	if err != nil {
-		return nil, fmt.Errorf("search server %s: %s", address, printable(status.Convert(err).Message()))
+		return nil, searchError(address, err)
 	}
 	return answer, nil
 }

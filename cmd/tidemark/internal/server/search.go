@@ -1,9 +1,12 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/overload"
@@ -52,6 +55,10 @@ func RunSearch(ctx context.Context, cfg SearchConfig) (err error) {
 	}
 	defer ports.Close()
 	cfg.Registerer = ports.Metrics
+	ports.Metrics.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "tidemark_search_erasure_deadline_seconds",
+		Help: "Time within which removed text is to be erased (--erase-within).",
+	}, cmp.Or(cfg.EraseWithin, DefaultEraseWithin).Seconds))
 	s, err := search.Open(ctx, cfg.Options)
 	if err != nil {
 		return ports.Explain(err)
