@@ -150,7 +150,9 @@ func apiMethods() map[string]protoreflect.MethodDescriptor {
 		}
 		return true
 	})
-	delete(methods, "Search") // nodes do not serve it; package search tests its rule
+	// Nodes do not serve these. Package search tests their rules.
+	delete(methods, "Search")
+	delete(methods, "EraseIndex")
 	return methods
 }
 
