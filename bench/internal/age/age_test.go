@@ -160,3 +160,10 @@ func TestErrorsNameTheFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSustainedLoadMayRunAlone(t *testing.T) {
+	c := Config{Conversations: 100, Young: 100, Aged: 200, Callers: 1, Warmup: time.Second, Sustained: time.Second}
+	if err := c.Validate(); err != nil {
+		t.Error(err)
+	}
+}

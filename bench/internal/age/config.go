@@ -68,7 +68,7 @@ func (c *Config) Validate() error {
 			return tidemark.Invalid(d.field, "must be 1s to 1h; it is %v", d.value)
 		}
 	}
-	l := load.Load{Callers: c.Callers, Duration: c.Duration}
+	l := load.Load{Callers: c.Callers, Duration: c.Warmup}
 	return l.Validate()
 }
 
