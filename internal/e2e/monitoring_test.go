@@ -22,10 +22,12 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark/client"
+	"tidemark/internal/localcluster"
+	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 
-// Every metric that the rules, the dashboard and the runbooks name is one that real nodes and commands export.
+// Every metric that the rules, the dashboard and the runbooks name is one that real servers and commands export.
 func TestMonitoringNamesRealMetrics(t *testing.T) {
 	t.Parallel()
 	c := startSecure(t, 3)
@@ -36,6 +38,13 @@ func TestMonitoringNamesRealMetrics(t *testing.T) {
 	if !strings.Contains(exported, "\n"+`tidemark_comparison_difference{command="audit",timeline=""} 0`) {
 		t.Errorf("the verdict of the audit is%s", exported)
 	}
+	c.startSearch()
+	plain := signin.Credentials{}.HTTPClient(nil)
+	_, ofSearch, err := localcluster.Get(testContext(t, patience), plain, c.Search.AdminListen, "/metrics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	exported += string(ofSearch)
 	used := readRoot(t, "deploy/prometheus/rules.yaml") + readRoot(t, "deploy/grafana/dashboard.json") +
 		readRoot(t, "docs/runbooks.md")
 	names := regexp.MustCompile(`[^:\w]((?:tidemark|process|go)_\w+)`).FindAllStringSubmatch(used, -1)
