@@ -79,7 +79,7 @@ type serverUse struct {
 
 // tidemark bench append measures each way of appending, and prints no rate if calls fail.
 func TestBenchAppend(t *testing.T) {
-	measured := tidemark(t, "", "bench", "append", "--local", "3", "--callers", "8", "--timelines", "10", "--batch", "5", "--warmup", "200ms", "--duration", "500ms", "-o", "json")
+	measured := tidemark(t, "", "bench", "append", "--local", "3", "--callers", "8", "--timelines", "10", "--batch", "5", "--warmup", "200ms", "--duration", "2s", "-o", "json")
 	if measured.status != 0 {
 		t.Fatalf("%+v", measured)
 	}
