@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"fmt"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
+	"tidemark/internal/durable"
 )
 
 // erasure is the state of the purges.
@@ -17,8 +19,25 @@ type erasure struct {
 	// turn is full while a purge runs.
 	turn chan struct{}
 	// through is the time in Unix nanoseconds before which all removals have left the files. Until the first purge
-	// that knows more, it is the start of the server.
+	// that knows more, it is the first start of the server.
 	through atomic.Int64
+	// file keeps through, so that a server that restarts before each purge is seen to be late.
+	file string
+}
+
+// resume takes over the time of an earlier start, if there is one.
+func (e *erasure) resume() error {
+	var through time.Time
+	if text, err := os.ReadFile(e.file); err != nil || through.UnmarshalText(text) != nil {
+		return e.reached(time.Now())
+	}
+	e.through.Store(through.UnixNano())
+	return nil
+}
+
+func (e *erasure) reached(through time.Time) error {
+	e.through.Store(through.UnixNano())
+	return durable.WriteFile(e.file, []byte(through.UTC().Format(time.RFC3339Nano)), 0o600)
 }
 
 func (e *erasure) unerasedSeconds() float64 {
@@ -37,10 +56,10 @@ func (s *Server) purge(ctx context.Context) error {
 	if err := s.index.purge(ctx); err != nil {
 		return err
 	}
-	if !at.Complete.IsZero() {
-		s.erasure.through.Store(at.Complete.UnixNano())
+	if at.Complete.IsZero() {
+		return nil
 	}
-	return nil
+	return s.erasure.reached(at.Complete)
 }
 
 // erase returns when the files have nothing that was removed from the cluster before the call.

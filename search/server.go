@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -94,8 +95,11 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	}
 	if err == nil && stored.Format == format && stored.Unicode == unicodeVersion && stored.Prefix == o.Prefix {
 		s.progress.Store(&stored)
+		err = s.erasure.resume()
 	} else if err == nil {
-		err = s.index.clear()
+		if err = s.index.clear(); err == nil {
+			err = s.erasure.reached(time.Now())
+		}
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -113,7 +117,7 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 	}
 	s.progress.Store(&progress{})
 	s.erasure.turn = make(chan struct{}, 1)
-	s.erasure.through.Store(time.Now().UnixNano())
+	s.erasure.file = filepath.Join(o.Dir, "erased")
 	s.metrics = newMetrics(s)
 	if s.door, err = newDoor(s); err != nil {
 		return nil, err
