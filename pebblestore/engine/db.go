@@ -184,7 +184,10 @@ func (db *DB) Close() error {
 	g := db.generation
 	g.end()
 	g.readers.Wait()
-	err := errors.Join(db.sync(g), g.close())
+	err := db.sync(g)
+	// Pebble's Close waits for its compactions, and a large one takes longer than a stop may.
+	db.events.pace.closing.Store(true)
+	err = errors.Join(err, g.close())
 	db.retiring.Wait()
 	if err := errors.Join(err, db.releaseFS()); err != nil {
 		return fmt.Errorf("close store %s: %w", db.dir, err)

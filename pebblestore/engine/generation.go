@@ -112,7 +112,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	}
 	g.flushed = sync.NewCond(&g.mu)
 	g.options.EventListener.CompactionEnd = g.compactionEnded
-	compactions := newScheduler()
+	compactions := newScheduler(&e.pace)
 	g.options.Experimental.CompactionScheduler = compactions
 	if g.db, err = pebble.Open(dir, g.options); err != nil {
 		return nil, found.suspect(openError(dir, err))

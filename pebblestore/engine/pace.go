@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -43,6 +44,8 @@ type pace struct {
 	sublevels atomic.Int32
 	// behind says that a lower level is much larger than it should be.
 	behind atomic.Bool
+	// closing ends each compaction at its next write, and lets no other begin.
+	closing atomic.Bool
 	// admitted is when the last batch began, and next is when the one after it may. Only the writer uses them.
 	admitted, next time.Time
 	// slowedNanos sums up the waits for next.
@@ -129,6 +132,9 @@ type pacedFile struct {
 }
 
 func (f *pacedFile) Write(b []byte) (int, error) {
+	if f.worker.pace.closing.Load() {
+		return 0, pebble.ErrCancelledCompaction // Pebble drops its tables, and reports no failure
+	}
 	n, err := f.File.Write(b)
 	f.worker.rest(f.worker.pace.compactionRest())
 	return n, err

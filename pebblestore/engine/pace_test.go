@@ -120,3 +120,35 @@ func TestOpenWaitsForNoCompaction(t *testing.T) {
 		}
 	})
 }
+
+// Close gives a compaction up, since a large one takes longer than a stop may. That is no failure, and loses nothing.
+func TestCloseWaitsForNoCompaction(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := testOptions(t, slowCompactions{vfs.NewMem()})
+		o.Compression = CompressionNone
+		o.OnBackgroundError = func(err error) { t.Errorf("a failure is reported: %v", err) }
+		db := open(t, o)
+		value := strings.Repeat("v", 100<<10)
+		key := func(index uint64) string { return ordered(fmt.Sprint("b", index)) }
+		index := uint64(0)
+		for db.Metrics().CompactionsRunning == 0 {
+			index++
+			db.commitPairs(t, index, ordered("a"), "first", key(index), value, ordered("c"), "last")
+			mustSync(t, db)
+			synctest.Wait()
+		}
+		mustClose(t, db)
+		o.Tune = func(o *pebble.Options) { o.DisableAutomaticCompactions = true }
+		db = open(t, o)
+		defer mustClose(t, db)
+		if db.Metrics().L0Sublevels < freshTables {
+			t.Error("Close has waited for the compaction")
+		}
+		for ; index > 0; index-- {
+			if db.value(t, key(index)) != value {
+				t.Errorf("key %d is lost", index)
+			}
+		}
+	})
+}

@@ -84,8 +84,8 @@ func (e *events) awaitsCompactions() {
 }
 
 // steppedFS counts each completed write and sync as a step. Some work waits for a whole compaction, such as
-// Pebble's Close, and on a slow disk one takes minutes. Reads are not counted: those of callers continue even
-// if the store is stuck.
+// the removal of a replaced generation, and on a slow disk one takes minutes. Reads are not counted: those of
+// callers continue even if the store is stuck.
 type steppedFS struct {
 	FS
 	events *events

@@ -10,7 +10,8 @@ import (
 // waits for each compaction that begins meanwhile, so a store that was stopped with work left would keep its node away
 // for seconds. It implements pebble.CompactionScheduler and pebble.CompactionGrantHandle.
 type scheduler struct {
-	db pebble.DBForCompaction
+	db   pebble.DBForCompaction
+	pace *pace
 	// wake has room for one. It says that a compaction may be waiting, and may be allowed to run.
 	wake, stop chan struct{}
 	granting   sync.WaitGroup
@@ -21,8 +22,8 @@ type scheduler struct {
 	running int
 }
 
-func newScheduler() *scheduler {
-	return &scheduler{wake: make(chan struct{}, 1), stop: make(chan struct{})}
+func newScheduler(p *pace) *scheduler {
+	return &scheduler{pace: p, wake: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 
 // start is called when Open has returned.
@@ -55,7 +56,7 @@ func (s *scheduler) grant() {
 func (s *scheduler) reserve() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.on || s.running >= s.db.GetAllowedWithoutPermission() {
+	if !s.on || s.pace.closing.Load() || s.running >= s.db.GetAllowedWithoutPermission() {
 		return false
 	}
 	s.running++
