@@ -353,14 +353,23 @@ test("all sessions are paged, a slow one is found, and delivery is measured", as
     .map((stage) => `g1 ${stage} \\d+ [\\d.]*[1-9]\\d* [\\d.]+ m?s [\\d.]+ m?s`).join(".*")));
 
   await tab.click("Slow ones only");
-  await eventually(async () => { // until the buffers of the connection are full
-    for (let i = 0; i < 4; i++) await append("conv/heavy", String(Math.random()), "x".repeat(200_000));
-    assert.equal((await world.call("SessionService/ListSessions", { slow_only: true })).sessions.length, 1);
-  });
-  await tab.shows(/g1 answers 57 1 .*Actions alice tunnel [^#]* slow Position Close$/);
-  await tab.click("Position of alice#tunnel");
-  await tab.shows(/Behind conv\/heavy \d+ \d+ \d+/);
-  await tab.inspect("slow");
+  // A burst makes a session slow for a moment, and the kernel may grow a full buffer later: so it is kept full.
+  let inspected = false;
+  const keepFull = async () => {
+    const { sessions = [] } = await world.call("SessionService/ListSessions", { slow_only: true });
+    if (sessions.length === 0) {
+      for (let i = 0; i < 4; i++) await append("conv/heavy", String(Math.random()), "x".repeat(200_000));
+    }
+    assert.ok(inspected, "the slow session was not shown");
+  };
+  const inspect = async () => {
+    await tab.shows(/g1 answers 57 1 .*Actions alice tunnel [^#]* slow Position Close$/);
+    await tab.click("Position of alice#tunnel");
+    await tab.shows(/Behind conv\/heavy \d+ \d+ \d+/);
+    await tab.inspect("slow");
+    inspected = true;
+  };
+  await Promise.all([eventually(keepFull), inspect()]);
   await world.call("TimelineService/DeleteTimeline", { timeline: "conv/heavy" });
 });
 
