@@ -177,6 +177,16 @@ func (n *Node) raftConfig(initial map[string]string) raftnode.Config {
 	return cfg
 }
 
+// SteadyLeader is an Options.Raft for a test that runs in real time and loses no leader on purpose. With it, a busy
+// machine neither deposes the leader nor makes a hand-over fail. The first election takes a few seconds.
+func SteadyLeader(_ string, cfg *raftnode.Config) {
+	const timeout = 10 * time.Second
+	cfg.HeartbeatTimeout = timeout
+	cfg.ElectionTimeout = timeout
+	cfg.LeaderLeaseTimeout = timeout
+	cfg.PeerTimeout = timeout
+}
+
 // Stop ends the node as an operator does: it hands leadership over and answers what
 // is in flight. It does nothing if the node does not run.
 func (n *Node) Stop() {

@@ -44,7 +44,7 @@ func write(t *testing.T, c *client.Client, timeline tidemark.TimelineID, payload
 
 // The nodes of one cluster are equal, even while clients write.
 func TestReplicasAreEqual(t *testing.T) {
-	cluster := rpctest.Start(t, 3, rpctest.Options{})
+	cluster := rpctest.Start(t, 3, rpctest.Options{Raft: rpctest.SteadyLeader})
 	c := dial(t, cluster.Addresses())
 	for i := range 5 {
 		write(t, c, tidemark.TimelineID(fmt.Sprint("conv/", i)), "a", "b", "c")

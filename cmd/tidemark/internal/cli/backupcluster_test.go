@@ -52,7 +52,7 @@ func (r backupRun) index(t *testing.T, field string) uint64 {
 
 func TestBackupOfANodeThatIsCutOff(t *testing.T) {
 	t.Parallel()
-	c := rpctest.Start(t, 3, rpctest.Options{Server: func(id string, o *rpc.Options) {
+	c := rpctest.Start(t, 3, rpctest.Options{Raft: rpctest.SteadyLeader, Server: func(id string, o *rpc.Options) {
 		if id != "n1" { // one of these is cut off, and each refusal takes this long
 			o.Limits.LeaderWait = 100 * time.Millisecond
 		}

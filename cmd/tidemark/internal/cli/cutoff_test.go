@@ -13,7 +13,7 @@ import (
 // A command that reports on the cluster never succeeds with the old state of one node.
 func TestReportsOfANodeThatIsCutOff(t *testing.T) {
 	t.Parallel()
-	c := rpctest.Start(t, 3, rpctest.Options{})
+	c := rpctest.Start(t, 3, rpctest.Options{Raft: rpctest.SteadyLeader})
 	leader := &shell{t: t, endpoint: c.Leader().Address}
 	leader.quiet("append c early")
 	c.WaitApplied()
