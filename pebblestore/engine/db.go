@@ -288,5 +288,5 @@ func (db *DB) noteDurable(g *generation) error {
 
 // compact rewrites all tables that have keys of a range.
 func (g *generation) compact(ctx context.Context, r Range) error {
-	return wrapError(g.db.Compact(ctx, r.Start, r.End, false))
+	return wrapError(g.compactions.compact(ctx, g.db, r))
 }

@@ -27,6 +27,8 @@ type generation struct {
 	db     *pebble.DB
 	// options are those of db.
 	options *pebble.Options
+	// compactions decides when those of db run.
+	compactions *scheduler
 	// compacted and obsolete receive a signal when a compaction has ended, for a flush that waits for it,
 	// and for the iterators that keep its inputs.
 	compacted, obsolete chan struct{}
@@ -112,12 +114,12 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	}
 	g.flushed = sync.NewCond(&g.mu)
 	g.options.EventListener.CompactionEnd = g.compactionEnded
-	compactions := newScheduler(&e.pace)
-	g.options.Experimental.CompactionScheduler = compactions
+	g.compactions = newScheduler(&e.pace)
+	g.options.Experimental.CompactionScheduler = g.compactions
 	if g.db, err = pebble.Open(dir, g.options); err != nil {
 		return nil, found.suspect(openError(dir, err))
 	}
-	compactions.start()
+	g.compactions.start()
 	if err = g.removeUnflushed(); err == nil {
 		err = g.load(found, o)
 	}
@@ -279,6 +281,7 @@ func (g *generation) close() error {
 	g.writer.Unlock()
 	<-g.done
 	g.loading.Wait()
+	g.compactions.Unregister()
 	g.mu.Lock()
 	last := g.state
 	g.mu.Unlock()

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"bytes"
+	"context"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -15,6 +17,11 @@ type scheduler struct {
 	// wake has room for one. It says that a compaction may be waiting, and may be allowed to run.
 	wake, stop chan struct{}
 	granting   sync.WaitGroup
+	stopOnce   sync.Once
+	// manual is the context of manual compactions, which asking waits for.
+	manual    context.Context
+	endManual context.CancelFunc
+	asking    sync.WaitGroup
 
 	// mu guards the fields below. Pebble holds its own lock while it calls TrySchedule.
 	mu      sync.Mutex
@@ -23,7 +30,26 @@ type scheduler struct {
 }
 
 func newScheduler(p *pace) *scheduler {
-	return &scheduler{pace: p, wake: make(chan struct{}, 1), stop: make(chan struct{})}
+	s := &scheduler{pace: p, wake: make(chan struct{}, 1), stop: make(chan struct{})}
+	s.manual, s.endManual = context.WithCancel(context.Background())
+	return s
+}
+
+// compact has Pebble rewrite a range. If ctx ends, it returns and the compaction goes on. Pebble (v2.1.7) keeps one
+// that is cancelled while it waits for its turn, and panics when that is granted.
+func (s *scheduler) compact(ctx context.Context, db *pebble.DB, r Range) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	start, end := bytes.Clone(r.Start), bytes.Clone(r.End)
+	done := make(chan error, 1)
+	s.asking.Go(func() { done <- db.Compact(s.manual, start, end, false) })
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // start is called when Open has returned.
@@ -72,13 +98,16 @@ func (s *scheduler) release() {
 // Register implements pebble.CompactionScheduler.
 func (s *scheduler) Register(_ int, db pebble.DBForCompaction) { s.db = db }
 
-// Unregister implements pebble.CompactionScheduler. Nothing calls the database afterwards.
+// Unregister implements pebble.CompactionScheduler. Nothing calls the database afterwards. After a call of
+// compact, it must be called before Pebble's Close too.
 func (s *scheduler) Unregister() {
 	s.mu.Lock()
 	s.on = false
 	s.mu.Unlock()
-	close(s.stop)
+	s.stopOnce.Do(func() { close(s.stop) })
 	s.granting.Wait()
+	s.endManual()
+	s.asking.Wait()
 }
 
 // TrySchedule implements pebble.CompactionScheduler.
