@@ -356,7 +356,10 @@ func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
 // Pages state the present. They name a commit only as a release, or as the source of a result.
 func TestPagesKeepNoDiary(t *testing.T) {
 	all := pages(t)
-	suite, _ := section(all["jepsen/README.md"], "the-last-suite")
+	suite, found := section(all["jepsen/README.md"], "the-last-suite")
+	if !found {
+		t.Fatal("jepsen/README.md has no section for its results")
+	}
 	commit := regexp.MustCompile("(?:^|[ `(])([0-9a-f]{7})(?:$|[ `).,;:\\n])")
 	for path, page := range all {
 		if path == "docs/benchmarks.md" {
