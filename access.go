@@ -2,6 +2,7 @@ package tidemark
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -45,7 +46,8 @@ const (
 	RotateKey
 	// RevokeKey removes the key Name.
 	RevokeKey
-	// RevokePrincipal refuses all credentials that Principal has now.
+	// RevokePrincipal refuses all credentials that Principal has now. If that is USER#DEVICE, it signs that one
+	// device out for good.
 	RevokePrincipal
 )
 
@@ -97,9 +99,21 @@ func (c *AccessChange) Validate() error {
 	case RevokeKey:
 		return validateName("name", c.Name, MaxKeyNameBytes)
 	case RevokePrincipal:
-		return c.Principal.Validate("principal")
+		return validateRevoked(c.Principal)
 	}
 	return Invalid("change", "must be given")
+}
+
+// validateRevoked accepts a principal, or USER#DEVICE.
+func validateRevoked(name Principal) error {
+	user, device, ofDevice := strings.Cut(string(name), "#")
+	if err := Principal(user).Validate("principal"); err != nil || !ofDevice {
+		return err
+	}
+	if device == "" {
+		return Invalid("principal", `must have a device after "#"`)
+	}
+	return ReaderID(name).Validate("principal")
 }
 
 func (c *AccessChange) validateSecret() error {

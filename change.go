@@ -84,6 +84,8 @@ const (
 	ChangeTrimmed
 	// ChangeDeleted deleted a timeline. The change has the timeline's last SeqID.
 	ChangeDeleted
+	// ChangeParticipant added, changed or removed a participant.
+	ChangeParticipant
 )
 
 // ChangesTrimmedError reports where the retained change feed starts. It is ErrChangesTrimmed.

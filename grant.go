@@ -145,6 +145,9 @@ type Grant struct {
 	// Exact makes Scope match one timeline, and nothing below it.
 	Exact bool
 	Deny  bool
+	// Participants makes the grant hold only where the caller is a Participant, and only as far as its role goes.
+	// Such a grant allows ParticipantVerbs, and never denies.
+	Participants bool
 }
 
 // Validate returns an *InvalidError that names the API field unless the grant is valid.
@@ -157,6 +160,11 @@ func (g *Grant) Validate() error {
 		return Invalid("verbs", "must be one or more of %v", AllVerbs)
 	case g.Verbs.Has(VerbAdmin) && g.Subject == Everyone.Subject():
 		return Invalid("verbs", "must not have admin for %s", g.Subject)
+	case g.Participants && g.Deny:
+		return Invalid("participants", "does not go with deny: remove the participant, or make it a reader")
+	case g.Participants && g.Verbs&^ParticipantVerbs != 0:
+		return Invalid("verbs", "must not have %v for participants; they can have %v",
+			g.Verbs&^ParticipantVerbs, ParticipantVerbs)
 	case g.Scope == "" && !g.Exact:
 		return nil
 	case g.Verbs&ClusterVerbs != 0:
@@ -186,6 +194,9 @@ func (g *Grant) String() string {
 		where = " on " + g.Scope
 	case g.Scope == "":
 		where = " everywhere"
+	}
+	if g.Participants {
+		where += " for participants"
 	}
 	return effect + g.Verbs.String() + where + " to " + string(g.Subject)
 }

@@ -20,11 +20,14 @@ const AuditTrail TimelineID = "_audit/admin"
 // Reserved reports whether the id begins with "_". Only the cluster writes such a timeline.
 func (id TimelineID) Reserved() bool { return strings.HasPrefix(string(id), reservedPrefix) }
 
+// IsTrail reports whether the id is AuditTrail or RemovalTrail.
+func (id TimelineID) IsTrail() bool { return id == AuditTrail || id == RemovalTrail }
+
 // SelectedBy reports whether a listing, a change feed or a policy with the prefix includes the
-// timeline. The empty prefix selects all but the audit trail: an export must not carry it into
-// another cluster, and a policy for all messages must not shorten it.
+// timeline. The empty prefix selects all but the trails: an export must not carry them into
+// another cluster, and a policy for all messages must not shorten them.
 func (id TimelineID) SelectedBy(prefix string) bool {
-	return strings.HasPrefix(string(id), prefix) && (prefix != "" || id != AuditTrail)
+	return strings.HasPrefix(string(id), prefix) && (prefix != "" || !id.IsTrail())
 }
 
 // MessageID is the client's name for a message, unique within its timeline: 1 to MaxMessageIDBytes

@@ -63,6 +63,10 @@ const (
 	// set.
 	MaxListedInboxes    = 1000
 	MaxRecipientChanges = 1000
+	// MaxParticipants bounds the participants of a conversation without fan-out; with fan-out the limit is
+	// MaxRecipients. MaxParticipantChanges bounds how many users one call adds and removes.
+	MaxParticipants       = 1_000_000
+	MaxParticipantChanges = 1000
 	// MaxDeleteCursors bounds the cursors that one call or command deletes.
 	MaxDeleteCursors = 1024
 	// MaxPolicies bounds the retention policies of a cluster, because each is checked for each

@@ -44,13 +44,15 @@ type Message struct {
 	// Revises is set for a revision entry and describes the revision. For an inbox entry it is the
 	// source's.
 	Revises *Revises
+	// Silent marks a message that was appended with SilentAttribute. For an inbox entry it is the source's.
+	Silent bool
 }
 
 // ReplyBytes returns an upper bound, and a close one, of the message's encoded size in an API
 // reply. It is what limits the size of a page.
 func (m *Message) ReplyBytes() int {
 	// The overhead of each part: tags, lengths, SeqIDs, times and digests.
-	const message, attribute, source, revision, revises = 96, 9, 40, 88, 72
+	const message, attribute, source, revision, revises = 98, 9, 40, 88, 72
 	size := message + len(m.Timeline) + m.Size() + attribute*len(m.Attributes)
 	if m.Source != nil {
 		size += source + len(m.Source.Timeline)

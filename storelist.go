@@ -13,6 +13,9 @@ type CursorPage struct {
 	// messages after its read mark and not below its floor, without redacted ones and those of the
 	// reader's own user. It is nil if the query did not ask for it.
 	Unread []uint64
+	// Hidden marks, parallel to Cursors, those of timelines in which the viewer is no participant. It is nil in a
+	// page that was read without a viewer.
+	Hidden []bool
 	// More reports that further cursors follow.
 	More bool
 	// Applied is a log index that covers everything in the page.
@@ -30,6 +33,8 @@ type Activity struct {
 type TimelineInfo struct {
 	Head       Head
 	Attributes Attributes
+	// Participants is their number.
+	Participants uint64
 }
 
 // TimelinePage is one page of timelines, in byte order of their ids.
@@ -63,6 +68,9 @@ type ChangeRun struct {
 	Seq SeqID
 	// Count is the number of changes: the number of appended messages, otherwise 1.
 	Count uint64
+	// User and Role are those of a ChangeParticipant, whose Seq is Participant.First. A removal has no role.
+	User Principal
+	Role ParticipantRole
 }
 
 // Change is one change of the feed.
@@ -75,6 +83,9 @@ type Change struct {
 	Seq SeqID
 	// Message is the appended message, or nil if it has since been removed.
 	Message *Message
+	// User and Role are as in ChangeRun.
+	User Principal
+	Role ParticipantRole
 }
 
 // ChangesQuery asks for a page of the change feed.

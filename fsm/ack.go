@@ -19,7 +19,7 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 		if a.Partial {
 			at = whole // its timeline names the item
 		}
-		head, err := t.acknowledgeable(item, at)
+		head, err := t.acknowledgeable(a.Reader, item, at)
 		if business := (businessError{}); errors.As(err, &business) {
 			failed := &tidemark.TimelineError{Timeline: item.Timeline, Err: business.error}
 			if !a.Partial {
@@ -43,13 +43,23 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 }
 
 // acknowledgeable returns the head of the item's timeline, or a businessError if the item fails.
-func (t *transition) acknowledgeable(item *AckItem, at itemIndex) (head tidemark.Head, err error) {
+func (t *transition) acknowledgeable(
+	reader tidemark.ReaderID, item *AckItem, at itemIndex,
+) (head tidemark.Head, err error) {
 	if err := checkName(string(item.Timeline), t.names().timeline, at, "timeline"); err != nil {
 		return head, businessError{err}
 	}
 	head, exists, err := t.batch.Head(item.Timeline)
 	if err != nil {
 		return head, err
+	}
+	if item.Participant {
+		switch p, err := t.participant(&head, exists, string(reader)); {
+		case err != nil:
+			return head, err
+		case p.Role == 0:
+			return head, businessError{refusalOf(p.Role)}
+		}
 	}
 	if !exists {
 		return head, businessError{tidemark.ErrTimelineNotFound}

@@ -49,11 +49,23 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 			return v, err
 		}
 	}
-	switch {
-	case found && known.Matches(v.content):
+	if found && known.Matches(v.content) {
 		v.duplicate = known.SeqID
+		return v, nil
+	}
+	var writer tidemark.Participant
+	if a.Participant {
+		if writer, err = t.participant(head, exists, a.Draft.Sender); err != nil {
+			return v, err
+		}
+	}
+	switch {
+	case a.Participant && writer.Role < tidemark.Writer:
+		v.err = &tidemark.TimelineError{Timeline: a.Draft.Timeline, Err: refusalOf(writer.Role)}
 	case planned:
 		v.err = &tidemark.MessageIDConflictError{}
+	case found && known.SeqID < writer.First:
+		v.err = tidemark.ErrMessageIDConflict // the sender may know nothing else of that message
 	case found:
 		v.err, err = t.conflict(&a.Draft, head.Number, known.SeqID)
 	case a.Expected != nil && (*a.Expected != head.Last || plantedFalseConflict(head)):
@@ -102,6 +114,7 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 		*head = t.batch.CreateTimeline(d.Timeline, t.time)
 	}
 	message := tidemark.Message{Draft: *d, SeqID: head.Last + 1, ServerTime: max(t.time, head.LastTime)}
+	message.Silent = t.isSilent(d)
 	t.plantedServerTime(head, &message)
 	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, v.content)
 	t.batch.PutMessage(head.Number, &message, v.content)
@@ -120,6 +133,11 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 		err = t.advance(head, &message)
 	}
 	return result, err
+}
+
+// isSilent reports whether a draft becomes a silent message.
+func (t *transition) isSilent(d *tidemark.Draft) bool {
+	return d.Attributes.Silent() && t.batch.Level() >= LevelSilent
 }
 
 // checkAppend reports the first broken rule. item is the append's index in its command.

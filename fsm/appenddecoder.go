@@ -6,7 +6,7 @@ import (
 	"tidemark"
 )
 
-// AppendDecoder decodes appends that a client has encoded as commands. It accepts exactly the
+// AppendDecoder decodes appends that a client has encoded as commands. It accepts only
 // commands that ApplyBatch accepts, so the command of an append that was decoded can be proposed as
 // it is. Anything else would stop every replica.
 type AppendDecoder struct{ command command }
@@ -19,6 +19,9 @@ func (d *AppendDecoder) Decode(command []byte) (*Append, error) {
 	}
 	if d.command.kind != kindAppend {
 		return nil, fmt.Errorf("%w: the command is not an append", tidemark.ErrCorrupt)
+	}
+	if d.command.append.Participant {
+		return nil, fmt.Errorf("%w: the append has a field that only a leader sets", tidemark.ErrCorrupt)
 	}
 	return &d.command.append, nil
 }

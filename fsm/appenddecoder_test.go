@@ -27,6 +27,7 @@ func TestAppendDecoder(t *testing.T) {
 	for name, command := range map[string][]byte{
 		"nothing":         nil,
 		"another command": Noop{}.Encode(),
+		"a leader's mark": participantAppend.Encode(),
 		"two commands":    append(Append{}.Encode(), Append{}.Encode()...),
 		"cut off":         Append{Draft: tidemark.Draft{Timeline: "conv/1"}}.Encode()[:4],
 		"out of order":    {0x0a, 6, 0x12, 1, 'm', 0x0a, 1, 't'},

@@ -237,6 +237,8 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.changeAccess(c.changeAccess))
 	case kindAct:
 		return t.act(c.act)
+	case kindParticipants:
+		return boxed(t.setParticipants(c.participants))
 	default:
 		return nil, fmt.Errorf("%w: command has the unknown kind %d", tidemark.ErrNewerFormat, c.kind)
 	}

@@ -201,7 +201,7 @@ func hash(c *coder, n protowire.Number, value []byte) {
 }
 
 // number refuses what T cannot hold.
-func number[T ~uint32 | ~uint64 | ~int64](c *coder, n protowire.Number, value *T) {
+func number[T ~uint8 | ~uint32 | ~uint64 | ~int64](c *coder, n protowire.Number, value *T) {
 	switch {
 	case c.mode != reading:
 		if *value != 0 {
@@ -235,6 +235,19 @@ func flag(c *coder, n protowire.Number, value *bool) {
 		}
 	case c.is(n, protowire.VarintType) && c.next.value == 1:
 		*value = true
+		c.advance(n + 1)
+	}
+}
+
+// setting is a flag that is written, also as 0, unless the pointer is nil.
+func setting(c *coder, n protowire.Number, value **bool) {
+	switch {
+	case c.mode != reading:
+		if *value != nil {
+			c.putVarint(n, protowire.EncodeBool(**value))
+		}
+	case c.is(n, protowire.VarintType) && c.next.value <= 1:
+		*value = new(c.next.value == 1)
 		c.advance(n + 1)
 	}
 }

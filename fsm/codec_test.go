@@ -113,6 +113,21 @@ var (
 		ID: "a1", Who: "alice", How: "key", From: "10.0.0.9:4711", Node: "n1", Action: "trim", Detail: "conv/7",
 		Outcome: "done", Command: someTrim.Encode(),
 	}
+	someJoins = SetParticipants{Timeline: "conv/7", Change: tidemark.ParticipantChange{
+		Add:    []tidemark.Join{{User: "bob"}, {User: "alice", Role: tidemark.Moderator, First: 1}},
+		Remove: []tidemark.Principal{"eve"}, FanOut: new(false), PrivateReadMarks: new(true),
+		ExpectedVersion: new(uint64),
+	}, Message: &fannedAppend}
+	someRemoval = SetParticipants{
+		Timeline: "conv/7", Change: tidemark.ParticipantChange{Remove: []tidemark.Principal{"eve"}},
+	}
+	participantAppend = Append{Draft: fannedAppend.Draft, FanOut: tidemark.FanOut{Recipients: true}, Participant: true}
+	participantAck    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), Participant: true}}}
+	participantRecall = Revise{Draft: someRecall.Draft, SeqID: 301, Redact: true, Participant: true}
+	participantGrant  = ChangeAccess{AccessChange: tidemark.AccessChange{
+		Action: tidemark.GrantVerbs,
+		Grant:  tidemark.Grant{Subject: "role:everyone", Verbs: tidemark.VerbRead, Scope: "conv/", Participants: true},
+	}}
 	goldenTime = time.Unix(1_800_000_000, 5)
 )
 
@@ -159,6 +174,13 @@ var golden = []struct {
 		command{kind: kindChangeAccess, changeAccess: &someRevocation}},
 	{"act", someAct.Encode(), command{kind: kindAct, act: &someAct}},
 	{"set-recipients-change", someChange.Encode(), command{kind: kindSetRecipients, setRecipients: someChange}},
+	{"set-participants", someJoins.Encode(), command{kind: kindParticipants, participants: &someJoins}},
+	{"set-participants-removal", someRemoval.Encode(), command{kind: kindParticipants, participants: &someRemoval}},
+	{"append-participant", participantAppend.Encode(), command{kind: kindAppend, append: participantAppend}},
+	{"ack-participant", participantAck.Encode(), command{kind: kindAck, ack: participantAck}},
+	{"revise-participant", participantRecall.Encode(), command{kind: kindRevise, revise: participantRecall}},
+	{"change-access-participants", participantGrant.Encode(),
+		command{kind: kindChangeAccess, changeAccess: &participantGrant}},
 }
 
 func revisionNumber(number uint64) *uint64 { return &number }
@@ -379,12 +401,15 @@ func TestGrows(t *testing.T) {
 	t.Parallel()
 	for _, command := range []interface{ Encode() []byte }{
 		Trim{Timeline: "t", First: 2}, DeleteTimeline{Timeline: "t"}, SetPolicy{}, Ack{Reader: "bob"}, DeleteCursors{}, TrimChanges{First: 1}, Tidy{Timeline: "t"},
+		someRemoval,
 	} {
 		if Grows(command.Encode()) {
 			t.Errorf("%T is said to add to what is stored", command)
 		}
 	}
-	for _, command := range []interface{ Encode() []byte }{Append{}, AppendBatch{}, Revise{}, SetRecipients{}, UpdateTimeline{}, Import{}} {
+	for _, command := range []interface{ Encode() []byte }{
+		Append{}, AppendBatch{}, Revise{}, SetRecipients{}, UpdateTimeline{}, Import{}, someJoins,
+	} {
 		if !Grows(command.Encode()) {
 			t.Errorf("%T is said to add nothing to what is stored", command)
 		}

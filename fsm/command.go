@@ -16,6 +16,9 @@ type Append struct {
 	// AdvanceSender moves the read mark of the sender's own cursor to the message. It needs
 	// LevelFanOut.
 	AdvanceSender bool
+	// Participant refuses the append unless the sender's user is a participant who may write. A retry of an append
+	// that was applied still gets its first result. It needs LevelParticipants.
+	Participant bool
 }
 
 // AppendBatch appends all of its items, or none. Items take effect in order, and each one sees the
@@ -44,6 +47,8 @@ type AckItem struct {
 	// Floor is the first message that the reader may see, at most the last SeqID + 1. It needs
 	// LevelCursorFloors.
 	Floor *tidemark.SeqID
+	// Participant fails the item unless the reader's user is a participant. It needs LevelParticipants.
+	Participant bool
 }
 
 // NameCluster names a cluster that was formed without a name or restored from a backup. A cluster
@@ -116,8 +121,7 @@ type SetRecipientsResult struct {
 }
 
 // Revise edits or redacts a message. It appends a revision entry to the timeline, and a reference
-// to the entry to each inbox that the message was delivered to. It needs LevelRevisions. Its result
-// is a ReviseResult.
+// to the entry to inboxes; see revisionTargets. It needs LevelRevisions. Its result is a ReviseResult.
 type Revise struct {
 	// Draft has the timeline, the message id and sender of the revision, and the new type,
 	// attributes and payload. A redaction has no content. The client time is tidemark.NoTime.
@@ -129,6 +133,9 @@ type Revise struct {
 	Expected *uint64
 	// Redact removes type, attributes and payload for good.
 	Redact bool
+	// Participant refuses the revision unless the sender's user is a participant whose role allows it. It needs
+	// LevelParticipants.
+	Participant bool
 }
 
 // ReviseResult is the outcome of a Revise.
@@ -144,7 +151,7 @@ type ReviseResult struct {
 	// Inboxes is the number of inboxes that got a reference to the entry; 0 for a duplicate.
 	Inboxes int
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrTimelineNotFound, ErrMessageNotFound,
-	// ErrMessageIDConflict, ErrRevisionConflict or ErrRedacted; then nothing changed.
+	// ErrMessageIDConflict, ErrRevisionConflict, ErrRedacted or ErrPermissionDenied; then nothing changed.
 	Err error
 }
 
@@ -292,8 +299,8 @@ type AppendResult struct {
 	// of the recipient set that was used. Both are 0 for a duplicate.
 	Inboxes           int
 	RecipientsVersion uint64
-	// Err is nil, or wraps tidemark.ErrInvalid, ErrMessageIDConflict or ErrSequenceConflict, or,
-	// within an atomic batch, ErrBatchAborted; then nothing was appended.
+	// Err is nil, or wraps tidemark.ErrInvalid, ErrMessageIDConflict, ErrSequenceConflict or
+	// ErrPermissionDenied, or, within an atomic batch, ErrBatchAborted; then nothing was appended.
 	Err error
 }
 
@@ -316,7 +323,7 @@ type AckResult struct {
 	Heads []tidemark.Head
 	// Failed has the failed items of a partial Ack, in their order.
 	Failed []*tidemark.TimelineError
-	// Err is nil, or wraps tidemark.ErrInvalid or ErrTimelineNotFound; then no cursor moved, and
+	// Err is nil, or wraps tidemark.ErrInvalid, ErrTimelineNotFound or ErrPermissionDenied; then no cursor moved, and
 	// Cursors and Heads are nil.
 	Err error
 }

@@ -122,8 +122,8 @@ func decodeCommand(data []byte, cmd *command) error {
 
 // Grows reports whether an encoded command adds to the stored data. A node with a full disk refuses
 // such a command. An Ack counts as one that does not: it mostly overwrites a cursor, and lets
-// policies trim. Neither do changes of access and the audit trail: a full disk must not delay a
-// revocation.
+// policies trim. Neither do changes of access, removals of participants and the audit trail: a full
+// disk must not delay a revocation.
 func Grows(command []byte) bool {
 	kind, _, _ := protowire.ConsumeTag(command)
 	switch kind {
@@ -132,6 +132,8 @@ func Grows(command []byte) bool {
 		return false
 	case kindAct:
 		return actGrows(command)
+	case kindParticipants:
+		return participantsGrow(command)
 	}
 	return true
 }
@@ -139,4 +141,9 @@ func Grows(command []byte) bool {
 func actGrows(encoded []byte) bool {
 	var c command
 	return decodeCommand(encoded, &c) != nil || len(c.act.Command) > 0 && Grows(c.act.Command)
+}
+
+func participantsGrow(encoded []byte) bool {
+	var c command
+	return decodeCommand(encoded, &c) != nil || len(c.participants.Change.Add) > 0 || c.participants.Message != nil
 }

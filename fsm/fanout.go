@@ -15,13 +15,42 @@ func (t *transition) deliver(fanOut *tidemark.FanOut, message *tidemark.Message,
 		return 0, 0, err
 	}
 	targets = t.plantedHoldBack(message, source, targets)
-	return len(targets), version, t.deliverTo(targets, message, source)
+	route, err := t.routes(fanOut, source)
+	if err != nil {
+		return 0, 0, err
+	}
+	return len(targets), version, t.deliverTo(targets, message, source, route)
+}
+
+// router says why an inbox gets a message.
+type router func(tidemark.TimelineID) pebblestore.Route
+
+func unrecorded(tidemark.TimelineID) pebblestore.Route { return pebblestore.Unrecorded }
+func allBySet(tidemark.TimelineID) pebblestore.Route   { return pebblestore.BySet }
+
+// routes returns the router for the targets of a fan-out.
+func (t *transition) routes(fanOut *tidemark.FanOut, number uint64) (router, error) {
+	switch {
+	case t.batch.Level() < LevelPresentRecipients:
+		return unrecorded, nil
+	case len(fanOut.Inboxes) == 0:
+		return allBySet, nil
+	}
+	set, _, err := t.targets(&tidemark.FanOut{Recipients: fanOut.Recipients}, number)
+	return func(inbox tidemark.TimelineID) pebblestore.Route {
+		if _, found := slices.BinarySearch(set, inbox); found {
+			return pebblestore.BySet
+		}
+		return pebblestore.Listed
+	}, err
 }
 
 // deliverTo adds a reference to each of the inboxes, and records the deliveries for revisions of the
 // message. It creates missing inboxes. Their numbers follow from the order of targets, which must be
 // the same on every replica.
-func (t *transition) deliverTo(targets []tidemark.TimelineID, message *tidemark.Message, source uint64) error {
+func (t *transition) deliverTo(
+	targets []tidemark.TimelineID, message *tidemark.Message, source uint64, route router,
+) error {
 	t.delivered += len(targets)
 	from := tidemark.Source{Timeline: message.Timeline, SeqID: message.SeqID, Digest: message.Digest}
 	list := make([]pebblestore.Delivery, 0, len(targets))
@@ -41,7 +70,7 @@ func (t *transition) deliverTo(targets []tidemark.TimelineID, message *tidemark.
 		head.Digest = tidemark.NextReferenceDigest(head.Digest, head.Last, head.LastTime, message.ID, &from)
 		t.batch.PutReference(&head, message, source)
 		t.batch.PutHead(head)
-		list = append(list, pebblestore.Delivery{Inbox: head.Number, SeqID: head.Last})
+		list = append(list, pebblestore.Delivery{Inbox: head.Number, SeqID: head.Last, Route: route(inbox)})
 	}
 	if len(list) > 0 && t.batch.Level() >= LevelRevisions {
 		t.batch.PutDeliveries(source, message.SeqID, list)
@@ -53,7 +82,7 @@ func (t *transition) deliverTo(targets []tidemark.TimelineID, message *tidemark.
 func (t *transition) prefetch(inboxes []tidemark.TimelineID, message *tidemark.Message) {
 	var upcoming [pebblestore.MaxPrefetch]pebblestore.Upcoming
 	for i, inbox := range inboxes {
-		upcoming[i] = pebblestore.Upcoming{Timeline: inbox, User: tidemark.UserOf(message.Sender)}
+		upcoming[i] = pebblestore.Upcoming{Timeline: inbox, User: pebblestore.CountedUser(message)}
 	}
 	t.batch.Prefetch(upcoming[:len(inboxes)])
 }

@@ -32,6 +32,7 @@ const (
 	kindChangeAccess  = 18
 	kindAct           = 19
 	kindSettle        = 20
+	kindParticipants  = 21
 )
 
 // kindNames has the name of each kind, for errors.
@@ -55,6 +56,7 @@ var kindNames = [...]string{
 	kindChangeAccess:  "change_access",
 	kindAct:           "act",
 	kindSettle:        "settle",
+	kindParticipants:  "set_participants",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -82,6 +84,9 @@ func (s Settle) Encode() []byte { return encode(&command{kind: kindSettle, settl
 func (c ChangeAccess) Encode() []byte {
 	return encode(&command{kind: kindChangeAccess, changeAccess: &c})
 }
+func (s SetParticipants) Encode() []byte {
+	return encode(&command{kind: kindParticipants, participants: &s})
+}
 func (a Act) Encode() []byte { return encode(&command{kind: kindAct, act: &a}) }
 
 // command is one command. Only the field that kind names is set. Decoded texts and payloads share
@@ -108,6 +113,7 @@ type command struct {
 	// These are large and rare. As values they would make every append clear more memory.
 	changeAccess *ChangeAccess
 	act          *Act
+	participants *SetParticipants
 }
 
 func (cmd *command) fields(c *coder) {
@@ -148,6 +154,8 @@ func (cmd *command) fields(c *coder) {
 		allocated(&cmd.changeAccess).fields(c)
 	case kindAct:
 		allocated(&cmd.act).fields(c)
+	case kindParticipants:
+		allocated(&cmd.participants).fields(c)
 	}
 }
 
@@ -172,6 +180,7 @@ func (a *Append) fields(c *coder) {
 	flag(c, 9, &a.FanOut.Recipients)
 	texts(c, 10, &a.FanOut.Inboxes)
 	flag(c, 11, &a.AdvanceSender)
+	flag(c, 12, &a.Participant)
 }
 
 func attributes(c *coder, n protowire.Number, values *tidemark.Attributes) {
@@ -194,6 +203,7 @@ func (a *Ack) fields(c *coder) {
 		optional(c, 2, &item.Delivered)
 		optional(c, 3, &item.Read)
 		optional(c, 4, &item.Floor)
+		flag(c, 5, &item.Participant)
 	}
 	flag(c, 3, &a.Rewind)
 	flag(c, 4, &a.Partial)
@@ -205,6 +215,22 @@ func (s *SetRecipients) fields(c *coder) {
 	texts(c, 3, &s.Change.Add)
 	texts(c, 4, &s.Change.Remove)
 	optional(c, 5, &s.Change.ExpectedVersion)
+}
+
+func (s *SetParticipants) fields(c *coder) {
+	text(c, 1, &s.Timeline)
+	for join := range messages(c, 2, "join", &s.Change.Add) {
+		text(c, 1, &join.User)
+		number(c, 2, &join.Role)
+		number(c, 3, &join.First)
+	}
+	texts(c, 3, &s.Change.Remove)
+	setting(c, 4, &s.Change.FanOut)
+	setting(c, 5, &s.Change.PrivateReadMarks)
+	optional(c, 6, &s.Change.ExpectedVersion)
+	for a := range message(c, 7, "append", &s.Message) {
+		a.fields(c)
+	}
 }
 
 func (t *Trim) fields(c *coder) {
@@ -271,12 +297,14 @@ func (r *Revise) fields(c *coder) {
 		r.Draft.ClientTime = tidemark.NoTime // also if there is no draft
 	}
 	a := draftField(c, &r.Draft)
-	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Draft.ClientTime != tidemark.NoTime {
+	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant ||
+		a.Draft.ClientTime != tidemark.NoTime {
 		c.fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}
 	number(c, 2, &r.SeqID)
 	optional(c, 3, &r.Expected)
 	flag(c, 4, &r.Redact)
+	flag(c, 5, &r.Participant)
 }
 
 // draftField is field 1, an Append that stands for its draft. It returns the Append.
@@ -337,6 +365,7 @@ func (a *ChangeAccess) fields(c *coder) {
 	number(c, 14, &a.Author.Issued)
 	hash(c, 15, a.Author.Key[:])
 	number(c, 16, &a.WallTime)
+	flag(c, 17, &a.Grant.Participants)
 }
 
 func (a *Act) fields(c *coder) {

@@ -269,6 +269,7 @@ func (t *transition) writeImport(c *Import, chain *importChain, first tidemark.T
 			t.batch.PutRevisionEntry(head.Number, &message.Message, message.content)
 			continue
 		}
+		message.Silent = t.isSilent(&message.Draft)
 		t.batch.PutMessage(head.Number, &message.Message, message.content)
 		head.Bytes += uint64(message.Size())
 	}
@@ -278,7 +279,7 @@ func (t *transition) writeImport(c *Import, chain *importChain, first tidemark.T
 	}
 	t.batch.PutHead(*head)
 	for _, message := range chain.redacted {
-		if err := t.batch.PutRedacted(head.Number, message.SeqID, tidemark.UserOf(message.Sender)); err != nil {
+		if err := t.batch.PutRedacted(head.Number, message.SeqID, pebblestore.CountedUser(message)); err != nil {
 			return err
 		}
 	}

@@ -91,7 +91,7 @@ func compare(t *testing.T, b *bench, m *model) {
 				digest = got.ChainDigest(digest)
 				continue
 			}
-			if source := want.source; source != nil && int(source.SeqID) <= m.timelines[source.Timeline].trimmed {
+			if source := want.source; source != nil && m.isGone(id, source) {
 				if got.Source == nil || !got.Source.Gone || got.Sender != "" || got.Payload != nil {
 					t.Fatalf("%s %d refers to a message that is gone, and is %+v", id, got.SeqID, got)
 				}

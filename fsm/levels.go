@@ -52,7 +52,14 @@ const (
 	LevelSummaries uint32 = pebblestore.SummaryLevel
 	// LevelSettle adds Settle, and records in the state whether references are left to mark.
 	LevelSettle uint32 = 12
+
+	// LevelParticipants adds participants, grants for them, and the revocation of single devices.
+	LevelParticipants uint32 = 13
+	// LevelSilent gives tidemark.SilentAttribute its meaning.
+	LevelSilent uint32 = 13
+	// LevelPresentRecipients delivers a revision to those who are recipients when it is applied.
+	LevelPresentRecipients uint32 = 13
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 12
+const Level uint32 = 13

@@ -44,6 +44,11 @@ type modelMessage struct {
 	compacted bool
 	// delivered is the delivery list of the message, if the store keeps it.
 	delivered []tidemark.Source
+	// routed marks a list that says which inboxes only the append named, and whether any was in the set.
+	routed, toSet bool
+	listed        map[tidemark.TimelineID]bool
+	// told has the inboxes that got the newest revision.
+	told map[tidemark.TimelineID]bool
 }
 
 func newModel() *model { return &model{level: 1, timelines: map[tidemark.TimelineID]*modelTimeline{}} }
@@ -260,7 +265,12 @@ func (m *model) append(a *Append, now tidemark.Time) (tidemark.SeqID, error) {
 	if a.FanOut.Recipients {
 		maps.Copy(targets, line.recipients)
 	}
+	sent := &line.messages[seq-1]
+	sent.routed = m.level >= LevelPresentRecipients
+	sent.toSet = sent.routed && len(targets) > 0
+	sent.listed = map[tidemark.TimelineID]bool{}
 	for _, inbox := range a.FanOut.Inboxes {
+		sent.listed[inbox] = sent.listed[inbox] || !targets[inbox]
 		targets[inbox] = true
 	}
 	for inbox := range targets {
@@ -313,18 +323,42 @@ func (m *model) revise(c *Revise, now tidemark.Time) (result ReviseResult) {
 	at.revises, at.request = &tidemark.Revises{SeqID: c.SeqID, Number: number, Redacted: c.Redact}, *c
 	target.revision = tidemark.Revision{Number: number, Time: at.time, SeqID: result.SeqID, Redacted: c.Redact}
 	target.content, target.uncounted = string(c.Draft.Payload), c.Redact
+	target.told = m.toTell(line, target, c.Redact)
 	for _, delivery := range target.delivered {
-		inbox := m.there(delivery.Timeline)
-		if inbox == nil {
-			continue
-		}
-		if c.Redact && int(delivery.SeqID) > inbox.trimmed {
+		if inbox := m.there(delivery.Timeline); inbox != nil && c.Redact && int(delivery.SeqID) > inbox.trimmed {
 			inbox.messages[delivery.SeqID-1].uncounted = true
 		}
-		inbox.addRevision(entry, now, &tidemark.Source{Timeline: c.Draft.Timeline, SeqID: result.SeqID})
+	}
+	for inbox := range target.told {
+		source := &tidemark.Source{Timeline: c.Draft.Timeline, SeqID: result.SeqID}
+		m.timeline(inbox, now).addRevision(entry, now, source)
 		result.Inboxes++
 	}
 	return result
+}
+
+// toTell returns the inboxes that get a revision of a message.
+func (m *model) toTell(line *modelTimeline, message *modelMessage, redact bool) map[tidemark.TimelineID]bool {
+	told := map[tidemark.TimelineID]bool{}
+	if message.toSet {
+		maps.Copy(told, line.recipients)
+	}
+	for _, delivery := range message.delivered {
+		id := delivery.Timeline
+		listed := message.routed && message.listed[id] || !message.routed && line.version == 0
+		if m.there(id) != nil && (m.level < LevelPresentRecipients || redact || listed || line.recipients[id]) {
+			told[id] = true
+		}
+	}
+	return told
+}
+
+// isGone reports whether an inbox is shown nothing of the message that it refers to.
+func (m *model) isGone(inbox tidemark.TimelineID, source *tidemark.Source) bool {
+	line := m.timelines[source.Timeline]
+	at := &line.messages[source.SeqID-1]
+	withheld := at.revision.Number > 0 && !at.revision.Redacted && len(at.delivered) > 0 && !at.told[inbox]
+	return withheld || int(source.SeqID) <= line.trimmed
 }
 
 func (l *modelTimeline) addRevision(d tidemark.Draft, now tidemark.Time, source *tidemark.Source) tidemark.SeqID {

@@ -34,7 +34,7 @@ func (r *run) plantedDeliverLate(t *transition, e *raftlog.Entry) {
 	late := t.planted.late
 	t.planted.late = nil
 	for i := range late {
-		if err := t.deliverTo(late[i].targets, &late[i].message, late[i].source); err != nil {
+		if err := t.deliverTo(late[i].targets, &late[i].message, late[i].source, unrecorded); err != nil {
 			r.machine.stop(cannotApply(e, "", err))
 		}
 	}

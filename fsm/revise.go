@@ -15,6 +15,9 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{Err: err}, nil
 	}
 	head, err := t.existing(c.Draft.Timeline)
+	if head == nil && c.Participant {
+		err = &tidemark.TimelineError{Timeline: c.Draft.Timeline, Err: refusalOf(0)}
+	}
 	if head == nil {
 		return ReviseResult{Err: err}, nil
 	}
@@ -23,16 +26,28 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	request := tidemark.RevisionRequestHash(c.SeqID, c.Redact, &c.Draft)
 	known, found, err := t.batch.Lookup(head.Number, c.Draft.ID)
-	switch {
-	case err != nil:
+	if err != nil {
 		return ReviseResult{}, err
-	case found && known.Matches(request):
+	}
+	if found && known.Matches(request) {
 		return t.repeatRevision(head.Number, known.SeqID)
+	}
+	var reviser tidemark.Participant
+	if c.Participant {
+		if reviser, err = t.participant(head, true, c.Draft.Sender); err != nil {
+			return ReviseResult{}, err
+		}
+	}
+	switch {
+	case c.Participant && reviser.Role < tidemark.Writer:
+		return ReviseResult{Err: &tidemark.TimelineError{Timeline: head.Timeline, Err: refusalOf(reviser.Role)}}, nil
+	case found && known.SeqID < reviser.First:
+		return ReviseResult{Err: tidemark.ErrMessageIDConflict}, nil
 	case found:
 		conflict, err := t.revisionConflict(c, head.Number, known.SeqID)
 		return ReviseResult{Err: conflict}, err
 	}
-	target, err := t.revisable(head, c)
+	target, err := t.revisable(head, c, &reviser)
 	if business := (businessError{}); errors.As(err, &business) {
 		return ReviseResult{Err: business.error}, nil
 	}
@@ -63,9 +78,12 @@ func (t *transition) revisionConflict(c *Revise, number uint64, seq tidemark.Seq
 	return differs, nil
 }
 
-// revisable returns the message to revise, or a businessError if it cannot be revised.
-func (t *transition) revisable(head *tidemark.Head, c *Revise) (target tidemark.Message, err error) {
-	if c.SeqID < head.First || c.SeqID > head.Last {
+// revisable returns the message to revise, or a businessError if it cannot be revised. reviser is zero unless the
+// command is that of a participant.
+func (t *transition) revisable(
+	head *tidemark.Head, c *Revise, reviser *tidemark.Participant,
+) (target tidemark.Message, err error) {
+	if c.SeqID < max(head.First, reviser.First) || c.SeqID > head.Last {
 		return target, businessError{tidemark.ErrMessageNotFound}
 	}
 	reference, err := t.batch.IsReference(head.Number, c.SeqID)
@@ -90,10 +108,15 @@ func (t *transition) revisable(head *tidemark.Head, c *Revise) (target tidemark.
 	case target.Revises != nil:
 		return target, businessError{tidemark.Invalid("seq_id",
 			"is a revision entry: revise message %d", target.Revises.SeqID)}
+	case c.Participant && !reviser.User.Owns(target.Sender) && (reviser.Role != tidemark.Moderator || !c.Redact):
+		return target, businessError{&tidemark.TimelineError{Timeline: head.Timeline, Err: errOthersMessage}}
 	case target.Revision != nil && target.Revision.Redacted:
 		return target, businessError{tidemark.ErrRedacted}
 	case c.Expected != nil && *c.Expected != revision:
 		return target, businessError{&tidemark.RevisionConflictError{Expected: *c.Expected, Revision: revision}}
+	case !c.Redact && t.isSilent(&c.Draft) != t.isSilent(&target.Draft):
+		return target, businessError{tidemark.Invalid("attributes",
+			"must have %s if the message has it, and only then", tidemark.SilentAttribute)}
 	}
 	return target, nil
 }
@@ -138,52 +161,14 @@ func (t *transition) execRevise(
 	head.Last, head.LastTime, head.Digest = entry.SeqID, entry.ServerTime, entry.Digest
 	t.batch.PutHead(*head)
 
-	inboxes, err := t.deliverRevision(head.Number, target, entry)
+	inboxes, err := t.deliverRevision(head, target, entry)
 	if err == nil && c.Redact {
-		err = t.batch.PutRedacted(head.Number, target.SeqID, tidemark.UserOf(target.Sender))
+		err = t.batch.PutRedacted(head.Number, target.SeqID, pebblestore.CountedUser(target))
 	}
 	return ReviseResult{
 		Revision: revision.Number, SeqID: entry.SeqID, ServerTime: entry.ServerTime, Digest: entry.Digest,
 		Inboxes: inboxes,
 	}, err
-}
-
-// deliverRevision adds a reference to a revision entry to each inbox that the message was delivered
-// to, if the inbox still exists. It marks references to a redacted message as redacted.
-func (t *transition) deliverRevision(number uint64, target, entry *tidemark.Message) (inboxes int, err error) {
-	list, err := t.batch.Deliveries(number, target.SeqID)
-	if err != nil || len(list) == 0 {
-		return 0, err
-	}
-	targets := make([]tidemark.TimelineID, 0, len(list))
-	redacted := make([]pebblestore.Delivery, 0, len(list))
-	for _, delivery := range list {
-		id, err := t.batch.TimelineID(delivery.Inbox)
-		if err != nil {
-			return 0, err
-		}
-		head, exists, err := t.batch.Head(id)
-		if err != nil {
-			return 0, err
-		}
-		if !exists {
-			continue
-		}
-		targets = append(targets, id)
-		if delivery.SeqID >= head.First {
-			redacted = append(redacted, delivery)
-		}
-	}
-	if err := t.deliverTo(targets, entry, number); err != nil || !entry.Revises.Redacted {
-		return len(targets), err
-	}
-	user := tidemark.UserOf(target.Sender)
-	for _, delivery := range redacted {
-		if err := t.batch.PutRedacted(delivery.Inbox, delivery.SeqID, user); err != nil {
-			return 0, err
-		}
-	}
-	return len(targets), nil
 }
 
 // repeatRevision returns the result of the first revision to a retry.

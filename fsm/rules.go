@@ -51,6 +51,11 @@ const (
 
 	// Since feature level 11. Versions before it stop at the highest of these verbs.
 	rule11Verbs = 1<<18 - 1
+
+	// Since feature level 13. The removal trail has between rule13Removals entries and one trim more.
+	rule13Participants       = 1_000_000
+	rule13ParticipantChanges = 1000
+	rule13Removals           = 10_000
 )
 
 // nameRules bound the names in a command, in bytes.
@@ -92,6 +97,8 @@ const (
 	_ uint = rule9DeleteCursors - tidemark.MaxDeleteCursors
 	_ uint = uint(tidemark.CursorLifeInterval) - uint(rule9CursorLife)
 	_ uint = rule9NameBytes - tidemark.MaxPrincipalBytes
+	_ uint = rule13Participants - tidemark.MaxParticipants
+	_ uint = rule13ParticipantChanges - tidemark.MaxParticipantChanges
 	_ uint = rule11Verbs - uint(tidemark.AllVerbs)
 	_ uint = rule10SubjectGrants - tidemark.MaxSubjectGrants
 	_ uint = rule10Roles - tidemark.MaxRoles

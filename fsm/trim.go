@@ -1,6 +1,10 @@
 package fsm
 
-import "tidemark"
+import (
+	"errors"
+
+	"tidemark"
+)
 
 // trim applies one Trim.
 func (t *transition) trim(c *Trim) (TrimResult, error) {
@@ -42,6 +46,13 @@ func (t *transition) deleteTimeline(c *DeleteTimeline) (DeleteTimelineResult, er
 		err := &tidemark.SequenceConflictError{Expected: *c.Expected, Last: head.Last, First: head.First}
 		return DeleteTimelineResult{Err: err}, nil
 	}
+	participants, err := t.participantsToDismiss(head)
+	if isBusiness(err) {
+		return DeleteTimelineResult{Err: errors.Unwrap(err)}, nil
+	}
+	if err != nil {
+		return DeleteTimelineResult{}, err
+	}
 	result := DeleteTimelineResult{Head: *head}
 	writes, left, err := t.batch.DeleteTimeline(head, t.goneReferences())
 	if err != nil {
@@ -55,7 +66,7 @@ func (t *transition) deleteTimeline(c *DeleteTimeline) (DeleteTimelineResult, er
 	}
 	plantedDeleteRestarts(head)
 	t.batch.PutHead(*head)
-	return result, nil
+	return result, t.dismiss(participants)
 }
 
 // goneReferences returns how many references to removed messages one command may mark as gone.

@@ -11,6 +11,7 @@ import (
 // An access record is version u8 and, by the kind that its name begins with:
 //
 //	grant       subject text  scope text  verbs uvarint  exact u8  deny u8
+//	            and, only of a grant for participants, the byte 1
 //	key         name text  principal text  then twice, for the current and the previous secret:
 //	            hash 32 bytes  issued i64  expires i64
 //	revocation  principal text  not before i64
@@ -26,7 +27,11 @@ func appendAccess(b []byte, r tidemark.AccessRecord) []byte {
 	case r.Grant != nil:
 		b = appendText(appendText(b, r.Grant.Subject), r.Grant.Scope)
 		b = binary.AppendUvarint(b, uint64(r.Grant.Verbs))
-		return append(b, byteOf(r.Grant.Exact), byteOf(r.Grant.Deny))
+		b = append(b, byteOf(r.Grant.Exact), byteOf(r.Grant.Deny))
+		if r.Grant.Participants {
+			b = append(b, 1)
+		}
+		return b
 	case r.Key != nil:
 		b = appendText(appendText(b, r.Key.Name), r.Key.Principal)
 		for _, v := range []tidemark.KeyVersion{r.Key.Current, r.Key.Previous} {
@@ -60,6 +65,10 @@ func decodeAccess(key, record []byte) (r tidemark.AccessRecord, err error) {
 		r.Grant = &tidemark.Grant{
 			Subject: tidemark.Subject(d.text()), Scope: string(d.text()), Verbs: tidemark.Verbs(d.uvarint()),
 			Exact: d.boolean(), Deny: d.boolean(),
+		}
+		if len(d.rest) > 0 {
+			r.Grant.Participants = d.boolean()
+			d.bad = d.bad || !r.Grant.Participants
 		}
 	case access.Keys:
 		r.Key = &tidemark.Key{Name: string(d.text()), Principal: tidemark.Principal(d.text())}

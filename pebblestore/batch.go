@@ -244,7 +244,7 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	copy(entry[8:], content[:dedupeEntryBytes-8])
 	if m.Revises != nil {
 		b.countSent(number, revisions, m.SeqID)
-	} else if user := tidemark.UserOf(m.Sender); user != "" {
+	} else if user := CountedUser(m); user != "" {
 		b.countSent(number, user, m.SeqID)
 	}
 	b.changed(tidemark.ChangeAppended, number, m.SeqID)

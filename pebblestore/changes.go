@@ -68,8 +68,11 @@ func appendChanges(b []byte, now tidemark.Time, runs []query.ChangeRun) []byte {
 		b = append(b, byte(r.Kind))
 		b = binary.AppendUvarint(b, r.Timeline)
 		b = binary.AppendUvarint(b, uint64(r.Seq))
-		if r.Kind == tidemark.ChangeAppended {
+		switch r.Kind {
+		case tidemark.ChangeAppended:
 			b = binary.AppendUvarint(b, r.Count)
+		case tidemark.ChangeParticipant:
+			b = appendText(append(b, byte(r.Role)), r.User)
 		}
 	}
 	return b
@@ -91,6 +94,10 @@ func decodeChanges(key, record []byte, runs []query.ChangeRun) (now tidemark.Tim
 		case tidemark.ChangeAppended:
 			r.Count = d.uvarint()
 			d.bad = d.bad || r.Count == 0 || r.Seq == 0
+		case tidemark.ChangeParticipant:
+			r.Role = tidemark.ParticipantRole(d.u8())
+			r.User = tidemark.Principal(d.text())
+			d.bad = d.bad || r.Role > tidemark.Moderator || r.User == ""
 		case tidemark.ChangeTrimmed, tidemark.ChangeDeleted:
 		default:
 			if !d.bad {

@@ -197,11 +197,14 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 		if len(r.page.Changes) >= r.query.MaxChanges {
 			return true, nil
 		}
-		change := query.Change{Kind: run.Kind, Timeline: t.id, Seq: run.Seq + tidemark.SeqID(i), Position: run.at}
+		change := query.Change{
+			Kind: run.Kind, Timeline: t.id, Seq: run.Seq + tidemark.SeqID(i), Position: run.at,
+			User: run.User, Role: run.Role,
+		}
 		if change.Position.Offset += i + 1; i == run.Count-1 {
 			change.Position = run.behind
 		}
-		cost := changeBytes + len(t.id)
+		cost := changeBytes + len(t.id) + len(run.User)
 		if run.Kind == tidemark.ChangeAppended && change.Seq >= t.first {
 			if v.key = appendMessageKey(v.key[:0], run.Timeline, change.Seq); positioned {
 				positioned = v.toNext(change.Seq)

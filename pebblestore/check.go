@@ -51,6 +51,7 @@ type CheckReport struct {
 //   - the change feed holds entries from its start to the applied index alone, and what
 //     they name is there or was;
 //   - each recipient set has as many inboxes as it says;
+//   - each conversation has as many participants as it says, each in its user's index, which has no others;
 //   - each cursor is within its timeline, Read at most Delivered, and is in its
 //     reader's index, which has no others.
 //
@@ -82,6 +83,8 @@ type checker struct {
 	sent, own uint64
 	// summary is that of its head.
 	summary summary
+	// participants counts those of all timelines so far.
+	participants uint64
 }
 
 func (c *checker) run(s *Store) (err error) {
@@ -110,7 +113,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess,
+		c.checkAccess, c.checkParticipations,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -244,10 +247,10 @@ func (c *checker) checkHeads() error {
 	return err
 }
 
-// checkDescriptions reads recipient sets, attributes and policies, whose timelines must
+// checkDescriptions reads recipient sets, conversations, attributes and policies, whose timelines must
 // be there and not be deleted.
 func (c *checker) checkDescriptions() error {
-	for _, table := range []byte{tableRecipientSet, tableAttributes, tablePolicy} {
+	for _, table := range []byte{tableRecipientSet, tableConversation, tableAttributes, tablePolicy} {
 		var numbers []uint64
 		prefix := []byte{table}
 		err := c.look.scan(prefix, prefix, func(key, record []byte) (bool, error) {
@@ -261,9 +264,12 @@ func (c *checker) checkDescriptions() error {
 			}
 			numbers = append(numbers, number)
 			var err error
-			if table == tableRecipientSet {
+			switch table {
+			case tableRecipientSet:
 				_, _, err = decodeRecipientSet(key, record)
-			} else {
+			case tableConversation:
+				_, err = decodeConversation(key, record)
+			default:
 				_, err = decodeAttributes(key, record)
 			}
 			return true, err

@@ -248,6 +248,6 @@ func sentBy(stored *tidemark.Message, r reference) (user string, counted bool) {
 	case stored.Revises != nil:
 		return revisions, true
 	}
-	user = tidemark.UserOf(stored.Sender)
+	user = CountedUser(stored)
 	return user, user != ""
 }

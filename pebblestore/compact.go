@@ -139,7 +139,7 @@ func (b *Batch) tidyReference(number uint64, seq tidemark.SeqID, r *reference) e
 	user := r.user
 	if redacted, err := b.view.isMarked(tableRedacted, number, seq); err != nil {
 		return err
-	} else if redacted {
+	} else if redacted && user != silentUser {
 		user = redactedUser
 	}
 	return b.mark(tableGone, number, seq, user)

@@ -8,8 +8,22 @@ import (
 	"tidemark/pebblestore/engine"
 )
 
-// The delivery list of a message says which inboxes its fan-out reached. A revision reaches the same ones,
-// even if the recipient set has changed since.
+// The delivery list of a message says which inboxes its fan-out reached, and why. It decides who gets a revision.
+
+// Route says why an inbox got a message. The values are stored: never renumber them.
+type Route uint8
+
+const (
+	// Unrecorded is the route of all deliveries of a list that has none.
+	Unrecorded Route = iota
+	// BySet says that the inbox was in the recipient set.
+	BySet
+	// Listed says that only the append named it.
+	Listed
+)
+
+// routedVersion is the version of a delivery list with routes.
+const routedVersion = 2
 
 // Delivery is one entry that a fan-out put into an inbox.
 type Delivery struct {
@@ -17,6 +31,7 @@ type Delivery struct {
 	Inbox uint64
 	// SeqID is that of the entry in it.
 	SeqID tidemark.SeqID
+	Route Route
 }
 
 func appendDeliveryKey(b []byte, number uint64, seq tidemark.SeqID) []byte {
@@ -24,8 +39,16 @@ func appendDeliveryKey(b []byte, number uint64, seq tidemark.SeqID) []byte {
 }
 
 func appendDeliveries(b []byte, list []Delivery) []byte {
-	b = append(b, recordVersion)
+	routed := len(list) > 0 && list[0].Route != Unrecorded
+	if routed {
+		b = append(b, routedVersion)
+	} else {
+		b = append(b, recordVersion)
+	}
 	for _, d := range list {
+		if routed {
+			d.Inbox = d.Inbox<<1 | uint64(d.Route-BySet)
+		}
 		b = binary.AppendUvarint(b, d.Inbox)
 		b = binary.AppendUvarint(b, uint64(d.SeqID))
 	}
@@ -34,19 +57,24 @@ func appendDeliveries(b []byte, list []Delivery) []byte {
 
 func decodeDeliveries(key, record []byte) (list []Delivery, err error) {
 	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
+	version, err := d.versionUpTo(routedVersion, key)
+	if err != nil {
 		return nil, err
 	}
 	d.bad = d.bad || len(d.rest) == 0
 	for len(d.rest) > 0 && !d.bad {
 		delivery := Delivery{Inbox: d.uvarint(), SeqID: tidemark.SeqID(d.uvarint())}
+		if version == routedVersion {
+			delivery.Route = BySet + Route(delivery.Inbox&1)
+			delivery.Inbox >>= 1
+		}
 		d.bad = d.bad || delivery.Inbox == 0 || delivery.SeqID == 0
 		list = append(list, delivery)
 	}
 	return list, d.finish(key)
 }
 
-// PutDeliveries writes the delivery list of a message, which is not empty.
+// PutDeliveries writes the delivery list of a message, which is not empty. All deliveries have a route, or none.
 func (b *Batch) PutDeliveries(number uint64, seq tidemark.SeqID, list []Delivery) {
 	if b.err == nil {
 		b.value = appendDeliveries(b.value[:0], list)
@@ -71,7 +99,7 @@ func (v *view) deliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error)
 	return decodeDeliveries(v.key, record)
 }
 
-// CountDeliveries returns how many inboxes a revision of a message would reach; 0 if there is no such
+// CountDeliveries returns how many inboxes a message was delivered to; 0 if there is no such
 // message, or if it was not fanned out.
 func (s *Store) CountDeliveries(id tidemark.TimelineID, seq tidemark.SeqID) (int, error) {
 	v, err := s.view()
@@ -85,6 +113,44 @@ func (s *Store) CountDeliveries(id tidemark.TimelineID, seq tidemark.SeqID) (int
 	}
 	list, err := v.deliveries(h.Number, seq)
 	return len(list), err
+}
+
+// ListedInboxes returns the inboxes that an edit of a message reaches although the recipient set does not have them.
+func (s *Store) ListedInboxes(id tidemark.TimelineID, seq tidemark.SeqID) (inboxes []tidemark.TimelineID, err error) {
+	v, err := s.view()
+	if err != nil {
+		return nil, err
+	}
+	defer v.close()
+	h, found, err := v.head(id)
+	if err != nil || !found {
+		return nil, err
+	}
+	list, err := v.deliveries(h.Number, seq)
+	if err != nil || len(list) == 0 {
+		return nil, err
+	}
+	setVersion, _, err := v.recipientSet(h.Number)
+	if err != nil {
+		return nil, err
+	}
+	for _, delivery := range list {
+		if !delivery.WasListed(setVersion) {
+			continue
+		}
+		inbox, err := v.timelineID(delivery.Inbox)
+		if err != nil {
+			return nil, err
+		}
+		inboxes = append(inboxes, inbox)
+	}
+	return inboxes, nil
+}
+
+// WasListed reports whether the append named the inbox, given the version of its timeline's recipient set. Without a
+// route, that is certain only if the timeline never had a set.
+func (d *Delivery) WasListed(setVersion uint64) bool {
+	return d.Route == Listed || d.Route == Unrecorded && setVersion == 0
 }
 
 // trimDeliveries deletes the lists of the messages from a SeqID on, up to before another one.

@@ -10,7 +10,7 @@ import (
 // Compare returns how far points, which must be in rising order, agree with a timeline. It also returns the
 // timeline's head from the same view, and an applied index that covers it. It returns ErrMessageNotFound if the
 // messages of all points are gone.
-func (s *Store) Compare(
+func (s sight) Compare(
 	id tidemark.TimelineID, points []query.Point,
 ) (c query.Comparison, h tidemark.Head, applied uint64, err error) {
 	v, err := s.view()

@@ -40,6 +40,9 @@
 //	0x13  …                               the same of references whose message is gone
 //	0x14  name, see access.NameOf         access record, see access.go
 //	0x15                                  log index u64, if references are unsettled; see settled.go
+//	0x16  number u64  user                participant record
+//	0x17  length u8  user  timeline id    the same record again: the timelines of a user
+//	0x18  number u64                      conversation record, of a timeline that has or had participants
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -88,7 +91,8 @@
 //	flags u8            bit 0: a client time follows; bit 1: it is a reference; bit 2: it was
 //	                    revised; bit 4: it is a revision entry, or with bit 1 a reference to
 //	                    one; bit 5: it is a run of compacted entries; bit 6, with bit 4: its
-//	                    size is not in the head's bytes. The others must be 0
+//	                    size is not in the head's bytes; bit 7: it is a silent message. The others
+//	                    must be 0
 //	server time i64     at offset 2, where the binary search by time reads it
 //	digest 16 bytes     at offset 10
 //	client time i64     only with flag bit 0
@@ -108,7 +112,7 @@
 //	timeline number uvarint  seq uvarint  digest 16 bytes  message id text  user text
 //
 // The last three are the source's, and are kept because the source may be trimmed; user is
-// that of the sender.
+// that of the sender, or the byte 0xfe for a silent message.
 //
 // A revision entry has the first four fields, and then:
 //
@@ -129,7 +133,10 @@
 //
 // Delivery list:
 //
+//	version u8
 //	until the end: number of the inbox uvarint  seq of the entry there uvarint
+//
+// In version 2 the number is doubled, and has 1 added if the inbox was not in the recipient set.
 //
 // Dedupe entry, kept as long as its message; a reference has none:
 //
@@ -143,6 +150,15 @@
 // Recipient set, of a timeline that has or had one:
 //
 //	version u8  version of the set uvarint  count uvarint
+//
+// Participant record:
+//
+//	version u8  role u8  first seq uvarint  joined time i64
+//
+// Conversation record:
+//
+//	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks)
+//	version of the participants uvarint  count uvarint
 //
 // Retention policy:
 //
@@ -167,6 +183,7 @@
 //	version u8  leader's time i64
 //	runs until the end: kind u8  timeline number uvarint  seq uvarint
 //	count uvarint       only of appended messages (kind 1): how many, from seq on
+//	role u8  user text  only of a participant (kind 4), whose first seq is seq; role 0 is a removal
 //
 // Kind 2 is a trim, with the first seq that is retained, and kind 3 a deletion, with the last seq.
 //

@@ -10,7 +10,7 @@ import (
 
 // Explain returns what the store has about a message, which is named by its SeqID or, if that is 0, by its id. It
 // lists up to limit inboxes and cursors. It returns ErrTimelineNotFound and ErrMessageNotFound as Get does.
-func (s *Store) Explain(
+func (s sight) Explain(
 	id tidemark.TimelineID, seq tidemark.SeqID, message tidemark.MessageID, limit int,
 ) (e query.Explained, err error) {
 	v, err := s.view()
@@ -67,26 +67,19 @@ func (v *view) explainInboxes(e *query.Explained, limit int) error {
 }
 
 func (v *view) explainCursors(e *query.Explained, limit int) error {
-	number := e.Head.Number
-	first, after := appendNumberPrefix(nil, tableCursor, number), cursorsAfter(number, "")
-	return v.scan(first, after, func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
-		if err != nil {
-			return false, err
-		}
+	return v.scanCursors(&e.Head, "", func(c *tidemark.Cursor) bool {
 		e.CursorCount++
 		if c.Read >= e.Message.SeqID {
 			e.ReadCount++
 		}
 		if c.Delivered < e.Message.SeqID {
-			return true, nil
+			return true
 		}
 		e.DeliveredCount++
 		if len(e.Cursors) < limit {
-			c.Timeline = e.Head.Timeline
-			e.Cursors = append(e.Cursors, c)
+			e.Cursors = append(e.Cursors, *c)
 		}
-		return true, nil
+		return true
 	})
 }
 

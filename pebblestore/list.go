@@ -30,7 +30,7 @@ func (s *Store) Cursor(id tidemark.TimelineID, reader tidemark.ReaderID) (tidema
 // CursorsByTimeline lists the cursors of a timeline whose Read is at least readAtLeast (0 for all), in byte order
 // of their readers. The page starts after a given reader ("" for the first page). Cursors that it skips cost a step
 // each.
-func (s *Store) CursorsByTimeline(
+func (s sight) CursorsByTimeline(
 	id tidemark.TimelineID, readAtLeast tidemark.SeqID, after tidemark.ReaderID, limit int,
 ) (page query.CursorPage, err error) {
 	if err := validateLimit(limit); err != nil {
@@ -49,7 +49,7 @@ func (s *Store) CursorsByTimeline(
 }
 
 // CountCursors counts what CursorsByTimeline lists.
-func (s *Store) CountCursors(id tidemark.TimelineID, readAtLeast tidemark.SeqID) (count, applied uint64, err error) {
+func (s sight) CountCursors(id tidemark.TimelineID, readAtLeast tidemark.SeqID) (count, applied uint64, err error) {
 	err = s.eachCursor(id, readAtLeast, "", &applied, func(*tidemark.Head, tidemark.Cursor) bool {
 		count++
 		return true
@@ -58,7 +58,7 @@ func (s *Store) CountCursors(id tidemark.TimelineID, readAtLeast tidemark.SeqID)
 }
 
 // eachCursor visits the cursors of a timeline until visit returns false.
-func (s *Store) eachCursor(
+func (s sight) eachCursor(
 	id tidemark.TimelineID, readAtLeast tidemark.SeqID, after tidemark.ReaderID, applied *uint64,
 	visit func(*tidemark.Head, tidemark.Cursor) bool,
 ) error {
@@ -72,15 +72,7 @@ func (s *Store) eachCursor(
 		return err
 	}
 	*applied = v.index
-	prefix := appendNumberPrefix(nil, tableCursor, h.Number)
-	return v.scan(prefix, cursorsAfter(h.Number, after), func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
-		if err != nil || c.Read < readAtLeast {
-			return true, err
-		}
-		c.Timeline = h.Timeline
-		return visit(&h, c), nil
-	})
+	return v.scanCursors(&h, after, func(c *tidemark.Cursor) bool { return c.Read < readAtLeast || visit(&h, *c) })
 }
 
 // cursorsAfter returns the lowest key that a reader after the given one can have.
@@ -94,7 +86,7 @@ func cursorsAfter(number uint64, after tidemark.ReaderID) []byte {
 
 // CursorsByReader lists the cursors of a reader in the order of their timelines' numbers, with unread counts. The
 // page starts after a given number (0 for the first page). The page of a reader without cursors is empty.
-func (s *Store) CursorsByReader(reader tidemark.ReaderID, after uint64, limit int) (page query.CursorPage, err error) {
+func (s sight) CursorsByReader(reader tidemark.ReaderID, after uint64, limit int) (page query.CursorPage, err error) {
 	if err := validateLimit(limit); err != nil {
 		return page, err
 	}
@@ -124,7 +116,7 @@ func (s *Store) CursorsByReader(reader tidemark.ReaderID, after uint64, limit in
 
 // CursorsIn returns the cursors of a reader in the given timelines, in the same order, with unread counts. A
 // timeline where the reader has no cursor gets one without marks. Timelines that do not exist are left out.
-func (s *Store) CursorsIn(
+func (s sight) CursorsIn(
 	reader tidemark.ReaderID, timelines []tidemark.TimelineID,
 ) (page query.CursorPage, err error) {
 	v, err := s.view()
@@ -156,7 +148,7 @@ func (s *Store) CursorsIn(
 // The page starts after a position from an earlier page (nil for the first page). A timeline with activity since
 // then does not appear again, except on the next first page. The cost is four lookups for each timeline of the
 // reader, of which there can be tidemark.MaxConversations.
-func (s *Store) Conversations(
+func (s sight) Conversations(
 	reader tidemark.ReaderID, after *query.Activity, limit int,
 ) (page query.CursorPage, err error) {
 	if err := validateLimit(limit); err != nil {
@@ -212,8 +204,11 @@ func (v *view) activities(reader tidemark.ReaderID) ([]query.Activity, error) {
 		if err != nil {
 			return nil, err
 		}
-		h, err := v.mustHead(id)
+		h, err := v.listedHead(id)
 		if err != nil {
+			return nil, err
+		}
+		if _, err := v.narrowListed(&h); err != nil {
 			return nil, err
 		}
 		places[i].Number = number
@@ -225,22 +220,16 @@ func (v *view) activities(reader tidemark.ReaderID) ([]query.Activity, error) {
 }
 
 // lastMessageTime returns the server time of the newest message of a timeline, or of its first entry if it has no
-// messages. An edit of an old message is no activity.
+// messages. Neither an edit of an old message nor a silent message is activity.
 func (v *view) lastMessageTime(h *tidemark.Head) (tidemark.Time, error) {
 	if h.Entries() == 0 {
 		return h.LastTime, nil
 	}
-	others, err := v.others(h.Number, h.Last)
-	if err != nil || others == 0 {
+	seq, err := v.newestAloud(h, h.First, h.Last)
+	if err != nil || seq == h.Last {
 		return h.LastTime, err
 	}
-	seq, err := v.newest(h, 1)
-	if err != nil {
-		return 0, err
-	}
-	if seq > h.Last {
-		seq = h.First
-	}
+	seq = max(seq, h.First)
 	record, err := v.record(h.Number, seq)
 	if err != nil {
 		return 0, err
@@ -275,18 +264,31 @@ func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID,
 	if c.Timeline, err = v.timelineID(number); err != nil {
 		return err
 	}
-	h, found, err := v.head(c.Timeline)
-	if err == nil && !found {
-		err = damaged(appendHeadKey(nil, c.Timeline), "record is missing")
-	}
+	h, err := v.listedHead(c.Timeline)
 	if err != nil {
 		return err
 	}
 	return v.addCursor(page, &h, &c)
 }
 
+// listedHead returns the head of a timeline that a reader's index names.
+func (v *view) listedHead(id tidemark.TimelineID) (tidemark.Head, error) {
+	h, found, err := v.head(id)
+	if err == nil && !found {
+		err = damaged(appendHeadKey(nil, id), "record is missing")
+	}
+	return h, err
+}
+
 // addCursor adds a cursor to the page, with its unread count.
 func (v *view) addCursor(page *query.CursorPage, h *tidemark.Head, c *tidemark.Cursor) error {
+	hidden, err := v.narrowListed(h)
+	if err != nil {
+		return err
+	}
+	if v.viewer != nil {
+		page.Hidden = append(page.Hidden, hidden)
+	}
 	unread, err := v.unread(h, c)
 	if err != nil {
 		return err
@@ -306,7 +308,7 @@ func (s *Store) Timelines(prefix string, after tidemark.TimelineID, limit int) (
 	return s.timelines(prefix, after, limit, (*view).describe)
 }
 
-// Heads is Timelines without attributes and Head.NonMessages, which cost two look-ups for each timeline.
+// Heads is Timelines with bare heads. All else costs look-ups for each timeline.
 func (s *Store) Heads(prefix string, after tidemark.TimelineID, limit int) (query.TimelinePage, error) {
 	return s.timelines(prefix, after, limit, func(*view, *query.TimelineInfo) error { return nil })
 }
@@ -372,7 +374,7 @@ func (s *Store) CountTimelines(prefix string) (count, applied uint64, err error)
 
 // Describe returns a timeline with its attributes, and an applied index that covers it, or
 // ErrTimelineNotFound.
-func (s *Store) Describe(id tidemark.TimelineID) (d query.TimelineInfo, applied uint64, err error) {
+func (s sight) Describe(id tidemark.TimelineID) (d query.TimelineInfo, applied uint64, err error) {
 	v, err := s.view()
 	if err != nil {
 		return d, 0, err
@@ -386,9 +388,14 @@ func (s *Store) Describe(id tidemark.TimelineID) (d query.TimelineInfo, applied 
 
 // describe adds to the head of a timeline what other tables have about it.
 func (v *view) describe(d *query.TimelineInfo) (err error) {
-	if err = v.countOthers(&d.Head); err == nil {
-		d.Attributes, err = v.attributes(d.Head.Number)
+	if err = v.countOthers(&d.Head); err != nil {
+		return err
 	}
+	if d.Attributes, err = v.attributes(d.Head.Number); err != nil {
+		return err
+	}
+	c, err := v.conversation(d.Head.Number)
+	d.Participants = c.Count
 	return err
 }
 

@@ -18,7 +18,10 @@ const (
 	flagCompacted byte = 1 << 5
 	// flagUncounted marks a revision entry whose size is not in the Bytes of its head.
 	flagUncounted byte = 1 << 6
-	knownFlags         = flagClientTime | flagReference | flagRevised | flagRevision | flagCompacted | flagUncounted
+	// flagSilent marks a silent message. A reference to one has silentUser instead.
+	flagSilent byte = 1 << 7
+	knownFlags      = flagClientTime | flagReference | flagRevised | flagRevision | flagCompacted | flagUncounted |
+		flagSilent
 
 	digestBytes      = 16
 	serverTimeOffset = 2
@@ -74,6 +77,9 @@ func appendMessage(b []byte, m *tidemark.Message) []byte {
 	}
 	if m.Revision != nil {
 		flags |= flagRevised
+	}
+	if m.Silent {
+		flags |= flagSilent
 	}
 	b = append(b, recordVersion, flags)
 	b = appendTime(b, m.ServerTime)
@@ -230,6 +236,7 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 		return m, r, d.finish(key)
 	}
 	d.bad = d.bad || flags&flagUncounted != 0
+	m.Silent = flags&flagSilent != 0
 	if flags&flagClientTime != 0 {
 		m.ClientTime = d.time()
 		d.bad = d.bad || m.ClientTime == tidemark.NoTime

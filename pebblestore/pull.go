@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"errors"
 	"math"
 	"slices"
 
@@ -15,7 +16,7 @@ const minPullShare = 1 << 10
 // Pull returns the new messages of many timelines, all from one view. Lower classes are served first. Within a
 // class, timelines get equal shares of the byte budget, and what one does not need goes to the others. Pull needs
 // one or two lookups for each position, and decodes only the messages that it returns.
-func (s *Store) ReadSync(p query.SyncQuery) (page query.SyncPage, err error) {
+func (s sight) ReadSync(p query.SyncQuery) (page query.SyncPage, err error) {
 	v, err := s.view()
 	if err != nil {
 		return page, err
@@ -50,7 +51,12 @@ func (v *view) news(p *query.SyncQuery) ([]query.SyncTimeline, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !found {
+		switch err := v.narrow(at.Timeline, &head, found && !head.Deleted); {
+		case p.SkipHidden && errors.Is(err, errNoParticipant):
+			continue
+		case err != nil:
+			return nil, err
+		case !found:
 			head = emptyHead(at.Timeline)
 		}
 		diverged, err := v.diverged(&head, at)

@@ -35,7 +35,7 @@ func (s *Store) GetHead(id tidemark.TimelineID) (h tidemark.Head, applied uint64
 
 // Get returns a message by its SeqID, with an applied index that covers it, or
 // ErrTimelineNotFound or ErrMessageNotFound.
-func (s *Store) Get(id tidemark.TimelineID, seq tidemark.SeqID) (m tidemark.Message, applied uint64, err error) {
+func (s sight) Get(id tidemark.TimelineID, seq tidemark.SeqID) (m tidemark.Message, applied uint64, err error) {
 	v, err := s.view()
 	if err != nil {
 		return tidemark.Message{}, 0, err
@@ -61,7 +61,7 @@ func holds(h *tidemark.Head, seq tidemark.SeqID) error {
 }
 
 // GetByID is Get by message id.
-func (s *Store) GetByID(
+func (s sight) GetByID(
 	id tidemark.TimelineID, message tidemark.MessageID,
 ) (m tidemark.Message, applied uint64, err error) {
 	v, err := s.view()
@@ -83,7 +83,7 @@ func (s *Store) GetByID(
 // seqOf returns the SeqID of the message with an id, or ErrMessageNotFound.
 func (v *view) seqOf(h *tidemark.Head, message tidemark.MessageID) (tidemark.SeqID, error) {
 	e, found, err := v.dedupe(h.Number, message)
-	if err == nil && !found {
+	if err == nil && (!found || e.SeqID < h.First) {
 		err = fmt.Errorf("%w: %q holds no message id %q", tidemark.ErrMessageNotFound, h.Timeline, message)
 	}
 	return e.SeqID, err
@@ -100,7 +100,7 @@ func (v *view) messageAndApplied(h *tidemark.Head, seq tidemark.SeqID) (tidemark
 // Read returns one page of a timeline, or ErrTimelineNotFound. A start outside of the timeline is not an error: the
 // page begins at the nearest message in the direction of the range, and is empty if there is none. The
 // PreviousDigest of an empty page is the digest of the end where it would continue.
-func (s *Store) Read(r query.Range) (query.Page, error) {
+func (s sight) Read(r query.Range) (query.Page, error) {
 	if r.Limit <= 0 {
 		return query.Page{}, tidemark.Invalid("limit", "is %d; must be positive", r.Limit)
 	}

@@ -1,6 +1,10 @@
 package pebblestore
 
-import "tidemark"
+import (
+	"slices"
+
+	"tidemark"
+)
 
 // sources looks up what references refer to. It has an iterator of its own, so the one that walks the inbox
 // stays where it is.
@@ -21,15 +25,20 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 	if v.sources == nil {
 		v.sources = &sources{view: view{iter: v.iter.Clone()}, ids: make(map[uint64]tidemark.TimelineID)}
 	}
-	if m.Revises != nil {
-		number, _, _ := splitMessageKey(key)
-		return m, v.sources.revised(&m, number)
+	number, _, _ := splitMessageKey(key)
+	switch {
+	case m.Revises == nil:
+		return m, v.sources.resolve(&m, number, r)
+	case m.Revises.SeqID < v.firstSeen[number]: // to the viewer, the revised message is trimmed
+		m.Revises.Gone = true
+		m.Revises.Superseded = false
+		return m, nil
 	}
-	return m, v.sources.resolve(&m, r)
+	return m, v.sources.revised(&m, number)
 }
 
-// resolve fills in what the source of a reference has.
-func (s *sources) resolve(m *tidemark.Message, r reference) error {
+// resolve fills in what the source of a reference in the inbox with a number has.
+func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error {
 	id, known := s.ids[r.number]
 	if !known {
 		var err error
@@ -61,10 +70,28 @@ func (s *sources) resolve(m *tidemark.Message, r reference) error {
 			return err
 		}
 	}
-	inbox := m.Timeline
+	if m.Source.Gone, err = s.withheld(&source, r.number, inbox); err != nil || m.Source.Gone {
+		return err
+	}
+	own := m.Timeline
 	m.Draft, m.Revision, m.Revises = source.Draft, source.Revision, source.Revises
-	m.Timeline, m.ID = inbox, r.id
+	m.Timeline, m.ID = own, r.id
+	m.Silent = source.Silent
 	return nil
+}
+
+// withheld reports whether a message has the content of an edit that was not delivered to an inbox, which had left
+// the recipients by then. The content that the inbox did get is stored nowhere, so to the inbox the message is gone.
+func (s *sources) withheld(m *tidemark.Message, number, inbox uint64) (bool, error) {
+	if m.Revision == nil || m.Revision.Redacted || m.Revision.SeqID == 0 {
+		return false, nil
+	}
+	list, err := s.view.deliveries(number, m.Revision.SeqID)
+	if err != nil || slices.ContainsFunc(list, func(d Delivery) bool { return d.Inbox == inbox }) {
+		return false, err
+	}
+	// Edits of a message from before there were delivery lists are delivered to nobody, and shown to all.
+	return s.view.has(appendDeliveryKey(nil, number, m.SeqID))
 }
 
 // revised gives a revision entry of the timeline with the number the content of the
@@ -117,7 +144,7 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	}
 	r := &reference{
 		number: sourceNumber, seq: source.SeqID, digest: source.Digest, id: source.ID,
-		user: tidemark.UserOf(source.Sender),
+		user: CountedUser(source),
 	}
 	if source.Revises != nil {
 		r.user, r.revision = revisions, true

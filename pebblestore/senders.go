@@ -22,6 +22,18 @@ import (
 // they are.
 const revisions = ""
 
+// silentUser is the name under which silent messages are counted and marked, whoever sent them. They are then left
+// out of unread counts as a reader's own messages are. It is not UTF-8, so nobody has this name.
+const silentUser = "\xfe"
+
+// CountedUser returns the name under which a message is counted and marked; "" if it has no sender.
+func CountedUser(m *tidemark.Message) string {
+	if m.Silent {
+		return silentUser
+	}
+	return tidemark.UserOf(m.Sender)
+}
+
 // appendSenderPrefix appends what the entries of one user in one timeline begin with. The length comes
 // first, as in appendReaderPrefix.
 func appendSenderPrefix(b []byte, number uint64, user string) []byte {
@@ -196,8 +208,11 @@ func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if user != "" {
-		own, err := v.sentFrom(h.Number, user, from)
+	for _, sender := range [...]string{user, silentUser} {
+		if sender == "" {
+			continue
+		}
+		own, err := v.sentFrom(h.Number, sender, from)
 		if err != nil {
 			return 0, err
 		}
@@ -211,22 +226,22 @@ func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 }
 
 // unreadToNobody counts, from a SeqID on, the entries that are unread to nobody: revision entries and,
-// unless the user sent them, redacted messages and references whose message is gone. A redaction has a
-// revision entry, or a reference to it, behind the message in the same timeline. Without one there is no
-// redaction.
+// unless the user sent them or they are silent, redacted messages and references whose message is gone.
+// A redaction has a revision entry, or a reference to it, behind the message in the same timeline. Without
+// one there is no redaction.
 func (v *view) unreadToNobody(number uint64, user string, from tidemark.SeqID) (uint64, error) {
 	count, err := v.sentFrom(number, revisions, from)
 	if err != nil {
 		return 0, err
 	}
 	if count > 0 && !planted.Is(planted.UnreadRedacted) {
-		redacted, err := v.markedOfOthers(tableRedacted, number, from, user)
+		redacted, err := v.markedOfOthers(tableRedacted, number, from, user, silentUser)
 		if err != nil {
 			return 0, err
 		}
 		count += redacted
 	}
-	gone, err := v.markedOfOthers(tableGone, number, from, user, redactedUser)
+	gone, err := v.markedOfOthers(tableGone, number, from, user, redactedUser, silentUser)
 	return count + gone, err
 }
 

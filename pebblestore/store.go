@@ -16,6 +16,8 @@ import (
 // Store holds timelines. All methods are safe for concurrent use, but there is only one Batch at a time.
 // After Close, all methods that can fail return tidemark.ErrStopping.
 type Store struct {
+	// sight has the reads that SeenBy also offers.
+	sight
 	db  *engine.DB
 	dir string
 	// applied is the applied record of the last commit, decoded, if somebody has asked for it.
@@ -46,6 +48,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{db: db, dir: dir, writer: newWriter(&o)}
+	s.sight.store = s
 	if err := s.load(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", dir, joined(err, db.Close()))
 	}

@@ -31,6 +31,9 @@ const (
 	tableGone
 	tableAccess
 	tableSettled
+	tableParticipant
+	tableParticipation
+	tableConversation
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -97,6 +100,12 @@ func tables() [tableEnd]table {
 		},
 		tableAccess:  {describe: named("access record %q")},
 		tableSettled: {describe: always("index of unsettled references")},
+		tableParticipant: {
+			numbered: true, deleted: true, describe: numberedName("participant %q of"),
+			check: (*checker).checkParticipants,
+		},
+		tableParticipation: {describe: describeParticipationKey},
+		tableConversation:  {numbered: true, describe: numbered("conversation")},
 	}
 }
 

@@ -110,8 +110,8 @@ func (b *Batch) markGone(number uint64, m *tidemark.Message) (delivered int, err
 	if err != nil {
 		return 0, err
 	}
-	user := tidemark.UserOf(m.Sender)
-	if m.Revision != nil && m.Revision.Redacted {
+	user := CountedUser(m)
+	if m.Revision != nil && m.Revision.Redacted && !m.Silent {
 		user = redactedUser
 	}
 	for _, delivery := range list {
@@ -182,6 +182,9 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 			return 0, false, err
 		}
 		left = !all
+	}
+	if err := b.deleteConversation(h); err != nil {
+		return 0, false, err
 	}
 	readers, err := b.readersOf(h.Number)
 	if err != nil {

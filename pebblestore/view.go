@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/pebblestore/engine"
 )
 
@@ -25,6 +26,10 @@ type view struct {
 	ahead int
 	// sources resolves references, as of the same moment. It is nil until there is one.
 	sources *sources
+	// viewer is nil for a view of everything. firstSeen has the participant's first SeqID for each timeline whose
+	// head was narrowed, by number.
+	viewer    *query.Viewer
+	firstSeen map[uint64]tidemark.SeqID
 }
 
 // view returns a view of the last commit.
@@ -106,9 +111,12 @@ func (v *view) storedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, f
 	return h, s, err == nil, err
 }
 
-// mustHead returns tidemark.ErrTimelineNotFound for a timeline that does not exist.
+// mustHead returns a head as the viewer sees it, or tidemark.ErrTimelineNotFound.
 func (v *view) mustHead(id tidemark.TimelineID) (tidemark.Head, error) {
 	h, found, err := v.head(id)
+	if err == nil {
+		err = v.narrow(id, &h, found)
+	}
 	if err == nil && !found {
 		err = &tidemark.TimelineError{Timeline: id, Err: tidemark.ErrTimelineNotFound}
 	}

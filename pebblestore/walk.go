@@ -84,7 +84,7 @@ func (c *checker) checkMessages(h *tidemark.Head) error {
 			return damaged(key, "its server time is before that of the message before")
 		}
 		user, counted := sentBy(&stored, r)
-		if sender := tidemark.UserOf(m.Sender); m.Source != nil && !m.Source.Gone && !r.revision && sender != user {
+		if sender := CountedUser(&m); m.Source != nil && !m.Source.Gone && !r.revision && sender != user {
 			return damaged(key, "it says that %q has sent it; its source was sent by %q", user, sender)
 		}
 		if compacted {

@@ -123,6 +123,7 @@ type Command struct {
 	//	*Command_ChangeAccess
 	//	*Command_Act
 	//	*Command_Settle
+	//	*Command_SetParticipants
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -336,6 +337,15 @@ func (x *Command) GetSettle() *Settle {
 	return nil
 }
 
+func (x *Command) GetSetParticipants() *SetParticipants {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_SetParticipants); ok {
+			return x.SetParticipants
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -416,6 +426,10 @@ type Command_Settle struct {
 	Settle *Settle `protobuf:"bytes,20,opt,name=settle,proto3,oneof"`
 }
 
+type Command_SetParticipants struct {
+	SetParticipants *SetParticipants `protobuf:"bytes,21,opt,name=set_participants,json=setParticipants,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -454,6 +468,8 @@ func (*Command_Act) isCommand_Kind() {}
 
 func (*Command_Settle) isCommand_Kind() {}
 
+func (*Command_SetParticipants) isCommand_Kind() {}
+
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
 type Append struct {
@@ -475,6 +491,8 @@ type Append struct {
 	FanOutInboxes [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
 	// Absent, or 1: the read mark of the sender's own cursor moves to the message.
 	AdvanceSender *bool `protobuf:"varint,11,opt,name=advance_sender,json=advanceSender,proto3,oneof" json:"advance_sender,omitempty"`
+	// The sender's user must be a participant who may write. Only a leader sets this, never a client's frame.
+	Participant   bool `protobuf:"varint,12,opt,name=participant,proto3" json:"participant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -582,6 +600,13 @@ func (x *Append) GetFanOutInboxes() [][]byte {
 func (x *Append) GetAdvanceSender() bool {
 	if x != nil && x.AdvanceSender != nil {
 		return *x.AdvanceSender
+	}
+	return false
+}
+
+func (x *Append) GetParticipant() bool {
+	if x != nil {
+		return x.Participant
 	}
 	return false
 }
@@ -762,7 +787,9 @@ type AckItem struct {
 	DeliveredSeqId *uint64                `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3,oneof" json:"delivered_seq_id,omitempty"`
 	ReadSeqId      *uint64                `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3,oneof" json:"read_seq_id,omitempty"`
 	// The first message that the reader may see.
-	FloorSeqId    *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
+	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
+	// The reader's user must be a participant.
+	Participant   bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -823,6 +850,13 @@ func (x *AckItem) GetFloorSeqId() uint64 {
 		return *x.FloorSeqId
 	}
 	return 0
+}
+
+func (x *AckItem) GetParticipant() bool {
+	if x != nil {
+		return x.Participant
+	}
+	return false
 }
 
 // Noop changes nothing but the applied index. A new leader proposes one to learn when it has applied
@@ -989,6 +1023,165 @@ func (x *SetRecipients) GetExpectedVersion() uint64 {
 	return 0
 }
 
+// SetParticipants changes the participants of a timeline.
+type SetParticipants struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline []byte                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Add      []*Join                `protobuf:"bytes,2,rep,name=add,proto3" json:"add,omitempty"`
+	Remove   [][]byte               `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
+	// Each setting changes only if it is present.
+	FanOut           *bool `protobuf:"varint,4,opt,name=fan_out,json=fanOut,proto3,oneof" json:"fan_out,omitempty"`
+	PrivateReadMarks *bool `protobuf:"varint,5,opt,name=private_read_marks,json=privateReadMarks,proto3,oneof" json:"private_read_marks,omitempty"`
+	// If present, the change fails unless this is the version of the participants.
+	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
+	// Appended to the timeline after the change.
+	Message       *Append `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetParticipants) Reset() {
+	*x = SetParticipants{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetParticipants) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetParticipants) ProtoMessage() {}
+
+func (x *SetParticipants) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetParticipants.ProtoReflect.Descriptor instead.
+func (*SetParticipants) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SetParticipants) GetTimeline() []byte {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *SetParticipants) GetAdd() []*Join {
+	if x != nil {
+		return x.Add
+	}
+	return nil
+}
+
+func (x *SetParticipants) GetRemove() [][]byte {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *SetParticipants) GetFanOut() bool {
+	if x != nil && x.FanOut != nil {
+		return *x.FanOut
+	}
+	return false
+}
+
+func (x *SetParticipants) GetPrivateReadMarks() bool {
+	if x != nil && x.PrivateReadMarks != nil {
+		return *x.PrivateReadMarks
+	}
+	return false
+}
+
+func (x *SetParticipants) GetExpectedVersion() uint64 {
+	if x != nil && x.ExpectedVersion != nil {
+		return *x.ExpectedVersion
+	}
+	return 0
+}
+
+func (x *SetParticipants) GetMessage() *Append {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+// Join adds a participant, or changes one.
+type Join struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// 1 reader, 2 writer, 3 moderator; 0 keeps the role.
+	Role uint32 `protobuf:"varint,2,opt,name=role,proto3" json:"role,omitempty"`
+	// The first SeqId that the user may see; 0 for the next one.
+	FirstSeqId    uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Join) Reset() {
+	*x = Join{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Join) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Join) ProtoMessage() {}
+
+func (x *Join) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Join.ProtoReflect.Descriptor instead.
+func (*Join) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Join) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *Join) GetRole() uint32 {
+	if x != nil {
+		return x.Role
+	}
+	return 0
+}
+
+func (x *Join) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
 // Trim removes the oldest entries of a timeline, at most 1,000 of those before first_seq_id.
 type Trim struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1000,7 +1193,7 @@ type Trim struct {
 
 func (x *Trim) Reset() {
 	*x = Trim{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[10]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1205,7 @@ func (x *Trim) String() string {
 func (*Trim) ProtoMessage() {}
 
 func (x *Trim) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[10]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1025,7 +1218,7 @@ func (x *Trim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trim.ProtoReflect.Descriptor instead.
 func (*Trim) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{10}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Trim) GetTimeline() []byte {
@@ -1054,7 +1247,7 @@ type DeleteTimeline struct {
 
 func (x *DeleteTimeline) Reset() {
 	*x = DeleteTimeline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1066,7 +1259,7 @@ func (x *DeleteTimeline) String() string {
 func (*DeleteTimeline) ProtoMessage() {}
 
 func (x *DeleteTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[11]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1079,7 +1272,7 @@ func (x *DeleteTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimeline.ProtoReflect.Descriptor instead.
 func (*DeleteTimeline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{11}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DeleteTimeline) GetTimeline() []byte {
@@ -1109,7 +1302,7 @@ type UpdateTimeline struct {
 
 func (x *UpdateTimeline) Reset() {
 	*x = UpdateTimeline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1121,7 +1314,7 @@ func (x *UpdateTimeline) String() string {
 func (*UpdateTimeline) ProtoMessage() {}
 
 func (x *UpdateTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[12]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1134,7 +1327,7 @@ func (x *UpdateTimeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimeline.ProtoReflect.Descriptor instead.
 func (*UpdateTimeline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{12}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *UpdateTimeline) GetTimeline() []byte {
@@ -1178,7 +1371,7 @@ type SetPolicy struct {
 
 func (x *SetPolicy) Reset() {
 	*x = SetPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1190,7 +1383,7 @@ func (x *SetPolicy) String() string {
 func (*SetPolicy) ProtoMessage() {}
 
 func (x *SetPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[13]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1203,7 +1396,7 @@ func (x *SetPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicy.ProtoReflect.Descriptor instead.
 func (*SetPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{13}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SetPolicy) GetPrefix() []byte {
@@ -1288,7 +1481,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1300,7 +1493,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[14]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1313,7 +1506,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{14}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Import) GetTimeline() []byte {
@@ -1369,7 +1562,7 @@ type ImportItem struct {
 
 func (x *ImportItem) Reset() {
 	*x = ImportItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1381,7 +1574,7 @@ func (x *ImportItem) String() string {
 func (*ImportItem) ProtoMessage() {}
 
 func (x *ImportItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1394,7 +1587,7 @@ func (x *ImportItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportItem.ProtoReflect.Descriptor instead.
 func (*ImportItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ImportItem) GetDraft() *Append {
@@ -1447,7 +1640,7 @@ type ImportRevision struct {
 
 func (x *ImportRevision) Reset() {
 	*x = ImportRevision{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1459,7 +1652,7 @@ func (x *ImportRevision) String() string {
 func (*ImportRevision) ProtoMessage() {}
 
 func (x *ImportRevision) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1472,7 +1665,7 @@ func (x *ImportRevision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRevision.ProtoReflect.Descriptor instead.
 func (*ImportRevision) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ImportRevision) GetRevision() uint64 {
@@ -1522,7 +1715,7 @@ type ImportRevises struct {
 
 func (x *ImportRevises) Reset() {
 	*x = ImportRevises{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1534,7 +1727,7 @@ func (x *ImportRevises) String() string {
 func (*ImportRevises) ProtoMessage() {}
 
 func (x *ImportRevises) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1547,7 +1740,7 @@ func (x *ImportRevises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRevises.ProtoReflect.Descriptor instead.
 func (*ImportRevises) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ImportRevises) GetSeqId() uint64 {
@@ -1603,13 +1796,15 @@ type Revise struct {
 	// If present, the command fails unless this is the message's present revision.
 	ExpectedRevision *uint64 `protobuf:"varint,3,opt,name=expected_revision,json=expectedRevision,proto3,oneof" json:"expected_revision,omitempty"`
 	Redact           bool    `protobuf:"varint,4,opt,name=redact,proto3" json:"redact,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The sender's user must be a participant whose role allows the revision.
+	Participant   bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Revise) Reset() {
 	*x = Revise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1621,7 +1816,7 @@ func (x *Revise) String() string {
 func (*Revise) ProtoMessage() {}
 
 func (x *Revise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1634,7 +1829,7 @@ func (x *Revise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revise.ProtoReflect.Descriptor instead.
 func (*Revise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Revise) GetDraft() *Append {
@@ -1665,6 +1860,13 @@ func (x *Revise) GetRedact() bool {
 	return false
 }
 
+func (x *Revise) GetParticipant() bool {
+	if x != nil {
+		return x.Participant
+	}
+	return false
+}
+
 // TrimChanges removes the changes of log entries before first_index from the change feed.
 type TrimChanges struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1675,7 +1877,7 @@ type TrimChanges struct {
 
 func (x *TrimChanges) Reset() {
 	*x = TrimChanges{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1687,7 +1889,7 @@ func (x *TrimChanges) String() string {
 func (*TrimChanges) ProtoMessage() {}
 
 func (x *TrimChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1700,7 +1902,7 @@ func (x *TrimChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimChanges.ProtoReflect.Descriptor instead.
 func (*TrimChanges) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TrimChanges) GetFirstIndex() uint64 {
@@ -1721,7 +1923,7 @@ type NameCluster struct {
 
 func (x *NameCluster) Reset() {
 	*x = NameCluster{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1733,7 +1935,7 @@ func (x *NameCluster) String() string {
 func (*NameCluster) ProtoMessage() {}
 
 func (x *NameCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1746,7 +1948,7 @@ func (x *NameCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameCluster.ProtoReflect.Descriptor instead.
 func (*NameCluster) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *NameCluster) GetClusterId() []byte {
@@ -1769,7 +1971,7 @@ type DeleteCursors struct {
 
 func (x *DeleteCursors) Reset() {
 	*x = DeleteCursors{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1781,7 +1983,7 @@ func (x *DeleteCursors) String() string {
 func (*DeleteCursors) ProtoMessage() {}
 
 func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1794,7 +1996,7 @@ func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursors.ProtoReflect.Descriptor instead.
 func (*DeleteCursors) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DeleteCursors) GetCursors() []*CursorName {
@@ -1822,7 +2024,7 @@ type CursorName struct {
 
 func (x *CursorName) Reset() {
 	*x = CursorName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1834,7 +2036,7 @@ func (x *CursorName) String() string {
 func (*CursorName) ProtoMessage() {}
 
 func (x *CursorName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1847,7 +2049,7 @@ func (x *CursorName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorName.ProtoReflect.Descriptor instead.
 func (*CursorName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CursorName) GetTimeline() []byte {
@@ -1878,7 +2080,7 @@ type Tidy struct {
 
 func (x *Tidy) Reset() {
 	*x = Tidy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1890,7 +2092,7 @@ func (x *Tidy) String() string {
 func (*Tidy) ProtoMessage() {}
 
 func (x *Tidy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1903,7 +2105,7 @@ func (x *Tidy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tidy.ProtoReflect.Descriptor instead.
 func (*Tidy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Tidy) GetTimeline() []byte {
@@ -1944,7 +2146,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1956,7 +2158,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1969,7 +2171,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Settle) GetIndex() uint64 {
@@ -2007,14 +2209,16 @@ type ChangeAccess struct {
 	AuthorIssued uint64 `protobuf:"varint,14,opt,name=author_issued,json=authorIssued,proto3" json:"author_issued,omitempty"`
 	AuthorKey    []byte `protobuf:"bytes,15,opt,name=author_key,json=authorKey,proto3" json:"author_key,omitempty"`
 	// The leader's wall clock, in nanoseconds since 1970.
-	WallTime      uint64 `protobuf:"varint,16,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`
+	WallTime uint64 `protobuf:"varint,16,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`
+	// The grant is for participants.
+	Participants  bool `protobuf:"varint,17,opt,name=participants,proto3" json:"participants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2026,7 +2230,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2039,7 +2243,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ChangeAccess) GetAction() uint32 {
@@ -2154,6 +2358,13 @@ func (x *ChangeAccess) GetWallTime() uint64 {
 	return 0
 }
 
+func (x *ChangeAccess) GetParticipants() bool {
+	if x != nil {
+		return x.Participants
+	}
+	return false
+}
+
 // Act appends an administrative act to the audit trail.
 type Act struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -2174,7 +2385,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2186,7 +2397,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2199,7 +2410,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Act) GetMessageId() []byte {
@@ -2274,7 +2485,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xee\b\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xbd\t\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -2297,8 +2508,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04tidy\x18\x11 \x01(\v2\x15.tidemark.fsm.v1.TidyH\x00R\x04tidy\x12D\n" +
 	"\rchange_access\x18\x12 \x01(\v2\x1d.tidemark.fsm.v1.ChangeAccessH\x00R\fchangeAccess\x12(\n" +
 	"\x03act\x18\x13 \x01(\v2\x14.tidemark.fsm.v1.ActH\x00R\x03act\x121\n" +
-	"\x06settle\x18\x14 \x01(\v2\x17.tidemark.fsm.v1.SettleH\x00R\x06settleB\x06\n" +
-	"\x04kind\"\xfb\x03\n" +
+	"\x06settle\x18\x14 \x01(\v2\x17.tidemark.fsm.v1.SettleH\x00R\x06settle\x12M\n" +
+	"\x10set_participants\x18\x15 \x01(\v2 .tidemark.fsm.v1.SetParticipantsH\x00R\x0fsetParticipantsB\x06\n" +
+	"\x04kind\"\x9d\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -2315,7 +2527,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x12fan_out_recipients\x18\t \x01(\bH\x02R\x10fanOutRecipients\x88\x01\x01\x12&\n" +
 	"\x0ffan_out_inboxes\x18\n" +
 	" \x03(\fR\rfanOutInboxes\x12*\n" +
-	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01B\x0e\n" +
+	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01\x12 \n" +
+	"\vparticipant\x18\f \x01(\bR\vparticipantB\x0e\n" +
 	"\f_client_timeB\x17\n" +
 	"\x15_expected_last_seq_idB\x15\n" +
 	"\x13_fan_out_recipientsB\x11\n" +
@@ -2332,13 +2545,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bH\x01R\apartial\x88\x01\x01B\t\n" +
 	"\a_rewindB\n" +
 	"\n" +
-	"\b_partial\"\xd6\x01\n" +
+	"\b_partial\"\xf8\x01\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
 	"\vread_seq_id\x18\x03 \x01(\x04H\x01R\treadSeqId\x88\x01\x01\x12%\n" +
 	"\ffloor_seq_id\x18\x04 \x01(\x04H\x02R\n" +
-	"floorSeqId\x88\x01\x01B\x13\n" +
+	"floorSeqId\x88\x01\x01\x12 \n" +
+	"\vparticipant\x18\x05 \x01(\bR\vparticipantB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x06\n" +
@@ -2354,7 +2568,24 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"Z\n" +
+	"\x11_expected_version\"\xda\x02\n" +
+	"\x0fSetParticipants\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
+	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
+	"\x06remove\x18\x03 \x03(\fR\x06remove\x12\x1c\n" +
+	"\afan_out\x18\x04 \x01(\bH\x00R\x06fanOut\x88\x01\x01\x121\n" +
+	"\x12private_read_marks\x18\x05 \x01(\bH\x01R\x10privateReadMarks\x88\x01\x01\x12.\n" +
+	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x121\n" +
+	"\amessage\x18\a \x01(\v2\x17.tidemark.fsm.v1.AppendR\amessageB\n" +
+	"\n" +
+	"\b_fan_outB\x15\n" +
+	"\x13_private_read_marksB\x13\n" +
+	"\x11_expected_version\"P\n" +
+	"\x04Join\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x12\x12\n" +
+	"\x04role\x18\x02 \x01(\rR\x04role\x12 \n" +
+	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
+	"firstSeqId\"Z\n" +
 	"\x04Trim\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12%\n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04H\x00R\n" +
@@ -2414,12 +2645,13 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\t_redactedB\r\n" +
 	"\v_supersededB\f\n" +
 	"\n" +
-	"_compacted\"\xae\x01\n" +
+	"_compacted\"\xd0\x01\n" +
 	"\x06Revise\x12-\n" +
 	"\x05draft\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendR\x05draft\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x120\n" +
 	"\x11expected_revision\x18\x03 \x01(\x04H\x00R\x10expectedRevision\x88\x01\x01\x12\x16\n" +
-	"\x06redact\x18\x04 \x01(\bR\x06redactB\x14\n" +
+	"\x06redact\x18\x04 \x01(\bR\x06redact\x12 \n" +
+	"\vparticipant\x18\x05 \x01(\bR\vparticipantB\x14\n" +
 	"\x12_expected_revision\".\n" +
 	"\vTrimChanges\x12\x1f\n" +
 	"\vfirst_index\x18\x01 \x01(\x04R\n" +
@@ -2443,7 +2675,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x18\n" +
 	"\acompact\x18\x04 \x01(\bR\acompact\"\x1e\n" +
 	"\x06Settle\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xac\x03\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xd0\x03\n" +
 	"\fChangeAccess\x12\x16\n" +
 	"\x06action\x18\x01 \x01(\rR\x06action\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\fR\asubject\x12\x14\n" +
@@ -2463,7 +2695,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rauthor_issued\x18\x0e \x01(\x04R\fauthorIssued\x12\x1d\n" +
 	"\n" +
 	"author_key\x18\x0f \x01(\fR\tauthorKey\x12\x1b\n" +
-	"\twall_time\x18\x10 \x01(\x04R\bwallTime\"\xd4\x01\n" +
+	"\twall_time\x18\x10 \x01(\x04R\bwallTime\x12\"\n" +
+	"\fparticipants\x18\x11 \x01(\bR\fparticipants\"\xd4\x01\n" +
 	"\x03Act\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\fR\tmessageId\x12\x10\n" +
@@ -2488,35 +2721,37 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
-	(*Entry)(nil),          // 0: tidemark.fsm.v1.Entry
-	(*Command)(nil),        // 1: tidemark.fsm.v1.Command
-	(*Append)(nil),         // 2: tidemark.fsm.v1.Append
-	(*Attribute)(nil),      // 3: tidemark.fsm.v1.Attribute
-	(*AppendBatch)(nil),    // 4: tidemark.fsm.v1.AppendBatch
-	(*Ack)(nil),            // 5: tidemark.fsm.v1.Ack
-	(*AckItem)(nil),        // 6: tidemark.fsm.v1.AckItem
-	(*Noop)(nil),           // 7: tidemark.fsm.v1.Noop
-	(*RaiseLevel)(nil),     // 8: tidemark.fsm.v1.RaiseLevel
-	(*SetRecipients)(nil),  // 9: tidemark.fsm.v1.SetRecipients
-	(*Trim)(nil),           // 10: tidemark.fsm.v1.Trim
-	(*DeleteTimeline)(nil), // 11: tidemark.fsm.v1.DeleteTimeline
-	(*UpdateTimeline)(nil), // 12: tidemark.fsm.v1.UpdateTimeline
-	(*SetPolicy)(nil),      // 13: tidemark.fsm.v1.SetPolicy
-	(*Import)(nil),         // 14: tidemark.fsm.v1.Import
-	(*ImportItem)(nil),     // 15: tidemark.fsm.v1.ImportItem
-	(*ImportRevision)(nil), // 16: tidemark.fsm.v1.ImportRevision
-	(*ImportRevises)(nil),  // 17: tidemark.fsm.v1.ImportRevises
-	(*Revise)(nil),         // 18: tidemark.fsm.v1.Revise
-	(*TrimChanges)(nil),    // 19: tidemark.fsm.v1.TrimChanges
-	(*NameCluster)(nil),    // 20: tidemark.fsm.v1.NameCluster
-	(*DeleteCursors)(nil),  // 21: tidemark.fsm.v1.DeleteCursors
-	(*CursorName)(nil),     // 22: tidemark.fsm.v1.CursorName
-	(*Tidy)(nil),           // 23: tidemark.fsm.v1.Tidy
-	(*Settle)(nil),         // 24: tidemark.fsm.v1.Settle
-	(*ChangeAccess)(nil),   // 25: tidemark.fsm.v1.ChangeAccess
-	(*Act)(nil),            // 26: tidemark.fsm.v1.Act
+	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
+	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
+	(*Append)(nil),          // 2: tidemark.fsm.v1.Append
+	(*Attribute)(nil),       // 3: tidemark.fsm.v1.Attribute
+	(*AppendBatch)(nil),     // 4: tidemark.fsm.v1.AppendBatch
+	(*Ack)(nil),             // 5: tidemark.fsm.v1.Ack
+	(*AckItem)(nil),         // 6: tidemark.fsm.v1.AckItem
+	(*Noop)(nil),            // 7: tidemark.fsm.v1.Noop
+	(*RaiseLevel)(nil),      // 8: tidemark.fsm.v1.RaiseLevel
+	(*SetRecipients)(nil),   // 9: tidemark.fsm.v1.SetRecipients
+	(*SetParticipants)(nil), // 10: tidemark.fsm.v1.SetParticipants
+	(*Join)(nil),            // 11: tidemark.fsm.v1.Join
+	(*Trim)(nil),            // 12: tidemark.fsm.v1.Trim
+	(*DeleteTimeline)(nil),  // 13: tidemark.fsm.v1.DeleteTimeline
+	(*UpdateTimeline)(nil),  // 14: tidemark.fsm.v1.UpdateTimeline
+	(*SetPolicy)(nil),       // 15: tidemark.fsm.v1.SetPolicy
+	(*Import)(nil),          // 16: tidemark.fsm.v1.Import
+	(*ImportItem)(nil),      // 17: tidemark.fsm.v1.ImportItem
+	(*ImportRevision)(nil),  // 18: tidemark.fsm.v1.ImportRevision
+	(*ImportRevises)(nil),   // 19: tidemark.fsm.v1.ImportRevises
+	(*Revise)(nil),          // 20: tidemark.fsm.v1.Revise
+	(*TrimChanges)(nil),     // 21: tidemark.fsm.v1.TrimChanges
+	(*NameCluster)(nil),     // 22: tidemark.fsm.v1.NameCluster
+	(*DeleteCursors)(nil),   // 23: tidemark.fsm.v1.DeleteCursors
+	(*CursorName)(nil),      // 24: tidemark.fsm.v1.CursorName
+	(*Tidy)(nil),            // 25: tidemark.fsm.v1.Tidy
+	(*Settle)(nil),          // 26: tidemark.fsm.v1.Settle
+	(*ChangeAccess)(nil),    // 27: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),             // 28: tidemark.fsm.v1.Act
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -2525,34 +2760,37 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	7,  // 3: tidemark.fsm.v1.Command.noop:type_name -> tidemark.fsm.v1.Noop
 	8,  // 4: tidemark.fsm.v1.Command.raise_level:type_name -> tidemark.fsm.v1.RaiseLevel
 	9,  // 5: tidemark.fsm.v1.Command.set_recipients:type_name -> tidemark.fsm.v1.SetRecipients
-	10, // 6: tidemark.fsm.v1.Command.trim:type_name -> tidemark.fsm.v1.Trim
-	11, // 7: tidemark.fsm.v1.Command.delete_timeline:type_name -> tidemark.fsm.v1.DeleteTimeline
-	12, // 8: tidemark.fsm.v1.Command.update_timeline:type_name -> tidemark.fsm.v1.UpdateTimeline
-	13, // 9: tidemark.fsm.v1.Command.set_policy:type_name -> tidemark.fsm.v1.SetPolicy
-	14, // 10: tidemark.fsm.v1.Command.import:type_name -> tidemark.fsm.v1.Import
-	18, // 11: tidemark.fsm.v1.Command.revise:type_name -> tidemark.fsm.v1.Revise
-	19, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
-	20, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
-	21, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
-	23, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	25, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
-	26, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
-	24, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
-	3,  // 19: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 20: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 21: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	3,  // 22: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	15, // 23: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 24: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	16, // 25: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	17, // 26: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 27: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	22, // 28: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	29, // [29:29] is the sub-list for method output_type
-	29, // [29:29] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	12, // 6: tidemark.fsm.v1.Command.trim:type_name -> tidemark.fsm.v1.Trim
+	13, // 7: tidemark.fsm.v1.Command.delete_timeline:type_name -> tidemark.fsm.v1.DeleteTimeline
+	14, // 8: tidemark.fsm.v1.Command.update_timeline:type_name -> tidemark.fsm.v1.UpdateTimeline
+	15, // 9: tidemark.fsm.v1.Command.set_policy:type_name -> tidemark.fsm.v1.SetPolicy
+	16, // 10: tidemark.fsm.v1.Command.import:type_name -> tidemark.fsm.v1.Import
+	20, // 11: tidemark.fsm.v1.Command.revise:type_name -> tidemark.fsm.v1.Revise
+	21, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
+	22, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
+	23, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
+	25, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
+	27, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	28, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	26, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
+	10, // 19: tidemark.fsm.v1.Command.set_participants:type_name -> tidemark.fsm.v1.SetParticipants
+	3,  // 20: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 21: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 22: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 23: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 24: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 25: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 26: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 27: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 28: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 29: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 30: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 31: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	32, // [32:32] is the sub-list for method output_type
+	32, // [32:32] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -2580,25 +2818,27 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_ChangeAccess)(nil),
 		(*Command_Act)(nil),
 		(*Command_Settle)(nil),
+		(*Command_SetParticipants)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[6].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[9].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[10].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[11].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[15].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[16].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[12].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[13].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[17].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[18].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[21].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[19].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[20].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[23].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

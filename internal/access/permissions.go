@@ -21,6 +21,8 @@ type Permissions struct {
 	longest int
 	// somewhere has each verb that some grant allows.
 	somewhere tidemark.Verbs
+	// asParticipant has the grants for participants, with all denials. It is nil if there is no such grant.
+	asParticipant *Permissions
 }
 
 // effect is the sum of some grants.
@@ -42,8 +44,22 @@ var (
 // Permissions collects the grants that apply to a principal, and further ones.
 func (r *Rules) Permissions(principal tidemark.Principal, further ...tidemark.Grant) *Permissions {
 	p := &Permissions{principal: principal, scopes: make(map[string]scope)}
+	var conditional, denials []*tidemark.Grant
 	for grant := range r.GrantsOf(principal) {
+		if grant.Participants {
+			conditional = append(conditional, grant)
+			continue
+		}
+		if grant.Deny {
+			denials = append(denials, grant)
+		}
 		p.add(grant)
+	}
+	if len(conditional) > 0 {
+		p.asParticipant = &Permissions{principal: principal, scopes: make(map[string]scope)}
+		for _, grant := range slices.Concat(conditional, denials) {
+			p.asParticipant.add(grant)
+		}
 	}
 	for i := range further {
 		p.add(&further[i])
@@ -97,13 +113,30 @@ func (p *Permissions) OnCluster() tidemark.Verbs { return p.everywhere.verbs() }
 // Somewhere returns the verbs that may be allowed on some timeline.
 func (p *Permissions) Somewhere() tidemark.Verbs { return p.somewhere &^ p.everywhere.deny }
 
-// auditorVerbs are what the verb audit allows on the audit trail. No other grant allows anything there.
+// MayParticipate reports whether a grant for participants applies to the principal anywhere.
+func (p *Permissions) MayParticipate() bool { return p.asParticipant != nil }
+
+// AsParticipant returns the verbs that grants for participants allow on a timeline. They hold only if the principal
+// is a participant there, and only as far as its role goes. This package does not know either.
+func (p *Permissions) AsParticipant(id tidemark.TimelineID) tidemark.Verbs {
+	if p.asParticipant == nil || id.Reserved() {
+		return 0
+	}
+	return p.asParticipant.On(id)
+}
+
+// Denied returns the verbs that a grant denies on a timeline.
+func (p *Permissions) Denied(id tidemark.TimelineID) tidemark.Verbs {
+	return p.above(string(id)).plus(p.scopes[string(id)].self).deny
+}
+
+// auditorVerbs are what the verb audit allows on the trails. No other grant allows anything there.
 const auditorVerbs = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck | tidemark.VerbChanges
 
 // On returns the verbs that are allowed on a timeline.
 func (p *Permissions) On(id tidemark.TimelineID) tidemark.Verbs {
 	e := p.above(string(id)).plus(p.scopes[string(id)].self)
-	if id != tidemark.AuditTrail {
+	if !id.IsTrail() {
 		return e.verbs()
 	}
 	if !p.OnCluster().Has(tidemark.VerbAudit) {
@@ -150,8 +183,10 @@ func (p *Permissions) Ranges(verbs tidemark.Verbs, prefix string) []Range {
 		return []Range{{Start: prefix}}
 	}
 	var all []Range
-	if strings.HasPrefix(string(tidemark.AuditTrail), prefix) && p.On(tidemark.AuditTrail)&verbs != 0 {
-		all = append(all, Range{string(tidemark.AuditTrail), true})
+	for _, trail := range []tidemark.TimelineID{tidemark.AuditTrail, tidemark.RemovalTrail} {
+		if strings.HasPrefix(string(trail), prefix) && p.On(trail)&verbs != 0 {
+			all = append(all, Range{string(trail), true})
+		}
 	}
 	for name, s := range p.scopes {
 		if !strings.HasPrefix(name, prefix) {

@@ -36,7 +36,7 @@ const separator = "\x00"
 
 // NameOf returns the name that identifies a record. Records are stored and listed by it.
 //
-//	g  subject 0x00  scope 0x00  '0' + (1 if exact) + (2 if deny)
+//	g  subject 0x00  scope 0x00  '0' + (1 if exact) + (2 if deny) + (4 if for participants)
 //	k  name of the key 0x00
 //	n  principal 0x00
 //	r  principal 0x00  role
@@ -49,6 +49,9 @@ func NameOf(r tidemark.AccessRecord) string {
 		}
 		if r.Grant.Deny {
 			flags += 2
+		}
+		if r.Grant.Participants {
+			flags += 4
 		}
 		return Prefix(Grants, string(r.Grant.Subject)) + r.Grant.Scope + separator + string(flags)
 	case r.Key != nil:
@@ -190,6 +193,15 @@ func (r *Rules) NotBefore(principal tidemark.Principal) tidemark.Time {
 func (r *Rules) Revoked(principal tidemark.Principal, issued tidemark.Time) bool {
 	notBefore := r.NotBefore(principal)
 	return notBefore != 0 && issued <= notBefore
+}
+
+// SignedOut returns the devices of a principal that were signed out, in byte order.
+func (r *Rules) SignedOut(principal tidemark.Principal) (devices []string) {
+	user := string(principal) + "#"
+	for record := range r.Records(Prefix(Revocations, "")+user, "") {
+		devices = append(devices, strings.TrimPrefix(string(record.Revocation.Principal), user))
+	}
+	return devices
 }
 
 // Roles returns the roles that are assigned to a principal, in byte order.

@@ -30,6 +30,8 @@ type SyncQuery struct {
 	// Turn selects the timeline of each class that is served first: number Turn of those with news,
 	// modulo their count. Choose it at random for each call, so that no timeline starves.
 	Turn uint64
+	// SkipHidden leaves out the timelines that the Viewer may not see, instead of failing.
+	SkipHidden bool
 }
 
 // SyncTimeline is the news in one timeline. For a timeline that does not exist, the head is empty

@@ -82,6 +82,10 @@ func randomAppend(rng *rand.Rand) Append {
 	return a
 }
 
+func asCommand(a Append) fsm.Append {
+	return fsm.Append{Draft: a.Draft, Expected: a.Expected, FanOut: a.FanOut, AdvanceSender: a.AdvanceSender}
+}
+
 // What the SDK puts into a frame is what package fsm puts into the log, and both read the same.
 func TestAppendsAreCommands(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -89,14 +93,14 @@ func TestAppendsAreCommands(t *testing.T) {
 	for range 2000 {
 		want := randomAppend(rng)
 		command := want.Command()
-		if expected := fsm.Append(want).Encode(); !bytes.Equal(command, expected) {
+		if expected := asCommand(want).Encode(); !bytes.Equal(command, expected) {
 			t.Fatalf("%+v is\n%x, and in the log\n%x", want, command, expected)
 		}
 		var got Append
 		if unknown, err := got.DecodeCommand(command); err != nil || unknown != 0 || !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %+v, unknown field %d, %v; want %+v", got, unknown, err, want)
 		}
-		if logged, err := decoder.Decode(command); err != nil || !reflect.DeepEqual(Append(*logged), want) {
+		if logged, err := decoder.Decode(command); err != nil || !reflect.DeepEqual(*logged, asCommand(want)) {
 			t.Fatalf("the log has %+v, %v; want %+v", logged, err, want)
 		}
 		// Another library may write the fields in another order.
@@ -288,11 +292,11 @@ func FuzzCommand(f *testing.F) {
 		var a Append
 		unknown, err := a.DecodeCommand(command)
 		strict, refused := decoder.Decode(command)
-		if refused == nil && err == nil && (unknown != 0 || !reflect.DeepEqual(Append(*strict), a)) {
+		if refused == nil && err == nil && (unknown != 0 || !reflect.DeepEqual(*strict, asCommand(a))) {
 			t.Errorf("%x is %+v with unknown field %d, and in the log %+v", command, a, unknown, strict)
 		}
 		if err == nil && unknown == 0 {
-			if _, err := decoder.Decode(fsm.Append(a).Encode()); err != nil {
+			if _, err := decoder.Decode(asCommand(a).Encode()); err != nil {
 				t.Errorf("%+v cannot be applied: %v", a, err)
 			}
 		}

@@ -46,6 +46,7 @@ func messageFields(c *coder, m *tidemark.Message) {
 		flag(c, 6, &revises.Gone)
 		flag(c, 7, &revises.Compacted)
 	}
+	flag(c, 14, &m.Silent)
 }
 
 // fieldOf returns the number of a field by its name.
@@ -64,6 +65,7 @@ var (
 	TailPage         = fieldOf((*tidemarkv1.TailEvent)(nil), "messages")
 	TailPageMessages = fieldOf((*tidemarkv1.TailMessages)(nil), "messages")
 	Changes          = fieldOf((*tidemarkv1.ChangesResponse)(nil), "changes")
+	PreviewNewest    = fieldOf((*tidemarkv1.Preview)(nil), "newest")
 	ChangeAppended   = fieldOf((*tidemarkv1.Change)(nil), "appended")
 )
 

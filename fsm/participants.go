@@ -1,0 +1,345 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/pebblestore"
+)
+
+// SetParticipants adds, changes and removes participants of a timeline. It also keeps their inboxes in the recipient
+// set, gives each new one a cursor, deletes the cursors of those who leave, and tells each of them in its inbox. It
+// creates a timeline that does not exist, unless it only removes. It needs LevelParticipants. Its result is a
+// SetParticipantsResult.
+type SetParticipants struct {
+	Timeline tidemark.TimelineID
+	Change   tidemark.ParticipantChange
+	// Message, if not nil, is appended to the timeline after the change, so those who join get it and those who
+	// leave do not. It is judged before the change. If it is a retry, so is the command, which then changes nothing.
+	Message *Append
+}
+
+// SetParticipantsResult is the outcome of a SetParticipants.
+type SetParticipantsResult struct {
+	// Conversation is the one after the command. Its version only grows if something changed.
+	Conversation tidemark.Conversation
+	// Message is the result of the command's message.
+	Message AppendResult
+	// Err is nil, or wraps tidemark.ErrInvalid, ErrRecipientsConflict or an error of the message; then nothing
+	// changed.
+	Err error
+}
+
+// participantPlan is what a SetParticipants will do, decided before anything is written.
+type participantPlan struct {
+	head   tidemark.Head
+	exists bool
+	// before and after are the conversation around the change. after has the old version.
+	before, after tidemark.Conversation
+	edits         []participantEdit
+	// recipients is the new recipient set, or nil if it stays.
+	recipients *pebblestore.RecipientSet
+	message    verdict
+}
+
+// participantEdit changes one record. A record without a role does not exist.
+type participantEdit struct{ before, after tidemark.Participant }
+
+func (p *participantPlan) changes() bool { return len(p.edits) > 0 || p.after != p.before }
+
+// setParticipants applies one SetParticipants.
+func (t *transition) setParticipants(c *SetParticipants) (result SetParticipantsResult, err error) {
+	if err := checkParticipants(c, t.names()); err != nil {
+		return SetParticipantsResult{Err: err}, nil
+	}
+	plan, err := t.planParticipants(c)
+	if business, ok := err.(businessError); ok {
+		return SetParticipantsResult{Err: business.error}, nil
+	}
+	if err == nil && plan.changes() {
+		err = t.changeParticipants(c.Timeline, &plan)
+	}
+	if err == nil && c.Message != nil {
+		result.Message, err = t.execute(c.Message, &plan.head, plan.exists, &plan.message)
+	}
+	result.Conversation = plan.after
+	return result, err
+}
+
+// planParticipants returns a businessError if the command is refused.
+func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, err error) {
+	if p.head, p.exists, err = t.batch.Head(c.Timeline); err != nil {
+		return p, err
+	}
+	if p.exists {
+		if p.before, err = t.batch.Conversation(p.head.Number); err != nil {
+			return p, err
+		}
+	}
+	p.after = p.before
+	if c.Message != nil {
+		if p.message, err = t.judge(c.Message, &p.head, p.exists, nil); err != nil || p.message.duplicate != 0 {
+			return p, err
+		}
+		if p.message.err != nil {
+			return p, businessError{p.message.err}
+		}
+	}
+	change := &c.Change
+	if expected := change.ExpectedVersion; expected != nil && *expected != p.before.Version {
+		return p, businessError{&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version}}
+	}
+	if change.FanOut != nil {
+		p.after.WithoutFanOut = !*change.FanOut
+	}
+	if change.PrivateReadMarks != nil {
+		p.after.PrivateReadMarks = *change.PrivateReadMarks
+	}
+	if err := t.planEdits(c, &p); err != nil {
+		return p, err
+	}
+	switch {
+	case p.after.Count > rule13Participants:
+		return p, businessError{tidemark.Invalid("add", "would make %d participants; limit is %d",
+			p.after.Count, rule13Participants)}
+	case p.after.Count > rule3Recipients && !p.after.WithoutFanOut:
+		return p, businessError{errTooManyInboxes(int(p.after.Count))}
+	}
+	return p, t.planRecipients(&p)
+}
+
+func errTooManyInboxes(count int) error {
+	return tidemark.Invalid("fan_out", "would reach %d inboxes; limit is %d: turn it off for a larger conversation",
+		count, rule3Recipients)
+}
+
+// planEdits finds the records that change, and counts the participants after that.
+func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
+	stored, _, err := t.batch.AnyHead(c.Timeline) // a deleted timeline continues after its last SeqID
+	if err != nil {
+		return err
+	}
+	next := stored.Last + 1
+	for i, join := range c.Change.Add {
+		if join.First > next {
+			return businessError{tidemark.Invalid(fmt.Sprintf("add[%d].first_seq_id", i),
+				"is %d, beyond the next sequence id %d", join.First, next)}
+		}
+		before, err := t.participant(&p.head, p.exists, string(join.User))
+		if err != nil {
+			return err
+		}
+		after := before
+		if before.Role == 0 {
+			after = tidemark.Participant{
+				Timeline: c.Timeline, User: join.User, Role: tidemark.Writer, First: next, JoinedTime: t.time,
+			}
+			p.after.Count++
+		}
+		if join.Role != 0 {
+			after.Role = join.Role
+		}
+		if join.First != 0 {
+			after.First = min(after.First, join.First)
+		}
+		if after != before {
+			p.edits = append(p.edits, participantEdit{before, after})
+		}
+	}
+	for _, user := range c.Change.Remove {
+		before, err := t.participant(&p.head, p.exists, string(user))
+		if err != nil {
+			return err
+		}
+		if before.Role != 0 {
+			p.edits = append(p.edits, participantEdit{before, tidemark.Participant{Timeline: c.Timeline, User: user}})
+			p.after.Count--
+		}
+	}
+	return nil
+}
+
+// planRecipients keeps the inboxes of all participants in the recipient set of a conversation with fan-out, and out
+// of it otherwise. Other inboxes stay. That of a user who is removed leaves the set in both cases.
+func (t *transition) planRecipients(p *participantPlan) (err error) {
+	set := &pebblestore.RecipientSet{}
+	var affected []tidemark.Participant
+	if p.exists && p.changes() {
+		if set, err = t.batch.Recipients(p.head.Number); err != nil {
+			return err
+		}
+	}
+	if p.exists && p.after.WithoutFanOut != p.before.WithoutFanOut {
+		// With fan-out on either side, only this command's removals can exceed the limit of a set.
+		if affected, err = t.batch.Participants(&p.head, rule3Recipients+rule13ParticipantChanges); err != nil {
+			return err
+		}
+	}
+	var inboxes, removed []tidemark.TimelineID
+	for i := range affected {
+		inboxes = append(inboxes, tidemark.InboxOf(affected[i].User))
+	}
+	for i := range p.edits {
+		if after := &p.edits[i].after; after.Role == 0 {
+			removed = append(removed, tidemark.InboxOf(after.User))
+		} else if !p.after.WithoutFanOut {
+			inboxes = append(inboxes, tidemark.InboxOf(after.User))
+		}
+	}
+	change := tidemark.RecipientChange{Add: inboxes}
+	if p.after.WithoutFanOut {
+		change = tidemark.RecipientChange{Remove: inboxes}
+	}
+	next := changed(changed(set.Inboxes, &change), &tidemark.RecipientChange{Remove: removed})
+	t.delivered += len(set.Inboxes) + len(next)
+	if len(next) > rule3Recipients {
+		return businessError{errTooManyInboxes(len(next))}
+	}
+	if !slices.Equal(next, set.Inboxes) {
+		p.recipients = &pebblestore.RecipientSet{Version: set.Version + 1, Inboxes: next}
+	}
+	return nil
+}
+
+// changeParticipants writes what the plan has decided.
+func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPlan) error {
+	if !p.exists {
+		p.head = t.batch.CreateTimeline(id, t.time)
+		p.exists = true
+	}
+	p.after.Version++
+	t.batch.PutConversation(p.head.Number, &p.after)
+	if p.recipients != nil {
+		if err := t.batch.SetRecipients(p.head.Number, p.recipients); err != nil {
+			return err
+		}
+	}
+	var removed, widened []tidemark.Principal
+	for i := range p.edits {
+		edit := &p.edits[i]
+		if err := t.editParticipant(&p.head, edit); err != nil {
+			return err
+		}
+		if edit.after.Role == 0 {
+			removed = append(removed, edit.after.User)
+		} else if edit.after.First < edit.before.First {
+			widened = append(widened, edit.after.User) // a gateway would go on hiding edits of the older messages
+		}
+	}
+	if len(removed) > 0 {
+		t.batch.PutHead(p.head) // that wakes the timeline's tails, and those of the removed users end
+	}
+	if p.after.PrivateReadMarks && !p.before.PrivateReadMarks {
+		if err := t.recordRemoval(id, tidemark.RemovalOfReadMarks, nil); err != nil {
+			return err
+		}
+	}
+	return t.recordRemovals(id, append(removed, widened...))
+}
+
+// editParticipant writes one record, brings the user's cursors in line with it, and tells the user.
+func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit) error {
+	t.batch.PutParticipant(head.Number, &edit.after)
+	event, err := tidemark.EventChanged, error(nil)
+	switch {
+	case edit.after.Role == 0:
+		event, err = tidemark.EventRemoved, t.deleteCursorsOf(head, edit.after.User)
+	case edit.before.Role == 0:
+		event, err = tidemark.EventJoined, t.setFloor(head, edit)
+	case edit.after.First != edit.before.First:
+		err = t.setFloor(head, edit)
+	}
+	if err != nil {
+		return err
+	}
+	return t.tell(&edit.after, event)
+}
+
+// setFloor gives a participant a cursor, so the conversation is in its list, and moves the floor to its first
+// message. A higher floor stays: the user has cleared its history.
+func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error {
+	reader := tidemark.ReaderID(edit.after.User)
+	cursor, found, err := t.batch.Cursor(head.Number, reader)
+	if err != nil {
+		return err
+	}
+	if !found {
+		cursor = tidemark.Cursor{Reader: reader, UpdatedTime: tidemark.NoTime}
+	}
+	if cursor.Floor <= edit.before.First {
+		cursor.Floor = 0
+	}
+	if edit.after.First > 1 {
+		cursor.Floor = max(cursor.Floor, edit.after.First)
+	}
+	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
+	t.batch.PutCursor(head.Number, cursor)
+	return nil
+}
+
+func (t *transition) deleteCursorsOf(head *tidemark.Head, user tidemark.Principal) error {
+	readers, err := t.batch.ReadersOf(head.Number, user)
+	for _, reader := range readers {
+		t.batch.DeleteCursor(head.Number, reader)
+	}
+	t.delivered += len(readers)
+	return err
+}
+
+// participant returns the record of the user of a sender or reader. Its role is 0 if the user is no participant.
+func (t *transition) participant(head *tidemark.Head, exists bool, name string) (tidemark.Participant, error) {
+	if !exists {
+		return tidemark.Participant{}, nil
+	}
+	return t.batch.Participant(head, tidemark.Principal(tidemark.UserOf(name)))
+}
+
+var errOthersMessage = fmt.Errorf(
+	"%w: a participant edits only its own messages, and only a moderator redacts those of others",
+	tidemark.ErrPermissionDenied)
+
+// refusalOf returns the error for a user whose role does not allow a write.
+func refusalOf(role tidemark.ParticipantRole) error {
+	if role == 0 {
+		return fmt.Errorf("%w: the caller is no participant", tidemark.ErrPermissionDenied)
+	}
+	return fmt.Errorf("%w: the caller has the role %s", tidemark.ErrPermissionDenied, role)
+}
+
+// checkParticipants reports the first broken rule.
+func checkParticipants(c *SetParticipants, names *nameRules) error {
+	if err := checkName(string(c.Timeline), names.timeline, whole, "timeline"); err != nil {
+		return err
+	}
+	if strings.HasPrefix(string(c.Timeline), tidemark.InboxPrefix) || c.Timeline.Reserved() {
+		return tidemark.Invalid("timeline", "must not be an inbox, or belong to the cluster")
+	}
+	users := slices.Clone(c.Change.Remove)
+	for _, join := range c.Change.Add {
+		if join.Role > tidemark.Moderator {
+			return tidemark.Invalid("add", "has the unknown role %d", join.Role)
+		}
+		users = append(users, join.User)
+	}
+	if len(users) > rule13ParticipantChanges {
+		return tidemark.Invalid("add", "and remove have %d users; limit is %d", len(users), rule13ParticipantChanges)
+	}
+	slices.Sort(users)
+	for i, user := range users {
+		if err := checkName(string(user), names.reader, whole, "user"); err != nil {
+			return err
+		}
+		if strings.ContainsAny(string(user), "#/") || i > 0 && user == users[i-1] {
+			return tidemark.Invalid("user", `must have no "#" and no "/", and be named once; %q is not`, user)
+		}
+	}
+	if c.Message == nil {
+		return nil
+	}
+	if c.Message.Draft.Timeline != c.Timeline || c.Message.AdvanceSender {
+		return tidemark.Invalid("message", "must be for the timeline of the change, and move no cursor")
+	}
+	return checkAppend(c.Message, names, whole)
+}

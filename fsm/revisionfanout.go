@@ -1,0 +1,123 @@
+package fsm
+
+import (
+	"slices"
+
+	"tidemark"
+	"tidemark/pebblestore"
+)
+
+// holder is an inbox that a message was delivered to, and that still exists.
+type holder struct {
+	pebblestore.Delivery
+	inbox tidemark.TimelineID
+	// retained reports that the inbox still has its entry.
+	retained bool
+}
+
+// deliverRevision adds a reference to a revision entry to the inboxes that must learn of it, and returns their
+// number. It marks references to a redacted message as redacted.
+func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemark.Message) (int, error) {
+	list, err := t.batch.Deliveries(head.Number, target.SeqID)
+	if err != nil {
+		return 0, err
+	}
+	holders, err := t.holders(list)
+	if err != nil {
+		return 0, err
+	}
+	var targets []tidemark.TimelineID
+	if t.batch.Level() >= LevelPresentRecipients {
+		targets, err = t.revisionTargets(head, entry.Revises, list, holders)
+	} else {
+		for i := range holders {
+			targets = append(targets, holders[i].inbox)
+		}
+	}
+	if err == nil {
+		err = t.deliverTo(targets, entry, head.Number, unrecorded)
+	}
+	for i := range holders {
+		if h := &holders[i]; err == nil && h.retained && entry.Revises.Redacted {
+			err = t.batch.PutRedacted(h.Inbox, h.SeqID, pebblestore.CountedUser(target))
+		}
+	}
+	return len(targets), err
+}
+
+func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
+	holders := make([]holder, 0, len(list))
+	for _, delivery := range list {
+		id, err := t.batch.TimelineID(delivery.Inbox)
+		if err != nil {
+			return nil, err
+		}
+		head, exists, err := t.batch.Head(id)
+		if err != nil {
+			return nil, err
+		}
+		if exists {
+			holders = append(holders, holder{delivery, id, delivery.SeqID >= head.First})
+		}
+	}
+	return holders, nil
+}
+
+// revisionTargets returns the inboxes that get a revision, ordered by name:
+//
+//   - those that the append listed;
+//   - the present recipient set, if the message went to the set or the timeline has participants. That leaves out
+//     the participants who joined after the message and may not see it;
+//   - for a redaction, also all others that have the message.
+//
+// A delivery list without routes does not say whether the message went to the set. Of the present set, only the
+// inboxes that have the message then get the revision.
+func (t *transition) revisionTargets(
+	head *tidemark.Head, r *tidemark.Revises, list []pebblestore.Delivery, holders []holder,
+) ([]tidemark.TimelineID, error) {
+	set, err := t.batch.Recipients(head.Number)
+	if err != nil {
+		return nil, err
+	}
+	late, early, err := t.inboxesOfParticipants(head, r.SeqID)
+	if err != nil {
+		return nil, err
+	}
+	toSet := slices.ContainsFunc(list, func(d pebblestore.Delivery) bool { return d.Route == pebblestore.BySet })
+	var targets []tidemark.TimelineID
+	for _, inbox := range set.Inboxes {
+		if toSet && !late[inbox] || early[inbox] {
+			targets = append(targets, inbox)
+		}
+	}
+	for i := range holders {
+		h := &holders[i]
+		_, inSet := slices.BinarySearch(set.Inboxes, h.inbox)
+		if r.Redacted || h.WasListed(set.Version) || inSet && !late[h.inbox] {
+			targets = append(targets, h.inbox)
+		}
+	}
+	slices.Sort(targets)
+	return slices.Compact(targets), nil
+}
+
+// inboxesOfParticipants returns the inboxes of the participants who may not see a message, and of those who may.
+// Both are empty for a conversation without fan-out.
+func (t *transition) inboxesOfParticipants(
+	head *tidemark.Head, seq tidemark.SeqID,
+) (late, early map[tidemark.TimelineID]bool, err error) {
+	c, err := t.batch.Conversation(head.Number)
+	if err != nil || c.Count == 0 || c.WithoutFanOut {
+		return nil, nil, err
+	}
+	participants, err := t.batch.Participants(head, rule3Recipients)
+	late, early = make(map[tidemark.TimelineID]bool), make(map[tidemark.TimelineID]bool)
+	for i := range participants {
+		if p := &participants[i]; p.First > seq {
+			late[tidemark.InboxOf(p.User)] = true
+		} else {
+			early[tidemark.InboxOf(p.User)] = true
+		}
+	}
+	return late, early, err
+}

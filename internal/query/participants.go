@@ -1,0 +1,95 @@
+package query
+
+import "tidemark"
+
+// Viewer is a user who may read some timelines only as their participant.
+type Viewer struct {
+	User tidemark.Principal
+	// Limited reports whether a timeline is one of these. It must not wait.
+	Limited func(tidemark.TimelineID) bool
+}
+
+// Sight reads a store as one Viewer sees it, or as it is. Each call judges the participation in the view that it
+// reads from, so no answer has anything that was written after a removal.
+//
+// A limited timeline looks as if it was trimmed at the participant's first SeqID. If the viewer is no participant,
+// the error is tidemark.ErrPermissionDenied, whether the timeline exists or not. Listings mark it as hidden instead.
+type Sight interface {
+	Read(Range) (Page, error)
+	ReadSync(SyncQuery) (SyncPage, error)
+	Compare(tidemark.TimelineID, []Point) (Comparison, tidemark.Head, uint64, error)
+	Get(tidemark.TimelineID, tidemark.SeqID) (tidemark.Message, uint64, error)
+	GetByID(tidemark.TimelineID, tidemark.MessageID) (tidemark.Message, uint64, error)
+	Explain(timeline tidemark.TimelineID, seq tidemark.SeqID, id tidemark.MessageID, limit int) (Explained, error)
+	Describe(tidemark.TimelineID) (TimelineInfo, uint64, error)
+
+	CursorsByTimeline(timeline tidemark.TimelineID, readAtLeast tidemark.SeqID, after tidemark.ReaderID,
+		limit int) (CursorPage, error)
+	CountCursors(timeline tidemark.TimelineID, readAtLeast tidemark.SeqID) (count, applied uint64, err error)
+	CursorsByReader(reader tidemark.ReaderID, after uint64, limit int) (CursorPage, error)
+	CursorsIn(reader tidemark.ReaderID, timelines []tidemark.TimelineID) (CursorPage, error)
+	Conversations(reader tidemark.ReaderID, after *Activity, limit int) (CursorPage, error)
+
+	ParticipantSight
+}
+
+// ParticipantSight is the part of a Sight that is about participants.
+type ParticipantSight interface {
+	// Sees returns the error that a read of the first hidden one of the timelines would get, or nil.
+	Sees([]tidemark.TimelineID) error
+	// Participants pages those of a timeline in byte order of the users, after one of them ("" for the start).
+	Participants(timeline tidemark.TimelineID, after tidemark.Principal, limit int) (ParticipantPage, error)
+	// Previews returns a preview for each cursor of a page of one reader, as far as maxBytes go, and at least one.
+	Previews(page *CursorPage, maxBytes int) ([]Preview, error)
+}
+
+// ParticipantPage is one page of the participants of a timeline, or of the participations of a user.
+type ParticipantPage struct {
+	Participants []tidemark.Participant
+	// Conversation is that of the timeline. It is zero in the page of a user.
+	Conversation tidemark.Conversation
+	// More reports that further participants follow.
+	More bool
+	// Applied is a log index that covers everything in the page.
+	Applied uint64
+}
+
+// Preview is what a list of conversations shows of one.
+type Preview struct {
+	// Newest is the newest message that the reader may see and that is not silent, or nil.
+	Newest     *tidemark.Message
+	Attributes tidemark.Attributes
+	// Role is that of the reader's user, or 0.
+	Role tidemark.ParticipantRole
+}
+
+// Trace is what one timeline has of a user.
+type Trace struct {
+	Timeline tidemark.TimelineID
+	// Sent are messages of the user that are not redacted.
+	Sent []tidemark.SeqID
+	// Readers are the user and those of its devices that have a cursor.
+	Readers []tidemark.ReaderID
+	// Recipient reports that the recipient set has the user's inbox.
+	Recipient bool
+}
+
+// TracePosition is where a search for traces continues. The zero value is the start.
+type TracePosition struct {
+	// Number is that of a timeline. Silent says that only its silent messages are left.
+	Number uint64
+	Silent bool
+	// Seq is the first entry to look at, or 0 if nothing of the timeline was looked at.
+	Seq tidemark.SeqID
+}
+
+// TracePage is one step of a search for traces. It may have none although more follow.
+type TracePage struct {
+	Traces []Trace
+	// Next is where the search continues, if More is set.
+	Next TracePosition
+	More bool
+	// Timelines is the highest number of a timeline.
+	Timelines uint64
+	Applied   uint64
+}

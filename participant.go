@@ -1,0 +1,177 @@
+package tidemark
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// InboxPrefix begins the id of each user's inbox.
+const InboxPrefix = "inbox/"
+
+// InboxOf returns the inbox of a user.
+func InboxOf(user Principal) TimelineID { return TimelineID(InboxPrefix + user) }
+
+// ParticipantRole says what a participant may do. The values are stored: never renumber them.
+type ParticipantRole uint8
+
+// Each role may do what the one before it may do. The zero value is the role of nobody.
+const (
+	// Reader reads and acknowledges: a subscriber of a channel, or a user who was muted.
+	Reader ParticipantRole = iota + 1
+	// Writer also appends, and revises its own messages.
+	Writer
+	// Moderator also redacts the messages of others. It can never write as them.
+	Moderator
+)
+
+var roleNames = [...]string{"", "reader", "writer", "moderator"}
+
+// ParseParticipantRole returns the role with a name, or an *InvalidError that names field.
+func ParseParticipantRole(field, name string) (ParticipantRole, error) {
+	i := slices.Index(roleNames[:], name)
+	if i <= 0 {
+		return 0, Invalid(field, "is %q; it must be reader, writer or moderator", name)
+	}
+	return ParticipantRole(i), nil
+}
+
+// String returns the name of the role. It is empty for the zero value.
+func (r ParticipantRole) String() string {
+	if r > Moderator {
+		return fmt.Sprintf("role %d", uint8(r))
+	}
+	return roleNames[r]
+}
+
+// ParticipantVerbs are the verbs that a grant to participants can have.
+const ParticipantVerbs = VerbRead | VerbTail | VerbAppend | VerbRevise | VerbAck
+
+// Verbs returns the verbs of a grant to participants that hold for the role.
+func (r ParticipantRole) Verbs() Verbs {
+	switch r {
+	case Reader:
+		return VerbRead | VerbTail | VerbAck
+	case Writer, Moderator:
+		return ParticipantVerbs
+	}
+	return 0
+}
+
+// Participant is a user in a conversation.
+type Participant struct {
+	Timeline TimelineID
+	User     Principal
+	Role     ParticipantRole
+	// First is the first SeqID that the user may see. To the user, the timeline looks as if it was trimmed there.
+	First SeqID
+	// JoinedTime is the cluster clock at the join.
+	JoinedTime Time
+}
+
+// Conversation describes the participants of a timeline as a whole. It is zero if the timeline never had any.
+type Conversation struct {
+	// Version counts the changes of the participants and of the settings below.
+	Version uint64
+	// Count is the number of participants.
+	Count uint64
+	// WithoutFanOut keeps the inboxes of the participants out of the recipient set. It raises their limit from
+	// MaxRecipients to MaxParticipants.
+	WithoutFanOut bool
+	// PrivateReadMarks hides the cursors of each participant from the others.
+	PrivateReadMarks bool
+}
+
+// Join adds a participant, or changes one.
+type Join struct {
+	User Principal
+	// Role is 0 to keep a participant's role. A new participant is then a Writer.
+	Role ParticipantRole
+	// First is the first SeqID that the user may see: 1 for the whole history, or 0 for what follows the join.
+	// A participant never loses history that it has, so a higher value changes nothing.
+	First SeqID
+}
+
+// ParticipantChange is a change of a timeline's participants. Applying it twice has the effect of applying it once.
+type ParticipantChange struct {
+	// Add and Remove have at most MaxParticipantChanges users together, each once.
+	Add    []Join
+	Remove []Principal
+	// FanOut and PrivateReadMarks change the settings of the Conversation, unless they are nil.
+	FanOut, PrivateReadMarks *bool
+	// ExpectedVersion, if not nil, must equal Conversation.Version.
+	ExpectedVersion *uint64
+}
+
+// Validate returns an *InvalidError unless the change is valid for the timeline.
+func (c *ParticipantChange) Validate(timeline TimelineID) error {
+	if err := timeline.Validate("timeline"); err != nil {
+		return err
+	}
+	if strings.HasPrefix(string(timeline), InboxPrefix) {
+		return Invalid("timeline", "must not begin with %q: an inbox has no participants", InboxPrefix)
+	}
+	n := len(c.Add) + len(c.Remove)
+	if n > MaxParticipantChanges {
+		return Invalid("add", "and remove have %d users; limit is %d users in one call: split the change",
+			n, MaxParticipantChanges)
+	}
+	seen := make(map[Principal]bool, n)
+	check := func(field string, user Principal) error {
+		if seen[user] {
+			return Invalid(field, "has %q, which the change names twice", user)
+		}
+		seen[user] = true
+		return user.ValidateUser(field)
+	}
+	for i, join := range c.Add {
+		if err := check(fmt.Sprintf("add[%d].user", i), join.User); err != nil {
+			return err
+		}
+		if join.Role > Moderator {
+			return Invalid(fmt.Sprintf("add[%d].role", i), "is %d; it must be one of 0 to %d", join.Role, Moderator)
+		}
+	}
+	for _, user := range c.Remove {
+		if err := check("remove", user); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ValidateUser is Validate for a principal that needs an inbox. That of al/ice would belong to al.
+func (p Principal) ValidateUser(field string) error {
+	if err := p.Validate(field); err != nil {
+		return err
+	}
+	if strings.Contains(string(p), "/") {
+		return Invalid(field, `has the user %q; with "/" in its name, its inbox would be another user's`, p)
+	}
+	return nil
+}
+
+// ParticipationType is the type of the silent message that tells a user's inbox of a change of its participation.
+// Its attributes are "timeline" and "event", and for a participant "role" and "first_seq_id".
+const ParticipationType = "tidemark.participation"
+
+// The values of the attribute "event" in a message of ParticipationType.
+const (
+	EventJoined  = "joined"
+	EventChanged = "changed"
+	EventRemoved = "removed"
+	// EventDeleted says that the timeline was deleted, with all its participants.
+	EventDeleted = "deleted"
+)
+
+// RemovalTrail is the timeline from which gateways learn that users have lost access to a conversation. Only a
+// cluster with an AuditTrail has one, and it keeps only the newest entries. Each has the attribute "timeline".
+const RemovalTrail TimelineID = "_audit/removals"
+
+// The types of the messages in RemovalTrail.
+const (
+	// RemovalOfUsers has one user on each line of its payload.
+	RemovalOfUsers = "users"
+	// RemovalOfReadMarks says that the read marks have become private.
+	RemovalOfReadMarks = "read-marks"
+)

@@ -1,0 +1,292 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// The flags of the record of a conversation.
+const (
+	flagWithoutFanOut byte = 1 << iota
+	flagPrivateReadMarks
+)
+
+func appendParticipantKey(b []byte, number uint64, user tidemark.Principal) []byte {
+	return append(appendNumberPrefix(b, tableParticipant, number), user...)
+}
+
+// appendParticipationKey has the id of the timeline and not its number, so a user's timelines are listed by name.
+func appendParticipationKey(b []byte, user tidemark.Principal, id tidemark.TimelineID) []byte {
+	return append(append(append(b, tableParticipation, byte(len(user))), user...), id...)
+}
+
+func splitParticipationKey(key []byte) (user tidemark.Principal, id tidemark.TimelineID, ok bool) {
+	if len(key) < 2 || len(key) <= 2+int(key[1]) {
+		return "", "", false
+	}
+	end := 2 + int(key[1])
+	return tidemark.Principal(key[2:end]), tidemark.TimelineID(key[end:]), true
+}
+
+func describeParticipationKey(key []byte) string {
+	user, id, ok := splitParticipationKey(key)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("index entry of participant %q for timeline %q", user, id)
+}
+
+func appendParticipant(b []byte, p *tidemark.Participant) []byte {
+	b = binary.AppendUvarint(append(b, recordVersion, byte(p.Role)), uint64(p.First))
+	return appendTime(b, p.JoinedTime)
+}
+
+// decodeParticipant decodes the record under a key of either table. The caller knows the timeline and the user.
+func decodeParticipant(key, record []byte) (p tidemark.Participant, err error) {
+	d := decoder{rest: record}
+	if err := d.version(key); err != nil {
+		return p, err
+	}
+	p.Role = tidemark.ParticipantRole(d.u8())
+	p.First = tidemark.SeqID(d.uvarint())
+	p.JoinedTime = d.time()
+	d.bad = d.bad || p.Role == 0 || p.Role > tidemark.Moderator || p.First == 0
+	return p, d.finish(key)
+}
+
+func appendConversation(b []byte, c *tidemark.Conversation) []byte {
+	var flags byte
+	if c.WithoutFanOut {
+		flags |= flagWithoutFanOut
+	}
+	if c.PrivateReadMarks {
+		flags |= flagPrivateReadMarks
+	}
+	return binary.AppendUvarint(binary.AppendUvarint(append(b, recordVersion, flags), c.Version), c.Count)
+}
+
+func decodeConversation(key, record []byte) (c tidemark.Conversation, err error) {
+	d := decoder{rest: record}
+	if err := d.version(key); err != nil {
+		return c, err
+	}
+	flags := d.u8()
+	c.WithoutFanOut = flags&flagWithoutFanOut != 0
+	c.PrivateReadMarks = flags&flagPrivateReadMarks != 0
+	c.Version = d.uvarint()
+	c.Count = d.uvarint()
+	d.bad = d.bad || c.Version == 0 || flags&^(flagWithoutFanOut|flagPrivateReadMarks) != 0
+	return c, d.finish(key)
+}
+
+// participant returns a user's record in a timeline that exists. Its role is 0 if the user is no participant.
+func (v *view) participant(h *tidemark.Head, user tidemark.Principal) (p tidemark.Participant, err error) {
+	v.key = appendParticipantKey(v.key[:0], h.Number, user)
+	record, found, err := v.find(v.key)
+	if found {
+		p, err = decodeParticipant(v.key, record)
+	}
+	p.Timeline = h.Timeline
+	p.User = user
+	return p, err
+}
+
+func (v *view) conversation(number uint64) (tidemark.Conversation, error) {
+	v.key = appendNumberPrefix(v.key[:0], tableConversation, number)
+	record, found, err := v.find(v.key)
+	if !found {
+		return tidemark.Conversation{}, err
+	}
+	return decodeConversation(v.key, record)
+}
+
+// participants returns up to limit participants of a timeline, after a user ("" for the start).
+func (v *view) participants(
+	h *tidemark.Head, after tidemark.Principal, limit int,
+) (list []tidemark.Participant, err error) {
+	prefix := appendNumberPrefix(nil, tableParticipant, h.Number)
+	from := append(appendParticipantKey(nil, h.Number, after), 0)
+	err = v.scan(prefix, from, func(key, record []byte) (bool, error) {
+		p, err := decodeParticipant(key, record)
+		p.Timeline = h.Timeline
+		p.User = tidemark.Principal(key[len(prefix):])
+		list = append(list, p)
+		return len(list) < limit, err
+	})
+	return list, err
+}
+
+// Participant returns a user's record as this batch leaves it. Its role is 0 if the user is no participant.
+func (b *Batch) Participant(h *tidemark.Head, user tidemark.Principal) (tidemark.Participant, error) {
+	if b.err != nil {
+		return tidemark.Participant{}, b.err
+	}
+	return b.view.participant(h, user)
+}
+
+// Participants returns the first limit participants of a timeline as this batch leaves them, in byte order.
+func (b *Batch) Participants(h *tidemark.Head, limit int) ([]tidemark.Participant, error) {
+	if b.err != nil {
+		return nil, b.err
+	}
+	return b.view.participants(h, "", limit)
+}
+
+// Conversation returns that of a timeline as this batch leaves it.
+func (b *Batch) Conversation(number uint64) (tidemark.Conversation, error) {
+	if b.err != nil {
+		return tidemark.Conversation{}, b.err
+	}
+	return b.view.conversation(number)
+}
+
+// PutConversation replaces that of a timeline. The caller counts the participants.
+func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
+	if b.err == nil {
+		b.value = appendConversation(b.value[:0], c)
+		b.engine.Set(appendNumberPrefix(b.key[:0], tableConversation, number), b.value)
+	}
+}
+
+// PutParticipant writes a participant with its entries in the user's index and in the change feed. One without a
+// role is deleted.
+func (b *Batch) PutParticipant(number uint64, p *tidemark.Participant) {
+	if b.err != nil {
+		return
+	}
+	if p.Role == 0 {
+		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
+		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))
+	} else {
+		b.value = appendParticipant(b.value[:0], p)
+		b.engine.Set(appendParticipantKey(b.key[:0], number, p.User), b.value)
+		b.engine.Set(appendParticipationKey(b.key[:0], p.User, p.Timeline), b.value)
+	}
+	b.changes = append(b.changes, query.ChangeRun{
+		Kind: tidemark.ChangeParticipant, Timeline: number, Seq: p.First, Count: 1, User: p.User, Role: p.Role,
+	})
+}
+
+// deleteConversation deletes what a range deletion does not reach of a timeline's participants.
+func (b *Batch) deleteConversation(h *tidemark.Head) error {
+	c, err := b.view.conversation(h.Number)
+	if err != nil || c.Version == 0 {
+		return err
+	}
+	all, err := b.view.participants(h, "", tidemark.MaxParticipants)
+	for i := range all {
+		b.engine.Delete(appendParticipationKey(b.key[:0], all[i].User, h.Timeline))
+	}
+	b.engine.Delete(appendNumberPrefix(b.key[:0], tableConversation, h.Number))
+	return err
+}
+
+// ReadersOf returns a user, and those of its devices, that have a cursor in a timeline.
+func (b *Batch) ReadersOf(number uint64, user tidemark.Principal) ([]tidemark.ReaderID, error) {
+	if b.err != nil {
+		return nil, b.err
+	}
+	return b.view.readersOfUser(number, user)
+}
+
+func (v *view) readersOfUser(number uint64, user tidemark.Principal) (readers []tidemark.ReaderID, err error) {
+	switch _, found, err := v.cursor(number, tidemark.ReaderID(user)); {
+	case err != nil:
+		return nil, err
+	case found:
+		readers = append(readers, tidemark.ReaderID(user))
+	}
+	devices := appendCursorKey(nil, number, tidemark.ReaderID(user+"#"))
+	err = v.scan(devices, devices, func(key, _ []byte) (bool, error) {
+		readers = append(readers, tidemark.ReaderID(key[numberPrefixBytes:]))
+		return true, nil
+	})
+	return readers, err
+}
+
+// Participant returns a user's record in a timeline, and the conversation if the user is a participant. Otherwise
+// the role is 0, also if the timeline does not exist.
+func (s *Store) Participant(
+	id tidemark.TimelineID, user tidemark.Principal,
+) (p tidemark.Participant, c tidemark.Conversation, err error) {
+	v, err := s.view()
+	if err != nil {
+		return p, c, err
+	}
+	defer v.close()
+	h, found, err := v.head(id)
+	if err != nil || !found {
+		return p, c, err
+	}
+	if p, err = v.participant(&h, user); err != nil || p.Role == 0 {
+		return p, c, err
+	}
+	c, err = v.conversation(h.Number)
+	return p, c, err
+}
+
+// Participants pages the participants of a timeline in byte order, after a user ("" for the start). It returns
+// ErrTimelineNotFound if the timeline does not exist.
+func (s sight) Participants(
+	id tidemark.TimelineID, after tidemark.Principal, limit int,
+) (page query.ParticipantPage, err error) {
+	if err := validateLimit(limit); err != nil {
+		return page, err
+	}
+	v, err := s.view()
+	if err != nil {
+		return page, err
+	}
+	defer v.close()
+	h, err := v.mustHead(id)
+	if err != nil {
+		return page, err
+	}
+	page.Applied = v.index
+	if page.Conversation, err = v.conversation(h.Number); err != nil {
+		return page, err
+	}
+	page.Participants, err = v.participants(&h, after, limit+1)
+	cutParticipants(&page, limit)
+	return page, err
+}
+
+// Participations pages the records of a user in the timelines with a prefix, in byte order of their ids, after one
+// of them ("" for the start).
+func (s *Store) Participations(
+	user tidemark.Principal, prefix string, after tidemark.TimelineID, limit int,
+) (page query.ParticipantPage, err error) {
+	if err := validateLimit(limit); err != nil {
+		return page, err
+	}
+	v, err := s.view()
+	if err != nil {
+		return page, err
+	}
+	defer v.close()
+	page.Applied = v.index
+	first := tidemark.TimelineID(prefix)
+	from := max(first, after+"\x00")
+	if !from.SelectedBy(prefix) {
+		return page, nil // all of them come before it
+	}
+	scope := appendParticipationKey(nil, user, first)
+	err = v.scan(scope, appendParticipationKey(nil, user, from), func(key, record []byte) (bool, error) {
+		p, err := decodeParticipant(key, record)
+		p.User, p.Timeline, _ = splitParticipationKey(key)
+		page.Participants = append(page.Participants, p)
+		return len(page.Participants) <= limit, err
+	})
+	cutParticipants(&page, limit)
+	return page, err
+}
+
+// cutParticipants cuts a page that was read with one participant more than its limit.
+func cutParticipants(page *query.ParticipantPage, limit int) {
+	if page.More = len(page.Participants) > limit; page.More {
+		page.Participants = page.Participants[:limit]
+	}
+}

@@ -1,0 +1,106 @@
+package pebblestore
+
+import (
+	"errors"
+	"sort"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// Previews returns a preview for each cursor of a page of one reader, as far as maxBytes go, and at least one. No
+// message is newer than the page's head. A timeline that the viewer has lost since the page gets an empty preview.
+func (s sight) Previews(page *query.CursorPage, maxBytes int) ([]query.Preview, error) {
+	v, err := s.view()
+	if err != nil {
+		return nil, err
+	}
+	defer v.close()
+	previews := make([]query.Preview, 0, len(page.Cursors))
+	for i := range page.Cursors {
+		p, err := v.preview(&page.Cursors[i], page.Heads[i].Last)
+		if err != nil {
+			return nil, err
+		}
+		if maxBytes -= previewBytes(&page.Cursors[i], &p); maxBytes < 0 && i > 0 {
+			break
+		}
+		previews = append(previews, p)
+	}
+	return previews, nil
+}
+
+// previewBytes is an upper bound for the size of a cursor with its preview in a reply.
+func previewBytes(c *tidemark.Cursor, p *query.Preview) int {
+	const cursor, attribute = 128, 9 // tags, lengths, SeqIDs and times
+	size := cursor + len(c.Timeline) + len(c.Reader) + p.Attributes.Size() + attribute*len(p.Attributes)
+	if p.Newest != nil {
+		size += p.Newest.ReplyBytes()
+	}
+	return size
+}
+
+func (v *view) preview(c *tidemark.Cursor, last tidemark.SeqID) (p query.Preview, err error) {
+	h, err := v.mustHead(c.Timeline)
+	if errors.Is(err, errNoParticipant) || errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return p, nil
+	}
+	if err != nil {
+		return p, err
+	}
+	if p.Attributes, err = v.attributes(h.Number); err != nil {
+		return p, err
+	}
+	participant, err := v.participant(&h, tidemark.Principal(c.Reader.User()))
+	if err != nil {
+		return p, err
+	}
+	p.Role = participant.Role
+	seq, err := v.newestAloud(&h, max(h.First, c.Floor, participant.First), min(last, h.Last))
+	if err != nil || seq == 0 {
+		return p, err
+	}
+	newest, err := v.message(h.Timeline, h.Number, seq)
+	p.Newest = &newest
+	return p, err
+}
+
+// newestAloud returns the newest message from first to last that is not silent, or 0 if there is none.
+func (v *view) newestAloud(h *tidemark.Head, first, last tidemark.SeqID) (tidemark.SeqID, error) {
+	if first > last {
+		return 0, nil
+	}
+	later, err := v.aloudFrom(h, last+1)
+	has := func(from tidemark.SeqID) bool {
+		var count uint64
+		if err == nil {
+			count, err = v.aloudFrom(h, from)
+		}
+		return err != nil || count > later
+	}
+	if has(last) { // the usual case needs no search
+		return last, err
+	}
+	back := sort.Search(int(last-first)+1, func(i int) bool { return has(last - tidemark.SeqID(i)) })
+	if back > int(last-first) {
+		return 0, err
+	}
+	return last - tidemark.SeqID(back), err
+}
+
+// aloudFrom counts the messages that are not silent, from a SeqID on.
+func (v *view) aloudFrom(h *tidemark.Head, from tidemark.SeqID) (uint64, error) {
+	if from > h.Last {
+		return 0, nil
+	}
+	entries, err := v.sentFrom(h.Number, revisions, from)
+	if err != nil {
+		return 0, err
+	}
+	silent, err := v.sentFrom(h.Number, silentUser, from)
+	if err != nil {
+		return 0, err
+	}
+	gone, err := v.markedOfOthers(tableGone, h.Number, from, silentUser)
+	return uint64(h.Last-from) + 1 - entries - silent - gone, err
+}

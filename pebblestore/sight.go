@@ -1,0 +1,130 @@
+package pebblestore
+
+import (
+	"errors"
+	"fmt"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// sight implements query.Sight. A Store has one without a viewer.
+type sight struct {
+	store  *Store
+	viewer *query.Viewer
+}
+
+// SeenBy returns the store as a viewer sees it.
+func (s *Store) SeenBy(viewer query.Viewer) query.Sight { return sight{s, &viewer} }
+
+func (s sight) view() (*view, error) {
+	v, err := s.store.view()
+	if err == nil {
+		v.viewer = s.viewer
+	}
+	return v, err
+}
+
+// Sees returns the error that a read of the first hidden one of the timelines would get, or nil.
+func (s sight) Sees(timelines []tidemark.TimelineID) error {
+	v, err := s.view()
+	if err != nil {
+		return err
+	}
+	defer v.close()
+	for _, id := range timelines {
+		if !v.limited(id) {
+			continue
+		}
+		if _, err := v.mustHead(id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var errNoParticipant = fmt.Errorf("%w: the caller is no participant", tidemark.ErrPermissionDenied)
+
+// limited reports whether the viewer sees a timeline only as its participant.
+func (v *view) limited(id tidemark.TimelineID) bool { return v.viewer != nil && v.viewer.Limited(id) }
+
+// narrow makes the head of a timeline what the viewer sees of it, or returns errNoParticipant. exists is false for
+// a timeline that never existed or was deleted.
+//
+// Reads go by the head's First, so they need nothing else to keep the history before a join hidden.
+func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (err error) {
+	if !v.limited(id) {
+		return nil
+	}
+	var p tidemark.Participant
+	if exists {
+		if p, err = v.participant(h, v.viewer.User); err != nil {
+			return err
+		}
+	}
+	if p.Role == 0 {
+		return &tidemark.TimelineError{Timeline: id, Err: errNoParticipant}
+	}
+	if p.First <= h.First {
+		return nil
+	}
+	if h.TrimmedDigest, err = v.digestBefore(h, p.First); err != nil {
+		return err
+	}
+	h.First = p.First
+	h.Bytes = 0 // only a read of all messages could tell the size of the visible ones
+	if h.Entries() == 0 {
+		h.LastTime = p.JoinedTime
+	}
+	if v.firstSeen == nil {
+		v.firstSeen = make(map[uint64]tidemark.SeqID)
+	}
+	v.firstSeen[h.Number] = p.First
+	return nil
+}
+
+// narrowListed is narrow for a listing, which marks a timeline as hidden instead of failing.
+func (v *view) narrowListed(h *tidemark.Head) (hidden bool, err error) {
+	err = v.narrow(h.Timeline, h, true)
+	if errors.Is(err, errNoParticipant) {
+		return true, nil
+	}
+	return false, err
+}
+
+// onlyReader returns the user whose cursors alone the viewer may see in a timeline, or "" if it may see all.
+func (v *view) onlyReader(h *tidemark.Head) (string, error) {
+	if !v.limited(h.Timeline) {
+		return "", nil
+	}
+	c, err := v.conversation(h.Number)
+	if err != nil || !c.PrivateReadMarks {
+		return "", err
+	}
+	return string(v.viewer.User), nil
+}
+
+// scanCursors visits the cursors of a timeline that the viewer may see, after a reader ("" for the start), until
+// visit returns false.
+func (v *view) scanCursors(h *tidemark.Head, after tidemark.ReaderID, visit func(*tidemark.Cursor) bool) error {
+	only, err := v.onlyReader(h)
+	if err != nil {
+		return err
+	}
+	prefix := appendCursorKey(nil, h.Number, tidemark.ReaderID(only))
+	from := prefix
+	if after != "" && string(after) >= only {
+		from = cursorsAfter(h.Number, after)
+	}
+	if len(from) < len(prefix) || string(from[:len(prefix)]) != string(prefix) {
+		return nil // all of them come before it
+	}
+	return v.scan(prefix, from, func(key, record []byte) (bool, error) {
+		c, err := decodeCursor(key, record)
+		if err != nil || only != "" && c.Reader.User() != only {
+			return true, err
+		}
+		c.Timeline = h.Timeline
+		return visit(&c), nil
+	})
+}

@@ -1,0 +1,138 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// One page of traces looks at no more timelines and entries together than maxTraceSteps, and ends when it has
+// maxTraceMessages messages, readers and recipient sets.
+const maxTraceSteps, maxTraceMessages = 4096, 1000
+
+// Traces returns the next step of a search through all timelines for what they have of a user. No index has a
+// user's messages across timelines: it would cost each append a key, for a call that is rare.
+func (s *Store) Traces(user tidemark.Principal, from query.TracePosition) (page query.TracePage, err error) {
+	v, err := s.view()
+	if err != nil {
+		return page, err
+	}
+	defer v.close()
+	next, err := v.nextNumber()
+	if err != nil {
+		return page, err
+	}
+	t := tracer{view: v, user: user, at: from, steps: maxTraceSteps, messages: maxTraceMessages}
+	t.at.Number = max(t.at.Number, 1)
+	for t.at.Number < next && !t.full() {
+		trace, err := t.timeline()
+		if err != nil {
+			return page, err
+		}
+		if len(trace.Sent) > 0 || len(trace.Readers) > 0 || trace.Recipient {
+			page.Traces = append(page.Traces, trace)
+		}
+	}
+	page.Next = t.at
+	page.More = t.at.Number < next
+	page.Timelines = next - 1
+	page.Applied = v.index
+	return page, nil
+}
+
+// tracer fills one page of traces.
+type tracer struct {
+	view *view
+	user tidemark.Principal
+	at   query.TracePosition
+	// steps and messages are what is left of the limits.
+	steps, messages int
+}
+
+func (t *tracer) full() bool { return t.steps <= 0 || t.messages <= 0 }
+
+// timeline searches the timeline at the position, and moves on to the next one unless the page is full.
+func (t *tracer) timeline() (trace query.Trace, err error) {
+	v := t.view
+	t.steps--
+	if trace.Timeline, err = v.timelineID(t.at.Number); err != nil {
+		return trace, err
+	}
+	h, exists, err := v.head(trace.Timeline)
+	if err != nil {
+		return trace, err
+	}
+	if !exists || h.Timeline.IsTrail() {
+		t.at = query.TracePosition{Number: t.at.Number + 1}
+		return trace, nil
+	}
+	if t.at.Seq == 0 {
+		if trace.Readers, err = v.readersOfUser(h.Number, t.user); err != nil {
+			return trace, err
+		}
+		t.messages -= len(trace.Readers)
+		key := appendRecipientKey(nil, h.Number, tidemark.InboxOf(t.user))
+		if trace.Recipient, err = v.has(key); err != nil {
+			return trace, err
+		}
+		if trace.Recipient {
+			t.messages--
+		}
+		t.at.Seq = 1
+	}
+	for t.at.Number == h.Number && !t.full() {
+		if err := t.sent(&h, &trace); err != nil {
+			return trace, err
+		}
+	}
+	return trace, nil
+}
+
+// sent adds the next messages of the user, or the next silent ones of it, and moves the position past them.
+func (t *tracer) sent(h *tidemark.Head, trace *query.Trace) error {
+	name := string(t.user)
+	if t.at.Silent {
+		name = silentUser
+	}
+	var seqs []tidemark.SeqID
+	limit := min(t.steps, t.messages)
+	from := appendSenderKey(nil, h.Number, name, max(t.at.Seq, h.First))
+	err := t.view.scanSeries(from, func(key, _ []byte) (bool, error) {
+		seqs = append(seqs, tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:])))
+		return len(seqs) < limit, nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, seq := range seqs {
+		record, err := t.view.record(h.Number, seq)
+		if err != nil {
+			return err
+		}
+		m, r, err := decodeRecord(h.Timeline, t.view.key, record)
+		if err != nil {
+			return err
+		}
+		if r.number == 0 && t.user.Owns(m.Sender) && (m.Revision == nil || !m.Revision.Redacted) {
+			trace.Sent = append(trace.Sent, seq)
+			t.messages--
+		}
+	}
+	t.steps -= len(seqs)
+	switch {
+	case len(seqs) == limit:
+		t.at.Seq = seqs[limit-1] + 1
+	case t.at.Silent:
+		t.at = query.TracePosition{Number: h.Number + 1}
+	default:
+		t.at = query.TracePosition{Number: h.Number, Silent: true, Seq: 1}
+	}
+	return nil
+}
+
+// has reports whether a key exists. Its value may be empty.
+func (v *view) has(key []byte) (bool, error) {
+	_, found, err := v.find(key)
+	return found, err
+}
