@@ -48,7 +48,10 @@ func (a *Access) Revoke(ctx context.Context, g tidemark.Grant) (AccessChanged, e
 }
 
 func grantMessage(g *tidemark.Grant) *pb.Grant {
-	return &pb.Grant{Subject: string(g.Subject), Verbs: g.Verbs.Names(), Scope: g.Scope, Exact: g.Exact, Deny: g.Deny}
+	return &pb.Grant{
+		Subject: string(g.Subject), Verbs: g.Verbs.Names(), Scope: g.Scope, Exact: g.Exact, Deny: g.Deny,
+		Participants: g.Participants,
+	}
 }
 
 // AssignRole gives a principal the grants of a role.
@@ -97,6 +100,15 @@ func (a *Access) RevokeKey(ctx context.Context, name string) (AccessChanged, err
 func (a *Access) RevokePrincipal(ctx context.Context, p tidemark.Principal) (AccessChanged, error) {
 	change := &pb.ChangeAccessRequest_RevokePrincipal{RevokePrincipal: string(p)}
 	return a.change(ctx, &pb.ChangeAccessRequest{Change: change})
+}
+
+// SignOut signs one device of a user out for good. Nodes refuse the tokens that name it in the claim of
+// --jwt-device-claim, and gateways give a device of that name no session. The user's other devices go on.
+func (a *Access) SignOut(ctx context.Context, user tidemark.Principal, device string) (AccessChanged, error) {
+	if err := user.Validate("user"); err != nil {
+		return AccessChanged{}, err
+	}
+	return a.RevokePrincipal(ctx, user+"#"+tidemark.Principal(device))
 }
 
 func (a *Access) changeSecret(
@@ -153,17 +165,58 @@ func (a *Access) WhoAmI(ctx context.Context) (*pb.WhoAmIResponse, error) {
 	})
 }
 
-// Can returns the verbs that a principal has on a timeline. An empty principal is this client's own, and only
-// an admin may ask about another one. An empty timeline stands for the whole cluster.
+// Can returns the verbs that a principal has on a timeline, with those that it has as a participant. An empty
+// principal is this client's own, and only an admin may ask about another one. An empty timeline stands for the
+// whole cluster.
 func (a *Access) Can(ctx context.Context, p tidemark.Principal, id tidemark.TimelineID) (tidemark.Verbs, error) {
+	d, err := a.Decide(ctx, p, id)
+	return d.Allowed(), err
+}
+
+// Decision says what a principal may do on a timeline, and why.
+type Decision struct {
+	// Verbs hold whether or not the principal is a participant. ParticipantVerbs are those of the grants for
+	// participants.
+	Verbs, ParticipantVerbs tidemark.Verbs
+	// Participant has a role only if there are such grants and the principal is a participant.
+	Participant tidemark.Participant
+	// PrivateReadMarks reports that the participant may see only its own cursors.
+	PrivateReadMarks bool
+}
+
+// Allowed returns all verbs that hold.
+func (d *Decision) Allowed() tidemark.Verbs {
+	return d.Verbs | d.ParticipantVerbs&d.Participant.Role.Verbs()
+}
+
+// First returns the first SeqID that a verb reaches: 1, or the first one of the participant. It is 0 if the verb
+// does not hold.
+func (d *Decision) First(verb tidemark.Verbs) tidemark.SeqID {
+	switch {
+	case d.Verbs.Has(verb):
+		return 1
+	case d.Allowed().Has(verb):
+		return d.Participant.First
+	}
+	return 0
+}
+
+// Decide is [Access.Can] with the reasons.
+func (a *Access) Decide(ctx context.Context, p tidemark.Principal, id tidemark.TimelineID) (Decision, error) {
 	request := &pb.CanRequest{Principal: string(p), Timeline: string(id)}
 	reply, err := do(ctx, a.c, call{name: "Can"}, func(ctx context.Context, node *endpoint) (*pb.CanResponse, error) {
 		return node.access.Can(ctx, request)
 	})
-	var verbs tidemark.Verbs
-	for _, name := range reply.GetVerbs() {
+	return Decision{
+		Verbs: verbsOf(reply.GetVerbs()), ParticipantVerbs: verbsOf(reply.GetParticipantVerbs()),
+		Participant: participantOf(reply.GetParticipant()), PrivateReadMarks: reply.GetPrivateReadMarks(),
+	}, err
+}
+
+func verbsOf(names []string) (verbs tidemark.Verbs) {
+	for _, name := range names {
 		verb, _ := tidemark.ParseVerbs("verbs", []string{name}) // 0 for a verb of a newer version
 		verbs |= verb
 	}
-	return verbs, err
+	return verbs
 }

@@ -48,6 +48,8 @@ type Change struct {
 	// Message is the appended message. It is nil if the message is gone by now; a later change
 	// reports that.
 	Message *Message
+	// Participant is that of a ChangeParticipant, without JoinedTime. It has no role after a removal.
+	Participant *tidemark.Participant
 }
 
 // ChangeBatch is a run of changes that arrived together.
@@ -69,10 +71,11 @@ type ChangeBatch struct {
 type ChangesOption func(*changesOptions)
 
 type changesOptions struct {
-	from        tidemark.ChangePosition
-	now         bool
-	prefix      string
-	consistency *Consistency
+	from         tidemark.ChangePosition
+	now          bool
+	prefix       string
+	consistency  *Consistency
+	participants bool
 }
 
 // ChangesFrom starts after the position p, usually that of the last change that the program has
@@ -93,6 +96,12 @@ func ChangesFromNow() ChangesOption {
 // do not use the network.
 func ChangesOf(prefix string) ChangesOption {
 	return func(o *changesOptions) { o.prefix = prefix }
+}
+
+// ChangesWithParticipants adds a change for each user who joins or leaves a timeline, or whose role or history changes.
+// A deletion removes all participants without such changes.
+func ChangesWithParticipants() ChangesOption {
+	return func(o *changesOptions) { o.participants = true }
 }
 
 // ChangesAt sets the consistency that each node must reach before it starts to serve the feed.
@@ -189,7 +198,7 @@ func (f *Changes) serve(node *endpoint) (answered int, failed *failure) {
 
 // request asks for the changes after position.
 func (f *Changes) request() *pb.ChangesRequest {
-	request := &pb.ChangesRequest{Prefix: f.options.prefix}
+	request := &pb.ChangesRequest{Prefix: f.options.prefix, WithParticipants: f.options.participants}
 	switch {
 	case !f.position.IsZero():
 		request.Start = &pb.ChangesRequest_Position{Position: f.position.Token()}
@@ -259,6 +268,10 @@ func changeOf(c *changesReplyChange) (change Change, err error) {
 		change.Kind, change.SeqID = tidemark.ChangeTrimmed, tidemark.SeqID(what.TrimmedFirstSeqId)
 	case *pb.Change_DeletedLastSeqId:
 		change.Kind, change.SeqID = tidemark.ChangeDeleted, tidemark.SeqID(what.DeletedLastSeqId)
+	case *pb.Change_Participant:
+		change.Kind = tidemark.ChangeParticipant
+		change.Participant = new(participantOf(what.Participant))
+		change.SeqID = change.Participant.First
 	default:
 		return change, fmt.Errorf("%w: unknown kind of change in timeline %q; upgrade the SDK",
 			tidemark.ErrNewerFormat, change.Timeline)

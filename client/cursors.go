@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -134,6 +135,12 @@ func ReadAtLeast(seq tidemark.SeqID) ListOption {
 	return listOption(func(r *pb.ListCursorsRequest) { r.ReadAtLeast = uint64(seq) })
 }
 
+// WithPreviews gives each cursor a [Preview], so one listing is enough to draw a list of conversations. It is for
+// listings by reader.
+func WithPreviews() ListOption {
+	return listOption(func(r *pb.ListCursorsRequest) { r.WithPreviews = true })
+}
+
 // TimelineCursors yields the cursors of a timeline, in byte order of the readers. An error ends the
 // sequence.
 func (c *Client) TimelineCursors(
@@ -216,8 +223,10 @@ func (c *Client) cursors(
 				yield(Cursor{}, err)
 				return
 			}
-			for _, cursor := range reply.GetCursors() {
-				if !yield(cursorOf(cursor), nil) {
+			for _, given := range reply.GetCursors() {
+				cursor := cursorOf(given)
+				cursor.Preview, err = previewOf(given.GetPreview())
+				if !yield(cursor, err) || err != nil {
 					return
 				}
 			}
@@ -235,4 +244,21 @@ func cursorsOf(cursors []*pb.Cursor) []Cursor {
 		out[i] = cursorOf(cursor)
 	}
 	return out
+}
+
+func previewOf(p *pb.Preview) (*Preview, error) {
+	if p == nil {
+		return nil, nil
+	}
+	preview := &Preview{Attributes: p.GetAttributes(), Role: tidemark.ParticipantRole(p.GetRole())}
+	if p.GetNewest() == nil {
+		return preview, nil
+	}
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(p.GetNewest())
+	if err != nil {
+		return nil, err
+	}
+	newest, err := new(wire.MessageDecoder).Decode(encoded)
+	preview.Newest = new(messageOf(newest))
+	return preview, err
 }

@@ -16,7 +16,7 @@ import (
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
 // needs: Append, AppendBatch, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors,
-// Signal and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
+// SetParticipants, ListParticipants, Signal and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true}
 	switch request := request.(type) {
@@ -30,7 +30,9 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 		kind.write = request.GetAck() != nil
 	case *pb.SignalRequest, *pb.AppendBatchRequest: // a second answer could hide what the first attempt has done
 		kind.write, kind.repeatable = true, false
-	case *pb.GetPresenceRequest:
+	case *pb.SetParticipantsRequest:
+		kind.write, kind.repeatable = true, isRepeatable(request)
+	case *pb.GetPresenceRequest, *pb.ListParticipantsRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:
 	default:
 		return tidemark.Invalid("method", "is %s, which gateways do not pass on; call a node", kind.name)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"maps"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -52,6 +53,8 @@ type Message struct {
 	// Revises is set for a revision entry: it says which message was revised. For an entry of an
 	// inbox, it is that of the source, and its SeqID is one of the source's timeline.
 	Revises *tidemark.Revises
+	// Silent marks a message that was appended with [tidemark.SilentAttribute], even after a redaction.
+	Silent bool
 }
 
 // AppendResult describes a message that was appended.
@@ -88,6 +91,8 @@ type Timeline struct {
 	// Attributes are set by UpdateTimeline. Only Timeline, Timelines and UpdateTimeline return
 	// them.
 	Attributes map[string]string
+	// Participants is their number. Only Timeline and Timelines return it.
+	Participants uint64
 }
 
 // Cursor is how far a reader is in a timeline. Delivered, Read and Floor only grow, unless
@@ -108,11 +113,31 @@ type Cursor struct {
 	Last     tidemark.SeqID
 	LastTime time.Time
 	// Unread is how many messages the reader has not read. It counts the messages after Read and
-	// from Floor on, without those that are trimmed or redacted or that the reader's own user has
+	// from Floor on, without those that are trimmed, redacted or silent, or that the reader's own user has
 	// sent. The user is the part of the reader id before the first "#". UnreadKnown is set in the
 	// results of ReaderCursors, Conversations, CursorsIn and Sync only.
 	Unread      uint64
 	UnreadKnown bool
+	// Preview is nil unless the listing has the option [WithPreviews].
+	Preview *Preview
+}
+
+// Preview is what a list of conversations shows of one.
+type Preview struct {
+	// Newest is the newest message that the reader may see and that is not silent, or nil.
+	Newest *Message
+	// Attributes are those of the timeline.
+	Attributes map[string]string
+	// Role is that of the reader's user, or 0 if it is no participant.
+	Role tidemark.ParticipantRole
+}
+
+// Silently returns the draft of a silent message, such as a reaction or a notice; see [tidemark.SilentAttribute].
+func (d Draft) Silently() Draft {
+	attributes := map[string]string{tidemark.SilentAttribute: ""}
+	maps.Copy(attributes, d.Attributes)
+	d.Attributes = attributes
+	return d
 }
 
 // Tidemark converts the draft to the type of the root package, which computes content hashes. Its
@@ -172,6 +197,7 @@ func messageOf(m *tidemark.Message) Message {
 		Source:     m.Source,
 		Revision:   m.Revision,
 		Revises:    m.Revises,
+		Silent:     m.Silent,
 	}
 }
 
@@ -196,6 +222,7 @@ func timelineOf(t *pb.Timeline) Timeline {
 
 		TrimmedDigest: digestOf(t.GetTrimmedDigest()),
 		Attributes:    t.GetAttributes(),
+		Participants:  t.GetParticipantCount(),
 	}
 }
 

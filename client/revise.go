@@ -56,8 +56,8 @@ func ExpectRevision(number uint64) ReviseOption {
 }
 
 // Revise replaces the content of the message with the SeqID seq. The message keeps its SeqID,
-// sender, id, times and digest. A revision entry at the end of the timeline, and of each inbox that
-// has the message, tells readers about the change.
+// sender, id, times and digest. A revision entry at the end of the timeline, and of the inboxes
+// that are its recipients now, tells readers about the change.
 //
 // Revise retries until ctx ends, and never makes the revision twice. If ctx ends first, the error
 // wraps [tidemark.ErrOutcomeUnknown] if the revision may have been made. Every other error is

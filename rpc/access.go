@@ -58,7 +58,7 @@ func parseGrant(given *tidemarkv1.Grant) (tidemark.Grant, error) {
 	verbs, err := tidemark.ParseVerbs("verbs", given.GetVerbs())
 	return tidemark.Grant{
 		Subject: tidemark.Subject(given.GetSubject()), Verbs: verbs, Scope: given.GetScope(), Exact: given.GetExact(),
-		Deny: given.GetDeny(),
+		Deny: given.GetDeny(), Participants: given.GetParticipants(),
 	}, err
 }
 
@@ -119,7 +119,7 @@ func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
 	case r.Grant != nil:
 		out.Record = &tidemarkv1.AccessRecord_Grant{Grant: &tidemarkv1.Grant{
 			Subject: string(r.Grant.Subject), Verbs: r.Grant.Verbs.Names(), Scope: r.Grant.Scope, Exact: r.Grant.Exact,
-			Deny: r.Grant.Deny,
+			Deny: r.Grant.Deny, Participants: r.Grant.Participants,
 		}}
 	case r.Assignment != nil:
 		out.Record = &tidemarkv1.AccessRecord_RoleAssignment{RoleAssignment: &tidemarkv1.RoleAssignment{
@@ -158,7 +158,7 @@ func whoAmI(s *service.Service, ctx context.Context, _ struct{}) (service.Identi
 func toWhoAmIResponse(id service.Identity) *tidemarkv1.WhoAmIResponse {
 	reply := &tidemarkv1.WhoAmIResponse{
 		Principal: id.Name, Method: id.Method.String(), Key: id.Key, ExpiresAt: toExpiry(id.Expires),
-		Verbs: id.Verbs.Names(),
+		Verbs: id.Verbs.Names(), SignedOutDevices: id.SignedOut,
 	}
 	for _, role := range id.Roles {
 		reply.Roles = append(reply.Roles, string(role))
@@ -168,7 +168,7 @@ func toWhoAmIResponse(id service.Identity) *tidemarkv1.WhoAmIResponse {
 
 // Can implements tidemarkv1.AccessServiceServer.
 func (s *Server) Can(ctx context.Context, req *tidemarkv1.CanRequest) (*tidemarkv1.CanResponse, error) {
-	return read(ctx, s, req, parseCan, (*service.Service).Can, toCanResponse)
+	return read(ctx, s, req, parseCan, (*service.Service).Decide, toCanResponse)
 }
 
 func parseCan(req *tidemarkv1.CanRequest) (service.CanRequest, error) {
@@ -177,8 +177,15 @@ func parseCan(req *tidemarkv1.CanRequest) (service.CanRequest, error) {
 	}, nil
 }
 
-func toCanResponse(verbs tidemark.Verbs) *tidemarkv1.CanResponse {
-	return &tidemarkv1.CanResponse{Verbs: verbs.Names()}
+// toCanResponse keeps the verbs of participants apart. An older gateway would take them for a right to the whole
+// timeline, and for good.
+func toCanResponse(d service.Decision) *tidemarkv1.CanResponse {
+	reply := &tidemarkv1.CanResponse{Verbs: d.Verbs.Names(), ParticipantVerbs: d.ParticipantVerbs.Names()}
+	if d.Participant.Role != 0 {
+		reply.Participant = toParticipant(&d.Participant)
+		reply.PrivateReadMarks = d.Conversation.PrivateReadMarks
+	}
+	return reply
 }
 
 // Record implements tidemarkv1.AccessServiceServer. It is not passed on: the member asks the next leader itself.

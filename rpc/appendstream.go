@@ -152,7 +152,9 @@ func decodeCommand(command []byte, a *fsm.Append) error {
 	case unknown != 0:
 		return unknownError(nameOfUnknown(unknown))
 	}
-	*a = fsm.Append(decoded)
+	*a = fsm.Append{
+		Draft: decoded.Draft, Expected: decoded.Expected, FanOut: decoded.FanOut, AdvanceSender: decoded.AdvanceSender,
+	}
 	return nil
 }
 

@@ -145,6 +145,10 @@ func (c *largeCluster) requests() map[string]proto.Message {
 		Items:    []*pb.Message{{SeqId: 1, MessageId: "m", ServerTime: timestamppb.New(time.Unix(1, 0))}},
 	}
 	leave := &pb.DeleteCursorsRequest{Reader: "nobody", Timelines: c.many[:tidemark.MaxDeleteCursors]}
+	joins := &pb.SetParticipantsRequest{Timeline: c.many[10]}
+	for i := range tidemark.MaxParticipantChanges {
+		joins.Add = append(joins.Add, &pb.Join{User: long(fmt.Sprint(i, "-"), tidemark.MaxReaderIDBytes)})
+	}
 	return map[string]proto.Message{
 		"Append":      &pb.AppendRequest{Timeline: c.many[0], MessageId: "n"},
 		"AppendBatch": refused,
@@ -169,6 +173,13 @@ func (c *largeCluster) requests() map[string]proto.Message {
 		},
 		"SetRecipients":  &pb.SetRecipientsRequest{Timeline: "group", Remove: c.many[:tidemark.MaxRecipientChanges]},
 		"ListRecipients": &pb.ListRecipientsRequest{Timeline: "group", PageSize: tidemark.MaxListItems},
+
+		"SetParticipants": joins,
+		"ListParticipants": &pb.ListParticipantsRequest{
+			By: &pb.ListParticipantsRequest_Timeline{Timeline: joins.Timeline}, PageSize: tidemark.MaxListItems,
+		},
+		"FindUser": &pb.FindUserRequest{User: long("00001", tidemark.MaxSenderBytes)},
+
 		"UpdateTimeline": &pb.UpdateTimelineRequest{Timeline: c.many[0], Remove: []string{"none"}},
 		"Trim":           &pb.TrimRequest{Timeline: "group", FirstSeqId: 3},
 		"DeleteTimeline": &pb.DeleteTimelineRequest{Timeline: c.many[9]},
@@ -231,11 +242,20 @@ func (c *largeCluster) budgets(requests map[string]proto.Message) {
 	}
 	acknowledging.Acks, acknowledging.PartialSuccess = requests["Ack"].(*pb.AckRequest).Items, true
 	explain.SeqId = 3 // the first is trimmed
+	previewed := &pb.AckRequest{Reader: "previewer"}
+	for _, timeline := range c.many[10:400] { // they have many attributes
+		previewed.Items = append(previewed.Items, &pb.AckItem{Timeline: timeline, ReadSeqId: proto.Uint64(1)})
+	}
+	must(c.api.Ack(c.ctx, previewed))(c.t)
 	for _, most := range []uint32{100 << 10, 4 << 20} {
 		read.MaxBytes, explain.MaxBytes = most, most
 		replies := map[string]proto.Message{
 			"Read":    must(c.api.Read(c.ctx, read))(c.t),
 			"Explain": must(c.api.Explain(c.ctx, explain))(c.t),
+			"ListCursors": must(c.api.ListCursors(c.ctx, &pb.ListCursorsRequest{
+				By:       &pb.ListCursorsRequest_Reader{Reader: "previewer"},
+				PageSize: tidemark.MaxListItems, WithPreviews: true, MaxBytes: most,
+			}))(c.t),
 		}
 		for name, request := range map[string]*pb.SyncRequest{
 			"Sync ahead": ahead, "Sync behind": behind, "Sync with acks": acknowledging,

@@ -27,6 +27,7 @@ func (s *Server) Changes(
 
 func parseChanges(req *tidemarkv1.ChangesRequest) (r service.ChangesRequest, err error) {
 	r.Prefix, r.Waits, r.WithoutContent = req.GetPrefix(), req.GetConsistency() != nil, req.GetWithoutContent()
+	r.WithParticipants = req.GetWithParticipants()
 	switch start := req.GetStart().(type) {
 	case *tidemarkv1.ChangesRequest_Position:
 		r.From, err = tidemark.ParseChangePosition("position", start.Position)
@@ -63,6 +64,10 @@ func toChange(c *query.Change) *tidemarkv1.Change {
 		out.Change = &tidemarkv1.Change_TrimmedFirstSeqId{TrimmedFirstSeqId: uint64(c.Seq)}
 	case c.Kind == tidemark.ChangeDeleted:
 		out.Change = &tidemarkv1.Change_DeletedLastSeqId{DeletedLastSeqId: uint64(c.Seq)}
+	case c.Kind == tidemark.ChangeParticipant:
+		out.Change = &tidemarkv1.Change_Participant{Participant: toParticipant(&tidemark.Participant{
+			Timeline: c.Timeline, User: c.User, Role: c.Role, First: c.Seq, JoinedTime: tidemark.NoTime,
+		})}
 	}
 	return out
 }

@@ -20,12 +20,12 @@ var classes = map[overload.Class][]string{
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
-		"Trim", "DeleteTimeline", "SetPolicy",
+		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants",
 	},
 	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Signal", "GetPresence"},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
-		"ListAccess", "ListSessions",
+		"ListAccess", "ListSessions", "ListParticipants", "FindUser",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup"},

@@ -48,6 +48,7 @@ func toCursors(cursors []tidemark.Cursor, heads []tidemark.Head, unread []uint64
 		converted[i] = toCursor(&cursors[i], &heads[i])
 		if unread != nil {
 			converted[i].Unread = &unread[i]
+			converted[i].FirstSeqId = uint64(heads[i].First)
 		}
 	}
 	return converted

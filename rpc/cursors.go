@@ -6,6 +6,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/cluster"
+	"tidemark/internal/query"
+	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -105,8 +107,9 @@ func (s *Server) ListCursors(
 func parseListCursors(req *tidemarkv1.ListCursorsRequest) (r *service.ListCursorsRequest, err error) {
 	r = &service.ListCursorsRequest{
 		ReadAtLeast: tidemark.SeqID(req.GetReadAtLeast()), CountOnly: req.GetCountOnly(),
-		Timelines:  timelineIDs(req.GetTimelines()),
-		ByActivity: req.GetOrder() == tidemarkv1.CursorOrder_CURSOR_ORDER_ACTIVITY,
+		Timelines:    timelineIDs(req.GetTimelines()),
+		ByActivity:   req.GetOrder() == tidemarkv1.CursorOrder_CURSOR_ORDER_ACTIVITY,
+		WithPreviews: req.GetWithPreviews(), MaxBytes: int(req.GetMaxBytes()),
 	}
 	switch by := req.GetBy().(type) {
 	case *tidemarkv1.ListCursorsRequest_Timeline:
@@ -132,8 +135,19 @@ func toListCursorsResponse(list service.CursorList) *tidemarkv1.ListCursorsRespo
 		Cursors: toCursors(list.Cursors, list.Heads, list.Unread), Count: list.Count, NextPageToken: list.NextPageToken,
 		AppliedIndex: list.AppliedIndex, Position: list.Position.Token(), History: toHistory(list.Position.History),
 	}
+	for i := range list.Previews {
+		reply.Cursors[i].Preview = toPreview(&list.Previews[i])
+	}
 	for _, id := range list.Missing {
 		reply.Failed = append(reply.Failed, toTimelineError(id, tidemark.ErrTimelineNotFound))
 	}
 	return reply
+}
+
+func toPreview(p *query.Preview) *tidemarkv1.Preview {
+	preview := &tidemarkv1.Preview{Attributes: p.Attributes.Map(), Role: tidemarkv1.ParticipantRole(p.Role)}
+	if p.Newest != nil {
+		setMessages(preview, wire.PreviewNewest, ownRoom, *p.Newest)
+	}
+	return preview
 }

@@ -9,10 +9,13 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/rpc/service"
 )
 
 // fakeStore holds one timeline, "t", of ten messages "m1" to "m10", and cursors of it.
 type fakeStore struct {
+	// The tests of participants use a real store.
+	service.ParticipantStore
 	ranges atomic.Pointer[query.Range]
 	pulls  atomic.Pointer[query.SyncQuery]
 	// read answers Read; nil gives the ten messages' head and no message.

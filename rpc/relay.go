@@ -72,7 +72,7 @@ func (r *appendRelay) up() {
 		case err != nil:
 			r.finish(cmp.Or(r.downstream.Context().Err(), err))
 			return
-		case caller != nil && caller.KeyWithdrawn():
+		case caller != nil && (caller.KeyWithdrawn() || caller.SignedOut()):
 			request.data.Free()
 			r.finish(tidemark.ErrCredentialsEnded)
 			return

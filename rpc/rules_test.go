@@ -74,7 +74,15 @@ var callRules = []callRule{
 	{"ListCursors", `{"reader": "ME"}`, ""},
 	{"ListCursors", `{"reader": "bob"}`, "ack-any"},
 	{"SetRecipients", `{"timeline": "conv/1"}`, "recipients"},
-	{"SetRecipients", `{"timeline": "conv/1", "add": ["conv/2"]}`, "recipients append"},
+	{"SetRecipients", `{"timeline": "conv/1", "add": ["conv/2"]}`, "recipients append append-as"},
+	{"SetParticipants", `{"timeline": "conv/group", "add": [{"user": "bob"}]}`, "recipients"},
+	{"SetParticipants", `{"timeline": "conv/group", "remove": ["bob"]}`, "recipients"},
+	{"SetParticipants", `{"timeline": "conv/group", "remove": ["ME"]}`, ""},
+	{"SetParticipants", `{"timeline": "conv/group", "message": {"message_id": "n-ME", "sender": "ME"}}`,
+		"recipients append"},
+	{"ListParticipants", `{"timeline": "conv/1"}`, "read|recipients|inspect"},
+	{"ListParticipants", `{"user": "ME"}`, ""},
+	{"FindUser", `{"user": "bob"}`, "admin"},
 	{"ListRecipients", `{"timeline": "conv/1"}`, "recipients"},
 	{"UpdateTimeline", `{"timeline": "conv/1", "set": {"topic": "tides"}}`, "recipients"},
 	{"Trim", `{"timeline": "conv/1", "first_seq_id": 1}`, "trim"},
@@ -257,7 +265,8 @@ func testEveryCallHasItsRule(t *testing.T) {
 	check("anonymous", c.withToken(""), strangers)
 	check("guesser", c.withToken(tidemark.NewAPIKey()), strangers)
 	check("n9", c.asNode("n9"), func(rule callRule) string {
-		if strings.Contains(rule.request, `"reader"`) { // a node is no reader
+		isUser := strings.HasSuffix(rule.method, "Participants")
+		if isUser || strings.Contains(rule.request, `"reader"`) { // a node is no reader, and no user
 			return "PERMISSION_DENIED"
 		}
 		return having(0)(rule)

@@ -130,7 +130,8 @@ func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked
 func (s *Server) Attach(stream switchboard.Stream) error {
 	ctx := callContext(stream.Context())
 	err := s.service.Attach(ctx, func(ctx context.Context) error {
-		return s.board.Serve(ctx, stream, func(verbs tidemark.Verbs, id tidemark.TimelineID) bool {
+		ordered := afterRemovals{stream, s.service}
+		return s.board.Serve(ctx, ordered, func(verbs tidemark.Verbs, id tidemark.TimelineID) bool {
 			return s.service.Has(ctx, verbs, id)
 		})
 	})
@@ -145,6 +146,23 @@ func (s *Server) Attach(stream switchboard.Stream) error {
 	defer s.leader.release(connection)
 	s.metrics.forwarded.WithLabelValues("Attach").Inc()
 	return s.relayAttach(stream, connection)
+}
+
+// afterRemovals tells a gateway which removals of participants precede the signals and receipts of a response.
+type afterRemovals struct {
+	switchboard.Stream
+	service *service.Service
+}
+
+func (a afterRemovals) Send(response *tidemarkv1.AttachResponse) error {
+	if len(response.GetSignals())+len(response.GetReceipts()) > 0 {
+		last, err := a.service.LastRemoval()
+		if err != nil {
+			return err
+		}
+		response.RemovalsSeqId = uint64(last)
+	}
+	return a.Stream.Send(response)
 }
 
 // relayAttach passes the stream of a gateway on to the leader, as it comes.

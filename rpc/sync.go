@@ -155,6 +155,7 @@ func toSyncTimeline(t *query.SyncTimeline, withCursor bool) *tidemarkv1.SyncTime
 	if withCursor {
 		converted.Cursor = toCursor(&t.Cursor, &t.Head)
 		converted.Cursor.Unread = &t.Unread
+		converted.Cursor.FirstSeqId = uint64(t.Head.First)
 	}
 	return converted
 }

@@ -31,6 +31,7 @@ func toGetTimelineResponse(t service.Timeline) *tidemarkv1.GetTimelineResponse {
 func toDescribed(d *query.TimelineInfo) *tidemarkv1.Timeline {
 	timeline := toTimeline(&d.Head)
 	timeline.Attributes = d.Attributes.Map()
+	timeline.ParticipantCount = d.Participants
 	return timeline
 }
 

@@ -38,15 +38,18 @@ export interface Calls {
   "TimelineService/DeleteCursors": [DeleteCursorsRequest, DeleteCursorsResponse];
   "TimelineService/DeleteTimeline": [DeleteTimelineRequest, DeleteTimelineResponse];
   "TimelineService/Explain": [ExplainRequest, ExplainResponse];
+  "TimelineService/FindUser": [FindUserRequest, FindUserResponse];
   "TimelineService/Get": [GetRequest, GetResponse];
   "TimelineService/GetTimeline": [GetTimelineRequest, GetTimelineResponse];
   "TimelineService/Import": [ImportRequest, ImportResponse];
   "TimelineService/ListCursors": [ListCursorsRequest, ListCursorsResponse];
+  "TimelineService/ListParticipants": [ListParticipantsRequest, ListParticipantsResponse];
   "TimelineService/ListPolicies": [ListPoliciesRequest, ListPoliciesResponse];
   "TimelineService/ListRecipients": [ListRecipientsRequest, ListRecipientsResponse];
   "TimelineService/ListTimelines": [ListTimelinesRequest, ListTimelinesResponse];
   "TimelineService/Read": [ReadRequest, ReadResponse];
   "TimelineService/Revise": [ReviseRequest, ReviseResponse];
+  "TimelineService/SetParticipants": [SetParticipantsRequest, SetParticipantsResponse];
   "TimelineService/SetPolicy": [SetPolicyRequest, SetPolicyResponse];
   "TimelineService/SetRecipients": [SetRecipientsRequest, SetRecipientsResponse];
   "TimelineService/Sync": [SyncRequest, SyncResponse];
@@ -144,6 +147,9 @@ export interface CanRequest {
 
 export interface CanResponse {
   verbs: string[];
+  participant_verbs: string[];
+  participant?: Participant;
+  private_read_marks: boolean;
 }
 
 export interface ChangeAccessRequest {
@@ -199,6 +205,7 @@ export interface WhoAmIResponse {
   expires_at?: string;
   roles: string[];
   verbs: string[];
+  signed_out_devices: string[];
 }
 
 export interface AddMemberRequest {
@@ -491,6 +498,19 @@ export interface ExplainResponse {
   pushed_to: Session[];
 }
 
+export interface FindUserRequest {
+  user: string;
+  page_token: string;
+}
+
+export interface FindUserResponse {
+  traces: UserTrace[];
+  next_page_token: string;
+  searched: string;
+  total: string;
+  position: string;
+}
+
 export interface GetRequest {
   timeline: string;
   seq_id?: string;
@@ -541,6 +561,8 @@ export interface ListCursorsRequest {
   consistency?: Consistency;
   order: CursorOrder;
   timelines: string[];
+  with_previews: boolean;
+  max_bytes: number;
 }
 
 export interface ListCursorsResponse {
@@ -551,6 +573,22 @@ export interface ListCursorsResponse {
   applied_index: string;
   history?: History;
   failed: TimelineError[];
+}
+
+export interface ListParticipantsRequest {
+  timeline?: string;
+  user?: string;
+  page_size: number;
+  page_token: string;
+  consistency?: Consistency;
+}
+
+export interface ListParticipantsResponse {
+  participants: Participant[];
+  conversation?: Conversation;
+  next_page_token: string;
+  position: string;
+  applied_index: string;
 }
 
 export interface ListPoliciesRequest {
@@ -642,6 +680,22 @@ export interface ReviseResponse {
   digest: string;
   duplicate: boolean;
   inboxes: number;
+  position: string;
+}
+
+export interface SetParticipantsRequest {
+  timeline: string;
+  add: Join[];
+  remove: string[];
+  fan_out?: boolean;
+  private_read_marks?: boolean;
+  expected_version?: string;
+  message?: AppendRequest;
+}
+
+export interface SetParticipantsResponse {
+  conversation?: Conversation;
+  message?: AppendResponse;
   position: string;
 }
 
@@ -740,6 +794,7 @@ export interface ChangesRequest {
   prefix: string;
   consistency?: Consistency;
   without_content: boolean;
+  with_participants: boolean;
 }
 
 export interface ChangesResponse {
@@ -768,12 +823,21 @@ export interface Introduction {
   restored: string;
 }
 
+export interface Participant {
+  timeline: string;
+  user: string;
+  role: ParticipantRole;
+  first_seq_id: string;
+  joined_at?: string;
+}
+
 export interface Grant {
   subject: string;
   verbs: string[];
   scope: string;
   exact: boolean;
   deny: boolean;
+  participants: boolean;
 }
 
 export interface RoleAssignment {
@@ -904,6 +968,8 @@ export interface Cursor {
   floor_seq_id: string;
   unread?: string;
   last_server_time?: string;
+  first_seq_id: string;
+  preview?: Preview;
 }
 
 export interface TimelineError {
@@ -932,6 +998,7 @@ export interface Timeline {
   digest: string;
   trimmed_digest: string;
   attributes: Record<string, string>;
+  participant_count: string;
 }
 
 export interface Message {
@@ -948,6 +1015,7 @@ export interface Message {
   source?: Source;
   revision?: Revision;
   revises?: Revises;
+  silent: boolean;
 }
 
 export interface InboxEntry {
@@ -964,6 +1032,13 @@ export interface Replica {
   has_message: boolean;
 }
 
+export interface UserTrace {
+  timeline: string;
+  seq_ids: string[];
+  readers: string[];
+  recipient: boolean;
+}
+
 export type CursorOrder =
   | "CURSOR_ORDER_UNSPECIFIED"
   | "CURSOR_ORDER_ACTIVITY";
@@ -971,6 +1046,13 @@ export type CursorOrder =
 export interface History {
   cluster_id: string;
   epoch: number;
+}
+
+export interface Conversation {
+  version: string;
+  count: string;
+  fan_out: boolean;
+  private_read_marks: boolean;
 }
 
 export interface Policy {
@@ -1007,6 +1089,12 @@ export interface RevisedContent {
   attributes: Record<string, string>;
 }
 
+export interface Join {
+  user: string;
+  role: ParticipantRole;
+  first_seq_id: string;
+}
+
 export interface SyncPosition {
   timeline: string;
   after_seq_id?: string;
@@ -1039,6 +1127,7 @@ export interface Change {
   gone_seq_id?: string;
   trimmed_first_seq_id?: string;
   deleted_last_seq_id?: string;
+  participant?: Participant;
 }
 
 export interface FirstMember {
@@ -1046,6 +1135,12 @@ export interface FirstMember {
   raft_address: string;
   incarnation: string;
 }
+
+export type ParticipantRole =
+  | "PARTICIPANT_ROLE_UNSPECIFIED"
+  | "PARTICIPANT_ROLE_READER"
+  | "PARTICIPANT_ROLE_WRITER"
+  | "PARTICIPANT_ROLE_MODERATOR";
 
 export interface ConsistencyLinearizable {
 }
@@ -1091,6 +1186,12 @@ export interface StageFigures {
   stage: string;
   messages: string;
   buckets: string[];
+}
+
+export interface Preview {
+  newest?: Message;
+  attributes: Record<string, string>;
+  role: ParticipantRole;
 }
 
 export interface Error {

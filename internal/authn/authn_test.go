@@ -312,6 +312,24 @@ func TestCredentialsEnd(t *testing.T) {
 	}
 }
 
+func TestASignedOutDeviceStaysOut(t *testing.T) {
+	d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
+	tokenOf := func(device string) string {
+		return sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sid": device})
+	}
+	before := must(d.show(tokenOf("phone")))
+	earlier := now() - tidemark.Time(time.Hour) // so the tokens are newer than the revocation
+	d.rules = d.rules.With(
+		tidemark.AccessRecord{Revocation: &tidemark.Revocation{Principal: "alice#phone", NotBefore: earlier}})
+	if _, err := before.Permissions(); err != tidemark.ErrCredentialsEnded {
+		t.Errorf("a caller that was in: %v", err)
+	}
+	if _, err := d.show(tokenOf("phone")); err == nil {
+		t.Error("a new token of the device was accepted")
+	}
+	must(d.show(tokenOf("laptop")))
+}
+
 func TestFirstAdmin(t *testing.T) {
 	d := newDoor(must(NewVerifier(tokenOptions(file(t, pemOf(edKey))))))
 	holder := &pki.Identity{Name: "admin", NotAfter: time.Now().Add(time.Hour)}

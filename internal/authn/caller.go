@@ -16,8 +16,10 @@ type Caller struct {
 	// Forwarded says that a member has verified the credential, and forwards the call.
 	Forwarded bool
 	// token is the caller's JSON Web Token, and keys are those with which this node has verified it.
-	token  string
-	keys   *keySet
+	token string
+	keys  *keySet
+	// device is the one that the token names, or empty.
+	device string
 	judged atomic.Pointer[judgement]
 }
 
@@ -48,6 +50,10 @@ func (c *Caller) Permissions() (*access.Permissions, error) {
 // KeyWithdrawn reports whether the issuer no longer has the key that signed the caller's token. The leader cannot
 // see that for a forwarded call.
 func (c *Caller) KeyWithdrawn() bool { return c.judgement().refusal == BadToken }
+
+// SignedOut reports whether the caller's token is that of a device that was signed out. The leader cannot see that
+// for a forwarded call.
+func (c *Caller) SignedOut() bool { return c.device != "" && c.judgement().refusal == Revoked }
 
 func (c *Caller) judgement() *judgement {
 	var keys *keySet
@@ -97,7 +103,8 @@ func (c *Caller) judge(rules *access.Rules) *judgement {
 		}
 		issued, j.expires = version.Issued, version.Expires
 	}
-	if rules.Revoked(principal, issued) {
+	if rules.Revoked(principal, issued) ||
+		c.device != "" && rules.NotBefore(principal+"#"+tidemark.Principal(c.device)) != 0 {
 		j.refusal = Revoked
 		return j
 	}

@@ -42,6 +42,8 @@ type TokenOptions struct {
 	ExtraAudiences []string
 	// The principal is PrincipalPrefix and the value of PrincipalClaim, which is sub if empty.
 	PrincipalClaim, PrincipalPrefix string
+	// DeviceClaim, sid if empty, names the device that holds a token. Signing that device out refuses the token.
+	DeviceClaim string
 	// Require has further conditions, each CLAIM=VALUE, CLAIM!=VALUE or CLAIM. The claim must exist for all three.
 	Require []string
 	// Algorithms are some of Algorithms.
@@ -165,6 +167,9 @@ func (v *Verifier) verify(caller *Caller, text string) (Reason, error) {
 	caller.Name = name
 	caller.token = text
 	caller.keys = keys
+	if devices := c.values(cmp.Or(v.options.DeviceClaim, "sid")); len(devices) > 0 {
+		caller.device = devices[0]
+	}
 	caller.Expires = timeOf(c.ExpiresAt.Add(v.options.Leeway))
 	if c.IssuedAt != nil { // otherwise any revocation of the principal refuses it
 		caller.Issued = timeOf(c.IssuedAt.Time)

@@ -26,7 +26,7 @@ func Messages(messages []client.Message, previous tidemark.Digest) (*pb.TailMess
 		}
 		words[i] = tidemark.Message{
 			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
-			Source: m.Source, Revision: m.Revision, Revises: m.Revises,
+			Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent,
 		}
 	}
 	page := &pb.TailMessages{}

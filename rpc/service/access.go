@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -49,6 +50,9 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	if c.Grant.Verbs.Has(tidemark.VerbInspect) {
 		level = fsm.LevelInspect
 	}
+	if c.Grant.Participants || strings.Contains(string(c.Principal), "#") {
+		level = fsm.LevelParticipants
+	}
 	if err := s.needLevel(ctx, level); err != nil {
 		return changed, err
 	}
@@ -68,7 +72,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 			return changed, err
 		}
 		changed = AccessChanged{s.confirm(ctx, w.Position.Index), w.Position}
-		if c.Action == tidemark.RevokePrincipal {
+		if c.Action == tidemark.RevokePrincipal && level < fsm.LevelParticipants { // a device gets no new token
 			awaitNextSecond(ctx, s.options.Auth.Rules().NotBefore(c.Principal))
 		}
 		return changed, nil
@@ -179,6 +183,8 @@ type Identity struct {
 	Roles   []tidemark.Role
 	// Verbs are those that the caller has on the whole cluster.
 	Verbs tidemark.Verbs
+	// SignedOut are the caller's devices that were signed out.
+	SignedOut []string
 }
 
 // WhoAmI returns who this node takes the caller for.
@@ -195,6 +201,7 @@ func (s *Service) WhoAmI(ctx context.Context) (Identity, error) {
 	if p.Principal() != "" {
 		rules := s.options.Auth.Rules()
 		id.Roles = rules.Roles(p.Principal())
+		id.SignedOut = rules.SignedOut(p.Principal())
 		if key, version := rules.Key(credential.Hash); key != nil {
 			id.Key, id.Expires = key.Name, version.Expires
 		}
@@ -210,28 +217,49 @@ type CanRequest struct {
 	Timeline tidemark.TimelineID
 }
 
-// Can returns the verbs that the grants allow.
+// Decision says what a principal may do, and why.
+type Decision struct {
+	// Verbs hold whether or not the principal is a participant. ParticipantVerbs are those of the grants for
+	// participants.
+	Verbs, ParticipantVerbs tidemark.Verbs
+	// Participant has a role only if there are such grants and the principal is a participant. Conversation is set
+	// then.
+	Participant  tidemark.Participant
+	Conversation tidemark.Conversation
+}
+
+// Can returns the verbs that the grants allow, with those of a participant.
 func (s *Service) Can(ctx context.Context, r CanRequest) (tidemark.Verbs, error) {
+	d, err := s.Decide(ctx, r)
+	return d.Verbs | d.ParticipantVerbs&d.Participant.Role.Verbs(), err
+}
+
+// Decide is Can with the reasons.
+func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err error) {
 	if r.Timeline != "" {
 		if err := r.Timeline.Validate("timeline"); err != nil {
-			return 0, err
+			return d, err
 		}
 	}
 	p, _, err := s.awaitAllowed(ctx, &Consistency{}, anybody)
 	if err != nil {
-		return 0, err
+		return d, err
 	}
 	if r.Principal != "" && r.Principal != p.Principal() {
 		if _, err := s.authorizeAdmin(ctx); err != nil {
-			return 0, err
+			return d, err
 		}
 		if err := r.Principal.Validate("principal"); err != nil {
-			return 0, err
+			return d, err
 		}
 		p = s.options.Auth.Rules().Permissions(r.Principal)
 	}
 	if r.Timeline == "" {
-		return p.OnCluster(), nil
+		return Decision{Verbs: p.OnCluster()}, nil
 	}
-	return p.On(r.Timeline) &^ tidemark.ClusterVerbs, nil
+	d = Decision{Verbs: p.On(r.Timeline) &^ tidemark.ClusterVerbs, ParticipantVerbs: p.AsParticipant(r.Timeline)}
+	if d.ParticipantVerbs != 0 {
+		d.Participant, d.Conversation, err = s.store.Participant(r.Timeline, p.Principal())
+	}
+	return d, err
 }

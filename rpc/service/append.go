@@ -31,7 +31,7 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		}
 		s.traceSteps(ctx, start, &proposal)
 		w.Position = proposal.Position
-		w.Result, err = s.appended(proposal.Result(), time.Since(start))
+		w.Result, err = s.appended(ctx, proposal.Result(), time.Since(start))
 		return w, err
 	})
 }
@@ -73,10 +73,10 @@ func validateAppend(a *fsm.Append) error {
 func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
 // appended returns the result of an append, which has an outcome that long after it was proposed.
-func (s *Service) appended(given any, took time.Duration) (fsm.AppendResult, error) {
+func (s *Service) appended(ctx context.Context, given any, took time.Duration) (fsm.AppendResult, error) {
 	result, err := resultAs[fsm.AppendResult](given)
 	if err == nil {
-		err = result.Err
+		err = s.counted(ctx, result.Err)
 	}
 	if err != nil {
 		return result, err

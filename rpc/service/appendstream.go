@@ -190,7 +190,7 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 }
 
 func (r *StreamedAppend) command() []byte {
-	if r.Command != nil {
+	if r.Command != nil && !r.Append.Participant { // authorization changes the append of a participant
 		return r.Command
 	}
 	return r.Append.Encode()
@@ -325,7 +325,7 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 		case len(refused) > 0 && refused[0].at == i:
 			err, refused = refused[0].err, refused[1:]
 		case failure == nil:
-			w.Result, err = a.service.appended(results[0], took)
+			w.Result, err = a.service.appended(a.ctx, results[0], took)
 			results = results[1:]
 		}
 		if err != nil && !IsFinal(err) {

@@ -123,6 +123,7 @@ func (s *Service) appendAtomic(ctx context.Context, command []byte) (result Batc
 	}
 	for i := range result.Results {
 		one := &result.Results[i]
+		one.Err = s.counted(ctx, one.Err)
 		if one.Err == nil && w.Result.Err != nil {
 			one.Err = tidemark.ErrBatchAborted
 		}
@@ -162,7 +163,7 @@ func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []
 				}
 				result.Position = result.Position.Later(proposal.Position)
 				w.Position = proposal.Position
-				w.Result, err = s.appended(proposal.Result(), time.Since(start))
+				w.Result, err = s.appended(ctx, proposal.Result(), time.Since(start))
 			}
 		}
 		result.Results[i], result.Positions[i] = w.Result, w.Position

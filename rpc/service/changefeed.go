@@ -25,6 +25,8 @@ type ChangesRequest struct {
 	Waits       bool
 	// WithoutContent is as in ReadRequest.
 	WithoutContent bool
+	// WithParticipants adds the changes of participants, which the consumers of older versions do not know.
+	WithParticipants bool
 }
 
 // Changes is one response of the change feed.
@@ -58,6 +60,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 	f := changesStream{service: s, send: send, withoutContent: r.WithoutContent, next: query.ChangesQuery{
 		From: r.From, Prefix: r.Prefix, MaxChanges: tailResponseEvents, MaxBytes: tailResponseBytes,
 	}}
+	f.withParticipants = r.WithParticipants
 	return orCause(ctx, f.run(ctx))
 }
 
@@ -93,9 +96,10 @@ func (s *Service) beginChanges(ctx context.Context, r *ChangesRequest) error {
 // when the one before is sent. Therefore a slow client costs one page, and appending and applying
 // do not know of it.
 type changesStream struct {
-	service        *Service
-	send           func(*Changes) error
-	withoutContent bool
+	service          *Service
+	send             func(*Changes) error
+	withoutContent   bool
+	withParticipants bool
 	// next asks for the next page.
 	next query.ChangesQuery
 	// sent is when the last response was sent, and caughtUp whether it said so.
@@ -155,7 +159,8 @@ func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error
 			f.exceptions = p.Exceptions(tidemark.VerbRead|tidemark.VerbChanges, f.next.Prefix)
 		}
 		page.Changes = slices.DeleteFunc(page.Changes, func(c query.Change) bool {
-			return !c.Timeline.SelectedBy(f.next.Prefix) || p.On(c.Timeline)&verbs == 0
+			return !c.Timeline.SelectedBy(f.next.Prefix) || p.On(c.Timeline)&verbs == 0 ||
+				c.Kind == tidemark.ChangeParticipant && !f.withParticipants
 		})
 		return followsChanges(f.next.Prefix, f.withoutContent)(p)
 	})

@@ -18,7 +18,7 @@ func either(usual tidemark.Verbs, withoutContent bool) tidemark.Verbs {
 func envelopeOf(m *tidemark.Message) tidemark.Message {
 	e := tidemark.Message{
 		Draft: tidemark.Draft{Timeline: m.Timeline, ID: m.ID, Sender: m.Sender, Type: m.Type, ClientTime: m.ClientTime},
-		SeqID: m.SeqID, ServerTime: m.ServerTime,
+		SeqID: m.SeqID, ServerTime: m.ServerTime, Silent: m.Silent,
 	}
 	if s := m.Source; s != nil {
 		e.Source = &tidemark.Source{Timeline: s.Timeline, SeqID: s.SeqID, Gone: s.Gone}

@@ -49,8 +49,9 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err != nil {
 		return e, err
 	}
-	if e.Explained, err = s.store.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
-		return e, err
+	sight := s.sight(p, either(tidemark.VerbRead, r.WithoutContent))
+	if e.Explained, err = sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
+		return e, s.refusal(ctx, err)
 	}
 	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
 		return p.On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0

@@ -136,7 +136,7 @@ func roomFor(maxBytes int) int { return max(maxBytes-envelopeBytes, 1) }
 // These are what parts of an answer take: never less than on the wire, and little more.
 
 func timelineBytes(d *query.TimelineInfo) int {
-	const head, attribute = 192, 9 // tags, lengths, SeqIds, times and digests
+	const head, attribute = 196, 9 // tags, lengths, SeqIds, times and digests
 	return head + len(d.Head.Timeline) + d.Attributes.Size() + attribute*len(d.Attributes)
 }
 

@@ -85,9 +85,9 @@ func (v visibleTimelines) ranked(
 	}
 	page.Applied, page.More = applied, len(first) > limit
 	for _, r := range first[:min(limit, len(first))] {
-		info, applied, err := v.store.Describe(r.id)
-		if errors.Is(err, tidemark.ErrTimelineNotFound) {
-			continue // it was deleted meanwhile
+		info, applied, err := v.sight.Describe(r.id)
+		if isAbsent(err) {
+			continue
 		} else if err != nil {
 			return page, nil, err
 		}
@@ -106,9 +106,9 @@ func (v visibleTimelines) first(
 		r := order.rank(&t.Head)
 		// The bare head counts all entries. That is an upper bound, so few timelines need the exact number.
 		if order == ByMessages && best.Admits(r) {
-			info, _, err := v.store.Describe(r.id)
+			info, _, err := v.sight.Describe(r.id)
 			if err != nil {
-				if !errors.Is(err, tidemark.ErrTimelineNotFound) {
+				if !isAbsent(err) {
 					failed = err
 				}
 				return failed == nil

@@ -25,18 +25,22 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		if err := s.authorizeTarget(ctx, command); err != nil {
 			return w, err
 		}
-		// The revision reaches all inboxes that the message was delivered to.
+		// The revision reaches the inboxes that the message was delivered to, or the present recipients.
 		count, err := s.store.CountDeliveries(command.Draft.Timeline, command.SeqID)
 		if err != nil {
 			return w, err
 		}
-		weight := min(int64(count), maxInboxesInFlight)
+		recipients, err := s.store.CountRecipients(command.Draft.Timeline)
+		if err != nil {
+			return w, err
+		}
+		weight := min(max(int64(count), int64(recipients)), maxInboxesInFlight)
 		if err := s.admission.enterInboxes(ctx, weight); err != nil {
 			return w, err
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.ReviseResult](ctx, s, command.Encode()); err == nil {
-			err = erasureError(command.Draft.Timeline, w.Result.Err)
+			err = erasureError(command.Draft.Timeline, s.counted(ctx, w.Result.Err))
 		}
 		return w, err
 	})

@@ -3,6 +3,8 @@ package service
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -11,6 +13,9 @@ import (
 
 // This file says what each call needs; docs/security.md has the same as a table. The rules look at the
 // request and the grants alone, never at the store, so a refusal tells nothing about what exists.
+//
+// A rule that a grant for participants can satisfy is only the first half of a decision. The store makes the second
+// half in the view that a call reads from (Service.sight), or the state machine in log order.
 
 // rule returns nil if the permissions allow a call.
 type rule func(*access.Permissions) error
@@ -27,6 +32,21 @@ func need(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) e
 	return nil
 }
 
+// mayHave returns the verbs that the caller has on a timeline if it is a participant there.
+func mayHave(p *access.Permissions, id tidemark.TimelineID) tidemark.Verbs {
+	return p.On(id) | p.AsParticipant(id)
+}
+
+// needOrParticipate is need for a call that a grant for participants can allow.
+func needOrParticipate(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) error {
+	return need(p, verbs&^p.AsParticipant(id), id)
+}
+
+// onlyAsParticipant reports whether the caller can have the verbs on a timeline, but only as a participant.
+func onlyAsParticipant(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) bool {
+	return p.MayParticipate() && !p.On(id).Has(verbs) && mayHave(p, id).Has(verbs)
+}
+
 // needToWrite is need for calls that change a timeline. It holds without authentication too, or anybody could
 // prepare an audit trail before that is turned on.
 func needToWrite(p *access.Permissions, verbs tidemark.Verbs, field string, id tidemark.TimelineID) error {
@@ -37,9 +57,9 @@ func needToWrite(p *access.Permissions, verbs tidemark.Verbs, field string, id t
 }
 
 // needToErase is needToWrite for a redaction or a deletion. Users could write timelines that begin with "_" before
-// those were reserved, and an admin must be able to erase what they hold. Nobody erases the audit trail.
+// those were reserved, and an admin must be able to erase what they hold. Nobody erases a trail.
 func needToErase(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) error {
-	if !id.Reserved() || id == tidemark.AuditTrail {
+	if !id.Reserved() || id.IsTrail() {
 		return needToWrite(p, verbs, "timeline", id)
 	}
 	if !p.OnCluster().Has(tidemark.VerbAdmin) {
@@ -62,7 +82,7 @@ func deletes(id tidemark.TimelineID) rule {
 }
 
 func reads(id tidemark.TimelineID) rule {
-	return func(p *access.Permissions) error { return need(p, tidemark.VerbRead, id) }
+	return func(p *access.Permissions) error { return needOrParticipate(p, tidemark.VerbRead, id) }
 }
 
 // sees is reads for a call that may ask for no content.
@@ -71,12 +91,12 @@ func sees(id tidemark.TimelineID, withoutContent bool) rule {
 		if p.On(id)&either(tidemark.VerbRead, withoutContent) != 0 {
 			return nil
 		}
-		return need(p, tidemark.VerbRead, id)
+		return needOrParticipate(p, tidemark.VerbRead, id)
 	}
 }
 
 func follows(id tidemark.TimelineID) rule {
-	return func(p *access.Permissions) error { return need(p, tidemark.VerbTail, id) }
+	return func(p *access.Permissions) error { return needOrParticipate(p, tidemark.VerbTail, id) }
 }
 
 func writes(verb tidemark.Verbs, id tidemark.TimelineID) rule {
@@ -106,7 +126,7 @@ func toRead(p *access.Permissions, reader tidemark.ReaderID) tidemark.Verbs {
 // needCursor is the rule for moving or removing the cursor of a reader.
 func needCursor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) error {
 	if p.Principal().Owns(string(reader)) && !p.On(id).Has(tidemark.VerbAckAny) {
-		return need(p, tidemark.VerbAck, id)
+		return needOrParticipate(p, tidemark.VerbAck, id)
 	}
 	return need(p, tidemark.VerbAckAny, id)
 }
@@ -122,19 +142,45 @@ func needSender(p *access.Permissions, sender string, id tidemark.TimelineID) er
 	}
 }
 
-// needInboxes is the rule for making timelines receive references.
-func needInboxes(p *access.Permissions, field string, inboxes []tidemark.TimelineID) error {
+// isInbox reports whether readers of a timeline expect references. In any other timeline, a reference looks like a
+// message of its sender, so it takes the rights that such a message would take.
+func isInbox(id tidemark.TimelineID) bool { return strings.HasPrefix(string(id), tidemark.InboxPrefix) }
+
+// needInboxes is the rule for making timelines receive references to messages of a sender. A recipient set gets
+// those of any sender, for which "" stands.
+func needInboxes(p *access.Permissions, field string, inboxes []tidemark.TimelineID, sender string) error {
 	for _, inbox := range inboxes {
-		if err := needToWrite(p, tidemark.VerbAppend, field, inbox); err != nil {
+		err := needToWrite(p, tidemark.VerbAppend, field, inbox)
+		if err == nil && !isInbox(inbox) {
+			err = needSender(p, sender, inbox)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// needToEditIn is the rule for an edit that reaches the inboxes which its message listed. Somebody else may have
+// listed them for the sender, so in a user's inbox only a denial counts.
+func needToEditIn(p *access.Permissions, listed []tidemark.TimelineID, sender string) error {
+	listed = slices.DeleteFunc(listed, func(inbox tidemark.TimelineID) bool {
+		return isInbox(inbox) && !p.Denied(inbox).Has(tidemark.VerbAppend)
+	})
+	return needInboxes(p, "seq_id", listed, sender)
+}
+
+// appends marks an append that only a participant may make, and has it fan out to the recipient set.
 func appends(a *fsm.Append) rule {
 	return func(p *access.Permissions) error {
 		d := &a.Draft
+		verbs := tidemark.VerbAppend
+		if a.AdvanceSender && !p.On(d.Timeline).Has(tidemark.VerbAckAny) {
+			verbs |= tidemark.VerbAck
+		}
+		if a.Participant = onlyAsParticipant(p, verbs, d.Timeline); a.Participant {
+			return participantAppends(p, a)
+		}
 		if err := needToWrite(p, tidemark.VerbAppend, "timeline", d.Timeline); err != nil {
 			return err
 		}
@@ -146,13 +192,36 @@ func appends(a *fsm.Append) rule {
 				return err
 			}
 		}
-		return needInboxes(p, "fan_out.inboxes", a.FanOut.Inboxes)
+		return needInboxes(p, "fan_out.inboxes", a.FanOut.Inboxes, d.Sender)
 	}
 }
 
-// revises covers the revision itself. Service.authorizeTarget covers the message that it changes.
+func participantAppends(p *access.Permissions, a *fsm.Append) error {
+	if len(a.FanOut.Inboxes) > 0 {
+		refusal := fmt.Errorf("%w: a participant lists no inboxes", tidemark.ErrPermissionDenied)
+		return &tidemark.TimelineError{Timeline: a.Draft.Timeline, Err: refusal}
+	}
+	a.FanOut.Recipients = true
+	return needOwnSender(p, a.Draft.Sender, a.Draft.Timeline)
+}
+
+// needOwnSender is needSender for a participant, whom the state machine knows by the sender.
+func needOwnSender(p *access.Permissions, sender string, id tidemark.TimelineID) error {
+	if p.Principal().Owns(sender) {
+		return nil
+	}
+	return &tidemark.TimelineError{
+		Timeline: id, Err: fmt.Errorf("%w: a participant sends only as itself", tidemark.ErrPermissionDenied),
+	}
+}
+
+// revises covers the revision itself, and marks one that only a participant may make. Service.authorizeTarget covers
+// the message that it changes.
 func revises(c *fsm.Revise) rule {
 	return func(p *access.Permissions) error {
+		if c.Participant = onlyAsParticipant(p, tidemark.VerbRevise, c.Draft.Timeline); c.Participant {
+			return needOwnSender(p, c.Draft.Sender, c.Draft.Timeline)
+		}
 		err := needToWrite(p, tidemark.VerbRevise, "timeline", c.Draft.Timeline)
 		if c.Redact {
 			err = needToErase(p, tidemark.VerbRevise, c.Draft.Timeline)
@@ -169,7 +238,7 @@ func setsRecipients(c *fsm.SetRecipients) rule {
 		if err := needToWrite(p, tidemark.VerbRecipients, "timeline", c.Timeline); err != nil {
 			return err
 		}
-		return needInboxes(p, "add", c.Change.Add)
+		return needInboxes(p, "add", c.Change.Add, "")
 	}
 }
 
@@ -196,8 +265,8 @@ func coversPolicy(p *access.Permissions, prefix string) bool {
 // Only timelines that a grant denies are left out.
 func followsChanges(prefix string, withoutContent bool) rule {
 	return func(p *access.Permissions) error {
-		if prefix == string(tidemark.AuditTrail) {
-			return need(p, tidemark.VerbChanges, tidemark.AuditTrail)
+		if trail := tidemark.TimelineID(prefix); trail.IsTrail() {
+			return need(p, tidemark.VerbChanges, trail)
 		}
 		if allowed, _ := p.Below(prefix); allowed&either(tidemark.VerbChanges, withoutContent) == 0 {
 			return lacks(tidemark.VerbChanges, "on all timelines with the prefix")
@@ -210,7 +279,7 @@ func (r *ReadRequest) allowed(p *access.Permissions) error {
 	if r.Reader == "" {
 		return sees(r.Timeline, r.WithoutContent)(p)
 	}
-	return need(p, toRead(p, r.Reader), r.Timeline)
+	return needOrParticipate(p, toRead(p, r.Reader), r.Timeline)
 }
 
 func (r *SyncRequest) allowed(p *access.Permissions) error {
@@ -218,7 +287,7 @@ func (r *SyncRequest) allowed(p *access.Permissions) error {
 		return needReader(p, r.Reader)
 	}
 	for i := range r.Positions {
-		if err := need(p, toRead(p, r.Reader), r.Positions[i].Timeline); err != nil {
+		if err := needOrParticipate(p, toRead(p, r.Reader), r.Positions[i].Timeline); err != nil {
 			return err
 		}
 	}
@@ -255,6 +324,12 @@ func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
 
 func (s *Signal) allowed(p *access.Permissions) error {
 	for _, id := range s.Timelines {
+		if onlyAsParticipant(p, tidemark.VerbAppend, id) {
+			if err := needOwnSender(p, s.Sender, id); err != nil {
+				return err
+			}
+			continue
+		}
 		if err := needToWrite(p, tidemark.VerbAppend, "timelines", id); err != nil {
 			return err
 		}

@@ -2,11 +2,14 @@ package service
 
 import (
 	"context"
+	"errors"
+	"math"
 	"slices"
 	"time"
 
 	"tidemark"
 	"tidemark/internal/access"
+	"tidemark/internal/query"
 )
 
 // This file admits the calls about the sessions of gateways. Each returns nil if the call is valid and allowed, and
@@ -35,7 +38,47 @@ func (s *Service) AdmitSignal(ctx context.Context, signal *Signal) error {
 	if err := like.Validate(""); err != nil {
 		return err
 	}
-	return s.admitOnLeader(ctx, signal.allowed)
+	var p *access.Permissions
+	err := s.admitOnLeader(ctx, func(present *access.Permissions) error {
+		p = present
+		return signal.allowed(p)
+	})
+	if err != nil || !p.MayParticipate() {
+		return err
+	}
+	return s.certainly(ctx, &Consistency{}, func() error { return s.needWriter(p, signal.Timelines) })
+}
+
+// needWriter refuses the timelines in which the caller may append only as a participant, and is none who may write.
+func (s *Service) needWriter(p *access.Permissions, timelines []tidemark.TimelineID) error {
+	for _, id := range timelines {
+		if p.On(id).Has(tidemark.VerbAppend) {
+			continue
+		}
+		participant, _, err := s.store.Participant(id, p.Principal())
+		if err != nil {
+			return err
+		}
+		if participant.Role < tidemark.Writer {
+			refusal := lacks(tidemark.VerbAppend, "as a participant who may write")
+			return &tidemark.TimelineError{Timeline: id, Err: refusal}
+		}
+	}
+	return nil
+}
+
+// LastRemoval returns the last SeqID of the removal trail on this node, or 0 if there is none.
+func (s *Service) LastRemoval() (tidemark.SeqID, error) {
+	if s.options.Auth == nil {
+		return 0, nil
+	}
+	page, err := s.store.Read(query.Range{
+		Timeline: tidemark.RemovalTrail, Seq: math.MaxUint64, Limit: 1, MaxBytes: 1,
+	})
+	if errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return 0, nil
+	}
+	return page.Head.Last, err
 }
 
 // AdmitPresence returns those of the users whose presence the caller may know.

@@ -17,6 +17,7 @@ type Store interface {
 	TimelineStore
 	ChangeStore
 	AuditStore
+	ParticipantStore
 	Applied() raftlog.Applied
 	// Level returns the feature level of the cluster, as far as this node has applied.
 	Level() uint32
@@ -34,7 +35,7 @@ type MessageStore interface {
 	GetByID(tidemark.TimelineID, tidemark.MessageID) (tidemark.Message, uint64, error)
 	// Explain finds a message by its SeqID or, if that is 0, by its id.
 	Explain(timeline tidemark.TimelineID, seq tidemark.SeqID, id tidemark.MessageID, limit int) (query.Explained, error)
-	// CountDeliveries returns how many inboxes a revision of a message would reach: 0 if there is
+	// CountDeliveries returns how many inboxes a message was delivered to: 0 if there is
 	// no such message.
 	CountDeliveries(timeline tidemark.TimelineID, seq tidemark.SeqID) (int, error)
 }
@@ -71,6 +72,22 @@ type TimelineStore interface {
 	Policies() (policies []tidemark.Policy, applied uint64, err error)
 	// TrimPoint says what a policy lets go of a timeline.
 	TrimPoint(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (query.TrimPoint, error)
+}
+
+// ParticipantStore reads participants, and what they may see.
+type ParticipantStore interface {
+	query.ParticipantSight
+	// SeenBy returns the store as a viewer sees it.
+	SeenBy(query.Viewer) query.Sight
+	// Participant returns a user's record, without a role if there is none, and else the conversation too.
+	Participant(tidemark.TimelineID, tidemark.Principal) (tidemark.Participant, tidemark.Conversation, error)
+	// Participations pages the records of a user in the timelines with a prefix, after one of them ("" for the start).
+	Participations(user tidemark.Principal, prefix string, after tidemark.TimelineID,
+		limit int) (query.ParticipantPage, error)
+	// ListedInboxes returns the inboxes that an edit of a message reaches beside the recipient set.
+	ListedInboxes(tidemark.TimelineID, tidemark.SeqID) ([]tidemark.TimelineID, error)
+	// Traces returns the next step of a search for what all timelines have of a user.
+	Traces(tidemark.Principal, query.TracePosition) (query.TracePage, error)
 }
 
 // ChangeStore reads the change feed.

@@ -50,13 +50,18 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	if len(r.Acks.Items)+len(failed) == 0 {
 		return s.readSync(ctx, r)
 	}
-	if err := s.authorize(ctx, r.allowed); err != nil {
+	timelines := make([]tidemark.TimelineID, len(r.Positions))
+	for i := range r.Positions {
+		timelines[i] = r.Positions[i].Timeline
+	}
+	sight, err := s.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
+	if err != nil {
 		return page, err
 	}
 	if err := s.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
-	if failed, err = s.failDiverged(r, failed); err != nil {
+	if failed, err = failDiverged(sight, r, failed); err != nil {
 		return page, err
 	}
 	acked, err := s.ackAnywhere(ctx, r.Acks, failed...)
@@ -92,7 +97,9 @@ func fittingFailures(failed []*tidemark.TimelineError, room *int) []*tidemark.Ti
 // failDiverged has acknowledgements fail whose timeline is not what the reader has read, as its
 // digests tell: there, their SeqIds stand for messages that it has not seen. A timeline that only
 // ends before them refuses them by itself.
-func (s *Service) failDiverged(r *SyncRequest, failed []*tidemark.TimelineError) ([]*tidemark.TimelineError, error) {
+func failDiverged(
+	sight query.Sight, r *SyncRequest, failed []*tidemark.TimelineError,
+) ([]*tidemark.TimelineError, error) {
 	read := map[tidemark.TimelineID][]query.Point{}
 	for i := range r.Positions {
 		if p := &r.Positions[i]; len(p.Digests) > 0 {
@@ -101,7 +108,7 @@ func (s *Service) failDiverged(r *SyncRequest, failed []*tidemark.TimelineError)
 	}
 	left := r.Acks.Items[:0]
 	for _, item := range r.Acks.Items {
-		diverged, err := s.divergedAt(item.Timeline, read[item.Timeline])
+		diverged, err := divergedAt(sight, item.Timeline, read[item.Timeline])
 		if err != nil {
 			return nil, err
 		}
@@ -116,11 +123,11 @@ func (s *Service) failDiverged(r *SyncRequest, failed []*tidemark.TimelineError)
 }
 
 // divergedAt says where a timeline has another message than the points show; nil if nowhere.
-func (s *Service) divergedAt(timeline tidemark.TimelineID, read []query.Point) (*tidemark.DivergedError, error) {
+func divergedAt(sight query.Sight, timeline tidemark.TimelineID, read []query.Point) (*tidemark.DivergedError, error) {
 	if len(read) == 0 {
 		return nil, nil
 	}
-	c, h, _, err := s.store.Compare(timeline, read)
+	c, h, _, err := sight.Compare(timeline, read)
 	if errors.Is(err, tidemark.ErrTimelineNotFound) || errors.Is(err, tidemark.ErrMessageNotFound) {
 		return nil, nil
 	}
@@ -162,8 +169,9 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 		}
 	}
 	r.Turn = rand.Uint64()
-	if page.SyncPage, err = s.store.ReadSync(r.SyncQuery); err != nil {
-		return page, err
+	r.SkipHidden = ofReader
+	if page.SyncPage, err = s.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
+		return page, s.refusal(ctx, err)
 	}
 	for i := range page.Timelines {
 		t := &page.Timelines[i]
@@ -180,7 +188,8 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
 func (s *Service) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
-	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, s.cursorsOf(r.Reader, r.after))
+	read := cursorsOf(s.sight(p, tidemark.VerbRead), r.Reader, r.after)
+	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, read)
 	if err != nil {
 		return "", err
 	}

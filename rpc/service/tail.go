@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -136,7 +137,7 @@ type tailStream struct {
 	received chan error
 	// seen is the applied index of the newest page. It belongs to the sender.
 	seen uint64
-	// trailSent is an applied index up to which the client has the audit trail. It belongs to the sender.
+	// trailSent is an applied index up to which the client has the trails. It belongs to the sender.
 	trailSent uint64
 	// permissions are those that all subscriptions were last compared with. They belong to the sender.
 	permissions *access.Permissions
@@ -147,8 +148,8 @@ type tailStream struct {
 	mu            sync.Mutex
 	subscriptions map[uint64]*subscription
 	queue         readyQueue
-	// trail is the subscription that precedes all others, or nil: see sendTrailBefore.
-	trail *subscription
+	// trails are the subscriptions that precede all others, or nil: see sendTrailBefore.
+	trails [2]*subscription
 	// notes are answers to requests.
 	notes []TailEvent
 	// unpaid are subscriptions that have something to send, and no credit for it.
@@ -346,8 +347,8 @@ func (t *tailStream) subscribe(asked *TailSubscription) error {
 	closed := t.subscriptions == nil
 	if !closed {
 		t.subscriptions[s.tag] = s
-		if asked.Timeline == tidemark.AuditTrail && asked.Priority == HighPriority && !t.metered {
-			t.trail = s
+		if at := slices.Index(trails[:], asked.Timeline); at >= 0 && asked.Priority == HighPriority && !t.metered {
+			t.trails[at] = s
 		}
 	}
 	t.mu.Unlock()
@@ -408,8 +409,8 @@ func (t *tailStream) end(s *subscription) bool {
 	if had {
 		delete(t.subscriptions, s.tag)
 		s.ended = true
-		if t.trail == s {
-			t.trail = nil
+		if at := slices.Index(t.trails[:], s); at >= 0 {
+			t.trails[at] = nil
 		}
 	}
 	t.mu.Unlock()

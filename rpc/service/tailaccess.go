@@ -1,6 +1,11 @@
 package service
 
-import "tidemark"
+import (
+	"errors"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
 
 // reauthorize ends the subscriptions that the caller may no longer have, if its permissions have changed. That
 // is for idle ones: each turn of a subscription asks by itself. An error ends the stream.
@@ -9,21 +14,66 @@ func (t *tailStream) reauthorize() error {
 	if err != nil || p == t.permissions {
 		return err
 	}
+	before := t.permissions
 	t.permissions = p
-	var denied []*subscription
+	var denied, limited []*subscription
 	t.mu.Lock()
 	for _, s := range t.subscriptions {
-		if !p.On(s.topic.timeline).Has(tidemark.VerbTail) {
+		switch id := s.topic.timeline; {
+		case !mayHave(p, id).Has(tidemark.VerbTail):
 			denied = append(denied, s)
+		case before != nil && before.On(id).Has(tidemark.VerbTail) && !p.On(id).Has(tidemark.VerbTail):
+			limited = append(limited, s)
 		}
 	}
 	t.mu.Unlock()
+	for _, s := range limited {
+		t.ready(s) // its turn finds out whether the caller is a participant
+	}
 	for _, s := range denied {
 		if _, err := t.stillAllowed(s); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// readAllowed reads the next page of a subscription, and returns it with the sight that it was read through. The
+// sight is nil if nothing may be sent: the subscription has then ended, or will have another turn. An error ends the
+// stream.
+func (t *tailStream) readAllowed(
+	s *subscription, limit int, memory *query.PageMemory,
+) (query.Page, query.Sight, error) {
+	before, err := t.service.permissions(t.ctx)
+	if err != nil {
+		return query.Page{}, nil, err
+	}
+	sight := t.service.sight(before, tidemark.VerbTail)
+	page, err := t.readPage(sight, s, limit, memory)
+	if errors.Is(err, tidemark.ErrPermissionDenied) {
+		// This node may not have applied the join yet.
+		if (s.begun || !t.waitsForNode(s)) && t.end(s) {
+			t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: t.service.counted(t.ctx, err)})
+		}
+		return page, nil, nil
+	}
+	if err != nil {
+		return page, nil, err
+	}
+	// After the read, so that no message is sent that came after a revocation.
+	if allowed, err := t.stillAllowed(s); !allowed {
+		return page, nil, err
+	}
+	after, err := t.service.permissions(t.ctx)
+	if err != nil {
+		return page, nil, err
+	}
+	readWhole := !before.MayParticipate() || before.On(s.topic.timeline).Has(tidemark.VerbTail)
+	if after != before && readWhole && !after.On(s.topic.timeline).Has(tidemark.VerbTail) {
+		t.ready(s) // it is allowed only to a participant now
+		return page, nil, nil
+	}
+	return page, sight, nil
 }
 
 // stillAllowed ends a subscription that the caller may not have. An error ends the stream.

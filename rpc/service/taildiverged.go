@@ -1,6 +1,7 @@
 package service
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -12,16 +13,20 @@ import (
 // timeline does not have, it would take later ones, under SeqIds that it believes to have, for
 // nothing new: such a subscription ends. One that only has more than this node waits until the node
 // has caught up with the cluster. page is the one after its position.
-func (t *tailStream) begins(s *subscription, page *query.Page, response *tailBatch) (bool, error) {
+func (t *tailStream) begins(sight query.Sight, s *subscription, page *query.Page, response *tailBatch) (bool, error) {
 	n := len(s.known)
 	if s.begun || s.position <= page.Head.Last &&
 		(n == 0 || s.known[n-1] == query.Point{SeqID: s.position, Digest: page.PreviousDigest}) {
 		s.begun, s.known = true, nil
 		return true, nil
 	}
-	answer, err := t.service.store.ReadSync(query.SyncQuery{
+	answer, err := sight.ReadSync(query.SyncQuery{
 		Positions: []query.SyncPosition{{Timeline: s.topic.timeline, After: s.position, Digests: s.known}},
 	})
+	if errors.Is(err, tidemark.ErrPermissionDenied) {
+		t.ready(s) // the participant was removed just now, and the next turn says so
+		return false, nil
+	}
 	if err != nil {
 		return false, err
 	}

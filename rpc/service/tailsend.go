@@ -80,19 +80,15 @@ func (t *tailStream) advance(s *subscription, credit uint64, response *tailBatch
 	}
 	memory := query.TakePageMemory()
 	defer memory.Release()
-	page, err := t.readPage(s, limit, memory)
-	if err != nil {
-		return 0, err
-	}
-	// After the read, so that no message is sent that came after a revocation.
-	if allowed, err := t.stillAllowed(s); !allowed {
+	page, sight, err := t.readAllowed(s, limit, memory)
+	if sight == nil {
 		return 0, err
 	}
 	if s.fromNewest {
 		s.fromNewest, s.position = false, page.Head.Last
 		page.Messages, page.More = nil, false
 	}
-	if begins, err := t.begins(s, &page, response); err != nil || !begins {
+	if begins, err := t.begins(sight, s, &page, response); err != nil || !begins {
 		return 0, err
 	}
 	s.skipRemoved(&page.Head, response)
@@ -153,13 +149,15 @@ func (t *tailStream) emit(s *subscription, page *query.Page, response *tailBatch
 }
 
 // readPage reads the next page of a subscription. A timeline that does not exist has no messages.
-func (t *tailStream) readPage(s *subscription, limit int, memory *query.PageMemory) (query.Page, error) {
+func (t *tailStream) readPage(
+	sight query.Sight, s *subscription, limit int, memory *query.PageMemory,
+) (query.Page, error) {
 	release, err := t.service.admission.waitStreamPage(t.ctx, tailPageBytes)
 	if err != nil {
 		return query.Page{}, err
 	}
 	defer release()
-	page, err := t.service.store.Read(query.Range{
+	page, err := sight.Read(query.Range{
 		Timeline: s.topic.timeline, Start: query.StartSeq, Seq: s.position + 1, Direction: query.Forward,
 		Limit: limit, MaxBytes: tailPageBytes, Memory: memory,
 	})

@@ -33,13 +33,13 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 	if err := validatePoints("points", r.Points); err != nil {
 		return v, err
 	}
-	_, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
+	p, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
 	if err != nil {
 		return v, err
 	}
 	var applied uint64
-	if v.Comparison, v.Head, applied, err = s.store.Compare(r.Timeline, r.Points); err != nil {
-		return v, err
+	if v.Comparison, v.Head, applied, err = s.sight(p, tidemark.VerbRead).Compare(r.Timeline, r.Points); err != nil {
+		return v, s.refusal(ctx, err)
 	}
 	v.Shown = s.shown(&r.Consistency, applied, age)
 	return v, nil

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"iter"
 
 	"tidemark"
 	"tidemark/internal/access"
@@ -12,9 +13,10 @@ import (
 // Listings show what their caller may read, and no sign of anything else.
 
 // visibleTimelines lists the timelines that one caller may read. It reads only the ranges that the caller's
-// grants name.
+// grants name, and the timelines in which the caller is a participant.
 type visibleTimelines struct {
 	store       Store
+	sight       query.Sight
 	permissions *access.Permissions
 	// verbs are those of which the caller needs one.
 	verbs  tidemark.Verbs
@@ -22,7 +24,47 @@ type visibleTimelines struct {
 }
 
 func (v visibleTimelines) shows(id tidemark.TimelineID) bool {
-	return id.SelectedBy(v.prefix) && v.permissions.On(id)&v.verbs != 0
+	return id.SelectedBy(v.prefix) && mayHave(v.permissions, id)&v.verbs != 0
+}
+
+// isAbsent reports whether an error says that a listed timeline was deleted meanwhile, or that the caller has left it.
+func isAbsent(err error) bool {
+	return errors.Is(err, tidemark.ErrTimelineNotFound) || errors.Is(err, tidemark.ErrPermissionDenied)
+}
+
+// ranges yields where the timelines after one of them are that the caller may read, in byte order and without overlap.
+func (v visibleTimelines) ranges(after tidemark.TimelineID) iter.Seq2[access.Range, error] {
+	return func(yield func(access.Range, error) bool) {
+		p := v.permissions
+		granted := p.Ranges(v.verbs, v.prefix)
+		for more := p.MayParticipate(); more; {
+			page, err := v.store.Participations(p.Principal(), v.prefix, after, tidemark.DefaultListItems)
+			if err != nil {
+				yield(access.Range{}, err)
+				return
+			}
+			more = page.More
+			for i := range page.Participants {
+				after = page.Participants[i].Timeline
+				if p.On(after)&v.verbs != 0 || !v.shows(after) {
+					continue // a granted range has it, or a grant denies it
+				}
+				for ; len(granted) > 0 && granted[0].Start < string(after); granted = granted[1:] {
+					if !yield(granted[0], nil) {
+						return
+					}
+				}
+				if !yield(access.Range{Start: string(after), Exact: true}, nil) {
+					return
+				}
+			}
+		}
+		for _, r := range granted {
+			if !yield(r, nil) {
+				return
+			}
+		}
+	}
 }
 
 // lister is Store.Timelines or Store.Heads.
@@ -49,11 +91,14 @@ func (v visibleTimelines) count(ctx context.Context) (count, applied uint64, err
 			func(*query.TimelineInfo) bool { count++; return true })
 		return count, applied, err
 	}
-	// The store counts much faster than it lists. The trail is looked for first, because it is never deleted.
+	// The store counts much faster than it lists. The trails are looked for first, because they are never deleted.
 	hidden := uint64(0)
-	if v.prefix == "" {
-		if _, _, err := v.store.GetHead(tidemark.AuditTrail); err == nil {
-			hidden = 1
+	for _, trail := range []tidemark.TimelineID{tidemark.AuditTrail, tidemark.RemovalTrail} {
+		if v.prefix != "" {
+			break
+		}
+		if _, _, err := v.store.GetHead(trail); err == nil {
+			hidden++
 		} else if !errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return 0, 0, err
 		}
@@ -68,7 +113,10 @@ func (v visibleTimelines) each(
 	ctx context.Context, list lister, after tidemark.TimelineID, step int, visit func(*query.TimelineInfo) bool,
 ) (applied uint64, err error) {
 	applied = v.store.Applied().Index
-	for _, r := range v.permissions.Ranges(v.verbs, v.prefix) {
+	for r, err := range v.ranges(after) {
+		if err != nil {
+			return 0, err
+		}
 		for from, more := after, true; more; step = tidemark.MaxListItems {
 			page, err := v.read(list, r, from, step)
 			if err = errors.Join(err, ctx.Err()); err != nil {
@@ -94,8 +142,8 @@ func (v visibleTimelines) read(
 	if r.Start <= string(after) {
 		return query.TimelinePage{}, nil
 	}
-	info, applied, err := v.store.Describe(tidemark.TimelineID(r.Start))
-	if errors.Is(err, tidemark.ErrTimelineNotFound) {
+	info, applied, err := v.sight.Describe(tidemark.TimelineID(r.Start))
+	if isAbsent(err) {
 		return query.TimelinePage{}, nil
 	}
 	return query.TimelinePage{Timelines: []query.TimelineInfo{info}, Applied: applied}, err
@@ -132,7 +180,7 @@ func visibleCursors(
 func hideCursors(page *query.CursorPage, p *access.Permissions, reader tidemark.ReaderID) {
 	kept := 0
 	for i := range page.Cursors {
-		if !p.On(page.Heads[i].Timeline).Has(toRead(p, reader)) {
+		if page.Hidden != nil && page.Hidden[i] || !mayHave(p, page.Heads[i].Timeline).Has(toRead(p, reader)) {
 			continue
 		}
 		page.Cursors[kept], page.Heads[kept] = page.Cursors[i], page.Heads[i]
@@ -142,6 +190,7 @@ func hideCursors(page *query.CursorPage, p *access.Permissions, reader tidemark.
 		kept++
 	}
 	page.Cursors, page.Heads = page.Cursors[:kept], page.Heads[:kept]
+	page.Hidden = nil
 	if page.Unread != nil {
 		page.Unread = page.Unread[:kept]
 	}

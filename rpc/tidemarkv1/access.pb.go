@@ -91,8 +91,11 @@ type Grant struct {
 	// separates. The part "{sub}" stands for the caller.
 	Scope string `protobuf:"bytes,3,opt,name=scope,proto3" json:"scope,omitempty"`
 	// The scope is one timeline, and nothing below it.
-	Exact         bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
-	Deny          bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
+	Exact bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
+	Deny  bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
+	// It holds only where the caller is a participant, and only as far as its role goes. It has only the verbs
+	// read, tail, append, revise and ack, and does not deny. It needs feature level 13.
+	Participants  bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -158,6 +161,13 @@ func (x *Grant) GetExact() bool {
 func (x *Grant) GetDeny() bool {
 	if x != nil {
 		return x.Deny
+	}
+	return false
+}
+
+func (x *Grant) GetParticipants() bool {
+	if x != nil {
+		return x.Participants
 	}
 	return false
 }
@@ -619,7 +629,7 @@ type isChangeAccessRequest_Change interface {
 }
 
 type ChangeAccessRequest_Grant struct {
-	// Adds the verbs to the grant with the same subject, scope, exact and deny.
+	// Adds the verbs to the grant with the same subject, scope, exact, deny and participants.
 	Grant *Grant `protobuf:"bytes,1,opt,name=grant,proto3,oneof"`
 }
 
@@ -650,7 +660,8 @@ type ChangeAccessRequest_RevokeKey struct {
 }
 
 type ChangeAccessRequest_RevokePrincipal struct {
-	// A principal. All credentials that it has now are refused, also on open streams.
+	// A principal. All credentials that it has now are refused, also on open streams. USER#DEVICE signs
+	// one device out for good, and needs feature level 13.
 	RevokePrincipal string `protobuf:"bytes,8,opt,name=revoke_principal,json=revokePrincipal,proto3,oneof"`
 }
 
@@ -1024,9 +1035,11 @@ type WhoAmIResponse struct {
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	Roles     []string               `protobuf:"bytes,5,rep,name=roles,proto3" json:"roles,omitempty"`
 	// The verbs that the caller has on the whole cluster.
-	Verbs         []string `protobuf:"bytes,6,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Verbs []string `protobuf:"bytes,6,rep,name=verbs,proto3" json:"verbs,omitempty"`
+	// The caller's devices that were signed out. A gateway gives them no session.
+	SignedOutDevices []string `protobuf:"bytes,7,rep,name=signed_out_devices,json=signedOutDevices,proto3" json:"signed_out_devices,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *WhoAmIResponse) Reset() {
@@ -1101,6 +1114,13 @@ func (x *WhoAmIResponse) GetVerbs() []string {
 	return nil
 }
 
+func (x *WhoAmIResponse) GetSignedOutDevices() []string {
+	if x != nil {
+		return x.SignedOutDevices
+	}
+	return nil
+}
+
 type CanRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty for the caller. Only an admin may ask about another principal.
@@ -1156,10 +1176,18 @@ func (x *CanRequest) GetTimeline() string {
 }
 
 type CanResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Verbs         []string               `protobuf:"bytes,1,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Those that hold whether or not the principal is a participant.
+	Verbs []string `protobuf:"bytes,1,rep,name=verbs,proto3" json:"verbs,omitempty"`
+	// Those of the grants for participants. They hold only as far as the role in participant goes, and only from its
+	// first_seq_id on.
+	ParticipantVerbs []string `protobuf:"bytes,2,rep,name=participant_verbs,json=participantVerbs,proto3" json:"participant_verbs,omitempty"`
+	// Present if there are such grants, and the principal is a participant.
+	Participant *Participant `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
+	// With participant: it may see only its own cursors.
+	PrivateReadMarks bool `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *CanResponse) Reset() {
@@ -1197,6 +1225,27 @@ func (x *CanResponse) GetVerbs() []string {
 		return x.Verbs
 	}
 	return nil
+}
+
+func (x *CanResponse) GetParticipantVerbs() []string {
+	if x != nil {
+		return x.ParticipantVerbs
+	}
+	return nil
+}
+
+func (x *CanResponse) GetParticipant() *Participant {
+	if x != nil {
+		return x.Participant
+	}
+	return nil
+}
+
+func (x *CanResponse) GetPrivateReadMarks() bool {
+	if x != nil {
+		return x.PrivateReadMarks
+	}
+	return false
 }
 
 type RecordRequest struct {
@@ -1331,13 +1380,14 @@ var File_rpc_tidemarkv1_access_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"\n" +
-	"\x1brpc/tidemarkv1/access.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"w\n" +
+	"\x1brpc/tidemarkv1/access.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x9b\x01\n" +
 	"\x05Grant\x12\x18\n" +
 	"\asubject\x18\x01 \x01(\tR\asubject\x12\x14\n" +
 	"\x05verbs\x18\x02 \x03(\tR\x05verbs\x12\x14\n" +
 	"\x05scope\x18\x03 \x01(\tR\x05scope\x12\x14\n" +
 	"\x05exact\x18\x04 \x01(\bR\x05exact\x12\x12\n" +
-	"\x04deny\x18\x05 \x01(\bR\x04deny\"B\n" +
+	"\x04deny\x18\x05 \x01(\bR\x04deny\x12\"\n" +
+	"\fparticipants\x18\x06 \x01(\bR\fparticipants\"B\n" +
 	"\x0eRoleAssignment\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\"\xfa\x01\n" +
@@ -1399,7 +1449,7 @@ const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"\arecords\x18\x01 \x03(\v2\x19.tidemark.v1.AccessRecordR\arecords\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\"\x0f\n" +
-	"\rWhoAmIRequest\"\xbf\x01\n" +
+	"\rWhoAmIRequest\"\xed\x01\n" +
 	"\x0eWhoAmIResponse\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x16\n" +
 	"\x06method\x18\x02 \x01(\tR\x06method\x12\x10\n" +
@@ -1407,13 +1457,17 @@ const file_rpc_tidemarkv1_access_proto_rawDesc = "" +
 	"\n" +
 	"expires_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x14\n" +
 	"\x05roles\x18\x05 \x03(\tR\x05roles\x12\x14\n" +
-	"\x05verbs\x18\x06 \x03(\tR\x05verbs\"F\n" +
+	"\x05verbs\x18\x06 \x03(\tR\x05verbs\x12,\n" +
+	"\x12signed_out_devices\x18\a \x03(\tR\x10signedOutDevices\"F\n" +
 	"\n" +
 	"CanRequest\x12\x1c\n" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x1a\n" +
-	"\btimeline\x18\x02 \x01(\tR\btimeline\"#\n" +
+	"\btimeline\x18\x02 \x01(\tR\btimeline\"\xba\x01\n" +
 	"\vCanResponse\x12\x14\n" +
-	"\x05verbs\x18\x01 \x03(\tR\x05verbs\"\xb0\x01\n" +
+	"\x05verbs\x18\x01 \x03(\tR\x05verbs\x12+\n" +
+	"\x11participant_verbs\x18\x02 \x03(\tR\x10participantVerbs\x12:\n" +
+	"\vparticipant\x18\x03 \x01(\v2\x18.tidemark.v1.ParticipantR\vparticipant\x12,\n" +
+	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\"\xb0\x01\n" +
 	"\rRecordRequest\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x10\n" +
@@ -1475,6 +1529,7 @@ var file_rpc_tidemarkv1_access_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil), // 18: google.protobuf.Timestamp
 	(*durationpb.Duration)(nil),   // 19: google.protobuf.Duration
 	(*Consistency)(nil),           // 20: tidemark.v1.Consistency
+	(*Participant)(nil),           // 21: tidemark.v1.Participant
 }
 var file_rpc_tidemarkv1_access_proto_depIdxs = []int32{
 	18, // 0: tidemark.v1.ApiKey.issued_at:type_name -> google.protobuf.Timestamp
@@ -1498,21 +1553,22 @@ var file_rpc_tidemarkv1_access_proto_depIdxs = []int32{
 	4,  // 18: tidemark.v1.AccessRecord.revocation:type_name -> tidemark.v1.Revocation
 	10, // 19: tidemark.v1.ListAccessResponse.records:type_name -> tidemark.v1.AccessRecord
 	18, // 20: tidemark.v1.WhoAmIResponse.expires_at:type_name -> google.protobuf.Timestamp
-	7,  // 21: tidemark.v1.AccessService.ChangeAccess:input_type -> tidemark.v1.ChangeAccessRequest
-	9,  // 22: tidemark.v1.AccessService.ListAccess:input_type -> tidemark.v1.ListAccessRequest
-	12, // 23: tidemark.v1.AccessService.WhoAmI:input_type -> tidemark.v1.WhoAmIRequest
-	14, // 24: tidemark.v1.AccessService.Can:input_type -> tidemark.v1.CanRequest
-	16, // 25: tidemark.v1.AccessService.Record:input_type -> tidemark.v1.RecordRequest
-	8,  // 26: tidemark.v1.AccessService.ChangeAccess:output_type -> tidemark.v1.ChangeAccessResponse
-	11, // 27: tidemark.v1.AccessService.ListAccess:output_type -> tidemark.v1.ListAccessResponse
-	13, // 28: tidemark.v1.AccessService.WhoAmI:output_type -> tidemark.v1.WhoAmIResponse
-	15, // 29: tidemark.v1.AccessService.Can:output_type -> tidemark.v1.CanResponse
-	17, // 30: tidemark.v1.AccessService.Record:output_type -> tidemark.v1.RecordResponse
-	26, // [26:31] is the sub-list for method output_type
-	21, // [21:26] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	21, // 21: tidemark.v1.CanResponse.participant:type_name -> tidemark.v1.Participant
+	7,  // 22: tidemark.v1.AccessService.ChangeAccess:input_type -> tidemark.v1.ChangeAccessRequest
+	9,  // 23: tidemark.v1.AccessService.ListAccess:input_type -> tidemark.v1.ListAccessRequest
+	12, // 24: tidemark.v1.AccessService.WhoAmI:input_type -> tidemark.v1.WhoAmIRequest
+	14, // 25: tidemark.v1.AccessService.Can:input_type -> tidemark.v1.CanRequest
+	16, // 26: tidemark.v1.AccessService.Record:input_type -> tidemark.v1.RecordRequest
+	8,  // 27: tidemark.v1.AccessService.ChangeAccess:output_type -> tidemark.v1.ChangeAccessResponse
+	11, // 28: tidemark.v1.AccessService.ListAccess:output_type -> tidemark.v1.ListAccessResponse
+	13, // 29: tidemark.v1.AccessService.WhoAmI:output_type -> tidemark.v1.WhoAmIResponse
+	15, // 30: tidemark.v1.AccessService.Can:output_type -> tidemark.v1.CanResponse
+	17, // 31: tidemark.v1.AccessService.Record:output_type -> tidemark.v1.RecordResponse
+	27, // [27:32] is the sub-list for method output_type
+	22, // [22:27] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_access_proto_init() }

@@ -43,6 +43,8 @@ type DeviceFrame struct {
 	//	*DeviceFrame_ListCursors
 	//	*DeviceFrame_Signal
 	//	*DeviceFrame_Watch
+	//	*DeviceFrame_SetParticipants
+	//	*DeviceFrame_ListParticipants
 	Request       isDeviceFrame_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -218,6 +220,24 @@ func (x *DeviceFrame) GetWatch() *Watch {
 	return nil
 }
 
+func (x *DeviceFrame) GetSetParticipants() *SetParticipantsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_SetParticipants); ok {
+			return x.SetParticipants
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetListParticipants() *ListParticipantsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_ListParticipants); ok {
+			return x.ListParticipants
+		}
+	}
+	return nil
+}
+
 type isDeviceFrame_Request interface {
 	isDeviceFrame_Request()
 }
@@ -283,6 +303,14 @@ type DeviceFrame_Watch struct {
 	Watch *Watch `protobuf:"bytes,15,opt,name=watch,proto3,oneof"`
 }
 
+type DeviceFrame_SetParticipants struct {
+	SetParticipants *SetParticipantsRequest `protobuf:"bytes,25,opt,name=set_participants,json=setParticipants,proto3,oneof"`
+}
+
+type DeviceFrame_ListParticipants struct {
+	ListParticipants *ListParticipantsRequest `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -310,6 +338,10 @@ func (*DeviceFrame_ListCursors) isDeviceFrame_Request() {}
 func (*DeviceFrame_Signal) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Watch) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_SetParticipants) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_ListParticipants) isDeviceFrame_Request() {}
 
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -620,6 +652,8 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Verify
 	//	*GatewayFrame_ListCursors
 	//	*GatewayFrame_Signalled
+	//	*GatewayFrame_SetParticipants
+	//	*GatewayFrame_ListParticipants
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -786,6 +820,24 @@ func (x *GatewayFrame) GetSignalled() *SignalResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetSetParticipants() *SetParticipantsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_SetParticipants); ok {
+			return x.SetParticipants
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetListParticipants() *ListParticipantsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ListParticipants); ok {
+			return x.ListParticipants
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -920,6 +972,14 @@ type GatewayFrame_Signalled struct {
 	Signalled *SignalResponse `protobuf:"bytes,14,opt,name=signalled,proto3,oneof"`
 }
 
+type GatewayFrame_SetParticipants struct {
+	SetParticipants *SetParticipantsResponse `protobuf:"bytes,25,opt,name=set_participants,json=setParticipants,proto3,oneof"`
+}
+
+type GatewayFrame_ListParticipants struct {
+	ListParticipants *ListParticipantsResponse `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -987,6 +1047,10 @@ func (*GatewayFrame_Verify) isGatewayFrame_Content() {}
 func (*GatewayFrame_ListCursors) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Signalled) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_SetParticipants) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_ListParticipants) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
@@ -1286,7 +1350,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc8\x05\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xef\x06\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1303,7 +1367,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06verify\x18\f \x01(\v2\x1a.tidemark.v1.VerifyRequestH\x00R\x06verify\x12D\n" +
 	"\flist_cursors\x18\r \x01(\v2\x1f.tidemark.v1.ListCursorsRequestH\x00R\vlistCursors\x124\n" +
 	"\x06signal\x18\x0e \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x12*\n" +
-	"\x05watch\x18\x0f \x01(\v2\x12.tidemark.v1.WatchH\x00R\x05watchB\t\n" +
+	"\x05watch\x18\x0f \x01(\v2\x12.tidemark.v1.WatchH\x00R\x05watch\x12P\n" +
+	"\x10set_participants\x18\x19 \x01(\v2#.tidemark.v1.SetParticipantsRequestH\x00R\x0fsetParticipants\x12S\n" +
+	"\x11list_participants\x18\x1a \x01(\v2$.tidemark.v1.ListParticipantsRequestH\x00R\x10listParticipantsB\t\n" +
 	"\arequest\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
@@ -1323,7 +1389,8 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf0\b\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\x99\n" +
+	"\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -1338,7 +1405,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x04read\x18\v \x01(\v2\x19.tidemark.v1.ReadResponseH\x00R\x04read\x125\n" +
 	"\x06verify\x18\f \x01(\v2\x1b.tidemark.v1.VerifyResponseH\x00R\x06verify\x12E\n" +
 	"\flist_cursors\x18\r \x01(\v2 .tidemark.v1.ListCursorsResponseH\x00R\vlistCursors\x12;\n" +
-	"\tsignalled\x18\x0e \x01(\v2\x1b.tidemark.v1.SignalResponseH\x00R\tsignalled\x127\n" +
+	"\tsignalled\x18\x0e \x01(\v2\x1b.tidemark.v1.SignalResponseH\x00R\tsignalled\x12Q\n" +
+	"\x10set_participants\x18\x19 \x01(\v2$.tidemark.v1.SetParticipantsResponseH\x00R\x0fsetParticipants\x12T\n" +
+	"\x11list_participants\x18\x1a \x01(\v2%.tidemark.v1.ListParticipantsResponseH\x00R\x10listParticipants\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -1391,39 +1460,43 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 
 var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
-	(*DeviceFrame)(nil),         // 0: tidemark.v1.DeviceFrame
-	(*Hello)(nil),               // 1: tidemark.v1.Hello
-	(*Watch)(nil),               // 2: tidemark.v1.Watch
-	(*Ping)(nil),                // 3: tidemark.v1.Ping
-	(*Subscribe)(nil),           // 4: tidemark.v1.Subscribe
-	(*Follow)(nil),              // 5: tidemark.v1.Follow
-	(*GatewayFrame)(nil),        // 6: tidemark.v1.GatewayFrame
-	(*Welcome)(nil),             // 7: tidemark.v1.Welcome
-	(*Pong)(nil),                // 8: tidemark.v1.Pong
-	(*Done)(nil),                // 9: tidemark.v1.Done
-	(*PushRequest)(nil),         // 10: tidemark.v1.PushRequest
-	nil,                         // 11: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),       // 12: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),          // 13: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),         // 14: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),       // 15: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),         // 16: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),       // 17: tidemark.v1.VerifyRequest
-	(*ListCursorsRequest)(nil),  // 18: tidemark.v1.ListCursorsRequest
-	(*SignalRequest)(nil),       // 19: tidemark.v1.SignalRequest
-	(*Problem)(nil),             // 20: tidemark.v1.Problem
-	(*AppendResponse)(nil),      // 21: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),         // 22: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),        // 23: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),      // 24: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),        // 25: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),      // 26: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil), // 27: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),      // 28: tidemark.v1.SignalResponse
-	(*TailMessages)(nil),        // 29: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),        // 30: tidemark.v1.TimelineMark
-	(*Receipt)(nil),             // 31: tidemark.v1.Receipt
-	(*Presence)(nil),            // 32: tidemark.v1.Presence
+	(*DeviceFrame)(nil),              // 0: tidemark.v1.DeviceFrame
+	(*Hello)(nil),                    // 1: tidemark.v1.Hello
+	(*Watch)(nil),                    // 2: tidemark.v1.Watch
+	(*Ping)(nil),                     // 3: tidemark.v1.Ping
+	(*Subscribe)(nil),                // 4: tidemark.v1.Subscribe
+	(*Follow)(nil),                   // 5: tidemark.v1.Follow
+	(*GatewayFrame)(nil),             // 6: tidemark.v1.GatewayFrame
+	(*Welcome)(nil),                  // 7: tidemark.v1.Welcome
+	(*Pong)(nil),                     // 8: tidemark.v1.Pong
+	(*Done)(nil),                     // 9: tidemark.v1.Done
+	(*PushRequest)(nil),              // 10: tidemark.v1.PushRequest
+	nil,                              // 11: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),            // 12: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),               // 13: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),              // 14: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),            // 15: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),              // 16: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),            // 17: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),       // 18: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),            // 19: tidemark.v1.SignalRequest
+	(*SetParticipantsRequest)(nil),   // 20: tidemark.v1.SetParticipantsRequest
+	(*ListParticipantsRequest)(nil),  // 21: tidemark.v1.ListParticipantsRequest
+	(*Problem)(nil),                  // 22: tidemark.v1.Problem
+	(*AppendResponse)(nil),           // 23: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 24: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 25: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 26: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 27: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 28: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 29: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 30: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 31: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 32: tidemark.v1.ListParticipantsResponse
+	(*TailMessages)(nil),             // 33: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 34: tidemark.v1.TimelineMark
+	(*Receipt)(nil),                  // 35: tidemark.v1.Receipt
+	(*Presence)(nil),                 // 36: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
@@ -1438,35 +1511,39 @@ var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	18, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
 	19, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
 	2,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
-	5,  // 12: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	5,  // 13: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	7,  // 14: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	8,  // 15: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	9,  // 16: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	20, // 17: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	21, // 18: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	22, // 19: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	23, // 20: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	24, // 21: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	25, // 22: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	26, // 23: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	27, // 24: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	28, // 25: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	29, // 26: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	30, // 27: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	30, // 28: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	30, // 29: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	20, // 30: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	20, // 31: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	19, // 32: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	31, // 33: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	32, // 34: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	11, // 35: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	20, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
+	21, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
+	5,  // 14: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	5,  // 15: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	7,  // 16: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	8,  // 17: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	9,  // 18: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	22, // 19: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	23, // 20: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	24, // 21: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	25, // 22: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	26, // 23: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	27, // 24: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	28, // 25: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	29, // 26: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	30, // 27: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	31, // 28: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	32, // 29: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	33, // 30: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	34, // 31: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	34, // 32: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	34, // 33: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	22, // 34: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	22, // 35: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	19, // 36: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	35, // 37: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	36, // 38: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	11, // 39: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	40, // [40:40] is the sub-list for method output_type
+	40, // [40:40] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1492,6 +1569,8 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_ListCursors)(nil),
 		(*DeviceFrame_Signal)(nil),
 		(*DeviceFrame_Watch)(nil),
+		(*DeviceFrame_SetParticipants)(nil),
+		(*DeviceFrame_ListParticipants)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -1506,6 +1585,8 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Verify)(nil),
 		(*GatewayFrame_ListCursors)(nil),
 		(*GatewayFrame_Signalled)(nil),
+		(*GatewayFrame_SetParticipants)(nil),
+		(*GatewayFrame_ListParticipants)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),

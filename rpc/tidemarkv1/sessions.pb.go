@@ -957,8 +957,11 @@ type AttachResponse struct {
 	// Of a watched user, at once and after each change. None is left out but for a newer one.
 	Presence []*Presence `protobuf:"bytes,4,rep,name=presence,proto3" json:"presence,omitempty"`
 	// Sessions that the gateway should close.
-	Evictions     []*Eviction         `protobuf:"bytes,5,rep,name=evictions,proto3" json:"evictions,omitempty"`
-	Questions     []*SessionsQuestion `protobuf:"bytes,6,rep,name=questions,proto3" json:"questions,omitempty"`
+	Evictions []*Eviction         `protobuf:"bytes,5,rep,name=evictions,proto3" json:"evictions,omitempty"`
+	Questions []*SessionsQuestion `protobuf:"bytes,6,rep,name=questions,proto3" json:"questions,omitempty"`
+	// The last SeqId of "_audit/removals" when signals and receipts were sent. The gateway passes them on only after
+	// it has acted on the removals up to there.
+	RemovalsSeqId uint64 `protobuf:"varint,7,opt,name=removals_seq_id,json=removalsSeqId,proto3" json:"removals_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1033,6 +1036,13 @@ func (x *AttachResponse) GetQuestions() []*SessionsQuestion {
 		return x.Questions
 	}
 	return nil
+}
+
+func (x *AttachResponse) GetRemovalsSeqId() uint64 {
+	if x != nil {
+		return x.RemovalsSeqId
+	}
+	return 0
 }
 
 // Receipt is a cursor after an acknowledgement.
@@ -1388,14 +1398,15 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
-	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xc0\x02\n" +
+	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xe8\x02\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
 	"\breceipts\x18\x03 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\x121\n" +
 	"\bpresence\x18\x04 \x03(\v2\x15.tidemark.v1.PresenceR\bpresence\x123\n" +
 	"\tevictions\x18\x05 \x03(\v2\x15.tidemark.v1.EvictionR\tevictions\x12;\n" +
-	"\tquestions\x18\x06 \x03(\v2\x1d.tidemark.v1.SessionsQuestionR\tquestions\"\xe3\x01\n" +
+	"\tquestions\x18\x06 \x03(\v2\x1d.tidemark.v1.SessionsQuestionR\tquestions\x12&\n" +
+	"\x0fremovals_seq_id\x18\a \x01(\x04R\rremovalsSeqId\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +

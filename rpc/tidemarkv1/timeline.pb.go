@@ -235,6 +235,61 @@ func (CursorOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
+type ParticipantRole int32
+
+const (
+	ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED ParticipantRole = 0
+	// Reads and acknowledges.
+	ParticipantRole_PARTICIPANT_ROLE_READER ParticipantRole = 1
+	// Also appends, and revises its own messages.
+	ParticipantRole_PARTICIPANT_ROLE_WRITER ParticipantRole = 2
+	// Also redacts the messages of others.
+	ParticipantRole_PARTICIPANT_ROLE_MODERATOR ParticipantRole = 3
+)
+
+// Enum value maps for ParticipantRole.
+var (
+	ParticipantRole_name = map[int32]string{
+		0: "PARTICIPANT_ROLE_UNSPECIFIED",
+		1: "PARTICIPANT_ROLE_READER",
+		2: "PARTICIPANT_ROLE_WRITER",
+		3: "PARTICIPANT_ROLE_MODERATOR",
+	}
+	ParticipantRole_value = map[string]int32{
+		"PARTICIPANT_ROLE_UNSPECIFIED": 0,
+		"PARTICIPANT_ROLE_READER":      1,
+		"PARTICIPANT_ROLE_WRITER":      2,
+		"PARTICIPANT_ROLE_MODERATOR":   3,
+	}
+)
+
+func (x ParticipantRole) Enum() *ParticipantRole {
+	p := new(ParticipantRole)
+	*p = x
+	return p
+}
+
+func (x ParticipantRole) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ParticipantRole) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[4].Descriptor()
+}
+
+func (ParticipantRole) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[4]
+}
+
+func (x ParticipantRole) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ParticipantRole.Descriptor instead.
+func (ParticipantRole) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+}
+
 // TimelineOrder puts the highest value first. Timelines with equal values are in byte order of their ids.
 type TimelineOrder int32
 
@@ -276,11 +331,11 @@ func (x TimelineOrder) String() string {
 }
 
 func (TimelineOrder) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[4].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[5].Descriptor()
 }
 
 func (TimelineOrder) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[4]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[5]
 }
 
 func (x TimelineOrder) Number() protoreflect.EnumNumber {
@@ -289,7 +344,7 @@ func (x TimelineOrder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TimelineOrder.Descriptor instead.
 func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
 }
 
 // Message is one message of a timeline.
@@ -317,7 +372,10 @@ type Message struct {
 	// Of a revision entry: which message was revised. message_id and sender are those of the
 	// revision; type, payload and attributes are those of the revised message, as long as this
 	// is its newest revision. Of an entry of an inbox it is the source's.
-	Revises       *Revises `protobuf:"bytes,13,opt,name=revises,proto3" json:"revises,omitempty"`
+	Revises *Revises `protobuf:"bytes,13,opt,name=revises,proto3" json:"revises,omitempty"`
+	// It was appended with the attribute "tidemark.silent": it is unread to nobody, and no preview.
+	// This stays after a redaction. Of an entry of an inbox it is the source's.
+	Silent        bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -443,6 +501,13 @@ func (x *Message) GetRevises() *Revises {
 	return nil
 }
 
+func (x *Message) GetSilent() bool {
+	if x != nil {
+		return x.Silent
+	}
+	return false
+}
+
 // Revision says how a message differs from what was appended. SeqId, message_id, sender,
 // times and digest stay.
 type Revision struct {
@@ -540,7 +605,7 @@ type Revises struct {
 	ContentHash []byte `protobuf:"bytes,4,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`
 	// The message has a newer revision, whose entry comes later: this one has no content.
 	Superseded bool `protobuf:"varint,5,opt,name=superseded,proto3" json:"superseded,omitempty"`
-	// The message was trimmed: the entry has no content.
+	// The message was trimmed, or is from before the caller's join: the entry has no content.
 	Gone bool `protobuf:"varint,6,opt,name=gone,proto3" json:"gone,omitempty"`
 	// The entry is superseded and was compacted, as a policy may ask for: nothing else is known
 	// of it or here but seq_id, server_time and digest of the entry. The chain of digests goes on
@@ -635,7 +700,8 @@ type Source struct {
 	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	SeqId    uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	Digest   []byte                 `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The message was trimmed or deleted: of the entry only the message_id is left.
+	// The message was trimmed or deleted, or edited after this inbox had left its recipients: of the
+	// entry only the message_id is left.
 	Gone          bool `protobuf:"varint,4,opt,name=gone,proto3" json:"gone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3961,8 +4027,10 @@ type ChangesRequest struct {
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// As in ReadRequest.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Also delivers the changes of participants.
+	WithParticipants bool `protobuf:"varint,6,opt,name=with_participants,json=withParticipants,proto3" json:"with_participants,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ChangesRequest) Reset() {
@@ -4037,6 +4105,13 @@ func (x *ChangesRequest) GetConsistency() *Consistency {
 func (x *ChangesRequest) GetWithoutContent() bool {
 	if x != nil {
 		return x.WithoutContent
+	}
+	return false
+}
+
+func (x *ChangesRequest) GetWithParticipants() bool {
+	if x != nil {
+		return x.WithParticipants
 	}
 	return false
 }
@@ -4175,6 +4250,7 @@ type Change struct {
 	//	*Change_GoneSeqId
 	//	*Change_TrimmedFirstSeqId
 	//	*Change_DeletedLastSeqId
+	//	*Change_Participant
 	Change        isChange_Change `protobuf_oneof:"change"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4267,6 +4343,15 @@ func (x *Change) GetDeletedLastSeqId() uint64 {
 	return 0
 }
 
+func (x *Change) GetParticipant() *Participant {
+	if x != nil {
+		if x, ok := x.Change.(*Change_Participant); ok {
+			return x.Participant
+		}
+	}
+	return nil
+}
+
 type isChange_Change interface {
 	isChange_Change()
 }
@@ -4292,6 +4377,12 @@ type Change_DeletedLastSeqId struct {
 	DeletedLastSeqId uint64 `protobuf:"varint,6,opt,name=deleted_last_seq_id,json=deletedLastSeqId,proto3,oneof"`
 }
 
+type Change_Participant struct {
+	// Only with with_participants: a user has joined or changed or, without a role, was removed.
+	// It has no joined_at. A deletion removes all participants without such changes.
+	Participant *Participant `protobuf:"bytes,7,opt,name=participant,proto3,oneof"`
+}
+
 func (*Change_Appended) isChange_Change() {}
 
 func (*Change_GoneSeqId) isChange_Change() {}
@@ -4299,6 +4390,8 @@ func (*Change_GoneSeqId) isChange_Change() {}
 func (*Change_TrimmedFirstSeqId) isChange_Change() {}
 
 func (*Change_DeletedLastSeqId) isChange_Change() {}
+
+func (*Change_Participant) isChange_Change() {}
 
 type AckRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4523,15 +4616,19 @@ type Cursor struct {
 	// What is before it is not shown to the reader; 0 if there is no floor.
 	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// How many messages the reader has not read: of those that the timeline holds, the ones
-	// after read_seq_id and not before floor_seq_id that are not redacted and whose sender is
+	// after read_seq_id and not before floor_seq_id that are neither redacted nor silent and whose sender is
 	// not the reader's own user. A user is what stands before the first "#" of a reader or sender.
 	// Only in the cursors of a reader and in Sync.
 	Unread *uint64 `protobuf:"varint,8,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	// The server time of the timeline's newest message in a listing by reader, and else of its
 	// last entry.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Only with unread: the first SeqId that the timeline has for the caller.
+	FirstSeqId uint64 `protobuf:"varint,10,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// Only with with_previews.
+	Preview       *Preview `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Cursor) Reset() {
@@ -4627,6 +4724,84 @@ func (x *Cursor) GetLastServerTime() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *Cursor) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *Cursor) GetPreview() *Preview {
+	if x != nil {
+		return x.Preview
+	}
+	return nil
+}
+
+// Preview is what a list of conversations shows of one.
+type Preview struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The newest message that is not silent and not before the reader's floor; absent if there is none.
+	Newest *Message `protobuf:"bytes,1,opt,name=newest,proto3" json:"newest,omitempty"`
+	// Those of the timeline.
+	Attributes map[string]string `protobuf:"bytes,2,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// That of the reader's user, if it is a participant.
+	Role          ParticipantRole `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Preview) Reset() {
+	*x = Preview{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Preview) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Preview) ProtoMessage() {}
+
+func (x *Preview) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Preview.ProtoReflect.Descriptor instead.
+func (*Preview) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *Preview) GetNewest() *Message {
+	if x != nil {
+		return x.Newest
+	}
+	return nil
+}
+
+func (x *Preview) GetAttributes() map[string]string {
+	if x != nil {
+		return x.Attributes
+	}
+	return nil
+}
+
+func (x *Preview) GetRole() ParticipantRole {
+	if x != nil {
+		return x.Role
+	}
+	return ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED
+}
+
 type DeleteCursorsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Whose cursors: 1 to 255 bytes.
@@ -4640,7 +4815,7 @@ type DeleteCursorsRequest struct {
 
 func (x *DeleteCursorsRequest) Reset() {
 	*x = DeleteCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4652,7 +4827,7 @@ func (x *DeleteCursorsRequest) String() string {
 func (*DeleteCursorsRequest) ProtoMessage() {}
 
 func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[50]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4665,7 +4840,7 @@ func (x *DeleteCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsRequest.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{50}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *DeleteCursorsRequest) GetReader() string {
@@ -4693,7 +4868,7 @@ type DeleteCursorsResponse struct {
 
 func (x *DeleteCursorsResponse) Reset() {
 	*x = DeleteCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4705,7 +4880,7 @@ func (x *DeleteCursorsResponse) String() string {
 func (*DeleteCursorsResponse) ProtoMessage() {}
 
 func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[51]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4718,7 +4893,7 @@ func (x *DeleteCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursorsResponse.ProtoReflect.Descriptor instead.
 func (*DeleteCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{51}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *DeleteCursorsResponse) GetDeleted() uint32 {
@@ -4755,14 +4930,18 @@ type ListCursorsRequest struct {
 	Order CursorOrder `protobuf:"varint,8,opt,name=order,proto3,enum=tidemark.v1.CursorOrder" json:"order,omitempty"`
 	// With reader: only its cursors in these timelines, up to 1,000 and each once, on one page.
 	// Where it has none it gets one without marks, which says what is unread.
-	Timelines     []string `protobuf:"bytes,9,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	Timelines []string `protobuf:"bytes,9,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	// With reader: each cursor has a preview. A page then ends at max_bytes, which is at most 4 MiB;
+	// 0 is 2 MiB. With timelines, which has one page, the call fails there instead.
+	WithPreviews  bool   `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	MaxBytes      uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCursorsRequest) Reset() {
 	*x = ListCursorsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4774,7 +4953,7 @@ func (x *ListCursorsRequest) String() string {
 func (*ListCursorsRequest) ProtoMessage() {}
 
 func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[52]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4787,7 +4966,7 @@ func (x *ListCursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsRequest.ProtoReflect.Descriptor instead.
 func (*ListCursorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{52}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListCursorsRequest) GetBy() isListCursorsRequest_By {
@@ -4864,6 +5043,20 @@ func (x *ListCursorsRequest) GetTimelines() []string {
 	return nil
 }
 
+func (x *ListCursorsRequest) GetWithPreviews() bool {
+	if x != nil {
+		return x.WithPreviews
+	}
+	return false
+}
+
+func (x *ListCursorsRequest) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
 type isListCursorsRequest_By interface {
 	isListCursorsRequest_By()
 }
@@ -4899,7 +5092,7 @@ type ListCursorsResponse struct {
 
 func (x *ListCursorsResponse) Reset() {
 	*x = ListCursorsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4911,7 +5104,7 @@ func (x *ListCursorsResponse) String() string {
 func (*ListCursorsResponse) ProtoMessage() {}
 
 func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[53]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4924,7 +5117,7 @@ func (x *ListCursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCursorsResponse.ProtoReflect.Descriptor instead.
 func (*ListCursorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{53}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ListCursorsResponse) GetCursors() []*Cursor {
@@ -4996,7 +5189,7 @@ type SetRecipientsRequest struct {
 
 func (x *SetRecipientsRequest) Reset() {
 	*x = SetRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5008,7 +5201,7 @@ func (x *SetRecipientsRequest) String() string {
 func (*SetRecipientsRequest) ProtoMessage() {}
 
 func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[54]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5021,7 +5214,7 @@ func (x *SetRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*SetRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{54}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SetRecipientsRequest) GetTimeline() string {
@@ -5071,7 +5264,7 @@ type SetRecipientsResponse struct {
 
 func (x *SetRecipientsResponse) Reset() {
 	*x = SetRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5083,7 +5276,7 @@ func (x *SetRecipientsResponse) String() string {
 func (*SetRecipientsResponse) ProtoMessage() {}
 
 func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[55]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5096,7 +5289,7 @@ func (x *SetRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*SetRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{55}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SetRecipientsResponse) GetVersion() uint64 {
@@ -5134,7 +5327,7 @@ type ListRecipientsRequest struct {
 
 func (x *ListRecipientsRequest) Reset() {
 	*x = ListRecipientsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5146,7 +5339,7 @@ func (x *ListRecipientsRequest) String() string {
 func (*ListRecipientsRequest) ProtoMessage() {}
 
 func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[56]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5159,7 +5352,7 @@ func (x *ListRecipientsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsRequest.ProtoReflect.Descriptor instead.
 func (*ListRecipientsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{56}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ListRecipientsRequest) GetTimeline() string {
@@ -5207,7 +5400,7 @@ type ListRecipientsResponse struct {
 
 func (x *ListRecipientsResponse) Reset() {
 	*x = ListRecipientsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5219,7 +5412,7 @@ func (x *ListRecipientsResponse) String() string {
 func (*ListRecipientsResponse) ProtoMessage() {}
 
 func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[57]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5232,7 +5425,7 @@ func (x *ListRecipientsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRecipientsResponse.ProtoReflect.Descriptor instead.
 func (*ListRecipientsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{57}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ListRecipientsResponse) GetInboxes() []string {
@@ -5277,6 +5470,773 @@ func (x *ListRecipientsResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
+// Participant is a user in a conversation.
+type Participant struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	User     string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Role     ParticipantRole        `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
+	// The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there.
+	FirstSeqId    uint64                 `protobuf:"varint,4,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	JoinedAt      *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=joined_at,json=joinedAt,proto3" json:"joined_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Participant) Reset() {
+	*x = Participant{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Participant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Participant) ProtoMessage() {}
+
+func (x *Participant) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Participant.ProtoReflect.Descriptor instead.
+func (*Participant) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *Participant) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Participant) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Participant) GetRole() ParticipantRole {
+	if x != nil {
+		return x.Role
+	}
+	return ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED
+}
+
+func (x *Participant) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *Participant) GetJoinedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.JoinedAt
+	}
+	return nil
+}
+
+// Conversation describes the participants of a timeline as a whole.
+type Conversation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Counts the changes. A call that changes nothing leaves it. It is 0 before the first one.
+	Version          uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Count            uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	FanOut           bool   `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
+	PrivateReadMarks bool   `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *Conversation) Reset() {
+	*x = Conversation{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Conversation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Conversation) ProtoMessage() {}
+
+func (x *Conversation) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
+func (*Conversation) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *Conversation) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Conversation) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Conversation) GetFanOut() bool {
+	if x != nil {
+		return x.FanOut
+	}
+	return false
+}
+
+func (x *Conversation) GetPrivateReadMarks() bool {
+	if x != nil {
+		return x.PrivateReadMarks
+	}
+	return false
+}
+
+// Join adds a participant, or changes one.
+type Join struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A principal without "/".
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// If not given, a participant keeps its role, and a new one is a writer.
+	Role ParticipantRole `protobuf:"varint,2,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
+	// The first SeqId that the user may see: 1 for the whole history, or 0 for what follows the join.
+	// A participant never loses history that it has.
+	FirstSeqId    uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Join) Reset() {
+	*x = Join{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Join) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Join) ProtoMessage() {}
+
+func (x *Join) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Join.ProtoReflect.Descriptor instead.
+func (*Join) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *Join) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Join) GetRole() ParticipantRole {
+	if x != nil {
+		return x.Role
+	}
+	return ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED
+}
+
+func (x *Join) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+type SetParticipantsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// It is created if it does not exist, unless the call only removes. It must not begin with "inbox/".
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// Up to 1,000 users together, each once. One that is there already, or not, is no error.
+	Add    []*Join  `protobuf:"bytes,2,rep,name=add,proto3" json:"add,omitempty"`
+	Remove []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
+	// With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
+	// recipient set. Without it there may be 1,000,000, who read the timeline itself.
+	FanOut *bool `protobuf:"varint,4,opt,name=fan_out,json=fanOut,proto3,oneof" json:"fan_out,omitempty"`
+	// Hides the cursors of each participant from the others.
+	PrivateReadMarks *bool `protobuf:"varint,5,opt,name=private_read_marks,json=privateReadMarks,proto3,oneof" json:"private_read_marks,omitempty"`
+	// If given, the call fails with RECIPIENTS_CONFLICT unless it is the version of the conversation.
+	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
+	// Appended in the same log entry, for the participants after the change. It has no timeline of its
+	// own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
+	Message       *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetParticipantsRequest) Reset() {
+	*x = SetParticipantsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetParticipantsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetParticipantsRequest) ProtoMessage() {}
+
+func (x *SetParticipantsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetParticipantsRequest.ProtoReflect.Descriptor instead.
+func (*SetParticipantsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *SetParticipantsRequest) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *SetParticipantsRequest) GetAdd() []*Join {
+	if x != nil {
+		return x.Add
+	}
+	return nil
+}
+
+func (x *SetParticipantsRequest) GetRemove() []string {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *SetParticipantsRequest) GetFanOut() bool {
+	if x != nil && x.FanOut != nil {
+		return *x.FanOut
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetPrivateReadMarks() bool {
+	if x != nil && x.PrivateReadMarks != nil {
+		return *x.PrivateReadMarks
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetExpectedVersion() uint64 {
+	if x != nil && x.ExpectedVersion != nil {
+		return *x.ExpectedVersion
+	}
+	return 0
+}
+
+func (x *SetParticipantsRequest) GetMessage() *AppendRequest {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+type SetParticipantsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent for a user who removes itself.
+	Conversation *Conversation `protobuf:"bytes,1,opt,name=conversation,proto3" json:"conversation,omitempty"`
+	// Only if the request has a message.
+	Message       *AppendResponse `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	Position      []byte          `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetParticipantsResponse) Reset() {
+	*x = SetParticipantsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetParticipantsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetParticipantsResponse) ProtoMessage() {}
+
+func (x *SetParticipantsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetParticipantsResponse.ProtoReflect.Descriptor instead.
+func (*SetParticipantsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *SetParticipantsResponse) GetConversation() *Conversation {
+	if x != nil {
+		return x.Conversation
+	}
+	return nil
+}
+
+func (x *SetParticipantsResponse) GetMessage() *AppendResponse {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *SetParticipantsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+type ListParticipantsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Types that are valid to be assigned to By:
+	//
+	//	*ListParticipantsRequest_Timeline
+	//	*ListParticipantsRequest_User
+	By isListParticipantsRequest_By `protobuf_oneof:"by"`
+	// At most 1,000; 0 is 100.
+	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// next_page_token of the page before.
+	PageToken     string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency   *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListParticipantsRequest) Reset() {
+	*x = ListParticipantsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListParticipantsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListParticipantsRequest) ProtoMessage() {}
+
+func (x *ListParticipantsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListParticipantsRequest.ProtoReflect.Descriptor instead.
+func (*ListParticipantsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *ListParticipantsRequest) GetBy() isListParticipantsRequest_By {
+	if x != nil {
+		return x.By
+	}
+	return nil
+}
+
+func (x *ListParticipantsRequest) GetTimeline() string {
+	if x != nil {
+		if x, ok := x.By.(*ListParticipantsRequest_Timeline); ok {
+			return x.Timeline
+		}
+	}
+	return ""
+}
+
+func (x *ListParticipantsRequest) GetUser() string {
+	if x != nil {
+		if x, ok := x.By.(*ListParticipantsRequest_User); ok {
+			return x.User
+		}
+	}
+	return ""
+}
+
+func (x *ListParticipantsRequest) GetPageSize() uint32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *ListParticipantsRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+func (x *ListParticipantsRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+type isListParticipantsRequest_By interface {
+	isListParticipantsRequest_By()
+}
+
+type ListParticipantsRequest_Timeline struct {
+	// Its participants, in byte order of the users.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3,oneof"`
+}
+
+type ListParticipantsRequest_User struct {
+	// Its participations, in byte order of the timelines.
+	User string `protobuf:"bytes,2,opt,name=user,proto3,oneof"`
+}
+
+func (*ListParticipantsRequest_Timeline) isListParticipantsRequest_By() {}
+
+func (*ListParticipantsRequest_User) isListParticipantsRequest_By() {}
+
+type ListParticipantsResponse struct {
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Participants []*Participant         `protobuf:"bytes,1,rep,name=participants,proto3" json:"participants,omitempty"`
+	// Only with timeline. If its version changes from page to page, the pages are of different sets.
+	Conversation *Conversation `protobuf:"bytes,2,opt,name=conversation,proto3" json:"conversation,omitempty"`
+	// Empty on the last page.
+	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListParticipantsResponse) Reset() {
+	*x = ListParticipantsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListParticipantsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListParticipantsResponse) ProtoMessage() {}
+
+func (x *ListParticipantsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListParticipantsResponse.ProtoReflect.Descriptor instead.
+func (*ListParticipantsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *ListParticipantsResponse) GetParticipants() []*Participant {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+func (x *ListParticipantsResponse) GetConversation() *Conversation {
+	if x != nil {
+		return x.Conversation
+	}
+	return nil
+}
+
+func (x *ListParticipantsResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *ListParticipantsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *ListParticipantsResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+type FindUserRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// next_page_token of the step before.
+	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FindUserRequest) Reset() {
+	*x = FindUserRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FindUserRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FindUserRequest) ProtoMessage() {}
+
+func (x *FindUserRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FindUserRequest.ProtoReflect.Descriptor instead.
+func (*FindUserRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *FindUserRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *FindUserRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+type FindUserResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// There may be none although more follow. A timeline may come in several steps.
+	Traces []*UserTrace `protobuf:"bytes,1,rep,name=traces,proto3" json:"traces,omitempty"`
+	// Empty after the last step.
+	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// How many timelines were searched so far, and how many there are.
+	Searched      uint64 `protobuf:"varint,3,opt,name=searched,proto3" json:"searched,omitempty"`
+	Total         uint64 `protobuf:"varint,4,opt,name=total,proto3" json:"total,omitempty"`
+	Position      []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FindUserResponse) Reset() {
+	*x = FindUserResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FindUserResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FindUserResponse) ProtoMessage() {}
+
+func (x *FindUserResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FindUserResponse.ProtoReflect.Descriptor instead.
+func (*FindUserResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *FindUserResponse) GetTraces() []*UserTrace {
+	if x != nil {
+		return x.Traces
+	}
+	return nil
+}
+
+func (x *FindUserResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *FindUserResponse) GetSearched() uint64 {
+	if x != nil {
+		return x.Searched
+	}
+	return 0
+}
+
+func (x *FindUserResponse) GetTotal() uint64 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *FindUserResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+// UserTrace is what one timeline has of a user.
+type UserTrace struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// Messages that the user has sent, and that are not redacted.
+	SeqIds []uint64 `protobuf:"varint,2,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
+	// The user and those of its devices that have a cursor.
+	Readers []string `protobuf:"bytes,3,rep,name=readers,proto3" json:"readers,omitempty"`
+	// The recipient set has the user's inbox.
+	Recipient     bool `protobuf:"varint,4,opt,name=recipient,proto3" json:"recipient,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UserTrace) Reset() {
+	*x = UserTrace{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserTrace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserTrace) ProtoMessage() {}
+
+func (x *UserTrace) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserTrace.ProtoReflect.Descriptor instead.
+func (*UserTrace) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *UserTrace) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *UserTrace) GetSeqIds() []uint64 {
+	if x != nil {
+		return x.SeqIds
+	}
+	return nil
+}
+
+func (x *UserTrace) GetReaders() []string {
+	if x != nil {
+		return x.Readers
+	}
+	return nil
+}
+
+func (x *UserTrace) GetRecipient() bool {
+	if x != nil {
+		return x.Recipient
+	}
+	return false
+}
+
 type Timeline struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
@@ -5295,14 +6255,16 @@ type Timeline struct {
 	// still be verified from its start.
 	TrimmedDigest []byte `protobuf:"bytes,9,opt,name=trimmed_digest,json=trimmedDigest,proto3" json:"trimmed_digest,omitempty"`
 	// Only in the answers of GetTimeline, ListTimelines and UpdateTimeline.
-	Attributes    map[string]string `protobuf:"bytes,10,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Attributes map[string]string `protobuf:"bytes,10,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// How many participants it has. Only in the answers of GetTimeline and ListTimelines.
+	ParticipantCount uint64 `protobuf:"varint,11,opt,name=participant_count,json=participantCount,proto3" json:"participant_count,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5314,7 +6276,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[58]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5327,7 +6289,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{58}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -5400,6 +6362,13 @@ func (x *Timeline) GetAttributes() map[string]string {
 	return nil
 }
 
+func (x *Timeline) GetParticipantCount() uint64 {
+	if x != nil {
+		return x.ParticipantCount
+	}
+	return 0
+}
+
 type UpdateTimelineRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
@@ -5413,7 +6382,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5425,7 +6394,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[59]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5438,7 +6407,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{59}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -5472,7 +6441,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5484,7 +6453,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[60]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5497,7 +6466,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{60}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -5533,7 +6502,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5545,7 +6514,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[61]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5558,7 +6527,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{61}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -5638,7 +6607,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5650,7 +6619,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[62]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5663,7 +6632,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{62}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -5778,7 +6747,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5790,7 +6759,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[63]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5803,7 +6772,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{63}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Session) GetUser() string {
@@ -5882,7 +6851,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5894,7 +6863,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[64]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5907,7 +6876,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{64}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -5944,7 +6913,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5956,7 +6925,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[65]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5969,7 +6938,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{65}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -6010,7 +6979,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6022,7 +6991,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[66]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6035,7 +7004,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{66}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -6098,7 +7067,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6110,7 +7079,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[67]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6123,7 +7092,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{67}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -6219,7 +7188,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6231,7 +7200,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[68]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6244,7 +7213,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{68}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -6287,7 +7256,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6299,7 +7268,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6312,7 +7281,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -6379,7 +7348,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6391,7 +7360,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6404,7 +7373,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -6442,7 +7411,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6454,7 +7423,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6467,7 +7436,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -6524,7 +7493,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6536,7 +7505,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6549,7 +7518,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -6628,7 +7597,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6640,7 +7609,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6653,7 +7622,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -6687,7 +7656,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6699,7 +7668,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6712,7 +7681,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -6777,7 +7746,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6789,7 +7758,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6802,7 +7771,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -6846,7 +7815,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6858,7 +7827,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6871,7 +7840,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -6904,7 +7873,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6916,7 +7885,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6929,7 +7898,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -6950,7 +7919,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6962,7 +7931,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6975,7 +7944,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -7011,7 +7980,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7023,7 +7992,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7036,7 +8005,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -7067,7 +8036,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7079,7 +8048,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7092,7 +8061,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -7121,7 +8090,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7133,7 +8102,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7146,7 +8115,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -7181,7 +8150,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7193,7 +8162,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7206,7 +8175,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -7252,7 +8221,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7264,7 +8233,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7277,7 +8246,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -7344,7 +8313,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7356,7 +8325,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7369,7 +8338,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -7415,7 +8384,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7427,7 +8396,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7452,7 +8421,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7464,7 +8433,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7498,7 +8467,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7510,7 +8479,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7537,7 +8506,7 @@ var File_rpc_tidemarkv1_timeline_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
-	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc8\x04\n" +
+	"\x1drpc/tidemarkv1/timeline.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xe0\x04\n" +
 	"\aMessage\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -7557,7 +8526,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	" \x01(\fR\x06digest\x12+\n" +
 	"\x06source\x18\v \x01(\v2\x13.tidemark.v1.SourceR\x06source\x121\n" +
 	"\brevision\x18\f \x01(\v2\x15.tidemark.v1.RevisionR\brevision\x12.\n" +
-	"\arevises\x18\r \x01(\v2\x14.tidemark.v1.RevisesR\arevises\x1a=\n" +
+	"\arevises\x18\r \x01(\v2\x14.tidemark.v1.RevisesR\arevises\x12\x16\n" +
+	"\x06silent\x18\x0e \x01(\bR\x06silent\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbd\x01\n" +
@@ -7847,13 +8817,14 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vTailTrimmed\x12 \n" +
 	"\ffirst_seq_id\x18\x01 \x01(\x04R\n" +
 	"firstSeqId\"\x12\n" +
-	"\x10TailUnsubscribed\"\xc8\x01\n" +
+	"\x10TailUnsubscribed\"\xf5\x01\n" +
 	"\x0eChangesRequest\x12\x1c\n" +
 	"\bposition\x18\x01 \x01(\fH\x00R\bposition\x12\x12\n" +
 	"\x03now\x18\x02 \x01(\bH\x00R\x03now\x12\x16\n" +
 	"\x06prefix\x18\x03 \x01(\tR\x06prefix\x12:\n" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
-	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContentB\a\n" +
+	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContent\x12+\n" +
+	"\x11with_participants\x18\x06 \x01(\bR\x10withParticipantsB\a\n" +
 	"\x05start\"\x99\x02\n" +
 	"\x0fChangesResponse\x12-\n" +
 	"\achanges\x18\x01 \x03(\v2\x13.tidemark.v1.ChangeR\achanges\x12\x1a\n" +
@@ -7864,14 +8835,15 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ahistory\x18\x06 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12\x1e\n" +
 	"\n" +
 	"exceptions\x18\a \x01(\fR\n" +
-	"exceptions\"\x84\x02\n" +
+	"exceptions\"\xc2\x02\n" +
 	"\x06Change\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\fR\bposition\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x122\n" +
 	"\bappended\x18\x03 \x01(\v2\x14.tidemark.v1.MessageH\x00R\bappended\x12 \n" +
 	"\vgone_seq_id\x18\x04 \x01(\x04H\x00R\tgoneSeqId\x121\n" +
 	"\x14trimmed_first_seq_id\x18\x05 \x01(\x04H\x00R\x11trimmedFirstSeqId\x12/\n" +
-	"\x13deleted_last_seq_id\x18\x06 \x01(\x04H\x00R\x10deletedLastSeqIdB\b\n" +
+	"\x13deleted_last_seq_id\x18\x06 \x01(\x04H\x00R\x10deletedLastSeqId\x12<\n" +
+	"\vparticipant\x18\a \x01(\v2\x18.tidemark.v1.ParticipantH\x00R\vparticipantB\b\n" +
 	"\x06change\"\x91\x01\n" +
 	"\n" +
 	"AckRequest\x12\x16\n" +
@@ -7891,7 +8863,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vAckResponse\x12-\n" +
 	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x122\n" +
-	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xf1\x02\n" +
+	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xc3\x03\n" +
 	"\x06Cursor\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -7903,14 +8875,27 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\a \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
 	"\x06unread\x18\b \x01(\x04H\x00R\x06unread\x88\x01\x01\x12D\n" +
-	"\x10last_server_time\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\x0elastServerTimeB\t\n" +
-	"\a_unread\"L\n" +
+	"\x10last_server_time\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\x0elastServerTime\x12 \n" +
+	"\ffirst_seq_id\x18\n" +
+	" \x01(\x04R\n" +
+	"firstSeqId\x12.\n" +
+	"\apreview\x18\v \x01(\v2\x14.tidemark.v1.PreviewR\apreviewB\t\n" +
+	"\a_unread\"\xee\x01\n" +
+	"\aPreview\x12,\n" +
+	"\x06newest\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\x06newest\x12D\n" +
+	"\n" +
+	"attributes\x18\x02 \x03(\v2$.tidemark.v1.Preview.AttributesEntryR\n" +
+	"attributes\x120\n" +
+	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x1a=\n" +
+	"\x0fAttributesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"L\n" +
 	"\x14DeleteCursorsRequest\x12\x16\n" +
 	"\x06reader\x18\x01 \x01(\tR\x06reader\x12\x1c\n" +
 	"\ttimelines\x18\x02 \x03(\tR\ttimelines\"M\n" +
 	"\x15DeleteCursorsResponse\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"\xdb\x02\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\x9d\x03\n" +
 	"\x12ListCursorsRequest\x12\x1c\n" +
 	"\btimeline\x18\x01 \x01(\tH\x00R\btimeline\x12\x18\n" +
 	"\x06reader\x18\x02 \x01(\tH\x00R\x06reader\x12\"\n" +
@@ -7922,7 +8907,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"page_token\x18\x06 \x01(\tR\tpageToken\x12:\n" +
 	"\vconsistency\x18\a \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12.\n" +
 	"\x05order\x18\b \x01(\x0e2\x18.tidemark.v1.CursorOrderR\x05order\x12\x1c\n" +
-	"\ttimelines\x18\t \x03(\tR\ttimelinesB\x04\n" +
+	"\ttimelines\x18\t \x03(\tR\ttimelines\x12#\n" +
+	"\rwith_previews\x18\n" +
+	" \x01(\bR\fwithPreviews\x12\x1b\n" +
+	"\tmax_bytes\x18\v \x01(\rR\bmaxBytesB\x04\n" +
 	"\x02by\"\xa7\x02\n" +
 	"\x13ListCursorsResponse\x12-\n" +
 	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x14\n" +
@@ -7955,7 +8943,69 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05count\x18\x03 \x01(\x04R\x05count\x12&\n" +
 	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x05 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x06 \x01(\x04R\fappliedIndex\"\xda\x03\n" +
+	"\rapplied_index\x18\x06 \x01(\x04R\fappliedIndex\"\xca\x01\n" +
+	"\vParticipant\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x120\n" +
+	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
+	"\ffirst_seq_id\x18\x04 \x01(\x04R\n" +
+	"firstSeqId\x127\n" +
+	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\x85\x01\n" +
+	"\fConversation\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x17\n" +
+	"\afan_out\x18\x03 \x01(\bR\x06fanOut\x12,\n" +
+	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\"n\n" +
+	"\x04Join\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x120\n" +
+	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
+	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
+	"firstSeqId\"\xe0\x02\n" +
+	"\x16SetParticipantsRequest\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12#\n" +
+	"\x03add\x18\x02 \x03(\v2\x11.tidemark.v1.JoinR\x03add\x12\x16\n" +
+	"\x06remove\x18\x03 \x03(\tR\x06remove\x12\x1c\n" +
+	"\afan_out\x18\x04 \x01(\bH\x00R\x06fanOut\x88\x01\x01\x121\n" +
+	"\x12private_read_marks\x18\x05 \x01(\bH\x01R\x10privateReadMarks\x88\x01\x01\x12.\n" +
+	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x124\n" +
+	"\amessage\x18\a \x01(\v2\x1a.tidemark.v1.AppendRequestR\amessageB\n" +
+	"\n" +
+	"\b_fan_outB\x15\n" +
+	"\x13_private_read_marksB\x13\n" +
+	"\x11_expected_version\"\xab\x01\n" +
+	"\x17SetParticipantsResponse\x12=\n" +
+	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
+	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\"\xcb\x01\n" +
+	"\x17ListParticipantsRequest\x12\x1c\n" +
+	"\btimeline\x18\x01 \x01(\tH\x00R\btimeline\x12\x14\n" +
+	"\x04user\x18\x02 \x01(\tH\x00R\x04user\x12\x1b\n" +
+	"\tpage_size\x18\x03 \x01(\rR\bpageSize\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x04 \x01(\tR\tpageToken\x12:\n" +
+	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistencyB\x04\n" +
+	"\x02by\"\x80\x02\n" +
+	"\x18ListParticipantsResponse\x12<\n" +
+	"\fparticipants\x18\x01 \x03(\v2\x18.tidemark.v1.ParticipantR\fparticipants\x12=\n" +
+	"\fconversation\x18\x02 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x12&\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\"D\n" +
+	"\x0fFindUserRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x02 \x01(\tR\tpageToken\"\xb8\x01\n" +
+	"\x10FindUserResponse\x12.\n" +
+	"\x06traces\x18\x01 \x03(\v2\x16.tidemark.v1.UserTraceR\x06traces\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bsearched\x18\x03 \x01(\x04R\bsearched\x12\x14\n" +
+	"\x05total\x18\x04 \x01(\x04R\x05total\x12\x1a\n" +
+	"\bposition\x18\x05 \x01(\fR\bposition\"x\n" +
+	"\tUserTrace\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x17\n" +
+	"\aseq_ids\x18\x02 \x03(\x04R\x06seqIds\x12\x18\n" +
+	"\areaders\x18\x03 \x03(\tR\areaders\x12\x1c\n" +
+	"\trecipient\x18\x04 \x01(\bR\trecipient\"\x87\x04\n" +
 	"\bTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -7971,7 +9021,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18\n" +
 	" \x03(\v2%.tidemark.v1.Timeline.AttributesEntryR\n" +
-	"attributes\x1a=\n" +
+	"attributes\x12+\n" +
+	"\x11participant_count\x18\v \x01(\x04R\x10participantCount\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc2\x01\n" +
@@ -8162,12 +9213,17 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x11TAIL_PRIORITY_LOW\x10\x03*F\n" +
 	"\vCursorOrder\x12\x1c\n" +
 	"\x18CURSOR_ORDER_UNSPECIFIED\x10\x00\x12\x19\n" +
-	"\x15CURSOR_ORDER_ACTIVITY\x10\x01*\x83\x01\n" +
+	"\x15CURSOR_ORDER_ACTIVITY\x10\x01*\x8d\x01\n" +
+	"\x0fParticipantRole\x12 \n" +
+	"\x1cPARTICIPANT_ROLE_UNSPECIFIED\x10\x00\x12\x1b\n" +
+	"\x17PARTICIPANT_ROLE_READER\x10\x01\x12\x1b\n" +
+	"\x17PARTICIPANT_ROLE_WRITER\x10\x02\x12\x1e\n" +
+	"\x1aPARTICIPANT_ROLE_MODERATOR\x10\x03*\x83\x01\n" +
 	"\rTimelineOrder\x12\x1e\n" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
 	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
-	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xa0\x0e\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xa8\x10\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -8184,7 +9240,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\rDeleteCursors\x12!.tidemark.v1.DeleteCursorsRequest\x1a\".tidemark.v1.DeleteCursorsResponse\x12P\n" +
 	"\vListCursors\x12\x1f.tidemark.v1.ListCursorsRequest\x1a .tidemark.v1.ListCursorsResponse\x12V\n" +
 	"\rSetRecipients\x12!.tidemark.v1.SetRecipientsRequest\x1a\".tidemark.v1.SetRecipientsResponse\x12Y\n" +
-	"\x0eListRecipients\x12\".tidemark.v1.ListRecipientsRequest\x1a#.tidemark.v1.ListRecipientsResponse\x12Y\n" +
+	"\x0eListRecipients\x12\".tidemark.v1.ListRecipientsRequest\x1a#.tidemark.v1.ListRecipientsResponse\x12\\\n" +
+	"\x0fSetParticipants\x12#.tidemark.v1.SetParticipantsRequest\x1a$.tidemark.v1.SetParticipantsResponse\x12_\n" +
+	"\x10ListParticipants\x12$.tidemark.v1.ListParticipantsRequest\x1a%.tidemark.v1.ListParticipantsResponse\x12G\n" +
+	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12Y\n" +
 	"\x0eUpdateTimeline\x12\".tidemark.v1.UpdateTimelineRequest\x1a#.tidemark.v1.UpdateTimelineResponse\x12;\n" +
 	"\x04Trim\x12\x18.tidemark.v1.TrimRequest\x1a\x19.tidemark.v1.TrimResponse\x12Y\n" +
 	"\x0eDeleteTimeline\x12\".tidemark.v1.DeleteTimelineRequest\x1a#.tidemark.v1.DeleteTimelineResponse\x12J\n" +
@@ -8206,274 +9265,309 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 94)
+var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
 	(TailPriority)(0),                // 2: tidemark.v1.TailPriority
 	(CursorOrder)(0),                 // 3: tidemark.v1.CursorOrder
-	(TimelineOrder)(0),               // 4: tidemark.v1.TimelineOrder
-	(*Message)(nil),                  // 5: tidemark.v1.Message
-	(*Revision)(nil),                 // 6: tidemark.v1.Revision
-	(*Revises)(nil),                  // 7: tidemark.v1.Revises
-	(*Source)(nil),                   // 8: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 9: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 10: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 11: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 12: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 13: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 14: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 15: tidemark.v1.Error
-	(*TimelineError)(nil),            // 16: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 17: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 18: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 19: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 20: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 21: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 22: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 23: tidemark.v1.History
-	(*Consistency)(nil),              // 24: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 25: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 26: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 27: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 28: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 29: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 30: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 31: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 32: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 33: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 34: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 35: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 36: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 37: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 38: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 39: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 40: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 41: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 42: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 43: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 44: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 45: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 46: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 47: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 48: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 49: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 50: tidemark.v1.Change
-	(*AckRequest)(nil),               // 51: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 52: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 53: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 54: tidemark.v1.Cursor
-	(*DeleteCursorsRequest)(nil),     // 55: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 56: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 57: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 58: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 59: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 60: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 61: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 62: tidemark.v1.ListRecipientsResponse
-	(*Timeline)(nil),                 // 63: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 64: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 65: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 66: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 67: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 68: tidemark.v1.Session
-	(*Pushed)(nil),                   // 69: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 70: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 71: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 72: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 73: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 74: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 75: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 76: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 77: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 78: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 79: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 80: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 81: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 82: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 83: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 84: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 85: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 86: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 87: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 88: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 89: tidemark.v1.ListTimelinesResponse
-	nil,                              // 90: tidemark.v1.Message.AttributesEntry
-	nil,                              // 91: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 92: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 93: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 94: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 95: tidemark.v1.Consistency.Local
-	nil,                              // 96: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 97: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 98: tidemark.v1.RevisedContent.AttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 99: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 100: google.protobuf.Duration
+	(ParticipantRole)(0),             // 4: tidemark.v1.ParticipantRole
+	(TimelineOrder)(0),               // 5: tidemark.v1.TimelineOrder
+	(*Message)(nil),                  // 6: tidemark.v1.Message
+	(*Revision)(nil),                 // 7: tidemark.v1.Revision
+	(*Revises)(nil),                  // 8: tidemark.v1.Revises
+	(*Source)(nil),                   // 9: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 10: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 11: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 12: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 13: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 14: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 15: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 16: tidemark.v1.Error
+	(*TimelineError)(nil),            // 17: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 18: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 19: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 20: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 21: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 22: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 23: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 24: tidemark.v1.History
+	(*Consistency)(nil),              // 25: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 26: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 27: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 28: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 29: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 30: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 31: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 32: tidemark.v1.SyncPosition
+	(*SeqInterval)(nil),              // 33: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 34: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 35: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 36: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 37: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 38: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 39: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 40: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 41: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 42: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 43: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 44: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 45: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 46: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 47: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 48: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 49: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 50: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 51: tidemark.v1.Change
+	(*AckRequest)(nil),               // 52: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 53: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 54: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 55: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 56: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 57: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 58: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 59: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 60: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 61: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 62: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 63: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 64: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 65: tidemark.v1.Participant
+	(*Conversation)(nil),             // 66: tidemark.v1.Conversation
+	(*Join)(nil),                     // 67: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 68: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 69: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 70: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 71: tidemark.v1.ListParticipantsResponse
+	(*FindUserRequest)(nil),          // 72: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 73: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 74: tidemark.v1.UserTrace
+	(*Timeline)(nil),                 // 75: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 76: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 77: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 78: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 79: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 80: tidemark.v1.Session
+	(*Pushed)(nil),                   // 81: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 82: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 83: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 84: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 85: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 86: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 87: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 88: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 89: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 90: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 91: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 92: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 93: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 94: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 95: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 96: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 97: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 98: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 99: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 100: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 101: tidemark.v1.ListTimelinesResponse
+	nil,                              // 102: tidemark.v1.Message.AttributesEntry
+	nil,                              // 103: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 104: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 105: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 106: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 107: tidemark.v1.Consistency.Local
+	nil,                              // 108: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 109: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 110: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 111: tidemark.v1.RevisedContent.AttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 112: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 113: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	90,  // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	99,  // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	99,  // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	8,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	6,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	7,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	99,  // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	91,  // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	99,  // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	10,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	99,  // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	9,   // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	14,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	11,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	15,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	92,  // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	15,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	9,   // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	18,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	19,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	20,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	11,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	15,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	22,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	15,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	93,  // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	94,  // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	95,  // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	99,  // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	102, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	112, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	112, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	9,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	7,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	8,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	112, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	103, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	112, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	11,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	112, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	10,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	15,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	12,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	16,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	104, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	16,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	10,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	19,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	20,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	21,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	12,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	16,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	23,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	16,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	105, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	106, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	107, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	112, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	24,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	26,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	5,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	63,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	24,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	5,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	31,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	52,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	24,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	25,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	27,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	6,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	75,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	32,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	53,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	25,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	1,   // 39: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	37,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	32,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	34,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	23,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	16,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	63,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	5,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	54,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	35,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	37,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	24,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	63,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	40,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	38,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	33,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	35,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	24,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	17,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	75,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	6,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	55,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	36,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	38,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	25,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	75,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	41,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	2,   // 53: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	37,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	42,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	23,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	43,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	44,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	45,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	46,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	15,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	47,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	5,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	24,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	50,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	23,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	5,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	52,  // 68: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	54,  // 69: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	16,  // 70: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	99,  // 71: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	99,  // 72: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	24,  // 73: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 74: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	54,  // 75: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	23,  // 76: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	16,  // 77: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	24,  // 78: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	99,  // 79: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	99,  // 80: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	96,  // 81: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	97,  // 82: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	63,  // 83: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	5,   // 84: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	70,  // 85: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	54,  // 86: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	71,  // 87: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	68,  // 88: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	69,  // 89: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	73,  // 90: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	98,  // 91: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	99,  // 92: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	63,  // 93: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	100, // 94: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	100, // 95: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	100, // 96: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	77,  // 97: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	5,   // 98: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	5,   // 99: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	63,  // 100: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	24,  // 101: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	77,  // 102: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	63,  // 103: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	24,  // 104: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	63,  // 105: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	24,  // 106: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 107: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	63,  // 108: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	9,   // 109: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	12,  // 110: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	17,  // 111: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	25,  // 112: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	28,  // 113: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	30,  // 114: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	36,  // 115: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	39,  // 116: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	66,  // 117: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	72,  // 118: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	48,  // 119: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	51,  // 120: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	55,  // 121: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	57,  // 122: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	59,  // 123: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	61,  // 124: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	64,  // 125: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	75,  // 126: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	84,  // 127: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	78,  // 128: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	82,  // 129: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	80,  // 130: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	86,  // 131: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	88,  // 132: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	11,  // 133: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	13,  // 134: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	21,  // 135: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	27,  // 136: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	29,  // 137: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	33,  // 138: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	38,  // 139: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	41,  // 140: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	67,  // 141: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	74,  // 142: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	49,  // 143: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	53,  // 144: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	56,  // 145: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	58,  // 146: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	60,  // 147: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	62,  // 148: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	65,  // 149: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	76,  // 150: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	85,  // 151: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	79,  // 152: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	83,  // 153: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	81,  // 154: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	87,  // 155: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	89,  // 156: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	133, // [133:157] is the sub-list for method output_type
-	109, // [109:133] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	38,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	43,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	24,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	44,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	45,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	46,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	47,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	16,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	48,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	6,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	25,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	51,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	24,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	6,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	65,  // 68: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	53,  // 69: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	55,  // 70: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	17,  // 71: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	112, // 72: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	112, // 73: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	56,  // 74: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	6,   // 75: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	108, // 76: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 77: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	25,  // 78: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 79: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	55,  // 80: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	24,  // 81: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	17,  // 82: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	25,  // 83: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 84: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	112, // 85: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 86: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	67,  // 87: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	10,  // 88: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	66,  // 89: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	12,  // 90: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	25,  // 91: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	65,  // 92: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	66,  // 93: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	74,  // 94: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	112, // 95: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	112, // 96: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	109, // 97: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	110, // 98: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	75,  // 99: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	6,   // 100: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	82,  // 101: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	55,  // 102: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	83,  // 103: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	80,  // 104: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	81,  // 105: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	85,  // 106: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	111, // 107: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	112, // 108: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	75,  // 109: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	113, // 110: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	113, // 111: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	113, // 112: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	89,  // 113: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	6,   // 114: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	6,   // 115: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	75,  // 116: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 117: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	89,  // 118: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	75,  // 119: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 120: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	75,  // 121: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 122: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	5,   // 123: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	75,  // 124: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	10,  // 125: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	13,  // 126: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	18,  // 127: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	26,  // 128: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	29,  // 129: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	31,  // 130: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	37,  // 131: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	40,  // 132: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	78,  // 133: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	84,  // 134: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	49,  // 135: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	52,  // 136: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	57,  // 137: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	59,  // 138: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	61,  // 139: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	63,  // 140: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	68,  // 141: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	70,  // 142: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	72,  // 143: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	76,  // 144: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	87,  // 145: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	96,  // 146: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	90,  // 147: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	94,  // 148: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	92,  // 149: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	98,  // 150: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	100, // 151: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	12,  // 152: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	14,  // 153: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	22,  // 154: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	28,  // 155: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	30,  // 156: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	34,  // 157: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	39,  // 158: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	42,  // 159: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	79,  // 160: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	86,  // 161: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	50,  // 162: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	54,  // 163: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	58,  // 164: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	60,  // 165: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	62,  // 166: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	64,  // 167: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	69,  // 168: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	71,  // 169: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	73,  // 170: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	77,  // 171: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	88,  // 172: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	97,  // 173: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	91,  // 174: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	95,  // 175: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	93,  // 176: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	99,  // 177: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	101, // 178: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	152, // [152:179] is the sub-list for method output_type
+	125, // [125:152] is the sub-list for method input_type
+	125, // [125:125] is the sub-list for extension type_name
+	125, // [125:125] is the sub-list for extension extendee
+	0,   // [0:125] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -8531,28 +9625,34 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*Change_GoneSeqId)(nil),
 		(*Change_TrimmedFirstSeqId)(nil),
 		(*Change_DeletedLastSeqId)(nil),
+		(*Change_Participant)(nil),
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[47].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[49].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[52].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[53].OneofWrappers = []any{
 		(*ListCursorsRequest_Timeline)(nil),
 		(*ListCursorsRequest_Reader)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[54].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[67].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[55].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[62].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[64].OneofWrappers = []any{
+		(*ListParticipantsRequest_Timeline)(nil),
+		(*ListParticipantsRequest_User)(nil),
+	}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[78].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[70].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[79].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[81].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[90].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[101].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
-			NumEnums:      5,
-			NumMessages:   94,
+			NumEnums:      6,
+			NumMessages:   106,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

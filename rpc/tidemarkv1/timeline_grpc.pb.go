@@ -19,30 +19,33 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	TimelineService_Append_FullMethodName         = "/tidemark.v1.TimelineService/Append"
-	TimelineService_AppendBatch_FullMethodName    = "/tidemark.v1.TimelineService/AppendBatch"
-	TimelineService_AppendStream_FullMethodName   = "/tidemark.v1.TimelineService/AppendStream"
-	TimelineService_Read_FullMethodName           = "/tidemark.v1.TimelineService/Read"
-	TimelineService_Get_FullMethodName            = "/tidemark.v1.TimelineService/Get"
-	TimelineService_Sync_FullMethodName           = "/tidemark.v1.TimelineService/Sync"
-	TimelineService_Verify_FullMethodName         = "/tidemark.v1.TimelineService/Verify"
-	TimelineService_Tail_FullMethodName           = "/tidemark.v1.TimelineService/Tail"
-	TimelineService_Explain_FullMethodName        = "/tidemark.v1.TimelineService/Explain"
-	TimelineService_Revise_FullMethodName         = "/tidemark.v1.TimelineService/Revise"
-	TimelineService_Changes_FullMethodName        = "/tidemark.v1.TimelineService/Changes"
-	TimelineService_Ack_FullMethodName            = "/tidemark.v1.TimelineService/Ack"
-	TimelineService_DeleteCursors_FullMethodName  = "/tidemark.v1.TimelineService/DeleteCursors"
-	TimelineService_ListCursors_FullMethodName    = "/tidemark.v1.TimelineService/ListCursors"
-	TimelineService_SetRecipients_FullMethodName  = "/tidemark.v1.TimelineService/SetRecipients"
-	TimelineService_ListRecipients_FullMethodName = "/tidemark.v1.TimelineService/ListRecipients"
-	TimelineService_UpdateTimeline_FullMethodName = "/tidemark.v1.TimelineService/UpdateTimeline"
-	TimelineService_Trim_FullMethodName           = "/tidemark.v1.TimelineService/Trim"
-	TimelineService_DeleteTimeline_FullMethodName = "/tidemark.v1.TimelineService/DeleteTimeline"
-	TimelineService_SetPolicy_FullMethodName      = "/tidemark.v1.TimelineService/SetPolicy"
-	TimelineService_ListPolicies_FullMethodName   = "/tidemark.v1.TimelineService/ListPolicies"
-	TimelineService_Import_FullMethodName         = "/tidemark.v1.TimelineService/Import"
-	TimelineService_GetTimeline_FullMethodName    = "/tidemark.v1.TimelineService/GetTimeline"
-	TimelineService_ListTimelines_FullMethodName  = "/tidemark.v1.TimelineService/ListTimelines"
+	TimelineService_Append_FullMethodName           = "/tidemark.v1.TimelineService/Append"
+	TimelineService_AppendBatch_FullMethodName      = "/tidemark.v1.TimelineService/AppendBatch"
+	TimelineService_AppendStream_FullMethodName     = "/tidemark.v1.TimelineService/AppendStream"
+	TimelineService_Read_FullMethodName             = "/tidemark.v1.TimelineService/Read"
+	TimelineService_Get_FullMethodName              = "/tidemark.v1.TimelineService/Get"
+	TimelineService_Sync_FullMethodName             = "/tidemark.v1.TimelineService/Sync"
+	TimelineService_Verify_FullMethodName           = "/tidemark.v1.TimelineService/Verify"
+	TimelineService_Tail_FullMethodName             = "/tidemark.v1.TimelineService/Tail"
+	TimelineService_Explain_FullMethodName          = "/tidemark.v1.TimelineService/Explain"
+	TimelineService_Revise_FullMethodName           = "/tidemark.v1.TimelineService/Revise"
+	TimelineService_Changes_FullMethodName          = "/tidemark.v1.TimelineService/Changes"
+	TimelineService_Ack_FullMethodName              = "/tidemark.v1.TimelineService/Ack"
+	TimelineService_DeleteCursors_FullMethodName    = "/tidemark.v1.TimelineService/DeleteCursors"
+	TimelineService_ListCursors_FullMethodName      = "/tidemark.v1.TimelineService/ListCursors"
+	TimelineService_SetRecipients_FullMethodName    = "/tidemark.v1.TimelineService/SetRecipients"
+	TimelineService_ListRecipients_FullMethodName   = "/tidemark.v1.TimelineService/ListRecipients"
+	TimelineService_SetParticipants_FullMethodName  = "/tidemark.v1.TimelineService/SetParticipants"
+	TimelineService_ListParticipants_FullMethodName = "/tidemark.v1.TimelineService/ListParticipants"
+	TimelineService_FindUser_FullMethodName         = "/tidemark.v1.TimelineService/FindUser"
+	TimelineService_UpdateTimeline_FullMethodName   = "/tidemark.v1.TimelineService/UpdateTimeline"
+	TimelineService_Trim_FullMethodName             = "/tidemark.v1.TimelineService/Trim"
+	TimelineService_DeleteTimeline_FullMethodName   = "/tidemark.v1.TimelineService/DeleteTimeline"
+	TimelineService_SetPolicy_FullMethodName        = "/tidemark.v1.TimelineService/SetPolicy"
+	TimelineService_ListPolicies_FullMethodName     = "/tidemark.v1.TimelineService/ListPolicies"
+	TimelineService_Import_FullMethodName           = "/tidemark.v1.TimelineService/Import"
+	TimelineService_GetTimeline_FullMethodName      = "/tidemark.v1.TimelineService/GetTimeline"
+	TimelineService_ListTimelines_FullMethodName    = "/tidemark.v1.TimelineService/ListTimelines"
 )
 
 // TimelineServiceClient is the client API for TimelineService service.
@@ -88,8 +91,8 @@ type TimelineServiceClient interface {
 	// It is linearizable, and reads all cursors of the timeline.
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
 	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
-	// and a revision entry at the end of the timeline, and of each inbox that the message was
-	// delivered to, tells readers of it. It is exactly-once per (timeline, message_id of the
+	// and a revision entry at the end of the timeline, and of the inboxes that are its
+	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
 	// revision). It needs feature level 8.
 	Revise(ctx context.Context, in *ReviseRequest, opts ...grpc.CallOption) (*ReviseResponse, error)
 	// Changes delivers what was changed in all timelines, in the order of the log, each change
@@ -109,6 +112,14 @@ type TimelineServiceClient interface {
 	SetRecipients(ctx context.Context, in *SetRecipientsRequest, opts ...grpc.CallOption) (*SetRecipientsResponse, error)
 	// ListRecipients lists them, in byte order.
 	ListRecipients(ctx context.Context, in *ListRecipientsRequest, opts ...grpc.CallOption) (*ListRecipientsResponse, error)
+	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
+	// docs/participants.md. It can be repeated. It needs feature level 13.
+	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
+	// ListParticipants lists the participants of a timeline, or the timelines of a user.
+	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
+	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
+	// the verb admin.
+	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
 	UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error)
 	// Trim takes away the oldest messages of a timeline.
@@ -311,6 +322,36 @@ func (c *timelineServiceClient) ListRecipients(ctx context.Context, in *ListReci
 	return out, nil
 }
 
+func (c *timelineServiceClient) SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetParticipantsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_SetParticipants_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListParticipantsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_ListParticipants_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(FindUserResponse)
+	err := c.cc.Invoke(ctx, TimelineService_FindUser_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(UpdateTimelineResponse)
@@ -434,8 +475,8 @@ type TimelineServiceServer interface {
 	// It is linearizable, and reads all cursors of the timeline.
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
 	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
-	// and a revision entry at the end of the timeline, and of each inbox that the message was
-	// delivered to, tells readers of it. It is exactly-once per (timeline, message_id of the
+	// and a revision entry at the end of the timeline, and of the inboxes that are its
+	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
 	// revision). It needs feature level 8.
 	Revise(context.Context, *ReviseRequest) (*ReviseResponse, error)
 	// Changes delivers what was changed in all timelines, in the order of the log, each change
@@ -455,6 +496,14 @@ type TimelineServiceServer interface {
 	SetRecipients(context.Context, *SetRecipientsRequest) (*SetRecipientsResponse, error)
 	// ListRecipients lists them, in byte order.
 	ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error)
+	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
+	// docs/participants.md. It can be repeated. It needs feature level 13.
+	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
+	// ListParticipants lists the participants of a timeline, or the timelines of a user.
+	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
+	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
+	// the verb admin.
+	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
 	UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error)
 	// Trim takes away the oldest messages of a timeline.
@@ -529,6 +578,15 @@ func (UnimplementedTimelineServiceServer) SetRecipients(context.Context, *SetRec
 }
 func (UnimplementedTimelineServiceServer) ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListRecipients not implemented")
+}
+func (UnimplementedTimelineServiceServer) SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetParticipants not implemented")
+}
+func (UnimplementedTimelineServiceServer) ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListParticipants not implemented")
+}
+func (UnimplementedTimelineServiceServer) FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method FindUser not implemented")
 }
 func (UnimplementedTimelineServiceServer) UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method UpdateTimeline not implemented")
@@ -834,6 +892,60 @@ func _TimelineService_ListRecipients_Handler(srv interface{}, ctx context.Contex
 	return interceptor(ctx, in, info, handler)
 }
 
+func _TimelineService_SetParticipants_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetParticipantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).SetParticipants(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_SetParticipants_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).SetParticipants(ctx, req.(*SetParticipantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_ListParticipants_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListParticipantsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).ListParticipants(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_ListParticipants_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).ListParticipants(ctx, req.(*ListParticipantsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_FindUser_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(FindUserRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).FindUser(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_FindUser_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).FindUser(ctx, req.(*FindUserRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _TimelineService_UpdateTimeline_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(UpdateTimelineRequest)
 	if err := dec(in); err != nil {
@@ -1036,6 +1148,18 @@ var TimelineService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListRecipients",
 			Handler:    _TimelineService_ListRecipients_Handler,
+		},
+		{
+			MethodName: "SetParticipants",
+			Handler:    _TimelineService_SetParticipants_Handler,
+		},
+		{
+			MethodName: "ListParticipants",
+			Handler:    _TimelineService_ListParticipants_Handler,
+		},
+		{
+			MethodName: "FindUser",
+			Handler:    _TimelineService_FindUser_Handler,
 		},
 		{
 			MethodName: "UpdateTimeline",

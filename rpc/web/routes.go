@@ -79,6 +79,17 @@ var routes = withQueryForms([]Route{{
 	Query: []string{"prefix", "count_only", "order", "page_size", "page_token", "without_content"},
 	call:  pb.TimelineService_ListTimelines_FullMethodName, serve: (*Door).servePlain,
 }, {
+	Name: "getParticipants", Method: http.MethodGet, Path: "/v1/participants",
+	Summary: "List the participants of a timeline, or the timelines of a user.",
+	Request: &pb.ListParticipantsRequest{}, Response: &pb.ListParticipantsResponse{}, Reads: true,
+	Query: []string{"timeline", "user", "page_size", "page_token"},
+	call:  pb.TimelineService_ListParticipants_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postParticipants", Method: http.MethodPost, Path: "/v1/participants",
+	Summary: "Add, change and remove participants of a timeline.",
+	Request: &pb.SetParticipantsRequest{}, Response: &pb.SetParticipantsResponse{},
+	call: pb.TimelineService_SetParticipants_FullMethodName, serve: (*Door).servePlain,
+}, {
 	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",
 	Request: &pb.AckRequest{}, Response: &pb.AckResponse{},
 	call: pb.TimelineService_Ack_FullMethodName, serve: (*Door).servePlain,

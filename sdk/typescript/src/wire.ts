@@ -29,6 +29,8 @@ export interface DeviceFrame {
   list_cursors?: ListCursorsRequest;
   signal?: SignalRequest;
   watch?: Watch;
+  set_participants?: SetParticipantsRequest;
+  list_participants?: ListParticipantsRequest;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -48,6 +50,8 @@ export interface GatewayFrame {
   verify?: VerifyResponse;
   list_cursors?: ListCursorsResponse;
   signalled?: SignalResponse;
+  set_participants?: SetParticipantsResponse;
+  list_participants?: ListParticipantsResponse;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -258,6 +262,12 @@ export interface ListCursorsRequest {
    * Where it has none it gets one without marks, which says what is unread.
    */
   timelines?: string[];
+  /**
+   * With reader: each cursor has a preview. A page then ends at max_bytes, which is at most 4 MiB;
+   * 0 is 2 MiB. With timelines, which has one page, the call fails there instead.
+   */
+  with_previews?: boolean;
+  max_bytes?: number;
 }
 
 export interface SignalRequest {
@@ -276,6 +286,40 @@ export interface Watch {
   presence?: string[];
   /** Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them. */
   receipts?: string[];
+}
+
+export interface SetParticipantsRequest {
+  /** It is created if it does not exist, unless the call only removes. It must not begin with "inbox/". */
+  timeline?: string;
+  /** Up to 1,000 users together, each once. One that is there already, or not, is no error. */
+  add?: Join[];
+  remove?: string[];
+  /**
+   * With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
+   * recipient set. Without it there may be 1,000,000, who read the timeline itself.
+   */
+  fan_out?: boolean;
+  /** Hides the cursors of each participant from the others. */
+  private_read_marks?: boolean;
+  /** If given, the call fails with RECIPIENTS_CONFLICT unless it is the version of the conversation. */
+  expected_version?: string;
+  /**
+   * Appended in the same log entry, for the participants after the change. It has no timeline of its
+   * own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
+   */
+  message?: AppendRequest;
+}
+
+export interface ListParticipantsRequest {
+  /** Its participants, in byte order of the users. */
+  timeline?: string;
+  /** Its participations, in byte order of the timelines. */
+  user?: string;
+  /** At most 1,000; 0 is 100. */
+  page_size?: number;
+  /** next_page_token of the page before. */
+  page_token?: string;
+  consistency?: Consistency;
 }
 
 export interface Welcome {
@@ -435,6 +479,24 @@ export interface SignalResponse {
   gateways?: number;
 }
 
+export interface SetParticipantsResponse {
+  /** Absent for a user who removes itself. */
+  conversation?: Conversation;
+  /** Only if the request has a message. */
+  message?: AppendResponse;
+  position?: string;
+}
+
+export interface ListParticipantsResponse {
+  participants?: Participant[];
+  /** Only with timeline. If its version changes from page to page, the pages are of different sets. */
+  conversation?: Conversation;
+  /** Empty on the last page. */
+  next_page_token?: string;
+  position?: string;
+  applied_index?: string;
+}
+
 export interface TailMessages {
   messages?: Message[];
   /** The digest before the first of messages. */
@@ -576,6 +638,19 @@ export type CursorOrder =
   | "CURSOR_ORDER_UNSPECIFIED"
   | "CURSOR_ORDER_ACTIVITY";
 
+/** Join adds a participant, or changes one. */
+export interface Join {
+  /** A principal without "/". */
+  user?: string;
+  /** If not given, a participant keeps its role, and a new one is a writer. */
+  role?: ParticipantRole;
+  /**
+   * The first SeqId that the user may see: 1 for the whole history, or 0 for what follows the join.
+   * A participant never loses history that it has.
+   */
+  first_seq_id?: string;
+}
+
 export interface Cursor {
   timeline?: string;
   reader?: string;
@@ -592,7 +667,7 @@ export interface Cursor {
   floor_seq_id?: string;
   /**
    * How many messages the reader has not read: of those that the timeline holds, the ones
-   * after read_seq_id and not before floor_seq_id that are not redacted and whose sender is
+   * after read_seq_id and not before floor_seq_id that are neither redacted nor silent and whose sender is
    * not the reader's own user. A user is what stands before the first "#" of a reader or sender.
    * Only in the cursors of a reader and in Sync.
    */
@@ -602,6 +677,10 @@ export interface Cursor {
    * last entry.
    */
   last_server_time?: string;
+  /** Only with unread: the first SeqId that the timeline has for the caller. */
+  first_seq_id?: string;
+  /** Only with with_previews. */
+  preview?: Preview;
 }
 
 /** TimelineError says which timeline of a call for many failed, and why. */
@@ -677,6 +756,11 @@ export interface Message {
    * is its newest revision. Of an entry of an inbox it is the source's.
    */
   revises?: Revises;
+  /**
+   * It was appended with the attribute "tidemark.silent": it is unread to nobody, and no preview.
+   * This stays after a redaction. Of an entry of an inbox it is the source's.
+   */
+  silent?: boolean;
 }
 
 export interface Timeline {
@@ -701,6 +785,27 @@ export interface Timeline {
   trimmed_digest?: string;
   /** Only in the answers of GetTimeline, ListTimelines and UpdateTimeline. */
   attributes?: Record<string, string>;
+  /** How many participants it has. Only in the answers of GetTimeline and ListTimelines. */
+  participant_count?: string;
+}
+
+/** Conversation describes the participants of a timeline as a whole. */
+export interface Conversation {
+  /** Counts the changes. A call that changes nothing leaves it. It is 0 before the first one. */
+  version?: string;
+  count?: string;
+  fan_out?: boolean;
+  private_read_marks?: boolean;
+}
+
+/** Participant is a user in a conversation. */
+export interface Participant {
+  timeline?: string;
+  user?: string;
+  role?: ParticipantRole;
+  /** The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there. */
+  first_seq_id?: string;
+  joined_at?: string;
 }
 
 /**
@@ -734,6 +839,22 @@ export interface ConsistencyLocal {
   max_staleness_millis?: string;
 }
 
+export type ParticipantRole =
+  | "PARTICIPANT_ROLE_UNSPECIFIED"
+  | "PARTICIPANT_ROLE_READER"
+  | "PARTICIPANT_ROLE_WRITER"
+  | "PARTICIPANT_ROLE_MODERATOR";
+
+/** Preview is what a list of conversations shows of one. */
+export interface Preview {
+  /** The newest message that is not silent and not before the reader's floor; absent if there is none. */
+  newest?: Message;
+  /** Those of the timeline. */
+  attributes?: Record<string, string>;
+  /** That of the reader's user, if it is a participant. */
+  role?: ParticipantRole;
+}
+
 /** Error is the status of one item of a call that has many. */
 export interface Error {
   /** A google.rpc.Code. */
@@ -758,7 +879,10 @@ export interface Source {
   timeline?: string;
   seq_id?: string;
   digest?: string;
-  /** The message was trimmed or deleted: of the entry only the message_id is left. */
+  /**
+   * The message was trimmed or deleted, or edited after this inbox had left its recipients: of the
+   * entry only the message_id is left.
+   */
   gone?: boolean;
 }
 
@@ -798,7 +922,7 @@ export interface Revises {
   content_hash?: string;
   /** The message has a newer revision, whose entry comes later: this one has no content. */
   superseded?: boolean;
-  /** The message was trimmed: the entry has no content. */
+  /** The message was trimmed, or is from before the caller's join: the entry has no content. */
   gone?: boolean;
   /**
    * The entry is superseded and was compacted, as a policy may ask for: nothing else is known
