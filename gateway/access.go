@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -49,8 +50,11 @@ func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error
 	if err := checkDevice("device", device); err != nil {
 		return nil, err
 	}
-	changes := g.accessChanges.Load()
+	changes := s.changes()
 	who, err := g.identify(s.token, claimed)
+	if err == nil {
+		err = checkSignedIn(who, device)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -63,6 +67,14 @@ func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error
 		s.startChecker()
 	}
 	return welcome, nil
+}
+
+// checkSignedIn refuses a device that was signed out, whatever its token says.
+func checkSignedIn(who *pb.WhoAmIResponse, device string) error {
+	if slices.Contains(who.GetSignedOutDevices(), device) {
+		return fmt.Errorf("%w: this device was signed out", tidemark.ErrPermissionDenied)
+	}
+	return nil
 }
 
 // checkDevice refuses a name that cannot be part of a reader's id, or be given to CloseSession.

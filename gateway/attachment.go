@@ -146,6 +146,10 @@ func (a *attachment) Detached(why error) {
 // Hear implements client.Gateway.
 func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	zero := time.Since(a.began) - time.Duration(response.GetClockMicros())*time.Microsecond
+	if !a.awaitRemovals(tidemark.SeqID(response.GetRemovalsSeqId())) {
+		response.Signals = nil
+		response.Receipts = nil
+	}
 	a.mu.Lock()
 	if first || zero < a.leaderZero { // the response with the least delay is the best one
 		a.leaderZero = zero

@@ -82,6 +82,11 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 		request.MaxBytes = boundAnswer(request.GetMaxBytes())
 	case *pb.ListCursorsRequest:
 		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
+		if request.GetWithPreviews() { // an older node knows neither field
+			request.MaxBytes = boundAnswer(request.GetMaxBytes())
+		}
+	case *pb.ListParticipantsRequest:
+		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
 	}
 	token, began := tokenOf(ctx), time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
@@ -137,17 +142,22 @@ func (c *cluster) presence(ctx context.Context, token string, users []string) (*
 
 // may returns nil if the holder of a token has a verb on a timeline, by all changes of access so far. Without a
 // timeline it only asks whether the token still holds.
-func (c *cluster) may(ctx context.Context, token string, verb tidemark.Verbs, id tidemark.TimelineID) error {
+func (c *cluster) may(
+	ctx context.Context, token string, verb tidemark.Verbs, id tidemark.TimelineID,
+) (client.Decision, error) {
 	if !c.secure {
-		return nil
+		return client.Decision{Verbs: verb}, nil
 	}
 	ctx, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
-	verbs, err := c.devices.Access().Can(ctx, "", id)
-	if err == nil && id != "" && !verbs.Has(verb) {
-		return fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
+	d, err := c.devices.Access().Decide(ctx, "", id)
+	switch {
+	case err != nil || id == "" || d.Allowed().Has(verb):
+		return d, relay.Told(err)
+	case d.ParticipantVerbs.Has(verb):
+		return d, fmt.Errorf("%w: the user is no participant", tidemark.ErrPermissionDenied)
 	}
-	return relay.Told(err)
+	return d, fmt.Errorf("%w: it needs %v on the timeline", tidemark.ErrPermissionDenied, verb)
 }
 
 // watch keeps available up to date until ctx ends.

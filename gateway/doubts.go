@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -27,25 +28,31 @@ const (
 // device can delay it.
 type doubts struct {
 	credentials, watches bool
-	// timelines stay in doubt when the device unsubscribes, because their messages may be in the queue.
-	timelines map[tidemark.TimelineID]bool
+	// timelines stay in doubt when the device unsubscribes, because their messages may be in the queue. Each has the
+	// lowest SeqId that may be in there.
+	timelines map[tidemark.TimelineID]tidemark.SeqID
 }
 
 func (d *doubts) any() bool { return d.credentials || d.watches || len(d.timelines) > 0 }
 
-func (d *doubts) add(timeline tidemark.TimelineID) {
+func (d *doubts) add(sub *subscription) {
 	if d.timelines == nil {
-		d.timelines = map[tidemark.TimelineID]bool{}
+		d.timelines = map[tidemark.TimelineID]tidemark.SeqID{}
 	}
-	d.timelines[timeline] = true
+	if first, doubted := d.timelines[sub.timeline]; !doubted || sub.first < first {
+		d.timelines[sub.timeline] = sub.first
+	}
 }
 
 // isHeld is called with mu held.
 func (s *session) isHeld() bool { return s.checking || s.doubts.any() }
 
-// missedChange reports whether access has changed since Gateway.accessChanges had a value. It follows a question to
+// changes counts the changes of access that the gateway has heard of, and the removals of the session's user.
+func (s *session) changes() uint64 { return s.gateway.accessChanges.Load() + s.removals.Load() }
+
+// missedChange reports whether access has changed since changes returned a value. It follows a question to
 // the cluster: a change between the answer and its use could not see what it concerns. The caller holds mu.
-func (s *session) missedChange(changes uint64) bool { return s.gateway.accessChanges.Load() != changes }
+func (s *session) missedChange(changes uint64) bool { return s.changes() != changes }
 
 // doubt notes what a change may mean for the session. With now, it also starts the check.
 func (s *session) doubt(c *change, now bool) {
@@ -59,7 +66,7 @@ func (s *session) doubt(c *change, now bool) {
 	prefix := strings.TrimSuffix(strings.ReplaceAll(c.scope, tidemark.CallerPlaceholder, s.user), "/")
 	for _, sub := range s.subscriptions {
 		if c.narrows && strings.HasPrefix(string(sub.timeline), prefix) {
-			s.doubts.add(sub.timeline)
+			s.doubts.add(sub)
 		}
 	}
 	// A watch also begins when it is allowed later.
@@ -67,6 +74,21 @@ func (s *session) doubt(c *change, now bool) {
 	if now {
 		s.startChecker()
 	}
+}
+
+// doubtParticipation is doubt for the removal of the session's user from a timeline, where a grant may still allow
+// it, and for a change of the history that the user may see.
+func (s *session) doubtParticipation(timeline tidemark.TimelineID) {
+	s.removals.Add(1)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, sub := range s.subscriptions {
+		if sub.timeline == timeline {
+			s.doubts.add(sub)
+		}
+	}
+	s.doubts.watches = s.doubts.watches || slices.Contains(s.wish.Load().GetReceipts(), string(timeline))
+	s.startChecker()
 }
 
 func wishesBelow(wish *pb.Watch, prefix string) bool {
@@ -133,10 +155,10 @@ func (s *session) resolve(d *doubts, token string) error {
 	}
 	questions, ctx := errgroup.WithContext(g.ctx)
 	questions.SetLimit(maxSessionChecks)
-	for timeline := range d.timelines {
+	for timeline, first := range d.timelines {
 		questions.Go(func() error {
-			err := g.inTurn(func() error { return g.cluster.may(ctx, token, tidemark.VerbTail, timeline) })
-			if isRefusal(err) {
+			err := g.inTurn(func() error { return g.mayGoOn(ctx, token, timeline, first) })
+			if isRefusal(err) || err == (otherHistory{}) {
 				s.deny(timeline, err)
 				return nil
 			}
@@ -149,6 +171,23 @@ func (s *session) resolve(d *doubts, token string) error {
 	return g.inTurn(func() error { return s.watchAgain(token) })
 }
 
+// otherHistory ends a subscription as stale. That is no refusal, so a device subscribes again by itself.
+type otherHistory struct{}
+
+func (otherHistory) Error() string {
+	return "the history that the user may see has changed; subscribe again"
+}
+func (otherHistory) Unwrap() error { return tidemark.ErrStale }
+
+// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on.
+func (g *Gateway) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
+	d, err := g.may(ctx, token, tidemark.VerbTail, id)
+	if err == nil && max(d.First(tidemark.VerbTail), 1) != max(first, 1) {
+		return otherHistory{}
+	}
+	return err
+}
+
 // inTurn asks a question when fewer than maxChecks are in flight.
 func (g *Gateway) inTurn(ask func() error) error {
 	g.checks <- struct{}{}
@@ -158,10 +197,13 @@ func (g *Gateway) inTurn(ask func() error) error {
 
 func (s *session) checkCredentials(token string) error {
 	g := s.gateway
-	if err := g.cluster.may(g.ctx, token, 0, ""); err != nil {
+	if _, err := g.cluster.may(g.ctx, token, 0, ""); err != nil {
 		return err
 	}
 	who, err := g.cluster.whoIs(g.ctx, token)
+	if err == nil {
+		err = checkSignedIn(who, s.device)
+	}
 	if err == nil { // a rotation with an overlap brings the end of a key nearer
 		s.welcome(who, token)
 	}

@@ -96,7 +96,7 @@ func (g *Gateway) describeEvents(w http.ResponseWriter, r *http.Request, followi
 		if err := timeline.Validate("timeline"); err != nil {
 			return err
 		}
-		if err := g.cluster.may(r.Context(), tokenOf(r.Context()), tidemark.VerbTail, timeline); err != nil {
+		if _, err := g.may(r.Context(), tokenOf(r.Context()), tidemark.VerbTail, timeline); err != nil {
 			return err
 		}
 	}

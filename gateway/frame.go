@@ -23,6 +23,8 @@ type frame struct {
 	// appended is the server time of the first message. live says that it is no backlog.
 	appended tidemark.Time
 	live     bool
+	// oldest is the lowest SeqId whose content the frame may show, or 0 if it has no messages.
+	oldest tidemark.SeqID
 
 	encodings [encodings]struct {
 		once  sync.Once
@@ -139,6 +141,7 @@ func messagesFrame(messages []client.Message, previous tidemark.Digest) (*frame,
 	}
 	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
 	f.appended = tidemark.Time(messages[0].ServerTime.UnixNano())
+	f.oldest = oldestShown(messages)
 	return f, nil
 }
 

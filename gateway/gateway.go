@@ -145,7 +145,8 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		options: o, sessions: map[*session]struct{}{}, users: map[string][]*session{},
 		begins:  rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
 		watched: map[string]*watched{}, began: time.Now(),
-		trail: trailReader{changed: make(chan struct{}, 1)}, checks: make(chan struct{}, maxChecks),
+		trail:       trailReader{changed: make(chan struct{}, 1), removalsHeard: make(chan struct{})},
+		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
 	g.attachment = &attachment{Gateway: g, instance: rand.Uint64(), wake: make(chan struct{}, 1)}
@@ -174,7 +175,10 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
 		return nil, err
 	}
-	if g.hub, err = newHub(g, g.trail.heard); err != nil {
+	if g.trail.removals, g.trail.followsRemovals, err = g.endOfRemovals(ctx); err != nil {
+		return nil, err
+	}
+	if g.hub, err = newHub(g, g.trail.heard, g.trail.removals); err != nil {
 		return nil, err
 	}
 	g.background.Go(g.checkIdleSessions)

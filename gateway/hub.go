@@ -31,6 +31,8 @@ type shard struct {
 	// trail is the tail's subscription to the audit trail, or nil. The node sends each change of access in there
 	// before any message that was appended after it.
 	trail *client.Subscription
+	// removals is the same for the removal trail.
+	removals *client.Subscription
 
 	// mu guards the maps, the feeds, and the fields of subscriptions that say so.
 	mu     sync.Mutex
@@ -61,6 +63,8 @@ type feed struct {
 type subscription struct {
 	session  *session
 	timeline tidemark.TimelineID
+	// first is the first SeqId that the user may see. It is set before the subscription begins.
+	first tidemark.SeqID
 
 	// shard.mu guards these. The subscription is feed.members[index], or else waits at from, or ended.
 	feed   *feed
@@ -75,8 +79,8 @@ type subscription struct {
 	progress   progress
 }
 
-// newHub starts the tails. In a cluster with certificates, each also follows the audit trail after a SeqId.
-func newHub(g *Gateway, trailAfter tidemark.SeqID) (*hub, error) {
+// newHub starts the tails. In a cluster with certificates, each also follows the two trails after a SeqId.
+func newHub(g *Gateway, trailAfter, removalsAfter tidemark.SeqID) (*hub, error) {
 	h := &hub{seed: maphash.MakeSeed()}
 	for i := range h.shards {
 		tail, err := g.cluster.own.Tail()
@@ -88,6 +92,13 @@ func newHub(g *Gateway, trailAfter tidemark.SeqID) (*hub, error) {
 		if g.cluster.secure {
 			s.trail, err = tail.Follow(
 				tidemark.AuditTrail, client.After(trailAfter), client.Priority(client.PriorityHigh))
+			if err != nil {
+				return nil, err
+			}
+		}
+		if g.trail.followsRemovals {
+			s.removals, err = tail.Follow(
+				tidemark.RemovalTrail, client.After(removalsAfter), client.Priority(client.PriorityHigh))
 			if err != nil {
 				return nil, err
 			}
@@ -104,12 +115,14 @@ func (s *shard) run(g *Gateway) error {
 		switch {
 		case err != nil:
 			return err
-		case event.Subscription != s.trail:
+		case event.Subscription != s.trail && event.Subscription != s.removals:
 			s.dispatch(&event)
 		case event.Err != nil:
 			return trailError(event.Err)
-		default:
+		case event.Subscription == s.trail:
 			g.hear(&event)
+		default:
+			g.hearRemovals(&event)
 		}
 	}
 }
@@ -259,7 +272,7 @@ func (s *shard) dispatch(event *client.TailEvent) {
 func (s *shard) publish(f *feed, news *frame, after place) {
 	if !f.live {
 		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
-		if sub := f.members[0]; !sub.session.offerBacklog(sub, news) {
+		if sub := f.members[0]; !sub.offerBacklog(news) {
 			sub.from, sub.newest = f.at, false
 			s.detach(sub)
 		}
@@ -267,7 +280,13 @@ func (s *shard) publish(f *feed, news *frame, after place) {
 		return
 	}
 	for _, sub := range f.members {
-		sub.session.offerLive(sub, news, after.seq)
+		if !news.showsBefore(sub.first) {
+			sub.session.offerLive(sub, news, after.seq)
+			continue
+		}
+		for _, own := range news.narrowed(sub.first) {
+			sub.session.offerLive(sub, own, after.seq)
+		}
 	}
 	f.at = after
 	if shared := s.shared[f.upstream.Timeline]; shared != f {
@@ -275,6 +294,20 @@ func (s *shard) publish(f *feed, news *frame, after place) {
 	} else {
 		f.joining = slices.DeleteFunc(f.joining, func(other *feed) bool { return hasEnded(other) || s.merge(other, f) })
 	}
+}
+
+// offerBacklog is session.offerBacklog for what the user may see of a frame. If a device does not take all of that,
+// it may get the news of a trim twice.
+func (sub *subscription) offerBacklog(news *frame) bool {
+	if !news.showsBefore(sub.first) {
+		return sub.session.offerBacklog(sub, news)
+	}
+	for _, own := range news.narrowed(sub.first) {
+		if !sub.session.offerBacklog(sub, own) {
+			return false
+		}
+	}
+	return true
 }
 
 // merge moves the members of a live feed to the shared one if both have come equally far, and reports whether it did.

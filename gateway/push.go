@@ -16,7 +16,7 @@ const (
 	broadcastTimeline = "broadcast"
 	// pushTimeline keeps the messages to users and devices. Their inboxes have references to them.
 	pushTimeline = "push"
-	inboxPrefix  = "inbox/"
+	inboxPrefix  = tidemark.InboxPrefix
 )
 
 // servePush turns a push into one append, so it is durable and idempotent as that is, or else into one signal.
@@ -62,17 +62,6 @@ func (g *Gateway) serveSignal(w http.ResponseWriter, r *http.Request, like *pb.A
 	return nil
 }
 
-// checkUser refuses a user without an inbox of its own. That of al/ice would be the inbox of al's device ice.
-func checkUser(field, user string) error {
-	if err := tidemark.Principal(user).Validate(field); err != nil {
-		return err
-	}
-	if strings.Contains(user, "/") {
-		return tidemark.Invalid(field, `has the user %q; with "/" in its name, its inbox would be another user's`, user)
-	}
-	return nil
-}
-
 func appendOf(push *pb.PushRequest) (*pb.AppendRequest, error) {
 	request := &pb.AppendRequest{
 		Timeline: push.GetTimeline(), MessageId: push.GetMessageId(), Sender: push.GetSender(), Type: push.GetType(),
@@ -80,7 +69,7 @@ func appendOf(push *pb.PushRequest) (*pb.AppendRequest, error) {
 	}
 	var inboxes []string
 	for _, user := range push.GetUsers() {
-		if err := checkUser("users", user); err != nil {
+		if err := tidemark.Principal(user).ValidateUser("users"); err != nil {
 			return nil, err
 		}
 		inboxes = append(inboxes, inboxPrefix+user)
@@ -90,7 +79,7 @@ func appendOf(push *pb.PushRequest) (*pb.AppendRequest, error) {
 		if tidemark.Principal(user).Validate("devices") != nil || device == "" {
 			return nil, tidemark.Invalid("devices", "must each be USER#DEVICE")
 		}
-		if err := checkUser("devices", user); err != nil {
+		if err := tidemark.Principal(user).ValidateUser("devices"); err != nil {
 			return nil, err
 		}
 		inboxes = append(inboxes, inboxPrefix+user+"/"+device)

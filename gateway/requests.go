@@ -151,6 +151,13 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_ListCursors:
 		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
 		return call(pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors())
+	case *pb.DeviceFrame_SetParticipants:
+		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: &pb.SetParticipantsResponse{}}
+		return call(pb.TimelineService_SetParticipants_FullMethodName, r.SetParticipants, answer.GetSetParticipants())
+	case *pb.DeviceFrame_ListParticipants:
+		list := &pb.ListParticipantsResponse{}
+		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: list}
+		return call(pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, list)
 	case *pb.DeviceFrame_Signal:
 		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
 		return call(pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled())
@@ -206,19 +213,28 @@ var errTooManySubscriptions = fmt.Errorf("%w: a session has at most %d subscript
 func (s *session) subscribe(sub *subscription) error {
 	g := s.gateway
 	s.unsubscribe(sub.timeline)
-	changes := g.accessChanges.Load()
-	if err := g.cluster.may(g.ctx, s.token, tidemark.VerbTail, sub.timeline); err != nil {
+	changes := s.changes()
+	decision, err := g.may(g.ctx, s.token, tidemark.VerbTail, sub.timeline)
+	if err != nil {
 		return err
 	}
 	if sub.from.seq > 0 {
 		g.metrics.resumes.Inc()
 	}
+	sub.first = decision.First(tidemark.VerbTail)
+	skips := !sub.newest && sub.from.seq < sub.first-1
+	if skips {
+		sub.from = place{seq: sub.first - 1}
+	}
 	s.mu.Lock()
 	closed, full, fromNow := s.closed, len(s.subscriptions) >= maxSubscriptions, sub.newest
 	if !closed && !full {
 		if s.missedChange(changes) {
-			s.doubts.add(sub.timeline)
+			s.doubts.add(sub)
 			s.startChecker()
+		}
+		if skips {
+			s.enqueue(trimmedFrame(sub.timeline, sub.first))
 		}
 		if s.subscriptions = append(s.subscriptions, sub); !fromNow {
 			s.waiting = append(s.waiting, sub)

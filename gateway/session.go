@@ -51,6 +51,8 @@ type session struct {
 	// asked to watch.
 	token string
 	wish  atomic.Pointer[pb.Watch]
+	// removals counts how often the user has left a timeline during the session.
+	removals atomic.Uint64
 
 	mu            sync.Mutex // guards the fields below
 	subscriptions []*subscription

@@ -20,6 +20,11 @@ type trailReader struct {
 	// mu is held while a change is applied to the sessions. The other tails must wait for that before they go on.
 	mu    sync.Mutex
 	heard tidemark.SeqID
+	// removals is heard for the removal trail. removalsHeard is closed and replaced when it grows.
+	removals      tidemark.SeqID
+	removalsHeard chan struct{}
+	// followsRemovals is set before the hub starts.
+	followsRemovals bool
 	// changed has a token while idle sessions may wait for a check.
 	changed chan struct{}
 }
@@ -33,12 +38,16 @@ func (g *Gateway) endOfTrail(ctx context.Context) (tidemark.SeqID, error) {
 	if !g.cluster.secure {
 		return 0, nil
 	}
+	return g.endOf(ctx, tidemark.AuditTrail)
+}
+
+func (g *Gateway) endOf(ctx context.Context, trail tidemark.TimelineID) (tidemark.SeqID, error) {
 	tail, err := g.cluster.own.Tail()
 	if err != nil {
 		return 0, err
 	}
 	defer tail.Close()
-	if _, err := tail.Follow(tidemark.AuditTrail, client.FromNow()); err != nil {
+	if _, err := tail.Follow(trail, client.FromNow()); err != nil {
 		return 0, err
 	}
 	event, err := tail.Next(ctx)
@@ -102,6 +111,9 @@ func changeOf(act *client.Message) (c change, changes bool) {
 		read = len(c.users) > 0
 	case tidemark.RevokePrincipal.String():
 		c = change{users: textsAfter(text, " of "), credentials: true}
+		for i, name := range c.users {
+			c.users[i] = tidemark.UserOf(name) // it may name a device
+		}
 		read = len(c.users) > 0
 	case tidemark.RotateKey.String(), tidemark.RevokeKey.String():
 		c = change{credentials: true}
@@ -119,7 +131,8 @@ func changeOf(act *client.Message) (c change, changes bool) {
 	return c, outcome != "refused"
 }
 
-// changeOfGrant reads tidemark.Grant.String: "allow|deny VERBS everywhere|on SCOPE|below SCOPE to SUBJECT".
+// changeOfGrant reads tidemark.Grant.String:
+// "allow|deny VERBS everywhere|on SCOPE|below SCOPE [for participants] to SUBJECT".
 func changeOfGrant(text string, revoked bool) (c change, read bool) {
 	words := strings.SplitN(text, " ", 4)
 	subjects := textsAfter(text, " to ")
@@ -131,6 +144,7 @@ func changeOfGrant(text string, revoked bool) (c change, read bool) {
 	case "everywhere":
 	case "on", "below":
 		c.scope, _, _ = strings.Cut(words[3], " to ") // the shortest reading covers the others
+		c.scope, _, _ = strings.Cut(c.scope, " for participants")
 	default:
 		return c, false
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/client"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -26,7 +27,7 @@ func (s *session) watch(wish *pb.Watch) error {
 	if len(wish.GetReceipts()) > maxReceipts {
 		return tidemark.Invalid("receipts", "has %d timelines; limit is %d", len(wish.GetReceipts()), maxReceipts)
 	}
-	changes := g.accessChanges.Load()
+	changes := s.changes()
 	allowed, err := g.mayWatch(s.token, wish)
 	if err != nil {
 		return err
@@ -88,13 +89,15 @@ func (g *Gateway) mayWatch(token string, wish *pb.Watch) ([]string, error) {
 		if strings.HasPrefix(timeline, tidemark.PresencePrefix) {
 			err = tidemark.Invalid("receipts", "must not begin with %s", tidemark.PresencePrefix)
 		}
+		var d client.Decision
 		if err == nil {
-			err = g.cluster.may(g.ctx, token, tidemark.VerbRead, tidemark.TimelineID(timeline))
+			d, err = g.may(g.ctx, token, tidemark.VerbRead, tidemark.TimelineID(timeline))
 		}
-		if err == nil {
-			allowed = append(allowed, timeline)
-		} else if !isRefusal(err) {
+		if err != nil && !isRefusal(err) {
 			return nil, err
+		}
+		if err == nil && (d.Verbs.Has(tidemark.VerbRead) || !d.PrivateReadMarks) {
+			allowed = append(allowed, timeline)
 		}
 	}
 	slices.Sort(allowed)

@@ -36,10 +36,10 @@ func (b *batch) remove(timeline tidemark.TimelineID, seq tidemark.SeqID) {
 	b.hits[documentID(timeline, seq)] = nil
 }
 
-// putMessage leaves out references and revision entries, so each message is found once.
+// putMessage leaves out references and revision entries, so each message is found once, and the news of participations.
 func (b *batch) putMessage(m *client.Message) {
 	switch {
-	case m.Source != nil || m.Revises != nil:
+	case m.Source != nil || m.Revises != nil || m.Type == tidemark.ParticipationType:
 	case m.Revision != nil && m.Revision.Redacted:
 		b.remove(m.Timeline, m.SeqID)
 	default:

@@ -38,6 +38,7 @@ func newDoor(s *Server) (d *door, err error) {
 	pb.RegisterSearchServiceServer(d.grpc, d)
 	d.web, err = web.New(web.Options{
 		API: d, Origins: s.options.Origins, LocalOnly: s.options.LocalOnly, Authenticate: d.authenticate,
+		Logger: s.options.Logger,
 	})
 	return d, err
 }

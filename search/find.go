@@ -99,7 +99,7 @@ func (q *query) page(ctx context.Context, reader *snapshot, v *sight) ([]rank, u
 					return nil, 0, err
 				}
 			}
-			if may, _ := v.judge(timeline); may {
+			if !v.hides(timeline, func() string { return r.id }) {
 				if page = append(page, r); len(page) > q.size {
 					return page, total, nil
 				}

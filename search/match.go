@@ -51,15 +51,19 @@ func (m *matcher) collect(q *query, v *sight, best *selection) uint64 {
 			r.score = score(terms, doc)
 		}
 		if best.mayTake(r) {
-			id, err := m.DocID(uint64(doc))
-			m.ok(err)
-			best.offer(rank{score(terms, doc), r.nanos, string(id)})
+			best.offer(rank{score(terms, doc), r.nanos, m.idOf(doc)})
 		}
 		if !m.ok(m.ctx.Err()) {
 			break
 		}
 	}
 	return matches.GetCardinality()
+}
+
+func (m *matcher) idOf(doc uint32) string {
+	id, err := m.DocID(uint64(doc))
+	m.ok(err)
+	return string(id)
 }
 
 // matches applies the cheapest conditions first.
@@ -72,7 +76,8 @@ func (m *matcher) matches(q *query, p *phrases, v *sight) *roaring.Bitmap {
 	if !v.all || q.prefix != "" || q.since != math.MinInt64 || q.until != math.MaxInt64 {
 		docs = m.filter(docs, func(doc uint32) bool {
 			nanos, timeline := m.nanos[doc], m.timelineOf(doc)
-			return q.since <= nanos && nanos < q.until && strings.HasPrefix(timeline, q.prefix) && !v.hides(timeline)
+			return q.since <= nanos && nanos < q.until && strings.HasPrefix(timeline, q.prefix) &&
+				!v.hides(timeline, func() string { return m.idOf(doc) })
 		})
 	}
 	for _, phrase := range p.wanted {

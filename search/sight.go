@@ -12,8 +12,9 @@ import (
 // keeps no verdict beyond the query.
 type sight struct {
 	cluster *cluster
-	// verdicts says of timelines whether the caller may read them.
-	verdicts map[string]bool
+	// verdicts has for each timeline the first SeqID that the caller may read, or 0 if it may read nothing. A
+	// participant may not read what came before its join.
+	verdicts map[string]tidemark.SeqID
 	// all means that the caller may read everything, and listed that it may read nothing but what verdicts has. With
 	// neither, the nodes are asked about each further timeline that has a hit.
 	all, listed bool
@@ -21,7 +22,7 @@ type sight struct {
 
 // sightOf asks the nodes, with the token of ctx, about the timelines that a request covers.
 func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, error) {
-	v := &sight{cluster: s.cluster, verdicts: map[string]bool{}, all: !s.cluster.secure}
+	v := &sight{cluster: s.cluster, verdicts: map[string]tidemark.SeqID{}, all: !s.cluster.secure}
 	if v.all {
 		return v, nil
 	}
@@ -40,7 +41,7 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 			return nil, told(err)
 		}
 		for _, timeline := range page.GetTimelines() {
-			v.verdicts[timeline.GetTimeline()] = true
+			v.verdicts[timeline.GetTimeline()] = tidemark.SeqID(timeline.GetFirstSeqId())
 		}
 		list.PageToken = page.GetNextPageToken()
 		v.listed = list.PageToken == ""
@@ -50,22 +51,30 @@ func (s *Server) sightOf(ctx context.Context, r *pb.SearchRequest) (*sight, erro
 
 // ask gets the verdict on a timeline.
 func (v *sight) ask(ctx context.Context, timeline string) error {
-	verbs, err := v.cluster.callers.Access().Can(ctx, "", tidemark.TimelineID(timeline))
-	v.verdicts[timeline] = verbs.Has(tidemark.VerbRead)
+	decision, err := v.cluster.callers.Access().Decide(ctx, "", tidemark.TimelineID(timeline))
+	v.verdicts[timeline] = decision.First(tidemark.VerbRead)
 	return told(err)
 }
 
 // complete reports whether the verdict on every timeline is known.
 func (v *sight) complete() bool { return v.all || v.listed }
 
-// judge returns whether the caller may read a timeline. It is false while that is not known.
-func (v *sight) judge(timeline string) (may, known bool) {
-	may, known = v.verdicts[timeline]
-	return may || v.all, known || v.complete()
+// judge returns the first SeqID of a timeline that the caller may read. It is 0 for none, and while that is not known.
+func (v *sight) judge(timeline string) (first tidemark.SeqID, known bool) {
+	if v.all {
+		return 1, true
+	}
+	first, known = v.verdicts[timeline]
+	return first, known || v.listed
 }
 
-// hides reports whether a timeline is known to be hidden from the caller.
-func (v *sight) hides(timeline string) bool {
-	may, known := v.judge(timeline)
-	return known && !may
+// hides reports whether a document of a timeline is known to be hidden from the caller. It calls id only if a part of
+// the timeline is.
+func (v *sight) hides(timeline string, id func() string) bool {
+	first, known := v.judge(timeline)
+	if first <= 1 {
+		return known && first == 0
+	}
+	document, of := id(), tidemark.TimelineID(timeline)
+	return document < documentID(of, first) && document != documentID(of, 0)
 }

@@ -1,0 +1,154 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/client"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The hub follows each timeline with the gateway's own rights, and shares what it gets. This file keeps from a
+// participant what lies before its join or after its removal.
+//
+// Every tail of the hub follows the removal trail as it does the audit trail, so the gateway acts on a removal before
+// it gets any later message. A removal names its users, and costs the sessions of others nothing.
+
+// removalWait bounds how long signals and receipts wait for the removals before them. They may be lost.
+const removalWait = time.Second
+
+var errRemovalsUnheard = fmt.Errorf("%w: this gateway was started before the nodes knew participants; restart it",
+	tidemark.ErrPermissionDenied)
+
+// endOfRemovals returns the last SeqId of the removal trail, and whether the gateway can follow that.
+func (g *Gateway) endOfRemovals(ctx context.Context) (last tidemark.SeqID, follows bool, err error) {
+	if !g.cluster.secure {
+		return 0, false, nil
+	}
+	last, err = g.endOf(ctx, tidemark.RemovalTrail)
+	if errors.Is(err, tidemark.ErrPermissionDenied) { // to an older node it is a timeline like any other
+		g.options.Logger.Warn("cannot serve participants; restart this gateway after the nodes are upgraded")
+		return 0, false, nil
+	}
+	return last, err == nil, err
+}
+
+// hearRemovals is hear for an event of the removal trail.
+func (g *Gateway) hearRemovals(event *client.TailEvent) {
+	t := &g.trail
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	before := t.removals
+	if event.Trimmed > t.removals+1 { // anybody may have been in there
+		t.removals = event.Trimmed - 1
+		g.apply(anyChange)
+	}
+	for i := range event.Messages {
+		if removal := &event.Messages[i]; removal.SeqID > t.removals {
+			t.removals = removal.SeqID
+			g.applyRemoval(removal)
+		}
+	}
+	if t.removals != before {
+		close(t.removalsHeard)
+		t.removalsHeard = make(chan struct{})
+	}
+}
+
+func (g *Gateway) applyRemoval(removal *client.Message) {
+	timeline := removal.Attributes["timeline"]
+	switch removal.Type {
+	case tidemark.RemovalOfUsers:
+		users := strings.Split(strings.TrimSuffix(string(removal.Payload), "\n"), "\n")
+		for _, s := range g.sessionsOfAll(plantedRemovalUnheard(users)) {
+			s.doubtParticipation(tidemark.TimelineID(timeline))
+		}
+	case tidemark.RemovalOfReadMarks:
+		g.apply(change{grants: true, scope: timeline})
+	default:
+		g.apply(anyChange)
+	}
+}
+
+// awaitRemovals reports whether the gateway has acted on the removal trail up to a SeqId, within removalWait.
+func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
+	t := &g.trail
+	if last == 0 || !t.followsRemovals {
+		return true
+	}
+	for late := time.After(removalWait); ; {
+		t.mu.Lock()
+		heard, more := t.removals >= last, t.removalsHeard
+		t.mu.Unlock()
+		if heard {
+			return true
+		}
+		select {
+		case <-more:
+		case <-late:
+			return false
+		}
+	}
+}
+
+// narrowed returns the frames that a participant gets for a frame of messages. To the participant the timeline is
+// trimmed before first, as it is in the answers of a node.
+func (f *frame) narrowed(first tidemark.SeqID) (frames []*frame) {
+	page := proto.CloneOf(f.content.GetMessages())
+	id := tidemark.TimelineID(page.GetMessages()[0].GetTimeline())
+	for len(page.Messages) > 0 && tidemark.SeqID(page.Messages[0].GetSeqId()) < first {
+		page.PreviousDigest = page.Messages[0].GetDigest()
+		page.Messages = page.Messages[1:]
+		frames = []*frame{trimmedFrame(id, first)}
+	}
+	if len(page.Messages) == 0 {
+		return frames
+	}
+	for _, m := range page.Messages {
+		if r := m.GetRevises(); m.GetSource() == nil && r.GetSeqId() != 0 && tidemark.SeqID(r.GetSeqId()) < first {
+			m.Type = ""
+			m.Payload = nil
+			m.Attributes = nil
+			r.Gone = true
+			r.Superseded = false
+		}
+	}
+	own := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
+	own.appended = f.appended
+	own.live = f.live
+	return append(frames, own)
+}
+
+// oldestShown returns the lowest SeqId whose content messages may show.
+func oldestShown(messages []client.Message) tidemark.SeqID {
+	oldest := tidemark.SeqID(math.MaxUint64)
+	for i := range messages {
+		m := &messages[i]
+		oldest = min(oldest, m.SeqID)
+		if m.Source == nil && m.Revises != nil && !m.Revises.Compacted {
+			oldest = min(oldest, m.Revises.SeqID)
+		}
+	}
+	return oldest
+}
+
+// showsBefore reports whether the frame has something of a message before a SeqId.
+func (f *frame) showsBefore(first tidemark.SeqID) bool { return f.oldest != 0 && f.oldest < first }
+
+// may is cluster.may for what the gateway goes on serving. It serves no participant whose removal it would miss.
+func (g *Gateway) may(
+	ctx context.Context, token string, verb tidemark.Verbs, id tidemark.TimelineID,
+) (client.Decision, error) {
+	d, err := g.cluster.may(ctx, token, verb, id)
+	if err == nil && !d.Verbs.Has(verb) && !g.trail.followsRemovals {
+		err = errRemovalsUnheard
+	}
+	return d, err
+}
