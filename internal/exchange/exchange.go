@@ -51,6 +51,9 @@ type Record struct {
 	Revision *Revision `json:"revision,omitempty"`
 	// Revises is set for a revision entry.
 	Revises *Revises `json:"revises,omitempty"`
+	// A line with Conversation or Participant is no message. Of the fields above it has only Timeline.
+	Conversation *Conversation `json:"conversation,omitempty"`
+	Participant  *Participant  `json:"participant,omitempty"`
 }
 
 // Revision is the newest revision of an edited or redacted message.

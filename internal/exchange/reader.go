@@ -29,6 +29,9 @@ func (e *LineError) Unwrap() error { return e.Err }
 type Reader struct {
 	// Skipped, if not nil, is called for each record that Next leaves out.
 	Skipped func()
+	// Participants, if not nil, is called for each record of participants, which Next leaves out. Next returns its
+	// error.
+	Participants func(r *Record, line int) error
 
 	file     io.Closer
 	counter  *countingReader
@@ -51,7 +54,7 @@ type Omitted struct {
 // omits counts the record and reports whether Next leaves it out.
 func (o *Omitted) omits(r *Record) bool {
 	switch {
-	case r.Source != nil:
+	case r.OfInbox():
 		o.InboxEntries++
 	case r.Revises != nil:
 		o.RevisionEntries++
@@ -61,7 +64,7 @@ func (o *Omitted) omits(r *Record) bool {
 		o.Edited++
 		return false
 	default:
-		return r.Trimmed
+		return r.Trimmed || r.OfParticipants()
 	}
 	return true
 }
@@ -109,6 +112,11 @@ func (r *Reader) Next() (tidemark.Draft, int, error) {
 	for err == nil && r.omitted.omits(&record) {
 		if r.Skipped != nil {
 			r.Skipped()
+		}
+		if r.Participants != nil && record.OfParticipants() {
+			if err := r.Participants(&record, line); err != nil {
+				return tidemark.Draft{}, line, err
+			}
 		}
 		record, line, err = r.NextRecord()
 	}

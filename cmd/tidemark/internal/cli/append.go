@@ -20,7 +20,7 @@ func (a *app) appendCommand() *cobra.Command {
 	var id, clientTime string
 	var attributes []string
 	var inboxes []string
-	var fanOut, advance bool
+	var fanOut, advance, silent bool
 	var expected int64
 	cmd := &cobra.Command{
 		Use:        "append TIMELINE [PAYLOAD]",
@@ -64,6 +64,9 @@ With --message-id it is safe to repeat the command: the message is appended only
 			if advance {
 				options = append(options, client.AdvanceSenderCursor())
 			}
+			if silent {
+				draft = draft.Silently()
+			}
 			return a.append(cmd.Context(), draft, options)
 		},
 	}
@@ -72,6 +75,7 @@ With --message-id it is safe to repeat the command: the message is appended only
 	flags.StringVar(&draft.Sender, "sender", "", "who sends the message")
 	flags.StringVar(&draft.Type, "type", "text", "type of the payload, such as text or image/png")
 	flags.BoolVar(&fanOut, "fan-out", false, "also deliver to the inboxes in the timeline's recipient set")
+	flags.BoolVar(&silent, "silent", false, "a reaction or notice: it is unread to nobody, and no preview")
 	flags.StringArrayVar(&inboxes, "to", nil, "also deliver to this `inbox`; may be repeated")
 	flags.BoolVar(&advance, "advance-sender-cursor", false,
 		"mark the timeline as read by the sender up to this message")

@@ -15,11 +15,12 @@ import (
 
 // feedFlags select the changes to print, and when to stop.
 type feedFlags struct {
-	from   string
-	now    bool
-	prefix string
-	follow bool
-	limit  int
+	from         string
+	now          bool
+	prefix       string
+	follow       bool
+	participants bool
+	limit        int
 }
 
 func (a *app) changesCommand() *cobra.Command {
@@ -49,6 +50,9 @@ node. Each change is one line of JSON with -o json too.`,
 			if f.now {
 				options = append(options, client.ChangesFromNow())
 			}
+			if f.participants {
+				options = append(options, client.ChangesWithParticipants())
+			}
 			return a.changes(cmd.Context(), &f, options)
 		},
 	}
@@ -57,6 +61,7 @@ node. Each change is one line of JSON with -o json too.`,
 	flags.BoolVar(&f.now, "now", false, "start after the newest change")
 	flags.StringVar(&f.prefix, "prefix", "", prefixUsage)
 	flags.BoolVar(&f.follow, "follow", false, "continue with new changes until Ctrl-C")
+	flags.BoolVar(&f.participants, "participants", false, "also print who joins, changes and leaves")
 	flags.IntVar(&f.limit, "limit", 0, "stop after this many changes; 0 for no limit")
 	cmd.MarkFlagsMutuallyExclusive("from", "now")
 	return cmd
@@ -114,7 +119,7 @@ type feedPrinter struct {
 	exceptions []byte
 }
 
-// changeDocument is a change in JSON. Change is appended, gone, trimmed or deleted.
+// changeDocument is a change in JSON. Change is appended, gone, trimmed, deleted, participant or removed.
 type changeDocument struct {
 	Position string `json:"position"`
 	Timeline string `json:"timeline"`
@@ -123,6 +128,9 @@ type changeDocument struct {
 	// before a deletion.
 	SeqID   uint64           `json:"seq_id,string"`
 	Message *exchange.Record `json:"message,omitempty"`
+	// User and Role are those of a participant, whose first message is SeqID.
+	User string `json:"user,omitempty"`
+	Role string `json:"role,omitempty"`
 }
 
 // print returns done after the last change that was asked for.
@@ -162,6 +170,13 @@ func (p *feedPrinter) change(t *table, c *client.Change) error {
 	if c.Kind == tidemark.ChangeAppended && c.Message == nil {
 		what = "gone"
 	}
+	var user, role string
+	if c.Participant != nil {
+		user, role = string(c.Participant.User), c.Participant.Role.String()
+		if what = "participant"; role == "" {
+			what = "removed"
+		}
+	}
 	if p.app.global.output == outputTable {
 		if !p.headed {
 			p.headed = true
@@ -171,11 +186,15 @@ func (p *feedPrinter) change(t *table, c *client.Change) error {
 		if c.Message != nil {
 			cells = append(cells, c.Message.Sender, contentText(c.Message))
 		}
+		if c.Participant != nil {
+			cells = append(cells, user, role)
+		}
 		t.row(cells...)
 		return nil
 	}
 	document := changeDocument{
 		Position: c.Position.String(), Timeline: string(c.Timeline), Change: what, SeqID: uint64(c.SeqID),
+		User: user, Role: role,
 	}
 	if c.Message != nil {
 		record, err := recordOf(c.Message)

@@ -31,17 +31,19 @@ SCOPE is a prefix of timeline ids. It matches whole parts only: inbox/al matches
 but not inbox/alice. The part {sub} stands for the caller.`
 
 // grantFlags are the flags of grant and revoke.
-type grantFlags struct{ exact, deny, everywhere bool }
+type grantFlags struct{ exact, deny, everywhere, participants bool }
 
 func (f *grantFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.exact, "exact", false, "SCOPE is one timeline, and nothing below it")
 	cmd.Flags().BoolVar(&f.deny, "deny", false, "the grant denies; it wins over all that allow")
 	cmd.Flags().BoolVar(&f.everywhere, "everywhere", false, "all timelines, in place of a SCOPE")
+	cmd.Flags().BoolVar(&f.participants, "participants", false,
+		"the grant holds only where the caller is a participant, and as far as its role goes")
 }
 
 // parse returns the grant of SUBJECT VERBS [SCOPE]. A scope that a shell has dropped must not grant everything.
 func (f *grantFlags) parse(args []string) (g tidemark.Grant, err error) {
-	g = tidemark.Grant{Subject: tidemark.Subject(args[0]), Exact: f.exact, Deny: f.deny}
+	g = tidemark.Grant{Subject: tidemark.Subject(args[0]), Exact: f.exact, Deny: f.deny, Participants: f.participants}
 	if len(args) < 2 {
 		return g, exit.Usagef("VERBS must be given")
 	}
@@ -69,6 +71,7 @@ func (a *app) grantCommand() *cobra.Command {
 		Long: "Add verbs to a grant. Everything is denied unless a grant allows it. A denial of read also\n" +
 			"denies tail, changes and inspect.\n\n" + grantHelp,
 		Example: `  tidemark grant role:everyone read,tail,ack 'inbox/{sub}'
+  tidemark grant role:everyone read,tail,append,revise,ack conv/ --participants
   tidemark grant alice read,append conv/
   tidemark grant alice read conv/board --deny
   tidemark grant carol admin`,
@@ -89,15 +92,24 @@ func (a *app) grantCommand() *cobra.Command {
 func (a *app) revokeCommand() *cobra.Command {
 	var flags grantFlags
 	var credentials bool
+	var device string
 	cmd := &cobra.Command{
 		Use: "revoke SUBJECT [VERBS] [SCOPE]", Short: "Take verbs, or all credentials, from a principal",
 		Long: `Remove verbs from a grant: name it as you did for "tidemark grant". With --credentials, refuse all
-certificates, keys and tokens that a principal has now. Both reach open streams.
+certificates, keys and tokens that a principal has now. With --device, sign one of its devices
+out for good. All three reach open streams.
 
 ` + grantHelp,
-		Example: "  tidemark revoke alice append conv/\n  tidemark revoke alice --credentials",
-		Args:    cobra.RangeArgs(1, 3),
+		Example: "  tidemark revoke alice append conv/\n  tidemark revoke alice --credentials\n" +
+			"  tidemark revoke alice --device phone",
+		Args: cobra.RangeArgs(1, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("device") {
+				if credentials || len(args) > 1 || flags != (grantFlags{}) {
+					return exit.Usagef("--device goes with a principal alone")
+				}
+				return a.signOut(cmd, tidemark.Principal(args[0]), device)
+			}
 			if credentials && (len(args) > 1 || flags != grantFlags{}) {
 				return exit.Usagef("--credentials goes with a principal alone")
 			}
@@ -117,7 +129,17 @@ certificates, keys and tokens that a principal has now. Both reach open streams.
 	}
 	flags.register(cmd)
 	cmd.Flags().BoolVar(&credentials, "credentials", false, "refuse all credentials that the principal has now")
+	cmd.Flags().StringVar(&device, "device", "", "sign the device with this `name` out for good")
 	return takesPrincipal(cmd)
+}
+
+func (a *app) signOut(cmd *cobra.Command, user tidemark.Principal, device string) error {
+	done := fmt.Sprintf("signed out: device %s of %s; tokens without its name in the claim of --jwt-device-claim "+
+		"still work under another device's name", device, user)
+	return a.changeAccess(cmd, done,
+		func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
+			return c.SignOut(ctx, user, device)
+		})
 }
 
 // changeAccess makes one change, and says that it is done. Of a new key it prints the key alone, so that a shell
@@ -215,6 +237,9 @@ func accessRow(r *tidemarkv1.AccessRecord) (proto.Message, []any) {
 		if g.GetExact() {
 			scope += " (exact)"
 		}
+		if g.GetParticipants() {
+			scope += " (participants)"
+		}
 		return g, []any{g.GetSubject(), effect, strings.Join(g.GetVerbs(), ","), scope}
 	}
 	if k := r.GetKey(); k != nil {
@@ -293,34 +318,4 @@ func (a *app) whoAmICommand() *cobra.Command {
 			})
 		},
 	}
-}
-
-func (a *app) canCommand() *cobra.Command {
-	var principal string
-	cmd := &cobra.Command{
-		Use: "can VERBS [TIMELINE]", Short: "Check whether the grants allow something", Args: cobra.RangeArgs(1, 2),
-		Long:    "Print yes, or print no and end with status 1. Without a TIMELINE, ask about the whole cluster.",
-		Example: "  tidemark can read inbox/alice\n  tidemark can append,ack conv/42 --principal bob",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			wanted, err := tidemark.ParseVerbs("VERBS", strings.Split(args[0], ","))
-			if err != nil {
-				return &exit.UsageError{Err: err}
-			}
-			timeline := tidemark.TimelineID(strings.Join(args[1:], ""))
-			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				verbs, err := c.Access().Can(ctx, tidemark.Principal(principal), timeline)
-				if err != nil {
-					return a.explainPlaintext(err)
-				}
-				answer := "yes"
-				if !verbs.Has(wanted) {
-					answer, err = "no", fmt.Errorf("the grants do not allow %v", wanted&^verbs)
-				}
-				document := map[string]any{"allowed": err == nil, "verbs": append([]string{}, verbs.Names()...)}
-				return cmp.Or(a.printOne(document, func(t *table) { t.row(answer) }), err)
-			})
-		},
-	}
-	cmd.Flags().StringVar(&principal, "principal", "", "ask about this principal's `name`; it needs the verb admin")
-	return cmd
 }

@@ -23,6 +23,9 @@ type importDocument struct {
 	Messages   int `json:"messages"`
 	Duplicates int `json:"duplicates"`
 	Rejected   int `json:"rejected"`
+	// Narrowed participants see only what follows the import.
+	Participants int `json:"participants,omitempty"`
+	Narrowed     int `json:"narrowed_participants,omitempty"`
 	// What was left out, or imported in its current form.
 	InboxEntries    int `json:"inbox_entries,omitempty"`
 	RevisionEntries int `json:"revision_entries,omitempty"`
@@ -39,6 +42,7 @@ type importDocument struct {
 func importDocumentOf(s transfer.Summary) importDocument {
 	d := importDocument{
 		Messages: s.Messages, Duplicates: s.Duplicates, Rejected: s.Rejected,
+		Participants: s.Participants, Narrowed: s.Narrowed,
 		InboxEntries: s.InboxEntries, RevisionEntries: s.RevisionEntries,
 		Redacted: s.Redacted, Edited: s.Edited, Inboxes: s.Inboxes,
 		ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate(),
@@ -217,7 +221,8 @@ func (a *app) nameInboxes(inboxes []tidemark.TimelineID) {
 }
 
 type exportDocument struct {
-	Messages int `json:"messages"`
+	Messages     int `json:"messages"`
+	Participants int `json:"participants,omitempty"`
 	// Trimmed and Deleted are timelines that lost messages during the export.
 	Trimmed        []beginningDocument   `json:"trimmed,omitempty"`
 	Deleted        []tidemark.TimelineID `json:"deleted,omitempty"`
@@ -232,6 +237,7 @@ type beginningDocument struct {
 
 func exportDocumentOf(s transfer.Exported) exportDocument {
 	d := exportDocument{Messages: s.Messages, Deleted: s.Deleted, ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate()}
+	d.Participants = s.Participants
 	for _, trimmed := range s.Trimmed {
 		d.Trimmed = append(d.Trimmed, beginningDocument{trimmed.Timeline, exchange.Uint64(trimmed.First)})
 	}
@@ -250,7 +256,7 @@ The export shows each timeline as it was when the command listed the timelines. 
 trimmed since then, the command reports where the timeline begins now. It verifies every digest.
 The file appears under its name only when it is complete. The summary goes to standard error.
 
-An export has no cursors, recipient sets, attributes of timelines or policies.`,
+An export has the participants, but no cursors, recipient sets, attributes of timelines or policies.`,
 		Example: `  tidemark export messages.jsonl.gz
   tidemark export --prefix conv/ > conversations.jsonl`,
 		Args: cobra.MaximumNArgs(1),
@@ -337,6 +343,9 @@ func (a *app) runExport(ctx context.Context, run *transfer.Export, name string) 
 	return toErr.printOne(exportDocumentOf(summary), func(t *table) {
 		t.row(fmt.Sprintf("exported %d messages in %v (%.0f messages/s)",
 			summary.Messages, summary.Elapsed.Round(time.Millisecond), summary.Rate()))
+		if summary.Participants > 0 {
+			t.row("exported " + counted(summary.Participants, "participant"))
+		}
 		t.row("left out: cursors, recipient sets, attributes of timelines, policies")
 		for _, trimmed := range summary.Trimmed {
 			t.row(fmt.Sprintf("%s was trimmed during the export: it begins with message %d",

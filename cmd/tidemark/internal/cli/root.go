@@ -144,9 +144,9 @@ func (a *app) root() *cobra.Command {
 	add(groupRun, a.serveCommand(), a.gatewayCommand(), a.devCommand())
 	add(groupUse, a.appendCommand(), a.reviseCommand(), a.redactCommand(), a.readCommand(), a.tailCommand(),
 		a.changesCommand(), a.syncCommand(), a.getCommand(), a.explainCommand(), a.ackCommand(), a.leaveCommand(),
-		a.cursorsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(), a.trimCommand(),
-		a.deleteCommand(), a.policyCommand(), a.verifyCommand(), a.importCommand(), a.exportCommand(),
-		a.searchCommand())
+		a.cursorsCommand(), a.participantsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(),
+		a.trimCommand(), a.deleteCommand(), a.eraseUserCommand(), a.policyCommand(), a.verifyCommand(),
+		a.importCommand(), a.exportCommand(), a.searchCommand())
 	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
 		a.backupCommand(), a.eraseCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(),
 		a.benchCommand(), a.consoleCommand(), a.sessionCommand())

@@ -142,6 +142,8 @@ func registerTokens(flags *pflag.FlagSet, t *authn.TokenOptions) {
 		"`claim` with the principal, such as oid; by default sub")
 	flags.StringVar(&t.PrincipalPrefix, "jwt-principal-prefix", "",
 		"`text` before the principal of every token, such as user:")
+	flags.StringVar(&t.DeviceClaim, "jwt-device-claim", "",
+		"`claim` that names a token's device for revoke --device; by default sid")
 	flags.StringArrayVar(&t.Require, "jwt-require", nil,
 		"`condition` that a token must meet: CLAIM=VALUE, CLAIM!=VALUE or CLAIM; may be repeated")
 	flags.StringSliceVar(&t.Algorithms, "jwt-algorithms", t.Algorithms,

@@ -42,8 +42,8 @@ func (a *app) deleteCommand() *cobra.Command {
 		Use:        "delete TIMELINE --yes",
 		SuggestFor: []string{"remove", "rm", "drop"},
 		Short:      "Delete a timeline",
-		Long: `Delete all messages, cursors, recipients and attributes of a timeline, for good, and print its last
-state. Later appends to the timeline continue after its last SeqId.`,
+		Long: `Delete all messages, cursors, participants, recipients and attributes of a timeline, for good, and
+print its last state. Later appends to the timeline continue after its last SeqId.`,
 		Example: "  tidemark delete conv/42 --yes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -25,7 +25,7 @@ type Export struct {
 
 // Exported is the result of an export.
 type Exported struct {
-	Messages int
+	Messages, Participants int
 	// Trimmed are the timelines whose oldest messages were trimmed during the export. Deleted are
 	// those that were deleted.
 	Trimmed []Beginning
@@ -65,10 +65,14 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	defer func() { err = errors.Join(err, lines.close()) }()
 	for _, head := range heads {
 		n, first, err := e.timeline(ctx, c, &lines, head)
+		participants := 0
+		if err == nil {
+			participants, err = e.participants(ctx, c, &lines, head)
+		}
 		switch {
 		case errors.Is(err, tidemark.ErrTimelineNotFound):
 			summary.Deleted = append(summary.Deleted, head.ID)
-			n, err = 0, lines.clear()
+			n, participants, err = 0, 0, lines.clear()
 		case first > head.First:
 			summary.Trimmed = append(summary.Trimmed, Beginning{head.ID, first})
 		}
@@ -76,6 +80,7 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 			err = lines.moveTo(w, e.Written)
 		}
 		summary.Messages += n
+		summary.Participants += participants
 		if err != nil {
 			return summary, fmt.Errorf("export timeline %q: %w", head.ID, err)
 		}
@@ -175,6 +180,6 @@ func Words(m *client.Message) (*tidemark.Message, error) {
 	}
 	return &tidemark.Message{
 		Draft: draft, SeqID: m.SeqID, ServerTime: serverTime, Digest: m.Digest,
-		Source: m.Source, Revision: m.Revision, Revises: m.Revises,
+		Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent,
 	}, nil
 }

@@ -102,36 +102,36 @@ func isCompacted(m *client.Message) bool { return m.Revises != nil && m.Revises.
 // of the file or of the cluster, the lines before the one that the error names are imported.
 func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Reader) (summary Summary, err error) {
 	begin := time.Now()
-	defer func() { summary.Elapsed = time.Since(begin) }()
 	var next part
+	var participants roster
+	defer func() {
+		summary.Participants = participants.added
+		summary.Elapsed = time.Since(begin)
+	}()
 	for {
-		record, line, err := lines.NextRecord()
+		record, line, err := h.nextRecord(lines, &summary)
 		timeline := tidemark.TimelineID(record.Timeline)
-		if err == nil {
-			if invalid := timeline.Validate("timeline"); invalid != nil {
-				err = &exchange.LineError{Line: line, Err: invalid}
-			}
-		}
-		if broken, ok := errors.AsType[*exchange.LineError](err); ok && h.SkipInvalid {
-			summary.Rejected++
-			if h.Rejected != nil {
-				h.Rejected(broken)
-			}
-			continue
-		}
-		if err != nil {
-			if sendErr := h.send(ctx, c, &next, &summary); sendErr != nil || errors.Is(err, io.EOF) {
-				err = sendErr
-			}
-			return summary, err
-		}
-		if timeline != next.timeline {
+		if err != nil || timeline != next.timeline || record.OfParticipants() {
 			if err := h.send(ctx, c, &next, &summary); err != nil {
 				return summary, err
 			}
 			next = part{}
 		}
-		if summary.leavesOut(&record, &next, line) {
+		if err != nil || !record.OfParticipants() {
+			if err := participants.send(ctx, c); err != nil {
+				return summary, err
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return summary, nil
+		}
+		if err == nil && record.OfParticipants() && timeline != summary.failing {
+			err = participants.add(ctx, c, &record, line)
+		}
+		if err != nil {
+			return summary, err
+		}
+		if record.OfParticipants() || summary.leavesOut(&record, &next, line) {
 			h.report(0)
 			continue
 		}
@@ -164,6 +164,31 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 	}
 }
 
+// nextRecord returns the next record with a valid timeline and, if it has participants, valid ones. With SkipInvalid
+// it skips the other lines.
+func (h *History) nextRecord(lines *exchange.Reader, summary *Summary) (exchange.Record, int, error) {
+	for {
+		record, line, err := lines.NextRecord()
+		if err == nil {
+			invalid := tidemark.TimelineID(record.Timeline).Validate("timeline")
+			if invalid == nil && record.OfParticipants() {
+				_, invalid = record.Change()
+			}
+			if invalid != nil {
+				err = &exchange.LineError{Line: line, Err: invalid}
+			}
+		}
+		broken, ok := errors.AsType[*exchange.LineError](err)
+		if !ok || !h.SkipInvalid {
+			return record, line, err
+		}
+		summary.Rejected++
+		if h.Rejected != nil {
+			h.Rejected(broken)
+		}
+	}
+}
+
 // leavesOut reports whether to leave out a line, and records why. The line may be of an inbox, or
 // of a timeline that cannot be imported, such as one that has messages of its own besides inbox
 // entries. The lines of a timeline are contiguous. next has the earlier ones that seemed to be
@@ -175,15 +200,15 @@ func (s *Summary) leavesOut(r *exchange.Record, next *part, line int) bool {
 	}
 	inbox := len(s.Inboxes) > 0 && s.Inboxes[len(s.Inboxes)-1] == timeline
 	switch {
-	case inbox && (r.Source != nil || r.Revises != nil && r.Revises.Compacted):
+	case inbox && (r.OfInbox() || r.Revises != nil && r.Revises.Compacted):
 		s.InboxEntries++
 		return true
-	case r.Source != nil && (timeline != next.timeline || next.undecided):
+	case r.OfInbox() && (timeline != next.timeline || next.undecided):
 		s.Inboxes = append(s.Inboxes, timeline)
 		s.InboxEntries += len(next.messages) + 1
 		*next = part{}
 		return true
-	case r.Source != nil, inbox:
+	case r.OfInbox(), inbox:
 		if inbox {
 			s.Inboxes = s.Inboxes[:len(s.Inboxes)-1]
 		}

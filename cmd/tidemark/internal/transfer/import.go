@@ -44,6 +44,9 @@ type Summary struct {
 	Messages, Duplicates int
 	// Rejected lines were skipped.
 	Rejected int
+	// Participants were added. Narrowed are those of them who could see a part of the history, and now see none of it,
+	// because the messages got new SeqIDs.
+	Participants, Narrowed int
 	// Omitted counts what was not imported, or not in its original form. An import of history
 	// leaves out only inboxes, as a whole.
 	exchange.Omitted
@@ -95,10 +98,11 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	defer stopFeeding()
 	fed := make(chan error, 1)
 	var broken int
+	participants := &roster{renumbered: true}
 	go func() {
 		defer close(flight)
 		var err error
-		broken, err = i.feed(ctx, feeding, c, lines, flight, slots)
+		broken, err = i.feed(ctx, feeding, c, lines, participants, flight, slots)
 		fed <- err
 	}()
 
@@ -123,6 +127,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 		}
 	}
 	summary.Rejected += broken
+	summary.Participants, summary.Narrowed = participants.added, participants.narrowed
 	summary.Omitted, summary.Elapsed = lines.Omitted(), time.Since(begin)
 	return summary, err
 }
@@ -130,12 +135,22 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 // feed sends one line after the other until feeding ends. The appends themselves continue until ctx
 // ends.
 func (i *Import) feed(
-	ctx, feeding context.Context, c *client.Client, lines *exchange.Reader,
+	ctx, feeding context.Context, c *client.Client, lines *exchange.Reader, participants *roster,
 	flight chan<- sent, slots chan<- struct{},
 ) (broken int, err error) {
+	var last *client.Pending
+	lines.Participants = func(r *exchange.Record, line int) error {
+		if last != nil {
+			_, _ = last.Wait(ctx) // a join must follow the messages before it; collect reports their errors
+		}
+		return participants.add(ctx, c, r, line)
+	}
 	redated := i.Redated == nil
 	for reported := i.Renumbered == nil; ; {
 		draft, line, err := lines.Next()
+		if err := participants.send(ctx, c); err != nil {
+			return broken, err
+		}
 		if !reported && lines.Exported() {
 			i.Renumbered()
 			reported = true
@@ -165,11 +180,10 @@ func (i *Import) feed(
 		if i.Sending != nil {
 			i.Sending(draft)
 		}
-		pending, err := c.AppendAsync(ctx, clientDraft(&draft))
-		if err != nil {
+		if last, err = c.AppendAsync(ctx, clientDraft(&draft)); err != nil {
 			return broken, &exchange.LineError{Line: line, Err: err}
 		}
-		flight <- sent{line, pending} // never blocks: it has room for every slot
+		flight <- sent{line, last} // never blocks: it has room for every slot
 	}
 }
 
@@ -225,6 +239,8 @@ func (s Summary) String() string {
 		{s.RevisionEntries, "revision entries left out"},
 		{s.Redacted, "redacted messages left out"},
 		{s.Edited, "edited messages taken as they are now"},
+		{s.Participants, "participants added"},
+		{s.Narrowed, "of them see only what follows the import, because the SeqIds are new"},
 	} {
 		if omitted.count > 0 {
 			text += fmt.Sprintf("; %d %s", omitted.count, omitted.what)

@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+func (a *app) eraseUserCommand() *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "erase-user USER",
+		Short: "Redact all messages of a user, and remove it everywhere",
+		Long: `Remove a user from all conversations and recipient sets, redact every message that it has sent, and
+delete its cursors and inboxes, for good. It needs the verb admin. Revoke the user's credentials first.
+
+The command searches all timelines. If it is interrupted, run it again: it skips what is done. The text
+leaves the files within --erase-within, or at once with "tidemark erase". The user's name stays as the
+sender of its redacted messages, and in grants and the audit trail.`,
+		Example: `  tidemark revoke bob --credentials
+  tidemark erase-user bob --yes`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if a.interactive && !yes {
+				if err := a.confirm("This redacts every message of " + args[0] + " for good. Continue?"); err != nil {
+					return err
+				}
+			}
+			return a.eraseUser(cmd.Context(), tidemark.Principal(args[0]))
+		},
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	return takesPrincipal(cmd)
+}
+
+func (a *app) eraseUser(ctx context.Context, user tidemark.Principal) error {
+	c, err := a.client()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	var percent atomic.Int64
+	bar := a.progressOf("searching", percent.Load)
+	var done client.UserErased
+	err = a.watch(ctx, func(ctx context.Context, progress func()) (err error) {
+		done, err = c.EraseUser(ctx, user, func(now client.UserErased) {
+			progress()
+			percent.Store(int64(100 * now.Searched / max(now.Total, 1)))
+		})
+		return err
+	})
+	bar.close()
+	if err != nil {
+		return fmt.Errorf("%w (%d messages are redacted; run the command again for the rest)", err, done.Messages)
+	}
+	return a.printOne(struct {
+		User           tidemark.Principal `json:"user"`
+		Messages       int64              `json:"messages,string"`
+		Participations int64              `json:"participations,string"`
+		Cursors        int64              `json:"cursors,string"`
+		Recipients     int64              `json:"recipient_sets,string"`
+		Inboxes        int64              `json:"inboxes,string"`
+	}{user, done.Messages, done.Participations, done.Cursors, done.Recipients, done.Inboxes}, func(t *table) {
+		t.row("USER", "MESSAGES", "PARTICIPATIONS", "OTHER CURSORS", "OTHER RECIPIENT SETS", "INBOXES")
+		t.row(user, done.Messages, done.Participations, done.Cursors, done.Recipients, done.Inboxes)
+	})
+}

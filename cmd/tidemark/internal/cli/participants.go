@@ -1,0 +1,210 @@
+package cli
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/exit"
+)
+
+// participantFlags are the flags of participants.
+type participantFlags struct {
+	consistency                consistencyFlags
+	add, remove                []string
+	user, role, history        string
+	message, sender, messageID string
+	fanOut, privateReadMarks   bool
+	expected                   uint64
+}
+
+func (a *app) participantsCommand() *cobra.Command {
+	var f participantFlags
+	cmd := &cobra.Command{
+		Use:        "participants [TIMELINE]",
+		SuggestFor: []string{"members", "join", "invite"},
+		Short:      "List or change the users of a conversation",
+		Long: `List the participants of a timeline, or with --user the timelines of a user. With --add, --remove or
+a setting, change them instead, in one step of at most 1,000 users. It is safe to repeat a change.
+
+A participant has what the grants with --participants allow, from its join to its removal. A writer
+reads and writes, a reader only reads, and a moderator also redacts the messages of others. Adding a
+participant again changes only what --role and --history all say.`,
+		Example: `  tidemark participants conv/42 --add alice --add bob
+  tidemark participants conv/42 --add carol --role moderator --history all
+  tidemark participants conv/42 --remove bob --message "bob has left"
+  tidemark participants conv/42
+  tidemark participants --user alice`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return a.participants(cmd, &f, args) },
+	}
+	f.consistency.register(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.user, "user", "", "list the timelines of the user with this `name`")
+	flags.StringArrayVar(&f.add, "add", nil, "add this `user`; may be repeated")
+	flags.StringArrayVar(&f.remove, "remove", nil, "remove this `user`; may be repeated")
+	flags.StringVar(&f.role, "role", "", "`role` of the added users: reader, writer or moderator; new ones are writers")
+	flags.StringVar(&f.history, "history", "none", "earlier messages that the added users see: `all|none`")
+	flags.BoolVar(&f.fanOut, "fan-out", true,
+		"deliver to the inboxes of up to 10,000 participants; --fan-out=false allows 1,000,000")
+	flags.BoolVar(&f.privateReadMarks, "private-read-marks", false,
+		"hide each participant's read marks from the others; =false shows them again")
+	flags.Uint64Var(&f.expected, "expected-version", 0, "change them only if this is their version; 0 for none yet")
+	flags.StringVar(&f.message, "message", "", "append a silent notice with this `text` in the same step")
+	flags.StringVar(&f.sender, "sender", "", "who sends the notice")
+	flags.StringVar(&f.messageID, "message-id", "", "`id` of the notice; a new UUID by default")
+	return cmd
+}
+
+func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []string) error {
+	given := cmd.Flags().Changed
+	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks")
+	switch {
+	case len(f.add) == 0 && (given("role") || given("history")):
+		return exit.Usagef("--role and --history go with --add")
+	case !given("message") && (given("sender") || given("message-id")):
+		return exit.Usagef("--sender and --message-id go with --message")
+	case !changes && (given("message") || given("expected-version")):
+		return exit.Usagef("--message and --expected-version go with a change, such as --add")
+	case changes && (given("user") || len(args) == 0):
+		return exit.Usagef("a change needs a TIMELINE, and goes without --user")
+	case len(args) == 0 && !given("user"):
+		return exit.Usagef("a TIMELINE or --user must be given")
+	case given("user") && f.user == "":
+		return exit.Usagef("--user must not be empty")
+	case !changes:
+		return a.listParticipants(cmd.Context(), f, args)
+	}
+	change, err := f.change(given)
+	if err != nil {
+		return &exit.UsageError{Err: err}
+	}
+	var options []client.ParticipantsOption
+	if given("message") {
+		notice := client.Draft{
+			ID: tidemark.MessageID(f.messageID), Sender: f.sender, Type: "notice", Payload: []byte(f.message),
+		}
+		options = append(options, client.Announce(notice.Silently()))
+	}
+	return a.setParticipants(cmd.Context(), tidemark.TimelineID(args[0]), change, options)
+}
+
+// change returns what the flags ask for. given reports whether a flag was given.
+func (f *participantFlags) change(given func(string) bool) (change tidemark.ParticipantChange, err error) {
+	var join tidemark.Join
+	if given("role") {
+		if join.Role, err = tidemark.ParseParticipantRole("--role", f.role); err != nil {
+			return change, err
+		}
+	}
+	switch f.history {
+	case "all":
+		join.First = 1
+	case "none":
+	default:
+		return change, tidemark.Invalid("--history", "is %q; it must be all or none", f.history)
+	}
+	for _, user := range f.add {
+		join.User = tidemark.Principal(user)
+		change.Add = append(change.Add, join)
+	}
+	for _, user := range f.remove {
+		change.Remove = append(change.Remove, tidemark.Principal(user))
+	}
+	if given("fan-out") {
+		change.FanOut = &f.fanOut
+	}
+	if given("private-read-marks") {
+		change.PrivateReadMarks = &f.privateReadMarks
+	}
+	if given("expected-version") {
+		change.ExpectedVersion = &f.expected
+	}
+	return change, nil
+}
+
+func (a *app) setParticipants(
+	ctx context.Context, id tidemark.TimelineID, change tidemark.ParticipantChange, options []client.ParticipantsOption,
+) error {
+	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
+		set, err := c.SetParticipants(ctx, id, change, options...)
+		if err != nil {
+			return err
+		}
+		if set.Version == 0 { // the caller has removed itself, or the timeline has never had participants
+			return a.printOne(map[string]any{"timeline": id}, func(t *table) { t.row("not in " + string(id)) })
+		}
+		return a.printOne(struct {
+			Timeline         string `json:"timeline"`
+			Version          uint64 `json:"version,string"`
+			Count            uint64 `json:"count,string"`
+			FanOut           bool   `json:"fan_out"`
+			PrivateReadMarks bool   `json:"private_read_marks"`
+		}{string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks}, func(t *table) {
+			t.row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS")
+			t.row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks)
+		})
+	})
+}
+
+type participantDocument struct {
+	Timeline   tidemark.TimelineID `json:"timeline"`
+	User       tidemark.Principal  `json:"user"`
+	Role       string              `json:"role"`
+	FirstSeqID uint64              `json:"first_seq_id,string"`
+	JoinedAt   time.Time           `json:"joined_at"`
+}
+
+func participantDocumentOf(p *tidemark.Participant) participantDocument {
+	return participantDocument{p.Timeline, p.User, p.Role.String(), uint64(p.First), p.JoinedTime.Go()}
+}
+
+// listParticipants lists those of the timeline in args, or the participations of --user: all, or that in the timeline.
+func (a *app) listParticipants(ctx context.Context, f *participantFlags, args []string) error {
+	consistency, err := f.consistency.value()
+	if err != nil {
+		return err
+	}
+	c, err := a.client()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	documents := []participantDocument{}
+	err = a.watch(ctx, func(ctx context.Context, progress func()) error {
+		var all iter.Seq2[tidemark.Participant, error]
+		if f.user != "" {
+			all = c.Participations(ctx, tidemark.Principal(f.user), consistency)
+		} else {
+			all = c.Participants(ctx, tidemark.TimelineID(args[0]), consistency)
+		}
+		for p, err := range all {
+			progress()
+			switch {
+			case err != nil:
+				return err
+			case len(args) > 0 && string(p.Timeline) != args[0]:
+			case a.global.output == outputJSONLines: // a channel may have a million
+				if err := a.printJSONLine(participantDocumentOf(&p)); err != nil {
+					return err
+				}
+			default:
+				documents = append(documents, participantDocumentOf(&p))
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return printList(a, documents, documents, func(t *table) {
+		t.row("TIMELINE", "USER", "ROLE", "FIRST", "JOINED")
+		for _, d := range documents {
+			t.row(d.Timeline, d.User, d.Role, d.FirstSeqID, d.JoinedAt)
+		}
+	})
+}

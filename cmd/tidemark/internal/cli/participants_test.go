@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+func TestParticipantsCommand(t *testing.T) {
+	t.Parallel()
+	s := shellOfNode(t)
+	s.quiet("append conv/1 before --sender alice")
+	s.quiet("participants conv/1 --add alice --role moderator --history all -o json", `"version": "1"`)
+	s.quiet("participants conv/1 --add bob --add carol --message joined")
+	s.quiet("participants conv/2 --add bob --private-read-marks -o json", `"private_read_marks": true`)
+	s.quiet("participants conv/1 --remove carol -o json", `"count": "2"`)
+	s.quiet("participants conv/1 -o jsonl", `"user":"alice","role":"moderator","first_seq_id":"1"`,
+		`"user":"bob","role":"writer","first_seq_id":"2"`)
+	s.quiet("participants --user bob", "conv/1", "conv/2")
+	for line, cause := range map[string]string{
+		"participants": "TIMELINE",
+		"participants conv/1 --add bob --role boss":    "reader, writer or moderator",
+		"participants conv/1 --add bob --history some": "all or none",
+		"participants conv/1 --role reader":            "--add",
+		"participants conv/1 --add bob --remove bob":   "twice",
+	} {
+		if got := s.run(line); got.status == 0 || !strings.Contains(got.err, cause) {
+			t.Errorf("%s: got %+v, want the cause %q", line, got, cause)
+		}
+	}
+
+	s.interactive = true
+	s.in = strings.NewReader("n\n")
+	s.want(1, "erase-user alice", "nothing was changed")
+	s.want(0, "erase-user alice --yes -o json", `"messages": "1"`, `"participations": "1"`)
+	s.want(0, "erase-user alice --yes -o json", `"messages": "0"`)
+}
+
+func TestCanNamesTheParticipation(t *testing.T) {
+	t.Parallel()
+	for role, want := range map[tidemark.ParticipantRole]string{
+		0:               "bob is no participant of conv/1",
+		tidemark.Reader: "that role lacks append",
+		tidemark.Writer: "from message 7 on",
+	} {
+		d := client.Decision{
+			ParticipantVerbs: tidemark.ParticipantVerbs, Participant: tidemark.Participant{Role: role, First: 7},
+		}
+		if got := byParticipation(&d, tidemark.VerbAppend, "bob", "conv/1"); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		d.Verbs = tidemark.VerbAppend
+		if got := byParticipation(&d, tidemark.VerbAppend, "bob", "conv/1"); got != "" {
+			t.Errorf("with a grant of his own: %q", got)
+		}
+	}
+}

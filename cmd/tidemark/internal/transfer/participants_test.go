@@ -1,0 +1,63 @@
+package transfer_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"testing"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/exchange"
+)
+
+func roster(ctx context.Context, t *testing.T, c *client.Client) string {
+	t.Helper()
+	settings, err := c.Conversation(ctx, "conv/1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprint("private ", settings.PrivateReadMarks)
+	for p, err := range c.Participants(ctx, "conv/1") {
+		if err != nil {
+			t.Fatal(err)
+		}
+		text += fmt.Sprint(", ", p.User, " ", p.Role, " ", p.First)
+	}
+	return text
+}
+
+func TestParticipantsTravelWithAnExport(t *testing.T) {
+	t.Parallel()
+	ctx, from := connect(t)
+	joins := []tidemark.Join{{User: "alice", Role: tidemark.Moderator}, {User: "bob", Role: tidemark.Reader}}
+	for _, join := range joins {
+		change := tidemark.ParticipantChange{Add: []tidemark.Join{join}, PrivateReadMarks: new(true)}
+		if _, err := from.SetParticipants(ctx, "conv/1", change); err != nil {
+			t.Fatal(err)
+		}
+		mustAppend(ctx, t, from, client.Draft{Timeline: "conv/1", Payload: []byte("text")}, client.FanOut())
+	}
+	file := exportAll(ctx, t, from)
+
+	_, same := connect(t)
+	for range 2 {
+		summary, err := (&transfer.History{}).Run(ctx, same, exchange.NewReader(bytes.NewReader(file)))
+		if err != nil || len(summary.Failed) > 0 {
+			t.Fatal(err, summary.Failed)
+		}
+		if got, want := roster(ctx, t, same), "private true, alice moderator 1, bob reader 2"; got != want {
+			t.Errorf("with history: got %q, want %q", got, want)
+		}
+	}
+
+	// New SeqIDs do not say what bob may see, so he gets less and never more.
+	_, renumbered := connect(t)
+	if _, err := (&transfer.Import{}).Run(ctx, renumbered, exchange.NewReader(bytes.NewReader(file))); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := roster(ctx, t, renumbered), "private true, alice moderator 1, bob reader 3"; got != want {
+		t.Errorf("without history: got %q, want %q", got, want)
+	}
+}
