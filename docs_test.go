@@ -170,11 +170,12 @@ func TestLimits(t *testing.T) {
 		}
 		return fmt.Sprintf("%d bytes", n)
 	}
-	count := func(n int) string {
+	var count func(n int) string
+	count = func(n int) string {
 		if n < 1000 {
 			return fmt.Sprint(n)
 		}
-		return fmt.Sprintf("%d,%03d", n/1000, n%1000)
+		return fmt.Sprintf("%s,%03d", count(n/1000), n%1000)
 	}
 	if tidemark.MaxMessageIDBytes != tidemark.MaxSenderBytes || tidemark.MaxSenderBytes != tidemark.MaxReaderIDBytes || tidemark.MaxReaderIDBytes != tidemark.MaxTypeBytes {
 		t.Error("message ids, senders, readers and types differ in their limits: give each a row of its own")
@@ -190,6 +191,8 @@ func TestLimits(t *testing.T) {
 		"inboxes in a recipient set":       count(tidemark.MaxRecipients),
 		"timelines of one Sync":            count(tidemark.MaxSyncPositions),
 		"timelines of one Tail":            count(tidemark.MaxTailSubscriptions),
+		"participants of a conversation": count(tidemark.MaxRecipients) + ", or " + count(tidemark.MaxParticipants) +
+			" without fan-out",
 	}
 	limits, _ := section(pages(t)["docs/concepts.md"], "limits")
 	got := map[string]string{}
