@@ -16,7 +16,10 @@ import (
 
 // randomLog returns a log with many conflicts: it has few timelines, ids and readers.
 func randomLog(random *rand.Rand, entries int) []raftlog.Entry {
-	g := generator{random}
+	return randomLogOf(random, entries, generator{random}.command)
+}
+
+func randomLogOf(random *rand.Rand, entries int, command func() []byte) []raftlog.Entry {
 	log := make([]raftlog.Entry, 0, entries)
 	index, term, clock := uint64(0), uint64(1), int64(1e18)
 	for range entries {
@@ -33,7 +36,7 @@ func randomLog(random *rand.Rand, entries int) []raftlog.Entry {
 		} else {
 			commands := make([][]byte, random.IntN(6))
 			for i := range commands {
-				commands[i] = g.command()
+				commands[i] = command()
 			}
 			e.Data = AppendEntry(nil, tidemark.Time(clock).Go(), commands)
 		}
@@ -243,10 +246,14 @@ func (g generator) seq() *tidemark.SeqID {
 // batches, and whatever stops and crashes happen in between.
 func TestSameLogSameBytes(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(8) {
+	for seed := range uint64(11) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
-			log := randomLog(random, 150)
+			command := generator{random}.command
+			if seed >= 8 {
+				command = generator{random}.amongParticipants
+			}
+			log := randomLogOf(random, 150, command)
 			plain := newBench(t, crashfs.New())
 			answers := make([][]any, len(log))
 			for i := range log {

@@ -53,7 +53,7 @@ func TestParticipantsSeeTheirParticipationAndNothingElse(t *testing.T) {
 		bubble.Subtest(t, fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w := messengerWorld(t, 3)
 			tr := &trial{
-				world: w, chat: newChat(modelRooms, modelUsers), site: w.gateway(nil),
+				world: w, chat: newChat(modelRooms, modelUsers), site: w.attached("g", nil),
 				random: rand.New(rand.NewPCG(seed, 15)), receipts: map[string]bool{},
 			}
 			for _, user := range modelUsers {

@@ -103,9 +103,11 @@ func TestPrivateReadMarksEndTheReceiptsOfOthers(t *testing.T) {
 		w.invite("conv/1", tidemark.Join{User: "alice"}, tidemark.Join{User: "bob"})
 		w.append("conv/1", 2, 1)
 		alice, token := w.as(w.key("a", "alice", 0)), w.key("b", "bob", 0)
-		bob := w.gateway(nil).connect(`"token": %q, "device": "d"`, token)
+		w.grant(tidemark.Grant{Subject: "bob", Verbs: tidemark.VerbRead, Scope: "presence/"})
+		bob := w.attached("g", nil).connect(`"token": %q, "device": "d"`, token)
 		bob.ask(`"watch": {"receipts": ["conv/1"]}`)
-		synctest.Wait()
+		bob.ask(`"watch": {"receipts": ["conv/1"], "presence": ["bob"]}`)
+		bob.awaitPresence("bob", 1) // so the leader has the watches
 		must(alice.Ack(within(t), "alice", client.AckItem{Timeline: "conv/1", Read: 1}))
 		if f := bob.next(); f.GetReceipt().GetReader() != "alice" {
 			t.Fatalf("got %v", f)

@@ -126,13 +126,13 @@ func TestCheckSeesRevisions(t *testing.T) {
 		"a count of a block without any":    entry(everyone, markBlocks, 7, binary.AppendUvarint(nil, 1)),
 		"an entry of a sender who has none": entry("bob", markEntries, 3, []byte{}),
 		"a delivery to no timeline": func(*Store) ([]byte, []byte) {
-			return appendDeliveryKey(nil, 1, 1), appendDeliveries(nil, []Delivery{{9, 1}})
+			return appendDeliveryKey(nil, 1, 1), appendDeliveries(nil, []Delivery{{9, 1, Unrecorded}})
 		},
 		"a delivery to what is no reference": func(*Store) ([]byte, []byte) {
-			return appendDeliveryKey(nil, 1, 1), appendDeliveries(nil, []Delivery{{1, 2}})
+			return appendDeliveryKey(nil, 1, 1), appendDeliveries(nil, []Delivery{{1, 2, BySet}})
 		},
 		"a delivery of no message": func(*Store) ([]byte, []byte) {
-			return appendDeliveryKey(nil, 1, 2000), appendDeliveries(nil, []Delivery{{1, 1}})
+			return appendDeliveryKey(nil, 1, 2000), appendDeliveries(nil, []Delivery{{1, 1, Listed}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -25,6 +25,7 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 	some := func() bool { return rng.IntN(3) > 0 }
 	m := tidemark.Message{Draft: randomAppend(rng).Draft, SeqID: tidemark.SeqID(rng.Uint64N(3) * rng.Uint64())}
 	m.ClientTime, m.ServerTime = randomTime(rng), randomTime(rng)
+	m.Silent = some()
 	for i := range m.Digest {
 		m.Digest[i] = byte(rng.Uint32())
 	}
@@ -59,7 +60,7 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 	out := &pb.Message{
 		Timeline: string(m.Timeline), SeqId: uint64(m.SeqID), MessageId: string(m.ID), Sender: m.Sender, Type: m.Type,
 		Payload: m.Payload, Attributes: m.Attributes.Map(), ClientTime: toTimestamp(m.ClientTime),
-		ServerTime: toTimestamp(m.ServerTime), Digest: m.Digest[:],
+		ServerTime: toTimestamp(m.ServerTime), Digest: m.Digest[:], Silent: m.Silent,
 	}
 	if s := m.Source; s != nil {
 		out.Source = &pb.Source{Timeline: string(s.Timeline), SeqId: uint64(s.SeqID), Digest: s.Digest[:], Gone: s.Gone}

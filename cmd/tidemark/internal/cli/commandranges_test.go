@@ -53,6 +53,8 @@ var commandRanges = []commandRange{
 	{"policy set NAME/", "max-messages", seqIDs, "", ""},
 	{"read NAME --reader r", "ack-delivered", seqIDs, "", "beyond the last"},
 	{"read NAME --reader r", "ack-read", seqIDs, "", "beyond the last"},
+	{"participants NAME --add bob", "expected-version", unsigned, "", "the version is 0"},
+	{"participants NAME" + local, "max-staleness", durations, "", ""},
 	{"read NAME", "after", unsigned, "", ""},
 	{"read NAME", "before", seqIDs, "", ""},
 	{"read NAME", "from", seqIDs, "", ""},

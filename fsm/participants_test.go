@@ -1,0 +1,63 @@
+package fsm
+
+import (
+	"fmt"
+
+	"tidemark"
+)
+
+// user returns one whose inbox the other commands use too.
+func (g generator) user() tidemark.Principal { return tidemark.Principal(fmt.Sprint(g.IntN(4))) }
+
+// amongParticipants is command for a log in which every other command concerns participants.
+func (g generator) amongParticipants() []byte {
+	switch g.IntN(16) {
+	case 0:
+		return RaiseLevel{Level: LevelParticipants}.Encode()
+	case 1, 2, 3:
+		return g.participants().Encode()
+	case 4, 5:
+		a := g.participantAppend()
+		a.Participant = true
+		return a.Encode()
+	case 6:
+		c := g.revise(tidemark.SeqID(g.Uint64N(12)))
+		c.Draft.Sender = string(g.user())
+		c.Participant = true
+		return c.Encode()
+	case 7:
+		item := AckItem{Timeline: g.timeline(), Read: g.seq(), Participant: true}
+		return Ack{Reader: tidemark.ReaderID(g.user() + "#phone"), Items: []AckItem{item}}.Encode()
+	}
+	return g.command()
+}
+
+func (g generator) participantAppend() Append {
+	a := g.append()
+	a.Draft.Sender = string(g.user())
+	a.FanOut = tidemark.FanOut{Recipients: true}
+	if g.IntN(3) == 0 {
+		a.Draft.Attributes = tidemark.Attributes{{Key: tidemark.SilentAttribute}}
+	}
+	return a
+}
+
+func (g generator) participants() SetParticipants {
+	c := SetParticipants{Timeline: g.timeline()}
+	for range g.IntN(3) {
+		role, first := tidemark.ParticipantRole(g.IntN(4)), tidemark.SeqID(g.IntN(3))
+		c.Change.Add = append(c.Change.Add, tidemark.Join{User: g.user(), Role: role, First: first})
+	}
+	if g.IntN(3) == 0 {
+		c.Change.Remove = []tidemark.Principal{g.user()}
+	}
+	if g.IntN(4) == 0 {
+		c.Change.FanOut = new(g.IntN(3) > 0)
+		c.Change.PrivateReadMarks = new(g.IntN(2) > 0)
+	}
+	if g.IntN(3) == 0 {
+		c.Message = new(g.participantAppend())
+		c.Message.Draft.Timeline = c.Timeline
+	}
+	return c
+}
