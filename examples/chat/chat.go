@@ -1,20 +1,21 @@
-// Package chat is the page and the backend of the chat that `tidemark dev --chat` serves.
+// Package chat is the page and the backend of a messenger. `tidemark dev --chat --secure` serves it, and so does the
+// command in the directory server. docs/messenger.md explains it.
 //
-// The backend only decides who is in which conversation. Messages, receipts and presence pass between the page and the
-// gateways. It believes whatever a caller says, so it must listen on loopback only.
+// The backend issues tokens, and decides who is in which conversation. Messages, receipts and presence pass between
+// the page and the gateways, where the cluster judges them by the grants of [Setup].
+//
+// Sign-in asks for no password: replace the function authenticate before others can reach the backend.
 package chat
 
 import (
 	"context"
+	"crypto/ed25519"
 	"embed"
-	"encoding/json"
 	"errors"
 	"io/fs"
-	"net"
 	"net/http"
+	"net/url"
 	"strings"
-	"sync"
-	"time"
 
 	"tidemark"
 	"tidemark/client"
@@ -25,106 +26,97 @@ import (
 //go:embed page
 var page embed.FS
 
-const (
-	maxRequestBytes = 16 << 10
-	// requestTimeout outlasts the election of a leader.
-	requestTimeout = 15 * time.Second
-)
-
-// Backend is an [http.Handler] for the page and its API.
-type Backend struct {
-	cluster *client.Client
-	handler http.Handler
-	// policy lets the page load only its own files, and connect only to the gateways and the search server.
-	policy string
-	// openGroups are those that everybody joins at sign-in.
-	openGroups []tidemark.TimelineID
-	// joining keeps one change of the members from overwriting another.
-	joining sync.Mutex
+// Config is what a backend is made of.
+type Config struct {
+	// Cluster signs in as [Service], which is no admin.
+	Cluster *client.Client
+	// Callers comes from [NewCallers]. It is nil for a cluster without certificates, which has no [UserPrefix] and
+	// enforces nothing.
+	Callers *client.Client
+	// Key signs the tokens. The nodes need its public half.
+	Key ed25519.PrivateKey
+	// Gateways are URLs such as ws://127.0.0.1:7405, or paths of the page's own server. They must allow the origin of
+	// the page. So must the search server at SearchURL, which may be empty.
+	Gateways  []string
+	SearchURL string
+	// Welcome are the groups that a user joins at its first sign-in.
+	Welcome []tidemark.TimelineID
+	// Presign returns a URL with which anybody can GET or PUT one object of a store for some minutes. Without it there
+	// are no attachments.
+	Presign func(ctx context.Context, method, object string) (*url.URL, error)
 }
 
-// New gives a cluster its first conversations, unless it has them, and returns the backend. gateways are URLs such as
-// ws://127.0.0.1:7405, and must allow the origin of the page. So must the search server at searchURL, which may be
-// empty.
+// Backend is an [http.Handler] for the page and its API. It keeps nothing in memory, so any number can run.
+type Backend struct {
+	config  Config
+	cluster *client.Client
+	// prefix turns a user's name into its principal.
+	prefix  string
+	handler http.Handler
+}
+
+// New gives a cluster without certificates its first conversations, unless it has them, and returns a backend whose
+// tokens end with it. gateways and searchURL are those of [Config].
 func New(ctx context.Context, cluster *client.Client, gateways []string, searchURL string) (*Backend, error) {
-	b := &Backend{
-		cluster: cluster,
-		policy: "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; base-uri 'none'; " +
-			"form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; " +
-			strings.TrimSpace("connect-src 'self' "+strings.Join(gateways, " ")+" "+searchURL),
+	welcome, err := Seed(ctx, cluster, "")
+	if err != nil {
+		return nil, err
+	}
+	_, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return nil, err
+	}
+	return Open(Config{Cluster: cluster, Key: key, Gateways: gateways, SearchURL: searchURL, Welcome: welcome})
+}
+
+// Open returns a backend. It does not call the cluster.
+func Open(c Config) (*Backend, error) {
+	if c.Cluster == nil || len(c.Key) != ed25519.PrivateKeySize {
+		return nil, errors.New("the chat needs a cluster and a key")
 	}
 	files, err := fs.Sub(page, "page")
 	if err != nil {
 		return nil, err
 	}
+	b := &Backend{config: c, cluster: c.Cluster}
+	if c.Callers != nil {
+		b.prefix = UserPrefix
+	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
-	mux.HandleFunc("GET /api/gateways", func(w http.ResponseWriter, _ *http.Request) { reply(w, gateways) })
-	mux.HandleFunc("GET /api/search-server", func(w http.ResponseWriter, _ *http.Request) { reply(w, searchURL) })
+	mux.HandleFunc("GET /api/gateways", func(w http.ResponseWriter, _ *http.Request) { reply(w, c.Gateways) })
+	mux.HandleFunc("GET /api/search-server", func(w http.ResponseWriter, _ *http.Request) { reply(w, c.SearchURL) })
 	mux.Handle("POST /api/sign-in", call(b.signIn))
-	mux.Handle("POST /api/conversations", call(func(ctx context.Context, r request) (any, error) {
-		return b.create(ctx, newAbout(r.Title, r.Members))
-	}))
-	mux.Handle("POST /api/members", call(func(ctx context.Context, r request) (any, error) {
-		return r.Conversation, b.join(ctx, r.Conversation, r.Members...)
-	}))
-	b.handler = http.NewCrossOriginProtection().Handler(mux)
-	return b, b.plantAll(ctx)
-}
-
-func (b *Backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	// Any site can make its own name resolve to loopback.
-	if host, _, _ := net.SplitHostPort(r.Host); host != "127.0.0.1" && host != "localhost" {
-		http.Error(w, "call the chat as 127.0.0.1 or localhost", http.StatusForbidden)
-		return
+	mux.Handle("POST /api/token", call(b.renew))
+	mux.Handle("POST /api/conversations", b.signedIn(b.create))
+	mux.Handle("POST /api/open-groups", b.signedIn(b.openGroups))
+	mux.Handle("POST /api/join", b.signedIn(b.join))
+	mux.Handle("POST /api/leave", b.signedIn(b.leave))
+	mux.Handle("POST /api/members", b.signedIn(b.add))
+	mux.Handle("POST /api/remove", b.signedIn(b.remove))
+	if c.Presign != nil {
+		mux.Handle("POST /api/upload", b.signedIn(b.upload))
+		mux.Handle("POST /api/download", b.signedIn(b.download))
 	}
-	w.Header().Set("Content-Security-Policy", b.policy)
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-cache")
-	b.handler.ServeHTTP(w, r)
+	b.handler = withPolicy(c, http.NewCrossOriginProtection().Handler(mux))
+	return b, nil
 }
 
-// signIn is where a real backend checks a password, and issues a token.
-func (b *Backend) signIn(ctx context.Context, r request) (any, error) {
-	for _, group := range b.openGroups {
-		if err := b.join(ctx, group, r.User); err != nil {
-			return nil, err
+func (b *Backend) ServeHTTP(w http.ResponseWriter, r *http.Request) { b.handler.ServeHTTP(w, r) }
+
+// withPolicy lets the page load only its own files, and connect only to the gateways and the search server.
+func withPolicy(c Config, next http.Handler) http.Handler {
+	policy := "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; base-uri 'none'; " +
+		"form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; connect-src 'self'"
+	for _, address := range strings.Fields(strings.Join(c.Gateways, " ") + " " + c.SearchURL) {
+		if u, err := url.Parse(address); err == nil && u.Host != "" {
+			policy += " " + u.Scheme + "://" + u.Host
 		}
 	}
-	return r.User, nil
-}
-
-// request is the body of any call.
-type request struct {
-	about
-	User         string              `json:"user"`
-	Conversation tidemark.TimelineID `json:"conversation"`
-}
-
-// call serves a function as JSON. An error is plain text, which the page shows.
-func call(do func(context.Context, request) (any, error)) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		var body request
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequestBytes)).Decode(&body); err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
-		defer cancel()
-		switch result, err := do(ctx, body); {
-		case errors.Is(err, tidemark.ErrInvalid):
-			http.Error(w, err.Error(), http.StatusBadRequest)
-		case errors.Is(err, tidemark.ErrTimelineNotFound):
-			http.Error(w, err.Error(), http.StatusNotFound)
-		case err != nil:
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		default:
-			reply(w, result)
-		}
-	}
-}
-
-func reply(w http.ResponseWriter, result any) {
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(result) // the caller has gone
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Security-Policy", policy)
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		w.Header().Set("Cache-Control", "no-cache")
+		next.ServeHTTP(w, r)
+	})
 }

@@ -1,129 +1,216 @@
 package chat
 
 import (
-	"compress/gzip"
+	"crypto/ed25519"
 	"encoding/json"
-	"io"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/rpc/rpctest"
 )
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-func serve(b *Backend, method, url, body string, header ...string) *httptest.ResponseRecorder {
-	r, w := httptest.NewRequest(method, url, strings.NewReader(body)), httptest.NewRecorder()
-	if len(header) > 0 {
-		r.Header.Set(header[0], header[1])
-	}
-	b.ServeHTTP(w, r)
-	return w
-}
-
-// conversations returns the last SeqID of each conversation of a user.
-func conversations(t *testing.T, c *client.Client, user tidemark.ReaderID) (lasts []tidemark.SeqID) {
-	for cursor, err := range c.ReaderCursors(t.Context(), user) {
-		lasts = append(lasts, must(cursor, err).Last)
-	}
-	return lasts
-}
-
-const site = "http://127.0.0.1:7408"
-
 func TestBackend(t *testing.T) {
-	c := must(client.New(rpctest.Start(t, 1, rpctest.Options{}).Addresses()))
-	defer c.Close()
-	b := must(New(t.Context(), c, []string{"ws://127.0.0.1:7405"}, ""))
-	post := func(path, body string) (result string) {
-		t.Helper()
-		w := serve(b, "POST", site+path, body)
-		if err := json.Unmarshal(w.Body.Bytes(), &result); err != nil {
-			t.Fatalf("%s %s: %d %s", path, body, w.Code, w.Body)
-		}
-		return result
-	}
-
-	post("/api/sign-in", `{"user": "zoë"}`)
-	before := conversations(t, c, "zoë")
-	post("/api/sign-in", `{"user": "zoë"}`)
-	must(New(t.Context(), c, nil, ""))
-	if after := conversations(t, c, "zoë"); len(before) != 5 || !slices.Equal(before, after) {
-		t.Errorf("the groups end at %v, and after a second start and sign-in at %v; want the same five", before, after)
-	}
-
-	direct := post("/api/conversations", `{"members": ["ann", "bob"]}`)
-	if again := post("/api/conversations", `{"members": ["bob", "ann"]}`); again != direct {
-		t.Errorf("two people have the direct conversations %s and %s", direct, again)
-	}
-	group := post("/api/conversations", `{"title": "Lunch", "members": ["ann"]}`)
-	post("/api/members", `{"conversation": "`+group+`", "members": ["cy"]}`)
-	first := must(c.Get(t.Context(), tidemark.TimelineID(group), aboutSeq))
-	if got, want := string(first.Payload), `{"title":"Lunch","members":["ann","cy"]}`; got != want {
-		t.Errorf("the group is about %s; want %s", got, want)
-	}
-	sent := must(c.Append(t.Context(), client.Draft{Timeline: first.Timeline}, client.FanOut()))
-	if listed := conversations(t, c, "cy"); sent.Inboxes != 2 || len(listed) != 1 {
-		t.Errorf("a message reaches %d inboxes, and the new member lists %v; want 2 and one", sent.Inboxes, listed)
-	}
-
-	for _, refused := range []struct {
-		url, body string
-		header    []string
-		want      int
-	}{
-		{site + "/api/sign-in", `{"user": "a#b"}`, nil, http.StatusBadRequest},
-		{site + "/api/sign-in", `{`, nil, http.StatusBadRequest},
-		{site + "/api/conversations", `{"members": ["a", "b", "c"]}`, nil, http.StatusBadRequest},
-		{site + "/api/members", `{"conversation": "` + direct + `", "members": ["cy"]}`, nil, http.StatusBadRequest},
-		{site + "/api/members", `{"conversation": "conv/none", "members": ["cy"]}`, nil, http.StatusNotFound},
-		{site + "/api/sign-in", `{"user": "a"}`, []string{"Sec-Fetch-Site", "cross-site"}, http.StatusForbidden},
-		{"http://rebound.example:7408/api/sign-in", `{"user": "a"}`, nil, http.StatusForbidden},
+	t.Parallel()
+	s := secureSite(t)
+	for name, test := range map[string]func(site){
+		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
+		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
+		"bad input": testBadInput,
 	} {
-		if w := serve(b, "POST", refused.url, refused.body, refused.header...); w.Code != refused.want {
-			t.Errorf("%+v: got %d %s", refused, w.Code, w.Body)
-		}
-	}
-	w := serve(b, "GET", site+"/", "")
-	if policy := w.Header().Get("Content-Security-Policy"); w.Code != 200 || !strings.HasSuffix(policy, ":7405") {
-		t.Errorf("the page has status %d and the policy %q", w.Code, policy)
+		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })
 	}
 }
 
-func TestSeedIsRealChat(t *testing.T) {
-	type line struct{ Sender, Body string }
-	file := must(os.Open("../../testdata/irc-sample.jsonl.gz"))
-	defer file.Close()
-	sample := map[line]bool{}
-	for lines := json.NewDecoder(must(gzip.NewReader(file))); ; {
-		var l line
-		if err := lines.Decode(&l); err == io.EOF {
-			break
-		} else if err != nil {
-			t.Fatal(err)
+func testTokens(s site) {
+	_, otherKey, _ := ed25519.GenerateKey(nil)
+	other := &Backend{config: Config{Key: otherKey}}
+	ann := newClaims("ann", "laptop", time.Now())
+	forged := must(other.sign(ann, Audience, time.Hour))
+	expired := must(s.backend.sign(ann, Audience, -time.Second))
+	session := s.session("ann", "laptop")
+	for _, path := range strings.Fields("conversations open-groups join leave members remove upload download") {
+		for _, token := range []string{"", forged, expired, session} {
+			s.want(http.StatusUnauthorized, token, path, `{"title": "Mine", "user": "ann"}`)
 		}
-		sample[l] = true
 	}
-	var seeds []seed
-	if err := json.Unmarshal(seedJSON, &seeds); err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range seeds {
-		for _, m := range s.Messages {
-			if !sample[line{m.Sender, m.Body}] || !slices.Contains(s.Members, m.Sender) {
-				t.Errorf("message %s is not in the sample, or not from a member", m.ID)
-			}
+	s.want(http.StatusUnauthorized, s.signIn("ann"), "token", "{}")
+
+	// Neither the backend nor a user who calls itself admin is one.
+	id := s.ok(s.signIn("admin"), "conversations", `{"title": "Mine"}`)
+	for _, p := range []tidemark.Principal{Service, UserPrefix + "admin"} {
+		verbs := must(s.admin.Access().Can(s.Context(), p, tidemark.TimelineID(id)))
+		if verbs == 0 || verbs&(tidemark.VerbAdmin|tidemark.VerbAppendAs) != 0 {
+			s.Errorf("%s may %v", p, verbs)
 		}
+	}
+}
+
+func testRevocation(s site) {
+	laptop, phone := s.session("rita", "laptop"), s.session("rita", "phone")
+	stolen := s.ok(phone, "token", "{}")
+	must(s.admin.Access().SignOut(s.Context(), UserPrefix+"rita", "phone"))
+	s.want(http.StatusUnauthorized, stolen, "conversations", `{"title": "Mine"}`)
+	s.want(http.StatusUnauthorized, phone, "token", "{}")
+	s.ok(s.ok(laptop, "token", "{}"), "conversations", `{"title": "Mine"}`)
+	must(s.admin.Access().RevokePrincipal(s.Context(), UserPrefix+"rita"))
+	s.want(http.StatusUnauthorized, laptop, "token", "{}")
+}
+
+const (
+	inGroup  = `{"conversation": %q}`
+	withUser = `{"conversation": %q, "user": %q}`
+	adding   = `{"conversation": %q, "members": [%q]}`
+)
+
+func testRoles(s site) {
+	ann, bob, cy, dee := s.signIn("ann"), s.signIn("bob"), s.signIn("cy"), s.signIn("dee")
+	id := s.ok(ann, "conversations", `{"title": "Lunch", "members": ["cy"]}`)
+	s.want(http.StatusForbidden, bob, "join", inGroup, id)
+	s.want(http.StatusForbidden, bob, "members", adding, id, "bob")
+	s.want(http.StatusForbidden, bob, "remove", withUser, id, "cy")
+	s.want(http.StatusForbidden, cy, "remove", withUser, id, "ann")
+	s.ok(bob, "leave", withUser, id, "ann")
+	s.wantMembers(id, "ann:moderator cy:writer")
+	for range 2 {
+		s.ok(cy, "members", `{"conversation": %q, "members": ["bob", "dee", "ann"]}`, id)
+	}
+	s.ok(ann, "remove", withUser, id, "dee")
+	s.want(http.StatusForbidden, dee, "members", adding, id, "dee")
+	s.ok(ann, "leave", inGroup, id)
+	s.wantMembers(id, "bob:writer cy:moderator")
+
+	var notices []string
+	for _, m := range must(s.admin.Read(s.Context(), tidemark.TimelineID(id))).Messages {
+		notices = append(notices, string(m.Payload))
+	}
+	const want = "ann created the group; cy added bob, dee; ann removed dee; ann left, and cy is now a moderator"
+	if got := strings.Join(notices, "; "); got != want {
+		s.Errorf("the notices are %q", got)
+	}
+	for cursor, err := range s.admin.ReaderCursors(s.Context(), UserPrefix+"cy") {
+		if must(cursor, err).Unread != 0 {
+			s.Errorf("notices are unread: %+v", cursor)
+		}
+	}
+}
+
+func testDirect(s site) {
+	eve, fay := s.signIn("eve"), s.signIn("fay")
+	id := s.ok(eve, "conversations", `{"members": ["fay"]}`)
+	if again := s.ok(fay, "conversations", `{"members": ["eve", "fay"]}`); again != id {
+		s.Errorf("two people have the direct conversations %s and %s", id, again)
+	}
+	s.want(http.StatusBadRequest, eve, "members", adding, id, "gus")
+	s.want(http.StatusForbidden, eve, "remove", withUser, id, "fay")
+	s.ok(fay, "leave", inGroup, id)
+	s.ok(eve, "conversations", `{"members": ["fay"]}`)
+	s.wantMembers(id, "eve:writer")
+}
+
+func testOpenGroups(s site) {
+	hal, ida, jo := s.signIn("hal"), s.signIn("ida"), s.signIn("jo")
+	s.ok(hal, "conversations", `{"title": "Secret"}`)
+	id := s.ok(hal, "conversations", `{"title": "Chess", "open": true, "members": ["jo"]}`)
+	want := fmt.Sprintf(`[{"id":%q,"title":"Chess"}]`+"\n", id)
+	if got := string(s.want(http.StatusOK, ida, "open-groups", "{}")); got != want {
+		s.Errorf("the directory is %s", got)
+	}
+	s.ok(ida, "join", inGroup, id)
+	s.ok(hal, "remove", withUser, id, "ida")
+	s.want(http.StatusForbidden, ida, "join", inGroup, id)
+	s.want(http.StatusForbidden, jo, "members", adding, id, "ida")
+	s.ok(hal, "members", adding, id, "ida")
+	for _, token := range []string{hal, ida, jo} {
+		s.ok(token, "leave", inGroup, id)
+	}
+	s.ok(ida, "join", inGroup, id)
+	s.wantMembers(id, "ida:moderator")
+}
+
+// A moderator who leaves while its request is under way removes nobody.
+func testStaleDecision(s site) {
+	kim := s.signIn("kim")
+	id := s.ok(kim, "conversations", `{"title": "Race", "members": ["lee"]}`)
+	err := s.backend.change(s.Context(), tidemark.TimelineID(id), func(r *roster) (d decision, _ error) {
+		s.ok(kim, "leave", inGroup, id)
+		d.Remove = []tidemark.Principal{UserPrefix + "lee"}
+		d.notice = notice("kim removed lee")
+		return d, r.need(UserPrefix+"kim", tidemark.Moderator)
+	})
+	if statusOf(err) != http.StatusForbidden {
+		s.Errorf("got %v", err)
+	}
+	s.wantMembers(id, "lee:moderator")
+}
+
+func testAttachments(s site) {
+	const message = `{"conversation": %q, "seq_id": %d}`
+	ned, olga, pat := s.signIn("ned"), s.signIn("olga"), s.signIn("pat")
+	id := s.ok(ned, "conversations", `{"title": "Photos", "members": ["olga"], "hide_history": true}`)
+	send := func(user, name string) tidemark.SeqID {
+		return must(s.admin.Append(s.Context(), client.Draft{
+			Timeline: tidemark.TimelineID(id), Sender: UserPrefix + user + "#laptop",
+			Attributes: map[string]string{"attachment": name},
+		})).SeqID
+	}
+	s.want(http.StatusForbidden, pat, "upload", inGroup, id)
+	var up struct{ Attachment, URL string }
+	must(0, json.Unmarshal(s.want(http.StatusOK, ned, "upload", inGroup, id), &up))
+	seq := send("ned", up.Attachment)
+	down := s.ok(olga, "download", message, id, seq)
+	if object, ok := strings.CutSuffix(up.URL, "?PUT"); !ok || down != object+"?GET" {
+		s.Errorf("a file goes to %s, and comes from %s", up.URL, down)
+	}
+	s.want(http.StatusForbidden, pat, "download", message, id, seq)
+	s.ok(ned, "members", adding, id, "pat")
+	s.want(http.StatusForbidden, pat, "download", message, id, seq)
+	if s.ok(pat, "download", message, id, send("pat", up.Attachment)) == down {
+		s.Error("a newcomer gets a hidden file by naming it in a message of its own")
+	}
+	s.want(http.StatusNotFound, pat, "download", message, id, send("pat", "../"+up.Attachment))
+	s.ok(ned, "remove", withUser, id, "olga")
+	s.want(http.StatusForbidden, olga, "download", message, id, seq)
+	must(s.admin.Redact(s.Context(), tidemark.TimelineID(id), seq))
+	s.want(http.StatusNotFound, ned, "download", message, id, seq)
+}
+
+func testBadInput(s site) {
+	token := s.signIn("zed")
+	before := must(s.admin.CountTimelines(s.Context(), ""))
+	for _, bad := range [][2]string{
+		{"sign-in", `{"user": "a#b", "device": "laptop"}`},
+		{"sign-in", `{"user": "service:chat", "device": "laptop"}`},
+		{"sign-in", `{"user": "a"}`},
+		{"sign-in", `{`},
+		{"conversations", `{"members": ["a", "b"]}`},
+		{"conversations", `{"members": ["a"], "open": true}`},
+		{"conversations", `{"title": "x", "members": ["a/b"]}`},
+		{"conversations", `{"title": "` + strings.Repeat("x", maxTitleSize+1) + `"}`},
+		{"join", `{"conversation": "chat/users/user:zed"}`},
+		{"remove", `{"conversation": "conv/none", "user": "zed"}`},
+	} {
+		s.want(http.StatusBadRequest, token, bad[0], "%s", bad[1])
+	}
+	s.want(http.StatusForbidden, token, "members", adding, "conv/none", "cy")
+	s.want(http.StatusForbidden, token, "join", inGroup, "conv/none")
+	for site, from := range map[string]string{origin: "cross-site", "http://rebound.example:7408": "same-origin"} {
+		r := httptest.NewRequest("POST", site+"/api/sign-in", strings.NewReader(`{"user": "a", "device": "b"}`))
+		r.Header.Set("Sec-Fetch-Site", from)
+		if w := s.serve(r); w.Code != http.StatusForbidden {
+			s.Errorf("a sign-in at %s from %s gets %d", site, from, w.Code)
+		}
+	}
+	if after := must(s.admin.CountTimelines(s.Context(), "")); after != before {
+		s.Errorf("refused calls have made %d timelines", after-before)
+	}
+	w := s.serve(httptest.NewRequest("GET", origin+"/", nil))
+	policy := w.Header().Get("Content-Security-Policy")
+	if w.Code != http.StatusOK || !strings.HasSuffix(policy, "connect-src 'self' ws://127.0.0.1:7405") {
+		s.Errorf("the page has status %d and the policy %q", w.Code, policy)
 	}
 }

@@ -2,10 +2,10 @@ package chat
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -14,116 +14,151 @@ import (
 	"tidemark/client"
 )
 
-// about is the first message of each conversation. The backend revises it when somebody joins. A device therefore
-// learns titles and members as it learns everything else, and has them offline.
-type about struct {
+const (
+	conversationPrefix = "conv/"
+	// maxMembers is one page of ListParticipants.
+	maxMembers   = 1000
+	maxTitleSize = 60
+	// maxOpenGroups is how many the directory shows.
+	maxOpenGroups = 100
+)
+
+// group is what the attributes of a conversation say. Devices get them with their list of conversations.
+type group struct {
 	// Title is empty for a direct conversation.
+	Title string `json:"title"`
+	// Open lets anybody join.
+	Open bool `json:"open"`
+	// HideHistory shows a newcomer only what follows its join.
+	HideHistory bool `json:"hide_history"`
+}
+
+func groupOf(attributes map[string]string) group {
+	return group{attributes["title"], attributes["open"] == "true", attributes["history"] == "hidden"}
+}
+
+// describe writes the attributes of a conversation. A direct one has its two users instead of a title.
+func describe(ctx context.Context, c *client.Client, id tidemark.TimelineID, g group, users []string) error {
+	attributes := map[string]string{"title": g.Title}
+	if g.HideHistory {
+		attributes["history"] = "hidden"
+	}
+	if g.Open {
+		attributes["open"] = "true"
+	}
+	if g.Title == "" {
+		attributes = map[string]string{"between": strings.Join(users, " ")}
+	}
+	_, err := c.UpdateTimeline(ctx, id, attributes)
+	return err
+}
+
+// publish enters an open group into the directory.
+func publish(ctx context.Context, c *client.Client, id tidemark.TimelineID, g group) error {
+	if !g.Open {
+		return nil
+	}
+	_, err := c.UpdateTimeline(ctx, openPrefix+id, map[string]string{"title": g.Title})
+	return err
+}
+
+// about is a title with the sorted principals of the first members.
+type about struct {
 	Title   string   `json:"title"`
 	Members []string `json:"members"`
 }
 
-const (
-	aboutType                   = "about"
-	aboutSeq     tidemark.SeqID = 1
-	maxMembers                  = 100
-	maxTitleSize                = 60
-)
-
-var userName = regexp.MustCompile(`^[\pL\pN_.|-]{1,32}$`)
-
-func (a about) validate() error {
-	for _, member := range a.Members {
-		if !userName.MatchString(member) {
-			return tidemark.Invalid("name", "must be 1 to 32 letters, digits or _.|-; it is %q", member)
-		}
-	}
-	switch {
-	case len(a.Members) == 0 || len(a.Members) > maxMembers:
-		return tidemark.Invalid("members", "must be 1 to %d", maxMembers)
-	case utf8.RuneCountInString(a.Title) > maxTitleSize:
-		return tidemark.Invalid("title", "must have at most %d characters", maxTitleSize)
-	case a.Title == "" && len(a.Members) != 2:
-		return tidemark.Invalid("title", "is needed unless two people talk")
-	}
-	return nil
-}
-
-// newAbout sorts the members, and drops doubles.
-func newAbout(title string, members []string) about {
-	return about{strings.TrimSpace(title), slices.Compact(slices.Sorted(slices.Values(members)))}
-}
-
-func (a about) encode() []byte {
+// id is always the same, so two people have one direct conversation.
+func (a about) id() tidemark.TimelineID {
 	encoded, _ := json.Marshal(a) // strings always can
-	return encoded
+	return tidemark.TimelineID(fmt.Sprintf("%s%.12x", conversationPrefix, sha256.Sum256(encoded)))
 }
 
-func (a about) hash() string { return fmt.Sprintf("%.12x", sha256.Sum256(a.encode())) }
-
-// id follows from the title and the first members. A request that is sent twice therefore makes one conversation, and
-// two people have one direct conversation.
-func (a about) id() tidemark.TimelineID { return tidemark.TimelineID("conv/" + a.hash()) }
-
-// create makes a conversation unless it exists. Each of its steps is idempotent, so a retry completes it.
-func (b *Backend) create(ctx context.Context, a about) (tidemark.TimelineID, error) {
-	if err := a.validate(); err != nil {
-		return "", err
+// everybody returns the change that adds the first members with all history, and fails if there ever were others.
+func (a about) everybody(moderator tidemark.Principal) tidemark.ParticipantChange {
+	change := tidemark.ParticipantChange{ExpectedVersion: new(uint64)}
+	for _, member := range a.Members {
+		join := tidemark.Join{User: tidemark.Principal(member), First: 1}
+		if join.User == moderator && a.Title != "" {
+			join.Role = tidemark.Moderator
+		}
+		change.Add = append(change.Add, join)
 	}
-	id := a.id()
-	if err := b.deliverTo(ctx, id, a.Members); err != nil {
-		return "", err
-	}
-	draft := client.Draft{Timeline: id, ID: aboutType, Type: aboutType, Payload: a.encode()}
-	if _, err := b.cluster.Append(ctx, draft, client.FanOut()); err != nil {
-		return "", err
-	}
-	return id, b.list(ctx, id, a.Members)
+	return change
 }
 
-// join adds members to a group.
-func (b *Backend) join(ctx context.Context, id tidemark.TimelineID, users ...string) error {
-	b.joining.Lock()
-	defer b.joining.Unlock()
-	first, err := b.cluster.Get(ctx, id, aboutSeq)
+// principals returns those of some names, sorted and without doubles.
+func (b *Backend) principals(names []string) (users []string, err error) {
+	for _, name := range names {
+		user, err := b.principal(name)
+		if err != nil {
+			return nil, err
+		}
+		users = append(users, string(user))
+	}
+	slices.Sort(users)
+	return slices.Compact(users), nil
+}
+
+// create makes a group whose moderator is the caller, or without a title a direct conversation. It returns the id.
+func (b *Backend) create(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
+	r.Title = strings.TrimSpace(r.Title)
+	members, err := b.principals(append(r.Members, nameOf(caller)))
+	switch {
+	case err != nil:
+		return nil, err
+	case len(members) > maxMembers:
+		return nil, tidemark.Invalid("members", "must be at most %d", maxMembers)
+	case utf8.RuneCountInString(r.Title) > maxTitleSize:
+		return nil, tidemark.Invalid("title", "must have at most %d characters", maxTitleSize)
+	case r.Title == "" && (len(members) != 2 || r.Open || r.HideHistory):
+		return nil, tidemark.Invalid("title", "is needed unless two people talk in private")
+	}
+	a := about{r.Title, members}
+	if a.Title == "" {
+		return a.id(), b.createDirect(ctx, caller, a)
+	}
+	id := tidemark.TimelineID(conversationPrefix + strings.ToLower(rand.Text()))
+	// The attributes come first: a device asks for them when it learns of its join.
+	if err := describe(ctx, b.cluster, id, r.group, nil); err != nil {
+		return nil, err
+	}
+	created := notice("%s created the group", nameOf(caller))
+	if _, err := b.cluster.SetParticipants(ctx, id, a.everybody(caller), created); err != nil {
+		return nil, err
+	}
+	return id, publish(ctx, b.cluster, id, r.group)
+}
+
+// createDirect adds both users the first time. Later it adds only the caller, because the other may have left.
+func (b *Backend) createDirect(ctx context.Context, caller tidemark.Principal, a about) error {
+	if err := describe(ctx, b.cluster, a.id(), group{}, a.Members); err != nil {
+		return err
+	}
+	conversation, err := b.cluster.Conversation(ctx, a.id())
 	if err != nil {
 		return err
 	}
-	var before about
-	if json.Unmarshal(first.Payload, &before) != nil || before.Title == "" {
-		return tidemark.Invalid("conversation", "must be a group")
+	change := tidemark.ParticipantChange{Add: []tidemark.Join{{User: caller, First: 1}}}
+	if conversation.Version == 0 {
+		change.Add = a.everybody("").Add
 	}
-	after := newAbout(before.Title, slices.Concat(before.Members, users))
-	if err := after.validate(); err != nil || len(after.Members) == len(before.Members) {
-		return err
-	}
-	if err := b.deliverTo(ctx, id, users); err != nil {
-		return err
-	}
-	if err := b.list(ctx, id, users); err != nil {
-		return err
-	}
-	// This comes last: until it is done, a retry does all again.
-	_, err = b.cluster.Revise(ctx, id, aboutSeq, client.Content{Type: aboutType, Payload: after.encode()})
+	_, err = b.cluster.SetParticipants(ctx, a.id(), change)
 	return err
 }
 
-// deliverTo has the messages of a conversation go to the inboxes of users.
-func (b *Backend) deliverTo(ctx context.Context, id tidemark.TimelineID, users []string) error {
-	var change tidemark.RecipientChange
-	for _, user := range slices.Compact(slices.Sorted(slices.Values(users))) {
-		change.Add = append(change.Add, tidemark.TimelineID("inbox/"+user))
-	}
-	_, err := b.cluster.SetRecipients(ctx, id, change)
-	return err
-}
-
-// list gives users a cursor in a conversation, which puts it into their lists.
-func (b *Backend) list(ctx context.Context, id tidemark.TimelineID, users []string) error {
-	for _, user := range users {
-		item := client.AckItem{Timeline: id, Floor: 1, Read: aboutSeq}
-		if _, err := b.cluster.Ack(ctx, tidemark.ReaderID(user), item); err != nil {
-			return err
+// openGroups returns the ids and titles of groups that anybody may join.
+func (b *Backend) openGroups(ctx context.Context, _ tidemark.Principal, _ request) (any, error) {
+	groups := []map[string]string{}
+	for entry, err := range b.cluster.Timelines(ctx, openPrefix) {
+		if err != nil {
+			return nil, err
+		}
+		id := strings.TrimPrefix(string(entry.ID), openPrefix)
+		groups = append(groups, map[string]string{"id": id, "title": entry.Attributes["title"]})
+		if len(groups) == maxOpenGroups {
+			break
 		}
 	}
-	return nil
+	return groups, nil
 }

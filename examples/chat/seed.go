@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,7 +18,10 @@ import (
 //go:embed seed.json
 var seedJSON []byte
 
-// seed is a conversation that every cluster begins with.
+// seedModerator is a member of all sample groups.
+const seedModerator = "histo"
+
+// seed is a sample conversation.
 type seed struct {
 	about
 	// Unread is how many of the last messages nobody has read.
@@ -30,18 +34,54 @@ type seed struct {
 	} `json:"messages"`
 }
 
-// plant makes the conversation of a seed. It changes nothing the second time.
-func (b *Backend) plant(ctx context.Context, s seed) error {
-	id, err := b.create(ctx, s.about)
-	if err != nil {
+// Seed gives a cluster the sample conversations, unless it has them, and returns the groups among them. It writes as
+// their members, which the backend may not. prefix is [UserPrefix], or empty for a cluster without certificates.
+func Seed(ctx context.Context, admin *client.Client, prefix string) (groups []tidemark.TimelineID, err error) {
+	var seeds []seed
+	if err := json.Unmarshal(seedJSON, &seeds); err != nil {
+		return nil, err
+	}
+	for _, s := range seeds {
+		for i := range s.Members {
+			s.Members[i] = prefix + s.Members[i]
+		}
+		if s.Title != "" {
+			groups = append(groups, s.id())
+		}
+	}
+	return groups, onceUpgraded(ctx, func() error {
+		if prefix == "" {
+			if err := adoptAll(ctx, admin, groups); err != nil {
+				return err
+			}
+		}
+		for _, s := range seeds {
+			if err := s.plant(ctx, admin, prefix); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// plant makes the conversation of a seed. The attributes come last, and say that it is complete.
+func (s seed) plant(ctx context.Context, admin *client.Client, prefix string) error {
+	id := s.id()
+	head, err := admin.Timeline(ctx, id)
+	if len(head.Attributes) > 0 || err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return err
+	}
+	_, err = admin.SetParticipants(ctx, id, s.everybody(tidemark.Principal(prefix+seedModerator)))
+	if err != nil && !errors.Is(err, tidemark.ErrRecipientsConflict) {
 		return err
 	}
 	read := client.AckItem{Timeline: id}
 	for i, m := range s.Messages {
 		draft := client.Draft{
-			Timeline: id, ID: m.ID, Sender: m.Sender, Type: "text", Payload: []byte(m.Body), ClientTime: m.ClientTime,
+			Timeline: id, ID: m.ID, Sender: prefix + m.Sender, Type: "text", Payload: []byte(m.Body),
+			ClientTime: m.ClientTime,
 		}
-		appended, err := b.cluster.Append(ctx, draft, client.FanOut())
+		appended, err := admin.Append(ctx, draft, client.FanOut())
 		if err != nil {
 			return err
 		}
@@ -52,26 +92,13 @@ func (b *Backend) plant(ctx context.Context, s seed) error {
 	var acks errgroup.Group
 	for _, member := range s.Members {
 		acks.Go(func() error {
-			_, err := b.cluster.Ack(ctx, tidemark.ReaderID(member), read)
+			_, err := admin.Ack(ctx, tidemark.ReaderID(member), read)
 			return err
 		})
 	}
-	return acks.Wait()
-}
-
-// plantAll makes the conversations of seed.json, and notes its groups.
-func (b *Backend) plantAll(ctx context.Context) error {
-	var seeds []seed
-	if err := json.Unmarshal(seedJSON, &seeds); err != nil {
+	g := group{Title: s.Title, Open: s.Title != ""}
+	if err := errors.Join(acks.Wait(), publish(ctx, admin, id, g)); err != nil {
 		return err
 	}
-	for _, s := range seeds {
-		if err := b.plant(ctx, s); err != nil {
-			return err
-		}
-		if s.Title != "" {
-			b.openGroups = append(b.openGroups, s.id())
-		}
-	}
-	return nil
+	return describe(ctx, admin, id, g, s.Members)
 }

@@ -1,61 +1,14 @@
-import { Priority, textOf, userOf } from "@tidemark/device";
-import type { Device, Event, Operation, Status, Timeline, Unsubscribe, Window } from "@tidemark/device";
+import { Priority, textOf } from "@tidemark/device";
+import type { Device, Event, Operation, Status, Timeline } from "@tidemark/device";
+import type { Backend } from "./backend.js";
+import { Conversation, pageSize } from "./conversation.js";
 import { Live } from "./live.js";
-
-/** How many entries a conversation shows at first, and adds for each step back. */
-export const pageSize = 50;
-
-/** Conversation keeps the newest messages of a timeline, and its title and members, up to date. */
-export class Conversation {
-  window?: Window;
-  title = "";
-  members: string[] = [];
-  isGroup = false;
-  /** How many entries the window has at most. */
-  count = 0;
-  #stopWindow?: Unsubscribe;
-  readonly #stopAbout: Unsubscribe;
-
-  constructor(readonly account: Account, public timeline: Timeline) {
-    // The backend keeps the title and the members in the first message.
-    this.#stopAbout = account.device.window(this.id, 1, 1, ({ messages: [first] }) => {
-      if (first?.type !== "about") return;
-      const { title, members }: { title: string; members: string[] } = JSON.parse(textOf(first));
-      [this.members, this.isGroup] = [members, !!title];
-      this.title = title || this.others.join(", ");
-      account.changed();
-    });
-    this.show(pageSize);
-  }
-
-  get id(): string {
-    return this.timeline.id;
-  }
-
-  /** The members but the user. */
-  get others(): string[] {
-    return this.members.filter((member) => member !== this.account.user);
-  }
-
-  /** Widens the window to a number of entries. */
-  show(count: number): void {
-    if (count <= this.count) return;
-    this.count = count;
-    this.#stopWindow?.();
-    this.#stopWindow = this.account.device.window(this.id, 0, count, (window) => {
-      this.window = { ...window, messages: window.messages.filter((m) => m.type !== "about") };
-      this.account.changed();
-    });
-  }
-
-  close(): void {
-    this.#stopAbout();
-    this.#stopWindow?.();
-  }
-}
+import { nameOf, service } from "./names.js";
 
 /** Account is all that the screen of one device shows. It follows the observers of the device, and never polls. */
 export class Account {
+  /** The name that people see. */
+  readonly user: string;
   readonly live: Live;
   status?: Status;
   outbox: Operation[] = [];
@@ -63,13 +16,20 @@ export class Account {
   openId = "";
   #conversations = new Map<string, Conversation>();
   #settings = new Map<string | undefined, string>();
+  /** The conversations that the user is leaving on this device. */
+  readonly #leaving = new Set<string>();
 
-  constructor(readonly user: string, readonly device: Device, readonly changed: () => void) {
-    this.live = new Live(user, device, changed);
+  constructor(
+    readonly principal: string, readonly device: Device, readonly backend: Backend, readonly changed: () => void,
+  ) {
+    this.user = nameOf(principal);
+    this.live = new Live(principal, device, changed);
     device.status((status) => {
+      const connected = status.phase === "online" && this.status?.phase !== "online";
       this.status = status;
       if (status.phase === "online") void this.live.readCursors();
       else this.live.online.clear();
+      if (connected || this.current?.members.length === 0) void this.current?.readMembers();
       changed();
     });
     device.outbox((outbox) => {
@@ -91,21 +51,46 @@ export class Account {
 
   /** The conversation on the screen. */
   get current(): Conversation | undefined {
-    return this.conversations.find((c) => c.id === this.openId);
+    const c = this.#conversations.get(this.openId);
+    return c?.title ? c : undefined;
   }
 
-  /** Puts a conversation on the screen, or none. */
+  /** Puts a conversation on the screen, or none. It may be one whose join is still on its way. */
   open(id: string): void {
-    if (this.openId && this.openId !== id) void this.device.follow(this.openId, Priority.Background);
-    if (id) void this.device.follow(id, Priority.OnScreen);
+    const before = this.#conversations.get(this.openId);
+    if (before && before.id !== id) {
+      before.close();
+      void this.device.follow(before.id, Priority.Background);
+    }
     this.openId = id;
+    this.#showCurrent();
     this.changed();
+  }
+
+  /** Leaves a group. It stays on the device until the inbox has told that, or its last messages would bring it back. */
+  async leave(id: string): Promise<void> {
+    this.#leaving.add(id);
+    try {
+      await this.backend.leave(id);
+    } catch (error) {
+      this.#leaving.delete(id);
+      throw error;
+    }
+  }
+
+  /** Takes a conversation that the user is no longer in off the device, with its messages. */
+  forget(id: string): Promise<void> {
+    if (id === this.openId) this.openId = "";
+    return this.device.forget(id);
   }
 
   /** Asks for the news that the screen needs now. */
   watch(): void {
-    const people = new Set(this.conversations.flatMap((c) => c.others));
-    void this.live.watch([...people].sort().slice(0, 1024), this.openId);
+    const open = this.current?.timeline.left ? undefined : this.current;
+    const members = open?.members.map((m) => m.principal) ?? [];
+    const people = new Set([...members, ...this.conversations.flatMap((c) => c.partner ?? [])]);
+    people.delete(this.principal);
+    void this.live.watch([...people].slice(0, 1024).sort(), open?.id ?? "");
   }
 
   isMuted(id: string): boolean {
@@ -120,19 +105,35 @@ export class Account {
   /** Takes an event of the device. */
   take(event: Event): void {
     if (event.kind === "news") this.live.take(event.frame);
-    if (event.kind === "arrived" && event.timeline === this.openId) this.live.stopTyping(userOf(event.new.sender));
+    if (event.kind !== "arrived" || event.timeline !== this.openId) return;
+    this.live.stopTyping(nameOf(event.new.sender));
+    // Each change of the members comes with a notice.
+    if (event.new.sender === service) void this.current?.readMembers();
+  }
+
+  #showCurrent(): void {
+    const c = this.current;
+    if (!c || c.count > 0) return;
+    void this.device.follow(c.id, Priority.OnScreen);
+    c.show(pageSize);
+    void c.readMembers();
   }
 
   #list(timelines: Timeline[]): void {
     const before = this.#conversations;
     this.#conversations = new Map();
     for (const timeline of timelines) {
+      if (timeline.left && this.#leaving.delete(timeline.id)) {
+        void this.forget(timeline.id);
+        continue;
+      }
       const conversation = before.get(timeline.id) ?? new Conversation(this, timeline);
       conversation.timeline = timeline;
       this.#conversations.set(timeline.id, conversation);
       before.delete(timeline.id);
     }
     before.forEach((gone) => gone.close());
+    this.#showCurrent();
     this.changed();
   }
 }

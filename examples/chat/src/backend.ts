@@ -1,22 +1,72 @@
 // The calls of chat.go. Messages never pass through it.
 
-async function call<T>(path: string, body?: object): Promise<T> {
-  const response = await fetch("api/" + path, body && { method: "POST", body: JSON.stringify(body) });
+import { SignedOut } from "@tidemark/device";
+
+async function call<T>(path: string, body?: object, bearer?: string): Promise<T> {
+  const headers = bearer ? { Authorization: "Bearer " + bearer } : undefined;
+  const response = await fetch("api/" + path, body && { method: "POST", headers, body: JSON.stringify(body) });
+  if (response.status === 401) throw new SignedOut("This device was signed out. Wipe it, and sign in again.");
   if (!response.ok) throw new Error(await response.text());
   return response.json();
 }
 
 /** Returns the URLs of the gateways. */
-export const gateways = () => call<string[]>("gateways");
+export const gateways = async () =>
+  (await call<string[]>("gateways")).map((url) => (url.startsWith("/") ? location.origin + url : url));
 
 /** Returns the URL of the search server, or "" if there is none. */
 export const searchServer = () => call<string>("search-server");
 
-/** Has a user join the open groups. */
-export const signIn = (user: string) => call("sign-in", { user });
+/** Credentials are what a device keeps of its sign-in. */
+export interface Credentials {
+  /** The user's name in the cluster. */
+  principal: string;
+  session: string;
+}
 
-/** Returns the id of a new group, or without a title that of the direct conversation of two people. */
-export const create = (title: string, members: string[]) => call<string>("conversations", { title, members });
+export const signIn = (user: string, device: string) => call<Credentials>("sign-in", { user, device });
 
-/** Adds members to a group. */
-export const join = (conversation: string, members: string[]) => call("members", { conversation, members });
+/** NewConversation is a group, or without a title the direct conversation with one other user. */
+export interface NewConversation {
+  title: string;
+  members: string[];
+  open: boolean;
+  hide_history: boolean;
+}
+
+/** Backend makes the calls of one device that is signed in. */
+export class Backend {
+  constructor(readonly session: string) {}
+
+  /** Returns a new token, which gateways, the search server and the backend accept for some minutes. */
+  readonly token = (): Promise<string> => call("token", {}, this.session);
+
+  /** Returns the id. */
+  create(conversation: NewConversation): Promise<string> {
+    return this.#call("conversations", conversation);
+  }
+
+  openGroups(): Promise<{ id: string; title: string }[]> {
+    return this.#call("open-groups", {});
+  }
+
+  join(conversation: string): Promise<string> {
+    return this.#call("join", { conversation });
+  }
+
+  leave(conversation: string): Promise<string> {
+    return this.#call("leave", { conversation });
+  }
+
+  add(conversation: string, members: string[]): Promise<string> {
+    return this.#call("members", { conversation, members });
+  }
+
+  remove(conversation: string, user: string): Promise<string> {
+    return this.#call("remove", { conversation, user });
+  }
+
+  async #call<T>(path: string, body: object): Promise<T> {
+    return call(path, body, await this.token());
+  }
+}

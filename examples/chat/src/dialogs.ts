@@ -1,29 +1,59 @@
-import type { Conversation } from "./account.js";
-import * as backend from "./backend.js";
-import { classes, copyOf, find, h, onSubmit } from "./dom.js";
+import type { Account } from "./account.js";
+import type { Conversation, Member } from "./conversation.js";
+import { classes, copyOf, find, h, onButton, onSubmit, submit, update } from "./dom.js";
 
-/** Shows a dialog until its action has succeeded, or the user closes it. */
-function show(template: string, action: (field: (name: string) => string) => Promise<unknown>): HTMLDialogElement {
+/** Dialog is on the screen until one of its actions has succeeded, or the user closes it. */
+interface Dialog {
+  form: HTMLFormElement;
+  /** Runs an action, and shows its error. */
+  run(action: () => Promise<unknown>): Promise<void>;
+}
+
+function show(template: string, action: (field: (name: string) => string) => Promise<unknown>): Dialog {
   const dialog = document.body.appendChild(copyOf<HTMLDialogElement>(template));
-  onSubmit(find(dialog, "form"), (field) => action(field).then(() => dialog.close()));
+  const form = find<HTMLFormElement>(dialog, "form");
+  onSubmit(form, (field) => action(field).then(() => dialog.close()));
   find(dialog, ".dismiss").onclick = () => dialog.close();
   dialog.onclose = () => dialog.remove();
   dialog.showModal();
-  return dialog;
+  return { form, run: (other) => submit(form, () => other().then(() => dialog.close())) };
 }
 
 const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
-/** Lets a user start a conversation, and calls `created` with its id. */
-export function showCreate(user: string, created: (id: string) => void): void {
-  show("create", (field) => backend.create(field("title"), [user, ...namesIn(field("members"))]).then(created));
+/** Lets a user start a conversation or join an open group, and calls `entered` with its id. */
+export async function showCreate({ backend, conversations }: Account, entered: (id: string) => void): Promise<void> {
+  const { form, run } = show("create", (field) => backend.create({
+    title: field("title"), members: namesIn(field("members")), open: !!field("open"), hide_history: !!field("hide"),
+  }).then(entered));
+  onButton(form, ({ join }) => join && run(() => backend.join(join).then(entered)));
+  const joined = new Set(conversations.filter((c) => !c.timeline.left).map((c) => c.id));
+  const groups = await backend.openGroups().catch(() => []); // starting one tells the user what is wrong
+  const rows = groups.filter(({ id }) => !joined.has(id)).map(({ id, title }) =>
+    h("li", {}, h("span", {}, title),
+      h("button", { type: "button", class: "plain", "data-join": id, "aria-label": "Join " + title }, "Join")));
+  update(find(form, ".people"), rows);
+  find(form, ".directory").hidden = rows.length === 0;
 }
 
-/** Shows the members of a group, and lets the user add some. */
-export function showMembers({ id, members, account }: Conversation): void {
-  const dialog = show("members", (field) => backend.join(id, namesIn(field("members"))));
-  find(dialog, ".people").append(...members.map((name) => {
-    const online = account.live.online.get(name);
-    return h("li", { class: classes({ online }) }, name, name === account.user && " (you)", online && " (online)");
-  }));
+/** Shows the members of a group. The user can add some and leave, and a moderator can remove one. */
+export async function showMembers(c: Conversation): Promise<void> {
+  const { account, id } = c;
+  const { form, run } = show("members", (field) => account.backend.add(id, namesIn(field("members"))));
+  find(form, ".leave").onclick = () => run(() => account.leave(id));
+  onButton(form, ({ remove }) => remove && run(() => account.backend.remove(id, remove)));
+  const render = () => update(find(form, ".people"), c.members.map((member) => memberRow(c, member)));
+  render();
+  await c.readMembers();
+  render();
+}
+
+function memberRow({ account, moderates }: Conversation, { name, moderator }: Member): HTMLElement {
+  const you = name === account.user;
+  const online = you || account.live.online.get(name);
+  const notes = [you && "you", moderator && "moderator", online && !you && "online"].filter(Boolean).join(", ");
+  const remove = { type: "button", class: "plain danger", "data-remove": name, "aria-label": "Remove " + name };
+  return h("li", { class: classes({ online }), "data-key": name },
+    h("span", {}, name, notes && h("small", {}, " " + notes)),
+    moderates && !you && h("button", remove, "Remove"));
 }

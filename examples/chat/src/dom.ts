@@ -72,7 +72,7 @@ export async function submit(form: HTMLFormElement, action: () => Promise<unknow
 export function onSubmit(form: HTMLFormElement, action: (field: (name: string) => string) => Promise<unknown>): void {
   form.onsubmit = (event) => {
     event.preventDefault();
-    void submit(form, () => action((name) => String(new FormData(form).get(name)).trim()));
+    void submit(form, () => action((name) => String(new FormData(form).get(name) ?? "").trim()));
   };
 }
 

@@ -1,4 +1,6 @@
-import { seqOf, textOf, userOf, type Message, type Operation, type Window } from "@tidemark/device";
+import { seqOf, textOf, type Message, type Operation, type Window } from "@tidemark/device";
+import { nameOf, service } from "./names.js";
+import { react, type Reactions } from "./reactions.js";
 
 /** Line is a message as the user sees it, with what the outbox is about to do to it. */
 export interface Line {
@@ -11,34 +13,55 @@ export interface Line {
   time: Date;
   /** The SeqId that it replies to, or 0. */
   replyTo: number;
+  reactions: Reactions;
+  /** The backend has written it. That goes by the sender, because a user can choose any type. */
+  notice?: boolean;
   edited?: boolean;
   recalled?: boolean;
   /** The last operation of the outbox that is about it. */
   pending?: Operation;
 }
 
-const recalled = { recalled: true, text: "Message recalled", replyTo: 0 };
+const recalled = { recalled: true, text: "Message removed", replyTo: 0 };
+
+/** Reports whether a message has a line. In conversations of earlier releases, "about" has the title. */
+export const hasLine = ({ type }: Message | Operation): boolean => type !== "reaction" && type !== "about";
 
 /** Returns the line of a stored message. */
 export function lineOf(m: Message): Line {
   return {
-    id: m.message_id!, seq: seqOf(m), sender: userOf(m.sender), text: textOf(m),
+    id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), reactions: new Map(),
     time: new Date(m.client_time ?? m.server_time!), replyTo: Number(m.attributes?.reply_to) || 0, edited: !!m.revision,
-    ...(m.revision?.redacted && recalled),
+    notice: m.sender === service, ...(m.revision?.redacted && recalled),
+  };
+}
+
+/** Returns the line of a message that the user has yet to send. */
+export function pendingLine(pending: Operation, user: string): Line {
+  return {
+    id: pending.id, seq: 0, sender: user, text: textOf(pending), reactions: new Map(),
+    time: new Date(pending.clientTime), replyTo: Number(pending.attributes.reply_to) || 0, pending,
   };
 }
 
 /** Returns the lines of a window: its messages by SeqId, and then those that the user has yet to send. */
 export function linesOf(window: Window | undefined, user: string): Line[] {
-  const lines = window?.messages.map(lineOf) ?? [];
+  const messages = window?.messages ?? [];
+  const lines = messages.filter(hasLine).map(lineOf);
+  const bySeq = new Map(lines.map((line) => [line.seq, line]));
+  const takeReaction = (sender: string, m: Message | Operation) => {
+    const target = m.type === "reaction" && bySeq.get(Number(m.attributes?.target));
+    if (target) react(target.reactions, sender, m);
+  };
+  messages.forEach((m) => takeReaction(nameOf(m.sender), m));
   for (const pending of window?.pending ?? []) {
     if (pending.kind === "append") {
-      const [time, replyTo] = [new Date(pending.clientTime), Number(pending.attributes.reply_to) || 0];
-      lines.push({ id: pending.id, seq: 0, sender: user, text: textOf(pending), time, replyTo, pending });
+      if (hasLine(pending)) lines.push(pendingLine(pending, user));
+      else if (!pending.reason) takeReaction(user, pending);
       continue;
     }
     const change = pending.kind === "recall" ? recalled : { text: textOf(pending), edited: true };
-    const target = lines.find((line) => line.seq === pending.target);
+    const target = bySeq.get(pending.target);
     if (target) Object.assign(target, { pending }, !pending.reason && change);
   }
   return lines;

@@ -1,11 +1,12 @@
 import { userOf, type Cursor, type Device, type GatewayFrame, type Receipt } from "@tidemark/device";
+import { nameOf } from "./names.js";
 
 /** A device signals this often while its user types. The others show it for twice as long. */
 const typingMillis = 2000;
 
 /** Live is what the device does not store: presence, and the receipts and typing of the open conversation. */
 export class Live {
-  /** Whether each user has a device connected. It is empty until the gateway has told that. */
+  /** Whether each user, by name, has a device connected. It is empty until the gateway has told that. */
   readonly online = new Map<string, boolean>();
   /** The users who are typing, each with the timer that ends it. */
   readonly typing = new Map<string, number>();
@@ -14,9 +15,9 @@ export class Live {
   #watched = "";
   #signalledAt = -Infinity;
 
-  constructor(readonly user: string, readonly device: Device, readonly changed: () => void) {}
+  constructor(readonly principal: string, readonly device: Device, readonly changed: () => void) {}
 
-  /** Asks for the presence of people, and the receipts of a conversation or of none. */
+  /** Asks for the presence of some principals, and the receipts of a conversation or of none. */
   async watch(people: string[], conversation: string): Promise<void> {
     const wish = JSON.stringify([people, conversation]);
     if (wish === this.#watched) return;
@@ -41,10 +42,11 @@ export class Live {
 
   /** Takes a frame of news. */
   take({ presence, receipt, signal }: GatewayFrame): void {
-    if (presence) this.online.set(presence.user!, !!presence.devices);
+    if (presence) this.online.set(nameOf(presence.user), !!presence.devices);
     if (receipt) this.#mark(receipt);
-    if (signal?.type === "typing" && signal.timelines?.includes(this.#conversation) && signal.sender !== this.user) {
-      const user = userOf(signal.sender);
+    const isTyping = signal?.type === "typing" && signal.timelines?.includes(this.#conversation);
+    if (isTyping && signal.sender !== this.principal) {
+      const user = nameOf(signal.sender);
       clearTimeout(this.typing.get(user));
       this.typing.set(user, setTimeout(() => this.stopTyping(user), 2 * typingMillis));
     }
@@ -61,7 +63,7 @@ export class Live {
   signalTyping(): void {
     if (performance.now() - this.#signalledAt < typingMillis) return;
     this.#signalledAt = performance.now();
-    const signal = { timelines: [this.#conversation], sender: this.user, type: "typing" };
+    const signal = { timelines: [this.#conversation], sender: this.principal, type: "typing" };
     this.device.call({ signal }).catch(() => {}); // a signal may be lost
   }
 
@@ -73,11 +75,11 @@ export class Live {
   /** A user's own cursor has the read mark. Those of the devices, USER#DEVICE, say what is stored. */
   #mark(cursor: Cursor | Receipt): void {
     if (cursor.timeline !== this.#conversation) return;
-    const user = userOf(cursor.reader);
+    const user = nameOf(cursor.reader);
     const { delivered = 0, read = 0 } = this.#marks.get(user) ?? {};
     this.#marks.set(user, {
       delivered: Math.max(delivered, Number(cursor.delivered_seq_id ?? 0)),
-      read: Math.max(read, user === cursor.reader ? Number(cursor.read_seq_id ?? 0) : 0),
+      read: Math.max(read, userOf(cursor.reader) === cursor.reader ? Number(cursor.read_seq_id ?? 0) : 0),
     });
   }
 }

@@ -1,7 +1,7 @@
 import * as backend from "./backend.js";
 import { find, onSubmit, submit } from "./dom.js";
 import { Pane } from "./pane.js";
-import { addSeat, observeSeats, seats } from "./roster.js";
+import { nextDevice, observeSeats, putSeat, seats } from "./roster.js";
 
 const gateways = await backend.gateways();
 const panes = new Map<string, Pane>();
@@ -18,8 +18,10 @@ function showForm(wanted: boolean): void {
 }
 
 async function signIn(...users: string[]): Promise<void> {
-  for (const user of users) await backend.signIn(user);
-  users.forEach(addSeat);
+  for (const user of users) {
+    const device = nextDevice();
+    putSeat({ user, device, credentials: await backend.signIn(user, device) });
+  }
   form.reset();
   showForm(false);
 }

@@ -1,7 +1,9 @@
 import type { Operation, State } from "@tidemark/device";
-import type { Conversation } from "./account.js";
+import type { Conversation } from "./conversation.js";
 import { classes, coloured, h, type Child } from "./dom.js";
 import { clockOf, dayOf, type Line } from "./lines.js";
+import { linked } from "./links.js";
+import { emojis } from "./reactions.js";
 
 const states: Record<State, string> = {
   queued: "Waiting to be sent",
@@ -18,6 +20,8 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
     const [before, after] = [lines[i - 1], lines[i + 1]];
     const day = dayOf(line.time);
     const newDay = !before || dayOf(before.time) !== day;
+    const heading = newDay && h("li", { class: "day" }, day);
+    if (line.notice) return [heading, h("li", { class: "notice", "data-key": line.id }, line.text)];
     const first = newDay || before.sender !== line.sender;
     const { pending, recalled } = line;
     const own = isOwn(line);
@@ -26,15 +30,16 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
     const style = classes({ message: true, own, first, recalled, waiting, failed: pending?.reason });
     const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) }, line.sender);
     return [
-      newDay && h("li", { class: "day" }, day),
+      heading,
       h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
         h("div", { class: "bubble" },
           coloured(line.sender, sender),
           line.replyTo > 0 && quote(lines.find((other) => other.seq === line.replyTo)),
-          h("span", { class: "text" }, line.text),
+          h("span", { class: "text" }, ...linked(line.text)),
           h("time", {}, line.edited && !recalled && "edited · ", clockOf(line.time)),
-          line.seq > 0 && !recalled && actions(line, own, line.id === focused)),
-        pending ? state(pending) : own && endsRun && receipt(c, line.seq)),
+          line.seq > 0 && !recalled && !c.timeline.left && actions(c, line, line.id === focused)),
+        !recalled && line.reactions.size > 0 && reactions(c, line, line.id === focused),
+        pending ? state(pending) : own && endsRun && !c.timeline.left && receipt(c, line.seq)),
     ];
   });
 }
@@ -45,9 +50,22 @@ function quote(original?: Line): HTMLElement {
     original ? `${original.sender}: ${original.text}` : "an earlier message");
 }
 
-function actions(line: Line, own: boolean, focused: boolean): HTMLElement {
-  const button = (name: string) => h("button", { "data-do": name, "data-id": line.id, tabindex: !focused && -1 }, name);
-  return h("div", { class: "actions" }, button("Reply"), own && button("Edit"), own && button("Recall"));
+function actions(c: Conversation, line: Line, focused: boolean): HTMLElement {
+  const own = line.sender === c.account.user;
+  const common = { "data-id": line.id, tabindex: !focused && -1 };
+  const button = (name: string) => h("button", { ...common, "data-do": name }, name);
+  const offers = [...emojis].map(([emoji, name]) =>
+    h("button", { ...common, class: "emoji", "data-do": "React", "data-emoji": emoji, "aria-label": name }, emoji));
+  return h("div", { class: "actions" },
+    button("Reply"), own && button("Edit"), own ? button("Recall") : c.moderates && button("Remove"), ...offers);
+}
+
+function reactions(c: Conversation, line: Line, focused: boolean): HTMLElement {
+  return h("div", { class: "reactions" }, ...[...line.reactions].map(([emoji, users]) =>
+    h("button", {
+      "data-do": "React", "data-id": line.id, "data-emoji": emoji, title: [...users].join(", "),
+      "aria-pressed": String(users.has(c.account.user)), tabindex: !focused && -1, disabled: !!c.timeline.left && "",
+    }, `${emoji} ${users.size}`)));
 }
 
 function state({ id, state, reason }: Operation): HTMLElement {

@@ -1,8 +1,10 @@
-import { openShared, textOf, userOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
+import { openShared, textOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
 import { Account } from "./account.js";
+import { Backend, signIn } from "./backend.js";
 import { showCreate, showMembers } from "./dialogs.js";
 import { copyOf, find, h, setText } from "./dom.js";
-import { isCut, removeSeat, setCut, type Seat } from "./roster.js";
+import { nameOf } from "./names.js";
+import { isCut, putSeat, removeSeat, setCut, type Seat } from "./roster.js";
 import { Sidebar } from "./sidebar.js";
 import { Thread } from "./thread.js";
 
@@ -58,17 +60,23 @@ export class Pane {
 
   async #open(dial: Dialer): Promise<void> {
     const { user, device: name } = this.seat;
+    if (!this.seat.credentials) {
+      this.seat.credentials = await signIn(user, name);
+      putSeat(this.seat);
+    }
+    const { principal, session } = this.seat.credentials;
+    const backend = new Backend(session);
     const device = await openShared({
-      user, device: name, appVersion: "chat",
+      user: principal, device: name, token: backend.token, appVersion: "chat",
       // A device dials as soon as it opens, which is before the switch can stop it.
       dial: (listener) => (isCut(name) ? { send() {}, close() {} } : dial(listener)),
       onEvent: (event) => this.#take(event),
     });
-    const account = new Account(user, device, this.changed);
+    const account = new Account(principal, device, backend, this.changed);
     const thread = new Thread(this.#find(".thread"), account);
     const sidebar = new Sidebar(this.#find(".side"), account, (id, seq) => thread.open(id, seq));
     this.#parts = { account, sidebar, thread };
-    this.#find(".new").onclick = () => showCreate(user, (id) => thread.open(id, 0));
+    this.#find(".new").onclick = () => showCreate(account, (id) => thread.open(id, 0));
     this.#find(".members").onclick = () => showMembers(account.current!);
     this.#find(".back").onclick = () => {
       const id = account.openId;
@@ -88,7 +96,7 @@ export class Pane {
     }
     if (event.kind !== "arrived" || event.timeline !== account?.openId || event.new.type !== "text") return;
     // The list of messages is no live region: a screen reader would also read older messages as they load.
-    const [announcer, sender] = [this.#find(".announcer"), userOf(event.new.sender)];
+    const [announcer, sender] = [this.#find(".announcer"), nameOf(event.new.sender)];
     if (sender !== account.user) announcer.append(h("span", {}, `${sender}: ${textOf(event.new)} `));
     if (announcer.childElementCount > 10) announcer.firstElementChild!.remove();
   }
@@ -116,9 +124,9 @@ export class Pane {
     const account = this.#parts?.account;
     const unsent = account?.outbox.length;
     if (unsent && !confirm(`Sign out, and lose what this device has not sent (${unsent})?`)) return;
-    const { user, device } = this.seat;
+    const { user, device, credentials } = this.seat;
     await account?.device.logout().catch(() => {}); // a store that has failed is deleted all the same
-    indexedDB.deleteDatabase(`tidemark/${user}#${device}`);
+    indexedDB.deleteDatabase(`tidemark/${credentials?.principal ?? user}#${device}`);
     removeSeat(device);
   }
 }

@@ -1,8 +1,12 @@
+import type { Credentials } from "./backend.js";
+
 /** Seat is a device that is signed in. All tabs of the browser show the same ones. */
 export interface Seat {
   user: string;
   /** Its kind and a random part, such as "phone-1f3a". */
   device: string;
+  /** The page of an earlier release has kept none. */
+  credentials?: Credentials;
   /** Its network is switched off. */
   cut?: boolean;
 }
@@ -25,10 +29,14 @@ function save(all: Seat[]): void {
   observer();
 }
 
-/** Adds a new device of a user. */
-export function addSeat(user: string): void {
+/** Returns the name for the next device. */
+export const nextDevice = () => `${kinds[seats().length % kinds.length]}-${crypto.randomUUID().slice(0, 8)}`;
+
+/** Adds a device, or replaces the one of its name. */
+export function putSeat(seat: Seat): void {
   const all = seats();
-  save([...all, { user, device: `${kinds[all.length % kinds.length]}-${crypto.randomUUID().slice(0, 8)}` }]);
+  const index = all.findIndex((other) => other.device === seat.device);
+  save(index < 0 ? [...all, seat] : all.with(index, seat));
 }
 
 /** Forgets a device. */

@@ -1,6 +1,7 @@
-import { userOf } from "@tidemark/device";
+import type { Account } from "./account.js";
 import * as backend from "./backend.js";
 import { h, type Child } from "./dom.js";
+import { nameOf } from "./names.js";
 
 const url = await backend.searchServer();
 
@@ -17,6 +18,7 @@ export interface Hit {
 
 /** The fields of tidemark.v1.SearchHit that the chat shows. */
 interface SearchHit {
+  timeline: string;
   seq_id: string;
   sender?: string;
   server_time: string;
@@ -26,16 +28,16 @@ interface SearchHit {
 /** ServerSearch keeps the search server's answer to the latest query. Without a server it finds nothing. */
 export class ServerSearch {
   #question = "";
-  #found?: Map<string, SearchHit[]>;
+  #found?: SearchHit[];
   #asking?: AbortController;
 
-  constructor(readonly changed: () => void) {}
+  constructor(readonly account: Account) {}
 
   get answered(): boolean {
     return !!this.#found;
   }
 
-  /** Starts a search unless it is the present one, and calls `changed` with its answer. "" only ends the last one. */
+  /** Starts a search unless it is the present one, and has its answer rendered. "" only ends the last one. */
   ask(query: string, timelines: string[]): void {
     const question = JSON.stringify([query, [...timelines].sort()]);
     if (!url || question === this.#question) return;
@@ -44,28 +46,35 @@ export class ServerSearch {
     const { signal } = this.#asking;
     if (!query) return;
     setTimeout(async () => {
-      // The chat has no grants that would keep a user to its own conversations, so it asks for each.
-      const answers = timelines.map(async (id) => [id, await search(query, id, signal)] as const);
-      const found = await Promise.all(answers).catch(() => undefined); // the device's own hits remain
+      const found = await this.#search(query, timelines, signal).catch(() => undefined); // the device's own hits remain
       if (!found || signal.aborted) return;
-      this.#found = new Map(found);
-      this.changed();
+      this.#found = found;
+      this.account.changed();
     }, pause);
   }
 
   /** Returns the hits in a timeline. */
   hits(timeline: string): Hit[] {
-    return (this.#found?.get(timeline) ?? []).map((hit) => ({
-      seq: Number(hit.seq_id), sender: userOf(hit.sender), time: new Date(hit.server_time),
+    return (this.#found ?? []).filter((hit) => hit.timeline === timeline).map((hit) => ({
+      seq: Number(hit.seq_id), sender: nameOf(hit.sender), time: new Date(hit.server_time),
       excerpt: (hit.snippet ?? []).map(({ text, match }) => (match ? h("mark", {}, text) : text)),
     }));
   }
+
+  async #search(query: string, timelines: string[], signal: AbortSignal): Promise<SearchHit[]> {
+    signal.throwIfAborted();
+    const { backend, principal, user } = this.account;
+    const token = await backend.token();
+    // The server finds only what the token may read. Without certificates that is everything, so each is named.
+    const scopes = principal === user ? timelines.map((timeline) => ({ timeline })) : [{ prefix: "conv/" }];
+    return (await Promise.all(scopes.map((scope) => search({ query, ...scope }, token, signal)))).flat();
+  }
 }
 
-async function search(query: string, timeline: string, signal: AbortSignal): Promise<SearchHit[]> {
+async function search(request: object, token: string, signal: AbortSignal): Promise<SearchHit[]> {
   const response = await fetch(url + "/tidemark.v1.SearchService/Search", {
-    method: "POST", headers: { "Content-Type": "application/json" }, signal,
-    body: JSON.stringify({ query, timeline, type: "text", page_size: 50 }),
+    method: "POST", headers: { "Content-Type": "application/json", Authorization: "Bearer " + token }, signal,
+    body: JSON.stringify({ ...request, type: "text", page_size: 50 }),
   });
   if (!response.ok) throw new Error(await response.text());
   return (await response.json()).hits ?? [];

@@ -1,7 +1,8 @@
 import { badge, type Badge } from "@tidemark/device";
-import type { Account, Conversation } from "./account.js";
+import type { Account } from "./account.js";
+import type { Conversation } from "./conversation.js";
 import { classes, coloured, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { lineOf, linesOf, momentOf } from "./lines.js";
+import { hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
 import { ServerSearch } from "./search.js";
 
 const folders: Record<string, (c: Conversation) => boolean> = {
@@ -21,7 +22,7 @@ export class Sidebar {
 
   constructor(readonly root: HTMLElement, readonly account: Account, open: (id: string, seq: number) => void) {
     this.#search = find(root, ".search");
-    this.#server = new ServerSearch(account.changed);
+    this.#server = new ServerSearch(account);
     this.#search.oninput = account.changed;
     onButton(root, ({ folder, conversation, seq }) => {
       if (conversation) open(conversation, Number(seq ?? 0));
@@ -59,14 +60,23 @@ export class Sidebar {
     return h("button", attributes, name, this.#badge(this.account.conversations.filter(folders[name]!)));
   }
 
+  /** The list comes with the newest message of each conversation, so a row needs no window. */
+  #last(c: Conversation): Line | undefined {
+    const { outbox, user } = this.account;
+    const unsent = outbox.findLast((op) => op.timeline === c.id && op.kind === "append" && hasLine(op));
+    const { newest } = c.timeline;
+    return unsent ? pendingLine(unsent, user) : newest && hasLine(newest) ? lineOf(newest) : undefined;
+  }
+
   #row(c: Conversation): HTMLElement {
-    const last = linesOf(c.window, this.account.user).at(-1);
+    const last = this.#last(c);
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
+    const preview = c.timeline.left ? "You are no longer a member" : last ? sender + last.text : "No messages yet";
     const current = c.id === this.account.openId && "true";
     return h("li", { "data-key": c.id },
       h("button", { class: "row", "data-conversation": c.id, "aria-current": current },
         ...this.#heading(c, last),
-        h("span", { class: "preview" }, last ? sender + last.text : "No messages yet"),
+        h("span", { class: "preview" }, preview),
         this.#badge([c])));
   }
 

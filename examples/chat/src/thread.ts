@@ -1,8 +1,10 @@
-import { pageSize, type Account, type Conversation } from "./account.js";
+import type { Account } from "./account.js";
 import { Composer } from "./composer.js";
+import { pageSize, type Conversation } from "./conversation.js";
 import { find, onButton, setText, update } from "./dom.js";
 import { linesOf, type Line } from "./lines.js";
 import { messageItems } from "./messages.js";
+import { reaction } from "./reactions.js";
 
 /** The user sees the newest message while the list is within this many pixels of its end. */
 const nearEnd = 40;
@@ -21,9 +23,10 @@ export class Thread {
     this.#scroll = find(root, ".scroll");
     this.#list = find(root, ".messages");
     find(root, ".mute").onclick = () => account.toggleMute(account.openId);
+    find(root, ".forget").onclick = () => account.forget(account.openId);
     find(root, ".older").onclick = () => account.current?.show(account.current.count + pageSize);
     find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
-    onButton(this.#list, (data) => this.#act(data.do, data.id!));
+    onButton(this.#list, (data) => this.#act(data.do, data.id!, data.emoji!));
     this.#scroll.onscroll = () => this.#markRead();
     this.#scroll.onkeydown = (event) => this.#move(event);
     this.#scroll.addEventListener("focusin", account.changed);
@@ -45,7 +48,12 @@ export class Thread {
     setText(find(root, "h3"), c.title);
     setText(find(root, ".presence"), presenceOf(c));
     find(root, ".mute").ariaPressed = String(account.isMuted(c.id));
-    find(root, ".members").hidden = !c.isGroup;
+    const left = !!c.timeline.left;
+    find(root, ".members").hidden = !c.isGroup || left;
+    find(root, ".mute").hidden = left;
+    find(root, ".composer").hidden = left;
+    find(root, ".gone").hidden = !left;
+    setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
     find(root, ".older").hidden = !c.window?.older;
     const typing = [...account.live.typing.keys()];
     const typists = typing.length ? `${typing.join(", ")} ${typing.length > 1 ? "are" : "is"} typing…` : "";
@@ -72,7 +80,8 @@ export class Thread {
 
   #markRead(): void {
     const timeline = this.account.current?.window?.timeline;
-    if (timeline && timeline.read < timeline.complete && !document.hidden && this.#scroll.scrollTop > -nearEnd) {
+    if (!timeline || timeline.left) return;
+    if (timeline.read < timeline.complete && !document.hidden && this.#scroll.scrollTop > -nearEnd) {
       void this.account.device.markRead(timeline.id, timeline.complete);
     }
   }
@@ -87,23 +96,27 @@ export class Thread {
     (focused ? items[items.indexOf(focused) + step] : items.at(-1))?.focus();
   }
 
-  #act(action: string | undefined, id: string): unknown {
-    const { device, openId } = this.account;
+  #act(action: string | undefined, id: string, emoji: string): unknown {
+    const { device, openId, user } = this.account;
     const line = this.#lines.find((line) => line.id === id)!;
     this.#composer.focus(); // the button may be gone afterwards
     switch (action) {
       case "Reply": return this.#composer.reply(line);
       case "Edit": return this.#composer.edit(line);
-      case "Recall": return device.recall(openId, line.seq);
+      case "Recall":
+      case "Remove": return device.recall(openId, line.seq);
+      case "React": return device.send(openId, reaction(line.seq, emoji, !line.reactions.get(emoji)?.has(user)));
       case "Retry": return device.retry(openId, id);
       case "Discard": return device.discard(openId, id);
     }
   }
 }
 
-function presenceOf({ account, others, members, isGroup }: Conversation): string {
+function presenceOf({ account, others, members, isGroup, timeline }: Conversation): string {
+  if (timeline.left || (isGroup && members.length === 0)) return "";
   const known = others.some((user) => account.live.online.has(user));
   const online = others.filter((user) => account.live.online.get(user)).length;
-  if (isGroup) return `${members.length} members${known ? `, ${online + 1} online` : ""}`;
+  const count = members.length === 1 ? "1 member" : `${members.length} members`;
+  if (isGroup) return known ? `${count}, ${online + 1} online` : count;
   return known ? (online ? "online" : "offline") : "";
 }

@@ -1,54 +1,13 @@
-// The chat in Chromium, against three nodes and two gateways. The last test kills processes.
+// The secure chat in Chromium, against three nodes and two gateways. The last test kills processes.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import axe from "axe-core";
+import { test } from "node:test";
 import { build } from "esbuild";
 import { eventually, Pane, patience } from "./pane.js";
-import { inRepository, startBrowser, startCluster } from "./world.js";
+import { checkAccessibility, cluster, desktop, group, newTab, phone, script, shoot, useChat, visit } from "./visit.js";
+import { inRepository } from "./world.js";
 
-let cluster, browser;
-
-before(() => Promise.all([startCluster("--search").then((c) => (cluster = c)), startBrowser().then((b) => (browser = b))]));
-after(() => Promise.all([browser?.close(), cluster?.stop()]));
-
-const desktop = { width: 1440, height: 730 };
-const phone = { width: 390, height: 760 };
-
-/** Opens the chat in a new profile. An exception of a page, or a breach of its security policy, fails the test. */
-async function visit(t, options) {
-  const context = await browser.newContext({ viewport: desktop, locale: "en-GB", timezoneId: "UTC", ...options });
-  context.setDefaultTimeout(patience);
-  const errors = [];
-  context.on("weberror", (error) => errors.push(error.error().stack));
-  context.on("console", (line) => /Content Security Policy/.test(line.text()) && errors.push(line.text()));
-  t.after(async () => {
-    await context.close();
-    assert.deepEqual(errors, []);
-  });
-  return newTab(context);
-}
-
-async function newTab(context) {
-  const page = await context.newPage();
-  await page.goto(cluster.url);
-  return page;
-}
-
-/** Signs users in side by side, with a new group of theirs open. */
-async function group(page, title, ...users) {
-  const panes = [];
-  for (const user of users) panes.push(await Pane.signIn(page, user));
-  await panes[0].create(users.join(", "), title);
-  for (const pane of panes.slice(1)) await pane.open(title);
-  return panes;
-}
-
-async function checkAccessibility(page) {
-  await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() => axe.run({ resultTypes: ["violations"] }));
-  assert.deepEqual(violations.flatMap((v) => v.nodes.map((node) => node.failureSummary + node.html)), []);
-}
+useChat("--secure", "--search");
 
 test("tabs share one device, and one takes over from the leading tab", async (t) => {
   const leading = await visit(t);
@@ -72,33 +31,37 @@ test("the layer runs in a Worker", async (t) => {
   const page = await visit(t, { bypassCSP: true }); // the policy of the chat allows no Worker
   const entryPoints = [inRepository("examples/chat/test/worker.js")];
   const { outputFiles: [bundle] } = await build({ entryPoints, bundle: true, write: false, format: "esm" });
-  const texts = await page.evaluate(async ([source, limit]) => {
+  const { principal, token, api } = await script("arog");
+  const job = { user: principal, token, timeline: await api("conversations", { title: "Work" }) };
+  const texts = await page.evaluate(async ([source, job, limit]) => {
     const worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })), { type: "module" });
     const gateways = await (await fetch("api/gateways")).json();
-    worker.postMessage({ gateways, timeline: "conv/worker", text: "from a Worker" });
+    worker.postMessage({ ...job, gateways, text: "from a Worker" });
     return new Promise((resolve, reject) => {
       worker.onmessage = ({ data }) => resolve(data);
       worker.onerror = ({ message }) => reject(new Error(message));
       setTimeout(() => reject(new Error("the Worker has not answered")), limit);
     });
-  }, [bundle.text, patience]);
+  }, [bundle.text, job, patience]);
   assert.deepEqual(texts, ["from a Worker"]);
 });
 
 // This is not the first test, because a new cluster tells no presence for some seconds.
 test("looks right, and is accessible, at two widths in both schemes", async (t) => {
   const page = await visit(t);
-  const shoot = (name) => page.screenshot({ path: inRepository(`build/chat/${name}.png`) });
   await page.getByLabel("Name").waitFor();
   await checkAccessibility(page);
-  await shoot("sign-in");
+  await shoot(page, "sign-in");
   await page.getByText("Show me three devices").click();
   const [histo, ronin, sydney] = [0, 1, 2].map((index) => new Pane(page, index));
   for (const pane of [histo, ronin, sydney]) await pane.open("#ubuntu");
   await histo.shows(".presence", "13 members, 3 online");
   await histo.act(/a performance hit/, "Reply");
-  await histo.send("It also keeps ext4 from fragmenting. On a data disk, tune2fs -m 1 is fine.");
+  const advice = "On a data disk, tune2fs -m 1 is fine: https://man7.org/linux/man-pages/man8/tune2fs.8.html";
+  await histo.send(advice);
   await histo.shows("summary", "Read by 2 of 12");
+  for (const pane of [ronin, sydney]) await pane.act(advice, "Like");
+  await histo.shows(".reactions button", "👍 2");
   await histo.root.locator("summary").click();
   await sydney.setNetwork(false);
   await sydney.send("Good to know! Trying that as soon as my train leaves this tunnel");
@@ -116,20 +79,20 @@ test("looks right, and is accessible, at two widths in both schemes", async (t) 
     await histo.root.scrollIntoViewIfNeeded();
     for (const colorScheme of ["light", "dark"]) {
       await page.emulateMedia({ colorScheme });
-      await shoot(`${width}-${colorScheme}`);
+      await shoot(page, `${width}-${colorScheme}`);
       await checkAccessibility(page);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), viewport.width);
     }
   }
   await histo.button("Members").click();
-  await shoot("phone-members");
+  await shoot(page, "phone-members");
   await checkAccessibility(page);
   await page.keyboard.press("Escape");
   await histo.button("Back to the conversations").click();
-  await shoot("phone-list");
+  await shoot(page, "phone-list");
   await histo.root.getByRole("searchbox").fill("grub");
   await histo.shows(".note", "3 found here and on the server");
-  await shoot("phone-search");
+  await shoot(page, "phone-search");
 });
 
 test("a conversation", async (t) => {
@@ -157,15 +120,15 @@ test("a conversation", async (t) => {
   await t.test("reply by keyboard, edit, recall", async () => {
     await bob.input.fill("");
     for (const key of ["Shift+Tab", "ArrowUp"]) await page.keyboard.press(key);
-    await bob.shows(".actions button:not([tabindex])", "Reply");
+    await bob.shows(".actions button:not([tabindex])", "Reply", "👍", "❤️", "😂");
     for (const key of ["Tab", "Enter", "n", "o", "Enter"]) await page.keyboard.press(key);
     await cy.shows(".quote", `In reply to ann: ${markup}`);
     await bob.act("no", "Edit");
     await bob.send("yes, sushi");
     await ann.act(markup, "Recall");
     for (const pane of [ann, bob, cy]) {
-      await pane.has("Message recalled", "yes, sushi");
-      await pane.shows(".quote", "In reply to ann: Message recalled");
+      await pane.has("Message removed", "yes, sushi");
+      await pane.shows(".quote", "In reply to ann: Message removed");
     }
   });
 
@@ -188,24 +151,15 @@ test("a conversation", async (t) => {
   });
 
   await t.test("a new member gets the history", async () => {
-    await bob.button("Members").click();
-    await page.getByLabel("Add people").fill("dee");
-    await page.keyboard.press("Enter");
+    await bob.add("dee");
     await bob.shows(".presence", "4 members, 3 online");
     const dee = await Pane.signIn(page, "dee");
     await dee.open("Lunch");
-    await dee.has("Message recalled", "yes, sushi");
+    await dee.has("Message removed", "yes, sushi");
   });
 
   await t.test("the search server finds words in any order", async () => {
-    const box = ann.root.getByRole("searchbox");
-    let spaces = " ";
-    await eventually(async () => {
-      await box.fill(`sushi${(spaces += " ")}yes`); // another query each time, until the index has the message
-      await ann.root.locator(".note", { hasText: "on the server" }).waitFor();
-      return ann.root.locator(".row mark").allTextContents();
-    }, ["yes", "sushi"]);
-    await box.fill("");
+    await ann.searchServer("sushi yes", ["yes", "sushi"]);
   });
 
   await t.test("search works offline, and finds nothing that was recalled", async () => {
@@ -273,12 +227,12 @@ test("two devices of a user share marks and settings, and a refused edit is show
   await mobile.send("final");
   await mobile.button("Mute").click();
   await laptop.act("draft", "Recall");
-  await laptop.has("Message recalled");
+  await laptop.has("Message removed");
   await laptop.shows(".state", "Sent");
   await mobile.setNetwork(true);
   await eventually(() => laptop.button("Mute").getAttribute("aria-pressed"), "true");
   await mobile.shows(".failed .state button", "Retry", "Discard");
-  await mobile.has("Message recalled");
+  await mobile.has("Message removed");
   await mobile.button("Discard").click();
   await mobile.shows(".failed");
   const unread = () => laptop.row("Dual boot").locator(".badge").allTextContents();
@@ -289,12 +243,11 @@ test("two devices of a user share marks and settings, and a refused edit is show
 
 test("scrolling back fetches older messages", async (t) => {
   const page = await visit(t);
-  const body = JSON.stringify({ title: "Long", members: ["lee"] });
-  const timeline = await (await fetch(cluster.url + "/api/conversations", { method: "POST", body })).json();
+  const { principal: sender, api, gateway } = await script("lee");
+  const timeline = await api("conversations", { title: "Long" });
   const texts = Array.from({ length: 70 }, (_, i) => String(i));
   for (const text of texts) {
-    const body = JSON.stringify({ timeline, message_id: text, sender: "lee", type: "text", payload: btoa(text) });
-    const answer = await fetch(cluster.gateways[0].address + "/v1/push", { method: "POST", body });
+    const answer = await gateway("/v1/push", { timeline, message_id: text, sender, type: "text", payload: btoa(text) });
     assert.ok(answer.ok, await answer.text());
   }
   const lee = await Pane.signIn(page, "lee");

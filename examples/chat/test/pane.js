@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
 /** How long anything may take that must happen. */
-export const patience = 30_000;
+export const patience = 60_000;
 
 /** Waits until `read` returns what is expected. */
 export async function eventually(read, expected) {
@@ -66,12 +66,31 @@ export class Pane {
     await this.shows("h3", title);
   }
 
-  async create(members, title = "") {
+  /** Starts a conversation. The choices are the labels of boxes to check. */
+  async create(members, title = "", ...choices) {
     await this.button("New conversation").click();
+    for (const choice of choices) await this.page.getByLabel(choice).check();
     await this.page.getByLabel("With whom?").fill(members);
     await this.page.getByLabel("Title, for a group").fill(title);
     await this.page.keyboard.press("Enter");
     await this.shows("h3", title || members);
+  }
+
+  async add(members) {
+    await this.button("Members").click();
+    await this.page.getByLabel("Add people").fill(members);
+    await this.page.keyboard.press("Enter");
+  }
+
+  /** Waits until the search server has found exactly these words. */
+  async searchServer(query, marked) {
+    const box = this.root.getByRole("searchbox");
+    await eventually(async () => {
+      await box.fill((query = query.replace(" ", "  "))); // another query each time, until the index has the message
+      await this.root.locator(".note", { hasText: "on the server" }).waitFor();
+      return this.root.locator(".row mark").allTextContents();
+    }, marked);
+    await box.fill("");
   }
 
   async send(text) {

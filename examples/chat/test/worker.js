@@ -2,9 +2,10 @@
 
 import { openShared, Priority, textOf, webSocket } from "../../../sdk/typescript/src/index.ts";
 
-onmessage = async ({ data: { gateways, timeline, text } }) => {
-  const device = await openShared({ user: "worker", device: "one", dial: webSocket(gateways) });
+onmessage = async ({ data: { gateways, user, token, timeline, text } }) => {
+  const device = await openShared({ user, device: "script", token: () => token, dial: webSocket(gateways) });
   await device.follow(timeline, Priority.OnScreen);
   await device.send(timeline, { type: "text", payload: text });
-  device.window(timeline, 0, 10, ({ messages, pending }) => pending.length || postMessage(messages.map(textOf)));
+  device.window(timeline, 0, 10, ({ messages, pending }) =>
+    pending.length || postMessage(messages.filter((m) => m.type === "text").map(textOf)));
 };

@@ -15,7 +15,7 @@ import { chromium } from "playwright-core";
 /** Returns a path within the repository. */
 export const inRepository = (path) => fileURLToPath(new URL("../../../" + path, import.meta.url));
 
-const binary = inRepository("bin/tidemark");
+const binary = process.env.TEST_TIDEMARK_BINARY ?? inRepository("bin/tidemark");
 
 /** Owns a block of 100 ports by listening on its first one, as internal/localcluster does. */
 async function ownPorts() {
@@ -30,26 +30,29 @@ async function ownPorts() {
   }
 }
 
-/** Runs `tidemark dev --chat` with three nodes, and any further flags. */
+/** Runs `tidemark dev --chat` with any further flags. */
 export async function startCluster(...flags) {
   const dir = await mkdtemp(join(tmpdir(), "tidemark-chat-"));
   const args = ["dev", "--chat", "--data-dir", dir, "--base-port", String(await ownPorts()), ...flags];
   const dev = spawn(binary, args, { stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(dev, "exit");
   const [nodes, gateways] = [[], []];
+  const env = { ...process.env };
   let url;
   for await (const line of createInterface(dev.stdout)) {
     const [name, address, ...rest] = line.split(/\s+/);
     if (/^[ng]\d$/.test(name)) (name[0] === "n" ? nodes : gateways).push({ name, address, pid: Number(rest.at(-1)) });
+    if (name === "export") for (const [, key, value] of line.matchAll(/(\w+)="?([^" ]+)/g)) env[key] = value;
     if ((url = /^The chat is at (\S+)/.exec(line)?.[1])) break;
   }
   if (!url) throw new Error("tidemark dev has ended before the chat was served");
   dev.stdout.resume();
+  /** Runs a command as the admin. */
+  const run = (...command) => promisify(execFile)(binary, command, { env });
   return {
-    url, gateways,
+    url, gateways, run,
     async leader() {
-      const status = ["status", "--endpoints", nodes[0].address, "-o", "json"];
-      const { stdout } = await promisify(execFile)(binary, status);
+      const { stdout } = await run("status", "-o", "json");
       return nodes.find((node) => node.name === /"leader_id": ?"(\w+)"/.exec(stdout)[1]);
     },
     async stop() {

@@ -2,13 +2,22 @@ package cli
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
+	"os"
+	"path/filepath"
+	"time"
 
 	"tidemark/client"
 	"tidemark/examples/chat"
 	"tidemark/internal/localcluster"
+	"tidemark/internal/pki"
 )
 
 // chatOffset is how far above --base-port the page of the chat is served.
@@ -17,6 +26,9 @@ const chatOffset = 8
 // chatGateways lets a device move to another gateway when one is killed.
 const chatGateways = 2
 
+// chatCertificateLife is longer than anybody develops without a restart.
+const chatCertificateLife = 365 * 24 * time.Hour
+
 func (f devFlags) chatAddress() string { return fmt.Sprint("127.0.0.1:", f.basePort+chatOffset) }
 
 // chatOrigins are the value of --origins that lets the page connect to a gateway.
@@ -24,24 +36,131 @@ func (f devFlags) chatOrigins() string {
 	return fmt.Sprintf("http://%s,http://localhost:%d", f.chatAddress(), f.basePort+chatOffset)
 }
 
-// startChat seeds the cluster within ctx, and serves the chat until stop is called.
-func startChat(ctx context.Context, cluster *localcluster.Cluster, f devFlags) (stop func(), err error) {
-	c, err := client.New(cluster.Endpoints())
+// doorArgs takes the certificate from the port of a gateway or search server that the chat's page calls: a browser
+// does not know the cluster's authority. The port is on loopback, and still asks for tokens.
+func (f devFlags) doorArgs(door string) []string {
+	if !f.chat {
+		return nil
+	}
+	return []string{"--" + door + "-cert=", "--" + door + "-key="}
+}
+
+// doorScheme is that of the ports of gateways and the search server.
+func (f devFlags) doorScheme() string {
+	if f.chat {
+		return "http://"
+	}
+	return f.scheme()
+}
+
+// chatKey returns the key that signs the chat's tokens. It stays in the data directory, so that devices stay signed in.
+func (f devFlags) chatKey() (ed25519.PrivateKey, error) {
+	path := filepath.Join(f.dataDir, "chat-token.key")
+	key, err := chat.ReadKey(path)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return key, err
+	}
+	if _, key, err = ed25519.GenerateKey(nil); err != nil {
+		return nil, err
+	}
+	encoded, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return nil, err
 	}
+	return key, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded}), 0o600)
+}
+
+// secureCluster gives the nodes certificates, and has them accept the tokens of the chat.
+func (f devFlags) secureCluster(cluster *localcluster.Cluster) error {
+	if err := cluster.Secure(); err != nil || !f.chat {
+		return err
+	}
+	key, err := f.chatKey()
+	if err != nil {
+		return err
+	}
+	encoded, err := x509.MarshalPKIXPublicKey(key.Public())
+	if err != nil {
+		return err
+	}
+	path, err := filepath.Abs(filepath.Join(f.dataDir, "chat-token.pub"))
+	if err != nil {
+		return err
+	}
+	for _, node := range cluster.Nodes {
+		node.Args = append(node.Args, "--jwt-keys", path, "--jwt-issuer", chat.Issuer, "--jwt-audience", chat.Audience,
+			"--jwt-principal-prefix", chat.UserPrefix)
+	}
+	return os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: encoded}), 0o644)
+}
+
+// connectChat sets the cluster up as its admin, and then signs the backend in as itself. The caller closes the
+// clients of the config, also after an error.
+func connectChat(ctx context.Context, cluster *localcluster.Cluster, c *chat.Config) (err error) {
+	certificates, endpoints := cluster.Certificates, cluster.Endpoints()
+	if certificates == nil {
+		if c.Cluster, err = client.New(endpoints); err == nil {
+			c.Welcome, err = chat.Seed(ctx, c.Cluster, "")
+		}
+		return err
+	}
+	admin, err := certificates.AsAdmin.Client(endpoints)
+	if err != nil {
+		return err
+	}
+	defer admin.Close()
+	if err := chat.Setup(ctx, admin); err != nil {
+		return err
+	}
+	if c.Welcome, err = chat.Seed(ctx, admin, chat.UserPrefix); err != nil {
+		return err
+	}
+	files, err := certificates.IssueClient(chat.Service, chatCertificateLife)
+	if err != nil {
+		return err
+	}
+	asService, err := files.ClientConfig()
+	if err != nil {
+		return err
+	}
+	if c.Cluster, err = client.New(endpoints, client.WithTLS(asService)); err != nil {
+		return err
+	}
+	trust, err := pki.Files{CA: files.CA}.ClientConfig()
+	if err != nil {
+		return err
+	}
+	c.Callers, err = chat.NewCallers(endpoints, trust)
+	return err
+}
+
+// startChat seeds the cluster within ctx, and serves the chat until stop is called.
+func startChat(ctx context.Context, cluster *localcluster.Cluster, f devFlags) (stop func(), err error) {
+	config := chat.Config{SearchURL: f.searchURL()}
+	disconnect := func() {
+		for _, c := range []*client.Client{config.Cluster, config.Callers} {
+			if c != nil {
+				c.Close()
+			}
+		}
+	}
 	defer func() {
 		if err != nil {
-			c.Close()
+			disconnect()
 		}
 	}()
-	var gateways []string
 	for _, g := range cluster.Gateways {
-		gateways = append(gateways, "ws://"+g.Listen)
+		config.Gateways = append(config.Gateways, "ws://"+g.Listen)
 	}
-	backend, err := chat.New(ctx, c, gateways, f.searchURL())
-	if err != nil {
+	if config.Key, err = f.chatKey(); err != nil {
+		return nil, err
+	}
+	if err := connectChat(ctx, cluster, &config); err != nil {
 		return nil, fmt.Errorf("seed the chat: %w", err)
+	}
+	backend, err := chat.Open(config)
+	if err != nil {
+		return nil, err
 	}
 	listener, err := net.Listen("tcp", f.chatAddress())
 	if err != nil {
@@ -51,6 +170,6 @@ func startChat(ctx context.Context, cluster *localcluster.Cluster, f devFlags) (
 	go server.Serve(listener)
 	return func() {
 		server.Close()
-		c.Close()
+		disconnect()
 	}, nil
 }

@@ -1,0 +1,56 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// Service is the principal of the backend, and the sender of its notices. No user can have a name with its prefix.
+const Service tidemark.Principal = "service:chat"
+
+const (
+	everyone   tidemark.Subject = "role:everyone"
+	followsOwn                  = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck
+	manages                     = tidemark.VerbRead | tidemark.VerbRecipients
+)
+
+// grants are all that the chat ever needs, however many users and groups it has.
+var grants = []tidemark.Grant{
+	{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: conversationPrefix, Participants: true},
+	{Subject: everyone, Verbs: followsOwn, Scope: "inbox/{sub}"},
+	{Subject: everyone, Verbs: followsOwn | tidemark.VerbAppend, Scope: "settings/{sub}"},
+	{Subject: everyone, Verbs: tidemark.VerbRead, Scope: "presence/"},
+	{Subject: tidemark.Subject(Service), Verbs: manages | tidemark.VerbAppend, Scope: conversationPrefix},
+	{Subject: tidemark.Subject(Service), Verbs: manages, Scope: recordPrefix},
+}
+
+// Setup gives the users and the backend their grants. An admin runs it once. It changes nothing the second time.
+func Setup(ctx context.Context, admin *client.Client) error {
+	return onceUpgraded(ctx, func() error {
+		for _, grant := range grants {
+			if _, err := admin.Access().Grant(ctx, grant); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// onceUpgraded repeats a function while a cluster that has just started raises its feature level.
+func onceUpgraded(ctx context.Context, do func() error) error {
+	for {
+		err := do()
+		if !errors.Is(err, tidemark.ErrUpgradeIncomplete) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+}
