@@ -7,6 +7,8 @@
 //	nemesis      which faults occur, and when
 //	history      every operation with its answer
 //	checker      what must hold in a history
+//	internal/participation
+//	             the same for users who join and leave conversations, with a record of its own
 //	failover     how long appends were impossible after the leader was lost
 //	report       the report for people
 //	run          one run, from forming the cluster to the verdict

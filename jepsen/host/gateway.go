@@ -17,8 +17,8 @@ import (
 	"tidemark/internal/child"
 )
 
-// Gateway is a gateway in a network of its own, for a cluster without certificates. Its methods are safe for
-// concurrent use.
+// Gateway is a gateway in a network of its own. Devices reach it without TLS. It signs in to a secure cluster as an
+// admin, so it has every right that it could wrongly pass on. Its methods are safe for concurrent use.
 type Gateway struct {
 	Name string
 	// Address is the HOST:PORT for devices. Only Host.Dial reaches it.
@@ -56,8 +56,10 @@ func (g *Gateway) Start() (err error) {
 	g.noteEnd()
 	h := g.host
 	cmd := exec.Command(h.options.Binary, "gateway", "--endpoints", strings.Join(h.Endpoints(), ","),
-		"--device-listen", g.at.listen, "--admin-listen", g.at.http, "--drain-time", "1s", "--insecure")
-	cmd.Env = slices.Concat(os.Environ(), h.options.Env)
+		"--device-listen", g.at.listen, "--admin-listen", g.at.http, "--drain-time", "1s", "--insecure",
+		// That of a secure cluster exits if it finds no leader for this long at its start.
+		"--timeout", "10m")
+	cmd.Env = slices.Concat(os.Environ(), h.adminEnvironment(), h.options.Env)
 	g.asked = false
 	g.process, err = child.Start(g.Name, filepath.Join(h.options.Dir, g.Name+".log"), cmd, func(cmd *exec.Cmd) error {
 		return h.network.start(NodeID(g.Name), cmd)

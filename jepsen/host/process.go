@@ -59,11 +59,19 @@ func (n *node) Start() error {
 func (n *node) environment() []string {
 	// In the environment, because older versions do not know the flag.
 	access := []string{"TIDEMARK_INSECURE=true"}
-	if c := n.host.certificates; c != nil {
-		admin := c.AdminFiles
-		access = []string{"TIDEMARK_CA=" + admin.CA, "TIDEMARK_CERT=" + admin.Cert, "TIDEMARK_CERT_KEY=" + admin.Key}
+	if n.host.certificates != nil {
+		access = n.host.adminEnvironment()
 	}
 	return slices.Concat(os.Environ(), access, n.host.options.Env, n.env)
+}
+
+// adminEnvironment has a program sign in as the admin of a secure cluster. It is empty for other clusters.
+func (h *Host) adminEnvironment() []string {
+	if h.certificates == nil {
+		return nil
+	}
+	admin := h.certificates.AdminFiles
+	return []string{"TIDEMARK_CA=" + admin.CA, "TIDEMARK_CERT=" + admin.Cert, "TIDEMARK_CERT_KEY=" + admin.Key}
 }
 
 // tlsArgs issues the certificate of a node of a secure cluster, and returns the flags that name it. The caller

@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/planted"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
 )
 
@@ -96,8 +97,10 @@ const (
 	logUnread, unexpectedExit = "log-unread", "unexpected-exit"
 )
 
-// unseen are the checkers whose anomalies no client can see.
-var unseen = []string{logMismatch, "snapshots-for-ever", "identity", "standstill", logUnread, unexpectedExit}
+// unseen are the checkers whose anomalies no operation of the history shows.
+var unseen = []string{
+	logMismatch, "snapshots-for-ever", "identity", "standstill", logUnread, unexpectedExit, participation.Leak,
+}
 
 // look finds the anomaly of an expected checker that clients could have seen first. One
 // without operations says that something was not read back, and does not count, but of a

@@ -11,12 +11,13 @@ import (
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
 )
 
 // Every bug is searched for, by nemeses and checkers that exist, and there is a control.
 func TestSearchesAreComplete(t *testing.T) {
-	names := []string{logUnread, unexpectedExit}
+	names := []string{logUnread, unexpectedExit, participation.Leak}
 	for _, c := range checker.All() {
 		names = append(names, c.Name())
 	}

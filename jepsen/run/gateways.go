@@ -24,14 +24,14 @@ func (r *run) startGateways() error {
 	}
 	if len(r.gateways) > 0 {
 		r.nemeses = append(r.nemeses, nemesis.OfGateways(r.gateways)...)
-		r.env.Gateways.Client = &http.Client{Transport: &http.Transport{
-			DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
-				return r.host.Dial(ctx, address)
-			},
-			DisableKeepAlives: true,
-		}}
+		r.env.Gateways.Token = r.host.Credentials().Token
+		r.env.Gateways.Client = &http.Client{Transport: &http.Transport{DialContext: r.dial, DisableKeepAlives: true}}
 	}
 	return nil
+}
+
+func (r *run) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	return r.host.Dial(ctx, address)
 }
 
 // startDevices has the devices of the run chat until the load ends. What they find wrong fails the run.

@@ -61,6 +61,8 @@ type Options struct {
 	Gateways int
 	// Devices is how many devices of package device chat through the gateways.
 	Devices int
+	// Participants is how many users join and leave conversations while they chat through the gateways.
+	Participants int
 	// Secure turns mutual TLS on, and has the clients sign in with an API key.
 	Secure bool
 	// Porcupine bounds the time of the second opinion; 0 does without.
@@ -109,10 +111,12 @@ func (o *Options) validate() error {
 		return errors.New("--hot must be at least 1, --cold not negative")
 	case o.Secure && o.OldBinary != "":
 		return errors.New("--secure does not go with an older version, which knows no TLS")
-	case o.Gateways < 0 || o.Gateways > 0 && (o.Secure || o.Trials > 0 || o.Spikes || o.Soak):
-		return errors.New("--gateways must not be negative, and goes only with a run or a suite without --secure")
-	case o.Devices < 0 || o.Devices > 0 && o.Gateways == 0:
-		return errors.New("--devices must not be negative, and needs --gateways")
+	case o.Gateways < 0 || o.Gateways > 0 && (o.Trials > 0 || o.Spikes || o.Soak):
+		return errors.New("--gateways must not be negative, and goes only with a run or a suite")
+	case o.Devices < 0 || o.Devices > 0 && (o.Gateways == 0 || o.Secure):
+		return errors.New("--devices must not be negative, needs --gateways, and does not go with --secure")
+	case o.Participants < 0 || o.Participants > 0 && (o.Gateways == 0 || !o.Secure):
+		return errors.New("--participants must not be negative, and needs --gateways and --secure")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

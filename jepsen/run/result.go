@@ -84,6 +84,9 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	}
 	result := Judge(h, found, r.Out, r.Options.Porcupine)
 	result.Failovers, result.Growth, result.Loaded = failovers, growth, r.env.Tally.Loaded.Load()
+	if result.Pass && r.partyCounts != "" {
+		result.Reason += "; participants: " + r.partyCounts
+	}
 	result.Setting, result.Machine = r.host.Describe(), r.machine
 	page := result.Page(h)
 	page.Parameters = r.parameters()

@@ -45,6 +45,8 @@ type run struct {
 	watch     *watch
 	// troubles are what the run itself found wrong, beside what checkers find.
 	troubles troubles
+	// partyCounts says what the participants have done. It is set when the clients end.
+	partyCounts string
 }
 
 // Run does a run, and judges it. An error says that there is no verdict: the
@@ -109,6 +111,9 @@ func (r *run) live(ctx context.Context) error {
 	r.watch.enter(Loading)
 	var clients sync.WaitGroup
 	if err := r.startDevices(ctx, &clients); err != nil {
+		return err
+	}
+	if err := r.startParty(ctx, &clients); err != nil {
 		return err
 	}
 	clients.Go(func() { workload.Run(ctx, r.env, workloads) })

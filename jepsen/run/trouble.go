@@ -34,9 +34,13 @@ func (t *troubles) note(name, where string, err error) {
 	if err == nil {
 		return
 	}
+	t.add(checker.Anomaly{Checker: name, Summary: fmt.Sprintf("%s: %v", where, err)})
+}
+
+func (t *troubles) add(anomalies ...checker.Anomaly) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.list = append(t.list, checker.Anomaly{Checker: name, Summary: fmt.Sprintf("%s: %v", where, err)})
+	t.list = append(t.list, anomalies...)
 }
 
 // exits notes which processes ended without being asked.

@@ -81,7 +81,7 @@ func (t *Thread) appendOne(
 	case history.ViaUnary:
 		result, op.Outcome, op.Error = t.unary(ctx, t.door.Unary, draft, expected)
 	case history.ViaGateway:
-		result, op.Outcome, op.Error = t.unary(ctx, t.gatewayAPI(), draft, expected)
+		result, op.Outcome, op.Error = t.unary(ctx, t.Gateways.api(t.rand), draft, expected)
 	default:
 		result, op.Outcome, op.Error = t.stream(ctx, draft, expected)
 	}

@@ -112,7 +112,7 @@ func (p *phone) prepare() error {
 func (c *Crowd) Run(ctx context.Context) *Verdict {
 	v := &Verdict{}
 	c.each(func(p *phone) {
-		for c.pause(ctx, p) {
+		for c.env.linger(ctx, p.rand, phonePause) {
 			v.note("device-failed", p, p.act(ctx))
 		}
 		v.note("device-failed", p, p.comeBack())
@@ -130,15 +130,15 @@ func (c *Crowd) each(do func(*phone)) {
 	group.Wait()
 }
 
-// pause waits between two actions, and reports whether there is to be another.
-func (c *Crowd) pause(ctx context.Context, p *phone) bool {
+// linger waits between two actions of a user, for a time with a mean, and reports whether there is to be another.
+func (e *Environment) linger(ctx context.Context, random *rand.Rand, mean time.Duration) bool {
 	for {
 		select {
-		case <-time.After(time.Duration(p.rand.Int64N(int64(2 * phonePause)))):
-			if c.env.hushed() == nil {
+		case <-time.After(time.Duration(random.Int64N(int64(2 * mean)))):
+			if e.hushed() == nil {
 				return true
 			}
-		case <-c.env.Stop:
+		case <-e.Stop:
 			return false
 		case <-ctx.Done():
 			return false

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"time"
 
@@ -27,14 +28,51 @@ type Gateways struct {
 	// Addresses are their HOST:PORTs for devices, which Client reaches.
 	Addresses []string
 	Client    *http.Client
+	// Token signs in to a secure cluster.
+	Token string
+}
+
+func (g Gateways) pick(random *rand.Rand) string {
+	return "http://" + g.Addresses[random.IntN(len(g.Addresses))]
+}
+
+// signedIn returns Client with the token.
+func (g Gateways) signedIn() *http.Client {
+	if g.Token == "" {
+		return g.Client
+	}
+	return &http.Client{Transport: bearer{g.Client.Transport, g.Token}}
+}
+
+type bearer struct {
+	http.RoundTripper
+	token string
+}
+
+func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Authorization", "Bearer "+b.token)
+	return b.RoundTripper.RoundTrip(r)
+}
+
+// dial opens a WebSocket to any gateway.
+func (g Gateways) dial(ctx context.Context, random *rand.Rand) (*websocket.Conn, error) {
+	conn, _, err := websocket.Dial(ctx, g.pick(random)+"/v1/connect",
+		&websocket.DialOptions{HTTPClient: g.signedIn(), Subprotocols: []string{"tidemark.v1.proto"}})
+	if err == nil {
+		conn.SetReadLimit(-1)
+	}
+	return conn, err
+}
+
+// api returns the unary calls of the API at any gateway.
+func (g Gateways) api(random *rand.Rand) pb.TimelineServiceClient {
+	transport := connecthttp.NewTransport(g.signedIn(), g.pick(random))
+	return pb.NewTimelineServiceClient(connectCalls{client: connect.NewClient(transport)})
 }
 
 // ThroughGateways returns the workloads that need Environment.Gateways.
 func ThroughGateways() []Workload { return []Workload{sockets{}, posts{}} }
-
-func (t *Thread) anyGateway() string {
-	return "http://" + t.Gateways.Addresses[t.rand.IntN(len(t.Gateways.Addresses))]
-}
 
 // sockets are devices that follow all timelines by WebSocket. They come and go, each time at any gateway, and are
 // judged as tails.
@@ -71,14 +109,15 @@ func (w *tailing) session(ctx context.Context, done func() bool) {
 	defer cancel()
 	silence := time.AfterFunc(deviceSilence, cancel)
 	defer silence.Stop()
-	conn, _, err := websocket.Dial(ctx, w.anyGateway()+"/v1/connect",
-		&websocket.DialOptions{HTTPClient: w.Gateways.Client, Subprotocols: []string{"tidemark.v1.proto"}})
+	conn, err := w.Gateways.dial(ctx, w.rand)
 	if err != nil {
 		return
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(-1)
 	hello := &pb.Hello{User: fmt.Sprint("jepsen-", w.number), Device: "d"}
+	if w.Gateways.Token != "" { // all threads are its user
+		hello = &pb.Hello{Device: hello.User}
+	}
 	for name, f := range w.timelines {
 		hello.Subscribe = append(hello.Subscribe, &pb.Follow{Timeline: name, AfterSeqId: f.last})
 	}
@@ -145,12 +184,6 @@ func (posts) Run(ctx context.Context, t *Thread) {
 			}
 		}
 	}
-}
-
-// gatewayAPI returns the unary calls of the API at any gateway.
-func (t *Thread) gatewayAPI() pb.TimelineServiceClient {
-	transport := connecthttp.NewTransport(t.Gateways.Client, t.anyGateway())
-	return pb.NewTimelineServiceClient(connectCalls{client: connect.NewClient(transport)})
 }
 
 // connectCalls makes the unary calls of gRPC by the protocol Connect.

@@ -56,6 +56,8 @@ without a bug must pass.`,
 	cmd.Flags().StringSliceVar(&bugs, "bug", nil, "bugs to look for, `NAME`,… (default all, and the control)")
 	cmd.Flags().IntVar(&attempts, "attempts", attempts, "how many seeds to try for each")
 	cmd.Flags().StringVar(&options.Out, "out", options.Out, "`folder` that gets a folder for each run")
+	cmd.Flags().BoolVar(&options.Loopback, "loopback", false,
+		"nodes on loopback with relays, even where network namespaces can be had")
 	cmd.Flags().StringVar(&options.Binary, "binary", "",
 		"the tidemark to run (default: built from this module with the tag "+planted.Tag+")")
 	return cmd

@@ -12,7 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/report"
 	"tidemark/jepsen/run"
@@ -33,7 +35,13 @@ func judgeCommand() *cobra.Command {
 			if err != nil {
 				fmt.Fprintln(os.Stderr, "jepsen:", err)
 			}
-			result := run.Judge(h, nil, args[0], porcupine)
+			var found []checker.Anomaly
+			if record, err := participation.Load(filepath.Join(args[0], participation.File)); err == nil {
+				found = participation.Check(record)
+			} else if !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
+			result := run.Judge(h, found, args[0], porcupine)
 			result.Setting = "judged again, from the history alone"
 			if err := report.WriteFile(filepath.Join(args[0], "report.html"), result.Page(h)); err != nil {
 				return err

@@ -65,6 +65,8 @@ func flagsOf(flags *pflag.FlagSet, o *run.Options) {
 	flags.IntVar(&o.Rate, "rate", o.Rate, "about how many operations clients begin in a second")
 	flags.IntVar(&o.Gateways, "gateways", 0, "how many gateways run, with workloads and nemeses of their own")
 	flags.IntVar(&o.Devices, "devices", 0, "how many devices with a store of their own chat through the gateways")
+	flags.IntVar(&o.Participants, "participants", 0,
+		"how many users join and leave conversations while they chat through the gateways; needs --secure")
 	flags.IntVar(&o.Hot, "hot", o.Hot, "timelines to which most is appended")
 	flags.IntVar(&o.Cold, "cold", o.Cold, "other timelines")
 	flags.DurationVar(&o.Calm, "calm", o.Calm, "mean time between two faults")

@@ -1,0 +1,173 @@
+package workload
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/coder/websocket"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark/jepsen/internal/participation"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// guestSession is the longest time for which a guest's device stays at one gateway.
+const guestSession = 30 * time.Second
+
+// guestDevice follows its user's inbox and all rooms by WebSocket, and asks again for those that it is refused. It
+// takes whatever comes, so that only the checker stands between a wrong gateway and a run that passes.
+type guestDevice struct {
+	of   *caller
+	rand *rand.Rand
+
+	mu sync.Mutex
+	// at has the last SeqId of each timeline that has come, or was skipped with a notice.
+	at map[string]uint64
+	// open has the timelines that the connection follows.
+	open map[string]bool
+	// latest has the newest subscription to each room. It is recorded when it is replaced.
+	latest map[string]*participation.Subscription
+	// denied has the begin of the last subscription to each room that was denied.
+	denied map[string]time.Duration
+	inbox  []participation.Delivery
+}
+
+func newGuestDevice(of *caller) *guestDevice {
+	return &guestDevice{
+		of: of, rand: rand.New(rand.NewPCG(of.rand.Uint64(), 0)), at: map[string]uint64{}, open: map[string]bool{},
+		latest: map[string]*participation.Subscription{}, denied: map[string]time.Duration{},
+	}
+}
+
+// run connects again and again until ctx ends.
+func (d *guestDevice) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		d.session(ctx)
+		select {
+		case <-time.After(guestPause):
+		case <-ctx.Done():
+		}
+	}
+	for room := range d.latest {
+		d.record(room)
+	}
+	d.of.recordInbox(d.inbox, true)
+}
+
+func (d *guestDevice) session(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(d.rand.Int64N(int64(guestSession))))
+	defer cancel()
+	silence := time.AfterFunc(deviceSilence, cancel)
+	defer silence.Stop()
+	conn, err := d.of.gateways.dial(ctx, d.rand)
+	if err != nil {
+		return
+	}
+	defer conn.CloseNow()
+	clear(d.open)
+	hello := &pb.Hello{Device: "d", Subscribe: d.follows()}
+	go sendAndPing(ctx, conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
+	for {
+		silence.Reset(deviceSilence)
+		frame := &pb.GatewayFrame{}
+		_, encoded, err := conn.Read(ctx)
+		// After a head the device gets what it has missed on its next connection.
+		if err != nil || proto.Unmarshal(encoded, frame) != nil || frame.GetHead() != nil {
+			return
+		}
+		d.take(frame)
+		if frame.GetPong() != nil && d.subscribeAgain(ctx, conn) != nil {
+			return
+		}
+	}
+}
+
+func (d *guestDevice) subscribeAgain(ctx context.Context, conn *websocket.Conn) error {
+	follows := d.follows()
+	if len(follows) == 0 {
+		return nil
+	}
+	request := &pb.DeviceFrame_Subscribe{Subscribe: &pb.Subscribe{Timelines: follows}}
+	encoded, err := proto.Marshal(&pb.DeviceFrame{Id: 1, Request: request})
+	if err != nil {
+		return err
+	}
+	return conn.Write(ctx, websocket.MessageBinary, encoded)
+}
+
+// follows begins a subscription to each timeline that has none.
+func (d *guestDevice) follows() (follows []*pb.Follow) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, id := range append([]string{d.of.inbox()}, d.of.party.rooms...) {
+		if d.open[id] {
+			continue
+		}
+		d.open[id] = true
+		follows = append(follows, &pb.Follow{Timeline: id, AfterSeqId: d.at[id]})
+		if id != d.of.inbox() {
+			d.record(id)
+			call := participation.Call{Room: id, User: d.of.user, Began: d.of.now()}
+			d.latest[id] = &participation.Subscription{Call: call, After: d.at[id]}
+		}
+	}
+	return follows
+}
+
+func (d *guestDevice) record(room string) {
+	if s, p := d.latest[room], d.of.party; s != nil {
+		p.locked(func() { p.record.Subscriptions = append(p.record.Subscriptions, *s) })
+	}
+}
+
+func (d *guestDevice) take(frame *pb.GatewayFrame) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now := d.of.now()
+	if messages := frame.GetMessages().GetMessages(); len(messages) > 0 {
+		id := messages[0].GetTimeline()
+		d.at[id] = messages[len(messages)-1].GetSeqId()
+		if s := d.latest[id]; s != nil {
+			s.Entries = append(s.Entries, entriesOf(messages, now)...)
+		} else {
+			d.inbox = append(d.inbox, deliveriesOf(messages, now)...)
+		}
+	}
+	if id, first := frame.GetTrimmed().GetTimeline(), frame.GetTrimmed().GetSeqId(); d.latest[id] != nil {
+		d.at[id] = max(d.at[id], first-1)
+		d.latest[id].Entries = append(d.latest[id].Entries, participation.Entry{Seq: first, At: now, Skip: true})
+	}
+	if ended := frame.GetEnded(); ended != nil {
+		id := ended.GetMetadata()["timeline"]
+		delete(d.open, id)
+		if s := d.latest[id]; s != nil && ended.GetTitle() == permissionDenied {
+			s.Ended = now
+			s.Denied = true
+			d.denied[id] = s.Began
+		}
+	}
+}
+
+func (d *guestDevice) position(timeline string) uint64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.at[timeline]
+}
+
+// behind returns nil if the device has the end of its inbox, and that of each room that it was not denied since a time.
+func (d *guestDevice) behind(ends map[string]uint64, inbox uint64, since time.Duration) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for room, end := range ends {
+		if d.at[room] < end && d.denied[room] < since {
+			return fmt.Errorf("the device has %d of %d in %s", d.at[room], end, room)
+		}
+	}
+	if at := d.at[d.of.inbox()]; at < inbox {
+		return fmt.Errorf("the device has %d of %d in its inbox", at, inbox)
+	}
+	return nil
+}
