@@ -25,7 +25,7 @@ import (
 // patience bounds each wait of a test.
 const patience = time.Minute
 
-func within(t *testing.T) context.Context {
+func within(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)
 	return ctx
@@ -63,12 +63,12 @@ func eventually(t *testing.T, what string, condition func() bool) {
 // cluster is real nodes, and a client that may do everything.
 type cluster struct {
 	*rpctest.Cluster
-	t           *testing.T
+	t           testing.TB
 	credentials signin.Credentials
 	sdk         *client.Client
 }
 
-func newCluster(t *testing.T, nodes int, o rpctest.Options) *cluster {
+func newCluster(t testing.TB, nodes int, o rpctest.Options) *cluster {
 	c := &cluster{Cluster: rpctest.Start(t, nodes, o), t: t}
 	if o.Secure {
 		must(c.Certificates.FirstKey(within(t), c.Addresses()))

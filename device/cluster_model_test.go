@@ -24,6 +24,9 @@ type model struct {
 	epoch uint32
 	clock int64
 	logs  map[string]*modelLog
+	// old has it know nothing of previews. previewRoom, if not 0, is how many of them fit into an answer.
+	old         bool
+	previewRoom int
 }
 
 type modelLog struct {
@@ -32,6 +35,10 @@ type modelLog struct {
 	first   uint64
 	deleted bool
 	cursors map[string]modelCursor
+	title   string
+	// role is the user's. removed says that it has lost one, and may do nothing.
+	role    string
+	removed bool
 }
 
 type modelCursor struct{ delivered, read, floor uint64 }
@@ -41,7 +48,10 @@ func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
 func (m *model) clone() *model {
 	c := &model{epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}}
 	for id, l := range m.logs {
-		c.logs[id] = &modelLog{slices.Clone(l.entries), l.first, l.deleted, maps.Clone(l.cursors)}
+		copied := *l
+		copied.entries = slices.Clone(l.entries)
+		copied.cursors = maps.Clone(l.cursors)
+		c.logs[id] = &copied
 	}
 	return c
 }
@@ -76,7 +86,8 @@ func (m *model) add(entry *pb.Message) *pb.Message {
 // fanOut adds an entry, and a reference to it. Every seventh one has another server time.
 func (m *model) fanOut(entry *pb.Message) *pb.Message {
 	m.clock += 1_000_003
-	if m.add(entry); strings.HasPrefix(entry.Timeline, "conv/") {
+	if m.add(entry); strings.HasPrefix(entry.Timeline, "conv/") &&
+		(!m.refuses(entry.Timeline) || entry.GetRevises().GetRedacted()) {
 		if entry.SeqId%7 == 0 {
 			m.clock++
 		}
@@ -101,7 +112,7 @@ func (m *model) find(id, messageID string) *pb.Message {
 func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
 	entry := &pb.Message{
 		Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Type: r.Type, Payload: r.Payload,
-		Attributes: r.Attributes, ClientTime: r.ClientTime,
+		Attributes: r.Attributes, ClientTime: r.ClientTime, Silent: tidemark.AttributesFromMap(r.Attributes).Silent(),
 	}
 	switch before := m.find(r.Timeline, r.MessageId); {
 	case before == nil:
@@ -121,9 +132,14 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		return nil, "MESSAGE_NOT_FOUND"
 	case l.entries[r.SeqId-1].GetRevision().GetRedacted():
 		return nil, "REDACTED"
+	case r.ExpectedRevision != nil && *r.ExpectedRevision != l.entries[r.SeqId-1].GetRevision().GetRevision():
+		return nil, conflict
 	}
 	old, content := l.entries[r.SeqId-1], r.GetContent()
-	revised := withContent(old, &pb.Message{Type: content.GetType(), Payload: content.GetPayload()})
+	revised := withContent(old, &pb.Message{
+		Type: content.GetType(), Payload: content.GetPayload(),
+		Attributes: content.GetAttributes(),
+	})
 	about := &pb.Revises{
 		SeqId: r.SeqId, Revision: old.GetRevision().GetRevision() + 1, Redacted: r.GetRedact(),
 		ContentHash: make([]byte, 32),
@@ -168,10 +184,16 @@ func (m *model) cursor(id string) *pb.Cursor {
 	marks := l.cursors[me]
 	c := &pb.Cursor{
 		Timeline: id, Reader: me, ReadSeqId: marks.read, FloorSeqId: marks.floor, LastSeqId: l.last(),
-		Unread: new(uint64), LastServerTime: l.entries[l.last()-1].ServerTime,
+		Unread: new(uint64), FirstSeqId: l.first,
+	}
+	if l.last() > 0 {
+		c.LastServerTime = l.entries[l.last()-1].ServerTime
+	}
+	if m.old {
+		c.FirstSeqId = 0
 	}
 	for _, e := range l.entries[max(l.first-1, marks.read, max(1, marks.floor)-1):] {
-		if e.Revises == nil && !e.GetRevision().GetRedacted() && tidemark.UserOf(e.Sender) != me {
+		if e.Revises == nil && !e.Silent && !e.GetRevision().GetRedacted() && tidemark.UserOf(e.Sender) != me {
 			*c.Unread++
 		}
 	}
@@ -192,15 +214,15 @@ func notFound(id string) *pb.TimelineError {
 func (m *model) listCursors(r *pb.ListCursorsRequest) *pb.ListCursorsResponse {
 	page := &pb.ListCursorsResponse{History: m.history()}
 	for _, id := range r.Timelines {
-		if m.log(id) == nil {
+		if m.log(id) == nil || m.refuses(id) {
 			page.Failed = append(page.Failed, notFound(id))
 		} else {
-			page.Cursors = append(page.Cursors, m.cursor(id))
+			page.Cursors = append(page.Cursors, m.listed(id, r))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.logs)) {
 		if _, has := m.logs[id].cursors[me]; has && len(r.Timelines) == 0 && id > r.PageToken {
-			if page.Cursors = append(page.Cursors, m.cursor(id)); len(page.Cursors) == 2 {
+			if page.Cursors = append(page.Cursors, m.listed(id, r)); len(page.Cursors) == 2 {
 				page.NextPageToken = id
 				break
 			}
@@ -213,11 +235,20 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 	answer := &pb.AckResponse{}
 	for _, item := range r.Items {
 		l := m.log(item.Timeline)
-		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId()) > l.last() {
+		if m.refuses(item.Timeline) {
+			denied := &pb.Error{Reason: "PERMISSION_DENIED"}
+			answer.Failed = append(answer.Failed, &pb.TimelineError{Timeline: item.Timeline, Error: denied})
+			continue
+		}
+		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId()) > l.last() ||
+			item.GetFloorSeqId() > l.last()+1 {
 			answer.Failed = append(answer.Failed, notFound(item.Timeline))
 			continue
 		}
 		c := l.cursors[r.Reader]
+		if r.Rewind {
+			c.read = item.GetReadSeqId()
+		}
 		l.cursors[r.Reader] = modelCursor{
 			max(c.delivered, item.GetDeliveredSeqId()), max(c.read, item.GetReadSeqId()),
 			max(c.floor, item.GetFloorSeqId()),
@@ -273,8 +304,14 @@ func (m *model) verify(r *pb.VerifyRequest) (*pb.VerifyResponse, string) {
 // answer does a call of the API.
 func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	answer, reason := &pb.GatewayFrame{Id: f.Id, Content: &pb.GatewayFrame_Done{Done: &pb.Done{}}}, ""
+	if p := m.refusal(f); p != nil {
+		return &pb.GatewayFrame{Id: f.Id, Content: &pb.GatewayFrame_Problem{Problem: p}}
+	}
 	var entry *pb.Message
 	switch r := f.Request.(type) {
+	case *pb.DeviceFrame_SetParticipants:
+		m.dismiss(r.SetParticipants.Timeline, tidemark.EventRemoved)
+		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: &pb.SetParticipantsResponse{}}
 	case *pb.DeviceFrame_Append:
 		entry, reason = m.append(r.Append)
 		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{SeqId: entry.GetSeqId()}}

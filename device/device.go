@@ -209,26 +209,42 @@ type Content struct {
 	Type       string
 	Payload    []byte
 	Attributes map[string]string
+	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it by
+	// itself if the device has the message.
+	Silent bool
+}
+
+func (c *Content) attributes() map[string]string {
+	if c.Silent {
+		return withSilence(c.Attributes)
+	}
+	return c.Attributes
 }
 
 // Send appends a message to a timeline and the inboxes of its recipient set, and returns its id. Its client time is
 // the device's clock, corrected by the measured offset.
 func (d *Device) Send(timeline string, c Content) (id string, err error) {
 	return d.Submit(Operation{
-		Kind: Append, Timeline: timeline, Type: c.Type, Payload: c.Payload, Attributes: c.Attributes,
+		Kind: Append, Timeline: timeline, Type: c.Type, Payload: c.Payload, Attributes: c.attributes(),
 	})
 }
 
-// Edit replaces the content of a message.
+// Edit replaces the content of a message. See Config.ConditionalEdits.
 func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
 	return d.Submit(Operation{
-		Kind: Edit, Timeline: timeline, Target: seq, Type: c.Type, Payload: c.Payload, Attributes: c.Attributes,
+		Kind: Edit, Timeline: timeline, Target: seq, Type: c.Type, Payload: c.Payload, Attributes: c.attributes(),
 	})
 }
 
 // Recall takes the content of a message away for good.
 func (d *Device) Recall(timeline string, seq uint64) (id string, err error) {
 	return d.Submit(Operation{Kind: Recall, Timeline: timeline, Target: seq})
+}
+
+// Leave removes the user from the participants of a conversation, after the operations before it. The event Left
+// follows.
+func (d *Device) Leave(timeline string) (id string, err error) {
+	return d.Submit(Operation{Kind: Leave, Timeline: timeline})
 }
 
 // Settings returns the id of the timeline with the user's settings. The type of a message is the name of a setting,
@@ -278,6 +294,26 @@ func (d *Device) Load(timeline string, wanted Interval) error {
 // MarkRead is Replica.MarkRead.
 func (d *Device) MarkRead(timeline string, seq uint64) error {
 	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkRead(now, timeline, seq) })
+}
+
+// MarkUnread is Replica.MarkUnread.
+func (d *Device) MarkUnread(timeline string, seq uint64) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.MarkUnread(now, timeline, seq) })
+}
+
+// Clear is Replica.Clear.
+func (d *Device) Clear(timeline string) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Clear(now, timeline) })
+}
+
+// Hide is Replica.Hide.
+func (d *Device) Hide(timeline string) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Hide(now, timeline) })
+}
+
+// Forget is Replica.Forget.
+func (d *Device) Forget(timeline string) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Forget(now, timeline) })
 }
 
 // Stats is Replica.Stats.

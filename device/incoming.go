@@ -34,16 +34,10 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		}
 	case *pb.GatewayFrame_Ended:
 		if t := r.known(news.Ended.GetMetadata()["timeline"]); t != nil {
-			t.subscribed, t.unfollowable = false, r.failedFor(t, news.Ended)
-			r.link.live = r.link.live || t.unfollowable && t.ID == r.Inbox()
+			r.ended(t, news.Ended)
 		}
 	case *pb.GatewayFrame_Receipt:
-		if t := r.timelines[news.Receipt.GetTimeline()]; t != nil && news.Receipt.GetReader() == r.config.User {
-			r.takeMarks(r.change(t.ID), news.Receipt.GetReadSeqId(), news.Receipt.GetFloorSeqId())
-		} else if news.Receipt.GetReader() == r.config.User {
-			r.link.listed = false // the user has joined
-		}
-		r.emit(Event{Kind: News, Frame: f})
+		r.takeReceipt(f)
 	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
 		r.emit(Event{Kind: News, Frame: f})
 	}
@@ -52,13 +46,14 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 // known is change for a timeline that a frame names.
 func (r *Replica) known(id string) *timeline {
 	t := r.change(id)
-	if t == nil && id != "broadcast" { // every session gets those
+	if t == nil && id != broadcast { // every session gets those
 		r.stats.Strangers++
 	}
 	return t
 }
 
 func (r *Replica) caughtUp(t *timeline, last uint64) {
+	t.resubscribed = false
 	if t.FromNow {
 		t.FromNow, t.Complete, t.Delivered, t.Consumed = false, last, last, last
 		if last > 0 {
@@ -135,8 +130,12 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 		r.derive(m.Message)
 	case m.GetSource() == nil && m.GetRevises() != nil:
 		r.revise(t, m.Message)
+	case r.isParticipation(m.Message):
+		r.takeParticipation(m.Message)
 	default:
-		t.ActivityMillis = max(t.ActivityMillis, millisOf(m.GetServerTime()))
+		if !m.GetSilent() {
+			t.ActivityMillis = max(t.ActivityMillis, millisOf(m.GetServerTime()))
+		}
 		r.emit(Event{Kind: Arrived, Timeline: t.ID, New: m.Message})
 	}
 }
@@ -150,35 +149,49 @@ func (r *Replica) damaged(t *timeline, seq uint64) {
 // derive passes an inbox entry on to its conversation. The entry has all of the message but its server time, which
 // nearly always is the entry's. The digest then proves it, and no pull is needed.
 func (r *Replica) derive(entry *pb.Message) {
-	source := entry.GetSource()
+	source, redacts := entry.GetSource(), entry.GetRevises().GetRedacted()
 	t := r.change(source.GetTimeline())
 	switch {
 	case source.GetGone():
-		if t != nil && source.GetSeqId() >= t.Floor {
+		if t != nil && !t.Left && source.GetSeqId() >= t.Floor {
 			t.Doubt = max(t.Doubt, Suspected)
 		}
 		return
+	case t == nil && redacts: // that also reaches a user who has left, and forgotten the conversation
+		return
 	case t == nil:
 		t = r.create(source.GetTimeline(), max(1, source.GetSeqId())-1)
+	case t.Left && !redacts:
+		r.readmit(t)
 	}
 	t.refused = false // the user may have been let in again
+	r.placeJoined(t, max(1, source.GetSeqId())-1)
 	m := withContent(entry, entry)
 	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
 	r.take(t, parkedMessage{m, true})
+	// After a removal no pull closes the hole before a redaction, so it does not wait for one.
+	if redacts && t.Doubt != Restored && t.Complete < m.GetSeqId() &&
+		!r.shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted() {
+		r.revise(t, m)
+	}
 }
 
-// revise changes the stored message that a revision entry is about.
+// revise changes the stored message, or the preview, that a revision entry is about.
 func (r *Replica) revise(t *timeline, entry *pb.Message) {
 	about := entry.GetRevises()
-	old := r.get(t, about.GetSeqId())
-	if old == nil && r.link.busy[pulling] {
+	old, stored := r.shown(t, about.GetSeqId()), t.Intervals.Has(about.GetSeqId())
+	if !stored && r.link.busy[pulling] {
 		if t.revised == nil {
 			t.revised = map[uint64]bool{}
 		}
 		t.revised[about.GetSeqId()] = true
 	}
 	hasContent := about.GetRedacted() || !about.GetSuperseded() && !about.GetGone() && !about.GetCompacted()
-	if old == nil || !hasContent || old.GetRevision().GetRevision() >= about.GetRevision() {
+	had := old.GetRevision()
+	// A redaction that did not wait has the time of its inbox entry until its own entry comes.
+	known := had.GetRevision() == about.GetRevision()
+	if old == nil || !hasContent || had.GetRevision() > about.GetRevision() ||
+		known && timeOf(had.GetTime()) == timeOf(entry.GetServerTime()) {
 		return
 	}
 	revised := withContent(old, entry)
@@ -186,8 +199,13 @@ func (r *Replica) revise(t *timeline, entry *pb.Message) {
 		Revision: about.GetRevision(), Time: entry.GetServerTime(), SeqId: entry.GetSeqId(),
 		Redacted: about.GetRedacted(), OriginalContentHash: contentHash(old),
 	}
-	r.put(t, revised)
-	r.emit(Event{Kind: Revised, Timeline: t.ID, Old: old, New: revised})
+	if !stored {
+		t.Newest = revised
+		return
+	}
+	if r.put(t, revised); !known {
+		r.emit(Event{Kind: Revised, Timeline: t.ID, Old: old, New: revised})
+	}
 }
 
 // raiseFloor forgets what is below a SeqId.
@@ -200,6 +218,9 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 	r.drop(t, gone)
 	t.Floor, t.wanted, t.uncounted, t.overtaken = floor, t.wanted.Without(gone), true, true
 	if t.Complete < gone.Last {
+		if t.ID == r.Inbox() && !t.FromNow {
+			r.setMissed(true)
+		}
 		t.Complete, t.Announced, t.Digest = gone.Last, max(t.Announced, gone.Last), nil
 		r.forgetSent(t)
 		r.drain(t)

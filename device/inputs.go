@@ -16,16 +16,27 @@ func (r *Replica) Tick(now time.Time) (Output, error) { return r.step(now, func(
 func (r *Replica) Connected(now time.Time) (Output, error) {
 	return r.step(now, func() {
 		r.disconnect()
-		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}}
-		if r.timelines[r.Inbox()] == nil {
-			inbox := r.create(r.Inbox(), 0)
-			inbox.Priority, inbox.FromNow = Followed, true
+		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}, previews: maxPreviews}
+		r.addFeed(r.Inbox(), true)
+		if r.config.Pushes {
+			r.addFeed(r.deviceInbox(), false)
+			r.addFeed(broadcast, true)
 		}
 		for id, t := range r.timelines {
-			t.subscribed, t.refused, t.unfollowable, t.unackable = false, false, false, false
-			t.revised, r.pending[id] = nil, t
+			t.access = access{}
+			t.revised = nil
+			r.pending[id] = t
 		}
 	})
+}
+
+func (r *Replica) addFeed(id string, fromNow bool) {
+	if r.timelines[id] == nil {
+		r.create(id, 0).FromNow = fromNow
+	}
+	if r.timelines[id].Priority == Background {
+		r.change(id).Priority = Followed
+	}
 }
 
 // Disconnected says that the connection has ended. No frame of it may follow.
@@ -62,7 +73,11 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 		if t == nil {
 			t = r.create(id, 0)
 		}
-		t.Stale = t.Stale || priority == OnScreen && t.Priority != OnScreen // a receipt may have been lost
+		if priority == OnScreen && t.Priority != OnScreen { // a receipt may have been lost, or the attributes changed
+			t.Stale = true
+			t.unseen = true
+		}
+		t.probed = t.probed && t.Priority > Background
 		t.Priority, t.refused, t.unfollowable = priority, false, false
 	})
 }

@@ -13,7 +13,7 @@ func withContent(m, of *pb.Message) *pb.Message {
 		Timeline: m.GetTimeline(), SeqId: m.GetSeqId(), MessageId: m.GetMessageId(), Sender: m.GetSender(),
 		Type: of.GetType(), Payload: of.GetPayload(), Attributes: of.GetAttributes(),
 		ClientTime: m.GetClientTime(), ServerTime: m.GetServerTime(), Digest: m.GetDigest(),
-		Source: m.GetSource(), Revision: m.GetRevision(), Revises: m.GetRevises(),
+		Source: m.GetSource(), Revision: m.GetRevision(), Revises: m.GetRevises(), Silent: m.GetSilent(),
 	}
 }
 

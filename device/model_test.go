@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark"
 	"tidemark/internal/planted"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -38,7 +39,7 @@ type dice struct {
 // somewhere returns a timeline, and one of its SeqIds or 0.
 func (d *dice) somewhere() (id string, seq uint64) {
 	id = modelTimelines[d.IntN(len(modelTimelines))]
-	if l := d.cluster.log(id); l != nil {
+	if l := d.cluster.log(id); l != nil && l.last() > 0 {
 		seq = 1 + d.Uint64N(l.last())
 	}
 	return id, seq
@@ -46,7 +47,14 @@ func (d *dice) somewhere() (id string, seq uint64) {
 
 func (d *dice) elsewhere() {
 	id, seq := d.somewhere()
-	switch n := d.IntN(40); {
+	switch n := d.IntN(48); {
+	case n >= 44 && !d.harsh:
+		d.participate()
+	case n >= 42:
+		d.whisper(id)
+	case d.cluster.refuses(id) && n >= 30:
+	case n >= 40 && seq > 0:
+		d.markUnreadElsewhere(id, seq)
 	case n < 20 || seq == 0:
 		d.write(id, []string{"bob#phone", "carol", "alice#laptop"}[d.IntN(3)], 1+d.IntN(4))
 	case n < 30:
@@ -67,9 +75,34 @@ func (d *dice) elsewhere() {
 	}
 }
 
+// participate changes the user's participation in one conversation.
+func (d *dice) participate() {
+	const id = "conv/c"
+	role := []string{"reader", "writer", "moderator"}[d.IntN(3)]
+	switch l := d.cluster.logs[id]; {
+	case l == nil:
+		d.join(id, role, 1)
+	case l.role == "":
+		d.join(id, role, []uint64{1, l.last() + 1}[d.IntN(2)])
+	case d.IntN(2) == 0:
+		d.join(id, role, 1+d.Uint64N(l.first))
+	default:
+		d.cluster.dismiss(id, tidemark.EventRemoved)
+		d.push()
+	}
+}
+
 func (d *dice) app() {
 	id, seq := d.somewhere()
-	switch n := d.IntN(20); {
+	switch n := d.IntN(26); {
+	case n >= 24:
+		d.do(input{Do: "window", Timeline: id, Count: d.IntN(6)})
+	case n >= 22:
+		d.do(input{Do: "mark_unread", Timeline: id, Last: seq})
+	case n >= 21:
+		d.do(input{Do: []string{"clear", "hide", "forget"}[d.IntN(3)], Timeline: id})
+	case n >= 20 && !d.harsh && d.IntN(2) == 0:
+		d.do(input{Do: "submit", Operation: &Operation{Kind: Leave, ID: d.newID(), Timeline: "conv/c"}})
 	case n < 6:
 		d.submit(Append, id, d.newID(), 0)
 	case n < 7:
@@ -146,6 +179,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.world = newWorld(script{
 		Name:        fmt.Sprint("seed ", seed),
 		MaxAttempts: []int{0, 0, 2}[d.IntN(3)], MaxAgeMillis: []int64{0, 0, 3000}[d.IntN(3)],
+		MaxBehind: []uint64{0, 0, 6}[d.IntN(3)], ConditionalEdits: d.IntN(2) == 0, Pushes: d.IntN(4) == 0,
 	})
 	d.recording = recording
 	defer func() {
@@ -225,7 +259,9 @@ func TestModel(t *testing.T) {
 		}
 	}
 	t.Logf("events: %v", seen)
-	for _, kind := range []EventKind{Arrived, Loaded, Revised, Trimmed, Deleted, Diverged, Damaged, HistoryChanged} {
+	for _, kind := range []EventKind{
+		Arrived, Loaded, Revised, Trimmed, Deleted, Diverged, Damaged, HistoryChanged, Joined, Changed, Left, Skipped,
+	} {
 		if seen[string(kind)] == 0 && *scriptCount >= 300 {
 			t.Errorf("no script had the event %s", kind)
 		}

@@ -18,6 +18,9 @@ const maxSending, maxSendingBytes = 8, 128 << 10
 // gaveUp is the Reason of an operation that has used up Config.MaxAttempts or MaxAge.
 const gaveUp = "GAVE_UP"
 
+// unsupported is the Reason of a Leave where nothing shows that the cluster knows participants.
+const unsupported = "UNSUPPORTED"
+
 // Outbox returns the operations in their order.
 func (r *Replica) Outbox() []Operation {
 	all := make([]Operation, len(r.outbox))
@@ -54,14 +57,20 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 		return Output{}, err
 	case op.ClientTime != "" && timeErr != nil:
 		return Output{}, tidemark.Invalid("client_time", "must be in RFC 3339")
-	case op.Kind != Append && op.Kind != Edit && op.Kind != Recall || (op.Kind == Append) != (op.Target == 0):
-		return Output{}, tidemark.Invalid("kind", "must be append without a target, or edit or recall with one")
+	case !op.revises() && op.Kind != Append && op.Kind != Leave || op.revises() == (op.Target == 0):
+		return Output{}, tidemark.Invalid("kind",
+			"must be append or leave without a target, or edit or recall with one")
+	case op.ExpectedRevision != nil && !op.revises():
+		return Output{}, tidemark.Invalid("expected_revision", "goes with an edit or a recall only")
 	case r.operation(op.Timeline, op.ID) != nil:
 		return Output{}, fmt.Errorf("%w: the outbox has %q already", tidemark.ErrMessageIDConflict, op.ID)
 	}
 	return r.step(now, func() {
 		if r.timelines[op.Timeline] == nil {
 			r.create(op.Timeline, 0)
+		}
+		if op.Kind == Edit {
+			r.prepareEdit(&op)
 		}
 		if salted {
 			op.Attributes = r.addSalt(&op)
@@ -70,10 +79,16 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 	})
 }
 
-// Retry sends an operation again that has a Reason, with the same id, in one step.
+func (op *Operation) revises() bool { return op.Kind == Edit || op.Kind == Recall }
+
+// Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
+// the revision that the device has now.
 func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
 	return r.step(now, func() {
 		if op := r.operation(timeline, id); op != nil && op.Reason != "" {
+			if op.Reason == conflict {
+				op.ExpectedRevision = r.knownRevision(op)
+			}
 			op.Reason, op.Attempts, op.SinceMillis = "", 0, r.now.UnixMilli()
 			r.requeue(op)
 		}
@@ -96,6 +111,9 @@ func (r *Replica) enqueue(given Operation) {
 		Payload: given.Payload, Attributes: given.Attributes, ClientTime: given.ClientTime,
 		Order: 1, SinceMillis: r.now.UnixMilli(),
 	}
+	if given.ExpectedRevision != nil {
+		op.ExpectedRevision = new(*given.ExpectedRevision)
+	}
 	if len(r.outbox) > 0 {
 		op.Order = r.outbox[len(r.outbox)-1].Order + 1
 	}
@@ -104,7 +122,9 @@ func (r *Replica) enqueue(given Operation) {
 }
 
 func (r *Replica) setState(op *Operation, state State) {
-	op.State = state
+	if op.State = state; state == Sent {
+		r.rebase(op)
+	}
 	r.batch.Puts[outboxKey(op.Order)] = encode(op)
 	r.emit(Event{Kind: Outbox, Timeline: op.Timeline, Operation: new(*op)})
 }
@@ -127,10 +147,8 @@ func (r *Replica) end(op *Operation, reason string) {
 }
 
 func (r *Replica) remove(op *Operation) {
-	key := outboxKey(op.Order)
 	r.outbox = slices.DeleteFunc(r.outbox, func(other *Operation) bool { return other == op })
-	delete(r.batch.Puts, key)
-	r.batch.Deletes = append(r.batch.Deletes, [2]string{key, key})
+	r.deleteKey(outboxKey(op.Order))
 	r.emit(Event{Kind: Removed, Timeline: op.Timeline, Operation: new(*op)})
 }
 
@@ -257,7 +275,11 @@ func (r *Replica) sendOutbox() {
 	}
 	for _, op := range r.outbox {
 		t := r.timelines[op.Timeline]
-		if !op.waits() || blocked[t.ID] || t.Doubt != NoDoubt && !t.refused {
+		if !op.waits() || blocked[t.ID] || t.Doubt != NoDoubt && !t.refused && !t.Left {
+			continue
+		}
+		if op.Kind == Leave && !r.link.modern { // an older gateway would end each connection in JSON
+			r.end(op, unsupported)
 			continue
 		}
 		if sending >= maxSending || sending > 0 && size+len(op.Payload) > maxSendingBytes {
@@ -271,6 +293,10 @@ func (r *Replica) sendOutbox() {
 }
 
 func (r *Replica) requestOf(op *Operation) *pb.DeviceFrame {
+	if op.Kind == Leave {
+		request := &pb.SetParticipantsRequest{Timeline: op.Timeline, Remove: []string{r.config.User}}
+		return &pb.DeviceFrame{Request: &pb.DeviceFrame_SetParticipants{SetParticipants: request}}
+	}
 	if op.Kind == Append {
 		request := &pb.AppendRequest{
 			Timeline: op.Timeline, MessageId: op.ID, Sender: r.reader(), Type: op.Type, Payload: op.Payload,
@@ -280,7 +306,7 @@ func (r *Replica) requestOf(op *Operation) *pb.DeviceFrame {
 	}
 	request := &pb.ReviseRequest{
 		Timeline: op.Timeline, SeqId: op.Target, MessageId: op.ID, Sender: r.reader(),
-		Change: &pb.ReviseRequest_Redact{Redact: true},
+		Change: &pb.ReviseRequest_Redact{Redact: true}, ExpectedRevision: op.ExpectedRevision,
 	}
 	if op.Kind == Edit {
 		content := &pb.RevisedContent{Type: op.Type, Payload: op.Payload, Attributes: op.Attributes}
@@ -295,6 +321,9 @@ func (r *Replica) answered(op *Operation, f *pb.GatewayFrame) {
 	}
 	seq, p := max(f.GetAppend().GetSeqId(), f.GetRevise().GetSeqId()), f.GetProblem()
 	switch {
+	case f.GetSetParticipants() != nil:
+		r.setState(op, Sent)
+		r.remove(op)
 	case seq > 0:
 		t := r.change(op.Timeline)
 		op.SeqID, t.Announced = seq, max(t.Announced, seq)
@@ -306,8 +335,8 @@ func (r *Replica) answered(op *Operation, f *pb.GatewayFrame) {
 		r.pause(p)
 		r.requeue(op)
 	default:
-		// The cluster looks an id up before it finds that, so no earlier attempt was applied.
-		op.Maybe = op.Maybe && p.GetTitle() != "MESSAGE_ID_CONFLICT"
+		// The cluster looks an id up before it finds either, so no earlier attempt was applied.
+		op.Maybe = op.Maybe && p.GetTitle() != "MESSAGE_ID_CONFLICT" && p.GetTitle() != conflict
 		r.end(op, p.GetTitle())
 	}
 }

@@ -26,6 +26,15 @@ type Config struct {
 	MaxAge      time.Duration
 	// Migrations are those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one.
 	Migrations []Migration
+	// MaxBehind, if not 0, is the most entries that a conversation or the inbox catches up with. Beyond it the device
+	// goes on at the end, tells Skipped, and drops what it has stored of the conversation: windows fetch what they
+	// show. Consumers miss what is skipped.
+	MaxBehind uint64
+	// ConditionalEdits gives each edit the ExpectedRevision of the message as the device has it.
+	ConditionalEdits bool
+	// Pushes has the device also follow its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast"
+	// from its first connection on. Their messages arrive, and they are no conversations.
+	Pushes bool
 }
 
 // Stats count what a replica has done since it was opened.
@@ -41,7 +50,7 @@ type Output struct {
 	// Frames go to the gateway, in order.
 	Frames []*pb.DeviceFrame
 	Events []Event
-	// Changed are the ids of the timelines whose state or messages may have changed, sorted.
+	// Changed are the ids of the timelines whose state or messages may have changed, sorted. One may be forgotten.
 	Changed []string
 	// Wake is when Tick has something to do, or zero.
 	Wake time.Time
@@ -91,6 +100,11 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 	if err := tidemark.ReaderID(c.User + "#" + c.Device).Validate("user#device"); err != nil {
 		return nil, err
 	}
+	if c.Pushes {
+		if err := tidemark.TimelineID("inbox/" + c.User + "/" + c.Device).Validate("inbox/user/device"); err != nil {
+			return nil, err
+		}
+	}
 	c.Conversations = cmp.Or(c.Conversations, "conv/")
 	r = &Replica{config: c, store: store, timelines: map[string]*timeline{}, pending: map[string]*timeline{}}
 	if r.account, err = openAccount(store, r.reader(), c.Migrations); err != nil {
@@ -101,6 +115,9 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 		r.timelines[key[len(timelinePrefix):]] = t
 		return decode(value, &t.Timeline)
 	})
+	if err == nil {
+		err = r.readPreviews()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -119,6 +136,16 @@ func (r *Replica) reader() string { return r.config.User + "#" + r.config.Device
 
 // Inbox returns the id of the user's inbox.
 func (r *Replica) Inbox() string { return "inbox/" + r.config.User }
+
+// broadcast is the timeline of the pushes to everybody.
+const broadcast = "broadcast"
+
+func (r *Replica) deviceInbox() string { return r.Inbox() + "/" + r.config.Device }
+
+// isFeed reports whether the device follows a timeline by itself. Such a one has no count and is in no list.
+func (r *Replica) isFeed(id string) bool {
+	return id == r.Inbox() || r.config.Pushes && (id == broadcast || id == r.deviceInbox())
+}
 
 func (r *Replica) isConversation(id string) bool {
 	return strings.HasPrefix(id, r.config.Conversations)
@@ -166,7 +193,9 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 	input()
 	r.out.Changed = slices.Sorted(maps.Keys(r.touched))
 	for _, id := range r.out.Changed {
-		r.settle(r.touched[id])
+		if r.timelines[id] != nil { // unless it was forgotten
+			r.settle(r.touched[id])
+		}
 	}
 	r.expire()
 	if r.link != nil {
@@ -188,7 +217,19 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 
 // settle draws the conclusions from what a step has done to a timeline, and stores it.
 func (r *Replica) settle(t touch) {
+	if !t.Left && r.isFarBehind(t.timeline, t.Announced) {
+		r.skip(t.timeline)
+	}
+	if t.Newest.GetSeqId() < t.Floor {
+		t.Newest = nil
+	}
+	r.storePreview(t)
 	r.recount(t.timeline)
+	if t.Left {
+		r.settleLeft(t.timeline)
+	}
+	t.Stale = t.Stale && !r.isFeed(t.ID)
+	t.Hidden = t.HiddenAt >= t.Floor && t.Newest == nil && t.Unread == 0
 	if t.Unread != t.before.Unread {
 		r.emit(Event{Kind: Unread, Timeline: t.ID, From: t.before.Unread, To: t.Unread})
 	}
@@ -214,13 +255,18 @@ func (r *Replica) change(id string) *timeline {
 
 // create adds a timeline whose stream of messages begins after a SeqId.
 func (r *Replica) create(id string, after uint64) *timeline {
-	t := &timeline{Timeline: Timeline{ID: id, Floor: 1}}
+	t := &timeline{Timeline: Timeline{ID: id, Floor: 1}, unseen: true}
 	t.Complete, t.Announced, t.Delivered, t.Counted, t.Consumed = after, after, after, after, after
 	if t.Stale = id != r.Inbox(); after == 0 {
 		t.Digest = initialDigest(id)
 	}
 	r.timelines[id], r.touched[id] = t, touch{t, t.Timeline, true}
 	return t
+}
+
+func (r *Replica) deleteKey(key string) {
+	delete(r.batch.Puts, key)
+	r.batch.Deletes = append(r.batch.Deletes, [2]string{key, key})
 }
 
 func (r *Replica) emit(e Event) { r.out.Events = append(r.out.Events, e) }
@@ -283,6 +329,7 @@ func (r *Replica) put(t *timeline, m *pb.Message) {
 		r.written[t.ID] = map[uint64]*pb.Message{}
 	}
 	r.written[t.ID][m.GetSeqId()] = m
+	r.offerPreview(t, m)
 	t.Intervals = t.Intervals.With(Interval{m.GetSeqId(), m.GetSeqId()})
 }
 

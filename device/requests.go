@@ -48,6 +48,11 @@ type link struct {
 	listed    bool
 	pageToken string
 	unlisted  map[string]uint64
+	// modern says that the cluster and the gateway know previews and participants. previews bounds those of a count.
+	modern   bool
+	previews int
+	// unfollowed are subscriptions that the device has given up, and the gateway may still have.
+	unfollowed []string
 	// pausedUntil is when requests go on after a failure. ackAt is when stored messages are acknowledged, or zero.
 	pausedUntil, ackAt time.Time
 }
@@ -94,7 +99,9 @@ func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 }
 
 // needs are the timelines that need each kind of request, by priority and then by id.
-type needs struct{ subscribe, unsubscribe, verify, count, pull, ackStored, ackRead []*timeline }
+type needs struct {
+	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, askHidden []*timeline
+}
 
 func byPriority(a, b *timeline) int {
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.ID, b.ID))
@@ -104,23 +111,35 @@ func (r *Replica) findNeeds() (n needs) {
 	for _, t := range slices.SortedFunc(maps.Values(r.pending), byPriority) {
 		needed := false
 		add := func(to *[]*timeline, needs bool) {
-			if needs && !t.refused {
+			if needs && !t.refused && !t.Left {
 				*to, needed = append(*to, t), true
 			}
 		}
-		sure := t.Doubt == NoDoubt
+		sure, probe := t.Doubt == NoDoubt, r.mustProbe(t)
 		add(&n.verify, !sure)
-		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed && !t.unfollowable)
+		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed && !t.unfollowable && !probe)
 		add(&n.unsubscribe, t.Priority == Background && t.subscribed)
-		add(&n.count, sure && t.Stale && (t.ReadAcked >= t.Read || t.unackable))
+		// The rest of the inbox may tell where the stream of a joined conversation begins.
+		count := sure && (probe || t.Stale && !t.hasUnsentMarks() || t.JoinedMillis != 0)
+		needed = needed || count
+		add(&n.count, count && (t.JoinedMillis == 0 || r.hasWholeInbox()))
 		add(&n.pull, !t.frozen() && (t.Announced > t.Complete || len(t.history()) > 0))
-		add(&n.ackStored, !t.frozen() && !t.unackable && t.Complete > t.Delivered)
-		add(&n.ackRead, sure && !t.unackable && t.Read > t.ReadAcked)
+		// A cursor of each device in the broadcasts would be a write for each device and broadcast.
+		add(&n.ackStored, !t.frozen() && !t.unackable && t.Complete > t.Delivered &&
+			(t.ID != broadcast || !r.config.Pushes))
+		add(&n.ackRead, sure && t.hasUnsentMarks())
+		add(&n.hide, sure && !t.unackable && t.Hiding && t.Cleared == 0)
+		add(&n.askHidden, !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))
 		if !needed {
 			delete(r.pending, t.ID)
 		}
 	}
 	return n
+}
+
+func (r *Replica) hasWholeInbox() bool {
+	inbox := r.timelines[r.Inbox()]
+	return r.link.live && (inbox.Announced <= inbox.Complete || inbox.refused)
 }
 
 // request sends what is due. What is on the screen comes first, and the inbox last.
@@ -141,10 +160,8 @@ func (r *Replica) request() {
 	if due(subscribing, n.subscribe) {
 		r.subscribe(n.subscribe[:min(len(n.subscribe), maxSubscribes)])
 	}
-	if due(unsubscribing, n.unsubscribe) {
-		n.unsubscribe[0].subscribed = false
-		r.ask(unsubscribing, &pb.DeviceFrame{Request: &pb.DeviceFrame_Unsubscribe{Unsubscribe: n.unsubscribe[0].ID}},
-			func(*pb.GatewayFrame) {})
+	if !l.busy[unsubscribing] {
+		r.unsubscribe(n.unsubscribe)
 	}
 	if due(counting, n.count) {
 		r.askCursors(n.count[:min(len(n.count), maxCursors)])
@@ -158,6 +175,12 @@ func (r *Replica) request() {
 	r.sendOutbox()
 	if due(ackingRead, n.ackRead) {
 		r.ack(ackingRead, n.ackRead)
+	}
+	if due(ackingRead, n.hide) {
+		r.ack(hiding, n.hide)
+	}
+	if due(counting, n.askHidden) {
+		r.askHidden(n.askHidden[:min(len(n.askHidden), maxCursors)])
 	}
 	if due(ackingStored, n.ackStored) && r.isAckDue() {
 		r.ack(ackingStored, n.ackStored)
@@ -181,10 +204,35 @@ func (r *Replica) subscribe(timelines []*timeline) {
 		if f.GetDone() == nil {
 			r.pause(f.GetProblem())
 			for _, t := range timelines {
-				r.change(t.ID).subscribed = false
+				t.subscribed = false
+				r.change(t.ID)
 			}
 		}
 	})
+}
+
+// unfollow gives up a subscription. The timeline gets a new one if it needs one.
+func (r *Replica) unfollow(t *timeline) {
+	if t.subscribed && r.link != nil {
+		r.link.unfollowed = append(r.link.unfollowed, t.ID)
+	}
+	t.subscribed = false
+}
+
+// unsubscribe ends one subscription: one that was given up and not replaced, or else the first of needless.
+func (r *Replica) unsubscribe(needless []*timeline) {
+	l := r.link
+	l.unfollowed = slices.DeleteFunc(l.unfollowed, func(id string) bool {
+		return r.timelines[id] != nil && r.timelines[id].subscribed
+	})
+	if len(l.unfollowed) == 0 && len(needless) > 0 {
+		r.unfollow(needless[0])
+	}
+	if len(l.unfollowed) > 0 {
+		request := &pb.DeviceFrame{Request: &pb.DeviceFrame_Unsubscribe{Unsubscribe: l.unfollowed[0]}}
+		l.unfollowed = l.unfollowed[1:]
+		r.ask(unsubscribing, request, func(*pb.GatewayFrame) {})
+	}
 }
 
 // history returns what the app has asked for, and the store lacks.
@@ -245,26 +293,33 @@ func (r *Replica) pull(timelines []*timeline) {
 		request.Have, t.revised = append(request.Have, have), nil
 	}
 	r.stats.Pulls++
+	all := askedOf(timelines)
 	r.ask(pulling, &pb.DeviceFrame{Request: &pb.DeviceFrame_Sync{Sync: request}}, func(f *pb.GatewayFrame) {
-		if f.GetSync() != nil {
-			r.merge(timelines, f.GetSync())
-		} else if t := r.change(f.GetProblem().GetMetadata()["timeline"]); t != nil {
-			t.refused = r.failedFor(t, f.GetProblem())
-		} else {
-			r.pause(f.GetProblem())
+		p := f.GetProblem()
+		switch at := slices.IndexFunc(all, func(t asked) bool { return t.ID == p.GetMetadata()["timeline"] }); {
+		case f.GetSync() != nil:
+			r.merge(all, f.GetSync())
+		case at < 0:
+			r.pause(p)
+		case all[at].current():
+			all[at].refused = r.failedFor(r.change(all[at].ID), p)
 		}
 	})
 }
 
 // merge takes the answer to a pull.
-func (r *Replica) merge(asked []*timeline, answer *pb.SyncResponse) {
+func (r *Replica) merge(all []asked, answer *pb.SyncResponse) {
 	r.takeHistory(answer.GetHistory())
 	parts := map[string]*pb.SyncTimeline{}
 	for _, part := range answer.GetTimelines() {
 		parts[part.GetTimeline().GetTimeline()] = part
 	}
-	for _, t := range asked {
-		part, floor := parts[t.ID], r.change(t.ID).Floor
+	for _, a := range all {
+		if !a.current() {
+			continue
+		}
+		t := r.change(a.ID)
+		part, floor := parts[t.ID], t.Floor
 		if t.frozen() {
 			continue
 		}
@@ -292,35 +347,4 @@ func (r *Replica) isAckDue() bool {
 	}
 	l.ackAt = time.Time{}
 	return true
-}
-
-// ack tells the cluster what the device has stored, or what the user has read.
-func (r *Replica) ack(kind string, timelines []*timeline) {
-	request := &pb.AckRequest{Reader: r.config.User, PartialSuccess: true}
-	for _, t := range timelines[:min(len(timelines), maxAcks)] {
-		item := &pb.AckItem{Timeline: t.ID, ReadSeqId: new(t.Read)}
-		if kind == ackingStored {
-			request.Reader, item.ReadSeqId, item.DeliveredSeqId = r.reader(), nil, new(t.Complete)
-		}
-		request.Items = append(request.Items, item)
-	}
-	r.ask(kind, &pb.DeviceFrame{Request: &pb.DeviceFrame_Ack{Ack: request}}, func(f *pb.GatewayFrame) {
-		if f.GetAck() == nil {
-			r.pause(f.GetProblem())
-			return
-		}
-		for _, failed := range f.GetAck().GetFailed() {
-			if t := r.change(failed.GetTimeline()); t != nil {
-				if t.unackable = true; failed.GetError().GetReason() != "PERMISSION_DENIED" {
-					t.Doubt = max(t.Doubt, Suspected)
-				}
-			}
-		}
-		for _, item := range request.GetItems() {
-			if t := r.change(item.GetTimeline()); !t.unackable {
-				t.Delivered = max(t.Delivered, min(item.GetDeliveredSeqId(), t.Complete))
-				t.ReadAcked = max(t.ReadAcked, min(item.GetReadSeqId(), t.Read))
-			}
-		}
-	})
 }

@@ -19,7 +19,7 @@ import (
 // The salt is a hash of the account's random key, the timeline and the id. An app that submits an operation again
 // under its id therefore sends the same content, also when the outbox no longer has the first one.
 func (r *Replica) addSalt(op *Operation) map[string]string {
-	if _, given := op.Attributes[tidemark.SaltAttribute]; given || op.Kind == Recall {
+	if _, given := op.Attributes[tidemark.SaltAttribute]; given || op.Kind == Recall || op.Kind == Leave {
 		return op.Attributes
 	}
 	if r.account.SaltKey == "" {
@@ -58,6 +58,11 @@ func messageForApp(m *pb.Message) *pb.Message {
 		return m
 	}
 	return withContent(m, &pb.Message{Type: m.GetType(), Payload: m.GetPayload(), Attributes: own})
+}
+
+func timelineForApp(t Timeline) Timeline {
+	t.Newest = messageForApp(t.Newest)
+	return t
 }
 
 // outboxForApp is Outbox without the salts.

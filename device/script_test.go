@@ -19,12 +19,15 @@ import (
 
 // script is a file of testdata/device, whose README describes it.
 type script struct {
-	Name         string `json:"name"`
-	User         string `json:"user"`
-	Device       string `json:"device"`
-	MaxAttempts  int    `json:"max_attempts,omitempty"`
-	MaxAgeMillis int64  `json:"max_age_millis,omitempty"`
-	Steps        []step `json:"steps"`
+	Name             string `json:"name"`
+	User             string `json:"user"`
+	Device           string `json:"device"`
+	MaxAttempts      int    `json:"max_attempts,omitempty"`
+	MaxAgeMillis     int64  `json:"max_age_millis,omitempty"`
+	MaxBehind        uint64 `json:"max_behind,omitempty"`
+	ConditionalEdits bool   `json:"conditional_edits,omitempty"`
+	Pushes           bool   `json:"pushes,omitempty"`
+	Steps            []step `json:"steps"`
 }
 
 type step struct {
@@ -41,6 +44,7 @@ type input struct {
 	Priority   Priority          `json:"priority,omitempty"`
 	First      uint64            `json:"first,omitempty"`
 	Last       uint64            `json:"last,omitempty"`
+	Count      int               `json:"count,omitempty"`
 	Operation  *Operation        `json:"operation,omitempty"`
 	StoreFails bool              `json:"store_fails,omitempty"`
 }
@@ -50,6 +54,7 @@ type outcome struct {
 	Sent   []json.RawMessage `json:"sent,omitempty"`
 	Events []string          `json:"events,omitempty"`
 	State  []string          `json:"state,omitempty"`
+	Window string            `json:"window,omitempty"`
 	Wake   int64             `json:"wake,omitempty"`
 }
 
@@ -73,6 +78,8 @@ type player struct {
 	*Replica
 	config Config
 	store  failingStore
+	// seen describes the window of the last step, if that was one.
+	seen string
 }
 
 func must[T any](value T, err error) T {
@@ -85,7 +92,8 @@ func must[T any](value T, err error) T {
 func newPlayer(s *script) *player {
 	p := &player{config: Config{
 		User: s.User, Device: s.Device, MaxAttempts: s.MaxAttempts,
-		MaxAge: time.Duration(s.MaxAgeMillis) * time.Millisecond,
+		MaxAge:    time.Duration(s.MaxAgeMillis) * time.Millisecond,
+		MaxBehind: s.MaxBehind, ConditionalEdits: s.ConditionalEdits, Pushes: s.Pushes,
 	}}
 	p.Replica = must(OpenReplica(&p.store, p.config))
 	return p
@@ -94,6 +102,7 @@ func newPlayer(s *script) *player {
 func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	now := time.UnixMilli(in.At)
 	p.store.fails = in.StoreFails
+	p.seen = ""
 	switch in.Do {
 	case "restart":
 		p.Replica = must(OpenReplica(&p.store, p.config))
@@ -112,6 +121,20 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Load(now, in.Timeline, Interval{in.First, in.Last})
 	case "mark_read":
 		return p.MarkRead(now, in.Timeline, in.Last)
+	case "mark_unread":
+		return p.MarkUnread(now, in.Timeline, in.Last)
+	case "clear":
+		return p.Clear(now, in.Timeline)
+	case "hide":
+		return p.Hide(now, in.Timeline)
+	case "forget":
+		return p.Forget(now, in.Timeline)
+	case "window":
+		w, wanted := p.window(in.Timeline, in.Last, in.Count)
+		if p.seen = describeWindow(w); w.Loading && !p.timelines[in.Timeline].isWanted(wanted) {
+			return p.Load(now, in.Timeline, wanted)
+		}
+		return p.Tick(now)
 	case "submit":
 		return p.Submit(now, *in.Operation)
 	case "retry":
@@ -128,6 +151,9 @@ func toJSON(m proto.Message) json.RawMessage {
 
 func (p *player) outcomeOf(out Output, err error) outcome {
 	o := outcome{Fails: err != nil}
+	if err == nil {
+		o.Window = p.seen
+	}
 	if !out.Wake.IsZero() {
 		o.Wake = out.Wake.UnixMilli()
 	}
@@ -138,7 +164,11 @@ func (p *player) outcomeOf(out Output, err error) outcome {
 		o.Events = append(o.Events, describeEvent(e))
 	}
 	for _, id := range out.Changed {
-		o.State = append(o.State, describeTimeline(p.timelines[id].Timeline))
+		if t := p.timelines[id]; t != nil {
+			o.State = append(o.State, describeTimeline(t.Timeline))
+		} else {
+			o.State = append(o.State, id+" forgotten")
+		}
 	}
 	return o
 }
@@ -154,7 +184,9 @@ func describeEvent(e Event) string {
 		words = append(words, e.Operation.ID, e.Operation.State, e.Operation.SeqID, e.Operation.Reason)
 	case Refused:
 		words = append(words, e.Reason)
-	case HistoryChanged, News:
+	case Joined, Changed:
+		words = append(words, e.Role, e.To)
+	case HistoryChanged, News, Left:
 	default:
 		words = append(words, e.From, e.To)
 	}
@@ -168,7 +200,35 @@ func describeTimeline(t Timeline) string {
 	}
 	return fmt.Sprintf("%s [%s] floor=%d complete=%d announced=%d read=%d delivered=%d unread=%d stale=%t doubt=%d",
 		t.ID, strings.Join(intervals, ","), t.Floor, t.Complete, t.Announced, t.Read, t.Delivered, t.Unread, t.Stale,
-		t.Doubt)
+		t.Doubt) + describeListing(t)
+}
+
+// describeListing leaves out what is zero.
+func describeListing(t Timeline) (text string) {
+	if t.Newest != nil {
+		text += fmt.Sprintf(" newest=%d:%s", t.Newest.SeqId, t.Newest.Payload)
+	}
+	if title := t.Attributes["title"]; title != "" {
+		text += " title=" + title
+	}
+	if t.Role != "" {
+		text += " role=" + t.Role
+	}
+	if t.Left {
+		text += " left"
+	}
+	if t.Hidden {
+		text += " hidden"
+	}
+	return text
+}
+
+func describeWindow(w Window) string {
+	var seqs []string
+	for _, m := range w.Messages {
+		seqs = append(seqs, fmt.Sprint(m.SeqId))
+	}
+	return fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older)
 }
 
 // plain returns a value as JSON has it, so that spaces do not count.
@@ -181,8 +241,8 @@ const scripts = "../testdata/device"
 
 func TestConformance(t *testing.T) {
 	files := must(filepath.Glob(scripts + "/*.json"))
-	if len(files) < len(stories) {
-		t.Errorf("there are %d scripts of %d stories; run the tests with -update", len(files), len(stories))
+	if len(files) < len(allStories()) {
+		t.Errorf("there are %d scripts of %d stories; run the tests with -update", len(files), len(allStories()))
 	}
 	for _, file := range files {
 		var s script

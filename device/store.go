@@ -39,6 +39,7 @@ const (
 	accountKey     = "a"
 	timelinePrefix = "t"
 	outboxPrefix   = "o"
+	previewPrefix  = "p"
 	lastKey        = "\xff"
 )
 
@@ -55,6 +56,8 @@ type account struct {
 	History string `json:"history"`
 	// SaltKey is the random secret that salts are made from, or empty before the first one.
 	SaltKey string `json:"salt_key,omitempty"`
+	// Missed says that a part of the inbox was skipped or trimmed, and the list has not been read since.
+	Missed bool `json:"missed,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

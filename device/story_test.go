@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -196,13 +197,20 @@ var stories = map[string]func(*world){
 	},
 }
 
+func allStories() map[string]func(*world) {
+	all := maps.Clone(stories)
+	maps.Copy(all, participationStories)
+	maps.Copy(all, listStories)
+	return all
+}
+
 // format returns a script with one step on each line.
 func format(s *script) []byte {
 	return append(bytes.ReplaceAll(encode(s), []byte(`{"at":`), []byte("\n"+`{"at":`)), '\n')
 }
 
 func TestStories(t *testing.T) {
-	for name, story := range stories {
+	for name, story := range allStories() {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(script{Name: name})
 			defer func() {

@@ -61,6 +61,24 @@ type Timeline struct {
 	// Listed says that the user has a cursor in it. FromNow says that Complete has yet to be learnt.
 	Listed  bool `json:"listed"`
 	FromNow bool `json:"from_now"`
+
+	// Newest is the newest message that is not silent, or nil. It need not be among the stored ones. Attributes are
+	// those of the timeline when it was last listed or opened. Nobody may change either.
+	Newest     *pb.Message       `json:"-"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	// Role is "reader", "writer" or "moderator" for a participant, and else empty.
+	Role string `json:"role,omitempty"`
+	// Left says that the user was removed, or the conversation deleted. The device then asks nothing about it.
+	Left bool `json:"left,omitempty"`
+	// JoinedMillis is the time of a join while Complete has yet to be learnt after it, and else 0.
+	JoinedMillis int64 `json:"joined_millis,omitempty"`
+	// Hidden says that the user has deleted it for itself, when the floor was HiddenAt, and no message has come since.
+	Hidden   bool   `json:"hidden,omitempty"`
+	HiddenAt uint64 `json:"hidden_at,omitempty"`
+	// The cluster has yet to learn these: that Read was moved back, the floor of a Clear, and HiddenAt.
+	Rewound bool   `json:"rewound,omitempty"`
+	Cleared uint64 `json:"cleared,omitempty"`
+	Hiding  bool   `json:"hiding,omitempty"`
 }
 
 // timeline is a Timeline with what is not stored.
@@ -78,9 +96,42 @@ type timeline struct {
 	uncounted bool
 	// overtaken says that the cluster's read mark or the floor has risen since it was last asked for the count.
 	overtaken bool
-	// These hold for one connection. refused stops all requests, and the next two only their own.
-	subscribed, refused, unfollowable, unackable bool
+	// unseen says that the next count is asked for with a preview. previewed is the last SeqId at the last one.
+	unseen    bool
+	previewed uint64
+	// turn counts the changes that make the answers under way worthless.
+	turn int
+	access
 }
+
+// access holds for one connection and one participation.
+type access struct {
+	// refused stops all requests, and the next two only their own.
+	subscribed, refused, unfollowable, unackable bool
+	// resubscribed says that a refused subscription was tried again.
+	resubscribed bool
+	// probed says that the user's cursor was asked for, and hiddenAsked that of hiddenDevice.
+	probed, hiddenAsked bool
+	// unaccounted says that a conversation has left the list, and the inbox has not said why.
+	unaccounted bool
+}
+
+// asked is a timeline in a request.
+type asked struct {
+	*timeline
+	at int
+}
+
+func askedOf(timelines []*timeline) []asked {
+	all := make([]asked, len(timelines))
+	for i, t := range timelines {
+		all[i] = asked{t, t.turn}
+	}
+	return all
+}
+
+// current reports whether the answer still counts.
+func (a asked) current() bool { return a.at == a.turn }
 
 type parkedMessage struct {
 	*pb.Message
@@ -89,7 +140,7 @@ type parkedMessage struct {
 }
 
 // frozen reports whether messages have to wait.
-func (t *timeline) frozen() bool { return t.Doubt != NoDoubt || t.FromNow }
+func (t *timeline) frozen() bool { return t.Doubt != NoDoubt || t.FromNow || t.JoinedMillis != 0 }
 
 // Kind is what an Operation does.
 type Kind string
@@ -99,6 +150,8 @@ const (
 	Append Kind = "append"
 	Edit   Kind = "edit"
 	Recall Kind = "recall"
+	// Leave removes the user from the participants. It has no target and no content.
+	Leave Kind = "leave"
 )
 
 // State is how far an Operation has come.
@@ -129,13 +182,16 @@ type Operation struct {
 	Attributes map[string]string `json:"attributes,omitempty"`
 	// ClientTime is in RFC 3339, or empty.
 	ClientTime string `json:"client_time,omitempty"`
+	// ExpectedRevision, if not nil, has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision
+	// of the message. That of a message that was never revised is 0.
+	ExpectedRevision *uint64 `json:"expected_revision,omitempty"`
 
 	// Order is its place in the outbox.
 	Order uint64 `json:"order,omitempty"`
 	State State  `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.
 	SeqID uint64 `json:"seq_id,omitempty"`
-	// Reason says why it is not sent again: one of docs/errors.md, or GAVE_UP.
+	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway.
 	Reason string `json:"reason,omitempty"`
 	// Attempts counts from SinceMillis. Maybe says that one of them may have been applied.
 	Attempts    int   `json:"attempts,omitempty"`
@@ -173,6 +229,14 @@ const (
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt or a presence.
 	News EventKind = "news"
+	// Joined says that the user has become a participant, with a Role and the first SeqId To. Changed has both after
+	// a change of either.
+	Joined  EventKind = "joined"
+	Changed EventKind = "changed"
+	// Left says that the user has left or was removed. The device keeps the messages until Forget.
+	Left EventKind = "left"
+	// Skipped says that the entries From to To do not arrive, by Config.MaxBehind. A window fetches them.
+	Skipped EventKind = "skipped"
 )
 
 // Event is something that the app is told, after it was stored. Its kind says which fields it has. Nobody may change
@@ -185,6 +249,7 @@ type Event struct {
 	Operation *Operation
 	Reason    string
 	Frame     *pb.GatewayFrame
+	Role      string
 }
 
 func encode(v any) []byte {

@@ -21,14 +21,21 @@ func (r *Replica) verify(t *timeline) {
 			}
 		}
 	}
-	had, asked := t.Announced, t.Complete
+	had, complete, a := t.Announced, t.Complete, asked{t, t.turn}
 	request := &pb.VerifyRequest{Timeline: t.ID, Points: points}
 	r.ask(verifying, &pb.DeviceFrame{Request: &pb.DeviceFrame_Verify{Verify: request}}, func(f *pb.GatewayFrame) {
 		switch p := f.GetProblem(); {
-		case r.change(t.ID).Complete != asked: // the floor has risen: ask again
+		case !a.current() || r.change(t.ID).Complete != complete: // the floor has risen: ask again
+			return
+		case p.GetTitle() == "PERMISSION_DENIED" && r.concludeRemoval(t):
 			return
 		case p.GetTitle() == "TIMELINE_NOT_FOUND":
-			r.vanished(t, had)
+			if t.Complete == 0 && t.Role != "" {
+				r.emit(Event{Kind: Deleted, Timeline: t.ID})
+			}
+			if r.vanished(t, had); t.Role != "" {
+				r.depart(t)
+			}
 		case p.GetTitle() == "MESSAGE_NOT_FOUND":
 			r.raiseFloor(t, t.Complete+2)
 		case f.GetVerify() == nil:
@@ -68,6 +75,11 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 	if t.Doubt == Restored { // the cluster's marks may be older, and the floor lower
 		r.unpark(t, everything.Last)
 		r.refetchRevised(t, t.Complete)
+		t.dropPreview()
+		t.hiddenAsked = false
+		if !t.Hiding {
+			t.HiddenAt = 0
+		}
 		t.Read, t.ReadAcked, t.Delivered = min(t.Read, t.Complete), 0, 0
 		t.Floor, t.subscribed, t.unackable = min(t.Floor, max(1, first)), false, false
 		t.Counted, t.uncounted, t.Stale = t.Complete, true, t.ID != r.Inbox()
@@ -103,6 +115,11 @@ func (r *Replica) vanished(t *timeline, had uint64) {
 		lost = r.ownMessages(t, 1)
 	}
 	announced := t.Announced
+	t.Rewound = false
+	t.Hiding = false
+	t.HiddenAt = 0
+	t.JoinedMillis = 0
+	t.Attributes = nil
 	r.rewind(t, 0, 0)
 	r.rewindOutbox(t, 0, lost, "TIMELINE_NOT_FOUND")
 	if t.Floor, t.Stale, t.Listed = 1, false, false; announced != had {
@@ -121,6 +138,14 @@ func (r *Replica) ownMessages(t *timeline, from uint64) []*pb.Message {
 func (r *Replica) rewind(t *timeline, equal, to uint64) {
 	r.drop(t, Interval{equal + 1, everything.Last})
 	r.refetchRevised(t, equal)
+	t.dropPreview()
+	if t.Cleared > to+1 {
+		t.Cleared = 0
+	}
+	if t.HiddenAt > to+1 {
+		t.HiddenAt = 0
+		t.Hiding = false
+	}
 	r.unpark(t, everything.Last)
 	t.Complete, t.Announced, t.Counted, t.Digest = to, to, to, r.get(t, to).GetDigest()
 	if to == 0 {

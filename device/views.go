@@ -71,10 +71,17 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 	return observe(ctx, d, topic{outbox: true}, d.replica.outboxForApp)
 }
 
-// Timelines observes the list of conversations: all timelines but the inbox, the one with the newest message first.
+// Timelines observes the list of conversations: all timelines but the inbox, those of Config.Pushes and the hidden
+// ones, the one with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true}, func() []Timeline {
-		return slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool { return t.ID == d.replica.Inbox() })
+		all := slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool {
+			return t.Hidden || d.replica.isFeed(t.ID)
+		})
+		for i := range all {
+			all[i] = timelineForApp(all[i])
+		}
+		return all
 	})
 }
 
@@ -89,8 +96,8 @@ type Window struct {
 	Loading, Older bool
 }
 
-// Window observes up to count entries of a timeline that end at last, or at the newest one if that is 0. It fetches
-// those that the device lacks.
+// Window observes up to count messages of a timeline that end at the SeqId last, or at the newest one if that is 0.
+// Silent messages among and after them come too, and do not count. It fetches what the device lacks.
 func (d *Device) Window(ctx context.Context, timeline string, last uint64, count int) iter.Seq[Window] {
 	return observe(ctx, d, topic{timeline: timeline}, func() Window {
 		w, wanted := d.replica.window(timeline, last, count)
@@ -100,34 +107,6 @@ func (d *Device) Window(ctx context.Context, timeline string, last uint64, count
 		return w
 	})
 }
-
-func (t *timeline) isWanted(i Interval) bool {
-	all := t.wanted
-	for _, stored := range t.Intervals {
-		all = all.With(stored)
-	}
-	return all.Covers(i)
-}
-
-func (r *Replica) window(id string, last uint64, count int) (w Window, wanted Interval) {
-	t := r.timelines[id]
-	if t == nil {
-		return Window{Timeline: Timeline{ID: id}}, wanted
-	}
-	last = min(cmp.Or(last, t.Complete), t.Complete)
-	wanted = Interval{max(t.Floor, last+1-min(last, uint64(max(0, count)))), last}
-	w = Window{Timeline: t.Timeline, Loading: !t.Intervals.Covers(wanted), Older: wanted.First > t.Floor}
-	if stored, ok := t.Intervals.Find(last); ok {
-		w.Messages = slices.DeleteFunc(r.read(t, Interval{max(stored.First, wanted.First), last}), isRevisionEntry)
-	}
-	for i, m := range w.Messages {
-		w.Messages[i] = messageForApp(m)
-	}
-	w.Pending = slices.DeleteFunc(r.outboxForApp(), func(op Operation) bool { return op.Timeline != id })
-	return w, wanted
-}
-
-func isRevisionEntry(m *pb.Message) bool { return m.GetRevises() != nil }
 
 // consumerBatch bounds the entries that a consumer has in memory.
 const consumerBatch = 256
@@ -157,8 +136,11 @@ func (d *Device) consume(t *timeline, handle func(context.Context, *pb.Message) 
 		d.mu.Lock()
 		id, from := t.ID, t.Consumed
 		to := min(max(from, t.Floor-1)+consumerBatch, t.Complete)
-		if from >= to || d.ctx.Err() != nil {
+		if from >= to || d.ctx.Err() != nil || d.replica.timelines[id] != t {
 			delete(running, id)
+			if again := d.replica.timelines[id]; again != nil && again != t { // it was forgotten, and is back
+				d.notify(topic{timelines: true})
+			}
 			d.mu.Unlock()
 			return
 		}

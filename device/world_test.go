@@ -65,6 +65,9 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 		w.script.Steps = append(w.script.Steps, step{in, w.outcomeOf(out, err)})
 	}
 	w.checkFrames(out.Frames)
+	if in.Do == "forget" && err == nil {
+		delete(w.shown, in.Timeline)
+	}
 	if w.failed != nil {
 		w.connected = false
 		w.do(input{Do: "restart"})
@@ -112,6 +115,9 @@ func (w *world) checkEvent(e Event) {
 		if known {
 			w.shown[e.Timeline] = max(last, e.To-1)
 		}
+	case Skipped:
+		w.require(w.config.MaxBehind > 0 && e.To-e.From >= w.config.MaxBehind, "needless: %s", describeEvent(e))
+		w.shown[e.Timeline] = e.To
 	case Diverged, Deleted:
 		w.require(e.Kind == Deleted || w.cluster.epoch > 1, "false alarm: %s", describeEvent(e))
 		w.shown[e.Timeline] = e.To
@@ -161,6 +167,10 @@ func (w *world) subscribe(f *pb.Follow) {
 	if l != nil {
 		last = l.last()
 	}
+	if w.cluster.refuses(id) {
+		w.deny(id)
+		return
+	}
 	if f.Newest {
 		after = last
 	}
@@ -186,6 +196,10 @@ func (w *world) push() {
 	for _, id := range slices.Sorted(maps.Keys(w.tails)) {
 		l := w.cluster.log(id)
 		if l == nil || !w.connected {
+			continue
+		}
+		if l.removed {
+			w.deny(id)
 			continue
 		}
 		if w.tails[id] < l.first-1 {
@@ -339,7 +353,8 @@ func (w *world) submit(kind Kind, id, messageID string, target uint64) {
 func (w *world) checkComplete() {
 	for id, t := range w.timelines {
 		l := w.cluster.log(id)
-		if l != nil && (t.Priority > Background || w.isConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
+		if l != nil && !l.removed &&
+			(t.Priority > Background || w.isConversation(id) && l.first == 1 && w.cluster.epoch == 1) {
 			w.require(t.Complete >= l.last(), "hole forgotten: %s, of %d", describeTimeline(t.Timeline), l.last())
 		}
 	}
@@ -347,7 +362,7 @@ func (w *world) checkComplete() {
 
 // checkUnread checks the counts of a settled device.
 func (w *world) checkUnread(id string) {
-	if t := w.timelines[id]; t != nil && w.cluster.log(id) != nil {
+	if t := w.timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
 		want := w.cluster.cursor(id)
 		w.require(t.Unread == want.GetUnread() && !t.Stale, "unread differs: %s, and the cluster has %v",
 			describeTimeline(t.Timeline), want)
@@ -366,9 +381,14 @@ func (w *world) checkEqual() {
 			w.require(len(t.Intervals) == 0 || id == myInbox, "%s is still there", describeTimeline(t.Timeline))
 			continue
 		}
+		if l.removed {
+			w.checkLeft(t.Timeline)
+			continue
+		}
 		w.require(t.Complete == l.last(), "%s, of %d", describeTimeline(t.Timeline), l.last())
-		if id != myInbox {
+		if !w.isFeed(id) {
 			w.checkUnread(id)
+			w.checkListing(t.Timeline)
 		}
 		for _, m := range must(reopened.Messages(id, Interval{l.first, l.last()})) {
 			want := w.cluster.resolve(id, m.SeqId)

@@ -166,6 +166,14 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_ListCursors:
 		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
 		return call(pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors())
+	case *pb.DeviceFrame_SetParticipants:
+		reply := &pb.SetParticipantsResponse{}
+		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: reply}
+		return call(pb.TimelineService_SetParticipants_FullMethodName, r.SetParticipants, reply)
+	case *pb.DeviceFrame_ListParticipants:
+		reply := &pb.ListParticipantsResponse{}
+		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: reply}
+		return call(pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, reply)
 	case *pb.DeviceFrame_Signal:
 		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
 		return call(pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled())

@@ -1,0 +1,154 @@
+package device
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// This file adds participants and previews to the model, as a cluster with grants for participants has them.
+
+// refuses reports whether the user was removed from a timeline.
+func (m *model) refuses(id string) bool { return m.logs[id] != nil && m.logs[id].removed }
+
+func denied(id string) *pb.Problem {
+	return &pb.Problem{Title: "PERMISSION_DENIED", Status: 403, Metadata: map[string]string{"timeline": id}}
+}
+
+// refusal returns why a request fails as a whole, or nil.
+func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
+	list := f.GetListCursors()
+	if m.old && (list.GetWithPreviews() || f.GetSetParticipants() != nil) {
+		panic(violation(fmt.Sprint("an older gateway ends the connection after ", f)))
+	}
+	if list.GetWithPreviews() && m.previewRoom > 0 && len(list.Timelines) > m.previewRoom {
+		return &pb.Problem{Title: "INVALID_ARGUMENT", Status: 400}
+	}
+	ids := []string{f.GetAppend().GetTimeline(), f.GetRevise().GetTimeline(), f.GetVerify().GetTimeline()}
+	for _, have := range f.GetSync().GetHave() {
+		ids = append(ids, have.Timeline)
+	}
+	if at := slices.IndexFunc(ids, m.refuses); at >= 0 {
+		return denied(ids[at])
+	}
+	return nil
+}
+
+func (m *model) tell(attributes map[string]string) {
+	m.clock += 1_000_003
+	attributes[tidemark.SilentAttribute] = ""
+	m.add(&pb.Message{
+		Timeline: myInbox, MessageId: fmt.Sprint("~", m.clock), Type: tidemark.ParticipationType,
+		Attributes: attributes, Silent: true,
+	})
+}
+
+// dismiss removes the user, if it is a participant.
+func (m *model) dismiss(id, event string) {
+	if l := m.logs[id]; l != nil && l.role != "" {
+		l.role = ""
+		l.removed = true
+		l.cursors = map[string]modelCursor{}
+		m.tell(map[string]string{"event": event, "timeline": id})
+	}
+}
+
+// listed returns a cursor as a request asks for it.
+func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
+	l, c := m.logs[id], m.cursor(id)
+	c.Reader = r.GetReader()
+	c.FloorSeqId = l.cursors[c.Reader].floor
+	if r.WithPreviews {
+		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
+		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
+		if l.title != "" {
+			c.Preview.Attributes = map[string]string{"title": l.title}
+		}
+	}
+	return c
+}
+
+func (m *model) newest(id string) *pb.Message {
+	l := m.logs[id]
+	for seq := l.last(); seq >= max(l.first, l.cursors[me].floor); seq-- {
+		if e := l.entries[seq-1]; e.Revises == nil && !e.Silent {
+			return m.resolve(id, seq)
+		}
+	}
+	return nil
+}
+
+// join adds the user to a conversation, or changes its participation. The timeline looks trimmed at first.
+func (w *world) join(id, role string, first uint64) {
+	m := w.cluster
+	if m.logs[id] == nil {
+		m.logs[id] = &modelLog{first: 1, cursors: map[string]modelCursor{}}
+	}
+	l, event := m.logs[id], tidemark.EventChanged
+	if l.role == "" {
+		event = tidemark.EventJoined
+	}
+	if _, follows := w.tails[id]; follows && first != l.first {
+		w.deny(id)
+	}
+	c := l.cursors[me]
+	if c.floor <= l.first {
+		c.floor = 0
+	}
+	c.floor = max(c.floor, first)
+	l.cursors[me] = c
+	l.role = role
+	l.first = first
+	l.removed = false
+	m.tell(map[string]string{"event": event, "timeline": id, "role": role, "first_seq_id": fmt.Sprint(first)})
+	w.push()
+}
+
+// deny ends a subscription.
+func (w *world) deny(id string) {
+	delete(w.tails, id)
+	w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_Ended{Ended: denied(id)}})
+}
+
+// whisper has somebody else append a silent message.
+func (w *world) whisper(id string) {
+	w.cluster.append(&pb.AppendRequest{
+		Timeline: id, MessageId: w.newID(), Sender: "bob", Payload: []byte("+1"), Attributes: withSilence(nil),
+	})
+	w.push()
+}
+
+// receipt tells the device of a cursor.
+func (w *world) receipt(id, reader string) {
+	c := w.cluster.logs[id].cursors[reader]
+	receipt := &pb.Receipt{Timeline: id, Reader: reader, ReadSeqId: c.read, FloorSeqId: c.floor}
+	w.news = append(w.news, &pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
+}
+
+func (w *world) markUnreadElsewhere(id string, seq uint64) {
+	item := &pb.AckItem{Timeline: id, ReadSeqId: new(seq - 1)}
+	w.cluster.ack(&pb.AckRequest{Reader: me, Rewind: true, Items: []*pb.AckItem{item}})
+	w.receipt(id, me)
+}
+
+// checkListing checks what a list shows of a timeline, and that the cluster has the user's marks.
+func (w *world) checkListing(t Timeline) {
+	l, newest := w.cluster.logs[t.ID], w.cluster.newest(t.ID)
+	w.require(!t.Left && t.Read == l.cursors[me].read, "%s, and the cluster has %+v", describeTimeline(t), l.cursors)
+	if _, listed := l.cursors[me]; listed && !w.cluster.old {
+		w.require(t.Role == l.role && proto.Equal(t.Newest, newest), "%s, and the cluster has the role %q and %v",
+			describeTimeline(t), l.role, newest)
+		w.require(t.Floor == max(l.first, l.cursors[me].floor), "%s, and the cluster has %d and %+v",
+			describeTimeline(t), l.first, l.cursors)
+	}
+}
+
+// checkLeft checks a conversation from which the user was removed.
+func (w *world) checkLeft(t Timeline) {
+	w.require(t.Role == "" && t.Unread == 0 && !t.Listed, "the user has left %s", describeTimeline(t))
+}
