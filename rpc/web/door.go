@@ -10,6 +10,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -37,11 +38,14 @@ type Options struct {
 	LocalOnly bool
 	// Retries says when refused clients should come again; may be nil.
 	Retries *retryafter.Scheduler
+	// Logger hears of pages that were refused, because a browser does not tell them why; may be nil.
+	Logger *slog.Logger
 
 	// Events serves the event streams in place of a Tail of API; may be nil. It also gets the parameters of a
 	// session. Others serves more routes, each by its method and path, as in "POST /v1/push". Both run after the
 	// door's checks. They answer, or return an error for a problem without having written anything. Events also
-	// gets HEAD requests, and must begin no stream for them.
+	// gets HEAD requests, and must begin no stream for them. One of Others that streams closes the body of its request
+	// when it is done with the bytes, which then no longer count as in flight.
 	Events func(http.ResponseWriter, *http.Request, Subscriptions) error
 	Others map[string]func(w http.ResponseWriter, r *http.Request, body []byte) error
 }
@@ -73,7 +77,7 @@ type Door struct {
 
 // New returns a door. The error names an origin that is not valid.
 func New(o Options) (*Door, error) {
-	browser, err := newBrowserGuard(o.Origins, o.LocalOnly)
+	browser, err := newBrowserGuard(o.Origins, o.LocalOnly, o.Logger)
 	if err != nil {
 		return nil, err
 	}
@@ -139,6 +143,7 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 	}
 	r = r.WithContext(ctx)
 	if other := d.options.Others[r.Method+" "+r.URL.Path]; other != nil {
+		r.Body = metered
 		return other(w, r, body)
 	}
 	if !strings.HasPrefix(r.URL.Path, connectPrefix) {
@@ -251,4 +256,13 @@ func (m *meteredReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (m *meteredReader) release() { m.all.Add(-m.own) }
+func (m *meteredReader) release() {
+	m.all.Add(-m.own)
+	m.own = 0
+}
+
+// Close stops counting what was read. The HTTP server closes the body itself.
+func (m *meteredReader) Close() error {
+	m.release()
+	return nil
+}

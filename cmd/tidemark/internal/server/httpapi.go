@@ -31,7 +31,7 @@ func (s *server) withAPI(others http.Handler) (http.Handler, error) {
 		return others, nil
 	}
 	options := web.Options{
-		API: presentAPI{s}, Origins: s.cfg.HTTPOrigins, Retries: s.retries,
+		API: presentAPI{s}, Origins: s.cfg.HTTPOrigins, Retries: s.retries, Logger: s.logger,
 		LocalOnly: s.cfg.Security.openness() != "" && startup.IsLoopback(s.cfg.HTTPListen),
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			web.ChangesRoute: web.Changes(presentAPI{s}),
