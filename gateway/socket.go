@@ -137,7 +137,16 @@ func (c *socket) read(s *session, first bool) {
 		return
 	}
 	s.close(s.gateway.goodbyeOfReader(err))
+	s.gateway.markOffline(s)
 	c.drain()
+}
+
+// markOffline ends the presence of a closed session. Its release may take goodbyeTime more, and does if the device
+// has vanished.
+func (g *Gateway) markOffline(s *session) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.unregister(s)
 }
 
 // drain ends the reader. To close with unread data would reset the connection, and the device might lose the goodbye.
