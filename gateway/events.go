@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"math/rand/v2"
 	"net/http"
@@ -61,8 +62,7 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 		return err
 	}
 	defer func() { <-link.done }()
-	age := maxStreamAge/2 + rand.N(maxStreamAge/2)
-	err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(age + goodbyeTime))
+	age, err := limitAge(w)
 	if err == nil {
 		err = s.begin(r, following)
 	}
@@ -74,6 +74,19 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 	link.out = web.NewEventWriter(w)
 	close(link.ready)
 	go s.work()
+	s.keepStream(r.Context(), age, link.done)
+	return nil
+}
+
+// limitAge returns how long an event stream may last, and has its writes fail soon after that.
+func limitAge(w http.ResponseWriter) (time.Duration, error) {
+	age := maxStreamAge/2 + rand.N(maxStreamAge/2)
+	return age, http.NewResponseController(w).SetWriteDeadline(time.Now().Add(age + goodbyeTime))
+}
+
+// keepStream sends heartbeats until the link is done, or else closes the session at its age or with its request.
+func (s *session) keepStream(request context.Context, age time.Duration, done <-chan struct{}) {
+	g := s.gateway
 	heartbeat := &frame{content: &pb.GatewayFrame{}, size: frameOverhead}
 	for beats, old := time.Tick(g.options.Heartbeat), time.After(age); ; s.sendIfRoom(heartbeat) {
 		select {
@@ -81,11 +94,11 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 			continue
 		case <-old:
 			s.close(g.renewal())
-		case <-r.Context().Done():
+		case <-request.Done():
 			s.close(nil)
-		case <-link.done:
+		case <-done:
 		}
-		return nil
+		return
 	}
 }
 
@@ -251,8 +264,10 @@ func (c *stream) add(f *frame) error {
 	return nil
 }
 
-func (c *stream) hurry() {
-	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(goodbyeTime))
+func (c *stream) hurry() { hurryResponse(c.w) }
+
+func hurryResponse(w http.ResponseWriter) {
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(goodbyeTime))
 }
 
 func (c *stream) finish(bye *goodbye) {

@@ -162,11 +162,13 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.metrics, err = newMetrics(g); err != nil {
 		return nil, err
 	}
+	streams := &frameStreams{gateway: g}
 	g.door, err = web.New(web.Options{
 		API: g.cluster, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
-		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents,
+		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents, Logger: o.Logger,
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
+			"POST " + streamPath: streams.serveStream, "POST " + framesPath: streams.serveFrames,
 		},
 	})
 	if err != nil {
