@@ -26,7 +26,7 @@ settings.nodes = settings.nodes.map((node) => new URL("..", location.href).pathn
 export const localReads = { on: false };
 
 /** The reads that take a consistency. */
-const reads = /\/(Read|Get|GetTimeline|List(Timelines|Cursors|Recipients|Policies|Access))$/;
+const reads = /\/(Read|Get|GetTimeline|List(Timelines|Cursors|Recipients|Participants|Policies|Access))$/;
 
 /** The key or token stays in this tab, and ends with it. */
 export const token = {
@@ -40,9 +40,9 @@ export class Failure extends Error {
     super(message);
   }
 
-  /** The same call may succeed later, or at another node. A write may have been applied. */
+  /** The same call may succeed later, or at another node. A write may have been applied. 501 is an unknown call. */
   get transient(): boolean {
-    return this.status === 0 || this.status === 429 || this.status >= 500;
+    return this.status === 0 || this.status === 429 || (this.status >= 500 && this.status !== 501);
   }
 }
 

@@ -5,14 +5,17 @@ import type { Message } from "./api.js";
 import { call, localReads } from "./client.js";
 import { bytes, hex } from "./format.js";
 import { useLoad } from "./load.js";
+import { allows } from "./participation.js";
 import { Badge, MessageLink, Toggle } from "./ui.js";
 
 const mostShown = 2000;
 
+const goneReasons = "which was trimmed or deleted, or edited after this inbox had left";
+
 /** Reveal is offered to a caller who has the verb on the timeline, or else on the whole cluster. */
 export function Reveal(p: { verb: string; timeline?: string; on: boolean; set: (on: boolean) => void }) {
   const { data: can } = useLoad((signal) => call("AccessService/Can", { timeline: p.timeline }, signal), [p.timeline]);
-  const offered = can ? can.verbs.includes(p.verb) : localReads.on; // Can needs a leader
+  const offered = can ? allows(can, p.verb) : localReads.on; // Can needs a leader
   if (p.on || offered) return <Toggle on={p.on} set={p.set}>Show payloads</Toggle>;
   return can ? <span class="soft">Payloads need the verb {p.verb}.</span> : null;
 }
@@ -39,13 +42,13 @@ export const pairs = (attributes: Record<string, string>) =>
   Object.entries(attributes).map(([key, value]) => `${key}=${value}`).join("\n");
 
 /** Says what an entry is besides a plain message, and so why it may have no content. */
-function History({ of: { timeline, source, revision, revises } }: { of: Message }) {
+function History({ of: { timeline, source, revision, revises, silent } }: { of: Message }) {
   const fate = revises?.compacted ? "compacted" : revises?.superseded ? "superseded" : revises?.gone && "trimmed";
   return (
     <>
       {source && (
         <div>
-          {source.gone ? `From ${source.timeline} #${source.seq_id}, which was trimmed or deleted` : (
+          {source.gone ? `From ${source.timeline} #${source.seq_id}, ${goneReasons}` : (
             <>From <MessageLink timeline={source.timeline} seq={source.seq_id}>
               {source.timeline} #{source.seq_id}
             </MessageLink></>
@@ -58,6 +61,7 @@ function History({ of: { timeline, source, revision, revises } }: { of: Message 
           <MessageLink timeline={source?.timeline ?? timeline} seq={revises.seq_id} />
         </div>
       )}
+      {silent && <Badge>silent</Badge>}
       {fate && <Badge>{fate}</Badge>}
       {revision && <Badge tone="warn">{revision.redacted ? "redacted" : `revision ${revision.revision}`}</Badge>}
     </>

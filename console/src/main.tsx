@@ -15,6 +15,7 @@ import { Devices } from "./pages/devices.js";
 import { Members } from "./pages/members.js";
 import { Message } from "./pages/message.js";
 import { Overview } from "./pages/overview.js";
+import { Conversations } from "./pages/participants.js";
 import { Policies } from "./pages/policies.js";
 import { Runbook } from "./pages/runbook.js";
 import { Search } from "./pages/search.js";
@@ -31,6 +32,7 @@ const pages = new Map<string, [string, FunctionComponent<{ params: Params }>, st
   ["members", ["Members", Members]],
   ["timelines", ["Timelines", Timelines]],
   ["timeline", ["Timeline", Timeline, "timelines"]],
+  ["conversations", ["Conversations", Conversations]],
   ["message", ["Message", Message]],
   ["search", ["Search", Search]],
   ["devices", ["Devices", Devices]],

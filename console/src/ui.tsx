@@ -103,20 +103,35 @@ export function usePages(...keys: unknown[]) {
   return { token: tokens.at(-1) ?? "", buttons };
 }
 
+interface Field {
+  label: string;
+  hint?: string;
+  required?: boolean;
+  type?: "password";
+  /** Makes it a choice. The first option is the default. */
+  options?: string[];
+}
+
 /** Fields are the inputs of a form, by the name of their value. */
-export type Fields = Record<string, { label: string; hint?: string; required?: boolean; type?: "password" }>;
+export type Fields = Record<string, Field>;
 
 export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Params;
 
 export const Inputs = ({ fields, values = {}, readOnly }: { fields: Fields; values?: Params; readOnly?: boolean }) => (
   <>
-    {Object.entries(fields).map(([name, { label, hint, ...more }]) => (
+    {Object.entries(fields).map(([name, { label, hint, options, ...more }]) => (
       <label key={name + values[name]}>
         {label}
-        <input
-          name={name} defaultValue={values[name]} placeholder={hint} required={more.required} readOnly={readOnly}
-          type={more.type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false}
-        />
+        {options ? (
+          <select name={name} disabled={readOnly}>
+            {options.map((option) => <option selected={option === values[name]}>{option}</option>)}
+          </select>
+        ) : (
+          <input
+            name={name} defaultValue={values[name]} placeholder={hint} required={more.required} readOnly={readOnly}
+            type={more.type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false}
+          />
+        )}
       </label>
     ))}
   </>

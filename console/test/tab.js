@@ -45,7 +45,12 @@ export class Tab {
   }
 
   async fill(values) {
-    for (const [label, value] of Object.entries(values)) await this.page.getByLabel(label, { exact: true }).fill(value);
+    for (const [name, value] of Object.entries(values)) {
+      const choice = this.page.getByRole("combobox", { name, exact: true });
+      const field = this.page.getByLabel(name, { exact: true }).or(choice);
+      if (await field.evaluate((element) => element.tagName === "SELECT")) await field.selectOption(value);
+      else await field.fill(value);
+    }
   }
 
   /** Does an action, checks its command line and its report, and returns the report. */

@@ -7,12 +7,13 @@ import { call, type Sparse } from "../client.js";
 import { command, durationOf, durationText } from "../format.js";
 import { useLoad } from "../load.js";
 import { secret, sha256 } from "../oidc.js";
+import { explainingAge } from "../participation.js";
 import type { Params } from "../route.js";
 import { pageSize, Section, Show, Table, Time, usePages } from "../ui.js";
 import { grantColumns, Why } from "./why.js";
 
 async function change(request: Sparse<ChangeAccessRequest>, signal: AbortSignal): Promise<string> {
-  const { unconfirmed_members: late } = await call("AccessService/ChangeAccess", request, signal);
+  const { unconfirmed_members: late } = await call("AccessService/ChangeAccess", request, signal).catch(explainingAge);
   return late.length ? `It is in force, but not yet on ${late.join(", ")}.` : "It is in force on all members.";
 }
 
@@ -35,15 +36,24 @@ function List<K extends keyof AccessRecord>(p: {
 
 const verbsOf = (v: Params) => (v.verbs ?? "").split(/[\s,]+/).filter(Boolean);
 
+const onlyParticipants = "only for participants";
+
+/** It is undefined instead of false, because an older node refuses a request that has the field at all. */
+const forParticipants = (v: Params) => v.holds === onlyParticipants || undefined;
+
 const allow = (
   <Act
     title="Grant verbs" effect="The subject is a principal, or role:NAME. For the whole cluster use the command line."
     fields={{
       subject: { label: "Subject", required: true }, verbs: { label: "Verbs", hint: "read,tail", required: true },
       scope: { label: "Scope", hint: "conv/", required: true },
+      holds: { label: "Holds", options: ["in the whole scope", onlyParticipants] },
     }}
-    command={(v) => command("grant", v.subject || "SUBJECT", verbsOf(v).join() || "VERBS", v.scope || "SCOPE")}
-    run={(signal, v) => change({ grant: { subject: v.subject, verbs: verbsOf(v), scope: v.scope } }, signal)}
+    command={(v) => command("grant", v.subject || "SUBJECT", verbsOf(v).join() || "VERBS", v.scope || "SCOPE",
+      forParticipants(v) && "--participants")}
+    run={(signal, v) => change({
+      grant: { subject: v.subject, verbs: verbsOf(v), scope: v.scope, participants: forParticipants(v) },
+    }, signal)}
   />
 );
 
@@ -52,7 +62,7 @@ const revoke = (g: Grant) => (
     label="Revoke" title={`Revoke ${g.verbs.join(", ")} of ${g.subject}`}
     effect={g.deny ? "What other grants allow is then allowed again." : "Streams that depend on it end."}
     command={() => command("revoke", g.subject, g.verbs.join(), g.scope || "--everywhere", g.exact && "--exact",
-      g.deny && "--deny")}
+      g.deny && "--deny", g.participants && "--participants")}
     run={(signal) => change({ revoke: g }, signal)}
   />
 );

@@ -8,6 +8,7 @@ import { go, type Params } from "../route.js";
 import {
   Facts, Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages,
 } from "../ui.js";
+import { Participants } from "./participants.js";
 import { conditions, dryRun } from "./policies.js";
 
 const tailMillis = 1000;
@@ -57,7 +58,8 @@ function Messages({ params, page, head, shown }: { params: Params; page: ReadRes
       {!older && BigInt(head.first_seq_id) > 1n && (
         <Note>
           Everything before #{head.first_seq_id} is gone: it was trimmed, deleted with an earlier timeline of this
-          name, or left out of an import. There are no other gaps in a timeline.
+          name, or left out of an import. To a participant, what precedes its join is gone too. There are no other gaps
+          in a timeline.
         </Note>
       )}
     </>
@@ -131,6 +133,9 @@ function Retention({ timeline }: { timeline: string }) {
   );
 }
 
+/** Inboxes and the cluster's own timelines have none. */
+const mayHaveParticipants = (timeline: string) => !/^(inbox\/|_)/.test(timeline);
+
 const placeOf = (head: Head) => [head.first_seq_id, head.last_seq_id, head.count].join();
 
 export function Timeline({ params }: { params: Params }) {
@@ -159,6 +164,7 @@ export function Timeline({ params }: { params: Params }) {
         />
         <Show of={loaded}>{(data) => <Messages params={params} shown={shown} {...data} />}</Show>
       </Section>
+      {mayHaveParticipants(timeline) && <Participants timeline={timeline} />}
       <div class="columns">
         {head && (
           <Section title="Head">

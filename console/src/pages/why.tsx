@@ -6,6 +6,7 @@ import type { AccessKind, Grant } from "../api.js";
 import { call } from "../client.js";
 import { command } from "../format.js";
 import { useLoad } from "../load.js";
+import { allows, byParticipation } from "../participation.js";
 import { go, type Params } from "../route.js";
 import { Badge, Form, Note, Section, Show, Table } from "../ui.js";
 
@@ -13,16 +14,19 @@ export const grantColumns = {
   Subject: (g: Grant) => g.subject,
   Effect: (g: Grant) => <Badge tone={g.deny ? "bad" : "good"}>{g.deny ? "deny" : "allow"}</Badge>,
   Verbs: (g: Grant) => g.verbs.join(", "),
-  Scope: (g: Grant) => (g.exact ? `exactly ${g.scope}` : g.scope || "everywhere"),
+  Scope: (g: Grant) => (
+    <>{g.exact ? `exactly ${g.scope}` : g.scope || "everywhere"} {g.participants && <Badge>for participants</Badge>}</>
+  ),
 };
 
 /** Follows internal/access/permissions.go. */
 function bears(g: Grant, principal: string, verb: string, timeline: string): boolean {
+  if (g.participants && (!timeline || timeline.startsWith("_"))) return false;
   const scope = g.scope.split("{sub}").join(principal);
   if (!g.deny && scope !== g.scope && principal.includes("/")) return false;
   const below = !g.exact && timeline.startsWith(scope.endsWith("/") ? scope : scope + "/");
   if (scope && scope !== timeline && !below) return false;
-  const trail = timeline === "_audit/admin";
+  const trail = timeline === "_audit/admin" || timeline === "_audit/removals";
   if (g.verbs.includes(verb) && (g.deny || !trail)) return true;
   if (verb === "inspect" && g.deny && g.verbs.includes("read")) return true;
   return g.verbs.includes("admin") || (trail && g.verbs.includes("audit"));
@@ -40,16 +44,20 @@ async function grantsOf(principal: string, signal: AbortSignal): Promise<Grant[]
 function Answer({ principal, verb = "read", timeline = "" }: Params) {
   const [admin, { caller }] = [useVerb("admin"), useContext(Session)];
   const who = principal ?? caller.principal;
-  const answer = useLoad(async (signal) => ({
-    can: (await call("AccessService/Can", { principal, timeline }, signal)).verbs.includes(verb),
-    grants: admin && !who.startsWith("_") ? await grantsOf(who, signal) : undefined,
-  }), [principal, verb, timeline]);
+  const answer = useLoad(async (signal) => {
+    const decision = await call("AccessService/Can", { principal, timeline }, signal);
+    return {
+      can: allows(decision, verb),
+      participation: byParticipation(decision, who, verb, timeline),
+      grants: admin && !who.startsWith("_") ? await grantsOf(who, signal) : undefined,
+    };
+  }, [principal, verb, timeline]);
   return (
     <Show of={answer}>
-      {({ can, grants }) => (
+      {({ can, participation, grants }) => (
         <>
           <Note tone={can ? "good" : "warn"}>
-            {can ? "Yes" : "No"}: {who} {can ? "has" : "lacks"} {verb} on {timeline || "the cluster"}.
+            {can ? "Yes" : "No"}: {who} {can ? "has" : "lacks"} {verb} on {timeline || "the cluster"}. {participation}
           </Note>
           {grants ? <Table
             name="Reasons" rows={grants.filter((g) => bears(g, who, verb, timeline))} columns={grantColumns}
