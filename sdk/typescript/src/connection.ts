@@ -1,6 +1,6 @@
 import type { Options } from "./device.js";
 import type { Phase, Status } from "./engine.js";
-import { offline, type DeviceError } from "./errors.js";
+import { offline, SignedOut, type DeviceError } from "./errors.js";
 import { mayPass } from "./link.js";
 import { Goodbye, Session } from "./session.js";
 import type { DeviceFrame, GatewayFrame, Watch } from "./wire.js";
@@ -91,7 +91,16 @@ export class Connection {
 
   #connect(): void {
     const began = Date.now();
-    const session: Session = new Session(this.options, {
+    // A session asks again after any other failure to renew its token.
+    const token = async () => {
+      try {
+        return await this.options.token!();
+      } catch (error) {
+        if (error instanceof SignedOut) queueMicrotask(() => session.end(error));
+        throw error;
+      }
+    };
+    const session: Session = new Session({ ...this.options, token: this.options.token && token }, {
       welcomed: () => {
         this.#update({ phase: "online", error: undefined, clusterAvailable: true });
         this.subscriber.connected(session);
@@ -111,6 +120,7 @@ export class Connection {
   }
 
   #comeAgain(error: DeviceError): void {
+    if (error instanceof SignedOut) return this.#setPhase("stopped", error);
     const bye = error instanceof Goodbye ? error.problem : undefined;
     if (bye?.title === "REPLACED" && this.#strayHello) this.#strayHello = false;
     else if (!mayPass(bye) || (bye?.status === 401 && !this.options.token)) return this.#setPhase("stopped", error);

@@ -1,6 +1,7 @@
 // docs/format.md defines these hashes. All of them are in base64 here.
 
 import { compareText, fromBase64, nanosOf, toBase64, utf8 } from "./encoding.js";
+import { sha256 } from "./platform.js";
 import type { Message } from "./wire.js";
 
 /** Input collects what is hashed. */
@@ -42,18 +43,6 @@ class Input {
   async hash(size: number): Promise<string> {
     return toBase64((await sha256(new Uint8Array(this.#bytes))).subarray(0, size));
   }
-}
-
-interface NodeProcess {
-  getBuiltinModule?(name: "node:crypto"): { hash(algorithm: string, data: Uint8Array, output: "buffer"): Uint8Array };
-}
-
-/** Returns the SHA-256 of bytes. */
-export async function sha256(bytes: Uint8Array): Promise<Uint8Array> {
-  // Node's crypto.subtle passes each hash to a thread, which costs far more than the hash.
-  const node = (globalThis as { process?: NodeProcess }).process?.getBuiltinModule?.("node:crypto");
-  if (node?.hash) return node.hash("sha256", bytes, "buffer");
-  return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>));
 }
 
 /** Returns the digest before the first entry of a timeline. */

@@ -1,10 +1,14 @@
 // The gateway's JSON has 64-bit numbers as strings, bytes as base64 and times in RFC 3339. It may leave out zeros.
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+import { need } from "./platform.js";
+
+// They are made when they are needed, so that the package loads where they are missing, and can say so.
+let encoder: TextEncoder | undefined;
+let decoder: TextDecoder | undefined;
 
 /** Returns the UTF-8 of a text. */
-export const utf8 = (text: string): Uint8Array => encoder.encode(text);
+export const utf8 = (text: string): Uint8Array =>
+  (encoder ??= new (need(globalThis.TextEncoder, "TextEncoder", "add a polyfill"))()).encode(text);
 
 /** Returns the base64 of bytes, or of the UTF-8 of a text: the payload of a request for `call`. */
 export function toBase64(content: string | Uint8Array): string {
@@ -30,7 +34,10 @@ export function sizeOf(base64: string): number {
 export const bytesOf = (of: { payload?: string }): Uint8Array => fromBase64(of.payload);
 
 /** Returns the payload of a message, an operation or a signal as text. */
-export const textOf = (of: { payload?: string }): string => decoder.decode(bytesOf(of));
+export function textOf(of: { payload?: string }): string {
+  decoder ??= new (need(globalThis.TextDecoder, "TextDecoder", "add a polyfill"))();
+  return decoder.decode(bytesOf(of));
+}
 
 /** Returns a 64-bit number of the gateway. It is exact up to 2^53. */
 export const num = (text?: string): number => Number(text ?? 0);

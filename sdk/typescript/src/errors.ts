@@ -6,12 +6,21 @@
  * - STORE: the store has failed, for example because it is full. The cause says more.
  * - OFFLINE: there is no connection, or it has broken.
  * - CLOSED: the device was closed.
+ * - UNSUPPORTED: the platform lacks something. The message says what, and how to supply it.
+ * - SIGNED_OUT: the app's `token` has thrown `SignedOut`.
  */
 export class DeviceError extends Error {
   override readonly name = "DeviceError";
 
   constructor(readonly reason: string, message: string, options?: ErrorOptions) {
     super(message, options);
+  }
+}
+
+/** SignedOut is what the app's `token` throws when there will be none. The device stops until `setOnline(true)`. */
+export class SignedOut extends DeviceError {
+  constructor(message = "the user is signed out") {
+    super("SIGNED_OUT", message);
   }
 }
 

@@ -1,4 +1,5 @@
 import { fromBase64 } from "./encoding.js";
+import { notTheGateway } from "./feed.js";
 import type { DeviceFrame, GatewayFrame, Problem } from "./wire.js";
 
 /** The calls of the API by the fields of their requests in a frame. */
@@ -6,6 +7,7 @@ const methods = {
   append: "TimelineService/Append", ack: "TimelineService/Ack", sync: "TimelineService/Sync",
   revise: "TimelineService/Revise", read: "TimelineService/Read", verify: "TimelineService/Verify",
   list_cursors: "TimelineService/ListCursors", signal: "SessionService/Signal",
+  set_participants: "TimelineService/SetParticipants", list_participants: "TimelineService/ListParticipants",
 } as const;
 
 /** Makes the call of a frame by the protocol Connect. Returns the answer as a frame, and the gateway's Date header. */
@@ -18,7 +20,7 @@ export async function post(
     method: "POST", headers: { ...headers, "Content-Type": "application/json" }, body: JSON.stringify(request[field]),
     credentials: "include", signal,
   });
-  const body = await response.json();
+  const body = await response.json().catch(() => Promise.reject(notTheGateway(response)));
   const answer = field === "signal" ? "signalled" : field;
   return [response.ok ? { [answer]: body } : { problem: problemOf(response, body) }, response.headers.get("Date")];
 }
@@ -31,7 +33,7 @@ interface ConnectError {
 /** Connect has the reason only in a google.rpc.ErrorInfo in protobuf. An error without one is a proxy's. */
 function problemOf(response: Response, { message, details }: ConnectError): Problem {
   const info = details?.find((detail) => detail.type === "google.rpc.ErrorInfo");
-  if (!info) throw new Error(`the gateway's address has answered with status ${response.status}`);
+  if (!info) throw notTheGateway(response);
   const text = (bytes?: Uint8Array) => new TextDecoder().decode(bytes);
   const encoded = fromBase64(info.value);
   const metadata = fieldsOf(encoded, 3).map((entry) => [text(fieldsOf(entry, 1)[0]), text(fieldsOf(entry, 2)[0])]);

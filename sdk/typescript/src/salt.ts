@@ -2,8 +2,8 @@
 // adds a salt to each append and edit, as an attribute, and removes it from all that it gives to the app. To a Replica
 // it is an attribute like any other, so it is stored with the operation and sent each time.
 
-import { sha256 } from "./digest.js";
 import { toBase64, utf8 } from "./encoding.js";
+import { randomBytes, sha256 } from "./platform.js";
 import type { State } from "./state.js";
 import { accountKey } from "./store.js";
 import type { Draft, Event } from "./timeline.js";
@@ -26,7 +26,7 @@ const toText = (bytes: Uint8Array) => toBase64(bytes).replace(/\+/g, "-").replac
 export async function addSalt(r: State, draft: Draft): Promise<Draft> {
   if (draft.kind === "recall" || draft.attributes?.[saltAttribute] !== undefined) return draft;
   if (!r.account.saltKey) {
-    r.account.saltKey = toText(crypto.getRandomValues(new Uint8Array(saltBytes)));
+    r.account.saltKey = toText(randomBytes(saltBytes));
     r.batch.puts.set(accountKey, JSON.stringify(r.account));
   }
   const hash = await sha256(utf8(`${r.account.saltKey}\n${draft.timeline}\n${draft.id}`));

@@ -1,46 +1,41 @@
 import { Device, type Options } from "./device.js";
+import { Election } from "./election.js";
 import type { Commands, Engine, Handler, Query, Results, Status, Unsubscribe } from "./engine.js";
-import { asDeviceError, closed, DeviceError } from "./errors.js";
-import { openIndexedDB } from "./indexeddb.js";
-import { Runtime } from "./runtime.js";
+import { asDeviceError, closed, DeviceError, offline } from "./errors.js";
+import { failureOf, Holder, type Failure, type Note, type Request, type Wish } from "./holder.js";
+import { openForTerm, type Term } from "./indexeddb.js";
+import { need, randomId } from "./platform.js";
 import { type Store, wipe } from "./store.js";
-import type { Event } from "./timeline.js";
 
 /** SharedOptions are the Options of a device that many tabs may open. */
 export interface SharedOptions extends Omit<Options, "store"> {
   /** Names the lock, the channel and the IndexedDB; by default "tidemark/USER#DEVICE". */
   name?: string;
-  /** Opens the store in the tab that is elected; by default `openIndexedDB`. The tab closes it too. */
+  /**
+   * Opens the store in the tab that is elected; by default `openIndexedDB`. The tab closes it too. Only the default
+   * can be taken from a tab that stands still without notice.
+   */
   store?: (name: string) => Promise<Store>;
 }
 
 /**
  * Opens a device that any number of tabs and Workers of one origin use together. One of them, elected by Web Locks,
  * holds the store and the connection. The others have the same calls, observers and events by way of it, and one takes
- * over when it closes. A tab may miss events at that moment; its observers miss nothing. It resolves when the holder
- * has answered, and fails as `Device.open` does.
+ * over when it closes, freezes or is silent for six seconds. A tab may miss events at that moment; its observers miss
+ * nothing. It resolves when the holder has answered, and fails as `Device.open` does.
  */
 export async function openShared(options: SharedOptions): Promise<Device> {
+  need(globalThis.navigator?.locks, "navigator.locks", "use Device.open");
+  need(globalThis.BroadcastChannel, "BroadcastChannel", "use Device.open");
   const tab = new Tab(options);
   await tab.run("stats");
   return new Device(options.user, tab);
 }
 
-type Failure = NonNullable<Status["error"]>;
-
-/** Request goes to the holder. A tab repeats those that are open to each new holder. */
-type Request = { command: keyof Commands; args: unknown[] } | { query: Query };
-
-/** Note is what tabs say to each other. One without `to` is for all. */
-type Note = { from: string; to?: string } & (
-  | { is: "who" | "holder" }
-  | { is: "request"; id: number; request: Request }
-  | { is: "unsubscribe"; id: number }
-  | { is: "result"; id: number; result?: unknown; error?: Failure }
-  | { is: "online"; online: boolean }
-  | { is: "event"; event: Event }
-  | { is: "failed"; error: Failure }
-);
+// A tab asks for a sign of life after probeTicks without one, and takes the store after patienceTicks.
+const tickMillis = 1000;
+const probeTicks = 2;
+const patienceTicks = 6;
 
 interface Open {
   request: Request;
@@ -50,14 +45,8 @@ interface Open {
   reject?(error: DeviceError): void;
 }
 
-/** Guest is what the holder keeps for a tab, its own too. */
-interface Guest {
-  observations: Map<number, Unsubscribe>;
-  watch: [presence: string[], receipts: string[]];
-}
-
 class Tab implements Engine {
-  readonly #id = crypto.randomUUID();
+  readonly #id = randomId();
   readonly #name: string;
   readonly #channel: BroadcastChannel;
   readonly #ended = new AbortController();
@@ -65,28 +54,33 @@ class Tab implements Engine {
   readonly #released: Promise<unknown>;
   readonly #open = new Map<number, Open>();
   readonly #consumers = new Map<string, Handler>();
-  readonly #guests = new Map<string, Guest>();
-  /** The other tabs that this one has told to end. */
-  #dismissed: string[] = [];
+  readonly #election: Election;
   #lastId = 0;
   #holder?: string;
-  #runtime?: Runtime;
+  /** That of this tab's latest term. */
+  #ownHolder?: Holder;
+  /** The ticks since a holder was heard. */
+  #silence = 0;
+  /** The status says that the holder is silent. */
+  #doubted = false;
+  #lastTick = Date.now();
   #status: Status = { phase: "connecting", clusterAvailable: false, clockOffset: 0, clockError: 0 };
   /** A holder keeps these only in memory, so each tab repeats them to the next one. */
-  #watch?: Guest["watch"];
+  #watch?: Wish;
   #offline = false;
 
   constructor(readonly options: SharedOptions) {
     this.#name = options.name ?? `tidemark/${options.user}#${options.device}`;
     this.#channel = new BroadcastChannel(this.#name);
     const { signal } = this.#ended;
-    const ended = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    this.#election = new Election(this.#name, !options.store, signal, (term) => this.#hold(term));
     // The tab holds a lock of its own while it lives, and speaks only then. That is how the holder learns of its end.
     this.#released = navigator.locks
       .request(`${this.#name}/${this.#id}`, () => {
         this.#channel.onmessage = ({ data }) => this.#hear(data);
         this.#say({ is: "who", from: this.#id });
-        return navigator.locks.request(this.#name, { signal }, () => this.#hold(ended));
+        const ticks = setInterval(() => this.#tick(), tickMillis);
+        return this.#election.run().finally(() => clearInterval(ticks));
       })
       .catch((error) => this.#end(asDeviceError(error, "STORE")));
     this.observe({ of: "status" }, (status) => (this.#status = status));
@@ -98,7 +92,7 @@ class Tab implements Engine {
 
   run<C extends keyof Commands>(command: C, ...args: Parameters<Commands[C]>): Promise<ReturnType<Commands[C]>> {
     if (command === "logout" && this.#ended.signal.aborted) return this.#wipeAlone() as never;
-    if (command === "watch") this.#watch = args as Guest["watch"];
+    if (command === "watch") this.#watch = args as Wish;
     if (command === "setOnline") this.#offline = !args[0];
     return new Promise((resolve, reject) => {
       this.#ended.signal.throwIfAborted();
@@ -109,6 +103,7 @@ class Tab implements Engine {
   observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void): Unsubscribe {
     const id = this.#ask({ request: { query }, resolve: observer });
     if (this.#ended.signal.aborted) this.#tellEnd(id);
+    else if (this.#doubted && query.of === "status") queueMicrotask(() => this.#settle(id, this.#status));
     return () => {
       this.#open.delete(id);
       if (this.#holder) this.#say({ is: "unsubscribe", from: this.#id, to: this.#holder, id });
@@ -117,7 +112,7 @@ class Tab implements Engine {
 
   consume(prefix: string, handle: Handler): void {
     this.#consumers.set(prefix, handle);
-    this.#runtime?.consume(prefix, handle);
+    this.#ownHolder?.consume(prefix, handle);
   }
 
   async close(): Promise<void> {
@@ -132,7 +127,7 @@ class Tab implements Engine {
     await this.#released;
     await navigator.locks.request(this.#name, { ifAvailable: true }, async (lock) => {
       if (!lock) throw closed();
-      const store = await (this.options.store ?? openIndexedDB)(this.#name);
+      const store = await (this.options.store ?? openForTerm)(this.#name);
       await wipe(store).finally(() => store.close?.());
     });
   }
@@ -146,24 +141,21 @@ class Tab implements Engine {
 
   #say(note: Note): void {
     if (this.#ended.signal.aborted) return;
-    if (note.to !== this.#id) this.#channel.postMessage(note);
+    if (!note.to || (note.to !== this.#id && note.to !== this.#ownHolder?.term.id)) this.#channel.postMessage(note);
     queueMicrotask(() => this.#hear(note));
   }
 
   #hear(note: Note): void {
-    if (this.#ended.signal.aborted || (note.to && note.to !== this.#id)) return;
+    if (this.#ended.signal.aborted) return;
+    this.#ownHolder?.hear(note);
+    if (note.to && note.to !== this.#id) return;
+    if (note.is === "opening" || note.is === "holder" || note.is === "result") this.#heardFrom(note.from);
     switch (note.is) {
-      case "who":
-        return this.#runtime && this.#say({ is: "holder", from: this.#id, to: note.from });
       case "holder":
         return this.#turnTo(note.from);
-      case "request":
-        return this.#serve(note.from, note.id, note.request);
-      case "unsubscribe":
-        this.#guests.get(note.from)?.observations.get(note.id)?.();
-        return void this.#guests.get(note.from)?.observations.delete(note.id);
       case "result":
-        return this.#settle(note.id, note.result, note.error);
+        // What a former holder has seen is out of date, and the present one was asked again.
+        return note.from === this.#holder ? this.#settle(note.id, note.result, note.error) : undefined;
       case "online":
         return void (this.#offline = !note.online);
       case "event":
@@ -177,12 +169,20 @@ class Tab implements Engine {
     if (holder === this.#holder) return;
     const repeated = !!this.#holder;
     this.#holder = holder;
-    for (const [id, open] of this.#open) {
-      open.repeated = repeated;
-      this.#say({ is: "request", from: this.#id, to: holder, id, request: open.request });
-    }
+    this.#doubted = false;
+    this.#askAgain(holder, repeated);
     if (this.#offline) this.#ask({ request: { command: "setOnline", args: [false] }, resolve() {} });
     if (this.#watch) this.#ask({ request: { command: "watch", args: this.#watch }, resolve() {} });
+  }
+
+  /** Repeats what is open. Notes to a tab that stands still may be dropped, so the same holder may need that too. */
+  #askAgain(to: string, repeated = true): void {
+    const from = this.#id;
+    for (const [id, open] of this.#open) {
+      open.repeated = repeated;
+      if (repeated && "query" in open.request) this.#say({ is: "unsubscribe", from, to, id });
+      this.#say({ is: "request", from, to, id, request: open.request });
+    }
   }
 
   #settle(id: number, result: unknown, error?: Failure): void {
@@ -207,72 +207,41 @@ class Tab implements Engine {
     reject?.(error);
   }
 
-  /** Runs the device for all tabs. An error of the store ends them all: the next one would only meet it again. */
-  async #hold(ended: Promise<unknown>): Promise<void> {
-    const from = this.#id;
-    let store: Store | undefined;
-    try {
-      store = await (this.options.store ?? openIndexedDB)(this.#name);
-      const onEvent = (event: Event) => this.#say({ is: "event", from, event });
-      const runtime = (this.#runtime = await Runtime.open({ ...this.options, store, onEvent }));
-      runtime.observe({ of: "status" }, ({ phase, error }) => {
-        if (phase === "failed" && error!.reason !== "CLOSED") this.#endAll(error!);
-      });
-      this.#consumers.forEach((handle, prefix) => runtime.consume(prefix, handle));
-      this.#say({ is: "holder", from });
-    } catch (error) {
-      this.#endAll(failureOf(error));
-    }
-    await ended;
-    await this.#runtime?.close();
-    store?.close?.();
-    // The lock may be faster than the channel. A tab that got it now would connect, and fill a wiped store again.
-    await Promise.all(this.#dismissed.map((id) => navigator.locks.request(`${this.#name}/${id}`, () => {})));
+  async #hold(term: Term): Promise<void> {
+    const { options } = this;
+    const name = this.#name;
+    const openStore = () => options.store?.(name) ?? openForTerm(name, term);
+    const host = { id: this.#id, name, options, consumers: this.#consumers, openStore, say: this.#say.bind(this) };
+    this.#ownHolder = new Holder(host, term);
+    await this.#ownHolder.run();
   }
 
-  #endAll(error: Failure): void {
+  /** Counts ticks, and not time: a tab that has stood still itself has yet to read what was said meanwhile. */
+  #tick(): void {
     if (this.#ended.signal.aborted) return;
-    this.#dismissed = [...this.#guests.keys()].filter((id) => id !== this.#id);
-    this.#say({ is: "failed", from: this.#id, error });
+    const stoodStill = Date.now() - this.#lastTick > patienceTicks * tickMillis;
+    this.#lastTick = Date.now();
+    if (stoodStill && this.#holder && this.#holder !== this.#ownHolder?.term.id) this.#askAgain(this.#holder);
+    if (++this.#silence % probeTicks === 0) this.#say({ is: "who", from: this.#id });
+    if (this.#silence < patienceTicks) return;
+    if (!this.#doubted) {
+      this.#doubted = true;
+      const error = failureOf(offline("the tab that holds the store does not answer"));
+      this.#tellStatus({ ...this.#status, phase: "connecting", error });
+    }
+    this.#election.takeOver(() => this.#silence >= patienceTicks).catch(() => {}); // the next tick tries again
   }
 
-  #serve(to: string, id: number, request: Request): void {
-    const runtime: Engine = this.#runtime!;
-    const guest = this.#guest(to);
-    const from = this.#id;
-    const answer = (result: unknown) => this.#say({ is: "result", from, to, id, result });
-    if ("query" in request) return void guest.observations.set(id, runtime.observe(request.query, answer));
-    const { command, args } = request;
-    if (command === "watch") guest.watch = args as Guest["watch"];
-    if (command === "setOnline") this.#say({ is: "online", from, online: !!args[0] });
-    const done = command === "watch" ? this.#watchAll() : runtime.run(command, ...(args as []));
-    void done
-      .then(answer, (error) => this.#say({ is: "result", from, to, id, error: failureOf(error) }))
-      .then(() => command === "logout" && this.#endAll(failureOf(closed())));
+  #heardFrom(holder: string): void {
+    this.#silence = 0;
+    if (holder !== this.#holder || !this.#doubted) return;
+    this.#doubted = false;
+    this.#askAgain(holder);
   }
 
-  #guest(id: string): Guest {
-    const known = this.#guests.get(id);
-    if (known) return known;
-    const guest: Guest = { observations: new Map(), watch: [[], []] };
-    this.#guests.set(id, guest);
-    const leave = () => {
-      this.#guests.delete(id);
-      guest.observations.forEach((unsubscribe) => unsubscribe());
-      return this.#watchAll();
-    };
-    // It fails only if this tab ends first.
-    navigator.locks.request(`${this.#name}/${id}`, { signal: this.#ended.signal }, leave).catch(() => {});
-    return guest;
+  #tellStatus(status: Status): void {
+    for (const [id, { request }] of this.#open) {
+      if ("query" in request && request.query.of === "status") queueMicrotask(() => this.#settle(id, status));
+    }
   }
-
-  #watchAll(): Promise<void> {
-    const union = (part: 0 | 1) => [...new Set([...this.#guests.values()].flatMap((guest) => guest.watch[part]))];
-    return this.#runtime!.run("watch", union(0), union(1));
-  }
-}
-
-function failureOf(thrown: unknown): Failure {
-  const { reason, message } = asDeviceError(thrown, "STORE");
-  return { reason, message };
 }

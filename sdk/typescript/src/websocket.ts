@@ -1,4 +1,5 @@
 import { offline } from "./errors.js";
+import { need } from "./platform.js";
 import { inTurn, type Dialer } from "./session.js";
 
 /** Socket is what this package needs of a WebSocket. That of the package ws has it too. */
@@ -15,7 +16,7 @@ export interface Socket {
  */
 export function webSocket(
   gateways: string | readonly string[],
-  constructor: new (url: string, protocol: string) => Socket = WebSocket,
+  constructor: new (url: string, protocol: string) => Socket = need(globalThis.WebSocket, "WebSocket", "pass one"),
 ): Dialer {
   return inTurn(gateways, (gateway, listener) => {
     const socket = new constructor(gateway.replace(/^http/, "ws") + "/v1/connect", "tidemark.v1.json");

@@ -29,10 +29,11 @@ async function ownPorts(): Promise<number> {
   }
 }
 
-/** Runs `tidemark dev` with a node and a gateway. */
-export async function startCluster({ secure = false } = {}) {
+/** Runs `tidemark dev` with a node, some gateways and any further flags. */
+export async function startCluster({ secure = false, gateways = 1, flags = [] as string[] } = {}) {
   const [data, port] = [mkdtempSync(join(tmpdir(), "tidemark-")), await ownPorts()];
-  const args = ["dev", "--nodes=1", "--gateways=1", `--data-dir=${data}`, `--base-port=${port}`, `--secure=${secure}`];
+  const args = ["dev", "--nodes=1", `--data-dir=${data}`, `--base-port=${port}`, `--secure=${secure}`];
+  args.push(`--gateways=${gateways}`, ...flags);
   const dev = spawn(binary, args, { stdio: ["ignore", "pipe", "pipe"] });
   const exited = once(dev, "exit");
   let output = "";
@@ -43,9 +44,13 @@ export async function startCluster({ secure = false } = {}) {
   });
   const ca = join(data, "certs/ca.crt");
   const signIn = secure ? [`--ca=${ca}`, `--token-file=${join(data, "certs/admin.token")}`] : [];
+  const gateway = (n: number) => `${secure ? "https" : "http"}://127.0.0.1:${port + 10 * n + 5}`;
   return {
     ca,
-    gateway: `${secure ? "https" : "http"}://127.0.0.1:${port + 5}`,
+    gateway: gateway(0),
+    gateways: Array.from({ length: gateways }, (_, n) => gateway(n)),
+    /** A port that nothing else uses. */
+    sparePort: port - 1,
     /** Runs a command of the CLI. */
     cli: (...command: string[]) => run(binary, [...command, `--endpoints=127.0.0.1:${port}`, ...signIn]),
     /** Makes a call of TimelineService at the node, unless that is secure. */

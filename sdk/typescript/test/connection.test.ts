@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import { Device, Memory, webSocket, type Options, type Phase } from "@tidemark/device";
+import { Device, Memory, SignedOut, webSocket, type Options, type Phase } from "@tidemark/device";
 import { Stage } from "./stage.js";
 import { until } from "./support.js";
 
@@ -105,6 +105,24 @@ test("a token is renewed before it ends, also after a failure to get one", async
   await new Promise(setImmediate);
   pass(2000);
   assert.equal((await stage.take("renew")).renew, "second");
+});
+
+test("a token that says SignedOut stops the device, at a renewal and at a connection", async (t) => {
+  const stage = Object.assign(new Stage(), { welcome: { heartbeat_millis: 20_000, expires_in_millis: "8000" } });
+  const token = t.mock.fn(async () => "token");
+  const { device, reach, pass } = await setUp(t, { token }, stage);
+  token.mock.mockImplementation(() => Promise.reject(new SignedOut("banned")));
+  pass(4000);
+  assert.deepEqual((await reach("stopped")).error, { reason: "SIGNED_OUT", message: "banned" });
+  await device.setOnline(true);
+  await reach("stopped");
+  pass(3_600_000);
+  page.dispatchEvent(new Event("online"));
+  await reach("stopped");
+  assert.deepEqual([token.mock.callCount(), stage.dials, stage.open.size], [3, 1, 0]);
+  token.mock.restore();
+  await device.setOnline(true);
+  await reach("online");
 });
 
 test("eight calls are under way at most, and those without an answer fail with the connection", async (t) => {

@@ -76,6 +76,7 @@ for (const [kind, open] of Object.entries<() => Promise<Store>>(kinds)) {
 test("an IndexedDB transaction that is killed at any write leaves nothing", async (t) => {
   let writesLeft = Infinity;
   let kills = 0;
+  t.mock.method(IDBTransaction.prototype, "commit", () => {}); // after it, only the browser could abort
   for (const method of ["put", "delete"] as const) {
     const write: (key: never) => IDBRequest = IDBObjectStore.prototype[method];
     t.mock.method(IDBObjectStore.prototype, method, function (this: IDBObjectStore, ...args: [never]) {

@@ -1,25 +1,12 @@
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
-import { setMaxListeners } from "node:events";
 import { test, type TestContext } from "node:test";
 import { openIndexedDB, openShared, textOf, type Device, type Event, type Store } from "@tidemark/device";
+import { Locks } from "./locks.js";
 import { Stage } from "./stage.js";
 import { Log, until } from "./support.js";
 
-// Node 20 has no Web Locks. These are its exclusive ones.
-const queues = new Map<string, Promise<unknown>>();
-function request(name: string, ...args: [() => unknown] | [{ signal: AbortSignal }, () => unknown]) {
-  const [{ signal }, hold] = args.length === 2 ? args : [{ signal: undefined }, args[0]];
-  return new Promise((resolve, reject) => {
-    const withdraw = () => reject(signal!.reason);
-    signal?.throwIfAborted();
-    if (signal) setMaxListeners(100, signal);
-    signal?.addEventListener("abort", withdraw);
-    const grant = () => (signal?.removeEventListener("abort", withdraw), signal?.aborted || hold());
-    queues.set(name, (queues.get(name) ?? Promise.resolve()).then(grant).then(resolve, reject));
-  });
-}
-Object.defineProperty(globalThis, "navigator", { value: { locks: { request } } });
+Object.defineProperty(globalThis, "navigator", { value: { locks: new Locks().of("page") } });
 
 async function openTabs(t: TestContext, count: number, store?: (name: string) => Promise<Store>) {
   const [stage, events, tabs] = [new Stage(), new Log<[number, Event]>(), [] as Device[]];

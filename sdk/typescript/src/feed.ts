@@ -1,0 +1,104 @@
+// What the two ways to listen by Server-Sent Events have in common.
+
+import { seqOf } from "./encoding.js";
+import { offline } from "./errors.js";
+import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from "./wire.js";
+
+/** Feed brings the news of one session. Its calls come one after the other. */
+export interface Feed {
+  /** Does a subscribe, an unsubscribe, a watch or a renew, and returns the answer. */
+  change(request: DeviceFrame): Promise<GatewayFrame>;
+  /** Opens its streams again, each where it stands. */
+  reopen(): Promise<unknown>;
+}
+
+/** Stream is one response with events. */
+export interface Stream {
+  stop: AbortController;
+  heard: number;
+}
+
+/** Line is what a Feed has of its connection. */
+export interface Line {
+  readonly gateway: string;
+  readonly closed: AbortSignal;
+  hello: Hello;
+  watch: Watch;
+  /** They move with what comes, so they always say where a new stream has to begin. */
+  readonly following: Map<string, Follow>;
+  readonly streams: Set<Stream>;
+  /** Passes news on to the device. */
+  tell(news: GatewayFrame): void;
+  fail(error: unknown): void;
+  /** Has the feed opened again after the requests that wait. */
+  reopenSoon(): void;
+}
+
+/** Returns the header with the token, if there is one. */
+export const authorization = ({ token }: Hello): Record<string, string> =>
+  token ? { Authorization: "Bearer " + token } : {};
+
+/** Returns a stream that ends with the connection at the latest. */
+export function newStream(line: Line): Stream {
+  if (line.closed.aborted) throw offline();
+  const stream = { stop: new AbortController(), heard: Date.now() };
+  line.streams.add(stream);
+  stream.stop.signal.addEventListener("abort", () => line.streams.delete(stream));
+  return stream;
+}
+
+export function stopStreams(line: Line): void {
+  for (const stream of line.streams) stream.stop.abort();
+}
+
+/** Notes what a subscribe or an unsubscribe asks for. */
+export function noteFollows({ following }: Line, { subscribe, unsubscribe }: DeviceFrame): void {
+  for (const follow of subscribe?.timelines ?? []) following.set(follow.timeline!, follow);
+  if (unsubscribe) following.delete(unsubscribe);
+}
+
+/** Moves the subscriptions past some news. */
+export function noteNews({ following }: Line, { messages, head, trimmed, caught_up, ended }: GatewayFrame): void {
+  following.delete(ended?.metadata?.timeline ?? "");
+  const last = messages?.messages?.at(-1);
+  const mark = last ?? head ?? trimmed ?? caught_up;
+  const follow = following.get(mark?.timeline ?? "");
+  if (!follow || (caught_up && !follow.newest)) return;
+  const after = seqOf(mark) - (trimmed ? 1 : 0);
+  following.set(follow.timeline!, { timeline: follow.timeline, after_seq_id: String(after), digest: last?.digest });
+}
+
+/** Returns the problem of a response that is not ok. It fails if that is the page of a proxy. */
+export async function refusalOf(response: Response): Promise<Problem> {
+  if (response.headers.get("Content-Type")?.startsWith("application/problem+json")) return response.json();
+  throw notTheGateway(response);
+}
+
+/** Returns the error for an answer that no gateway has written. */
+export const notTheGateway = (response: Response): Error =>
+  offline(`the gateway's address has answered with status ${response.status}`);
+
+/** Passes on the name and the JSON of each event until the stream is stopped. It fails if that ends otherwise. */
+export async function readEvents(
+  response: Response, stream: Stream, take: (name: string, data: never) => void,
+): Promise<void> {
+  const { signal } = stream.stop;
+  const reader = response.body!.getReader();
+  const decoder = new TextDecoder();
+  try {
+    for (let rest = ""; !signal.aborted; ) {
+      const { done, value } = await reader.read();
+      if (done) throw offline("the event stream has ended");
+      stream.heard = Date.now();
+      const blocks = (rest + decoder.decode(value, { stream: true })).split("\n\n");
+      rest = blocks.pop()!;
+      for (const block of blocks) {
+        // Not ".", which would stop at a U+2028 in the JSON.
+        const [, name, data] = /(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(block) ?? [];
+        if (name && !signal.aborted) take(name, JSON.parse(data!) as never);
+      }
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}

@@ -1,0 +1,186 @@
+import type { Options } from "./device.js";
+import { abortOf } from "./election.js";
+import type { Commands, Engine, Handler, Query, Status, Unsubscribe } from "./engine.js";
+import { asDeviceError, closed } from "./errors.js";
+import type { Term } from "./indexeddb.js";
+import { Runtime } from "./runtime.js";
+import type { Store } from "./store.js";
+import type { Event } from "./timeline.js";
+
+export type Failure = NonNullable<Status["error"]>;
+
+/** Request goes to the holder. A tab repeats those that are open to each new holder. */
+export type Request = { command: keyof Commands; args: unknown[] } | { query: Query };
+
+/**
+ * Note is what tabs and holders say to each other. One without `to` is for all. A holder goes by the id of its term,
+ * and says "opening" until it can serve. Tabs with other versions of this package hear notes too, and ignore the kinds
+ * that they do not know.
+ */
+export type Note = { from: string; to?: string } & (
+  | { is: "who" | "opening" | "holder" | "resigned" }
+  | { is: "request"; id: number; request: Request }
+  | { is: "unsubscribe"; id: number }
+  | { is: "result"; id: number; result?: unknown; error?: Failure }
+  | { is: "online"; online: boolean }
+  | { is: "event"; event: Event }
+  | { is: "failed"; error: Failure }
+);
+
+/** Wish is the arguments of a tab's watch. */
+export type Wish = [presence: string[], receipts: string[]];
+
+/** Guest is what the holder keeps for a tab, its own too. */
+interface Guest {
+  observations: Map<number, Unsubscribe>;
+  watch: Wish;
+}
+
+/** Host is the tab of a holder. */
+export interface Host {
+  id: string;
+  name: string;
+  options: Omit<Options, "store">;
+  consumers: Map<string, Handler>;
+  openStore(): Promise<Store>;
+  say(note: Note): void;
+}
+
+/** Bounds the wait for the tabs that were told to end. A frozen one never does. */
+const dismissalTime = 5000;
+
+/** Holder runs the device for all tabs, for one term. It says nothing after that. */
+export class Holder {
+  readonly #guests = new Map<string, Guest>();
+  /** The other tabs that this one has told to end. */
+  #dismissed: string[] = [];
+  #runtime?: Runtime;
+  /** Settles when the statuses so far were passed on. */
+  #statuses: Promise<unknown> = Promise.resolve();
+
+  constructor(readonly host: Host, readonly term: Term) {}
+
+  /** Returns after the term. An error of the store ends all tabs: the next one would only meet it again. */
+  async run(): Promise<void> {
+    const { id: from, over } = this.term;
+    let store: Store | undefined;
+    this.#announce();
+    try {
+      store = await this.host.openStore();
+      const onEvent = (event: Event) => this.#say({ is: "event", from, event });
+      const runtime = (this.#runtime = await Runtime.open({ ...this.host.options, store, onEvent }));
+      runtime.observe({ of: "status" }, ({ phase, error }) => {
+        if (phase === "failed" && error!.reason !== "CLOSED") this.#endAll(error!);
+      });
+      this.host.consumers.forEach((handle, prefix) => runtime.consume(prefix, handle));
+      this.#announce();
+    } catch (error) {
+      this.#endAll(failureOf(error));
+    }
+    await abortOf(over);
+    this.host.say({ is: "resigned", from });
+    // It disconnects before its last step is done. To connect again would replace the session of the next holder.
+    await Promise.all([this.#runtime?.close(), this.#runtime?.run("setOnline", false)]);
+    store?.close?.();
+    // The lock may be faster than the channel. A tab that got it now would connect, and fill a wiped store again.
+    const patience = new AbortController();
+    const timer = setTimeout(() => patience.abort(), dismissalTime);
+    await Promise.allSettled(this.#dismissed.map((id) => this.#afterEndOf(id, patience.signal, () => {})));
+    clearTimeout(timer);
+  }
+
+  consume(prefix: string, handle: Handler): void {
+    this.#runtime?.consume(prefix, handle);
+  }
+
+  hear(note: Note): void {
+    if (this.term.over.aborted || (note.to && note.to !== this.term.id)) return;
+    switch (note.is) {
+      case "who":
+        return this.#announce(note.from);
+      case "resigned":
+        // A holder that wakes may answer old questions before it learns that it is none, and so mislead the tabs.
+        return this.#announce();
+      case "request":
+        return this.#serve(note.from, note.id, note.request);
+      case "unsubscribe":
+        this.#guests.get(note.from)?.observations.get(note.id)?.();
+        return void this.#guests.get(note.from)?.observations.delete(note.id);
+    }
+  }
+
+  #say(note: Note): void {
+    if (!this.term.over.aborted) this.host.say(note);
+  }
+
+  #announce(to?: string): void {
+    this.#say({ is: this.#runtime ? "holder" : "opening", from: this.term.id, to });
+  }
+
+  #endAll(error: Failure): void {
+    if (this.term.over.aborted) return;
+    this.#dismissed = [...this.#guests.keys()].filter((id) => id !== this.host.id);
+    this.#say({ is: "failed", from: this.term.id, error });
+  }
+
+  #serve(to: string, id: number, request: Request): void {
+    const runtime: Engine = this.#runtime!;
+    const guest = this.#guest(to);
+    const from = this.term.id;
+    const answer = (result: unknown) => this.#say({ is: "result", from, to, id, result });
+    if ("query" in request) {
+      const pass = (result: unknown) => this.#passStatus(result as Status, answer);
+      const observer = request.query.of === "status" ? pass : answer;
+      return void guest.observations.set(id, runtime.observe(request.query, observer));
+    }
+    const { command, args } = request;
+    if (command === "watch") guest.watch = args as Wish;
+    if (command === "setOnline") this.#say({ is: "online", from, online: !!args[0] });
+    const done = command === "watch" ? this.#watchAll() : runtime.run(command, ...(args as []));
+    void done
+      .then(answer, (error) => this.#say({ is: "result", from, to, id, error: failureOf(error) }))
+      .then(() => command === "logout" && this.#endAll(failureOf(closed())));
+  }
+
+  /**
+   * A holder that wakes may first hear that the next one has replaced its session. That is nothing to tell the app, so
+   * it looks at the store, which ends the term if it was fenced out.
+   */
+  #passStatus(status: Status, answer: (status: Status) => void): void {
+    const look = async () => {
+      if (status.phase === "stopped") await this.#runtime!.options.store.scan("", "").catch(() => {});
+    };
+    this.#statuses = this.#statuses.then(look).then(() => answer(status));
+  }
+
+  #guest(id: string): Guest {
+    const known = this.#guests.get(id);
+    if (known) return known;
+    const guest: Guest = { observations: new Map(), watch: [[], []] };
+    this.#guests.set(id, guest);
+    const leave = () => {
+      this.#guests.delete(id);
+      guest.observations.forEach((unsubscribe) => unsubscribe());
+      return this.#watchAll();
+    };
+    // It fails only if the term ends first.
+    this.#afterEndOf(id, this.term.over, leave).catch(() => {});
+    return guest;
+  }
+
+  /** A tab holds a lock of its own while it lives. */
+  #afterEndOf(tab: string, signal: AbortSignal, then: () => unknown): Promise<unknown> {
+    return navigator.locks.request(`${this.host.name}/${tab}`, { signal }, then);
+  }
+
+  #watchAll(): Promise<void> {
+    const union = (part: 0 | 1) => [...new Set([...this.#guests.values()].flatMap((guest) => guest.watch[part]))];
+    return this.#runtime!.run("watch", union(0), union(1));
+  }
+}
+
+/** Returns what was thrown in a form that can be passed to another tab. */
+export function failureOf(thrown: unknown): Failure {
+  const { reason, message } = asDeviceError(thrown, "STORE");
+  return { reason, message };
+}
