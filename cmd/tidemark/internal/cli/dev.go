@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/authn"
 	"tidemark/internal/localcluster"
 )
 
@@ -29,10 +31,14 @@ type devFlags struct {
 	nodes, gateways, basePort int
 	dataDir                   string
 	secure, chat, search      bool
+	origins                   []string
+	// tokens are the arguments of the nodes that say which JSON Web Tokens they accept.
+	tokens []string
 }
 
 func (a *app) devCommand() *cobra.Command {
 	var f devFlags
+	tokens, accepted := devTokenFlags()
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a local cluster for development",
@@ -41,15 +47,23 @@ Node i, counted from 0, listens for clients at port --base-port + 10·i, for the
 next port, and for HTTP at the one after that. Gateway i listens for devices at port
 --base-port + 10·i + 5, and for operators at the next. Data and logs stay in --data-dir.
 
-With --secure, the nodes get certificates, and you get an API key of an admin.
+With --secure, the nodes get certificates, and you get an API key of an admin. The nodes then accept
+the JSON Web Tokens that the --jwt flags describe, as those of "tidemark serve" do.
+
+A page that another address serves, such as http://localhost:5173, may connect only if --origins has it.
 
 With --chat, at least two gateways run, and a chat for the browser is served at port --base-port + 8.
+With --secure too, the nodes accept the chat's tokens and enforce its groups. The gateways and the
+search server then serve without TLS, so that a browser needs no certificate.
 
 With --search, a search server answers queries at port --base-port + 7, and operators at + 9.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.chat && f.gateways >= 0 {
 				f.gateways = max(f.gateways, chatGateways)
+			}
+			if f.secure && !f.chat {
+				f.tokens = changedArgs(tokens)
 			}
 			switch {
 			case f.nodes < 1 || f.nodes > 99:
@@ -58,10 +72,16 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 				return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
 			case f.basePort < 1 || f.basePort > 65535-10*max(f.nodes, f.gateways):
 				return exit.Usagef("--base-port must leave room for the nodes' ports below 65536; it is %d", f.basePort)
+			case accepted.Leeway < 0 || accepted.Leeway > authn.MaxLeeway:
+				return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
 			case f.dataDir == "":
 				return exit.Usagef("--data-dir must be given")
-			case f.chat && f.secure:
-				return exit.Usagef("--chat does not go with --secure: the chat lets anybody sign in as anybody")
+			case f.chat && a.typedAny(tokens):
+				return exit.Usagef("the --jwt flags do not go with --chat, which issues its own tokens")
+			case !f.secure && a.typedAny(tokens):
+				return exit.Usagef("the --jwt flags need --secure: without it, nobody signs in")
+			case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
+				return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
 			}
 			return a.runDev(cmd.Context(), f)
 		},
@@ -74,6 +94,9 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
+	flags.StringSliceVar(&f.origins, "origins", nil,
+		"other sites whose pages may call the gateways and the search server, `http://HOST:PORT`,…")
+	flags.AddFlagSet(tokens)
 	return cmd
 }
 
@@ -97,7 +120,7 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 		return err
 	}
 	if f.secure {
-		if err := cluster.Secure(); err != nil {
+		if err := f.secureCluster(cluster); err != nil {
 			return err
 		}
 	}
@@ -105,6 +128,7 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 		// All nodes share one disk with each other and with other programs.
 		node.Args = append(node.Args, "--disk-reserve", "64MiB",
 			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+		node.Args = append(node.Args, f.tokens...)
 		if f.search {
 			node.Args = append(node.Args, "--search-url", f.searchURL())
 		}
@@ -146,8 +170,9 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 
 func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
 	args := []string{"--log-level", a.global.logLevel, "--log-format", a.global.logFormat}
-	if f.chat {
-		args = append(args, "--origins", f.chatOrigins())
+	args = append(args, f.doorArgs("device")...)
+	for _, origins := range f.pageOrigins() {
+		args = append(args, "--origins", origins)
 	}
 	for i := range f.gateways {
 		port := f.basePort + 10*i + gatewayOffset
@@ -157,6 +182,14 @@ func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, 
 		}
 	}
 	return nil
+}
+
+// pageOrigins returns the values of --origins for the pages of the developer, and for the chat.
+func (f devFlags) pageOrigins() []string {
+	if f.chat {
+		return append(slices.Clone(f.origins), f.chatOrigins())
+	}
+	return f.origins
 }
 
 // printDev prints the nodes, and the environment with which other commands reach them.
@@ -175,7 +208,7 @@ func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f dev
 			t.row(node.ID, node.Listen, scheme+node.HTTPListen, node.DataDir, node.LogPath, node.PID())
 		}
 		for _, g := range cluster.Gateways {
-			t.row(g.Name, scheme+g.Listen, "http://"+g.AdminListen, "-", g.LogPath, g.PID())
+			t.row(g.Name, f.doorScheme()+g.Listen, "http://"+g.AdminListen, "-", g.LogPath, g.PID())
 		}
 		if s := cluster.Search; s != nil {
 			t.row(s.Name, f.searchURL(), "http://"+s.AdminListen, s.Dir, s.LogPath, s.PID())

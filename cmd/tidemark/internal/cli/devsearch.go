@@ -25,10 +25,10 @@ func (f devFlags) searchURL() string {
 	if !f.search {
 		return ""
 	}
-	return f.scheme() + f.searchAddress()
+	return f.doorScheme() + f.searchAddress()
 }
 
-// startSearch lets the chat, and the pages of the nodes, call the search server.
+// startSearch lets the pages of the developer, the chat and the nodes call the search server.
 func (a *app) startSearch(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
 	if !f.search {
 		return nil
@@ -38,9 +38,8 @@ func (a *app) startSearch(ctx context.Context, cluster *localcluster.Cluster, f 
 		origin := f.scheme() + node.HTTPListen
 		origins = append(origins, origin, strings.Replace(origin, "127.0.0.1", "localhost", 1))
 	}
-	if f.chat {
-		origins = append(origins, f.chatOrigins())
-	}
-	return cluster.StartSearch(ctx, f.searchAddress(), fmt.Sprint("127.0.0.1:", f.basePort+searchAdminOffset),
+	origins = append(origins, f.pageOrigins()...)
+	args := append(f.doorArgs("search"),
 		"--origins", strings.Join(origins, ","), "--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+	return cluster.StartSearch(ctx, f.searchAddress(), fmt.Sprint("127.0.0.1:", f.basePort+searchAdminOffset), args...)
 }
