@@ -1,9 +1,11 @@
 import { toBase64 } from "./encoding.js";
 import type { Engine, Handler, Status, Unsubscribe, Window } from "./engine.js";
 import type { Interval } from "./intervals.js";
+import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
 import type { Dialer } from "./session.js";
 import type { Store } from "./store.js";
+import { silentAttribute } from "./timeline.js";
 import type { Config, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
 import { checkSeq } from "./validate.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
@@ -14,7 +16,7 @@ export interface Options extends Config {
   store: Store;
   /** `webSocket(gateway)`, or `events(gateway)`. */
   dial: Dialer;
-  /** Returns the user's token, for each connection and before one expires. */
+  /** Returns the user's token, for each connection and before one expires. It may throw `SignedOut`. */
   token?: () => string | Promise<string>;
   /** Labels the gateway's metrics of delivery. */
   appVersion?: string;
@@ -28,6 +30,8 @@ export interface Content {
   /** Bytes, or a text that is sent as UTF-8. `bytesOf` and `textOf` get it back from a message or an operation. */
   payload?: string | Uint8Array;
   attributes?: Record<string, string>;
+  /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
+  silent?: boolean;
 }
 
 /** Submission is an operation as the app gives it. */
@@ -40,6 +44,8 @@ export interface Submission extends Content {
   target?: number;
   /** In RFC 3339. That of an append is by default the device's clock, corrected by the measured offset. */
   clientTime?: string;
+  /** Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. */
+  expectedRevision?: number;
 }
 
 /**
@@ -74,7 +80,7 @@ export class Device {
     return this.submit({ ...content, kind: "append", timeline });
   }
 
-  /** Replaces the content of a message. */
+  /** Replaces the content of a message. See the option conditionalEdits. */
   edit(timeline: string, seq: number, content: Content): Promise<string> {
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
   }
@@ -82,6 +88,11 @@ export class Device {
   /** Takes the content of a message away for good. */
   recall(timeline: string, seq: number): Promise<string> {
     return this.submit({ kind: "recall", timeline, target: seq });
+  }
+
+  /** Removes the user from the participants, after the operations before it. The event "left" follows. */
+  leave(timeline: string): Promise<string> {
+    return this.submit({ kind: "leave", timeline });
   }
 
   /** Changes a setting. */
@@ -96,10 +107,11 @@ export class Device {
    * needs 35 of the 4,096 bytes for attributes, and is left out if they have no room. No Device shows salts to its app.
    */
   async submit(given: Submission): Promise<string> {
-    const id = given.id || crypto.randomUUID();
+    const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const payload = toBase64(given.payload ?? "");
-    await this.#engine.run("submit", { ...given, id, payload, clientTime: given.clientTime || now });
+    const attributes = given.silent ? { [silentAttribute]: "", ...given.attributes } : given.attributes;
+    await this.#engine.run("submit", { ...given, id, payload, attributes, clientTime: given.clientTime || now });
     return id;
   }
 
@@ -126,6 +138,29 @@ export class Device {
   /** Moves the user's read mark forward, but not beyond what is complete. */
   markRead(timeline: string, seq: number): Promise<void> {
     return this.#engine.run("markRead", timeline, seq);
+  }
+
+  /** Moves the user's read mark back to before a message, on all devices. */
+  markUnread(timeline: string, seq: number): Promise<void> {
+    return this.#engine.run("markUnread", timeline, seq);
+  }
+
+  /** Takes the messages that a timeline has so far away from the user, on all devices. */
+  clear(timeline: string): Promise<void> {
+    return this.#engine.run("clear", timeline);
+  }
+
+  /** Is clear, and also takes the timeline out of the list on all devices until its next message: "delete for me". */
+  hide(timeline: string): Promise<void> {
+    return this.#engine.run("hide", timeline);
+  }
+
+  /**
+   * Removes a timeline from the device, with its messages and its operations. The cluster is not told: a conversation
+   * that the user still has comes back with the list or its next message.
+   */
+  forget(timeline: string): Promise<void> {
+    return this.#engine.run("forget", timeline);
   }
 
   /** Replaces the users whose presence, and the timelines whose receipts, come as events of the kind "news". */
@@ -166,14 +201,17 @@ export class Device {
     return this.#engine.observe({ of: "outbox" }, observer);
   }
 
-  /** Observes the list of conversations: all timelines but the inbox, the one with the newest message first. */
+  /**
+   * Observes the list of conversations: all timelines but the inbox, those of `pushes` and the hidden ones, the one
+   * with the newest message first.
+   */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
     return this.#engine.observe({ of: "timelines" }, observer);
   }
 
   /**
-   * Observes up to `count` entries of a timeline that end at `last`, or at the newest one if that is 0. It fetches
-   * those that the device lacks.
+   * Observes up to `count` messages of a timeline that end at the SeqId `last`, or at the newest one if that is 0.
+   * Silent messages among and after them come too, and do not count. It fetches what the device lacks.
    */
   window(timeline: string, last: number, count: number, observer: (window: Window) => void): Unsubscribe {
     checkSeq("last", last);

@@ -49,6 +49,10 @@ export interface Commands {
   follow(timeline: string, priority: Priority): void;
   load(timeline: string, wanted: Interval): void;
   markRead(timeline: string, seq: number): void;
+  markUnread(timeline: string, seq: number): void;
+  clear(timeline: string): void;
+  hide(timeline: string): void;
+  forget(timeline: string): void;
   watch(presence: string[], receipts: string[]): void;
   call(request: DeviceFrame): GatewayFrame;
   setOnline(online: boolean): void;

@@ -1,13 +1,15 @@
 import { contentHash, follows } from "./digest.js";
-import { millisOf, num, seqOf } from "./encoding.js";
+import { millisOf, nanosOf, num, seqOf } from "./encoding.js";
 import { find, span, union, without, type Intervals } from "./intervals.js";
-import { failedFor } from "./link.js";
+import { takeReceipt } from "./marks.js";
 import { echo, forgetSent, resendSent } from "./outbox.js";
-import { frozen, isOwnRevision, suspect, withContent, type Parked, type State, type Tracked } from "./state.js";
+import { ended, isParticipation, placeJoined, readmit, setMissed, takeParticipation } from "./participation.js";
+import { broadcast, frozen, isOwnRevision, suspect, withContent } from "./state.js";
+import type { Parked, State, Tracked } from "./state.js";
 import { accountKey } from "./store.js";
 import { Doubt } from "./timeline.js";
-import { count, takeMarks } from "./unread.js";
-import type { GatewayFrame, History, Message, Receipt } from "./wire.js";
+import { count } from "./unread.js";
+import type { GatewayFrame, History, Message } from "./wire.js";
 
 /** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
 const maxParked = 1024;
@@ -25,26 +27,18 @@ export async function takeNews(r: State, f: GatewayFrame): Promise<void> {
     if (t) await (f.head ? head : f.caught_up ? caughtUp : raiseFloor)(r, t, seqOf(mark));
   } else if (f.ended) {
     const t = known(r, f.ended.metadata?.timeline);
-    if (!t) return;
-    t.subscribed = false;
-    t.unfollowable = failedFor(r, t, f.ended);
-    r.link!.live ||= t.unfollowable && t.id === r.inbox;
-  } else if (f.receipt || f.signal || f.presence) {
-    if (f.receipt?.reader === r.config.user) await takeOwnReceipt(r, f.receipt);
+    if (t) ended(r, t, f.ended);
+  } else if (f.receipt) {
+    await takeReceipt(r, f);
+  } else if (f.signal || f.presence) {
     r.emit({ kind: "news", frame: f });
   }
-}
-
-async function takeOwnReceipt(r: State, receipt: Receipt): Promise<void> {
-  const t = r.change(receipt.timeline);
-  if (t) await takeMarks(r, t, receipt);
-  else r.link!.listed = false; // the user has joined
 }
 
 /** Is `change` for a timeline that a frame names. */
 function known(r: State, id?: string): Tracked | undefined {
   const t = r.change(id);
-  if (!t && id !== "broadcast") r.stats.strangers++; // every session gets those
+  if (!t && id !== broadcast) r.stats.strangers++; // every session gets those
   return t;
 }
 
@@ -54,6 +48,7 @@ function head(r: State, t: Tracked, last: number): void {
 }
 
 async function caughtUp(r: State, t: Tracked, last: number): Promise<void> {
+  t.resubscribed = false;
   if (t.fromNow) {
     t.fromNow = false;
     t.complete = t.delivered = t.consumed = last;
@@ -111,7 +106,8 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   await echo(r, t, m);
   if (r.refersToConversation(m)) return derive(r, m);
   if (isOwnRevision(m)) return revise(r, t, m);
-  t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
+  if (isParticipation(r, m)) return takeParticipation(r, m);
+  if (!m.silent) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
   r.emit({ kind: "arrived", timeline: t.id, new: m });
 }
 
@@ -127,30 +123,45 @@ function damaged(r: State, t: Tracked, seq: number): void {
  */
 async function derive(r: State, { source = {}, ...entry }: Message): Promise<void> {
   let t = r.change(source.timeline);
+  const redacts = !!entry.revises?.redacted;
+  const before = Math.max(1, seqOf(source)) - 1;
   if (source.gone) {
-    if (t && seqOf(source) >= t.floor) suspect(t);
+    if (t && !t.left && seqOf(source) >= t.floor) suspect(t);
     return;
   }
-  t ??= await r.create(source.timeline!, Math.max(1, seqOf(source)) - 1);
+  if (!t && redacts) return; // that also reaches a user who has left, and forgotten the conversation
+  t ??= await r.create(source.timeline!, before);
+  if (t.left && !redacts) readmit(r, t);
   t.refused = false; // the user may have been let in again
+  await placeJoined(r, t, before);
   const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
   await take(r, t, { message, derived: true });
+  // After a removal no pull closes the hole before a redaction, so it does not wait for one.
+  if (!redacts || t.doubt === Doubt.Restored || t.complete >= seqOf(message)) return;
+  if (!(await r.shown(t, seqOf(entry.revises)))?.revision?.redacted) await revise(r, t, message);
 }
 
-/** Changes the stored message that a revision entry is about. */
+const sameTime = (a?: string, b?: string) => (a && b ? nanosOf(a) === nanosOf(b) : !a && !b);
+
+/** Changes the stored message, or the preview, that a revision entry is about. */
 async function revise(r: State, t: Tracked, entry: Message): Promise<void> {
   const about = entry.revises!;
-  const old = await r.get(t, seqOf(about));
-  if (!old && r.link!.busy.has("pull")) (t.revised ??= new Set()).add(seqOf(about));
+  const old = await r.shown(t, seqOf(about));
+  const stored = find(t.intervals, seqOf(about));
+  if (!stored && r.link!.busy.has("pull")) (t.revised ??= new Set()).add(seqOf(about));
   const hasContent = about.redacted || !(about.superseded || about.gone || about.compacted);
-  if (!old || !hasContent || num(old.revision?.revision) >= num(about.revision)) return;
+  if (!old || !hasContent || num(old.revision?.revision) > num(about.revision)) return;
+  // A redaction that did not wait has the time of its inbox entry until its own entry comes.
+  const known = num(old.revision?.revision) === num(about.revision);
+  if (known && sameTime(old.revision?.time, entry.server_time)) return;
   const revised = withContent(old, entry);
   revised.revision = {
     revision: about.revision, time: entry.server_time, seq_id: entry.seq_id, redacted: !!about.redacted,
     original_content_hash: await contentHash(old),
   };
+  if (!stored) return void (t.newest = revised);
   r.put(t, revised);
-  r.emit({ kind: "revised", timeline: t.id, old, new: revised });
+  if (!known) r.emit({ kind: "revised", timeline: t.id, old, new: revised });
 }
 
 /** Forgets what is below a SeqId. */
@@ -163,6 +174,7 @@ export async function raiseFloor(r: State, t: Tracked, floor: number): Promise<v
   t.wanted = without(t.wanted, gone);
   t.uncounted = t.overtaken = true;
   if (t.complete < gone.last) {
+    if (t.id === r.inbox && !t.fromNow) setMissed(r, true);
     t.complete = gone.last;
     t.announced = Math.max(t.announced, gone.last);
     t.digest = "";

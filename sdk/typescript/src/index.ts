@@ -1,9 +1,10 @@
 export { Device, type Content, type Options, type Submission } from "./device.js";
 export { openShared, type SharedOptions } from "./tabs.js";
 export type { Phase, Status, Unsubscribe, Window } from "./engine.js";
-export { DeviceError } from "./errors.js";
+export { DeviceError, SignedOut } from "./errors.js";
+export { setCryptography, type Cryptography } from "./platform.js";
 export { Priority, Doubt } from "./timeline.js";
-export type { Config, Event, EventKind, Kind, Operation, State, Stats, Timeline } from "./timeline.js";
+export type { Config, Event, EventKind, Kind, Operation, Role, State, Stats, Timeline } from "./timeline.js";
 export type { Interval } from "./intervals.js";
 export { badge, interleave, type Badge, type Folder } from "./views.js";
 export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";

@@ -1,4 +1,5 @@
 import { contentHash } from "./digest.js";
+import { conflict, rebase } from "./edits.js";
 import { seqOf, sizeOf } from "./encoding.js";
 import { ask, mayPass, pause } from "./link.js";
 import { withContent, type State, type Tracked } from "./state.js";
@@ -24,6 +25,7 @@ export function enqueue(r: State, draft: Draft): Operation {
     kind, id, timeline, target, type, payload, attributes: { ...attributes }, clientTime,
     order: nextOrder(r), state: "queued", seqId: 0, reason: "", attempts: 0, sinceMillis: r.now, maybe: false,
   };
+  if (draft.expectedRevision !== undefined) op.expectedRevision = draft.expectedRevision;
   r.outbox.push(op);
   setState(r, op, "queued");
   return op;
@@ -31,6 +33,7 @@ export function enqueue(r: State, draft: Draft): Operation {
 
 function setState(r: State, op: Operation, state: Operation["state"]): void {
   op.state = state;
+  if (state === "sent") rebase(r, op);
   r.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
   r.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
 }
@@ -46,10 +49,8 @@ function end(r: State, op: Operation, reason: string): void {
 
 /** Takes an operation out. It replaces the array, so a loop over the outbox may call it. */
 export function remove(r: State, op: Operation): void {
-  const key = outboxKey(op.order);
   r.outbox = r.outbox.filter((other) => other !== op);
-  r.batch.puts.delete(key);
-  r.batch.deletes.push([key, key]);
+  r.deleteKey(outboxKey(op.order));
   r.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
 }
 
@@ -148,30 +149,40 @@ export function sendOutbox(r: State): void {
   const sending = r.outbox.filter((op) => op.state === "sending");
   for (const op of r.outbox) {
     const t = r.timelines.get(op.timeline)!;
-    const blocked = sending.some((other) => other.timeline === t.id) || (t.doubt !== Doubt.NoDoubt && !t.refused);
-    if (!waits(op) || blocked) continue;
+    const doubted = t.doubt !== Doubt.NoDoubt && !t.refused && !t.left;
+    if (!waits(op) || doubted || sending.some((other) => other.timeline === t.id)) continue;
+    if (op.kind === "leave" && !r.gateway.modern) {
+      end(r, op, "UNSUPPORTED"); // an older gateway would end each connection
+      continue;
+    }
     const bytes = sending.reduce((sum, other) => sum + sizeOf(other.payload), sizeOf(op.payload));
     if (sending.length >= maxSending || (sending.length > 0 && bytes > maxSendingBytes)) return;
     sending.push(op);
     op.attempts++;
     setState(r, op, "sending");
-    ask(r, "outbox", requestOf(op, r.reader), (f) => answered(r, op, f));
+    ask(r, "outbox", requestOf(r, op), (f) => answered(r, op, f));
   }
 }
 
-function requestOf(op: Operation, sender: string): DeviceFrame {
-  const about = { timeline: op.timeline, message_id: op.id, sender };
+function requestOf(r: State, op: Operation): DeviceFrame {
+  if (op.kind === "leave") return { set_participants: { timeline: op.timeline, remove: [r.config.user] } };
+  const about = { timeline: op.timeline, message_id: op.id, sender: r.reader };
   const content = { type: op.type, payload: op.payload, attributes: op.attributes };
   if (op.kind === "append") {
     return { append: { ...about, ...content, client_time: op.clientTime || undefined, fan_out: { recipients: true } } };
   }
-  return { revise: { ...about, seq_id: String(op.target), ...(op.kind === "edit" ? { content } : { redact: true }) } };
+  const change = op.kind === "edit" ? { content } : { redact: true };
+  const condition = op.expectedRevision !== undefined && { expected_revision: String(op.expectedRevision) };
+  return { revise: { ...about, seq_id: String(op.target), ...change, ...condition } };
 }
 
-function answered(r: State, op: Operation, { append, revise, problem: p }: GatewayFrame): void {
+function answered(r: State, op: Operation, { append, revise, set_participants, problem: p }: GatewayFrame): void {
   if (op.state !== "sending") return; // its echo came first
   const seq = seqOf(append ?? revise);
-  if (seq > 0) {
+  if (set_participants) {
+    setState(r, op, "sent");
+    remove(r, op);
+  } else if (seq > 0) {
     const t = r.change(op.timeline)!;
     op.seqId = seq;
     t.announced = Math.max(t.announced, seq);
@@ -183,8 +194,8 @@ function answered(r: State, op: Operation, { append, revise, problem: p }: Gatew
     pause(r, p);
     requeue(r, op);
   } else {
-    // The cluster looks an id up before it finds that, so no earlier attempt was applied.
-    op.maybe &&= p?.title !== "MESSAGE_ID_CONFLICT";
+    // The cluster looks an id up before it finds either, so no earlier attempt was applied.
+    op.maybe &&= p?.title !== "MESSAGE_ID_CONFLICT" && p?.title !== conflict;
     end(r, op, p?.title ?? "");
   }
 }

@@ -2,7 +2,7 @@ import { num } from "./encoding.js";
 import { fill, raiseFloor, take, takeHistory } from "./incoming.js";
 import { span, union, without, type Intervals } from "./intervals.js";
 import { ask, failedFor, pause } from "./link.js";
-import { frozen, longAgo, suspect, type State, type Tracked } from "./state.js";
+import { askedOf, frozen, longAgo, suspect, type State, type Tracked } from "./state.js";
 import { Priority } from "./timeline.js";
 import type { SyncPosition, SyncResponse } from "./wire.js";
 
@@ -56,18 +56,22 @@ export function pull(r: State, timelines: Tracked[]): void {
     };
   });
   r.stats.pulls++;
+  const isCurrent = askedOf(asked);
   ask(r, "pull", { sync: { reader: r.config.user, limit: pullMessages, have } }, ({ sync, problem }) => {
-    if (sync) return merge(r, asked, sync);
-    const t = r.change(problem?.metadata?.timeline);
+    if (sync) return merge(r, asked, isCurrent, sync);
+    const t = asked.find(({ id }) => id === problem?.metadata?.timeline);
     if (!t) return pause(r, problem);
-    t.refused = failedFor(r, t, problem);
+    if (isCurrent(t.id)) t.refused = failedFor(r, r.change(t.id)!, problem);
   });
 }
 
-async function merge(r: State, asked: Tracked[], answer: SyncResponse): Promise<void> {
+async function merge(
+  r: State, asked: Tracked[], isCurrent: (id: string) => boolean, answer: SyncResponse,
+): Promise<void> {
   takeHistory(r, answer.history);
   const parts = new Map(answer.timelines?.map((part) => [part.timeline?.timeline, part]));
   for (const t of asked) {
+    if (!isCurrent(t.id)) continue;
     const part = parts.get(t.id);
     const floor = r.change(t.id)!.floor;
     if (frozen(t)) continue;

@@ -1,22 +1,29 @@
+import { conflict, knownRevision, prepareEdit } from "./edits.js";
 import { compareText, num } from "./encoding.js";
 import type { Window } from "./engine.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { takeNews } from "./incoming.js";
-import { covers, find, span, union, type Interval } from "./intervals.js";
+import { span, union, type Interval } from "./intervals.js";
 import { Link } from "./link.js";
+import { clear, markUnread } from "./marks.js";
 import { disconnect, enqueue, expire, operation, remove, requeue } from "./outbox.js";
+import { forget, settleLeft } from "./participation.js";
+import { maxPreviews, storePreview } from "./preview.js";
 import { request } from "./requests.js";
 import { addSalt } from "./salt.js";
-import { longAgo, State, track, type Output, type Tracked } from "./state.js";
+import { isFarBehind, skip } from "./skip.js";
+import { broadcast, longAgo, noAccess, State, track, type Output, type Tracked } from "./state.js";
 import { corrupt, messageKey, openAccount, scanRecords, timelineKey, type Store } from "./store.js";
-import { newTimeline, Priority, type Config, type Draft, type Operation } from "./timeline.js";
+import { newTimeline, optionalFields, Priority, type Config, type Draft, type Operation } from "./timeline.js";
 import type { Stats, Timeline } from "./timeline.js";
 import { recount } from "./unread.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTimeline } from "./validate.js";
+import { isMessage, windowOf } from "./window.js";
 import type { GatewayFrame, Message } from "./wire.js";
 
 const blank = newTimeline("");
-const storedFields = Object.keys(blank) as (keyof Timeline)[];
+const requiredFields = Object.keys(blank) as (keyof Timeline)[];
+const storedFields = [...requiredFields, ...optionalFields];
 
 /**
  * Replica is the protocol of one device, without a connection or a clock. Each method that takes `now`, in
@@ -37,8 +44,10 @@ export class Replica {
     checkConfig(config);
     const account = await openAccount(store, `${config.user}#${config.device}`, config.migrations ?? []);
     const r = new State(config, store, account);
+    const previews = new Map((await scanRecords<Message>(store, "p", "q")).map((m) => [m.timeline, m]));
     for (const t of await scanRecords<Timeline>(store, "t", "u")) {
-      if (storedFields.some((f) => typeof t[f] !== typeof blank[f])) throw corrupt("a timeline lacks a field");
+      if (requiredFields.some((f) => typeof t[f] !== typeof blank[f])) throw corrupt("a timeline lacks a field");
+      if (previews.has(t.id)) t.newest = previews.get(t.id);
       r.timelines.set(t.id, track(t, t));
     }
     r.outbox = await scanRecords<Operation>(store, "o", "p");
@@ -52,6 +61,16 @@ export class Replica {
   /** The id of the user's inbox. */
   get inbox(): string {
     return this.#r.inbox;
+  }
+
+  /** Reports whether the device follows a timeline by itself: the inbox, and those of `pushes`. */
+  isFeed(id: string): boolean {
+    return this.#r.isFeed(id);
+  }
+
+  /** Reports whether an entry is a message: neither a revision entry, nor one that tells of a participation. */
+  isMessage(entry: Message): boolean {
+    return isMessage(this.#r, entry);
   }
 
   /** Returns the counts. */
@@ -84,17 +103,7 @@ export class Replica {
   /** Returns what is stored of a window, and what has to be loaded for it if nobody has asked for that yet. */
   async window(id: string, last: number, count: number): Promise<[Window, Interval?]> {
     const t = this.#r.timelines.get(id) ?? track(newTimeline(id), newTimeline(id));
-    last = Math.min(last || t.complete, t.complete);
-    const wanted = span(Math.max(t.floor, last + 1 - Math.max(0, count)), last);
-    const first = Math.max(find(t.intervals, last)?.first ?? last + 1, wanted.first);
-    const window = {
-      timeline: t.saved!,
-      messages: (await this.messages(id, span(first, last))).filter((m) => !m.revises),
-      pending: this.outbox().filter((op) => op.timeline === id),
-      loading: !covers(t.intervals, wanted),
-      older: wanted.first > t.floor,
-    };
-    return covers(t.intervals.reduce(union, t.wanted), wanted) ? [window] : [window, wanted];
+    return this.#guarded(() => windowOf(this.#r, t, last, count));
   }
 
   /** Does what has become due. */
@@ -107,11 +116,14 @@ export class Replica {
     return this.#step(now, async (r) => {
       disconnect(r);
       r.link = new Link();
-      if (!r.timelines.has(r.inbox)) {
-        Object.assign(await r.create(r.inbox, 0), { priority: Priority.Followed, fromNow: true });
+      r.gateway = { modern: false, previews: maxPreviews, unfollowed: [] };
+      await addFeed(r, r.inbox, true);
+      if (r.config.pushes) {
+        await addFeed(r, r.deviceInbox, false);
+        await addFeed(r, broadcast, true);
       }
       for (const t of r.timelines.values()) {
-        t.subscribed = t.refused = t.unfollowable = t.unackable = false;
+        Object.assign(t, noAccess);
         t.revised = undefined;
         r.pending.add(t);
       }
@@ -143,7 +155,12 @@ export class Replica {
     check(valid, "priority", "must be 0 to 2, and not be given for the inbox");
     return this.#step(now, async (r) => {
       const t = r.change(id) ?? (await r.create(id, 0));
-      t.stale ||= priority === Priority.OnScreen && t.priority !== priority; // a receipt may have been lost
+      if (priority === Priority.OnScreen && t.priority !== priority) {
+        // A receipt may have been lost, or the attributes changed.
+        t.stale = true;
+        t.unseen = true;
+      }
+      t.probed &&= t.priority > Priority.Background;
       t.priority = priority;
       t.refused = t.unfollowable = false;
     });
@@ -168,6 +185,31 @@ export class Replica {
     });
   }
 
+  /** Moves the user's read mark back to before a message, on all devices. */
+  async markUnread(now: number, id: string, seq: number): Promise<Output> {
+    checkSeq("seq", seq);
+    check(seq > 0, "seq", "must be the SeqId of the first message that is unread again");
+    return this.#change(now, id, (t) => markUnread(t, seq));
+  }
+
+  /** Takes the messages that a timeline has so far away from the user, on all devices. */
+  clear(now: number, id: string): Promise<Output> {
+    return this.#changeListed(now, id, (t) => clear(this.#r, t, false));
+  }
+
+  /** Is clear, and also takes the timeline out of the list on all devices until its next message. */
+  hide(now: number, id: string): Promise<Output> {
+    return this.#changeListed(now, id, (t) => clear(this.#r, t, true));
+  }
+
+  /**
+   * Removes a timeline from the device, with its messages and its operations. The cluster is not told: a conversation
+   * that the user still has comes back with the list or its next message.
+   */
+  forget(now: number, id: string): Promise<Output> {
+    return this.#changeListed(now, id, (t) => forget(this.#r, t));
+  }
+
   /** Sets consumed, unless that has moved away from where the consumer began. */
   markConsumed(now: number, id: string, from: number, to: number): Promise<Output> {
     return this.#change(now, id, (t) => {
@@ -187,14 +229,16 @@ export class Replica {
     }
     return this.#step(now, async (r) => {
       if (!r.timelines.has(draft.timeline)) await r.create(draft.timeline, 0);
-      enqueue(r, salted ? await addSalt(r, draft) : draft);
+      const prepared = draft.kind === "edit" ? await prepareEdit(r, draft) : draft;
+      enqueue(r, salted && draft.kind !== "leave" ? await addSalt(r, prepared) : prepared);
     });
   }
 
-  /** Sends an operation again that has a reason, with the same id. */
+  /** Sends an operation again that has a reason, with the same id. After a conflict it expects the present revision. */
   retry(now: number, timeline: string, id: string): Promise<Output> {
-    return this.#step(now, (r) => {
+    return this.#step(now, async (r) => {
       const op = operation(r, timeline, id);
+      if (op?.reason === conflict) op.expectedRevision = await knownRevision(r, op);
       if (op?.reason) requeue(r, Object.assign(op, { reason: "", attempts: 0, sinceMillis: now }));
     });
   }
@@ -207,11 +251,16 @@ export class Replica {
     });
   }
 
-  #change(now: number, id: string, change: (t: Tracked) => void): Promise<Output> {
+  #change(now: number, id: string, change: (t: Tracked) => void | Promise<void>): Promise<Output> {
     return this.#step(now, (r) => {
       const t = r.change(id);
-      if (t) change(t);
+      return t && change(t);
     });
+  }
+
+  async #changeListed(now: number, id: string, change: (t: Tracked) => void | Promise<void>): Promise<Output> {
+    check(!this.isFeed(id), "timeline", "must not be one that the device always follows");
+    return this.#change(now, id, change);
   }
 
   /** After an exception, memory may be ahead of the store. Nothing of it may then be told or acknowledged. */
@@ -246,17 +295,29 @@ export class Replica {
   }
 }
 
+async function addFeed(r: State, id: string, fromNow: boolean): Promise<void> {
+  if (!r.timelines.has(id)) (await r.create(id, 0)).fromNow = fromNow;
+  if (r.timelines.get(id)!.priority === Priority.Background) r.change(id)!.priority = Priority.Followed;
+}
+
 /** Draws the conclusions from what a step has done to a timeline, and stores it. */
 async function settle(r: State, t: Tracked): Promise<void> {
+  r.out.changed.push(t.id);
+  if (!r.timelines.has(t.id)) return; // it was forgotten
+  if (!t.left && isFarBehind(r, t, t.announced)) await skip(r, t);
+  storePreview(r, t);
   await recount(r, t);
+  if (t.left) settleLeft(r, t);
+  t.stale &&= !r.isFeed(t.id);
+  t.hidden = ((t.hiddenAt ?? 0) >= t.floor && !t.newest && t.unread === 0) || undefined;
   const from = t.saved?.unread ?? 0;
   if (t.unread !== from) r.emit({ kind: "unread", timeline: t.id, from, to: t.unread });
   if (t.announced <= t.complete) t.holeSince = longAgo;
   else if (t.holeSince === longAgo) t.holeSince = t.lastPush = r.now;
   if (storedFields.some((field) => t[field] !== t.saved?.[field])) {
-    t.saved = Object.fromEntries(storedFields.map((field) => [field, t[field]])) as unknown as Timeline;
-    r.batch.puts.set(timelineKey(t.id), JSON.stringify(t.saved));
+    const present = storedFields.filter((field) => t[field] !== undefined);
+    t.saved = Object.fromEntries(present.map((field) => [field, t[field]])) as unknown as Timeline;
+    r.batch.puts.set(timelineKey(t.id), JSON.stringify({ ...t.saved, newest: undefined }));
   }
-  r.out.changed.push(t.id);
   r.pending.add(t);
 }

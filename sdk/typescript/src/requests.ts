@@ -1,39 +1,52 @@
-import { compareText, num } from "./encoding.js";
+import { askCursors, list, maxCursors } from "./cursors.js";
+import { compareText } from "./encoding.js";
 import { ask, pause, type RequestKind } from "./link.js";
+import { ack, askHidden, hasUnsentMarks, mayBeHidden } from "./marks.js";
 import { sendOutbox } from "./outbox.js";
+import { hasPreviews } from "./preview.js";
 import { history, pull } from "./pull.js";
-import { frozen, suspect, type State, type Tracked } from "./state.js";
+import { mustProbe } from "./skip.js";
+import { broadcast, frozen, type State, type Tracked } from "./state.js";
 import { Doubt, Priority } from "./timeline.js";
-import { askCursors, list } from "./unread.js";
 import { verify } from "./verify.js";
-import type { AckItem, Follow } from "./wire.js";
+import type { Follow } from "./wire.js";
 
 /** In milliseconds. It lets the acknowledgements of what was stored come together. */
 const ackDelay = 200;
 
-// These bound the items of one request.
-const maxAcks = 256;
+/** Bounds the items of one request. */
 const maxSubscribes = 256;
 
+/** The last two needs take turns with requests of another kind. */
+type Need = RequestKind | "hide" | "ask hidden";
+
 /** Returns the timelines that need each kind of request, by priority and then by id. */
-function findNeeds(r: State): Map<RequestKind, Tracked[]> {
-  const needs = new Map<RequestKind, Tracked[]>();
+function findNeeds(r: State): Map<Need, Tracked[]> {
+  const needs = new Map<Need, Tracked[]>();
   for (const t of [...r.pending].sort((a, b) => b.priority - a.priority || compareText(a.id, b.id))) {
     let needed = false;
-    const add = (kind: RequestKind, needsIt: boolean) => {
-      if (!needsIt || t.refused) return;
+    const add = (kind: Need, needsIt: boolean) => {
+      if (!needsIt || t.refused || t.left) return;
       needed = true;
       if (!needs.has(kind)) needs.set(kind, []);
       needs.get(kind)!.push(t);
     };
     const sure = t.doubt === Doubt.NoDoubt;
     add("verify", !sure);
-    add("subscribe", sure && t.priority > Priority.Background && !t.subscribed && !t.unfollowable);
+    const probe = mustProbe(r, t);
+    add("subscribe", sure && t.priority > Priority.Background && !t.subscribed && !t.unfollowable && !probe);
     add("unsubscribe", t.priority === Priority.Background && t.subscribed);
-    add("count", sure && t.stale && (t.readAcked >= t.read || t.unackable));
+    // The rest of the inbox may tell where the stream of a joined conversation begins.
+    const count = sure && (probe || (t.stale && !hasUnsentMarks(t)) || !!t.joinedMillis);
+    needed ||= count;
+    add("count", count && (!t.joinedMillis || r.hasWholeInbox()));
     add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
-    add("ack stored", !frozen(t) && !t.unackable && t.complete > t.delivered);
-    add("ack read", sure && !t.unackable && t.read > t.readAcked);
+    // A cursor of each device in the broadcasts would be a write for each device and broadcast.
+    const acks = t.id !== broadcast || !r.config.pushes;
+    add("ack stored", acks && !frozen(t) && !t.unackable && t.complete > t.delivered);
+    add("ack read", sure && hasUnsentMarks(t));
+    add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
+    add("ask hidden", !frozen(t) && !t.stale && mayBeHidden(t, hasPreviews(r)));
     if (!needed) r.pending.delete(t);
   }
   return needs;
@@ -48,15 +61,17 @@ export async function request(r: State): Promise<void> {
     return;
   }
   const needs = findNeeds(r);
-  const ifDue = <T>(kind: RequestKind, send: (r: State, timelines: Tracked[]) => T) =>
-    needs.has(kind) && !l.busy.has(kind) && send(r, needs.get(kind)!);
+  const ifDue = <T>(kind: RequestKind, send: (r: State, timelines: Tracked[]) => T, need: Need = kind) =>
+    needs.has(need) && !l.busy.has(kind) && send(r, needs.get(need)!);
   ifDue("subscribe", subscribe);
-  ifDue("unsubscribe", unsubscribe);
+  if (!l.busy.has("unsubscribe")) unsubscribe(r, needs.get("unsubscribe")?.[0]);
   ifDue("count", askCursors);
   await ifDue("verify", (r, [t]) => verify(r, t!));
   ifDue("pull", pull);
   sendOutbox(r);
   ifDue("ack read", (r, timelines) => ack(r, "ack read", timelines));
+  ifDue("ack read", (r, timelines) => ack(r, "hide", timelines), "hide");
+  ifDue("count", (r, timelines) => askHidden(r, timelines.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (r, timelines) => isAckDue(r) && ack(r, "ack stored", timelines));
   if (l.live && !l.busy.has("count") && (!l.listed || l.pageToken)) list(r);
 }
@@ -70,13 +85,25 @@ function subscribe(r: State, all: Tracked[]): void {
   ask(r, "subscribe", { subscribe: { timelines } }, (f) => {
     if (f.done) return;
     pause(r, f.problem);
-    for (const t of asked) r.change(t.id)!.subscribed = false;
+    for (const t of asked) {
+      t.subscribed = false;
+      r.change(t.id);
+    }
   });
 }
 
-function unsubscribe(r: State, [t]: Tracked[]): void {
-  t!.subscribed = false;
-  ask(r, "unsubscribe", { unsubscribe: t!.id }, () => {});
+/** Gives up a subscription. The timeline gets a new one if it needs one. */
+export function unfollow(r: State, t: Tracked): void {
+  if (t.subscribed && r.link) r.gateway.unfollowed.push(t.id);
+  t.subscribed = false;
+}
+
+/** Ends one subscription: one that was given up and not replaced, or else a needless one. */
+function unsubscribe(r: State, needless?: Tracked): void {
+  const g = r.gateway;
+  g.unfollowed = g.unfollowed.filter((id) => !r.timelines.get(id)?.subscribed);
+  if (g.unfollowed.length === 0 && needless) unfollow(r, needless);
+  if (g.unfollowed.length > 0) ask(r, "unsubscribe", { unsubscribe: g.unfollowed.shift()! }, () => {});
 }
 
 function isAckDue(r: State): boolean {
@@ -88,27 +115,4 @@ function isAckDue(r: State): boolean {
   }
   l.ackAt = undefined;
   return true;
-}
-
-/** Tells the cluster what the device has stored, or what the user has read. */
-function ack(r: State, kind: "ack stored" | "ack read", timelines: Tracked[]): void {
-  const stored = kind === "ack stored";
-  const items = timelines.slice(0, maxAcks).map((t): AckItem => ({
-    timeline: t.id, ...(stored ? { delivered_seq_id: String(t.complete) } : { read_seq_id: String(t.read) }),
-  }));
-  ask(r, kind, { ack: { reader: stored ? r.reader : r.config.user, partial_success: true, items } }, (f) => {
-    if (!f.ack) return pause(r, f.problem);
-    for (const failed of f.ack.failed ?? []) {
-      const t = r.change(failed.timeline);
-      if (!t) continue;
-      t.unackable = true;
-      if (failed.error?.reason !== "PERMISSION_DENIED") suspect(t);
-    }
-    for (const item of items) {
-      const t = r.change(item.timeline)!;
-      if (t.unackable) continue;
-      t.delivered = Math.max(t.delivered, Math.min(num(item.delivered_seq_id), t.complete));
-      t.readAcked = Math.max(t.readAcked, Math.min(num(item.read_seq_id), t.read));
-    }
-  });
 }

@@ -4,11 +4,13 @@ import type { Commands, Engine, Handler, Query, Results, Unsubscribe } from "./e
 import { asDeviceError, closed, type DeviceError } from "./errors.js";
 import { span } from "./intervals.js";
 import { defaultPause } from "./link.js";
+import { checkPlatform } from "./platform.js";
 import { Replica } from "./replica.js";
 import { eventForApp, withoutSalt } from "./salt.js";
 import type { Session } from "./session.js";
 import type { Output } from "./state.js";
 import { wipe } from "./store.js";
+import { newTimeline, type Timeline } from "./timeline.js";
 import type { GatewayFrame, Message } from "./wire.js";
 
 /** Bounds the frames of one transaction. */
@@ -48,6 +50,7 @@ export class Runtime implements Engine {
   #setBack = 0;
 
   static async open(options: Options): Promise<Runtime> {
+    await checkPlatform();
     const replica = await Replica.open(options.store, options).catch((e) => Promise.reject(asDeviceError(e, "STORE")));
     return new Runtime(options, replica);
   }
@@ -81,13 +84,17 @@ export class Runtime implements Engine {
     follow: (timeline, priority) => this.#step((r, now) => r.follow(now, timeline, priority)),
     load: (timeline, wanted) => this.#step((r, now) => r.load(now, timeline, wanted)),
     markRead: (timeline, seq) => this.#step((r, now) => r.markRead(now, timeline, seq)),
+    markUnread: (timeline, seq) => this.#step((r, now) => r.markUnread(now, timeline, seq)),
+    clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
+    hide: (timeline) => this.#step((r, now) => r.hide(now, timeline)),
+    forget: (timeline) => this.#step((r, now) => r.forget(now, timeline)),
     watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
     call: (request) => this.#connection.call(request),
     setOnline: async (online) => this.#connection.setOnline(online),
     stats: async () => this.#replica.stats(),
     messages: (timeline, within) =>
       this.#inTurn(() => this.#replica.messages(timeline, within))
-        .then((entries) => entries.filter((m) => !m.revises).map(withoutSalt)),
+        .then((entries) => entries.filter((m) => this.#replica.isMessage(m)).map(withoutSalt)),
     logout: () => this.close().then(() => wipe(this.options.store)),
   };
 
@@ -186,16 +193,20 @@ export class Runtime implements Engine {
   async #evaluate(query: Query): Promise<unknown> {
     const r = this.#replica;
     if (query.of === "outbox") return r.outbox().map(withoutSalt);
-    if (query.of !== "window") return r.timelines().filter((t) => t.id !== r.inbox);
+    if (query.of !== "window") return r.timelines().filter((t) => !t.hidden && !r.isFeed(t.id)).map(timelineForApp);
     const [window, wanted] = await r.window(query.timeline, query.last, query.count);
     if (wanted) this.#passOn(await r.load(this.#now(), query.timeline, wanted));
-    return { ...window, messages: window.messages.map(withoutSalt), pending: window.pending.map(withoutSalt) };
+    const { timeline, messages, pending } = window;
+    return {
+      ...window, timeline: timelineForApp(timeline), messages: messages.map(withoutSalt),
+      pending: pending.map(withoutSalt),
+    };
   }
 
   #wakeConsumer(id: string): void {
     for (const [prefix, handle] of this.#consumers) {
-      const t = this.#replica.timeline(id)!;
-      if (!id.startsWith(prefix) || t.consumed >= t.complete || this.#consuming.has(id)) continue;
+      const t = this.#replica.timeline(id);
+      if (!t || !id.startsWith(prefix) || t.consumed >= t.complete || this.#consuming.has(id)) continue;
       this.#consuming.add(id);
       this.#consumeBatch(id, handle).catch(inStatus);
     }
@@ -203,7 +214,7 @@ export class Runtime implements Engine {
 
   async #consumeBatch(id: string, handle: Handler): Promise<void> {
     const [from, to, entries] = await this.#inTurn(async () => {
-      const t = this.#replica.timeline(id)!;
+      const t = this.#replica.timeline(id) ?? newTimeline(id); // it may be forgotten
       const to = Math.min(Math.max(t.consumed, t.floor - 1) + consumerBatch, t.complete);
       return [t.consumed, to, await this.#replica.messages(id, span(t.consumed + 1, to))] as const;
     });
@@ -216,6 +227,11 @@ export class Runtime implements Engine {
       return r.markConsumed(now, id, from, to);
     });
   }
+}
+
+function timelineForApp(t: Timeline): Timeline {
+  const newest = t.newest && withoutSalt(t.newest);
+  return newest === t.newest ? t : { ...t, newest };
 }
 
 /** Ignores an error that the status has. */

@@ -1,5 +1,5 @@
 import { initialDigest } from "./digest.js";
-import { seqOf } from "./encoding.js";
+import { num, seqOf } from "./encoding.js";
 import { find, span, union, within, without, type Interval, type Intervals } from "./intervals.js";
 import type { Link } from "./link.js";
 import { corrupt, messageKey, scanRecords, type Account, type Batch, type Store } from "./store.js";
@@ -11,7 +11,7 @@ export interface Output {
   /** They go to the gateway, in order. */
   frames: DeviceFrame[];
   events: Event[];
-  /** The ids of the timelines whose state or messages may have changed, sorted. */
+  /** The ids of the timelines whose state or messages may have changed, sorted. One may be forgotten. */
   changed: string[];
   /** When tick has something to do, if ever. */
   wake?: number;
@@ -25,7 +25,7 @@ export interface Parked {
 }
 
 /** Tracked is a Timeline with what is not stored. */
-export interface Tracked extends Timeline {
+export interface Tracked extends Timeline, Access {
   /** What the store has. It is replaced and never changed, so the app can have it. */
   saved?: Timeline;
   parked: Map<number, Parked>;
@@ -40,12 +40,43 @@ export interface Tracked extends Timeline {
   uncounted: boolean;
   /** The cluster's read mark or the floor has risen since the cluster was last asked for the count. */
   overtaken: boolean;
-  /** These hold for one connection. refused stops all requests, and the next two only their own. */
+  /** The next count is asked for with a preview. previewed is the last SeqId at the last one. */
+  unseen: boolean;
+  previewed: number;
+  /** Counts the changes that make the answers under way worthless. */
+  turn: number;
+}
+
+/** Access holds for one connection and one participation. */
+interface Access {
+  /** refused stops all requests, and the next two only their own. */
   subscribed: boolean;
   refused: boolean;
   unfollowable: boolean;
   unackable: boolean;
+  /** A refused subscription was tried again. */
+  resubscribed: boolean;
+  /** The user's cursor was asked for, and whether the timeline is hidden. */
+  probed: boolean;
+  hiddenAsked: boolean;
+  /** The conversation has left the list, and the inbox has not said why. */
+  unaccounted: boolean;
 }
+
+/** The Access with which a connection and a participation begin. */
+export const noAccess: Readonly<Access> = {
+  subscribed: false, refused: false, unfollowable: false, unackable: false, resubscribed: false, probed: false,
+  hiddenAsked: false, unaccounted: false,
+};
+
+/** Returns what reports, for the timelines of a request, whether the answer about one still counts. */
+export function askedOf(timelines: Tracked[]): (id?: string) => boolean {
+  const asked = new Map(timelines.map((t) => [t.id, { t, turn: t.turn }]));
+  return (id = "") => asked.has(id) && asked.get(id)!.turn === asked.get(id)!.t.turn;
+}
+
+/** The timeline of the pushes to everybody. */
+export const broadcast = "broadcast";
 
 /** A time before all others. */
 export const longAgo = -Infinity;
@@ -54,12 +85,12 @@ export const longAgo = -Infinity;
 export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, parked: new Map(), holeSince: longAgo, lastPush: longAgo, wanted: [], revised: undefined, uncounted: false,
-    overtaken: false, subscribed: false, refused: false, unfollowable: false, unackable: false,
+    overtaken: false, unseen: false, previewed: 0, turn: 0, ...noAccess,
   });
 }
 
 /** Reports whether messages have to wait. */
-export const frozen = (t: Timeline): boolean => t.doubt !== Doubt.NoDoubt || t.fromNow;
+export const frozen = (t: Timeline): boolean => t.doubt !== Doubt.NoDoubt || t.fromNow || !!t.joinedMillis;
 
 /** Has a timeline compared with the cluster's. */
 export function suspect(t: Timeline): void {
@@ -74,6 +105,9 @@ export function withContent(m: Message, { type = "", payload = "", attributes = 
 /** Reports whether an entry only tells of an edit or a redaction in its own timeline. */
 export const isOwnRevision = (m: Message): boolean => !m.source && !!m.revises;
 
+/** Reports whether an entry is a message that a window counts and a list shows. */
+export const isAloud = (m: Message): boolean => !m.revises && !m.silent;
+
 /** State is all that a replica has in memory, and its way to the store. The functions of the protocol work on it. */
 export class State {
   readonly stats: Stats = { pulls: 0, differences: 0, strangers: 0 };
@@ -85,7 +119,13 @@ export class State {
   outbox: Operation[] = [];
   /** It is there while a connection is. */
   link?: Link;
+  /**
+   * What the link's gateway has and knows. modern says that it and the cluster know previews and participants, and
+   * previews bounds those of a count. unfollowed are subscriptions that the device has given up.
+   */
+  gateway = { modern: false, previews: 0, unfollowed: [] as string[] };
   readonly inbox: string;
+  readonly deviceInbox: string;
 
   // These belong to one step. written has the messages that the store gets, by timeline and SeqId.
   now = 0;
@@ -96,6 +136,21 @@ export class State {
 
   constructor(readonly config: Config, readonly store: Store, readonly account: Account) {
     this.inbox = "inbox/" + config.user;
+    this.deviceInbox = `${this.inbox}/${config.device}`;
+  }
+
+  /** Reports whether the device follows a timeline by itself. Such a one has no count and is in no list. */
+  isFeed(id: string): boolean {
+    return id === this.inbox || (!!this.config.pushes && (id === broadcast || id === this.deviceInbox));
+  }
+
+  isConversation(id: string): boolean {
+    return id.startsWith(this.config.conversations || "conv/");
+  }
+
+  hasWholeInbox(): boolean {
+    const inbox = this.timelines.get(this.inbox)!;
+    return this.link!.live && (inbox.announced <= inbox.complete || inbox.refused);
   }
 
   /** The name under which the device sends, and acknowledges what it has stored. Read marks are the user's. */
@@ -114,10 +169,16 @@ export class State {
   async create(id: string, after: number): Promise<Tracked> {
     const t = track(newTimeline(id, after));
     t.stale = id !== this.inbox;
+    t.unseen = true;
     if (after === 0) t.digest = await initialDigest(id);
     this.timelines.set(id, t);
     this.touched.add(t);
     return t;
+  }
+
+  deleteKey(key: string): void {
+    this.batch.puts.delete(key);
+    this.batch.deletes.push([key, key]);
   }
 
   emit(event: Event): void {
@@ -154,6 +215,11 @@ export class State {
     return find(t.intervals, seq) && (await this.read(t, span(seq, seq)))[0];
   }
 
+  /** Returns a message, if it is stored or the preview. */
+  async shown(t: Tracked, seq: number): Promise<Message | undefined> {
+    return (await this.get(t, seq)) ?? (seqOf(t.newest) === seq ? t.newest : undefined);
+  }
+
   /**
    * Stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
    * would not reach that copy.
@@ -161,12 +227,22 @@ export class State {
   put(t: Tracked, m: Message): void {
     const seq = seqOf(m);
     if (!this.written.has(t.id)) this.written.set(t.id, new Map());
-    this.written.get(t.id)!.set(seq, isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m);
+    const kept = isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m;
+    this.written.get(t.id)!.set(seq, kept);
+    this.#offerPreview(t, kept);
     t.intervals = union(t.intervals, span(seq, seq));
   }
 
+  /** Makes a message the preview if it is newer, or a newer revision. */
+  #offerPreview(t: Tracked, m: Message): void {
+    const [seq, had] = [seqOf(m), seqOf(t.newest)];
+    if (!isAloud(m) || this.isFeed(t.id) || seq < had) return;
+    if (seq === had && num(m.revision?.revision) < num(t.newest?.revision?.revision)) return;
+    if (had > 0 || seq === t.complete) t.newest = m; // otherwise there may be newer ones that are not stored
+  }
+
   refersToConversation(m: Message): boolean {
-    return !!m.source?.timeline?.startsWith(this.config.conversations || "conv/");
+    return !!m.source && this.isConversation(m.source.timeline ?? "");
   }
 
   /** Removes stored entries. */

@@ -22,6 +22,7 @@ export type Migration = (store: Store, batch: Batch) => void | Promise<void>;
 export const accountKey = "a";
 export const timelineKey = (id: string): string => "t" + id;
 export const messageKey = (timeline: string, seq: number): string => `m${timeline}\x01${hex(seq)}`;
+export const previewKey = (id: string): string => "p" + id;
 export const outboxKey = (order: number): string => "o" + hex(order);
 
 const hex = (n: number) => n.toString(16).padStart(16, "0");
@@ -55,6 +56,8 @@ export interface Account {
   history: string;
   /** The random secret that salts are made from. The first salt creates it. */
   saltKey?: string;
+  /** A part of the inbox was skipped or trimmed, and the list has not been read since. */
+  missed?: boolean;
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */

@@ -16,6 +16,19 @@ export interface Config {
   maxAgeMillis?: number;
   /** Those of the app's own records, the oldest first. Their keys begin with "x". Only ever add one. */
   migrations?: Migration[];
+  /**
+   * If not 0, the most entries that a conversation or the inbox catches up with. Beyond it the device goes on at the
+   * end, tells "skipped", and drops what it has stored of the conversation: windows fetch what they show. Consumers
+   * miss what is skipped.
+   */
+  maxBehind?: number;
+  /** Gives each edit the expectedRevision of the message as the device has it. */
+  conditionalEdits?: boolean;
+  /**
+   * Has the device also follow its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast" from its
+   * first connection on. Their messages arrive, and they are no conversations.
+   */
+  pushes?: boolean;
 }
 
 /** Stats count what a replica has done since it was opened. */
@@ -80,7 +93,35 @@ export interface Timeline {
   listed: boolean;
   /** complete has yet to be learnt. */
   fromNow: boolean;
+  /** The newest message that is not silent. It need not be among the stored ones. */
+  newest?: Message;
+  /** Those of the timeline when it was last listed or opened. */
+  attributes?: Record<string, string>;
+  /** That of a participant. */
+  role?: Role;
+  /** The user was removed, or the conversation deleted. The device then asks nothing about it. */
+  left?: boolean;
+  /** The time of a join, while complete has yet to be learnt after it. */
+  joinedMillis?: number;
+  /** The user has deleted it for itself, when the floor was hiddenAt, and no message has come since. */
+  hidden?: boolean;
+  hiddenAt?: number;
+  /** The cluster has yet to learn these: that read was moved back, the floor of a clear, and hiddenAt. */
+  rewound?: boolean;
+  cleared?: number;
+  hiding?: boolean;
 }
+
+/** The fields of a Timeline that may be absent. */
+export const optionalFields = [
+  "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
+] as const;
+
+/** Role is what a participant may do. */
+export type Role = "reader" | "writer" | "moderator";
+
+/** The key of the attribute that makes a message silent: it is unread to nobody, and no preview. */
+export const silentAttribute = "tidemark.silent";
 
 /** Returns a timeline whose stream of messages begins after a SeqId. */
 export function newTimeline(id: string, after = 0): Timeline {
@@ -91,8 +132,8 @@ export function newTimeline(id: string, after = 0): Timeline {
   };
 }
 
-/** Kind is what an operation does. */
-export type Kind = "append" | "edit" | "recall";
+/** Kind is what an operation does. "leave" removes the user from the participants, and has no target or content. */
+export type Kind = "append" | "edit" | "recall" | "leave";
 
 /**
  * State is how far an operation has come.
@@ -118,12 +159,17 @@ export interface Operation {
   attributes: Record<string, string>;
   /** In RFC 3339, or empty. */
   clientTime: string;
+  /**
+   * Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. That of a message
+   * that was never revised is 0.
+   */
+  expectedRevision?: number;
   /** Its place in the outbox. */
   order: number;
   state: State;
   /** That of its entry once it is sent, or 0. */
   seqId: number;
-  /** Why it is not sent again: a reason of docs/errors.md, or GAVE_UP. Otherwise it is empty. */
+  /** Why it is not sent again: a reason of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway; or empty. */
   reason: string;
   /** Counts from sinceMillis. */
   attempts: number;
@@ -134,7 +180,7 @@ export interface Operation {
 
 /** Draft is the part of an operation that the app decides. */
 export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
-  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime">>;
+  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime" | "expectedRevision">>;
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =
@@ -160,6 +206,12 @@ export type Event =
   | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
   /** The cluster does not serve the timeline, for a reason of docs/errors.md. */
   | { kind: "refused"; timeline: string; reason: string }
+  /** The user has become a participant, or its role or its first SeqId `to` has changed. */
+  | { kind: "joined" | "changed"; timeline: string; role: Role; to: number }
+  /** The user has left or was removed. The device keeps the messages until forget. */
+  | { kind: "left"; timeline: string }
+  /** These entries do not arrive, by maxBehind. A window fetches them. */
+  | { kind: "skipped"; timeline: string; from: number; to: number }
   /** A frame that is never stored: a signal, a receipt or a presence. */
   | { kind: "news"; frame: GatewayFrame };
 

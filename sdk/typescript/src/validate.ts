@@ -22,21 +22,26 @@ function checkName(field: string, name: string, limit: number): void {
 /** Throws unless it is the id of a timeline. */
 export const checkTimeline = (id: string): void => checkName("timeline", id, 320);
 
+/** Reports whether it is the id of a timeline. */
+export const isTimeline = (id: string): boolean => /^[^\p{Cc}\p{Cs}]+$/u.test(id) && utf8(id).length <= 320;
+
 /** Throws unless it is a SeqId or 0. A fraction or a string would get into the store. */
 export function checkSeq(field: string, seq: number): void {
   check(Number.isSafeInteger(seq) && seq >= 0, field, "must be a whole number, and not negative");
 }
 
 /** Throws unless the user and the device are valid. */
-export function checkConfig({ user, device }: Config): void {
+export function checkConfig({ user, device, maxBehind = 0 }: Config): void {
   checkName("user", user, 255);
   check(!/#|^_|^role:/.test(user), "user", 'must not contain "#", or begin with "_" or "role:"');
   checkName("device", device, 64);
   checkName("user#device", `${user}#${device}`, 255);
+  checkSeq("maxBehind", maxBehind);
 }
 
 /** Throws unless the cluster would find an operation valid. */
-export function checkDraft({ kind, id, timeline, target = 0, type, payload, attributes, clientTime }: Draft): void {
+export function checkDraft(draft: Draft): void {
+  const { kind, id, timeline, target = 0, type, payload, attributes, clientTime, expectedRevision } = draft;
   checkTimeline(timeline);
   checkName("message_id", id, 255);
   checkText("type", type ?? "", 255);
@@ -47,6 +52,10 @@ export function checkDraft({ kind, id, timeline, target = 0, type, payload, attr
   const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
   check(!clientTime || (time.test(clientTime) && !isNaN(Date.parse(clientTime))), "client_time", "must be in RFC 3339");
   checkSeq("target", target);
-  const fits = kind === "append" ? target === 0 : (kind === "edit" || kind === "recall") && target > 0;
-  check(fits, "kind", "must be append without a target, or edit or recall with one");
+  const revises = kind === "edit" || kind === "recall";
+  const fits = revises ? target > 0 : (kind === "append" || kind === "leave") && target === 0;
+  check(fits, "kind", "must be append or leave without a target, or edit or recall with one");
+  if (expectedRevision === undefined) return;
+  check(revises, "expectedRevision", "goes with an edit or a recall only");
+  checkSeq("expectedRevision", expectedRevision);
 }

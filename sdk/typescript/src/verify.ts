@@ -4,6 +4,8 @@ import { drain, raiseFloor, unpark } from "./incoming.js";
 import { find, span, union, without } from "./intervals.js";
 import { ask, failedFor } from "./link.js";
 import { rewindOutbox } from "./outbox.js";
+import { concludeRemoval, depart } from "./participation.js";
+import { dropPreview } from "./preview.js";
 import type { State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
 import type { Message, VerifyPoint, VerifyResponse } from "./wire.js";
@@ -20,10 +22,11 @@ export async function verify(r: State, t: Tracked): Promise<void> {
     const m = await r.get(t, Math.max(t.complete - back, lowest));
     if (m) points.unshift({ seq_id: m.seq_id, digest: m.digest });
   }
-  const { announced: had, complete: asked } = t;
+  const { announced: had, complete: asked, turn } = t;
   ask(r, "verify", { verify: { timeline: t.id, points } }, async (f) => {
-    if (r.change(t.id)!.complete !== asked) return; // the floor has risen: ask again
-    if (f.problem?.title === "TIMELINE_NOT_FOUND") await vanished(r, t, had);
+    if (t.turn !== turn || r.change(t.id)!.complete !== asked) return; // the floor has risen: ask again
+    if (f.problem?.title === "PERMISSION_DENIED" && (await concludeRemoval(r, t))) return;
+    if (f.problem?.title === "TIMELINE_NOT_FOUND") await notFound(r, t, had);
     else if (f.problem?.title === "MESSAGE_NOT_FOUND") await raiseFloor(r, t, t.complete + 2);
     else if (f.verify) await compare(r, t, f.verify, had);
     else return void (t.refused = failedFor(r, t, f.problem));
@@ -55,6 +58,9 @@ async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number
     // The cluster's marks may be older, and the floor lower.
     unpark(r, t);
     await refetchRevised(r, t, t.complete);
+    dropPreview(t);
+    t.hiddenAsked = false;
+    if (!t.hiding) t.hiddenAt = undefined;
     t.read = Math.min(t.read, t.complete);
     t.readAcked = t.delivered = 0;
     t.floor = Math.min(t.floor, Math.max(1, first));
@@ -76,10 +82,17 @@ function beginAnew(r: State, t: Tracked): void {
   t.subscribed = t.unackable = false;
 }
 
+async function notFound(r: State, t: Tracked, had: number): Promise<void> {
+  if (t.complete === 0 && t.role) r.emit({ kind: "deleted", timeline: t.id, from: 0 });
+  await vanished(r, t, had);
+  if (t.role) await depart(r, t);
+}
+
 /** Handles a timeline that the cluster does not have. */
-async function vanished(r: State, t: Tracked, had: number): Promise<void> {
+export async function vanished(r: State, t: Tracked, had: number): Promise<void> {
   if (t.complete > 0) r.emit({ kind: "deleted", timeline: t.id, from: t.complete });
   const announced = t.announced;
+  for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
   // It may as well have been deleted on purpose, so the user decides.
   const lost = t.doubt === Doubt.Restored ? await ownMessages(r, t, 1) : [];
   await rewind(r, t, 0, 0);
@@ -109,6 +122,12 @@ async function ownMessages(r: State, t: Tracked, from: number): Promise<Message[
 async function rewind(r: State, t: Tracked, equal: number, to: number): Promise<void> {
   r.drop(t, span(equal + 1));
   await refetchRevised(r, t, equal);
+  dropPreview(t);
+  if ((t.cleared ?? 0) > to + 1) t.cleared = undefined;
+  if ((t.hiddenAt ?? 0) > to + 1) {
+    t.hiddenAt = undefined;
+    t.hiding = undefined;
+  }
   unpark(r, t);
   t.complete = t.announced = to;
   t.digest = to === 0 ? await initialDigest(t.id) : ((await r.get(t, to))?.digest ?? "");

@@ -11,6 +11,9 @@ export interface Script {
   device: string;
   max_attempts?: number;
   max_age_millis?: number;
+  max_behind?: number;
+  conditional_edits?: boolean;
+  pushes?: boolean;
   steps: (Input & Outcome)[];
 }
 
@@ -23,7 +26,8 @@ interface Input {
   priority?: Priority;
   first?: number;
   last?: number;
-  operation?: Parameters<Replica["submit"]>[1] & { client_time?: string };
+  count?: number;
+  operation?: Parameters<Replica["submit"]>[1] & { client_time?: string; expected_revision?: number };
   store_fails?: boolean;
 }
 
@@ -32,12 +36,15 @@ interface Outcome {
   sent?: DeviceFrame[];
   events?: string[];
   state?: string[];
+  window?: string;
   wake?: number;
 }
 
 /** Player does the steps of a script. */
 export class Player {
   replica!: Replica;
+  /** Describes the window of the last step, if that was one. */
+  seen?: string;
   #full = false;
 
   constructor(readonly script: Script, readonly store: Store) {}
@@ -46,7 +53,9 @@ export class Player {
     const { user, device, max_attempts: maxAttempts, max_age_millis: maxAgeMillis } = this.script;
     const commit = (batch: Batch) => (this.#full ? Promise.reject(new Error("full")) : this.store.commit(batch));
     const store = { scan: this.store.scan.bind(this.store), commit };
-    this.replica = await Replica.open(store, { user, device, maxAttempts, maxAgeMillis });
+    const { max_behind: maxBehind, conditional_edits: conditionalEdits, pushes } = this.script;
+    const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, conditionalEdits, pushes };
+    this.replica = await Replica.open(store, config);
     return this;
   }
 
@@ -54,6 +63,7 @@ export class Player {
     const { at, timeline = "", id = "", first = 0, last = 0, operation } = input;
     const r = this.replica;
     this.#full = !!input.store_fails;
+    this.seen = undefined;
     switch (input.do) {
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
@@ -63,7 +73,19 @@ export class Player {
       case "follow": return r.follow(at, timeline, input.priority ?? 0);
       case "load": return r.load(at, timeline, { first, last });
       case "mark_read": return r.markRead(at, timeline, last);
-      case "submit": return r.submit(at, { ...operation!, clientTime: operation!.client_time });
+      case "mark_unread": return r.markUnread(at, timeline, last);
+      case "clear": return r.clear(at, timeline);
+      case "hide": return r.hide(at, timeline);
+      case "forget": return r.forget(at, timeline);
+      case "window": {
+        const [window, wanted] = await r.window(timeline, last, input.count ?? 0);
+        this.seen = `[${window.messages.map(seqOf).join()}] loading=${window.loading} older=${window.older}`;
+        return wanted ? r.load(at, timeline, wanted) : r.tick(at);
+      }
+      case "submit": {
+        const { client_time: clientTime, expected_revision: expectedRevision } = operation!;
+        return r.submit(at, { ...operation!, clientTime, expectedRevision });
+      }
       case "retry": return r.retry(at, timeline, id);
       case "discard": return r.discard(at, timeline, id);
     }
@@ -78,12 +100,12 @@ export async function firstDifference(script: Script, store: Store = new Memory(
     let error = "";
     const got = await player.play(step).then(
       ({ frames, events, changed, wake }): Outcome => ({
-        sent: frames, events: events.map(describeEvent), wake,
-        state: changed.map((id) => describeTimeline(player.replica.timeline(id)!)),
+        sent: frames, events: events.map(describeEvent), wake, window: player.seen,
+        state: changed.map((id) => describeTimeline(id, player.replica.timeline(id))),
       }),
       (thrown): Outcome => ((error = `\n${(thrown.cause ?? thrown).stack}`), { fails: true }),
     );
-    for (const part of ["fails", "sent", "events", "state", "wake"] as const) {
+    for (const part of ["fails", "sent", "events", "state", "window", "wake"] as const) {
       const [has, wants] = [plain(got[part]), plain(step[part])];
       if (isDeepStrictEqual(has, wants)) continue;
       const where = `${script.name}, step ${n} (${step.do}), ${part}`;
@@ -110,7 +132,8 @@ function wordsOf(e: Event): unknown[] {
     case "revised": return [seqOf(e.new), textOf(e.old), "to", textOf(e.new)];
     case "outbox": case "removed": return [e.operation.id, e.operation.state, e.operation.seqId, e.operation.reason];
     case "refused": return [e.reason];
-    case "history_changed": case "news": return [];
+    case "joined": case "changed": return [e.role, e.to];
+    case "history_changed": case "news": case "left": return [];
     default: return ["from" in e ? e.from : 0, "to" in e ? e.to : 0];
   }
 }
@@ -119,8 +142,14 @@ function describeEvent(e: Event): string {
   return [e.kind, "timeline" in e ? e.timeline : "", ...wordsOf(e)].join(" ").trim().replace(/\s+/g, " ");
 }
 
-function describeTimeline(t: Timeline): string {
+function describeTimeline(id: string, t?: Timeline): string {
+  if (!t) return id + " forgotten";
   const fields = ["floor", "complete", "announced", "read", "delivered", "unread", "stale", "doubt"] as const;
   const intervals = t.intervals.map((i) => `${i.first}-${i.last}`);
-  return `${t.id} [${intervals.join()}] ${fields.map((field) => `${field}=${t[field]}`).join(" ")}`;
+  const words = [
+    id, `[${intervals.join()}]`, ...fields.map((field) => `${field}=${t[field]}`),
+    t.newest && `newest=${seqOf(t.newest)}:${textOf(t.newest)}`, t.attributes?.title && `title=${t.attributes.title}`,
+    t.role && `role=${t.role}`, t.left && "left", t.hidden && "hidden",
+  ];
+  return words.filter(Boolean).join(" ");
 }

@@ -1,0 +1,39 @@
+import { num } from "./encoding.js";
+import type { State } from "./state.js";
+import { outboxKey } from "./store.js";
+import { silentAttribute, type Draft, type Operation } from "./timeline.js";
+
+/** The reason of an edit whose message no longer has the expected revision. */
+export const conflict = "REVISION_CONFLICT";
+
+/** Returns an edit that keeps a silent message silent, with the condition of conditionalEdits. */
+export async function prepareEdit(r: State, draft: Draft): Promise<Draft> {
+  const edit = { ...draft };
+  const m = await r.shown(r.timelines.get(edit.timeline)!, edit.target!);
+  if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
+  if (r.config.conditionalEdits) edit.expectedRevision ??= await knownRevision(r, edit);
+  return edit;
+}
+
+const isConditionalLike = (op: Operation, other: Draft) =>
+  op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
+
+/** Returns the revision of a target that the device has, with its own edits that have yet to come back. */
+export async function knownRevision(r: State, op: Draft): Promise<number | undefined> {
+  const m = await r.shown(r.timelines.get(op.timeline)!, op.target!);
+  const sent = r.outbox.filter((other) => other.state === "sent" && isConditionalLike(other, op));
+  return m && Math.max(num(m.revision?.revision), ...sent.map((other) => other.expectedRevision! + 1));
+}
+
+/**
+ * Has the operations that wait behind an applied one expect its revision: a device does not conflict with itself. If
+ * the first one conflicts instead, so do they.
+ */
+export function rebase(r: State, applied: Operation): void {
+  for (const op of r.outbox) {
+    if (!isConditionalLike(applied, op) || op.order <= applied.order || op.state !== "queued") continue;
+    if (op.expectedRevision !== applied.expectedRevision) continue;
+    op.expectedRevision!++;
+    r.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+  }
+}
