@@ -19,6 +19,7 @@ DRILL ?= 2048
 TRIALS ?= 20
 TIMELINES ?= 1000000
 SUBSCRIPTIONS ?= 100000
+PARTY ?= 10m
 TESTFLAGS ?=
 PLATFORMS ?=
 PEERS ?=
@@ -34,7 +35,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart
+	fix-chart jepsen-participants
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -204,6 +205,10 @@ jepsen-spikes: ## delay single fsyncs by 2 seconds for DURATION (20m) at full lo
 
 jepsen-soak: ## do an operator's chores for SOAK (45m) at half load: memory and goroutines must not grow
 	go run ./jepsen/cmd/jepsen soak --duration $(SOAK) --out build/jepsen/soak
+
+jepsen-participants: ## let users join and leave while they chat through gateways, under faults, for PARTY (10m)
+	go run ./jepsen/cmd/jepsen run --secure --gateways 3 --participants 12 --workload stream --rate 20 \
+		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(PARTY) --out build/jepsen/participants
 
 jepsen-bugs: ## run servers with planted bugs: the checkers find each of them
 	go run ./jepsen/cmd/jepsen bugs --out build/jepsen/bugs
