@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"tidemark"
@@ -60,7 +61,7 @@ func TestParticipantsSeeTheirParticipationAndNothingElse(t *testing.T) {
 				tr.people = append(tr.people, tr.newPerson(user))
 			}
 			for round := 0; round < 30 && !t.Failed(); round++ {
-				for range 1 + tr.random.IntN(5) { // no wait between them, so streams lag behind
+				for range 1 + tr.random.IntN(12) { // no wait between them, so streams lag behind
 					tr.step()
 					tr.learn()
 				}
@@ -146,8 +147,8 @@ func (tr *trial) stepRemove(id string, p *person) {
 
 func (tr *trial) stepSettings(id string) {
 	r := tr.rooms[id]
-	r.private = tr.random.IntN(3) == 0
-	r.unsent = tr.random.IntN(3) == 0
+	r.private = tr.random.IntN(2) == 0
+	r.unsent = tr.random.IntN(4) == 0
 	tr.change(tr.sdk, id, tidemark.ParticipantChange{PrivateReadMarks: &r.private, FanOut: new(!r.unsent)})
 }
 
@@ -194,16 +195,29 @@ func (tr *trial) stepAppend(id string, p *person) {
 	}
 }
 
+// revisable mostly chooses a message and its sender, who may still edit it, and otherwise anything.
+func (tr *trial) revisable(r *room, anybody *person) (uint64, *person) {
+	if tr.random.IntN(4) > 0 {
+		for _, i := range tr.random.Perm(len(r.entries)) {
+			e, seq := &r.entries[i], uint64(i+1)
+			if r.mayWrite(e.sender) && !e.redacted && seq >= max(r.first, r.members[e.sender].first) {
+				return seq, tr.people[slices.Index(modelUsers, e.sender)]
+			}
+		}
+	}
+	return max(r.last()+1, 5) - tr.random.Uint64N(5), anybody
+}
+
 func (tr *trial) stepRevise(id string, p *person) {
 	r := tr.rooms[id]
-	seq := max(r.last()+1, 5) - tr.random.Uint64N(5)
+	seq, p := tr.revisable(r, p)
 	var target roomEntry
 	if seq <= r.last() {
 		target = r.entries[seq-1]
 	}
 	text, by := "", client.RevisedBy(p.user)
 	var err error
-	if tr.random.IntN(3) == 0 {
+	if tr.random.IntN(4) == 0 {
 		_, err = p.sdk.Redact(within(tr.t), tidemark.TimelineID(id), tidemark.SeqID(seq), by)
 	} else {
 		text = tr.text()
