@@ -107,6 +107,8 @@ const (
 	IncrementOneShort Bug = "increment-one-short"
 	// GatewaySkip skips what a device has missed when it resumes at a gateway that follows the timeline (gateway).
 	GatewaySkip Bug = "gateway-skip"
+	// RemovalUnheard lets the subscriptions of a participant go on after its removal (gateway).
+	RemovalUnheard Bug = "removal-unheard"
 )
 
 // These are bugs of package device. Its model test finds them.
@@ -138,7 +140,7 @@ func All() []Bug {
 		TrimOneTooFar, SessionForgets, TailSkip, ChangesSkip, UnreadRedacted, FalseConflict, PinAmidBatch,
 		DeleteRestarts, ImportUnchecked, AttributesReplaced, ExplainNext, BackupCutShort,
 		SnapshotBesideInstall, SettleLate, SnapshotBehindInstall, HoldOneShort, FormsAlone,
-		RolledBackUnseen, IncrementOneShort, GatewaySkip,
+		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark/internal/planted"
+	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
 )
 
@@ -182,6 +183,10 @@ var Searches = []Search{
 		Bug: planted.GatewaySkip, Mix: []string{"kill"}, Checkers: []string{"tail-continuity"},
 		Duration: 12 * time.Second, Adjust: throughGateways,
 	},
+	{
+		Bug: planted.RemovalUnheard, Mix: []string{"none"}, Checkers: []string{participation.Leak},
+		Duration: 20 * time.Second, Adjust: withParticipants,
+	},
 
 	{
 		Bug: planted.IncrementOneShort, Mix: []string{"kill", "partition"}, Checkers: lost,
@@ -244,6 +249,15 @@ func crowd(workloads ...string) func(*run.Options) {
 func throughGateways(o *run.Options) {
 	hasty(o)
 	o.Gateways, o.Workloads = 2, []string{"stream"}
+}
+
+// withParticipants has users join and leave while they chat through two gateways, beside little other load.
+func withParticipants(o *run.Options) {
+	o.Secure = true
+	o.Gateways = 2
+	o.Participants = 8
+	o.Workloads = []string{"stream"}
+	o.Rate = 20
 }
 
 // flushing has nodes flush their stores all the time, since each snapshot begins with that. A flush
