@@ -150,7 +150,6 @@ func TestClusterEditsConflict(t *testing.T) {
 	m := newMessenger(t)
 	m.add(room, tidemark.Join{User: "bob"})
 	phone := m.app("bob", "phone")
-	phone.options.ConditionalEdits = true
 	phone.start().say(room, "first")
 	phone.shows(room, "first")
 	phone.SetOnline(false)
@@ -173,7 +172,6 @@ func TestClusterPushes(t *testing.T) {
 	m.add(room, tidemark.Join{User: "bob"})
 	m.write("inbox/bob/phone", "before the first start")
 	bob := m.app("bob", "phone")
-	bob.options.Pushes = true
 	bob.start().told(device.Arrived, 1)
 	bob.knows("broadcast", "it is followed", func(t device.Timeline) bool { return t.Priority > 0 && !t.FromNow })
 	m.write("broadcast", "now")

@@ -229,7 +229,7 @@ func (d *Device) Send(timeline string, c Content) (id string, err error) {
 	})
 }
 
-// Edit replaces the content of a message. See Config.ConditionalEdits.
+// Edit replaces the content of a message. It is rejected if the message was changed meanwhile.
 func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
 	return d.Submit(Operation{
 		Kind: Edit, Timeline: timeline, Target: seq, Type: c.Type, Payload: c.Payload, Attributes: c.attributes(),

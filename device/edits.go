@@ -18,13 +18,13 @@ func (r *Replica) shown(t *timeline, seq uint64) *pb.Message {
 	return t.Newest
 }
 
-// prepareEdit keeps a silent message silent, and adds the condition of Config.ConditionalEdits.
+// prepareEdit keeps a silent message silent, and adds the condition unless Config.OverwritingEdits.
 func (r *Replica) prepareEdit(op *Operation) {
 	m := r.shown(r.timelines[op.Timeline], op.Target)
 	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
 		op.Attributes = withSilence(op.Attributes)
 	}
-	if r.config.ConditionalEdits && op.ExpectedRevision == nil {
+	if !r.config.OverwritingEdits && op.ExpectedRevision == nil {
 		op.ExpectedRevision = r.knownRevision(op)
 	}
 }

@@ -18,7 +18,7 @@ func (r *Replica) Connected(now time.Time) (Output, error) {
 		r.disconnect()
 		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}, previews: maxPreviews}
 		r.addFeed(r.Inbox(), true)
-		if r.config.Pushes {
+		if !r.config.WithoutPushes {
 			r.addFeed(r.deviceInbox(), false)
 			r.addFeed(broadcast, true)
 		}

@@ -30,11 +30,12 @@ type Config struct {
 	// goes on at the end, tells Skipped, and drops what it has stored of the conversation: windows fetch what they
 	// show. Consumers miss what is skipped.
 	MaxBehind uint64
-	// ConditionalEdits gives each edit the ExpectedRevision of the message as the device has it.
-	ConditionalEdits bool
-	// Pushes has the device also follow its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast"
-	// from its first connection on. Their messages arrive, and they are no conversations.
-	Pushes bool
+	// OverwritingEdits sends edits without a condition. Otherwise each gets the ExpectedRevision of the message as the
+	// device has it.
+	OverwritingEdits bool
+	// WithoutPushes keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and
+	// "broadcast" from its first connection on. Otherwise their messages arrive, and they are no conversations.
+	WithoutPushes bool
 }
 
 // Stats count what a replica has done since it was opened.
@@ -100,7 +101,7 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 	if err := tidemark.ReaderID(c.User + "#" + c.Device).Validate("user#device"); err != nil {
 		return nil, err
 	}
-	if c.Pushes {
+	if !c.WithoutPushes {
 		if err := tidemark.TimelineID("inbox/" + c.User + "/" + c.Device).Validate("inbox/user/device"); err != nil {
 			return nil, err
 		}
@@ -144,7 +145,7 @@ func (r *Replica) deviceInbox() string { return r.Inbox() + "/" + r.config.Devic
 
 // isFeed reports whether the device follows a timeline by itself. Such a one has no count and is in no list.
 func (r *Replica) isFeed(id string) bool {
-	return id == r.Inbox() || r.config.Pushes && (id == broadcast || id == r.deviceInbox())
+	return id == r.Inbox() || !r.config.WithoutPushes && (id == broadcast || id == r.deviceInbox())
 }
 
 func (r *Replica) isConversation(id string) bool {

@@ -126,7 +126,7 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.pull, !t.frozen() && (t.Announced > t.Complete || len(t.history()) > 0))
 		// A cursor of each device in the broadcasts would be a write for each device and broadcast.
 		add(&n.ackStored, !t.frozen() && !t.unackable && t.Complete > t.Delivered &&
-			(t.ID != broadcast || !r.config.Pushes))
+			(t.ID != broadcast || r.config.WithoutPushes))
 		add(&n.ackRead, sure && t.hasUnsentMarks())
 		add(&n.hide, sure && !t.unackable && t.Hiding && t.Cleared == 0)
 		add(&n.askHidden, !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))

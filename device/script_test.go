@@ -93,7 +93,7 @@ func newPlayer(s *script) *player {
 	p := &player{config: Config{
 		User: s.User, Device: s.Device, MaxAttempts: s.MaxAttempts,
 		MaxAge:    time.Duration(s.MaxAgeMillis) * time.Millisecond,
-		MaxBehind: s.MaxBehind, ConditionalEdits: s.ConditionalEdits, Pushes: s.Pushes,
+		MaxBehind: s.MaxBehind, OverwritingEdits: !s.ConditionalEdits, WithoutPushes: !s.Pushes,
 	}}
 	p.Replica = must(OpenReplica(&p.store, p.config))
 	return p

@@ -71,7 +71,7 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 	return observe(ctx, d, topic{outbox: true}, d.replica.outboxForApp)
 }
 
-// Timelines observes the list of conversations: all timelines but the inbox, those of Config.Pushes and the hidden
+// Timelines observes the list of conversations: all timelines but the inbox, those of pushes and the hidden
 // ones, the one with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true}, func() []Timeline {

@@ -80,7 +80,7 @@ export class Device {
     return this.submit({ ...content, kind: "append", timeline });
   }
 
-  /** Replaces the content of a message. See the option conditionalEdits. */
+  /** Replaces the content of a message. It is rejected if the message was changed meanwhile. */
   edit(timeline: string, seq: number, content: Content): Promise<string> {
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
   }

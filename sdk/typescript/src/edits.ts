@@ -6,12 +6,12 @@ import { silentAttribute, type Draft, type Operation } from "./timeline.js";
 /** The reason of an edit whose message no longer has the expected revision. */
 export const conflict = "REVISION_CONFLICT";
 
-/** Returns an edit that keeps a silent message silent, with the condition of conditionalEdits. */
+/** Returns an edit that keeps a silent message silent, with its condition unless overwritingEdits. */
 export async function prepareEdit(r: State, draft: Draft): Promise<Draft> {
   const edit = { ...draft };
   const m = await r.shown(r.timelines.get(edit.timeline)!, edit.target!);
   if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
-  if (r.config.conditionalEdits) edit.expectedRevision ??= await knownRevision(r, edit);
+  if (!r.config.overwritingEdits) edit.expectedRevision ??= await knownRevision(r, edit);
   return edit;
 }
 

@@ -118,7 +118,7 @@ export class Replica {
       r.link = new Link();
       r.gateway = { modern: false, previews: maxPreviews, unfollowed: [] };
       await addFeed(r, r.inbox, true);
-      if (r.config.pushes) {
+      if (!r.config.withoutPushes) {
         await addFeed(r, r.deviceInbox, false);
         await addFeed(r, broadcast, true);
       }

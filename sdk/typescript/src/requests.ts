@@ -42,7 +42,7 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
     add("count", count && (!t.joinedMillis || r.hasWholeInbox()));
     add("pull", !frozen(t) && (t.announced > t.complete || history(t).length > 0));
     // A cursor of each device in the broadcasts would be a write for each device and broadcast.
-    const acks = t.id !== broadcast || !r.config.pushes;
+    const acks = t.id !== broadcast || !!r.config.withoutPushes;
     add("ack stored", acks && !frozen(t) && !t.unackable && t.complete > t.delivered);
     add("ack read", sure && hasUnsentMarks(t));
     add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);

@@ -141,7 +141,7 @@ export class State {
 
   /** Reports whether the device follows a timeline by itself. Such a one has no count and is in no list. */
   isFeed(id: string): boolean {
-    return id === this.inbox || (!!this.config.pushes && (id === broadcast || id === this.deviceInbox));
+    return id === this.inbox || (!this.config.withoutPushes && (id === broadcast || id === this.deviceInbox));
   }
 
   isConversation(id: string): boolean {

@@ -22,13 +22,13 @@ export interface Config {
    * miss what is skipped.
    */
   maxBehind?: number;
-  /** Gives each edit the expectedRevision of the message as the device has it. */
-  conditionalEdits?: boolean;
+  /** Sends edits without a condition. Otherwise each gets the expectedRevision of the message as the device has it. */
+  overwritingEdits?: boolean;
   /**
-   * Has the device also follow its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast" from its
-   * first connection on. Their messages arrive, and they are no conversations.
+   * Keeps the device from following its own inbox, inbox/USER/DEVICE, from the first message on, and "broadcast" from
+   * its first connection on. Otherwise their messages arrive, and they are no conversations.
    */
-  pushes?: boolean;
+  withoutPushes?: boolean;
 }
 
 /** Stats count what a replica has done since it was opened. */

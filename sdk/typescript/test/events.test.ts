@@ -10,8 +10,8 @@ import { Log, until } from "./support.js";
 const cluster = await startCluster({ gateways: 2, flags: ["--origins=http://localhost:5173"] });
 after(cluster.stop);
 
-/** A session has 1,024 subscriptions. The inbox and the broadcasts take two. */
-const maxFollowed = 1022;
+/** A session has 1,024 subscriptions. The two inboxes and the broadcasts take three. */
+const maxFollowed = 1021;
 const maxWatched = 1024;
 
 const names = (count: number, prefix = "") => Array.from({ length: count }, () => prefix + crypto.randomUUID());

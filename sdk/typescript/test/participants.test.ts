@@ -57,7 +57,7 @@ async function participation(t: TestContext, dial: Dialer) {
 
 async function previewsAndEdits(t: TestContext, dial: Dialer) {
   const { user, conv, open } = await setUp(t, dial);
-  const phone = await open("phone", { conditionalEdits: true });
+  const phone = await open("phone");
   await phone.device.send(conv, { payload: "hello" });
   await phone.device.send(conv, { payload: "+1", silent: true });
   await phone.sees(conv, (w) => texts(w) === "hello +1", 1);
@@ -98,7 +98,7 @@ async function marks(t: TestContext, dial: Dialer) {
 
 async function absence(t: TestContext, dial: Dialer) {
   const { user, conv, append, open } = await setUp(t, dial);
-  const config = { maxBehind: 3, pushes: true };
+  const config = { maxBehind: 3 };
   const before = await open("phone", config);
   await before.device.follow(conv, Priority.OnScreen);
   await before.sees("broadcast", (w) => w.timeline.priority > 0 && !w.timeline.fromNow, 0);

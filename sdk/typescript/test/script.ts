@@ -53,8 +53,9 @@ export class Player {
     const { user, device, max_attempts: maxAttempts, max_age_millis: maxAgeMillis } = this.script;
     const commit = (batch: Batch) => (this.#full ? Promise.reject(new Error("full")) : this.store.commit(batch));
     const store = { scan: this.store.scan.bind(this.store), commit };
-    const { max_behind: maxBehind, conditional_edits: conditionalEdits, pushes } = this.script;
-    const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, conditionalEdits, pushes };
+    const { max_behind: maxBehind, conditional_edits: conditional, pushes } = this.script;
+    const switches = { overwritingEdits: !conditional, withoutPushes: !pushes };
+    const config = { user, device, maxAttempts, maxAgeMillis, maxBehind, ...switches };
     this.replica = await Replica.open(store, config);
     return this;
   }
