@@ -35,7 +35,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants
+	fix-chart jepsen-participants bench-participants
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -235,6 +235,10 @@ bench-tail: build ## measure tails of three nodes: memory of a subscription, lat
 
 bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: entries per second, bytes of the Raft log
 	$(BIN) bench fanout --local 3 --sets 10,100,500,5000
+
+bench-participants: build ## measure 10 million participations, and joins beside 18,000 devices; BENCHFLAGS=-participations=100000
+	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench 'Participations|Churn' -benchtime 1x \
+		-timeout 4h ./cmd/tidemark/internal/bench -store $(abspath build/participations) $(BENCHFLAGS)
 
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js

@@ -189,7 +189,8 @@ func (b *devicesBench) connect(ctx context.Context) error {
 	for step := range memorySteps + 1 {
 		want, parts := b.Devices*step/memorySteps, make([][]Device, len(b.sites))
 		for ; before < want; before++ {
-			parts[before%len(parts)] = append(parts[before%len(parts)], Device{b.user(before), "phone"})
+			device := Device{User: b.user(before), Name: "phone"}
+			parts[before%len(parts)] = append(parts[before%len(parts)], device)
 		}
 		var adding errgroup.Group
 		adding.SetLimit(2)
@@ -364,7 +365,7 @@ func (b *devicesBench) push(ctx context.Context) error {
 	s, user := b.sites[0], b.users+"pushed"
 	var devices []Device
 	for n := range pushedDevices {
-		devices = append(devices, Device{user, strconv.Itoa(n)})
+		devices = append(devices, Device{User: user, Name: strconv.Itoa(n)})
 	}
 	var credentials signin.Credentials
 	err := s.add(ctx, devices)

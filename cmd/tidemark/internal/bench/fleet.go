@@ -46,8 +46,8 @@ type Arrival struct{ Sent, At int64 }
 // Site is where devices connect. CA is empty for no TLS.
 type Site struct{ Address, CA string }
 
-// Device names a device.
-type Device struct{ User, Name string }
+// Device names a device. Token is empty in a cluster without certificates.
+type Device struct{ User, Name, Token string }
 
 type connected struct {
 	Device
@@ -173,7 +173,8 @@ func (f *Fleet) connect(d *connected) (pause time.Duration) {
 		in = bufio.NewReaderSize(conn, readerBytes)
 	}
 	hello := &pb.Hello{
-		User: d.User, Device: d.Name, Subscribe: []*pb.Follow{{Timeline: inboxOf(d.User), AfterSeqId: d.inbox}},
+		User: d.User, Device: d.Name, Token: d.Token,
+		Subscribe: []*pb.Follow{{Timeline: inboxOf(d.User), AfterSeqId: d.inbox}},
 	}
 	send(conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})
 	var ping *time.Timer
@@ -239,6 +240,9 @@ func (f *Fleet) got(d *connected, m *pb.Message) {
 	defer f.mu.Unlock()
 	if *last++; m.GetSeqId() != *last {
 		f.wrong = fmt.Errorf("%v got message %d of %s in place of %d", d.Device, m.GetSeqId(), m.GetTimeline(), *last)
+	}
+	if m.GetType() == tidemark.ParticipationType {
+		return
 	}
 	f.arrivals = append(f.arrivals, Arrival{m.GetClientTime().AsTime().UnixNano(), now})
 	f.arrived.Add(1)
