@@ -241,7 +241,7 @@ func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPl
 
 // editParticipant writes one record, brings the user's cursors in line with it, and tells the user.
 func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit) error {
-	t.batch.PutParticipant(head.Number, &edit.after)
+	t.batch.PutParticipant(head, &edit.after)
 	event, err := tidemark.EventChanged, error(nil)
 	switch {
 	case edit.after.Role == 0:

@@ -23,6 +23,14 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 		if p.First > h.Last+1 {
 			return damaged(key, "its first message %d is past the last message %d", p.First, h.Last)
 		}
+		if p.First > h.First {
+			switch previous, err := c.look.digestBefore(h, p.First); {
+			case err != nil:
+				return err
+			case previous != p.previous:
+				return damaged(key, "its digest is not that of entry %d", p.First-1)
+			}
+		}
 		entry := appendParticipationKey(nil, tidemark.Principal(key[numberPrefixBytes:]), h.Timeline)
 		indexed, _, err := c.look.find(entry)
 		if err != nil {

@@ -154,6 +154,7 @@
 // Participant record:
 //
 //	version u8  role u8  first seq uvarint  joined time i64
+//	digest of the entry before the first one, only if first seq is above 1
 //
 // Conversation record:
 //

@@ -39,20 +39,32 @@ func describeParticipationKey(key []byte) string {
 	return fmt.Sprintf("index entry of participant %q for timeline %q", user, id)
 }
 
-func appendParticipant(b []byte, p *tidemark.Participant) []byte {
+// participantRecord also has the digest before the participant's first entry, which spares each of its reads a seek.
+type participantRecord struct {
+	tidemark.Participant
+	// previous means nothing unless First is above that of the timeline.
+	previous tidemark.Digest
+}
+
+func appendParticipant(b []byte, p *participantRecord) []byte {
 	b = binary.AppendUvarint(append(b, recordVersion, byte(p.Role)), uint64(p.First))
-	return appendTime(b, p.JoinedTime)
+	if b = appendTime(b, p.JoinedTime); p.First > 1 {
+		b = append(b, p.previous[:]...)
+	}
+	return b
 }
 
 // decodeParticipant decodes the record under a key of either table. The caller knows the timeline and the user.
-func decodeParticipant(key, record []byte) (p tidemark.Participant, err error) {
+func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 	d := decoder{rest: record}
 	if err := d.version(key); err != nil {
 		return p, err
 	}
 	p.Role = tidemark.ParticipantRole(d.u8())
 	p.First = tidemark.SeqID(d.uvarint())
-	p.JoinedTime = d.time()
+	if p.JoinedTime = d.time(); p.First > 1 {
+		p.previous = d.digest()
+	}
 	d.bad = d.bad || p.Role == 0 || p.Role > tidemark.Moderator || p.First == 0
 	return p, d.finish(key)
 }
@@ -83,7 +95,12 @@ func decodeConversation(key, record []byte) (c tidemark.Conversation, err error)
 }
 
 // participant returns a user's record in a timeline that exists. Its role is 0 if the user is no participant.
-func (v *view) participant(h *tidemark.Head, user tidemark.Principal) (p tidemark.Participant, err error) {
+func (v *view) participant(h *tidemark.Head, user tidemark.Principal) (tidemark.Participant, error) {
+	record, err := v.participantRecord(h, user)
+	return record.Participant, err
+}
+
+func (v *view) participantRecord(h *tidemark.Head, user tidemark.Principal) (p participantRecord, err error) {
 	v.key = appendParticipantKey(v.key[:0], h.Number, user)
 	record, found, err := v.find(v.key)
 	if found {
@@ -113,7 +130,7 @@ func (v *view) participants(
 		p, err := decodeParticipant(key, record)
 		p.Timeline = h.Timeline
 		p.User = tidemark.Principal(key[len(prefix):])
-		list = append(list, p)
+		list = append(list, p.Participant)
 		return len(list) < limit, err
 	})
 	return list, err
@@ -153,15 +170,23 @@ func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
 
 // PutParticipant writes a participant with its entries in the user's index and in the change feed. One without a
 // role is deleted.
-func (b *Batch) PutParticipant(number uint64, p *tidemark.Participant) {
+func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
+	record := participantRecord{Participant: *p, previous: h.Digest}
+	if b.err == nil && p.Role != 0 && p.First <= h.Last {
+		var err error
+		if record.previous, err = b.view.digestBefore(h, p.First); err != nil {
+			b.fail(err)
+		}
+	}
 	if b.err != nil {
 		return
 	}
+	number := h.Number
 	if p.Role == 0 {
 		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
 		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))
 	} else {
-		b.value = appendParticipant(b.value[:0], p)
+		b.value = appendParticipant(b.value[:0], &record)
 		b.engine.Set(appendParticipantKey(b.key[:0], number, p.User), b.value)
 		b.engine.Set(appendParticipationKey(b.key[:0], p.User, p.Timeline), b.value)
 	}
@@ -277,7 +302,7 @@ func (s *Store) Participations(
 	err = v.scan(scope, appendParticipationKey(nil, user, from), func(key, record []byte) (bool, error) {
 		p, err := decodeParticipant(key, record)
 		p.User, p.Timeline, _ = splitParticipationKey(key)
-		page.Participants = append(page.Participants, p)
+		page.Participants = append(page.Participants, p.Participant)
 		return len(page.Participants) <= limit, err
 	})
 	cutParticipants(&page, limit)

@@ -56,9 +56,9 @@ func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (er
 	if !v.limited(id) {
 		return nil
 	}
-	var p tidemark.Participant
+	var p participantRecord
 	if exists {
-		if p, err = v.participant(h, v.viewer.User); err != nil {
+		if p, err = v.participantRecord(h, v.viewer.User); err != nil {
 			return err
 		}
 	}
@@ -68,9 +68,7 @@ func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (er
 	if p.First <= h.First {
 		return nil
 	}
-	if h.TrimmedDigest, err = v.digestBefore(h, p.First); err != nil {
-		return err
-	}
+	h.TrimmedDigest = p.previous
 	h.First = p.First
 	h.Bytes = 0 // only a read of all messages could tell the size of the visible ones
 	if h.Entries() == 0 {
