@@ -52,22 +52,22 @@ function j(i){i.doubt||=M.Suspected}function We(i,{type:e="",payload:t="",attrib
 attributes:n}}var gi=i=>!i.source&&!!i.revises,ze=i=>!i.revises&&!i.silent,Mt=class{constructor(e,t,n){this.config=e;this.
 store=t;this.account=n;this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={
 pulls:0,differences:0,strangers:0};timelines=new Map;pending=new Set;parked=0;outbox=[];link;gateway={modern:!1,previews:0,
-unfollowed:[]};inbox;deviceInbox;now=0;out;batch;touched=new Set;written=new Map;isFeed(e){return e===this.inbox||!!this.
-config.pushes&&(e===be||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"conv/")}hasWholeInbox(){
-let e=this.timelines.get(this.inbox);return this.link.live&&(e.announced<=e.complete||e.refused)}get reader(){return this.
-account.reader}change(e=""){let t=this.timelines.get(e);return t&&this.touched.add(t),t}async create(e,t){let n=Pt(X(e,t));
-return n.stale=e!==this.inbox,n.unseen=!0,t===0&&(n.digest=await He(e)),this.timelines.set(e,n),this.touched.add(n),n}deleteKey(e){
-this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(
-e,this.out.wake??e)}async read(e,t){let n=this.written.get(e.id),s=[],r;for(let o of pi(e.intervals,t))for(let a=o.first;a<=
-o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).get(a);if(!c)throw Ae(`message ${a} of ${e.id} is missin\
-g`);s.push(c)}return s}async#e(e,t,n){let s=await ve(this.store,ge(e,t),ge(e,n));return new Map(s.map(r=>[g(r),r]))}async get(e,t){
-return D(e.intervals,t)&&(await this.read(e,y(t,t)))[0]}async shown(e,t){return await this.get(e,t)??(g(e.newest)===t?e.
-newest:void 0)}put(e,t){let n=g(t);this.written.has(e.id)||this.written.set(e.id,new Map);let s=gi(t)||this.refersToConversation(
-t)?We(t,{}):t;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=N(e.intervals,y(n,n))}#t(e,t){let[n,s]=[g(t),g(e.
-newest)];!ze(t)||this.isFeed(e.id)||n<s||n===s&&l(t.revision?.revision)<l(e.newest?.revision?.revision)||(s>0||n===e.complete)&&
-(e.newest=t)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,t){if(pi(e.intervals,
-t).length===0)return;e.intervals=ce(e.intervals,t),this.batch.deletes.push([ge(e.id,t.first),ge(e.id,t.last)]);let n=this.
-written.get(e.id);n?.forEach((s,r)=>D(e.intervals,r)||n.delete(r))}};var Ve=1e3,Ot=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=Z;ackAt};
+unfollowed:[]};inbox;deviceInbox;now=0;out;batch;touched=new Set;written=new Map;isFeed(e){return e===this.inbox||!this.
+config.withoutPushes&&(e===be||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"c\
+onv/")}hasWholeInbox(){let e=this.timelines.get(this.inbox);return this.link.live&&(e.announced<=e.complete||e.refused)}get reader(){
+return this.account.reader}change(e=""){let t=this.timelines.get(e);return t&&this.touched.add(t),t}async create(e,t){let n=Pt(
+X(e,t));return n.stale=e!==this.inbox,n.unseen=!0,t===0&&(n.digest=await He(e)),this.timelines.set(e,n),this.touched.add(
+n),n}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.
+out.wake=Math.min(e,this.out.wake??e)}async read(e,t){let n=this.written.get(e.id),s=[],r;for(let o of pi(e.intervals,t))
+for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).get(a);if(!c)throw Ae(`message ${a}\
+ of ${e.id} is missing`);s.push(c)}return s}async#e(e,t,n){let s=await ve(this.store,ge(e,t),ge(e,n));return new Map(s.map(
+r=>[g(r),r]))}async get(e,t){return D(e.intervals,t)&&(await this.read(e,y(t,t)))[0]}async shown(e,t){return await this.
+get(e,t)??(g(e.newest)===t?e.newest:void 0)}put(e,t){let n=g(t);this.written.has(e.id)||this.written.set(e.id,new Map);let s=gi(
+t)||this.refersToConversation(t)?We(t,{}):t;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=N(e.intervals,y(n,n))}#t(e,t){
+let[n,s]=[g(t),g(e.newest)];!ze(t)||this.isFeed(e.id)||n<s||n===s&&l(t.revision?.revision)<l(e.newest?.revision?.revision)||
+(s>0||n===e.complete)&&(e.newest=t)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,t){
+if(pi(e.intervals,t).length===0)return;e.intervals=ce(e.intervals,t),this.batch.deletes.push([ge(e.id,t.first),ge(e.id,t.
+last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>D(e.intervals,r)||n.delete(r))}};var Ve=1e3,Ot=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=Z;ackAt};
 function E(i,e,t,n){let s=i.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.busy.delete(e),n(r))),i.out.frames.push({id:String(
 s.lastId),...t})}function L(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||Ve))}function V(i){
 return!i||i.retry_after_millis!==void 0||(i.status??0)>=500||i.status===401}function De(i,e,t){if(t?.title==="DIVERGED")
@@ -113,7 +113,7 @@ now()-e>kn&&(this.#n=0),this.#p(s)}});this.#e=n}#p(e){if(e instanceof ae)return 
 e.problem:void 0;if(t?.title==="REPLACED"&&this.#r)this.#r=!1;else if(!V(t)||t?.status===401&&!this.options.token)return this.#l(
 "stopped",e);let n=Math.random()*Math.min(hr*2**this.#n++,kn);this.#l("connecting",e),this.#t=setTimeout(()=>this.#h(),t?.
 retry_after_millis??n)}};var Ct="REVISION_CONFLICT";async function xn(i,e){let t={...e};return(await i.shown(i.timelines.get(t.timeline),t.target))?.
-silent&&(t.attributes={[Tt]:"",...t.attributes}),i.config.conditionalEdits&&(t.expectedRevision??=await vi(i,t)),t}var Sn=(i,e)=>i.
+silent&&(t.attributes={[Tt]:"",...t.attributes}),i.config.overwritingEdits||(t.expectedRevision??=await vi(i,t)),t}var Sn=(i,e)=>i.
 expectedRevision!==void 0&&i.timeline===e.timeline&&i.target===e.target;async function vi(i,e){let t=await i.shown(i.timelines.
 get(e.timeline),e.target),n=i.outbox.filter(s=>s.state==="sent"&&Sn(s,e));return t&&Math.max(l(t.revision?.revision),...n.
 map(s=>s.expectedRevision+1))}function Tn(i,e){for(let t of i.outbox)!Sn(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===
@@ -241,9 +241,9 @@ Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=ce(e.wanted,y(n+1)),ts(i
 let n=!1,s=(d,v)=>{!v||t.refused||t.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(t))},r=t.doubt===M.NoDoubt;s("verify",
 !r);let o=Hn(i,t);s("subscribe",r&&t.priority>T.Background&&!t.subscribed&&!t.unfollowable&&!o),s("unsubscribe",t.priority===
 T.Background&&t.subscribed);let a=r&&(o||t.stale&&!wi(t)||!!t.joinedMillis);n||=a,s("count",a&&(!t.joinedMillis||i.hasWholeInbox())),
-s("pull",!_(t)&&(t.announced>t.complete||Ci(t).length>0));let c=t.id!==be||!i.config.pushes;s("ack stored",c&&!_(t)&&!t.
-unackable&&t.complete>t.delivered),s("ack read",r&&wi(t)),s("hide",r&&!t.unackable&&!!t.hiding&&!t.cleared),s("ask hidde\
-n",!_(t)&&!t.stale&&Pn(t,Qe(i))),n||i.pending.delete(t)}return e}async function rs(i){let e=i.link;if(i.now<e.pausedUntil)
+s("pull",!_(t)&&(t.announced>t.complete||Ci(t).length>0));let c=t.id!==be||!!i.config.withoutPushes;s("ack stored",c&&!_(
+t)&&!t.unackable&&t.complete>t.delivered),s("ack read",r&&wi(t)),s("hide",r&&!t.unackable&&!!t.hiding&&!t.cleared),s("as\
+k hidden",!_(t)&&!t.stale&&Pn(t,Qe(i))),n||i.pending.delete(t)}return e}async function rs(i){let e=i.link;if(i.now<e.pausedUntil)
 return i.wakeAt(e.pausedUntil);if(!e.greeted){e.busy.has("count")||Ai(i,[i.timelines.get(i.inbox)]);return}let t=Br(i),n=(s,r,o=s)=>t.
 has(o)&&!e.busy.has(s)&&r(i,t.get(o));n("subscribe",Ur),e.busy.has("unsubscribe")||Hr(i,t.get("unsubscribe")?.[0]),n("co\
 unt",Ai),await n("verify",(s,[r])=>es(s,r)),n("pull",Xn),qn(i),n("ack read",(s,r)=>Dt(s,"ack read",r)),n("ack read",(s,r)=>Dt(
@@ -339,9 +339,9 @@ from(this.#e.timelines.values(),t=>t.saved).sort((t,n)=>n.activityMillis-t.activ
 outbox.map(e=>({...e}))}messages(e,t=y(1)){let n=this.#e.timelines.get(e);return this.#i(async()=>n?this.#e.read(n,t):[])}async window(e,t,n){
 let s=this.#e.timelines.get(e)??Pt(X(e),X(e));return this.#i(()=>xs(this.#e,s,t,n))}tick(e){return this.#s(e,()=>{})}connected(e){
 return this.#s(e,async t=>{Ti(t),t.link=new Ot,t.gateway={modern:!1,previews:jn,unfollowed:[]},await ji(t,t.inbox,!0),t.
-config.pushes&&(await ji(t,t.deviceInbox,!1),await ji(t,be,!0));for(let n of t.timelines.values())Object.assign(n,Ke),n.
-revised=void 0,t.pending.add(n)})}disconnected(e){return this.#s(e,Ti)}receive(e,...t){return this.#s(e,async n=>{if(n.link)
-for(let s of t){let r=l(s.id),o=n.link.waiting.get(r);n.link.waiting.delete(r),await(r===0?hs(n,s):o?.(s))}})}async follow(e,t,n){
+config.withoutPushes||(await ji(t,t.deviceInbox,!1),await ji(t,be,!0));for(let n of t.timelines.values())Object.assign(n,
+Ke),n.revised=void 0,t.pending.add(n)})}disconnected(e){return this.#s(e,Ti)}receive(e,...t){return this.#s(e,async n=>{
+if(n.link)for(let s of t){let r=l(s.id),o=n.link.waiting.get(r);n.link.waiting.delete(r),await(r===0?hs(n,s):o?.(s))}})}async follow(e,t,n){
 Ri(t);let s=Object.values(T).includes(n)&&t!==this.inbox;return I(s,"priority","must be 0 to 2, and not be given for the\
  inbox"),this.#s(e,async r=>{let o=r.change(t)??await r.create(t,0);n===T.OnScreen&&o.priority!==n&&(o.stale=!0,o.unseen=
 !0),o.probed&&=o.priority>T.Background,o.priority=n,o.refused=o.unfollowable=!1})}async load(e,t,{first:n,last:s}){return $(
@@ -712,21 +712,21 @@ this.#i(".trouble"),r.message))}seat;element=Wt("device");#e;#t=!1;#n=0;followSw
 this.#n||=requestAnimationFrame(()=>{this.#n=0,this.#o()})};close(){this.element.remove(),sessionStorage.removeItem(this.
 seat.device),this.#e?.account.device.close()}#i(e){return m(this.element,e)}async#s(e){let{user:t,device:n}=this.seat;this.
 seat.credentials||(this.seat.credentials=await $t(t,n),Zt(this.seat));let{principal:s,session:r}=this.seat.credentials,o=new Ht(
-r),a=await Ki({user:s,device:n,token:o.token,appVersion:"chat",dial:f=>Yi(n)?{send(){},close(){}}:e(f),onEvent:f=>this.#r(
-f)}),c=new Xt(s,a,o,this.changed),d=new si(this.#i(".thread"),c),v=new ii(this.#i(".side"),c,(f,w)=>d.open(f,w));this.#e=
-{account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Hs(c,f=>d.open(f,0)),this.#i(".members").onclick=()=>$s(c.current),
-this.#i(".back").onclick=()=>{let f=c.openId;c.open(""),this.#o(),v.focus(f)},c.open(sessionStorage.getItem(n)??""),this.
-followSwitch()}#r(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&B(this.#i(".trouble"),"The cluster\
- was restored or replaced. This device now follows its history."),e.kind!=="arrived"||e.timeline!==t?.openId||e.new.type!==
-"text")return;let[n,s]=[this.#i(".announcer"),P(e.new.sender)];s!==t.user&&n.append(u("span",{},`${s}: ${H(e.new)} `)),n.
-childElementCount>10&&n.firstElementChild.remove()}#o(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,
-thread:n}=this.#e,{status:s,outbox:r,current:o}=e,a=s?.phase??"connecting";this.element.dataset.phase=a;let c=a!=="onlin\
-e"&&r.length?` \xB7 ${r.length} to send`:"",d=a==="online"&&!s?.clusterAvailable;if(B(this.#i(".phase"),d?"Waiting for t\
-he cluster":Fo[a]+c),(a==="failed"||a==="stopped")&&B(this.#i(".trouble"),s?.error?.message??""),a!=="failed"){for(let v of[
-".new",".members"])this.#i(v).disabled=this.#t;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.
-device,e.openId),e.watch(),t.render(),o&&n.render(o)}}async#d(){let e=this.#e?.account,t=e?.outbox.length;if(t&&!confirm(
-`Sign out, and lose what this device has not sent (${t})?`))return;let{user:n,device:s,credentials:r}=this.seat;await e?.
-device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${r?.principal??n}#${s}`),Js(s)}};var Bo=await Cs(),ne=new Map,U=m(document,"#sign-in"),on=m(document,"#add");function oi(i){U.hidden=!i&&ne.size>0,on.hidden=
+r),a=await Ki({user:s,device:n,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,dial:f=>Yi(n)?{send(){},close(){}}:
+e(f),onEvent:f=>this.#r(f)}),c=new Xt(s,a,o,this.changed),d=new si(this.#i(".thread"),c),v=new ii(this.#i(".side"),c,(f,w)=>d.
+open(f,w));this.#e={account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Hs(c,f=>d.open(f,0)),this.#i(".members").onclick=
+()=>$s(c.current),this.#i(".back").onclick=()=>{let f=c.openId;c.open(""),this.#o(),v.focus(f)},c.open(sessionStorage.getItem(
+n)??""),this.followSwitch()}#r(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&B(this.#i(".trouble"),
+"The cluster was restored or replaced. This device now follows its history."),e.kind!=="arrived"||e.timeline!==t?.openId||
+e.new.type!=="text")return;let[n,s]=[this.#i(".announcer"),P(e.new.sender)];s!==t.user&&n.append(u("span",{},`${s}: ${H(
+e.new)} `)),n.childElementCount>10&&n.firstElementChild.remove()}#o(){if(!this.#e||!this.element.isConnected)return;let{
+account:e,sidebar:t,thread:n}=this.#e,{status:s,outbox:r,current:o}=e,a=s?.phase??"connecting";this.element.dataset.phase=
+a;let c=a!=="online"&&r.length?` \xB7 ${r.length} to send`:"",d=a==="online"&&!s?.clusterAvailable;if(B(this.#i(".phase"),
+d?"Waiting for the cluster":Fo[a]+c),(a==="failed"||a==="stopped")&&B(this.#i(".trouble"),s?.error?.message??""),a!=="fa\
+iled"){for(let v of[".new",".members"])this.#i(v).disabled=this.#t;this.element.classList.toggle("open",!!o),sessionStorage.
+setItem(this.seat.device,e.openId),e.watch(),t.render(),o&&n.render(o)}}async#d(){let e=this.#e?.account,t=e?.outbox.length;
+if(t&&!confirm(`Sign out, and lose what this device has not sent (${t})?`))return;let{user:n,device:s,credentials:r}=this.
+seat;await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${r?.principal??n}#${s}`),Js(s)}};var Bo=await Cs(),ne=new Map,U=m(document,"#sign-in"),on=m(document,"#add");function oi(i){U.hidden=!i&&ne.size>0,on.hidden=
 !U.hidden,m(U,"#three").hidden=ne.size>0,m(U,"#cancel").hidden=ne.size===0,U.hidden||m(U,"input").focus()}async function or(...i){
 for(let e of i){let t=Vs();Zt({user:e,device:t,credentials:await $t(e,t)})}U.reset(),oi(!1)}on.onclick=()=>oi(!0);m(U,"#\
 cancel").onclick=()=>{oi(!1),on.focus()};m(U,"#three").onclick=()=>ot(U,()=>or("histo","ronin","sydney"));zt(U,async i=>{

@@ -68,6 +68,7 @@ export class Pane {
     const backend = new Backend(session);
     const device = await openShared({
       user: principal, device: name, token: backend.token, appVersion: "chat",
+      maxBehind: 1000, withoutPushes: true,
       // A device dials as soon as it opens, which is before the switch can stop it.
       dial: (listener) => (isCut(name) ? { send() {}, close() {} } : dial(listener)),
       onEvent: (event) => this.#take(event),
