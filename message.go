@@ -52,8 +52,11 @@ type Message struct {
 // reply. It is what limits the size of a page.
 func (m *Message) ReplyBytes() int {
 	// The overhead of each part: tags, lengths, SeqIDs, times and digests.
-	const message, attribute, source, revision, revises = 98, 9, 40, 88, 72
+	const message, attribute, source, revision, revises = 96, 9, 40, 88, 72
 	size := message + len(m.Timeline) + m.Size() + attribute*len(m.Attributes)
+	if m.Silent {
+		size += 2
+	}
 	if m.Source != nil {
 		size += source + len(m.Source.Timeline)
 	}

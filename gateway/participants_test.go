@@ -13,6 +13,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/bubble"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 func (w *world) invite(id tidemark.TimelineID, joins ...tidemark.Join) {
@@ -28,7 +29,10 @@ func TestAJoinOrARemovalCostsOtherSessionsNoCall(t *testing.T) {
 		count := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 			invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 		) error {
-			calls.Add(1)
+			// The gateway probes the cluster by the clock, with a Can about no timeline.
+			if can, isCan := request.(*pb.CanRequest); !isCan || can.GetTimeline() != "" {
+				calls.Add(1)
+			}
 			return invoke(ctx, method, request, reply, conn, options...)
 		}
 		s := w.gateway(func(o *Options) { o.dial = append(o.dial, grpc.WithChainUnaryInterceptor(count)) })
@@ -46,13 +50,12 @@ func TestAJoinOrARemovalCostsOtherSessionsNoCall(t *testing.T) {
 			time.Sleep(time.Second) // of virtual time, for checks that are paced
 			return calls.Load()
 		}
-		background := callsOf(tidemark.ParticipantChange{})
 		joined := callsOf(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "stranger"}}})
 		removed := callsOf(tidemark.ParticipantChange{Remove: []tidemark.Principal{"stranger"}})
-		if joined != background || removed != background {
-			t.Errorf("nothing costs %d calls, a join %d and a removal %d", background, joined, removed)
+		if joined+removed != 0 {
+			t.Errorf("a join costs %d calls, and a removal %d", joined, removed)
 		}
-		own := callsOf(tidemark.ParticipantChange{Remove: []tidemark.Principal{"u0"}}) - background
+		own := callsOf(tidemark.ParticipantChange{Remove: []tidemark.Principal{"u0"}})
 		if own == 0 || own > 3 {
 			t.Errorf("the removal of a user with a session costs %d calls", own)
 		}

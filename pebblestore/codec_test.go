@@ -153,18 +153,15 @@ func TestKeyOrder(t *testing.T) {
 	}
 }
 
-// TestNewerRecords: a record or flag of a later version is refused as such, not as damage.
+// TestNewerRecords: a record of a later version is refused as such, not as damage.
 func TestNewerRecords(t *testing.T) {
 	t.Parallel()
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}}
 	message, head := appendMessage(nil, &m), appendHead(nil, &tidemark.Head{Number: 1, First: 1}, &summary{})
-	flagged := bytes.Clone(message)
-	flagged[1] |= 1 << 7
 	message[0], head[0] = 2, headVersion+1
 	key := appendMessageKey(nil, 1, 1)
 	for name, err := range map[string]error{
 		"message": second(decodeMessage("a", key, message)),
-		"flags":   second(decodeMessage("a", key, flagged)),
 		"head":    second(decodeHead(appendHeadKey(nil, "a"), head)),
 		"applied": second(decodeApplied([]byte{3})),
 		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{3})),

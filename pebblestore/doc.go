@@ -91,8 +91,7 @@
 //	flags u8            bit 0: a client time follows; bit 1: it is a reference; bit 2: it was
 //	                    revised; bit 4: it is a revision entry, or with bit 1 a reference to
 //	                    one; bit 5: it is a run of compacted entries; bit 6, with bit 4: its
-//	                    size is not in the head's bytes; bit 7: it is a silent message. The others
-//	                    must be 0
+//	                    size is not in the head's bytes; bit 7: it is a silent message
 //	server time i64     at offset 2, where the binary search by time reads it
 //	digest 16 bytes     at offset 10
 //	client time i64     only with flag bit 0

@@ -3,7 +3,6 @@ package pebblestore
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 
 	"tidemark"
 )
@@ -18,10 +17,9 @@ const (
 	flagCompacted byte = 1 << 5
 	// flagUncounted marks a revision entry whose size is not in the Bytes of its head.
 	flagUncounted byte = 1 << 6
-	// flagSilent marks a silent message. A reference to one has silentUser instead.
+	// flagSilent marks a silent message. A reference to one has silentUser instead. It is the last bit: another flag
+	// needs a new version of the record.
 	flagSilent byte = 1 << 7
-	knownFlags      = flagClientTime | flagReference | flagRevised | flagRevision | flagCompacted | flagUncounted |
-		flagSilent
 
 	digestBytes      = 16
 	serverTimeOffset = 2
@@ -205,10 +203,6 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 		return m, r, err
 	}
 	flags := d.u8()
-	if flags&^knownFlags != 0 {
-		return m, r, fmt.Errorf("%w: %s has flags %#02x; this version of tidemark knows %#02x", tidemark.ErrNewerFormat,
-			describeKey(key), flags, knownFlags)
-	}
 	m = tidemark.Message{SeqID: seq, ServerTime: d.time(), Digest: d.digest()}
 	m.Timeline, m.ClientTime = timeline, tidemark.NoTime
 	if flags&flagReference != 0 {
