@@ -12,9 +12,9 @@ y");return new Uint8Array(await t.digest("SHA-256",i))}async function un(){for(l
 i,"add a polyfill");bt(1),await Pe(new Uint8Array(1))}var lr,mn,z=i=>(lr??=new(q(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(i);function fe(i){let e="";for(let t of typeof i==
 "string"?z(i):i)e+=String.fromCharCode(t);return btoa(e)}function hi(i=""){let e=atob(i),t=new Uint8Array(e.length);for(let n=0;n<
 t.length;n++)t[n]=e.charCodeAt(n);return t}function Be(i){return i.length/4*3-(i.endsWith("==")?2:i.endsWith("=")?1:0)}var fn=i=>hi(
-i.payload);function H(i){return mn??=new(q(globalThis.TextDecoder,"TextDecoder","add a polyfill")),mn.decode(fn(i))}var l=i=>Number(
-i??0),g=i=>l(i?.seq_id),he=(i="")=>i.split("#",1)[0]||i;function Oe(i){let[e="",t=""]=/\.(\d+)/.exec(i)??[];return BigInt(
-Date.parse(i.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var Q=i=>i?Date.parse(i):0;function pe(i,e){for(let t=0,
+i.payload),H=i=>(mn??=new(q(globalThis.TextDecoder,"TextDecoder","add a polyfill")),mn.decode(fn(i))),l=i=>Number(i??0),
+g=i=>l(i?.seq_id),he=(i="")=>i.split("#",1)[0]||i;function Oe(i){let[e="",t=""]=/\.(\d+)/.exec(i)??[];return BigInt(Date.
+parse(i.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var Q=i=>i?Date.parse(i):0;function pe(i,e){for(let t=0,
 n=Math.min(i.length,e.length);t<n;t++)if(i.charCodeAt(t)!==e.charCodeAt(t))return i.codePointAt(t)-e.codePointAt(t);return i.
 length-e.length}var Ue=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let n=atob(e??"");for(let s=0;s<t;s++)this.#e.push(n.charCodeAt(s)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
@@ -31,7 +31,7 @@ u64(t.seq_id).fixed(t.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision
 e),32).raw([0]),s.hash(16)}async function yt(i,e){let t=await ur(i,e).catch(()=>"");return!!t&&t===e.digest}var y=(i,e=Number.MAX_SAFE_INTEGER)=>({first:i,last:e});function D(i,e){for(let t=0,n=i.length;t<n;){let s=t+n>>>1,r=i[s];
 if(r.last<e)t=s+1;else if(r.first>e)n=s;else return r}}function wt(i,e){return e.last<e.first||(D(i,e.first)?.last??-1)>=
 e.last}function N(i,e){if(e.last<e.first)return i;let t=[],n=[];for(let s of i)s.last+1<e.first?t.push(s):s.first>e.last+
-1?n.push(s):e=y(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...t,e,...n]}function ce(i,e){if(e.last<e.first)
+1?n.push(s):e=y(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...t,e,...n]}function de(i,e){if(e.last<e.first)
 return i;let t=[];for(let n of i)n.first<e.first&&t.push(y(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&t.push(y(
 Math.max(n.first,e.last+1),n.last));return t}function pi(i,e){return i.map(t=>y(Math.max(t.first,e.first),Math.min(t.last,
 e.last))).filter(t=>t.first<=t.last)}var Y="a",kt=i=>"t"+i,ge=(i,e)=>`m${i}${hn(e)}`,$e=i=>"p"+i,Ge=i=>"o"+hn(i),hn=i=>i.toString(16).padStart(16,"0");async function ve(i,e,t){
@@ -59,49 +59,49 @@ return this.account.reader}change(e=""){let t=this.timelines.get(e);return t&&th
 X(e,t));return n.stale=e!==this.inbox,n.unseen=!0,t===0&&(n.digest=await He(e)),this.timelines.set(e,n),this.touched.add(
 n),n}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.
 out.wake=Math.min(e,this.out.wake??e)}async read(e,t){let n=this.written.get(e.id),s=[],r;for(let o of pi(e.intervals,t))
-for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).get(a);if(!c)throw Ae(`message ${a}\
- of ${e.id} is missing`);s.push(c)}return s}async#e(e,t,n){let s=await ve(this.store,ge(e,t),ge(e,n));return new Map(s.map(
+for(let a=o.first;a<=o.last;a++){let d=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).get(a);if(!d)throw Ae(`message ${a}\
+ of ${e.id} is missing`);s.push(d)}return s}async#e(e,t,n){let s=await ve(this.store,ge(e,t),ge(e,n));return new Map(s.map(
 r=>[g(r),r]))}async get(e,t){return D(e.intervals,t)&&(await this.read(e,y(t,t)))[0]}async shown(e,t){return await this.
 get(e,t)??(g(e.newest)===t?e.newest:void 0)}put(e,t){let n=g(t);this.written.has(e.id)||this.written.set(e.id,new Map);let s=gi(
 t)||this.refersToConversation(t)?We(t,{}):t;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=N(e.intervals,y(n,n))}#t(e,t){
 let[n,s]=[g(t),g(e.newest)];!ze(t)||this.isFeed(e.id)||n<s||n===s&&l(t.revision?.revision)<l(e.newest?.revision?.revision)||
 (s>0||n===e.complete)&&(e.newest=t)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,t){
-if(pi(e.intervals,t).length===0)return;e.intervals=ce(e.intervals,t),this.batch.deletes.push([ge(e.id,t.first),ge(e.id,t.
+if(pi(e.intervals,t).length===0)return;e.intervals=de(e.intervals,t),this.batch.deletes.push([ge(e.id,t.first),ge(e.id,t.
 last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>D(e.intervals,r)||n.delete(r))}};var Ve=1e3,Ot=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=Z;ackAt};
 function E(i,e,t,n){let s=i.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.busy.delete(e),n(r))),i.out.frames.push({id:String(
 s.lastId),...t})}function L(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||Ve))}function V(i){
 return!i||i.retry_after_millis!==void 0||(i.status??0)>=500||i.status===401}function De(i,e,t){if(t?.title==="DIVERGED")
 j(e);else if(t?.title==="HISTORY_CHANGED")i.link.greeted=!1,L(i,t);else if(V(t))L(i,t);else return i.emit({kind:"refused",
 timeline:e.id,reason:t?.title??""}),!0;return!1}function wn(i,e){let t=[i].flat(),n=o=>/^(https|wss):/.test(o),s=Math.floor(Math.random()*t.length),r;return o=>{let a=t[s++%
-t.length].replace(/\/$/,""),c=r&&(n(r)||!n(a))?r:a;return r=void 0,e(c,{frame(d){r=d.goodbye?.metadata?.elsewhere??r,o.frame(
-d)},closed:d=>o.closed(d)})}}var _e=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=
+t.length].replace(/\/$/,""),d=r&&(n(r)||!n(a))?r:a;return r=void 0,e(d,{frame(c){r=c.goodbye?.metadata?.elsewhere??r,o.frame(
+c)},closed:c=>o.closed(c)})}}var _e=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=
 t}problem},mr=3e4,vn=1e4,fr=25e3,bn=8,yn=2**40,Et=class{constructor(e,t){this.options=e;this.owner=t;this.#g(mr),this.#a().
-catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#i;#s=!1;#r=yn;#o=0;#d;#c;async#a(){let{user:e,device:t,
+catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#i;#s=!1;#r=yn;#o=0;#c;#d;async#a(){let{user:e,device:t,
 appVersion:n,dial:s}=this.options,r=await this.options.token?.();this.#s||(this.#i=s({frame:o=>this.#h(o),closed:o=>this.
 end(o)}),this.#p({hello:{user:e,device:t,token:r,app_version:n}},o=>{if(!o.welcome)return this.end(C("the gateway has se\
 nt no welcome"));this.owner.welcomed(),this.#m(Math.min(Math.max(o.welcome.heartbeat_millis??0,100),fr)),this.#y(o.welcome)}))}get dialled(){
 return!!this.#i}end(e){if(!this.#s){this.#s=!0,this.#e.forEach(clearTimeout),this.#i?.close();for(let t of this.#n.splice(
 0))t.answered();this.owner.ended(R(e,"OFFLINE"))}}send(e){this.#s||this.#i.send(e)}call(e){return new Promise((t,n)=>{if(this.#s)
 throw C();let s={request:e,answered:r=>r?t(r):n(C())};this.#n.push(s)<=bn&&this.#l(this.#n.length-1)})}#l(e){let t=this.#n[e];
-t&&this.#p(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(bn-1),t.answered(n)})}watch(e){let t=this.#c;this.#c=
-e,t||this.#u()}#u(){let e=this.#c;this.#p({watch:e},({problem:t})=>{t&&V(t)?this.#f(Ve,()=>this.#u()):this.#c!==e?this.#u():
-this.#c=void 0})}probe(){let e=Date.now(),t=this.#i.pongTime??vn;this.#g(t);let n=this.#p({ping:{}},({pong:s={}})=>this.#b(
+t&&this.#p(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(bn-1),t.answered(n)})}watch(e){let t=this.#d;this.#d=
+e,t||this.#u()}#u(){let e=this.#d;this.#p({watch:e},({problem:t})=>{t&&V(t)?this.#f(Ve,()=>this.#u()):this.#d!==e?this.#u():
+this.#d=void 0})}probe(){let e=Date.now(),t=this.#i.pongTime??vn;this.#g(t);let n=this.#p({ping:{}},({pong:s={}})=>this.#b(
 e,s));this.#f(t,()=>this.#t.delete(n))}#h(e){if(this.#s)return;if(this.#o++,e.goodbye)return this.end(new _e(e.goodbye));
 let t=l(e.id);if(t<yn)return this.owner.frame(e);let n=this.#t.get(t);this.#t.delete(t),n?.(e)}#p(e,t){let n=++this.#r;return this.#t.
 set(n,t),this.send({...e,id:String(n)}),n}#f(e,t){if(this.#s)return;let n=setTimeout(()=>this.#e.delete(n)&&t(),Math.min(
 e,2**31-1));this.#e.add(n)}#g(e){let t=this.#o;this.#f(e,()=>this.#o===t&&this.end(C("the gateway is silent")))}#m(e){let t=Date.
 now()+e;this.probe(),this.#f(e,()=>{Date.now()>t+e+vn?this.end(C("the device has slept")):this.#m(e)})}#b(e,t){let n=Math.
-abs(Date.now()-e)/2,s=this.#i.clockStep??1,r=Math.round(l(t.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#d,c=a&&Math.
-abs(r-a.clockOffset)>o+a.clockError;l(t.clock_millis)&&(!a||o<=a.clockError||c)&&(this.#d={clockOffset:r,clockError:o}),
-this.owner.pong(!!t.cluster_available,this.#d)}#y({expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;
+abs(Date.now()-e)/2,s=this.#i.clockStep??1,r=Math.round(l(t.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#c,d=a&&Math.
+abs(r-a.clockOffset)>o+a.clockError;l(t.clock_millis)&&(!a||o<=a.clockError||d)&&(this.#c={clockOffset:r,clockError:o}),
+this.owner.pong(!!t.cluster_available,this.#c)}#y({expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;
 let n=l(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#p({renew:await t()},s);this.#f(Math.
 max(n,100),()=>r().catch(()=>s()))}};var hr=1e3,kn=3e4,At=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:n}=this.#o;globalThis.addEventListener?.(
-"online",()=>this.#d(!0),{signal:n}),globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:n}),globalThis.document?.
-addEventListener("visibilitychange",()=>document.hidden||this.#c(),{signal:n}),this.#h()}options;subscriber;status={phase:"\
+"online",()=>this.#c(!0),{signal:n}),globalThis.addEventListener?.("offline",()=>this.#c(!1),{signal:n}),globalThis.document?.
+addEventListener("visibilitychange",()=>document.hidden||this.#d(),{signal:n}),this.#h()}options;subscriber;status={phase:"\
 connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#e;#t;#n=0;#i;#s=!0;#r=!1;#o=new AbortController;setOnline(e){
 this.#s=e,this.#a(e?"connecting":"offline")}fail(e){this.#o.abort(),this.#a("failed",e)}watch(e){this.#i=e,this.status.phase===
-"online"&&this.#e.watch(e)}async call(e){if(this.status.phase!=="online")throw C();return this.#e.call(e)}#d(e){this.#s&&
-this.status.phase!=="stopped"&&this.#a(e?"connecting":"offline")}#c(){this.status.phase==="online"?this.#e.probe():this.
+"online"&&this.#e.watch(e)}async call(e){if(this.status.phase!=="online")throw C();return this.#e.call(e)}#c(e){this.#s&&
+this.status.phase!=="stopped"&&this.#a(e?"connecting":"offline")}#d(){this.status.phase==="online"?this.#e.probe():this.
 status.phase==="connecting"&&!this.#e&&this.#a("connecting")}#a(e,t){this.status.phase!=="failed"&&(this.#e?.end(C()),clearTimeout(
 this.#t),this.#n=0,this.#l(e,t),e==="connecting"&&this.#h())}#l(e,t){this.#u({phase:e,error:t&&{reason:t.reason,message:t.
 message}})}#u(e){this.status={...this.status,...e},this.subscriber.statusChanged()}#h(){let e=Date.now(),t=async()=>{try{
@@ -128,9 +128,9 @@ change(e).hiddenAt=l(t))}async function An(i,e){let t=e.receipt;if(t.reader===bi
 user){let n=i.change(t.timeline);n&&l(t.read_seq_id)<n.readAcked&&(n.stale=!0,n.overtaken=!0),n?await ki(i,n,l(t.read_seq_id),
 l(t.floor_seq_id)):i.link.listed=!1}i.emit({kind:"news",frame:e})}async function ki(i,e,t,n){e.rewound||(e.readAcked=Math.
 max(e.readAcked,t),t>e.read&&(e.read=t,e.uncounted=!0,e.overtaken=!0)),await F(i,e,n)}function Dt(i,e,t){let n={"ack sto\
-red":i.reader,"ack read":i.config.user,hide:bi(i)}[e],s=e==="ack read"&&!!t[0].rewound,r=t.filter(d=>e!=="ack read"||!!d.
-rewound===s).slice(0,pr),o=Ce(r),a=r.map(d=>gr(d,e)),c={reader:n,partial_success:!0,items:a,...s&&{rewind:s}};E(i,e==="h\
-ide"?"ack read":e,{ack:c},d=>{if(!d.ack&&(e!=="hide"||V(d.problem)))return L(i,d.problem);let v=new Map(d.ack?.failed?.map(
+red":i.reader,"ack read":i.config.user,hide:bi(i)}[e],s=e==="ack read"&&!!t[0].rewound,r=t.filter(c=>e!=="ack read"||!!c.
+rewound===s).slice(0,pr),o=Ce(r),a=r.map(c=>gr(c,e)),d={reader:n,partial_success:!0,items:a,...s&&{rewind:s}};E(i,e==="h\
+ide"?"ack read":e,{ack:d},c=>{if(!c.ack&&(e!=="hide"||V(c.problem)))return L(i,c.problem);let v=new Map(c.ack?.failed?.map(
 f=>[f.timeline,f.error?.reason]));for(let[f,w]of r.entries())o(w.id)&&(i.change(w.id),v.has(w.id)?(w.unackable=!0,v.get(
 w.id)!=="PERMISSION_DENIED"&&j(w)):w.unackable||vr(w,e,a[f],s))})}function gr(i,e){if(e==="ack stored")return{timeline:i.
 id,delivered_seq_id:String(i.complete)};if(e==="hide")return{timeline:i.id,floor_seq_id:String(i.hiddenAt)};let t={timeline:i.
@@ -138,8 +138,8 @@ id};return(i.rewound||i.read>i.readAcked)&&(t.read_seq_id=String(i.read)),!i.rew
 i.cleared)),t}function vr(i,e,t,n){let s=l(t.read_seq_id),r=l(t.floor_seq_id);e==="ack stored"?i.delivered=Math.max(i.delivered,
 Math.min(l(t.delivered_seq_id),i.complete)):e==="hide"?r>=(i.hiddenAt??0)&&(i.hiding=void 0):(i.readAcked=Math.max(i.readAcked,
 Math.min(s,i.read)),n&&s<=i.read&&(i.rewound=void 0,i.readAcked=s),r>=(i.cleared??0)&&(i.cleared=void 0))}var br=8,yr=131072;function Ie(i,e,t){return i.outbox.find(n=>n.timeline===e&&n.id===t)}var Cn=i=>(i.outbox.at(-1)?.order??
-0)+1;function xi(i,e){let{kind:t,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:c,clientTime:d=""}=e,v={kind:t,
-id:n,timeline:s,target:r,type:o,payload:a,attributes:{...c},clientTime:d,order:Cn(i),state:"queued",seqId:0,reason:"",attempts:0,
+0)+1;function xi(i,e){let{kind:t,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:d,clientTime:c=""}=e,v={kind:t,
+id:n,timeline:s,target:r,type:o,payload:a,attributes:{...d},clientTime:c,order:Cn(i),state:"queued",seqId:0,reason:"",attempts:0,
 sinceMillis:i.now,maybe:!1};return e.expectedRevision!==void 0&&(v.expectedRevision=e.expectedRevision),i.outbox.push(v),
 ye(i,v,"queued"),v}function ye(i,e,t){e.state=t,t==="sent"&&Tn(i,e),i.batch.puts.set(Ge(e.order),JSON.stringify(e)),i.emit(
 {kind:"outbox",timeline:e.timeline,operation:{...e}})}var we=(i,e)=>ye(i,e,e.maybe?"unknown":"queued");function _t(i,e,t){
@@ -150,8 +150,8 @@ sent")),Re(i,e)}async function wr(i,e){if(i.target!==g(e.revises))return!1;let t
 i);return i.kind!=="append"||await Ee(e)===await Ee(t)}function Re(i,e){for(let t of i.outbox)t.timeline===e.id&&t.state===
 "sent"&&t.seqId<=e.complete&&ee(i,t)}function _n(i){for(let e of i.outbox)e.state==="sent"&&(e.seqId=0,e.maybe=!0,we(i,e))}
 function Si(i,e,t,n,s=""){let r=[];for(let o of i.outbox)o.timeline!==e.id||o.reason||o.state==="sending"||(o.state==="s\
-ent"?ee(i,o):o.target>t?_t(i,o,"DIVERGED"):n.length>0&&r.push(o));for(let{message_id:o="",type:a,payload:c,attributes:d,
-client_time:v}of n){if(Ie(i,e.id,o))continue;let f=xi(i,{kind:"append",id:o,timeline:e.id,type:a,payload:c,attributes:d,
+ent"?ee(i,o):o.target>t?_t(i,o,"DIVERGED"):n.length>0&&r.push(o));for(let{message_id:o="",type:a,payload:d,attributes:c,
+client_time:v}of n){if(Ie(i,e.id,o))continue;let f=xi(i,{kind:"append",id:o,timeline:e.id,type:a,payload:d,attributes:c,
 clientTime:v});f.maybe=!0,f.reason=s,we(i,f)}for(let o of r){let a=Cn(i);ee(i,o),o.order=a,i.outbox.push(o),we(i,o)}}function Ti(i){
 i.link=void 0;for(let e of i.outbox)e.state==="sending"&&(e.maybe=!0,we(i,e))}var In=i=>!i.reason&&(i.state==="queued"||
 i.state==="unknown");function Rn(i){let{maxAttempts:e=0,maxAgeMillis:t=0}=i.config;for(let n of i.outbox.filter(In)){let s=n.
@@ -198,33 +198,33 @@ if(s.overtaken)return;Ze(i,s),s.overtaken=!1}s.listed=!0,await zn(i,s,e,n)}}func
 keys()){let t=i.change(e);!t||t.left||i.isFeed(e)||(t.stale=!0,!(t.role&&t.overtaken)&&(t.listed=!1,(t.role||i.account.missed&&
 i.isConversation(e)&&t.announced>0)&&(t.unaccounted=!0,t.unseen=!0,t.refused=!1)))}i.link.listed&&Ne(i,!1)}function Qn(i,e,t){
 if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return L(i,t);i.gateway.previews=Math.floor(((e.timelines?.length??0)+
-2)/4)}function Ai(i,e){let t=i.link,n=e.slice(0,It),s=t.greeted&&Qe(i),r=s&&n[0].unseen;s&&(n=n.filter(d=>d.unseen===r)),
-r&&(n=n.slice(0,i.gateway.previews));let o=Vn(n),a=Ce(n),c={reader:i.config.user,timelines:[...o.keys()],...r&&Mi};E(i,"\
-count",{list_cursors:c},async({list_cursors:d,problem:v})=>{if(!d)return Qn(i,c,v);et(i,d.history),Pi(i,d),t.greeted=!0;
-for(let f of d.cursors??[])a(f.timeline)&&await zn(i,i.change(f.timeline),f,o.get(f.timeline));for(let{timeline:f}of d.failed??
+2)/4)}function Ai(i,e){let t=i.link,n=e.slice(0,It),s=t.greeted&&Qe(i),r=s&&n[0].unseen;s&&(n=n.filter(c=>c.unseen===r)),
+r&&(n=n.slice(0,i.gateway.previews));let o=Vn(n),a=Ce(n),d={reader:i.config.user,timelines:[...o.keys()],...r&&Mi};E(i,"\
+count",{list_cursors:d},async({list_cursors:c,problem:v})=>{if(!c)return Qn(i,d,v);et(i,c.history),Pi(i,c),t.greeted=!0;
+for(let f of c.cursors??[])a(f.timeline)&&await zn(i,i.change(f.timeline),f,o.get(f.timeline));for(let{timeline:f}of c.failed??
 [])a(f)&&await Pr(i,i.change(f),o.get(f))})}async function Pr(i,e,t){e.probed=!0,await Xe(i,e,0),t>0||e.unaccounted?j(e):
 e.stale=!1}var Or={quiet:100,age:1e3},Er={quiet:500,age:5e3},Ar=256,Cr=64,Dr=1e3,_r=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
-NC_PRIORITY_HIGH"];function Ci(i){return i.wanted.length>0&&(i.wanted=i.intervals.reduce(ce,i.wanted)),i.wanted}function Ir(i){
+NC_PRIORITY_HIGH"];function Ci(i){return i.wanted.length>0&&(i.wanted=i.intervals.reduce(de,i.wanted)),i.wanted}function Ir(i){
 let e=Ci(i),t=i.complete+1;for(let[n,{derived:s}]of[...i.parked].sort(([r],[o])=>r-o))s||(e=N(e,y(t,n-1)),t=n+1);return N(
 e,y(t,i.announced)).slice(0,Cr)}function Rr(i){let{quiet:e,age:t}=i.priority===T.OnScreen?Or:Er;return i.wanted.length>0?
 Z:Math.min(i.lastPush+e,i.holeSince+t)}function Xn(i,e){let t=e.reduce((o,a)=>Math.min(o,Rr(a)),1/0);if(i.now<t)return i.
 wakeAt(t);let n=e.slice(0,Ar),s=n.map(o=>{let a=Ir(o);return o.revised=void 0,{timeline:o.id,after_seq_id:String(a[0].first-
-1),priority:_r[o.priority],only:a.map(c=>({first:String(c.first),last:String(c.last)}))}});i.stats.pulls++;let r=Ce(n);E(
-i,"pull",{sync:{reader:i.config.user,limit:Dr,have:s}},({sync:o,problem:a})=>{if(o)return qr(i,n,r,o);let c=n.find(({id:d})=>d===
-a?.metadata?.timeline);if(!c)return L(i,a);r(c.id)&&(c.refused=De(i,i.change(c.id),a))})}async function qr(i,e,t,n){et(i,
+1),priority:_r[o.priority],only:a.map(d=>({first:String(d.first),last:String(d.last)}))}});i.stats.pulls++;let r=Ce(n);E(
+i,"pull",{sync:{reader:i.config.user,limit:Dr,have:s}},({sync:o,problem:a})=>{if(o)return qr(i,n,r,o);let d=n.find(({id:c})=>c===
+a?.metadata?.timeline);if(!d)return L(i,a);r(d.id)&&(d.refused=De(i,i.change(d.id),a))})}async function qr(i,e,t,n){et(i,
 n.history);let s=new Map(n.timelines?.map(r=>[r.timeline?.timeline,r]));for(let r of e){if(!t(r.id))continue;let o=s.get(
 r.id),a=i.change(r.id).floor;if(_(r))continue;await F(i,r,Math.max(l(o?.timeline?.first_seq_id),l(o?.cursor?.floor_seq_id)));
-let c=o?.messages??[];await Zn(i,r,c,o?.previous_digest);for(let d of c)await Rt(i,r,{message:d});c.length===0&&r.floor===
+let d=o?.messages??[];await Zn(i,r,d,o?.previous_digest);for(let c of d)await Rt(i,r,{message:c});d.length===0&&r.floor===
 a&&!(o??n).has_more&&j(r)}}async function es(i,e){let t=[{seq_id:String(e.complete+1),digest:await He(e.id)}],n=e.intervals[0]?.first??1/0;for(let a=0;g(
-t[0])>n;a=Math.max(1,2*a)){let c=await i.get(e,Math.max(e.complete-a,n));c&&t.unshift({seq_id:c.seq_id,digest:c.digest})}
+t[0])>n;a=Math.max(1,2*a)){let d=await i.get(e,Math.max(e.complete-a,n));d&&t.unshift({seq_id:d.seq_id,digest:d.digest})}
 let{announced:s,complete:r,turn:o}=e;E(i,"verify",{verify:{timeline:e.id,points:t}},async a=>{if(!(e.turn!==o||i.change(
 e.id).complete!==r)&&!(a.problem?.title==="PERMISSION_DENIED"&&await _i(i,e))){if(a.problem?.title==="TIMELINE_NOT_FOUND")
 await jr(i,e,s);else if(a.problem?.title==="MESSAGE_NOT_FOUND")await F(i,e,e.complete+2);else if(a.verify)await Nr(i,e,a.
 verify,s);else return void(e.refused=De(i,e,a.problem));e.doubt=M.NoDoubt,await te(i,e)}})}async function Nr(i,e,t,n){if(e.
 fromNow)return;let s=l(t.timeline?.first_seq_id),r=l(t.timeline?.last_seq_id),o=l(t.equal_to_seq_id),a=l(t.differs_at_seq_id);
-if(a>0&&a<=e.complete||r<e.complete){let c=D(e.intervals,e.complete),d=Math.min(Math.max(o,c?c.first-1:e.complete),r);i.
-stats.differences++,i.emit({kind:"diverged",timeline:e.id,from:e.complete,to:d});let v=await ns(i,e,Math.max(o+1,s));await ss(
-i,e,o,d),Si(i,e,o,v)}e.complete>0&&!D(e.intervals,e.complete)&&(e.digest=""),e.doubt===M.Restored&&(ie(i,e),await is(i,e,
+if(a>0&&a<=e.complete||r<e.complete){let d=D(e.intervals,e.complete),c=Math.min(Math.max(o,d?d.first-1:e.complete),r);i.
+stats.differences++,i.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let v=await ns(i,e,Math.max(o+1,s));await ss(
+i,e,o,c),Si(i,e,o,v)}e.complete>0&&!D(e.intervals,e.complete)&&(e.digest=""),e.doubt===M.Restored&&(ie(i,e),await is(i,e,
 e.complete),Je(e),e.hiddenAsked=!1,e.hiding||(e.hiddenAt=void 0),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=
 0,e.floor=Math.min(e.floor,Math.max(1,s)),ts(i,e)),e.announced===n&&(ie(i,e),e.announced=e.complete),e.announced=Math.max(
 e.announced,r),await F(i,e,s)}function ts(i,e){e.counted=e.complete,e.uncounted=!0,e.stale=e.id!==i.inbox,e.subscribed=e.
@@ -237,11 +237,11 @@ let s=y(g(n),g(n));i.drop(e,s),e.wanted=N(e.wanted,s)}}async function ns(i,e,t){
 source&&!n.revises&&!n.revision&&n.sender===i.reader)}async function ss(i,e,t,n){i.drop(e,y(t+1)),await is(i,e,t),Je(e),
 (e.cleared??0)>n+1&&(e.cleared=void 0),(e.hiddenAt??0)>n+1&&(e.hiddenAt=void 0,e.hiding=void 0),ie(i,e),e.complete=e.announced=
 n,e.digest=n===0?await He(e.id):(await i.get(e,n))?.digest??"";for(let s of["read","readAcked","delivered","consumed"])e[s]=
-Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=ce(e.wanted,y(n+1)),ts(i,e)}var Lr=200,Fr=256;function Br(i){let e=new Map;for(let t of[...i.pending].sort((n,s)=>s.priority-n.priority||pe(n.id,s.id))){
-let n=!1,s=(d,v)=>{!v||t.refused||t.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(t))},r=t.doubt===M.NoDoubt;s("verify",
+Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=de(e.wanted,y(n+1)),ts(i,e)}var Lr=200,Fr=256;function Br(i){let e=new Map;for(let t of[...i.pending].sort((n,s)=>s.priority-n.priority||pe(n.id,s.id))){
+let n=!1,s=(c,v)=>{!v||t.refused||t.left||(n=!0,e.has(c)||e.set(c,[]),e.get(c).push(t))},r=t.doubt===M.NoDoubt;s("verify",
 !r);let o=Hn(i,t);s("subscribe",r&&t.priority>T.Background&&!t.subscribed&&!t.unfollowable&&!o),s("unsubscribe",t.priority===
 T.Background&&t.subscribed);let a=r&&(o||t.stale&&!wi(t)||!!t.joinedMillis);n||=a,s("count",a&&(!t.joinedMillis||i.hasWholeInbox())),
-s("pull",!_(t)&&(t.announced>t.complete||Ci(t).length>0));let c=t.id!==be||!!i.config.withoutPushes;s("ack stored",c&&!_(
+s("pull",!_(t)&&(t.announced>t.complete||Ci(t).length>0));let d=t.id!==be||!!i.config.withoutPushes;s("ack stored",d&&!_(
 t)&&!t.unackable&&t.complete>t.delivered),s("ack read",r&&wi(t)),s("hide",r&&!t.unackable&&!!t.hiding&&!t.cleared),s("as\
 k hidden",!_(t)&&!t.stale&&Pn(t,Qe(i))),n||i.pending.delete(t)}return e}async function rs(i){let e=i.link;if(i.now<e.pausedUntil)
 return i.wakeAt(e.pausedUntil);if(!e.greeted){e.busy.has("count")||Ai(i,[i.timelines.get(i.inbox)]);return}let t=Br(i),n=(s,r,o=s)=>t.
@@ -259,13 +259,13 @@ test(e),i,"must be valid Unicode"),I(z(e).length<=t,i,`must have at most ${t} by
 test(e),i,"must not be empty, or contain control characters"),Ii(i,e,t)}var Ri=i=>it("timeline",i,320),os=i=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(i)&&z(i).length<=320;function $(i,e){I(Number.isSafeInteger(e)&&e>=0,i,"must be a whole number, and not negative")}
 function as({user:i,device:e,maxBehind:t=0}){it("user",i,255),I(!/#|^_|^role:/.test(i),"user",'must not contain "#", or \
-begin with "_" or "role:"'),it("device",e,64),it("user#device",`${i}#${e}`,255),$("maxBehind",t)}function cs(i){let{kind:e,
-id:t,timeline:n,target:s=0,type:r,payload:o,attributes:a,clientTime:c,expectedRevision:d}=i;Ri(n),it("message_id",t,255),
+begin with "_" or "role:"'),it("device",e,64),it("user#device",`${i}#${e}`,255),$("maxBehind",t)}function ds(i){let{kind:e,
+id:t,timeline:n,target:s=0,type:r,payload:o,attributes:a,clientTime:d,expectedRevision:c}=i;Ri(n),it("message_id",t,255),
 Ii("type",r??"",255),I(Be(o??"")<=262144,"payload","must have at most 256 KiB");let v=Object.entries(a??{}).flat();for(let W of[
-...v,v.join("")])Ii("attributes",W,4096);I(a?.[""]===void 0,"attributes","must not have an empty key"),I(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
-test(c)&&!isNaN(Date.parse(c)),"client_time","must be in RFC 3339"),$("target",s);let w=e==="edit"||e==="recall",K=w?s>0:
-(e==="append"||e==="leave")&&s===0;I(K,"kind","must be append or leave without a target, or edit or recall with one"),d!==
-void 0&&(I(w,"expectedRevision","goes with an edit or a recall only"),$("expectedRevision",d))}var Gr=100;function qt(i,e){return e.type==="tidemark.participation"&&e.timeline===i.inbox&&!e.source&&!e.sender}async function ds(i,e){
+...v,v.join("")])Ii("attributes",W,4096);I(a?.[""]===void 0,"attributes","must not have an empty key"),I(!d||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
+test(d)&&!isNaN(Date.parse(d)),"client_time","must be in RFC 3339"),$("target",s);let w=e==="edit"||e==="recall",K=w?s>0:
+(e==="append"||e==="leave")&&s===0;I(K,"kind","must be append or leave without a target, or edit or recall with one"),c!==
+void 0&&(I(w,"expectedRevision","goes with an edit or a recall only"),$("expectedRevision",c))}var Gr=100;function qt(i,e){return e.type==="tidemark.participation"&&e.timeline===i.inbox&&!e.source&&!e.sender}async function cs(i,e){
 let{timeline:t="",event:n}=e.attributes??{};if(!os(t)||i.isFeed(t))return;let s=i.change(t);if(n==="joined"||n==="change\
 d")await Kr(i,n,e,s);else if(n==="removed")s?.left||i.emit({kind:"left",timeline:t}),s&&await tt(i,s);else if(n==="delet\
 ed"){if((!s||s.complete===0&&!s.left)&&i.emit({kind:"deleted",timeline:t,from:0}),!s)return;await Di(i,s,s.announced),await tt(
@@ -296,7 +296,7 @@ s.derived:i.parked<Wr)&&(e.parked.set(n,t),s||i.parked++)}async function te(i,e)
 1));)e.parked.delete(e.complete+1),i.parked--,await ps(i,e,t);ie(i,e,e.complete)}function ie(i,e,t=1/0){for(let n of e.parked.
 keys())n<=t&&e.parked.delete(n)&&i.parked--}async function ps(i,e,{message:t,derived:n}){if(!(e.digest&&await yt(e.digest,
 t))){if(n)return;if(e.digest)return gs(i,e,g(t))}if(e.complete=g(t),e.digest=t.digest??"",i.put(e,t),Kn(i,e,t),await Dn(
-i,e,t),i.refersToConversation(t))return Jr(i,t);if(gi(t))return vs(i,e,t);if(qt(i,t))return ds(i,t);t.silent||(e.activityMillis=
+i,e,t),i.refersToConversation(t))return Jr(i,t);if(gi(t))return vs(i,e,t);if(qt(i,t))return cs(i,t);t.silent||(e.activityMillis=
 Math.max(e.activityMillis,Q(t.server_time))),i.emit({kind:"arrived",timeline:e.id,new:t})}function gs(i,e,t){i.stats.differences++,
 i.emit({kind:"damaged",timeline:e.id,to:t}),j(e)}async function Jr(i,{source:e={},...t}){let n=i.change(e.timeline),s=!!t.
 revises?.redacted,r=Math.max(1,g(e))-1;if(e.gone){n&&!n.left&&g(e)>=n.floor&&j(n);return}if(!n&&s)return;n??=await i.create(
@@ -305,10 +305,10 @@ await Rt(i,n,{message:o,derived:!0}),!(!s||n.doubt===M.Restored||n.complete>=g(o
 redacted||await vs(i,n,o))}var Qr=(i,e)=>i&&e?Oe(i)===Oe(e):!i&&!e;async function vs(i,e,t){let n=t.revises,s=await i.shown(
 e,g(n)),r=D(e.intervals,g(n));!r&&i.link.busy.has("pull")&&(e.revised??=new Set).add(g(n));let o=n.redacted||!(n.superseded||
 n.gone||n.compacted);if(!s||!o||l(s.revision?.revision)>l(n.revision))return;let a=l(s.revision?.revision)===l(n.revision);
-if(a&&Qr(s.revision?.time,t.server_time))return;let c=We(s,t);if(c.revision={revision:n.revision,time:t.server_time,seq_id:t.
-seq_id,redacted:!!n.redacted,original_content_hash:await Ee(s)},!r)return void(e.newest=c);i.put(e,c),a||i.emit({kind:"r\
-evised",timeline:e.id,old:s,new:c})}async function F(i,e,t){if(t<=e.floor)return;i.emit({kind:"trimmed",timeline:e.id,from:e.
-floor,to:t});let n=y(1,t-1);i.drop(e,n),e.floor=t,e.wanted=ce(e.wanted,n),e.uncounted=e.overtaken=!0,e.complete<n.last&&
+if(a&&Qr(s.revision?.time,t.server_time))return;let d=We(s,t);if(d.revision={revision:n.revision,time:t.server_time,seq_id:t.
+seq_id,redacted:!!n.redacted,original_content_hash:await Ee(s)},!r)return void(e.newest=d);i.put(e,d),a||i.emit({kind:"r\
+evised",timeline:e.id,old:s,new:d})}async function F(i,e,t){if(t<=e.floor)return;i.emit({kind:"trimmed",timeline:e.id,from:e.
+floor,to:t});let n=y(1,t-1);i.drop(e,n),e.floor=t,e.wanted=de(e.wanted,n),e.uncounted=e.overtaken=!0,e.complete<n.last&&
 (e.id===i.inbox&&!e.fromNow&&Ne(i,!0),e.complete=n.last,e.announced=Math.max(e.announced,n.last),e.digest="",Re(i,e),await te(
 i,e))}async function Zn(i,e,t,n){let s=[];for(let[r,o]of t.entries()){let a=g(o);if(r>0&&(n=g(t[r-1])===a-1?t[r-1].digest:
 ""),!(_(e)||!D(e.wanted,a)||D(e.intervals,a)||e.revised?.has(a))){if(!await Yr(i,e,o,n)){gs(i,e,a);break}i.put(e,o),a===
@@ -324,11 +324,11 @@ ${e.id}`)),n={...e.attributes,[Nt]:ys(t.subarray(0,bs))};return z(Object.entries
 function G(i){if(!Xr.test(i.attributes?.[Nt]??""))return i;let e={...i.attributes};return delete e[Nt],{...i,attributes:e}}
 function ks(i){return i.kind==="arrived"?{...i,new:G(i.new)}:i.kind==="revised"?{...i,old:G(i.old),new:G(i.new)}:"operat\
 ion"in i?{...i,operation:G(i.operation)}:i}var Ni=(i,e)=>!e.revises&&!qt(i,e);async function xs(i,e,t,n){t=Math.min(t||e.complete,e.complete);let[s,r]=await eo(i,e,
-t,Math.max(0,n)),o=t+1-s.length,a=r>0&&o>e.floor&&!e.left,c=s.length-(n-r),d=a?Math.max(e.floor,o-Math.max(r,c)):o,v={timeline:e.
-saved,messages:s.filter(w=>Ni(i,w)),pending:i.outbox.filter(w=>w.timeline===e.id).map(w=>({...w})),loading:a,older:d>e.floor&&
-(!e.left||!!D(e.intervals,d-1))},f=y(d,o-1);return wt(e.intervals.reduce(N,e.wanted),f)?[v]:[v,f]}async function eo(i,e,t,n){
-let s=D(e.intervals,t)?.first??1/0,r=[],o=0;for(;o<n&&t>=s;){let a=Math.min(Math.max(n-o,r.length-o),t+1-s),c=await i.read(
-e,y(t+1-a,t)),d=c.length;for(;d>0&&o<n;)ze(c[--d])&&o++;r=c.slice(d).concat(r),t-=a}return[r,n-o]}var Ts=X(""),Ms=Object.keys(Ts),Ss=[...Ms,...gn],jt=class i{failed;#e;constructor(e){this.#e=e}static async open(e,t){as(
+t,Math.max(0,n)),o=t+1-s.length,a=r>0&&o>e.floor&&!e.left,d=s.length-(n-r),c=a?Math.max(e.floor,o-Math.max(r,d)):o,v={timeline:e.
+saved,messages:s.filter(w=>Ni(i,w)),pending:i.outbox.filter(w=>w.timeline===e.id).map(w=>({...w})),loading:a,older:c>e.floor&&
+(!e.left||!!D(e.intervals,c-1))},f=y(c,o-1);return wt(e.intervals.reduce(N,e.wanted),f)?[v]:[v,f]}async function eo(i,e,t,n){
+let s=D(e.intervals,t)?.first??1/0,r=[],o=0;for(;o<n&&t>=s;){let a=Math.min(Math.max(n-o,r.length-o),t+1-s),d=await i.read(
+e,y(t+1-a,t)),c=d.length;for(;c>0&&o<n;)ze(d[--c])&&o++;r=d.slice(c).concat(r),t-=a}return[r,n-o]}var Ts=X(""),Ms=Object.keys(Ts),Ss=[...Ms,...gn],jt=class i{failed;#e;constructor(e){this.#e=e}static async open(e,t){as(
 t);let n=await pn(e,`${t.user}#${t.device}`,t.migrations??[]),s=new Mt(t,e,n),r=new Map((await ve(e,"p","q")).map(o=>[o.
 timeline,o]));for(let o of await ve(e,"t","u")){if(Ms.some(a=>typeof o[a]!=typeof Ts[a]))throw Ae("a timeline lacks a fi\
 eld");r.has(o.id)&&(o.newest=r.get(o.id)),s.timelines.set(o.id,Pt(o,o))}s.outbox=await ve(e,"o","p");for(let o of s.outbox){
@@ -350,7 +350,7 @@ return $("seq",n),this.#t(e,t,s=>{Math.min(n,s.complete)<=s.read||(s.read=Math.m
 return $("seq",n),I(n>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,s=>Mn(s,n))}clear(e,t){
 return this.#n(e,t,n=>yi(this.#e,n,!1))}hide(e,t){return this.#n(e,t,n=>yi(this.#e,n,!0))}forget(e,t){return this.#n(e,t,
 n=>fs(this.#e,n))}markConsumed(e,t,n,s){return this.#t(e,t,r=>{r.consumed===n&&(r.consumed=Math.min(s,r.complete))})}async submit(e,t,{
-salted:n=!1}={}){if(cs(t),Ie(this.#e,t.timeline,t.id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
+salted:n=!1}={}){if(ds(t),Ie(this.#e,t.timeline,t.id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
 t.id)} already`);return this.#s(e,async s=>{s.timelines.has(t.timeline)||await s.create(t.timeline,0);let r=t.kind==="ed\
 it"?await xn(s,t):t;xi(s,n&&t.kind!=="leave"?await ws(s,r):r)})}retry(e,t,n){return this.#s(e,async s=>{let r=Ie(s,t,n);
 r?.reason===Ct&&(r.expectedRevision=await vi(s,r)),r?.reason&&we(s,Object.assign(r,{reason:"",attempts:0,sinceMillis:e}))})}discard(e,t,n){
@@ -367,9 +367,9 @@ e),e.left&&us(i,e),e.stale&&=!i.isFeed(e.id),e.hidden=(e.hiddenAt??0)>=e.floor&&
 saved?.unread??0;if(e.unread!==t&&i.emit({kind:"unread",timeline:e.id,from:t,to:e.unread}),e.announced<=e.complete?e.holeSince=
 Z:e.holeSince===Z&&(e.holeSince=e.lastPush=i.now),Ss.some(n=>e[n]!==e.saved?.[n])){let n=Ss.filter(s=>e[s]!==void 0);e.saved=
 Object.fromEntries(n.map(s=>[s,e[s]])),i.batch.puts.set(kt(e.id),JSON.stringify({...e.saved,newest:void 0}))}i.pending.add(
-e)}var io=256,no=256,je=class i{constructor(e,t){this.options=e;this.#e=t,this.#t=new At(e,{connected:n=>this.#b((s,r)=>(this.#d=
-n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#c=void 0,this.#b((n,s)=>n.disconnected(s))},statusChanged:()=>this.#k(
-n=>n.of==="status")}),this.#b((n,s)=>n.tick(s))}options;#e;#t;#n=new Set;#i=new Map;#s=new Set;#r=Promise.resolve();#o;#d;#c;#a;#l=0;#u=0;static async open(e){
+e)}var io=256,no=256,je=class i{constructor(e,t){this.options=e;this.#e=t,this.#t=new At(e,{connected:n=>this.#b((s,r)=>(this.#c=
+n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#d=void 0,this.#b((n,s)=>n.disconnected(s))},statusChanged:()=>this.#k(
+n=>n.of==="status")}),this.#b((n,s)=>n.tick(s))}options;#e;#t;#n=new Set;#i=new Map;#s=new Set;#r=Promise.resolve();#o;#c;#d;#a;#l=0;#u=0;static async open(e){
 await un();let t=await jt.open(e.store,e).catch(n=>Promise.reject(R(n,"STORE")));return new i(e,t)}get clockOffset(){return this.#t.
 status.clockOffset}#h={submit:e=>this.#m((t,n)=>t.submit(n,e,{salted:!0})),retry:(e,t)=>this.#m((n,s)=>n.retry(s,e,t)),discard:(e,t)=>this.#m(
 (n,s)=>n.discard(s,e,t)),follow:(e,t)=>this.#m((n,s)=>n.follow(s,e,t)),load:(e,t)=>this.#m((n,s)=>n.load(s,e,t)),markRead:(e,t)=>this.#m(
@@ -382,15 +382,15 @@ n)}}consume(e,t){this.#i.set(e,t),this.#g(async()=>this.#e.timelines().forEach(n
 async()=>this.#p(me())).catch(nt)}#p(e){this.#o??=e,clearTimeout(this.#a),this.#t.fail(e)}#f(){return this.#u=Math.max(this.#u,
 this.#l-Date.now()),this.#l=Date.now()+this.#u}#g(e){let t=this.#r.then(()=>this.#o?Promise.reject(this.#o):e());return this.#r=
 t.catch(()=>this.#e.failed&&this.#p(this.#e.failed)),t}#m(e){return this.#g(async()=>this.#v(await e(this.#e,this.#f())))}#b(e){
-this.#m(e).catch(nt)}#y(e){if(this.#c&&this.#c.length<io)return void this.#c.push(e);let t=this.#c=[e];this.#b((n,s)=>(this.#c===
-t&&(this.#c=void 0),n.receive(s,...t)))}#v({frames:e,events:t,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
-min(Math.max(0,s-this.#f()),2147483647);this.#a=setTimeout(()=>this.#b((c,d)=>c.tick(d)),a)}for(let a of e)this.#d.send(
+this.#m(e).catch(nt)}#y(e){if(this.#d&&this.#d.length<io)return void this.#d.push(e);let t=this.#d=[e];this.#b((n,s)=>(this.#d===
+t&&(this.#d=void 0),n.receive(s,...t)))}#v({frames:e,events:t,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
+min(Math.max(0,s-this.#f()),2147483647);this.#a=setTimeout(()=>this.#b((d,c)=>d.tick(c)),a)}for(let a of e)this.#c.send(
 a);let r=new Set(t.flatMap(a=>"operation"in a?[a.timeline]:[]));this.#k(a=>a.of==="window"?n.includes(a.timeline)||r.has(
 a.timeline):a.of==="outbox"?r.size>0:a.of==="timelines"&&n.length>0);let{onEvent:o}=this.options;if(o)for(let a of t)queueMicrotask(
 ()=>o(ks(a)));for(let a of n)this.#w(a)}#k(e){for(let t of this.#n)e(t.query)&&this.#T(t)}#T(e){if(e.due)return;e.due=!0;
 let t=n=>queueMicrotask(()=>this.#n.has(e)&&e.observer(n()));if(e.query.of==="status")return t(()=>(e.due=!1,this.#t.status));
 this.#g(async()=>{e.due=!1;let n=this.#n.has(e)&&await this.#x(e.query);t(()=>n)}).catch(nt)}async#x(e){let t=this.#e;if(e.
-of==="outbox")return t.outbox().map(G);if(e.of!=="window")return t.timelines().filter(c=>!c.hidden&&!t.isFeed(c.id)).map(
+of==="outbox")return t.outbox().map(G);if(e.of!=="window")return t.timelines().filter(d=>!d.hidden&&!t.isFeed(d.id)).map(
 Ps);let[n,s]=await t.window(e.timeline,e.last,e.count);s&&this.#v(await t.load(this.#f(),e.timeline,s));let{timeline:r,messages:o,
 pending:a}=n;return{...n,timeline:Ps(r),messages:o.map(G),pending:a.map(G)}}#w(e){for(let[t,n]of this.#i){let s=this.#e.
 timeline(e);!s||!e.startsWith(t)||s.consumed>=s.complete||this.#s.has(e)||(this.#s.add(e),this.#S(e,n).catch(nt))}}async#S(e,t){
@@ -418,35 +418,35 @@ fenced`,this.#r=e+`
 term `;let r={signal:n};n.addEventListener("abort",()=>this.#e.abort()),globalThis.document?.addEventListener("freeze",()=>this.#o(
 !0),r),globalThis.document?.addEventListener("resume",()=>this.#o(!1),r),globalThis.addEventListener?.("pagehide",o=>o.persisted&&
 this.#o(!0),r),globalThis.addEventListener?.("pageshow",()=>this.#o(!1),r)}name;fenced;ended;hold;#e=new AbortController;#t=!1;#n=!1;#i=Promise.
-resolve();#s;#r;run(){let e=()=>this.#d().finally(()=>this.#i);return this.fenced?navigator.locks.request(this.#s,{mode:"\
+resolve();#s;#r;run(){let e=()=>this.#c().finally(()=>this.#i);return this.fenced?navigator.locks.request(this.#s,{mode:"\
 shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),n=t.find(r=>r.name===this.name)?.clientId;
 !(this.fenced&&t.some(r=>r.name===this.#s&&r.clientId===n))||this.#t||!e()||(this.#n=!0,this.#e.abort())}#o(e){e!==this.#t&&
-(this.#t=e,this.#e.abort())}async#d(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#n?{steal:!0}:
-{signal:e.signal};this.#n=!1;try{this.#t?await Ft(e.signal):await navigator.locks.request(this.name,t,()=>this.#c(e))}catch(n){
-if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#c(e){if(e.signal.aborted)return;let t=Me(),n=navigator.locks.
+(this.#t=e,this.#e.abort())}async#c(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#n?{steal:!0}:
+{signal:e.signal};this.#n=!1;try{this.#t?await Ft(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(n){
+if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=Me(),n=navigator.locks.
 request(this.#r+t,async()=>{let{held:s=[]}=await navigator.locks.query(),o=s.filter(a=>a.name.startsWith(this.#r)).map(a=>a.
 name.slice(this.#r.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
 this.#i=Promise.allSettled([this.#i,n]),await Promise.race([Ft(e.signal),n]),this.fenced&&this.#t||await n}};var ro=5e3,Ut=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#n;#i=Promise.resolve();async run(){
-let{id:e,over:t}=this.term,n;this.#r();try{n=await this.host.openStore();let o=c=>this.#s({is:"event",from:e,event:c}),a=this.#n=
-await je.open({...this.host.options,store:n,onEvent:o});a.observe({of:"status"},({phase:c,error:d})=>{c==="failed"&&d.reason!==
-"CLOSED"&&this.#o(d)}),this.host.consumers.forEach((c,d)=>a.consume(d,c)),this.#r()}catch(o){this.#o(Le(o))}await Ft(t),
+let{id:e,over:t}=this.term,n;this.#r();try{n=await this.host.openStore();let o=d=>this.#s({is:"event",from:e,event:d}),a=this.#n=
+await je.open({...this.host.options,store:n,onEvent:o});a.observe({of:"status"},({phase:d,error:c})=>{d==="failed"&&c.reason!==
+"CLOSED"&&this.#o(c)}),this.host.consumers.forEach((d,c)=>a.consume(c,d)),this.#r()}catch(o){this.#o(Le(o))}await Ft(t),
 this.host.say({is:"resigned",from:e}),await Promise.all([this.#n?.close(),this.#n?.run("setOnline",!1)]),n?.close?.();let s=new AbortController,
 r=setTimeout(()=>s.abort(),ro);await Promise.allSettled(this.#t.map(o=>this.#l(o,s.signal,()=>{}))),clearTimeout(r)}consume(e,t){
 this.#n?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==this.term.id))switch(e.is){case"who":return this.#r(
-e.from);case"resigned":return this.#r();case"request":return this.#d(e.from,e.id,e.request);case"unsubscribe":return this.#e.
+e.from);case"resigned":return this.#r();case"request":return this.#c(e.from,e.id,e.request);case"unsubscribe":return this.#e.
 get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.observations.delete(e.id)}}#s(e){this.term.over.aborted||
 this.host.say(e)}#r(e){this.#s({is:this.#n?"holder":"opening",from:this.term.id,to:e})}#o(e){this.term.over.aborted||(this.#t=
-[...this.#e.keys()].filter(t=>t!==this.host.id),this.#s({is:"failed",from:this.term.id,error:e}))}#d(e,t,n){let s=this.#n,
-r=this.#a(e),o=this.term.id,a=f=>this.#s({is:"result",from:o,to:e,id:t,result:f});if("query"in n){let f=K=>this.#c(K,a),
-w=n.query.of==="status"?f:a;return void r.observations.set(t,s.observe(n.query,w))}let{command:c,args:d}=n;c==="watch"&&
-(r.watch=d),c==="setOnline"&&this.#s({is:"online",from:o,online:!!d[0]}),(c==="watch"?this.#u():s.run(c,...d)).then(a,f=>this.#s(
-{is:"result",from:o,to:e,id:t,error:Le(f)})).then(()=>c==="logout"&&this.#o(Le(me())))}#c(e,t){let n=async()=>{e.phase===
+[...this.#e.keys()].filter(t=>t!==this.host.id),this.#s({is:"failed",from:this.term.id,error:e}))}#c(e,t,n){let s=this.#n,
+r=this.#a(e),o=this.term.id,a=f=>this.#s({is:"result",from:o,to:e,id:t,result:f});if("query"in n){let f=K=>this.#d(K,a),
+w=n.query.of==="status"?f:a;return void r.observations.set(t,s.observe(n.query,w))}let{command:d,args:c}=n;d==="watch"&&
+(r.watch=c),d==="setOnline"&&this.#s({is:"online",from:o,online:!!c[0]}),(d==="watch"?this.#u():s.run(d,...c)).then(a,f=>this.#s(
+{is:"result",from:o,to:e,id:t,error:Le(f)})).then(()=>d==="logout"&&this.#o(Le(me())))}#d(e,t){let n=async()=>{e.phase===
 "stopped"&&await this.#n.options.store.scan("","").catch(()=>{})};this.#i=this.#i.then(n).then(()=>t(e))}#a(e){let t=this.#e.
 get(e);if(t)return t;let n={observations:new Map,watch:[[],[]]};this.#e.set(e,n);let s=()=>(this.#e.delete(e),n.observations.
 forEach(r=>r()),this.#u());return this.#l(e,this.term.over,s).catch(()=>{}),n}#l(e,t,n){return navigator.locks.request(`${this.
 host.name}/${e}`,{signal:t},n)}#u(){let e=t=>[...new Set([...this.#e.values()].flatMap(n=>n.watch[t]))];return this.#n.run(
 "watch",e(0),e(1))}};function Le(i){let{reason:e,message:t}=R(i,"STORE");return{reason:e,message:t}}var Bi="records",Os=0,Es=i=>[i];async function Hi(i,e){let t=new Ui(i,e);return await t.open(),{async scan(n,s){if(s<n)return[];let r=IDBKeyRange.bound(
-n,s),[o,a]=await t.transact("readonly",d=>[d.getAllKeys(r),d.getAll(r)]),c=a.result;return o.result.map((d,v)=>[d,c[v]])},
+n,s),[o,a]=await t.transact("readonly",c=>[c.getAllKeys(r),c.getAll(r)]),d=a.result;return o.result.map((c,v)=>[c,d[v]])},
 commit:n=>t.transact("readwrite",s=>{for(let[r,o]of n.deletes)r<=o&&s.delete(IDBKeyRange.bound(r,o));for(let[r,o]of n.puts)
 s.put(o,r)}),close:()=>t.end()}}var Li=()=>new x("STORE","the browser has cleared the local store"),oo=["InvalidStateErr\
 or","AbortError","UnknownError"],Ui=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#n;#i;async open(){try{
@@ -466,9 +466,9 @@ e,{durability:"strict"});r.onabort=()=>s(r.error??"the transaction was aborted")
 ()=>n(o),r.commit?.()}catch(o){s(o),r.abort()}})}async function Ki(i){q(globalThis.navigator?.locks,"navigator.locks","use Device.open"),q(globalThis.BroadcastChannel,"B\
 roadcastChannel","use Device.open");let e=new Gi(i);return await e.run("stats"),new Lt(i.user,e)}var As=1e3,ao=2,$i=6,Gi=class{constructor(e){
 this.options=e;this.#t=e.name??`tidemark/${e.user}#${e.device}`,this.#n=new BroadcastChannel(this.#t);let{signal:t}=this.#i;
-this.#d=new Bt(this.#t,!e.store,t,n=>this.#P(n)),this.#s=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#n.onmessage=
-({data:s})=>this.#k(s),this.#v({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),As);return this.#d.run().finally(
-()=>clearInterval(n))}).catch(n=>this.#S(R(n,"STORE"))),this.observe({of:"status"},n=>this.#f=n)}options;#e=Me();#t;#n;#i=new AbortController;#s;#r=new Map;#o=new Map;#d;#c=0;#a;#l;#u=0;#h=!1;#p=Date.
+this.#c=new Bt(this.#t,!e.store,t,n=>this.#P(n)),this.#s=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#n.onmessage=
+({data:s})=>this.#k(s),this.#v({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),As);return this.#c.run().finally(
+()=>clearInterval(n))}).catch(n=>this.#S(R(n,"STORE"))),this.observe({of:"status"},n=>this.#f=n)}options;#e=Me();#t;#n;#i=new AbortController;#s;#r=new Map;#o=new Map;#c;#d=0;#a;#l;#u=0;#h=!1;#p=Date.
 now();#f={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#g;#m=!1;get clockOffset(){return this.#f.clockOffset}run(e,...t){
 return e==="logout"&&this.#i.signal.aborted?this.#b():(e==="watch"&&(this.#g=t),e==="setOnline"&&(this.#m=!t[0]),new Promise(
 (n,s)=>{this.#i.signal.throwIfAborted(),this.#y({request:{command:e,args:structuredClone(t)},resolve:n,reject:s})}))}observe(e,t){
@@ -476,7 +476,7 @@ let n=this.#y({request:{query:e},resolve:t});return this.#i.signal.aborted?this.
 ()=>this.#w(n,this.#f)),()=>{this.#r.delete(n),this.#a&&this.#v({is:"unsubscribe",from:this.#e,to:this.#a,id:n})}}consume(e,t){
 this.#o.set(e,t),this.#l?.consume(e,t)}async close(){this.#a&&await this.run("markRead","",0).catch(()=>{}),this.#S(me()),
 await this.#s}async#b(){await this.#s,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw me();
-let t=await(this.options.store??Hi)(this.#t);await St(t).finally(()=>t.close?.())})}#y(e){let t=++this.#c;return this.#r.
+let t=await(this.options.store??Hi)(this.#t);await St(t).finally(()=>t.close?.())})}#y(e){let t=++this.#d;return this.#r.
 set(t,e),this.#a&&this.#v({is:"request",from:this.#e,to:this.#a,id:t,request:e.request}),t}#v(e){this.#i.signal.aborted||
 ((!e.to||e.to!==this.#e&&e.to!==this.#l?.term.id)&&this.#n.postMessage(e),queueMicrotask(()=>this.#k(e)))}#k(e){if(!this.#i.
 signal.aborted&&(this.#l?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&
@@ -494,7 +494,7 @@ store?.(n)??Hi(n,e),r={id:this.#e,name:n,options:t,consumers:this.#o,openStore:s
 r,e),await this.#l.run()}#O(){if(this.#i.signal.aborted)return;let e=Date.now()-this.#p>$i*As;if(this.#p=Date.now(),e&&this.#a&&
 this.#a!==this.#l?.term.id&&this.#x(this.#a),++this.#u%ao===0&&this.#v({is:"who",from:this.#e}),!(this.#u<$i)){if(!this.#h){
 this.#h=!0;let t=Le(C("the tab that holds the store does not answer"));this.#A({...this.#f,phase:"connecting",error:t})}
-this.#d.takeOver(()=>this.#u>=$i).catch(()=>{})}}#E(e){this.#u=0,!(e!==this.#a||!this.#h)&&(this.#h=!1,this.#x(e))}#A(e){
+this.#c.takeOver(()=>this.#u>=$i).catch(()=>{})}}#E(e){this.#u=0,!(e!==this.#a||!this.#h)&&(this.#h=!1,this.#x(e))}#A(e){
 for(let[t,{request:n}]of this.#r)"query"in n&&n.query.of==="status"&&queueMicrotask(()=>this.#w(t,e))}};function zi(i,e){let t=e.filter(n=>n.unread>0);return{unread:t.reduce((n,s)=>Wi(i,s,!0)?n+s.unread:n,0),dot:t.some(n=>Wi(
 i,n,!1))}}function Wi(i,e,t){return t&&i.muted?!1:!!(i.timelines?.includes(e.id)||i.match?.(e)||i.children?.some(n=>Wi(n,
 e,t)))}function Vi(i,e=q(globalThis.WebSocket,"WebSocket","pass one")){return wn(i,(t,n)=>{let s=new e(t.replace(/^http/,"ws")+
@@ -508,10 +508,10 @@ await s.text());return s.json()}var Cs=async()=>(await st("gateways")).map(i=>i.
 token",{},this.session);create(e){return this.#e("conversations",e)}openGroups(){return this.#e("open-groups",{})}join(e){
 return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{conversation:e})}add(e,t){return this.#e("membe\
 rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversation:e,user:t})}async#e(e,t){return st(e,t,
-await this.token())}};var Is=11;function co(i,e){var t=e.attributes,n,s,r,o,a;if(!(e.nodeType===Is||i.nodeType===Is)){for(var c=t.length-1;c>=
-0;c--)n=t[c],s=n.name,r=n.namespaceURI,o=n.value,r?(s=n.localName||s,a=i.getAttributeNS(r,s),a!==o&&(n.prefix==="xmlns"&&
-(s=n.name),i.setAttributeNS(r,s,o))):(a=i.getAttribute(s),a!==o&&i.setAttribute(s,o));for(var d=i.attributes,v=d.length-
-1;v>=0;v--)n=d[v],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||i.removeAttributeNS(r,s)):e.hasAttribute(
+await this.token())}};var Is=11;function co(i,e){var t=e.attributes,n,s,r,o,a;if(!(e.nodeType===Is||i.nodeType===Is)){for(var d=t.length-1;d>=
+0;d--)n=t[d],s=n.name,r=n.namespaceURI,o=n.value,r?(s=n.localName||s,a=i.getAttributeNS(r,s),a!==o&&(n.prefix==="xmlns"&&
+(s=n.name),i.setAttributeNS(r,s,o))):(a=i.getAttribute(s),a!==o&&i.setAttribute(s,o));for(var c=i.attributes,v=c.length-
+1;v>=0;v--)n=c[v],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||i.removeAttributeNS(r,s)):e.hasAttribute(
 s)||i.removeAttribute(s)}}var Gt,lo="http://www.w3.org/1999/xhtml",A=typeof document>"u"?void 0:document,uo=!!A&&"conten\
 t"in A.createElement("template"),mo=!!A&&A.createRange&&"createContextualFragment"in A.createRange();function fo(i){var e=A.
 createElement("template");return e.innerHTML=i,e.content.childNodes[0]}function ho(i){Gt||(Gt=A.createRange(),Gt.selectNode(
@@ -528,28 +528,28 @@ removeAttribute("value")},TEXTAREA:function(i,e){var t=e.value;i.value!==t&&(i.v
 nodeValue;if(s==t||!t&&s==i.placeholder)return;n.nodeValue=t}},SELECT:function(i,e){if(!e.hasAttribute("multiple")){for(var t=-1,
 n=0,s=i.firstChild,r,o;s;)if(o=s.nodeName&&s.nodeName.toUpperCase(),o==="OPTGROUP")r=s,s=r.firstChild,s||(s=r.nextSibling,
 r=null);else{if(o==="OPTION"){if(s.hasAttribute("selected")){t=n;break}n++}s=s.nextSibling,!s&&r&&(s=r.nextSibling,r=null)}
-i.selectedIndex=t}}},rt=1,qs=11,Ns=3,js=8;function de(){}function yo(i){if(i)return i.getAttribute&&i.getAttribute("id")||
+i.selectedIndex=t}}},rt=1,qs=11,Ns=3,js=8;function ce(){}function yo(i){if(i)return i.getAttribute&&i.getAttribute("id")||
 i.id}function wo(i){return function(t,n,s){if(s||(s={}),typeof n=="string")if(t.nodeName==="#document"||t.nodeName==="HT\
 ML"){var r=n;n=A.createElement("html"),n.innerHTML=r}else if(t.nodeName==="BODY"){var o=n;n=A.createElement("html"),n.innerHTML=
-o;var a=n.querySelector("body");a&&(n=a)}else n=go(n);else n.nodeType===qs&&(n=n.firstElementChild);var c=s.getNodeKey||
-yo,d=s.onBeforeNodeAdded||de,v=s.onNodeAdded||de,f=s.onBeforeElUpdated||de,w=s.onElUpdated||de,K=s.onBeforeNodeDiscarded||
-de,W=s.onNodeDiscarded||de,ai=s.onBeforeElChildrenUpdated||de,ci=s.skipFromChildren||de,dt=s.addChild||function(h,p){return h.
+o;var a=n.querySelector("body");a&&(n=a)}else n=go(n);else n.nodeType===qs&&(n=n.firstElementChild);var d=s.getNodeKey||
+yo,c=s.onBeforeNodeAdded||ce,v=s.onNodeAdded||ce,f=s.onBeforeElUpdated||ce,w=s.onElUpdated||ce,K=s.onBeforeNodeDiscarded||
+ce,W=s.onNodeDiscarded||ce,ai=s.onBeforeElChildrenUpdated||ce,di=s.skipFromChildren||ce,ct=s.addChild||function(h,p){return h.
 appendChild(p)},Fe=s.childrenOnly===!0,se=Object.create(null),lt=[];function ut(h){lt.push(h)}function an(h,p){if(h.nodeType===
-rt)for(var S=h.firstChild;S;){var b=void 0;p&&(b=c(S))?ut(b):(W(S),S.firstChild&&an(S,p)),S=S.nextSibling}}function mt(h,p,S){
-K(h)!==!1&&(p&&p.removeChild(h),W(h),an(h,S))}function di(h){if(h.nodeType===rt||h.nodeType===qs)for(var p=h.firstChild;p;){
-var S=c(p);S&&(se[S]=p),di(p),p=p.nextSibling}}di(t);function li(h){v(h);for(var p=h.firstChild;p;){var S=p.nextSibling,
-b=c(p);if(b){var k=se[b];k&&Kt(p,k)?(p.parentNode.replaceChild(k,p),ft(k,p)):li(p)}else li(p);p=S}}function ar(h,p,S){for(;p;){
-var b=p.nextSibling;(S=c(p))?ut(S):mt(p,h,!0),p=b}}function ft(h,p,S){var b=c(p);if(b&&delete se[b],!S){var k=f(h,p);if(k===
-!1||(k instanceof HTMLElement&&(h=k,di(h)),i(h,p),w(h),ai(h,p)===!1))return}h.nodeName!=="TEXTAREA"?cr(h,p):Rs.TEXTAREA(
-h,p)}function cr(h,p){var S=ci(h,p),b=p.firstChild,k=h.firstChild,Se,J,Te,pt,re;e:for(;b;){for(pt=b.nextSibling,Se=c(b);!S&&
-k;){if(Te=k.nextSibling,b.isSameNode&&b.isSameNode(k)){b=pt,k=Te;continue e}J=c(k);var gt=k.nodeType,oe=void 0;if(gt===b.
-nodeType&&(gt===rt?(Se?Se!==J&&((re=se[Se])?Te===re?oe=!1:(h.insertBefore(re,k),J?ut(J):mt(k,h,!0),k=re,J=c(k)):oe=!1):J&&
+rt)for(var S=h.firstChild;S;){var b=void 0;p&&(b=d(S))?ut(b):(W(S),S.firstChild&&an(S,p)),S=S.nextSibling}}function mt(h,p,S){
+K(h)!==!1&&(p&&p.removeChild(h),W(h),an(h,S))}function ci(h){if(h.nodeType===rt||h.nodeType===qs)for(var p=h.firstChild;p;){
+var S=d(p);S&&(se[S]=p),ci(p),p=p.nextSibling}}ci(t);function li(h){v(h);for(var p=h.firstChild;p;){var S=p.nextSibling,
+b=d(p);if(b){var k=se[b];k&&Kt(p,k)?(p.parentNode.replaceChild(k,p),ft(k,p)):li(p)}else li(p);p=S}}function ar(h,p,S){for(;p;){
+var b=p.nextSibling;(S=d(p))?ut(S):mt(p,h,!0),p=b}}function ft(h,p,S){var b=d(p);if(b&&delete se[b],!S){var k=f(h,p);if(k===
+!1||(k instanceof HTMLElement&&(h=k,ci(h)),i(h,p),w(h),ai(h,p)===!1))return}h.nodeName!=="TEXTAREA"?dr(h,p):Rs.TEXTAREA(
+h,p)}function dr(h,p){var S=di(h,p),b=p.firstChild,k=h.firstChild,Se,J,Te,pt,re;e:for(;b;){for(pt=b.nextSibling,Se=d(b);!S&&
+k;){if(Te=k.nextSibling,b.isSameNode&&b.isSameNode(k)){b=pt,k=Te;continue e}J=d(k);var gt=k.nodeType,oe=void 0;if(gt===b.
+nodeType&&(gt===rt?(Se?Se!==J&&((re=se[Se])?Te===re?oe=!1:(h.insertBefore(re,k),J?ut(J):mt(k,h,!0),k=re,J=d(k)):oe=!1):J&&
 (oe=!1),oe=oe!==!1&&Kt(k,b),oe&&ft(k,b)):(gt===Ns||gt==js)&&(oe=!0,k.nodeValue!==b.nodeValue&&(k.nodeValue=b.nodeValue))),
-oe){b=pt,k=Te;continue e}J?ut(J):mt(k,h,!0),k=Te}if(Se&&(re=se[Se])&&Kt(re,b))S||dt(h,re),ft(re,b);else{var fi=d(b);fi!==
-!1&&(fi&&(b=fi),b.actualize&&(b=b.actualize(h.ownerDocument||A)),dt(h,b),li(b))}b=pt,k=Te}ar(h,k,J);var dn=Rs[h.nodeName];
-dn&&dn(h,p)}var O=t,ht=O.nodeType,cn=n.nodeType;if(!Fe){if(ht===rt)cn===rt?Kt(t,n)||(W(t),O=bo(t,vo(n.nodeName,n.namespaceURI))):
-O=n;else if(ht===Ns||ht===js){if(cn===ht)return O.nodeValue!==n.nodeValue&&(O.nodeValue=n.nodeValue),O;O=n}}if(O===n)W(t);else{
-if(n.isSameNode&&n.isSameNode(O))return;if(ft(O,n,Fe),lt)for(var ui=0,dr=lt.length;ui<dr;ui++){var mi=se[lt[ui]];mi&&mt(
+oe){b=pt,k=Te;continue e}J?ut(J):mt(k,h,!0),k=Te}if(Se&&(re=se[Se])&&Kt(re,b))S||ct(h,re),ft(re,b);else{var fi=c(b);fi!==
+!1&&(fi&&(b=fi),b.actualize&&(b=b.actualize(h.ownerDocument||A)),ct(h,b),li(b))}b=pt,k=Te}ar(h,k,J);var cn=Rs[h.nodeName];
+cn&&cn(h,p)}var O=t,ht=O.nodeType,dn=n.nodeType;if(!Fe){if(ht===rt)dn===rt?Kt(t,n)||(W(t),O=bo(t,vo(n.nodeName,n.namespaceURI))):
+O=n;else if(ht===Ns||ht===js){if(dn===ht)return O.nodeValue!==n.nodeValue&&(O.nodeValue=n.nodeValue),O;O=n}}if(O===n)W(t);else{
+if(n.isSameNode&&n.isSameNode(O))return;if(ft(O,n,Fe),lt)for(var ui=0,cr=lt.length;ui<cr;ui++){var mi=se[lt[ui]];mi&&mt(
 mi,mi.parentNode,!1)}}return!Fe&&O!==t&&t.parentNode&&(O.actualize&&(O=O.actualize(t.ownerDocument||A)),t.parentNode.replaceChild(
 O,t)),O}}var ko=wo(co),Ls=ko;function u(i,e={},...t){let n=document.createElement(i);for(let[s,r]of Object.entries(e))r!==!1&&r!==void 0&&n.setAttribute(
 s,String(r));return n.append(...t.filter(s=>!!s)),n}var le=i=>Object.keys(i).filter(e=>i[e]).join(" "),m=(i,e)=>i.querySelector(
@@ -595,11 +595,11 @@ current;!e||e.count>0||(this.device.follow(e.id,T.OnScreen),e.show(at),e.readMem
 for(let n of e){if(n.left&&this.#n.delete(n.id)){this.forget(n.id);continue}let s=t.get(n.id)??new Qt(this,n);s.timeline=
 n,this.#e.set(n.id,s),t.delete(n.id)}t.forEach(n=>n.close()),this.#i(),this.changed()}};function Bs(i,e){let t=document.body.appendChild(Wt(i)),n=m(t,"form");return zt(n,s=>e(s).then(()=>t.close())),m(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:n,run:s=>ot(n,()=>s().then(()=>t.close()))}}var Us=i=>i.
-split(/[\s,]+/).filter(Boolean);async function Hs({backend:i,conversations:e},t){let{form:n,run:s}=Bs("create",c=>i.create(
-{title:c("title"),members:Us(c("members")),open:!!c("open"),hide_history:!!c("hide")}).then(t));ke(n,({join:c})=>c&&s(()=>i.
-join(c).then(t)));let r=new Set(e.filter(c=>!c.timeline.left).map(c=>c.id)),a=(await i.openGroups().catch(()=>[])).filter(
-({id:c})=>!r.has(c)).map(({id:c,title:d})=>u("li",{},u("span",{},d),u("button",{type:"button",class:"plain","data-join":c,
-"aria-label":"Join "+d},"Join")));ue(m(n,".people"),a),m(n,".directory").hidden=a.length===0}async function $s(i){let{account:e,
+split(/[\s,]+/).filter(Boolean);async function Hs({backend:i,conversations:e},t){let{form:n,run:s}=Bs("create",d=>i.create(
+{title:d("title"),members:Us(d("members")),open:!!d("open"),hide_history:!!d("hide")}).then(t));ke(n,({join:d})=>d&&s(()=>i.
+join(d).then(t)));let r=new Set(e.filter(d=>!d.timeline.left).map(d=>d.id)),a=(await i.openGroups().catch(()=>[])).filter(
+({id:d})=>!r.has(d)).map(({id:d,title:c})=>u("li",{},u("span",{},c),u("button",{type:"button",class:"plain","data-join":d,
+"aria-label":"Join "+c},"Join")));ue(m(n,".people"),a),m(n,".directory").hidden=a.length===0}async function $s(i){let{account:e,
 id:t}=i,{form:n,run:s}=Bs("members",o=>e.backend.add(t,Us(o("members"))));m(n,".leave").onclick=()=>s(()=>e.leave(t)),ke(
 n,({remove:o})=>o&&s(()=>e.backend.remove(t,o)));let r=()=>ue(m(n,".people"),i.members.map(o=>xo(i,o)));r(),await i.readMembers(),
 r()}function xo({account:i,moderates:e},{name:t,moderator:n}){let s=t===i.user,r=s||i.live.online.get(t),o=[s&&"you",n&&
@@ -611,22 +611,22 @@ length%Gs.length]}-${crypto.randomUUID().slice(0,8)}`;function Zt(i){let e=xe(),
 t<0?[...e,i]:e.with(t,i))}var Js=i=>Qi(xe().filter(e=>e.device!==i)),Qs=(i,e)=>Qi(xe().map(t=>t.device===i?{...t,cut:e}:
 t)),Yi=i=>xe().some(e=>e.device===i&&e.cut);var Xi=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]);function Ys(i,e,t){return{type:"rea\
 ction",payload:e,attributes:{target:String(i),on:String(t)},silent:!0}}function Xs(i,e,t){let n=H(t);if(!Xi.has(n))return;
-let s=i.get(n)??new Set;t.attributes?.on==="true"?s.add(e):s.delete(e),s.size>0?i.set(n,s):i.delete(n)}var Zs={recalled:!0,text:"Message removed",replyTo:0},ct=({type:i})=>i!=="reaction"&&i!=="about";function ei(i){return{id:i.
+let s=i.get(n)??new Set;t.attributes?.on==="true"?s.add(e):s.delete(e),s.size>0?i.set(n,s):i.delete(n)}var Zs={recalled:!0,text:"Message removed",replyTo:0},dt=({type:i})=>i!=="reaction"&&i!=="about";function ei(i){return{id:i.
 message_id,seq:g(i),sender:P(i.sender),text:H(i),reactions:new Map,time:new Date(i.client_time??i.server_time),replyTo:Number(
 i.attributes?.reply_to)||0,edited:!!i.revision,notice:i.sender===Jt,...i.revision?.redacted&&Zs}}function Zi(i,e){return{
 id:i.id,seq:0,sender:e,text:H(i),reactions:new Map,time:new Date(i.clientTime),replyTo:Number(i.attributes.reply_to)||0,
-pending:i}}function er(i,e){let t=i?.messages??[],n=t.filter(ct).map(ei),s=new Map(n.map(o=>[o.seq,o])),r=(o,a)=>{let c=a.
-type==="reaction"&&s.get(Number(a.attributes?.target));c&&Xs(c.reactions,o,a)};t.forEach(o=>r(P(o.sender),o));for(let o of i?.
-pending??[]){if(o.kind==="append"){ct(o)?n.push(Zi(o,e)):o.reason||r(e,o);continue}let a=o.kind==="recall"?Zs:{text:H(o),
-edited:!0},c=s.get(o.target);c&&Object.assign(c,{pending:o},!o.reason&&a)}return n}var en=i=>new Intl.DateTimeFormat(void 0,
+pending:i}}function er(i,e){let t=i?.messages??[],n=t.filter(dt).map(ei),s=new Map(n.map(o=>[o.seq,o])),r=(o,a)=>{let d=a.
+type==="reaction"&&s.get(Number(a.attributes?.target));d&&Xs(d.reactions,o,a)};t.forEach(o=>r(P(o.sender),o));for(let o of i?.
+pending??[]){if(o.kind==="append"){dt(o)?n.push(Zi(o,e)):o.reason||r(e,o);continue}let a=o.kind==="recall"?Zs:{text:H(o),
+edited:!0},d=s.get(o.target);d&&Object.assign(d,{pending:o},!o.reason&&a)}return n}var en=i=>new Intl.DateTimeFormat(void 0,
 i).format,tr=i=>i.toDateString()===new Date().toDateString(),So=en({dateStyle:"long"}),To=en({dateStyle:"medium"}),tn=en(
 {timeStyle:"short"}),nn=i=>tr(i)?"Today":So(i),ir=i=>tr(i)?tn(i):To(i);var nr=await Ds(),Mo=200,ti=class{constructor(e){this.account=e}account;#e="";#t;#n;get answered(){return!!this.#t}ask(e,t){
 let n=JSON.stringify([e,[...t].sort()]);if(!nr||n===this.#e)return;this.#n?.abort(),[this.#e,this.#t,this.#n]=[n,void 0,
 new AbortController];let{signal:s}=this.#n;e&&setTimeout(async()=>{let r=await this.#i(e,t,s).catch(()=>{});!r||s.aborted||
 (this.#t=r,this.account.changed())},Mo)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),
 sender:P(t.sender),time:new Date(t.server_time),excerpt:(t.snippet??[]).map(({text:n,match:s})=>s?u("mark",{},n):n)}))}async#i(e,t,n){
-n.throwIfAborted();let{backend:s,principal:r,user:o}=this.account,a=await s.token(),c=r===o?t.map(d=>({timeline:d})):[{prefix:"\
-conv/"}];return(await Promise.all(c.map(d=>Po({query:e,...d},a,n)))).flat()}};async function Po(i,e,t){let n=await fetch(
+n.throwIfAborted();let{backend:s,principal:r,user:o}=this.account,a=await s.token(),d=r===o?t.map(c=>({timeline:c})):[{prefix:"\
+conv/"}];return(await Promise.all(d.map(c=>Po({query:e,...c},a,n)))).flat()}};async function Po(i,e,t){let n=await fetch(
 nr+"/tidemark.v1.SearchService/Search",{method:"POST",headers:{"Content-Type":"application/json",Authorization:"Bearer "+
 e},signal:t,body:JSON.stringify({...i,type:"text",page_size:50})});if(!n.ok)throw new Error(await n.text());return(await n.
 json()).hits??[]}var sn={All:()=>!0,Groups:i=>i.isGroup,People:i=>!i.isGroup},rn=50,ii=class{constructor(e,t,n){this.root=e;this.account=
@@ -634,23 +634,23 @@ t;this.#e=m(e,".search"),this.#t=new ti(t),this.#e.oninput=t.changed,ke(e,({fold
 o??0)),this.#n=s??this.#n,t.changed()})}root;account;#e;#t;#n="All";#i=0;focus(e){(this.root.querySelector(`[data-conver\
 sation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#i;ue(m(this.root,".folders"),Object.keys(sn).
 map(a=>this.#r(a)));let t=this.#e.value.trim(),n=this.account.conversations.filter(sn[this.#n]);this.#t.ask(this.account.
-status?.phase==="online"?t:"",n.map(a=>a.id));let s=t?await this.#a(n,t):n.map(a=>this.#d(a));if(e!==this.#i)return;ue(m(
+status?.phase==="online"?t:"",n.map(a=>a.id));let s=t?await this.#a(n,t):n.map(a=>this.#c(a));if(e!==this.#i)return;ue(m(
 this.root,".list"),s.slice(0,t?rn:void 0));let r=this.#t.answered?"here and on the server":"on this device",o=`${s.length}\
  found ${r}${s.length>rn?`, ${rn} shown`:""}`;B(m(this.root,".note"),t?o:s.length?"":"No conversations yet")}#s(e){let t=e.
 map(n=>({timelines:[n.id],muted:this.account.isMuted(n.id)}));return Oo(zi({children:t},e.map(n=>n.timeline)))}#r(e){let t={
 "data-folder":e,"aria-pressed":String(e===this.#n)};return u("button",t,e,this.#s(this.account.conversations.filter(sn[e])))}#o(e){
-let{outbox:t,user:n}=this.account,s=t.findLast(o=>o.timeline===e.id&&o.kind==="append"&&ct(o)),{newest:r}=e.timeline;return s?
-Zi(s,n):r&&ct(r)?ei(r):void 0}#d(e){let t=this.#o(e),n=t?.sender===this.account.user?"You: ":e.isGroup?`${t?.sender}: `:
+let{outbox:t,user:n}=this.account,s=t.findLast(o=>o.timeline===e.id&&o.kind==="append"&&dt(o)),{newest:r}=e.timeline;return s?
+Zi(s,n):r&&dt(r)?ei(r):void 0}#c(e){let t=this.#o(e),n=t?.sender===this.account.user?"You: ":e.isGroup?`${t?.sender}: `:
 "",s=e.timeline.left?"You are no longer a member":t?n+t.text:"No messages yet",r=e.id===this.account.openId&&"true";return u(
-"li",{"data-key":e.id},u("button",{class:"row","data-conversation":e.id,"aria-current":r},...this.#c(e,t),u("span",{class:"\
-preview"},s),this.#s([e])))}#c(e,t){let n=!e.isGroup&&this.account.live.online.get(e.title),s=u("span",{class:le({avatar:!0,
+"li",{"data-key":e.id},u("button",{class:"row","data-conversation":e.id,"aria-current":r},...this.#d(e,t),u("span",{class:"\
+preview"},s),this.#s([e])))}#d(e,t){let n=!e.isGroup&&this.account.live.online.get(e.title),s=u("span",{class:le({avatar:!0,
 group:e.isGroup,online:n}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Vt(e.title,s),u("strong",{},e.title),
 n&&u("span",{class:"unseen"},"online"),t&&u("time",{},ir(t.time))]}async#a(e,t){let n=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
-"\\$&"),"iu");return(await Promise.all(e.map(async r=>{let o=(await this.account.device.messages(r.id)).filter(d=>d.type===
-"text").map(ei),a=o.filter(d=>!d.recalled&&n.test(d.text)),c=new Set([...a,...o.filter(d=>d.recalled)].map(d=>d.seq));return[
-...a.map(d=>({c:r,...d,excerpt:Eo(d.text,n)})),...this.#t.hits(r.id).filter(d=>!c.has(d.seq)).map(d=>({c:r,...d}))]}))).
+"\\$&"),"iu");return(await Promise.all(e.map(async r=>{let o=(await this.account.device.messages(r.id)).filter(c=>c.type===
+"text").map(ei),a=o.filter(c=>!c.recalled&&n.test(c.text)),d=new Set([...a,...o.filter(c=>c.recalled)].map(c=>c.seq));return[
+...a.map(c=>({c:r,...c,excerpt:Eo(c.text,n)})),...this.#t.hits(r.id).filter(c=>!d.has(c.seq)).map(c=>({c:r,...c}))]}))).
 flat().sort((r,o)=>+o.time-+r.time).map(r=>u("li",{"data-key":`${r.c.id} ${r.seq}`},u("button",{class:"row found","data-\
-conversation":r.c.id,"data-seq":r.seq},...this.#c(r.c,r),u("span",{class:"preview"},`${r.sender}: `,...r.excerpt))))}};function Oo({
+conversation":r.c.id,"data-seq":r.seq},...this.#d(r.c,r),u("span",{class:"preview"},`${r.sender}: `,...r.excerpt))))}};function Oo({
 unread:i,dot:e}){return e&&u("span",{class:le({badge:!0,dot:!i})},i>0&&String(i),u("span",{class:"unseen"},i?" unread":"\
 unread, muted"))}function Eo(i,e){let{index:n,0:s}=e.exec(i),r=n+s.length;return[n>30&&"\u2026",i.slice(Math.max(0,n-30),
 n),u("mark",{},s),i.slice(r,r+30),i.length>r+30&&"\u2026"]}var ni=class{constructor(e,t){this.account=t;let n=m(e,".composer");this.#e=m(n,"textarea"),this.#t=m(e,".context"),m(this.#t,
@@ -668,16 +668,16 @@ e),s=URL.canParse(n)?new URL(n):void 0;return!s||s.username||s.password?[e]:[u("
 pener noreferrer"},n),e.slice(n.length)]})}function Co(i){let e=i.split(")").length-i.split("(").length,t=i.length;for(;"\
 .,;:!?'".includes(i[t-1])||i[t-1]===")"&&e-- >0;)t--;return i.slice(0,t)}var Do={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function rr(i,e,t){let n=s=>s.sender===i.account.user;return e.flatMap((s,r)=>{let[o,a]=[e[r-1],
-e[r+1]],c=nn(s.time),d=!o||nn(o.time)!==c,v=d&&u("li",{class:"day"},c);if(s.notice)return[v,u("li",{class:"notice","data\
--key":s.id},s.text)];let f=d||o.sender!==s.sender,{pending:w,recalled:K}=s,W=n(s),ai=!a||!n(a)||!a.seq,ci=w?.state==="qu\
-eued"||w?.state==="unknown",dt=le({message:!0,own:W,first:f,recalled:K,waiting:ci,failed:w?.reason}),Fe=u("strong",{class:le(
-{sender:!0,unseen:W||!f||!i.isGroup})},s.sender);return[v,u("li",{class:dt,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
+e[r+1]],d=nn(s.time),c=!o||nn(o.time)!==d,v=c&&u("li",{class:"day"},d);if(s.notice)return[v,u("li",{class:"notice","data\
+-key":s.id},s.text)];let f=c||o.sender!==s.sender,{pending:w,recalled:K}=s,W=n(s),ai=!a||!n(a)||!a.seq,di=w?.state==="qu\
+eued"||w?.state==="unknown",ct=le({message:!0,own:W,first:f,recalled:K,waiting:di,failed:w?.reason}),Fe=u("strong",{class:le(
+{sender:!0,unseen:W||!f||!i.isGroup})},s.sender);return[v,u("li",{class:ct,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
 u("div",{class:"bubble"},Vt(s.sender,Fe),s.replyTo>0&&_o(e.find(se=>se.seq===s.replyTo)),u("span",{class:"text"},...sr(s.
 text)),u("time",{},s.edited&&!K&&"edited \xB7 ",tn(s.time)),s.seq>0&&!K&&!i.timeline.left&&Io(i,s,s.id===t)),!K&&s.reactions.
 size>0&&Ro(i,s,s.id===t),w?qo(w):W&&ai&&!i.timeline.left&&No(i,s.seq))]})}function _o(i){return u("span",{class:"quote"},
 u("span",{class:"unseen"},"In reply to "),i?`${i.sender}: ${i.text}`:"an earlier message")}function Io(i,e,t){let n=e.sender===
-i.account.user,s={"data-id":e.id,tabindex:!t&&-1},r=a=>u("button",{...s,"data-do":a},a),o=[...Xi].map(([a,c])=>u("button",
-{...s,class:"emoji","data-do":"React","data-emoji":a,"aria-label":c},a));return u("div",{class:"actions"},r("Reply"),n&&
+i.account.user,s={"data-id":e.id,tabindex:!t&&-1},r=a=>u("button",{...s,"data-do":a},a),o=[...Xi].map(([a,d])=>u("button",
+{...s,class:"emoji","data-do":"React","data-emoji":a,"aria-label":d},a));return u("div",{class:"actions"},r("Reply"),n&&
 r("Edit"),n?r("Recall"):i.moderates&&r("Remove"),...o)}function Ro(i,e,t){return u("div",{class:"reactions"},...[...e.reactions].
 map(([n,s])=>u("button",{"data-do":"React","data-id":e.id,"data-emoji":n,title:[...s].join(", "),"aria-pressed":String(s.
 has(i.account.user)),tabindex:!t&&-1,disabled:!!i.timeline.left&&""},`${n} ${s.size}`)))}function qo({id:i,state:e,reason:t}){
@@ -687,44 +687,44 @@ if(!i.isGroup||!t.length)return u("p",{class:"state"},t.length?"Read":n.length?"
 `Read by ${t.length} of ${i.others.length}`);return u("details",{class:"receipt"},s,t.join(", "))}var jo=40,si=class{constructor(e,t){this.root=e;this.account=t;this.#e=new ni(e,t),this.#t=m(e,".scroll"),this.#n=m(e,".\
 messages"),m(e,".mute").onclick=()=>t.toggleMute(t.openId),m(e,".forget").onclick=()=>t.forget(t.openId),m(e,".older").onclick=
 ()=>t.current?.show(t.current.count+at),m(e,".composer").addEventListener("submit",()=>this.#t.scrollTop=0),ke(this.#n,n=>this.#a(
-n.do,n.id,n.emoji)),this.#t.onscroll=()=>this.#d(),this.#t.onkeydown=n=>this.#c(n),this.#t.addEventListener("focusin",t.
+n.do,n.id,n.emoji)),this.#t.onscroll=()=>this.#c(),this.#t.onkeydown=n=>this.#d(n),this.#t.addEventListener("focusin",t.
 changed),this.#t.addEventListener("focusout",t.changed)}root;account;#e;#t;#n;#i=[];#s;open(e,t){this.account.open(e);let n=this.
 account.current;t&&n?.show(n.timeline.complete-t+at/2),this.#s=t,this.#t.scrollTop=0,this.#e.render()}render(e){let{account:t,
 root:n}=this;B(m(n,"h3"),e.title),B(m(n,".presence"),Lo(e)),m(n,".mute").ariaPressed=String(t.isMuted(e.id));let s=!!e.timeline.
 left;m(n,".members").hidden=!e.isGroup||s,m(n,".mute").hidden=s,m(n,".composer").hidden=s,m(n,".gone").hidden=!s,B(m(n,"\
 .gone p"),s?"You were removed from this group, or left it on another device.":""),m(n,".older").hidden=!e.window?.older;
 let r=[...t.live.typing.keys()],o=r.length?`${r.join(", ")} ${r.length>1?"are":"is"} typing\u2026`:"";B(m(n,".typing"),o),
-this.#i=er(e.window,t.user),ue(this.#n,rr(e,this.#i,this.#r()?.dataset.key)),this.#e.render(),this.#o(),this.#d()}#r(){return this.#n.
+this.#i=er(e.window,t.user),ue(this.#n,rr(e,this.#i,this.#r()?.dataset.key)),this.#e.render(),this.#o(),this.#c()}#r(){return this.#n.
 querySelector(".message:focus-within")}#o(){if(this.#s===void 0)return;let e=matchMedia("(pointer: coarse)").matches?this.#t:
-this.#e,t=this.#s?this.#n.querySelector(`[data-seq="${this.#s}"]`):e;t?.focus(),t&&(this.#s=void 0)}#d(){let e=this.account.
+this.#e,t=this.#s?this.#n.querySelector(`[data-seq="${this.#s}"]`):e;t?.focus(),t&&(this.#s=void 0)}#c(){let e=this.account.
 current?.window?.timeline;!e||e.left||e.read<e.complete&&!document.hidden&&this.#t.scrollTop>-jo&&this.account.device.markRead(
-e.id,e.complete)}#c(e){let t={ArrowUp:-1,ArrowDown:1}[e.key];if(!t)return;e.preventDefault();let n=[...this.#n.querySelectorAll(
+e.id,e.complete)}#d(e){let t={ArrowUp:-1,ArrowDown:1}[e.key];if(!t)return;e.preventDefault();let n=[...this.#n.querySelectorAll(
 ".message")],s=this.#r();(s?n[n.indexOf(s)+t]:n.at(-1))?.focus()}#a(e,t,n){let{device:s,openId:r,user:o}=this.account,a=this.#i.
-find(c=>c.id===t);switch(this.#e.focus(),e){case"Reply":return this.#e.reply(a);case"Edit":return this.#e.edit(a);case"R\
+find(d=>d.id===t);switch(this.#e.focus(),e){case"Reply":return this.#e.reply(a);case"Edit":return this.#e.edit(a);case"R\
 ecall":case"Remove":return s.recall(r,a.seq);case"React":return s.send(r,Ys(a.seq,n,!a.reactions.get(n)?.has(o)));case"R\
 etry":return s.retry(r,t);case"Discard":return s.discard(r,t)}}};function Lo({account:i,others:e,members:t,isGroup:n,timeline:s}){
-if(s.left||n&&t.length===0)return"";let r=e.some(c=>i.live.online.has(c)),o=e.filter(c=>i.live.online.get(c)).length,a=t.
+if(s.left||n&&t.length===0)return"";let r=e.some(d=>i.live.online.has(d)),o=e.filter(d=>i.live.online.get(d)).length,a=t.
 length===1?"1 member":`${t.length} members`;return n?r?`${a}, ${o+1} online`:a:r?o?"online":"offline":""}var Fo={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},ri=class{constructor(e,t){
 this.seat=e;let n=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#i("h2").textContent=n;let s=this.#i(
-".network");s.onchange=()=>Qs(e.device,!s.checked),this.#i(".sign-out").onclick=()=>this.#d(),this.#s(Vi(t)).catch(r=>B(
+".network");s.onchange=()=>Qs(e.device,!s.checked),this.#i(".sign-out").onclick=()=>this.#c(),this.#s(Vi(t)).catch(r=>B(
 this.#i(".trouble"),r.message))}seat;element=Wt("device");#e;#t=!1;#n=0;followSwitch(){let e=Yi(this.seat.device);this.#i(
 ".network").checked=!e,!(!this.#e||e===this.#t)&&(this.#t=e,B(this.#i(".trouble"),""),this.#e.account.device.setOnline(!e))}changed=()=>{
 this.#n||=requestAnimationFrame(()=>{this.#n=0,this.#o()})};close(){this.element.remove(),sessionStorage.removeItem(this.
 seat.device),this.#e?.account.device.close()}#i(e){return m(this.element,e)}async#s(e){let{user:t,device:n}=this.seat;this.
 seat.credentials||(this.seat.credentials=await $t(t,n),Zt(this.seat));let{principal:s,session:r}=this.seat.credentials,o=new Ht(
 r),a=await Ki({user:s,device:n,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,dial:f=>Yi(n)?{send(){},close(){}}:
-e(f),onEvent:f=>this.#r(f)}),c=new Xt(s,a,o,this.changed),d=new si(this.#i(".thread"),c),v=new ii(this.#i(".side"),c,(f,w)=>d.
-open(f,w));this.#e={account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Hs(c,f=>d.open(f,0)),this.#i(".members").onclick=
-()=>$s(c.current),this.#i(".back").onclick=()=>{let f=c.openId;c.open(""),this.#o(),v.focus(f)},c.open(sessionStorage.getItem(
+e(f),onEvent:f=>this.#r(f)}),d=new Xt(s,a,o,this.changed),c=new si(this.#i(".thread"),d),v=new ii(this.#i(".side"),d,(f,w)=>c.
+open(f,w));this.#e={account:d,sidebar:v,thread:c},this.#i(".new").onclick=()=>Hs(d,f=>c.open(f,0)),this.#i(".members").onclick=
+()=>$s(d.current),this.#i(".back").onclick=()=>{let f=d.openId;d.open(""),this.#o(),v.focus(f)},d.open(sessionStorage.getItem(
 n)??""),this.followSwitch()}#r(e){let t=this.#e?.account;if(t?.take(e),e.kind==="history_changed"&&B(this.#i(".trouble"),
 "The cluster was restored or replaced. This device now follows its history."),e.kind!=="arrived"||e.timeline!==t?.openId||
 e.new.type!=="text")return;let[n,s]=[this.#i(".announcer"),P(e.new.sender)];s!==t.user&&n.append(u("span",{},`${s}: ${H(
 e.new)} `)),n.childElementCount>10&&n.firstElementChild.remove()}#o(){if(!this.#e||!this.element.isConnected)return;let{
 account:e,sidebar:t,thread:n}=this.#e,{status:s,outbox:r,current:o}=e,a=s?.phase??"connecting";this.element.dataset.phase=
-a;let c=a!=="online"&&r.length?` \xB7 ${r.length} to send`:"",d=a==="online"&&!s?.clusterAvailable;if(B(this.#i(".phase"),
-d?"Waiting for the cluster":Fo[a]+c),(a==="failed"||a==="stopped")&&B(this.#i(".trouble"),s?.error?.message??""),a!=="fa\
+a;let d=a!=="online"&&r.length?` \xB7 ${r.length} to send`:"",c=a==="online"&&!s?.clusterAvailable;if(B(this.#i(".phase"),
+c?"Waiting for the cluster":Fo[a]+d),(a==="failed"||a==="stopped")&&B(this.#i(".trouble"),s?.error?.message??""),a!=="fa\
 iled"){for(let v of[".new",".members"])this.#i(v).disabled=this.#t;this.element.classList.toggle("open",!!o),sessionStorage.
-setItem(this.seat.device,e.openId),e.watch(),t.render(),o&&n.render(o)}}async#d(){let e=this.#e?.account,t=e?.outbox.length;
+setItem(this.seat.device,e.openId),e.watch(),t.render(),o&&n.render(o)}}async#c(){let e=this.#e?.account,t=e?.outbox.length;
 if(t&&!confirm(`Sign out, and lose what this device has not sent (${t})?`))return;let{user:n,device:s,credentials:r}=this.
 seat;await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${r?.principal??n}#${s}`),Js(s)}};var Bo=await Cs(),ne=new Map,U=m(document,"#sign-in"),on=m(document,"#add");function oi(i){U.hidden=!i&&ne.size>0,on.hidden=
 !U.hidden,m(U,"#three").hidden=ne.size>0,m(U,"#cancel").hidden=ne.size===0,U.hidden||m(U,"input").focus()}async function or(...i){

@@ -1,13 +1,13 @@
 import { num } from "./encoding.js";
 import type { State } from "./state.js";
 import { outboxKey } from "./store.js";
-import { silentAttribute, type Draft, type Operation } from "./timeline.js";
+import { silentAttribute, type ConditionalDraft, type Operation } from "./timeline.js";
 
 /** The reason of an edit whose message no longer has the expected revision. */
 export const conflict = "REVISION_CONFLICT";
 
 /** Returns an edit that keeps a silent message silent, with its condition unless overwritingEdits. */
-export async function prepareEdit(r: State, draft: Draft): Promise<Draft> {
+export async function prepareEdit(r: State, draft: ConditionalDraft): Promise<ConditionalDraft> {
   const edit = { ...draft };
   const m = await r.shown(r.timelines.get(edit.timeline)!, edit.target!);
   if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
@@ -15,11 +15,11 @@ export async function prepareEdit(r: State, draft: Draft): Promise<Draft> {
   return edit;
 }
 
-const isConditionalLike = (op: Operation, other: Draft) =>
+const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
   op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
 
 /** Returns the revision of a target that the device has, with its own edits that have yet to come back. */
-export async function knownRevision(r: State, op: Draft): Promise<number | undefined> {
+export async function knownRevision(r: State, op: ConditionalDraft): Promise<number | undefined> {
   const m = await r.shown(r.timelines.get(op.timeline)!, op.target!);
   const sent = r.outbox.filter((other) => other.state === "sent" && isConditionalLike(other, op));
   return m && Math.max(num(m.revision?.revision), ...sent.map((other) => other.expectedRevision! + 1));

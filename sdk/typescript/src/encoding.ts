@@ -34,10 +34,10 @@ export function sizeOf(base64: string): number {
 export const bytesOf = (of: { payload?: string }): Uint8Array => fromBase64(of.payload);
 
 /** Returns the payload of a message, an operation or a signal as text. */
-export function textOf(of: { payload?: string }): string {
+export const textOf = (of: { payload?: string }): string => {
   decoder ??= new (need(globalThis.TextDecoder, "TextDecoder", "add a polyfill"))();
   return decoder.decode(bytesOf(of));
-}
+};
 
 /** Returns a 64-bit number of the gateway. It is exact up to 2^53. */
 export const num = (text?: string): number => Number(text ?? 0);

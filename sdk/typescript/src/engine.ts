@@ -1,5 +1,5 @@
 import type { Interval } from "./intervals.js";
-import type { Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import type { ConditionalDraft, Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /**
@@ -43,7 +43,7 @@ export type Handler = (entry: Message) => void | Promise<void>;
 
 /** Commands are the calls of a Device that can be passed to another tab. */
 export interface Commands {
-  submit(draft: Draft): void;
+  submit(draft: Draft | ConditionalDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
   follow(timeline: string, priority: Priority): void;

@@ -24,7 +24,9 @@ export interface Term {
  * If the browser closes the connection, the store opens it again. If the data is gone by then, or if another page
  * upgrades or deletes the database, the store fails from then on.
  */
-export const openIndexedDB = (name: string): Promise<Required<Store>> => openForTerm(name);
+export function openIndexedDB(name: string): Promise<Required<Store>> {
+  return openForTerm(name);
+}
 
 /** Is `openIndexedDB`. With a term, each later transaction of a rival fails, as do its own when the term is over. */
 export async function openForTerm(name: string, term?: Term): Promise<Required<Store>> {

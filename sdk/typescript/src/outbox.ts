@@ -4,7 +4,7 @@ import { seqOf, sizeOf } from "./encoding.js";
 import { ask, mayPass, pause } from "./link.js";
 import { withContent, type State, type Tracked } from "./state.js";
 import { outboxKey } from "./store.js";
-import { Doubt, type Draft, type Operation } from "./timeline.js";
+import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 // A gateway takes 32 requests and 1 MiB of them. One operation may be larger than maxSendingBytes.
@@ -19,7 +19,7 @@ export function operation(r: State, timeline: string, id?: string): Operation | 
 const nextOrder = (r: State) => (r.outbox.at(-1)?.order ?? 0) + 1;
 
 /** Adds an operation at the end. */
-export function enqueue(r: State, draft: Draft): Operation {
+export function enqueue(r: State, draft: ConditionalDraft): Operation {
   const { kind, id, timeline, target = 0, type = "", payload = "", attributes, clientTime = "" } = draft;
   const op: Operation = {
     kind, id, timeline, target, type, payload, attributes: { ...attributes }, clientTime,

@@ -15,7 +15,7 @@ import { isFarBehind, skip } from "./skip.js";
 import { broadcast, longAgo, noAccess, State, track, type Output, type Tracked } from "./state.js";
 import { corrupt, messageKey, openAccount, scanRecords, timelineKey, type Store } from "./store.js";
 import { newTimeline, optionalFields, Priority, type Config, type Draft, type Operation } from "./timeline.js";
-import type { Stats, Timeline } from "./timeline.js";
+import type { ConditionalDraft, Stats, Timeline } from "./timeline.js";
 import { recount } from "./unread.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTimeline } from "./validate.js";
 import { isMessage, windowOf } from "./window.js";
@@ -222,7 +222,7 @@ export class Replica {
    * outbox has its id already. A timeline that the device does not know is followed in the background. With `salted`,
    * an append or an edit gets a salt among its attributes, as those of a Device do.
    */
-  async submit(now: number, draft: Draft, { salted = false } = {}): Promise<Output> {
+  async submit(now: number, draft: Draft | ConditionalDraft, { salted = false } = {}): Promise<Output> {
     checkDraft(draft);
     if (operation(this.#r, draft.timeline, draft.id)) {
       throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);

@@ -6,7 +6,7 @@ import { toBase64, utf8 } from "./encoding.js";
 import { randomBytes, sha256 } from "./platform.js";
 import type { State } from "./state.js";
 import { accountKey } from "./store.js";
-import type { Draft, Event } from "./timeline.js";
+import type { ConditionalDraft, Event } from "./timeline.js";
 
 const saltAttribute = "tidemark.salt";
 const saltBytes = 16;
@@ -23,7 +23,7 @@ const toText = (bytes: Uint8Array) => toBase64(bytes).replace(/\+/g, "-").replac
  * The salt is a hash of the account's random key, the timeline and the id. An app that submits an operation again under
  * its id therefore sends the same content, also when the outbox no longer has the first one.
  */
-export async function addSalt(r: State, draft: Draft): Promise<Draft> {
+export async function addSalt(r: State, draft: ConditionalDraft): Promise<ConditionalDraft> {
   if (draft.kind === "recall" || draft.attributes?.[saltAttribute] !== undefined) return draft;
   if (!r.account.saltKey) {
     r.account.saltKey = toText(randomBytes(saltBytes));

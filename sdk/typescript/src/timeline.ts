@@ -180,7 +180,10 @@ export interface Operation {
 
 /** Draft is the part of an operation that the app decides. */
 export type Draft = Pick<Operation, "kind" | "id" | "timeline"> &
-  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime" | "expectedRevision">>;
+  Partial<Pick<Operation, "target" | "type" | "payload" | "attributes" | "clientTime">>;
+
+/** ConditionalDraft is a draft that may name the revision which it expects. */
+export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =

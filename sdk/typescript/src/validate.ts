@@ -2,7 +2,7 @@
 
 import { sizeOf, utf8 } from "./encoding.js";
 import { DeviceError } from "./errors.js";
-import type { Config, Draft } from "./timeline.js";
+import type { Config, ConditionalDraft } from "./timeline.js";
 
 /** Throws unless a rule is kept. */
 export function check(kept: boolean, field: string, rule: string): void {
@@ -40,7 +40,7 @@ export function checkConfig({ user, device, maxBehind = 0 }: Config): void {
 }
 
 /** Throws unless the cluster would find an operation valid. */
-export function checkDraft(draft: Draft): void {
+export function checkDraft(draft: ConditionalDraft): void {
   const { kind, id, timeline, target = 0, type, payload, attributes, clientTime, expectedRevision } = draft;
   checkTimeline(timeline);
   checkName("message_id", id, 255);
