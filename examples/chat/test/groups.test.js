@@ -87,7 +87,7 @@ test("a moderator removes messages and people", async (t) => {
   await gus.shows(".phase", "Online");
   await gus.shows(".gone p", removed);
   await gus.has("Seeds are at https://example.com/seeds", "Message removed");
-  await fay.add("gus");
+  await fay.tryToAdd("gus");
   await page.getByText("gus was removed from this group, and only a moderator can undo that").waitFor();
   await page.keyboard.press("Escape");
   await eve.add("gus");

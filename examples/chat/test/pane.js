@@ -74,9 +74,15 @@ export class Pane {
     await this.page.getByLabel("Title, for a group").fill(title);
     await this.page.keyboard.press("Enter");
     await this.shows("h3", title || members);
+    await this.page.locator("dialog[open]").waitFor({ state: "hidden" });
   }
 
+  /** The new member may learn of it before the dialog closes, and until then nobody can type. */
   async add(members) {
+    await this.tryToAdd(members);
+    await this.page.locator("dialog[open]").waitFor({ state: "hidden" });
+  }
+  async tryToAdd(members) {
     await this.button("Members").click();
     await this.page.getByLabel("Add people").fill(members);
     await this.page.keyboard.press("Enter");
