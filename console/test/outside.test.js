@@ -51,7 +51,7 @@ test("the page works below the path of a proxy", async (t) => {
 test("a binary payload is folded away", async (t) => {
   const tab = await Tab.open(t, browser, world.url + "#/timeline?id=conv/1", world.admin);
   await tab.click("Show payloads");
-  await tab.shows(/bob Binary, 2 KiB Head/);
+  await tab.shows(/bob Binary, 2 KiB Participants/);
   await tab.page.locator("summary").click();
   await tab.shows(/89504e47 00010203/);
   await tab.inspect("binary");
