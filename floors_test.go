@@ -99,7 +99,7 @@ var direct = []floor{
 	}},
 	{"tidemark/search", []ban{
 		{"tidemark/rpc/service", "a search server is a client of the cluster: the nodes decide what a caller may find"},
-		{"tidemark/internal/access", "a search server interprets no grant; ask the nodes with the caller's token"},
+		{"tidemark/internal/auth/access", "a search server interprets no grant; ask the nodes with the caller's token"},
 		{"tidemark/fsm", "a search server knows only the messages of the API"},
 	}},
 	{"tidemark/rpc/web", []ban{

@@ -17,7 +17,7 @@ import (
 	"tidemark/device"
 	"tidemark/device/direct"
 	"tidemark/gateway"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 )
 
 // ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess,

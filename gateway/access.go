@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

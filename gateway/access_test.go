@@ -13,9 +13,9 @@ import (
 	"github.com/coder/websocket"
 
 	"tidemark"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
 	"tidemark/internal/overload"
-	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 )
 

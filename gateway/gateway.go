@@ -31,10 +31,10 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
 	"tidemark/internal/relay"
 	"tidemark/internal/retryafter"
-	"tidemark/internal/signin"
 	"tidemark/rpc/web"
 )
 

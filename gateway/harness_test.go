@@ -17,8 +17,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
-	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/pebblestore/engine"
 )
 

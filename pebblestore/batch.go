@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"

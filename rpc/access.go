@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/access"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"

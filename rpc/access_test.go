@@ -16,10 +16,10 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

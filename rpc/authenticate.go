@@ -14,9 +14,9 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/overload"
-	"tidemark/internal/pki"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
 
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/overload"
 	"tidemark/rpc/service"
 )

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/cluster"
 	"tidemark/rpc/service"
 )

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/wire"
 	"tidemark/rpc/tidemarkv1"
 )

@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
-	"tidemark/internal/signin"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"

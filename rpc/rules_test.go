@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"tidemark"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
-	"tidemark/internal/signin"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

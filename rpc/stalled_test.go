@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/grpc"
 
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
-	"tidemark/internal/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/relay"
 )
 

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

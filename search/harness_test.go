@@ -14,7 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

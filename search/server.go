@@ -19,8 +19,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
-	"tidemark/internal/signin"
 )
 
 // Options are what a Server is made of. Start from DefaultOptions.

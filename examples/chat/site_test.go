@@ -19,8 +19,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/authn"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
 	"tidemark/rpc/rpctest"
 )
 

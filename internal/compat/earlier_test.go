@@ -18,7 +18,7 @@ import (
 	"tidemark/client"
 	"tidemark/fsm"
 	"tidemark/housekeeping"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	"tidemark/rpc/tidemarkv1"

@@ -20,10 +20,10 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/child"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -19,8 +19,8 @@ import (
 	"syscall"
 	"testing"
 
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 )
 
 func (c *testCluster) startGateway() *localcluster.Gateway {

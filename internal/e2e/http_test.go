@@ -16,7 +16,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 )
 
 // TestHTTPConsole runs the commands of docs/http.md as TestReadmeConsole runs those of the README.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 	"tidemark/internal/testbin"
 	"tidemark/rpc/tidemarkv1"
 )

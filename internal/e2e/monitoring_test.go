@@ -22,8 +22,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 

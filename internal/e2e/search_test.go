@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/exchange"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -29,9 +29,9 @@ import (
 	"google.golang.org/grpc/reflection/grpc_reflection_v1"
 
 	"tidemark/client"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/child"
-	"tidemark/internal/signin"
 )
 
 // Gateway is the process of a gateway.

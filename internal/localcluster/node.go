@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/child"
-	"tidemark/internal/signin"
 )
 
 // Node is one member's identity and addresses and, while it runs, its process. Its methods must not

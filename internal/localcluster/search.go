@@ -5,8 +5,8 @@ import (
 	"os/exec"
 	"path/filepath"
 
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/child"
-	"tidemark/internal/signin"
 )
 
 // Search is the process of a search server.

@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 )
 
 // Admin is the principal that a new cluster takes for its first admin.

@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 )
 
 // Target is the cluster that is measured.

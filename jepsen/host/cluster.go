@@ -19,8 +19,8 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 	"tidemark/rpc/tidemarkv1"
 )
 

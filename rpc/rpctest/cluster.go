@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tidemark/housekeeping"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/bubble"
 	"tidemark/internal/localcluster"
 	"tidemark/raftnode"

@@ -7,12 +7,12 @@ import (
 
 	"google.golang.org/grpc"
 
-	"tidemark/internal/access"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/bubble"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 	"tidemark/raftnode"
 	"tidemark/raftnode/peer"
 )

@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/access"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
 )
 
 // errNobody refuses anonymous callers what only a principal may do. Otherwise anybody could make a key that

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )

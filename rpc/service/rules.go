@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 )
 
 // This file says what each call needs; docs/security.md has the same as a table. The rules look at the

@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/repeats"

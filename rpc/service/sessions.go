@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
 

@@ -8,7 +8,7 @@ import (
 	"math/rand/v2"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
 )

@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/repeats"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 // While no leader takes records, acts are refused before one of them would be done without a record.

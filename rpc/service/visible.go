@@ -6,7 +6,7 @@ import (
 	"iter"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"tidemark/fsm"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 // keyWithdrawnAct tells gateways to check the tokens of their sessions again.

@@ -19,7 +19,7 @@ export const grantColumns = {
   ),
 };
 
-/** Follows internal/access/permissions.go. */
+/** Follows internal/auth/access/permissions.go. */
 function bears(g: Grant, principal: string, verb: string, timeline: string): boolean {
   if (g.participants && (!timeline || timeline.startsWith("_"))) return false;
   const scope = g.scope.split("{sub}").join(principal);

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 )
 
 // Config selects what to compare.

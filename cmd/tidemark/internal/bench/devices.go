@@ -19,11 +19,11 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/gateway"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/load"
 	"tidemark/internal/localcluster"
 	"tidemark/internal/measure"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -18,8 +18,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/load"
-	"tidemark/internal/pki"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

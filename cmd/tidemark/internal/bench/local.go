@@ -7,9 +7,9 @@ import (
 	"os"
 	"time"
 
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/localcluster"
 	"tidemark/internal/measure"
-	"tidemark/internal/pki"
 )
 
 // stopTimeout is more than a node takes to stop in order.

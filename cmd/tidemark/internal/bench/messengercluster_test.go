@@ -16,8 +16,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/signin"
 )
 
 // messengerCluster is real nodes with certificates, tokens, and the grants of a messenger.

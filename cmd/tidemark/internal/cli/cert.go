@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/pki"
 )
 
 const year = 365 * 24 * time.Hour

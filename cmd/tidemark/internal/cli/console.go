@@ -12,7 +12,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/console"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 )
 
 func (a *app) consoleCommand() *cobra.Command {

@@ -11,8 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 )
 
 // tokenVariable may hold an API key or a JSON Web Token. No flag does, because other users see command lines.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/localcluster"
 )
 

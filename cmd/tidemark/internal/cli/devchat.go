@@ -16,8 +16,8 @@ import (
 
 	"tidemark/client"
 	"tidemark/examples/chat"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/localcluster"
-	"tidemark/internal/pki"
 )
 
 // chatOffset is how far above --base-port the page of the chat is served.

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 // devTokenFlags returns the flags of serve for JSON Web Tokens, and their values.

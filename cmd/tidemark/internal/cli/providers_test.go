@@ -33,8 +33,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/console"
-	"tidemark/internal/access"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
 )
 
 type jsonObject = map[string]any

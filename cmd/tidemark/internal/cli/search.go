@@ -14,7 +14,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/signin"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/search"
 )

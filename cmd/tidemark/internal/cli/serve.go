@@ -11,7 +11,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 func (a *app) serveCommand() *cobra.Command {

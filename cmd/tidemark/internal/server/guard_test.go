@@ -17,9 +17,9 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"tidemark"
-	"tidemark/internal/access"
-	"tidemark/internal/authn"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
 )
 
 func orPanic[T any](value T, err error) T {

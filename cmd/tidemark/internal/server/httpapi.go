@@ -14,7 +14,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 	"tidemark/rpc/web"
 )
 

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/overload"
-	"tidemark/internal/pki"
 )
 
 type connectionKey struct{}

@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 // Earlier releases accept most values beyond these limits. Such a value therefore acts as the limit itself, unless

@@ -7,7 +7,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"tidemark"
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
 )
 
 // newSampler traces a share of the calls. A call with a trace context decides for itself, unless a device makes it.

@@ -7,8 +7,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/authn"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
 )
 
 // Security holds the settings that decide who gets in. Without certificates, everybody does.

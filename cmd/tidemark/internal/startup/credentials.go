@@ -15,10 +15,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/pki"
-	"tidemark/internal/reload"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/reload"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/repeats"
-	"tidemark/internal/signin"
 )
 
 // CredentialsError returns the error with which a server exits if it cannot load its credentials. That is a usage

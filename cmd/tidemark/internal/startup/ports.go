@@ -6,7 +6,7 @@ import (
 	"net"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/reload"
+	"tidemark/internal/auth/reload"
 )
 
 // Ports are the settings of a server in front of the cluster: a gateway, or a search server.

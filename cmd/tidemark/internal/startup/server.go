@@ -19,10 +19,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"tidemark/internal/authn"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
 )
 
 // Server is a server in front of the cluster. Its ports listen, but accept nothing before Serve.

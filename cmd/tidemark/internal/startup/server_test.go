@@ -14,8 +14,8 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/pki"
-	"tidemark/internal/signin"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
 )
 
 func must[T any](value T, err error) T {

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"tidemark"
-	"tidemark/internal/access"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/pki"
 )
 
 // Options are what an Authenticator is made of.

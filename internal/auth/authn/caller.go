@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/access"
+	"tidemark/internal/auth/access"
 )
 
 // Caller is an authenticated caller. Its methods are safe for concurrent use.

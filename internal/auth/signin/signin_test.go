@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/pki"
 )
 
 func must[T any](value T, err error) T {

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark/internal/pki"
-	"tidemark/internal/reload"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/reload"
 )
 
 // files are the sources of Credentials that follow their files. Each of the three may be nil.

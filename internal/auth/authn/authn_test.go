@@ -29,8 +29,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/access"
-	"tidemark/internal/pki"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/auth/pki"
 )
 
 func must[T any](value T, err error) T {

@@ -13,8 +13,8 @@ import (
 	"unicode/utf8"
 
 	"tidemark"
+	"tidemark/internal/auth/reload"
 	"tidemark/internal/durable"
-	"tidemark/internal/reload"
 	"tidemark/internal/textfile"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"tidemark/internal/reload"
+	"tidemark/internal/auth/reload"
 )
 
 // OpenKeyPair reads a certificate, with those of intermediate authorities, and its private key. A later certificate
