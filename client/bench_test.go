@@ -15,7 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

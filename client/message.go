@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

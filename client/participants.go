@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/relay"
 	"tidemark/internal/overload"
-	"tidemark/internal/relay"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )

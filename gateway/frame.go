@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/relay"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )

@@ -31,9 +31,9 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
-	"tidemark/internal/relay"
 	"tidemark/internal/retryafter"
 	"tidemark/rpc/web"
 )

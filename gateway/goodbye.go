@@ -10,7 +10,7 @@ import (
 	"github.com/gobwas/ws"
 
 	"tidemark"
-	"tidemark/internal/relay"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

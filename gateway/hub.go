@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/relay"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/cluster"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

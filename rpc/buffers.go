@@ -6,7 +6,7 @@ import (
 	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 )
 
 // pooledCodec is gRPC's own for protobuf, on wire.Buffers.

@@ -4,8 +4,8 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

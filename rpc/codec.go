@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 )
 
 // codec is that of requests. It is gRPC's own for protobuf, but a request of this API that cannot be decoded,

@@ -5,9 +5,9 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/cluster"
 	"tidemark/internal/query"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

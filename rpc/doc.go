@@ -5,7 +5,7 @@
 // cannot do, because another one leads, is passed on to the leader as it came (forward.go). What a call
 // means, and whether it is admitted, is package service's.
 //
-// Pages of messages are encoded by hand (internal/wire), because they are most of what nodes send.
+// Pages of messages are encoded by hand (internal/api/wire), because they are most of what nodes send.
 //
 // It must never import pebblestore, Pebble or hashicorp/raft.
 package rpc

@@ -16,9 +16,9 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/cluster"
-	"tidemark/internal/wire"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

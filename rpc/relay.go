@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/wire"
 	"tidemark/rpc/tidemarkv1"
 )
 

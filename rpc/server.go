@@ -19,10 +19,10 @@ import (
 	"google.golang.org/grpc/reflection"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/cluster"
 	"tidemark/internal/repeats"
 	"tidemark/internal/retryafter"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"

@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
-	"tidemark/internal/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

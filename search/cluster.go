@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/relay"
 )
 
 // cluster makes calls in the name of the server, or in that of a caller.

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
-	"tidemark/internal/problem"
-	"tidemark/internal/relay"
+	"tidemark/internal/api/problem"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

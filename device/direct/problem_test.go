@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/problem"
+	"tidemark/internal/api/problem"
 	"tidemark/rpc"
 )
 

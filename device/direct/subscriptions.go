@@ -3,7 +3,7 @@ package direct
 import (
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/relay"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

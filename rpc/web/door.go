@@ -20,7 +20,7 @@ import (
 
 	"tidemark"
 	"tidemark/docs"
-	"tidemark/internal/problem"
+	"tidemark/internal/api/problem"
 	"tidemark/internal/retryafter"
 )
 

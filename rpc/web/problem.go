@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"tidemark/internal/problem"
+	"tidemark/internal/api/problem"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )

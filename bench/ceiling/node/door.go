@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	"tidemark/rpc/tidemarkv1"
 )
 

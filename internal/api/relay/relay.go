@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/wire"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

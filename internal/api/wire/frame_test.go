@@ -150,7 +150,7 @@ func TestFrameInTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../docs/format.md")
+	page, err := os.ReadFile("../../../docs/format.md")
 	if err != nil {
 		t.Fatal(err)
 	}
