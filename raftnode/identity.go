@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 	"tidemark/raftnode/logstore"
 )
 

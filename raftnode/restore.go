@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 	"tidemark/raftnode/logstore"
 )
 

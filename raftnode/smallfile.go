@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // smallFile is the format of the small JSON files in a data directory. Checksum is the CRC-32C, in

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // erasure is the state of the purges.

@@ -21,7 +21,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"tidemark/device"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // lockTimeout is how long Open waits for another process to close the file.

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 
 	"tidemark"
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // LineError adds the line number of the input to an error.

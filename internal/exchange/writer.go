@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"tidemark"
-	"tidemark/internal/wholefile"
+	"tidemark/internal/files/wholefile"
 )
 
 // Writer writes messages as lines. A file appears under its name only after Close has succeeded, so

@@ -14,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // The file PURGE has the ranges that are still to be purged. A flush appends those of its memtable, and syncs them,

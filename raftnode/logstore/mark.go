@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // The mark file says what the log must hold at least. A start compares the log with it, and notices

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/hashicorp/raft-wal/types"
 
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 const stableName = "stable.db"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/dirsize"
+	"tidemark/internal/files/dirsize"
 )
 
 // Store is a node's Raft log with its terms and votes. Its methods are safe for concurrent use, but

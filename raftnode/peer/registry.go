@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // Registry remembers the data directory of each peer since the first contact, and its age at the

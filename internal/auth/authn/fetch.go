@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/reload"
-	"tidemark/internal/durable"
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/durable"
+	"tidemark/internal/files/textfile"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // Authority issues certificates for those who have no other. It is a directory with ca.crt, ca.key and

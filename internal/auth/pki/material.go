@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // Files are the PEM files of a node or a client.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // The types of PEM blocks.

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // Parse returns the value of the texts, which are in the order of the files. old is the value in force, or nil at the

@@ -16,7 +16,7 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/exchange"
-	"tidemark/internal/wholefile"
+	"tidemark/internal/files/wholefile"
 	"tidemark/rpc/tidemarkv1"
 )
 

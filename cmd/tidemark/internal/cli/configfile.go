@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // readSettings reads a YAML file. It returns each value as it would be written after its flag, or the

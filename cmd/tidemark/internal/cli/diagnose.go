@@ -17,7 +17,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/wholefile"
+	"tidemark/internal/files/wholefile"
 )
 
 func (a *app) diagnoseCommand() *cobra.Command {

@@ -8,7 +8,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/internal/exchange"
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 	"tidemark/raftnode"
 )
 

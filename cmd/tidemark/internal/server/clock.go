@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/textfile"
+	"tidemark/internal/files/textfile"
 )
 
 // offsetInterval is the shortest time between two reads of a clock's offset.

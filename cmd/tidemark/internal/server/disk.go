@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark"
-	"tidemark/internal/dirsize"
+	"tidemark/internal/files/dirsize"
 	"tidemark/internal/raftlog"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"tidemark/internal/crashfs"
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // memFS is a vfs.FS as a durable.FS.

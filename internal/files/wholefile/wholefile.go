@@ -14,7 +14,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tidemark/internal/durable"
+	"tidemark/internal/files/durable"
 )
 
 // File is a file that is being written. Call Commit when it is complete, or Abort to discard it.
