@@ -9,8 +9,8 @@ import (
 	"os"
 
 	"tidemark"
-	"tidemark/internal/ending"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/ending"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )

@@ -3,7 +3,7 @@ package fsm
 import (
 	"fmt"
 
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark/internal/auth/access"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/ending"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/ending"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"

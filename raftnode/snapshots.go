@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 )
 
 // Standstill is the error of a node that makes no progress although it has work. Ready and Status

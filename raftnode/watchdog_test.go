@@ -15,7 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"tidemark/internal/bubble"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/raftnode/logstore"
 )
 

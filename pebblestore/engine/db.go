@@ -13,8 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/files/durable"
-	"tidemark/internal/progress"
 )
 
 // DB is a store of keys and values. All methods are safe for concurrent use, but there is only one

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"tidemark"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 )
 
 // generation is one Pebble database with the memtables in front of it. A store has one in force. An

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/ending"
+	"tidemark/internal/failstop/ending"
 )
 
 // FS is a file system.

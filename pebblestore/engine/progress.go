@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 )
 
 // Meters returns the meters by which a watchdog finds work that hangs: the locks that are held for long,

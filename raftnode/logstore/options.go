@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tidemark/internal/ending"
+	"tidemark/internal/failstop/ending"
 )
 
 // Defaults of Options.

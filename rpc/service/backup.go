@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/cluster"
-	"tidemark/internal/progress"
+	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 )
 

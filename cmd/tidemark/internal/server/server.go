@@ -26,7 +26,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/ending"
+	"tidemark/internal/failstop/ending"
 	"tidemark/internal/retryafter"
 	"tidemark/raftnode"
 	"tidemark/rpc"
