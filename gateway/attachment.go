@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -25,7 +25,7 @@ type attachment struct {
 	*Gateway
 	instance uint64
 	wake     chan struct{}
-	lines    repeats.Lines[struct{}]
+	lines    ratelog.Lines[struct{}]
 
 	// Gateway.mu guards these. next is what has changed since the last request, or nil while there is no stream.
 	next *pb.AttachRequest

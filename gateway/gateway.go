@@ -34,7 +34,7 @@ import (
 	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/retryafter"
 	"tidemark/rpc/web"
 )
 

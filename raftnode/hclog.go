@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // raftLogger writes the log lines of hashicorp/raft to slog. Info becomes Debug: Raft describes
@@ -20,7 +20,7 @@ type raftLogger struct {
 	to    *slog.Logger
 	name  string
 	args  []any
-	lines *repeats.Lines[raftLine]
+	lines *ratelog.Lines[raftLine]
 }
 
 // raftLine identifies a kind of log line: its message, and the peer that it is about.
@@ -39,7 +39,7 @@ var attempts = map[string]bool{
 var _ hclog.Logger = (*raftLogger)(nil)
 
 func newRaftLogger(to *slog.Logger) hclog.Logger {
-	return &raftLogger{to: to.With("component", "raft"), lines: new(repeats.Lines[raftLine])}
+	return &raftLogger{to: to.With("component", "raft"), lines: new(ratelog.Lines[raftLine])}
 }
 
 func slogLevel(level hclog.Level) slog.Level {

@@ -28,8 +28,8 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/repeats"
 	"tidemark/raftnode/peer"
 )
 
@@ -55,7 +55,7 @@ type Node struct {
 	// addresses has the members that moved, and reachability those that this node cannot reach.
 	addresses       *peerAddresses
 	reachability    reachability
-	addressWarnings repeats.Lines[string]
+	addressWarnings ratelog.Lines[string]
 	mux             *peer.Mux
 	transport       *peer.Transport
 	clients         *peer.Clients
@@ -63,10 +63,10 @@ type Node struct {
 	members         *memberView
 	// failures limits how often the log repeats a failure that is being retried, by what failed and
 	// for which peer.
-	failures repeats.Lines[string]
+	failures ratelog.Lines[string]
 	// replacedWarnings limits how often peers can make this node log that they refuse its data
 	// directory, by whether the peer dialed.
-	replacedWarnings repeats.Lines[bool]
+	replacedWarnings ratelog.Lines[bool]
 
 	raft     *raft.Raft
 	proposer *proposer

@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 	"tidemark/raftnode/peer"
 )
 
@@ -48,7 +48,7 @@ func (n *Node) watchFollowers() {
 // watchHeartbeats logs, on a leader, when a member answers heartbeats again. Raft itself logs when
 // one stops answering.
 func (n *Node) watchHeartbeats() {
-	var lines repeats.Lines[raft.ServerID]
+	var lines ratelog.Lines[raft.ServerID]
 	observations := make(chan raft.Observation, 16)
 	observer := raft.NewObserver(observations, false, func(o *raft.Observation) bool {
 		_, ok := o.Data.(raft.ResumedHeartbeatObservation)

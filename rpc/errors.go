@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/retryafter"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

@@ -21,8 +21,8 @@ import (
 	"tidemark"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/cluster"
-	"tidemark/internal/repeats"
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/ratelog"
+	"tidemark/internal/overload/retryafter"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"
@@ -99,7 +99,7 @@ type Server struct {
 	followers  followerStreams
 
 	// failures are log lines about what this node cannot do, which may come with every call.
-	failures repeats.Lines[string]
+	failures ratelog.Lines[string]
 
 	// draining is closed when Shutdown has handed leadership over.
 	draining chan struct{}

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/progress"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // events counts and logs what Pebble reports, over all generations of a store.
@@ -29,7 +29,7 @@ type events struct {
 	stallTold        atomic.Bool
 	// lines limits what is logged: Pebble repeats what failed at once, thousands of times a second on a
 	// full disk.
-	lines repeats.Lines[string]
+	lines ratelog.Lines[string]
 
 	// pace is how fast flushes and compactions work.
 	pace pace

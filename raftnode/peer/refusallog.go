@@ -3,14 +3,14 @@ package peer
 import (
 	"log/slog"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // refusalLog logs refusals: for each reason and direction the first one at once, and then one a
 // minute. Raft redials several times a second, and strangers may do so more often.
 type refusalLog struct {
 	logger *slog.Logger
-	lines  repeats.Lines[refusalKey]
+	lines  ratelog.Lines[refusalKey]
 }
 
 type refusalKey struct {

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // TestRefusalsDoNotFloodTheLog: strangers may cause any number of refusals.
@@ -25,7 +25,7 @@ func TestRefusalsDoNotFloodTheLog(t *testing.T) {
 		if n := strings.Count(out.String(), "\n"); n != 2 {
 			t.Errorf("%d lines for one reason in each direction:\n%s", n, out.String())
 		}
-		time.Sleep(repeats.Interval)
+		time.Sleep(ratelog.Interval)
 		l.log(Refusal{Inbound: true, Reason: ReasonNotMember})
 		if !strings.Contains(out.String(), "omitted=999") {
 			t.Errorf("the log does not say what it left out:\n%s", out.String())

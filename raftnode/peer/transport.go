@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // TransportConfig configures a Transport. The zero value of each field means its default. The
@@ -146,7 +146,7 @@ type Transport struct {
 	wg      sync.WaitGroup
 	heard   hearing
 	// failures limits log lines about broken streams and refused messages, by kind and peer.
-	failures repeats.Lines[string]
+	failures ratelog.Lines[string]
 
 	mu      sync.Mutex
 	inbound map[*Conn]struct{}

@@ -15,8 +15,8 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/cluster"
+	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/repeats"
 )
 
 // Options are what a Service is made of. Node and NodeID are required.
@@ -84,7 +84,7 @@ type Service struct {
 	// acts wait for the audit trail, and acting counts those that will.
 	acts     chan queuedAct
 	acting   atomic.Int64
-	failures repeats.Lines[string]
+	failures ratelog.Lines[string]
 
 	followers followers
 	drainage  drainage

@@ -12,7 +12,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // A node with authentication records administrative acts in tidemark.AuditTrail. An act that is a command is
@@ -203,7 +203,7 @@ func (s *Service) reportRefusals() {
 		}
 		for _, reason := range authn.Reasons {
 			// Refusals never fill the queue: strangers must not crowd the acts of admins out.
-			if time.Since(reported[reason]) < repeats.Interval || len(s.acts) > maxQueuedActs/4 {
+			if time.Since(reported[reason]) < ratelog.Interval || len(s.acts) > maxQueuedActs/4 {
 				continue
 			}
 			tally := s.options.Auth.Refusals.Unreported(reason)

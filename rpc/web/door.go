@@ -21,7 +21,7 @@ import (
 	"tidemark"
 	"tidemark/docs"
 	"tidemark/internal/api/problem"
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/retryafter"
 )
 
 // Options are what a Door is made of. API is required.

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/retryafter"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

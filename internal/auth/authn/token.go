@@ -14,7 +14,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 const (
@@ -74,7 +74,7 @@ type Verifier struct {
 	filesErr atomic.Pointer[error]
 	// refreshing keeps older keys from replacing newer ones.
 	refreshing sync.Mutex
-	lines      repeats.Lines[string]
+	lines      ratelog.Lines[string]
 }
 
 // NewVerifier reads the files that the options name. It fetches nothing: Watch does.

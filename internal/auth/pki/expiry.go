@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // ExpiryWarning is how long before its certificate expires a server says so.
@@ -38,7 +38,7 @@ type ExpiryLog struct {
 // Check writes a line if one is due.
 func (l *ExpiryLog) Check(logger *slog.Logger, file string, expires time.Time) {
 	switch left := time.Until(expires); {
-	case left < 0 && time.Since(l.failed) >= repeats.Interval:
+	case left < 0 && time.Since(l.failed) >= ratelog.Interval:
 		l.failed = time.Now()
 		logger.Error("the TLS certificate has expired, and new connections fail; renew it in the same files",
 			"file", file, "expired", expires.UTC())

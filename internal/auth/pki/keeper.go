@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // Options are what a Keeper is made of. All fields but RaftAddress are required.
@@ -29,7 +29,7 @@ type Options struct {
 type Keeper struct {
 	options Options
 	current atomic.Pointer[material]
-	lines   repeats.Lines[string]
+	lines   ratelog.Lines[string]
 	// reloading keeps older contents from replacing newer ones.
 	reloading sync.Mutex
 

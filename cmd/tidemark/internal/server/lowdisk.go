@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // watchDisk handles a lack of disk space while the node serves. It returns why the node has to step
@@ -122,7 +122,7 @@ const roomInterval = 5 * time.Second
 // makeRoom works while the disk is nearly full. It frees the log that is kept for others and the
 // space of trimmed data, and transfers leadership to a member with more space.
 func (s *server) makeRoom(ctx context.Context, f *floors) {
-	var lines repeats.Lines[struct{}]
+	var lines ratelog.Lines[struct{}]
 	tick := time.NewTicker(roomInterval)
 	defer tick.Stop()
 	for {

@@ -27,7 +27,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/failstop/ending"
-	"tidemark/internal/retryafter"
+	"tidemark/internal/overload/retryafter"
 	"tidemark/raftnode"
 	"tidemark/rpc"
 )

@@ -13,7 +13,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // Traces says where the node sends OpenTelemetry traces, and how many.
@@ -49,7 +49,7 @@ func (s *server) openTraces(ctx context.Context) (end func(), err error) {
 	if err := cfg.check(); err != nil || cfg.Endpoint == "" {
 		return func() {}, err
 	}
-	var failures repeats.Lines[string]
+	var failures ratelog.Lines[string]
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) {
 		failures.Warn(s.logger, "export", "cannot send traces", "error", err)
 	}))

@@ -18,7 +18,7 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/reload"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // CredentialsError returns the error with which a server exits if it cannot load its credentials. That is a usage
@@ -50,7 +50,7 @@ type credentials struct {
 	publicFile string
 	logger     *slog.Logger
 	broken     atomic.Bool
-	lines      repeats.Lines[string]
+	lines      ratelog.Lines[string]
 
 	mu      sync.Mutex
 	changes map[string]int

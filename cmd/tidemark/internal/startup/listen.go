@@ -11,7 +11,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/overload"
-	"tidemark/internal/repeats"
+	"tidemark/internal/overload/ratelog"
 )
 
 // CheckAddress returns a usage error unless the address of a flag is HOST:PORT. An advertised one must be an address
@@ -60,7 +60,7 @@ func OpenFiles() uint64 {
 
 // LimitConnections accepts up to a number of connections at once, at a pace, and closes any beyond that.
 func LimitConnections(l net.Listener, most int64, shares overload.Shares, logger *slog.Logger) net.Listener {
-	var lines repeats.Lines[error]
+	var lines ratelog.Lines[error]
 	bounded := overload.Listener(l, overload.NewPool(most, shares.Of(most)), func(why error) {
 		if omitted, due := lines.Due(why); due {
 			logger.Warn("too many open connections; new ones are refused",

@@ -1,4 +1,4 @@
-package repeats
+package ratelog
 
 import (
 	"bytes"

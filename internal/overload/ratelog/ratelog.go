@@ -1,5 +1,5 @@
-// Package repeats limits log lines for events that can occur many times a second.
-package repeats
+// Package ratelog limits log lines for events that can occur many times a second.
+package ratelog
 
 import (
 	"log/slog"
