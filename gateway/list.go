@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/top"
+	"tidemark/internal/query/top"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -1,8 +1,8 @@
 package raftnode
 
 import (
-	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Leader is what Node.Leader returns.

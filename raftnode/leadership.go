@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/peer"
 )
 

@@ -18,8 +18,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/bubble"
-	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // leaderRole is the role of a leader.

@@ -10,7 +10,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

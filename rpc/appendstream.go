@@ -11,7 +11,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

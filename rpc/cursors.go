@@ -6,8 +6,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/cluster"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

@@ -12,7 +12,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/bubble"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
 )
 

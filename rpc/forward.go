@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 )
 

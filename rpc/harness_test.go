@@ -22,8 +22,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

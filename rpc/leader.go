@@ -15,7 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
 )
 

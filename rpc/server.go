@@ -20,9 +20,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/cluster"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/overload/retryafter"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"

@@ -12,7 +12,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 )
 
 // bulk appends n messages of size random bytes to the timelines of the prefix, as fast as possible,
@@ -59,7 +59,7 @@ func verifyBulk(t *testing.T, c *testCluster, prefix string, timelines, n int) {
 		total := 0
 		for i := range timelines {
 			timeline := tm.TimelineID(fmt.Sprintf("%s/%d", prefix, i))
-			chain := history.NewChain(timeline)
+			chain := verify.NewChain(timeline)
 			for message, err := range c.only(node).Messages(testContext(t, patience), timeline, client.PageSize(200)) {
 				if err != nil {
 					t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 	"tidemark/internal/localcluster"
 )
 
@@ -148,7 +148,7 @@ func wantRefused(t *testing.T, c *testCluster, node *localcluster.Node, file str
 func readEverything(t *testing.T, c *testCluster, node *localcluster.Node) {
 	ctx := testContext(t, 5*time.Second)
 	for i := range loadTimelines {
-		_, _ = history.Read(ctx, c.only(node), tm.TimelineID(fmt.Sprintf("load/%d", i)), client.Local(0))
+		_, _ = verify.Read(ctx, c.only(node), tm.TimelineID(fmt.Sprintf("load/%d", i)), client.Local(0))
 	}
 }
 

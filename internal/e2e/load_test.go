@@ -14,7 +14,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 	"tidemark/internal/localcluster"
 )
 
@@ -22,7 +22,7 @@ import (
 // remember what was acknowledged.
 type load struct {
 	t       *testing.T
-	sent    *history.Sent
+	sent    *verify.Sent
 	stop    chan struct{}
 	writers sync.WaitGroup
 	// count counts its writers and those before them.
@@ -46,7 +46,7 @@ const (
 
 // startLoad starts n writers that share a few clients.
 func startLoad(c *testCluster, n int) *load {
-	return startLoadAfter(c, n, &load{sent: history.NewSent()})
+	return startLoadAfter(c, n, &load{sent: verify.NewSent()})
 }
 
 // startLoadAfter is startLoad for other writers that go on with the timelines of a load that has ended.
@@ -160,11 +160,11 @@ func (l *load) verify(c *testCluster, nodes ...*localcluster.Node) {
 func (l *load) verifyNode(ctx context.Context, c *client.Client, where string, level client.Consistency, digests map[tm.TimelineID]tm.Digest) {
 	l.t.Helper()
 	for _, timeline := range l.sent.Timelines() {
-		messages, err := history.Read(ctx, c, timeline, level)
+		messages, err := verify.Read(ctx, c, timeline, level)
 		if err != nil {
 			l.t.Fatalf("%s: %v", where, err)
 		}
-		if err := l.sent.Compare(timeline, messages, history.Expectation{}); err != nil {
+		if err := l.sent.Compare(timeline, messages, verify.Expectation{}); err != nil {
 			l.t.Fatalf("%s: %v", where, err)
 		}
 		if err := eachSenderInOrder(messages); err != nil {
@@ -207,7 +207,7 @@ func (l *load) verifyWhileWriting(c *testCluster, node *localcluster.Node) {
 	l.t.Helper()
 	ctx := testContext(l.t, patience)
 	for _, timeline := range l.sent.Timelines() {
-		messages, err := history.Read(ctx, c.only(node), timeline, client.Linearizable())
+		messages, err := verify.Read(ctx, c.only(node), timeline, client.Linearizable())
 		if err != nil {
 			l.t.Fatal(err)
 		}

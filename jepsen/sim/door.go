@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/housekeeping"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
 	"tidemark/rpc/service"
 )

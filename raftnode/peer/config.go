@@ -8,7 +8,7 @@ import (
 	"net"
 	"time"
 
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Limits of the names in a preface.

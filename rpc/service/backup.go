@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // backupChunk is large enough that its overhead does not count, and small enough for a client with

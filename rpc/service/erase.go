@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Eraser erases removed text from the files of this node.

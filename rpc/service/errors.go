@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // NotLeaderError names the node that leads. It is tidemark.ErrNotLeader.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/cluster"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // ExplainRequest asks what became of a message, by its SeqID or else by its ID.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 type forwardedKey struct{}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Node is the Raft node behind the door. All methods are safe for concurrent use.

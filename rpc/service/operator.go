@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // maxAddressBytes is enough for a host name and a port.

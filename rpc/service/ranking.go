@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/top"
+	"tidemark/internal/query/top"
 )
 
 // TimelineOrder is the order of a listing of timelines. The values are those of the API.

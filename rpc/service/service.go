@@ -14,9 +14,9 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/cluster"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Options are what a Service is made of. Node and NodeID are required.

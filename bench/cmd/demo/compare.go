@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 	"tidemark/internal/localcluster"
 )
 
@@ -50,11 +50,11 @@ func (d *demo) compareNode(
 	}
 	defer c.Close()
 	for _, timeline := range d.sent.Timelines() {
-		messages, err := history.Read(ctx, c, timeline, level)
+		messages, err := verify.Read(ctx, c, timeline, level)
 		if err != nil {
 			return total, err
 		}
-		if err := d.sent.Compare(timeline, messages, history.Expectation{All: true, Ordered: true}); err != nil {
+		if err := d.sent.Compare(timeline, messages, verify.Expectation{All: true, Ordered: true}); err != nil {
 			return total, err
 		}
 		digest := messages[len(messages)-1].Digest

@@ -12,7 +12,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/exchange"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 	"tidemark/internal/localcluster"
 )
 
@@ -48,7 +48,7 @@ type demo struct {
 	cluster *localcluster.Cluster
 	// client speaks to the whole cluster.
 	client *client.Client
-	sent   *history.Sent
+	sent   *verify.Sent
 	// position is the largest log index of an acknowledged append.
 	position uint64
 }
@@ -66,7 +66,7 @@ func run(ctx context.Context, cfg config) (err error) {
 	if err != nil {
 		return err
 	}
-	d := &demo{cfg: cfg, begin: time.Now(), sent: history.NewSent()}
+	d := &demo{cfg: cfg, begin: time.Now(), sent: verify.NewSent()}
 	if d.cluster, err = localcluster.New(cfg.binary, dir, 3, 0); err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}

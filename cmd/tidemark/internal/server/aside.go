@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"

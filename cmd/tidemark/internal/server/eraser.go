@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 )

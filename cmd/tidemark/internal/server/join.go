@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/cluster"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -9,7 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange"
-	"tidemark/internal/history"
+	"tidemark/internal/exchange/verify"
 )
 
 // Export has the settings of an export.
@@ -127,7 +127,7 @@ func (e *Export) timeline(
 func (e *Export) messages(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, missing tidemark.SeqID, err error) {
-	chain := history.NewChainAt(head.ID, head.First, head.TrimmedDigest)
+	chain := verify.NewChainAt(head.ID, head.First, head.TrimmedDigest)
 	// The session has seen the head, so it sees all messages up to it.
 	for message, err := range c.Messages(ctx, head.ID, client.Session()) {
 		if err != nil {

@@ -1,7 +1,7 @@
-// Package history verifies the contents of timelines: SeqIDs have no gaps, digests match the
+// Package verify verifies the contents of timelines: SeqIDs have no gaps, digests match the
 // messages, and the messages are those that were sent. It reads everything through the Go SDK, as
 // any client could.
-package history
+package verify
 
 import (
 	"context"
