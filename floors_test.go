@@ -136,7 +136,7 @@ func TestImportFloors(t *testing.T) {
 // with it, for tests.
 func TestOnlyTheEngineImportsPebble(t *testing.T) {
 	allowed := []string{
-		"tidemark/internal/crashfs", "tidemark/jepsen/backup", "tidemark/jepsen/sim", "tidemark/pebblestore/engine",
+		"tidemark/internal/testbed/crashfs", "tidemark/jepsen/backup", "tidemark/jepsen/sim", "tidemark/pebblestore/engine",
 		"tidemark/pebblestore/storetest",
 	}
 	out, err := exec.Command("go", "list", "-f", "{{.ImportPath}} {{range .Imports}}{{.}} {{end}}", "./...").Output()

@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/pebblestore"
 	"tidemark/rpc/rpctest"
 )

@@ -10,7 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 func drafts(n int) []client.Draft {

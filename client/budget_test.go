@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"tidemark"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // Without a budget, these callers would make thousands of attempts.

@@ -17,7 +17,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // TestMain fails if a goroutine of the client outlives it.

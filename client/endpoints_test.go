@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // eventually waits until the condition holds.

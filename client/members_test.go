@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

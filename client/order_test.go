@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // This is the property that the pipeline exists for. Callers append thousands of messages without

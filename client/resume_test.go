@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
 	"tidemark/rpc/rpctest"
 )

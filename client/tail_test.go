@@ -15,7 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/crashfs"
 )
 
 func accessBench(t *testing.T) *bench {

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // usage is the space of a timeline in the store, without its head.

@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // A committed entry that this build does not fully understand stops the machine. The error says

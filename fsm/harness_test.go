@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/exchange"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/crashfs"
 )
 
 const moved = "conv/1"

@@ -14,9 +14,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // stateMachine is a copy of raftnode.StateMachine, which this package must not import.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"tidemark/internal/crashfs"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // The state at a log index is the same on all replicas, whether its entry was applied alone or

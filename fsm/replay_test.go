@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // randomLog returns a log with many conflicts: it has few timelines, ids and readers.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // The rules at their limits. Each line is a promise to every existing log: the result of a command

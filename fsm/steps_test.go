@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // A deletion marks a limited number of references as gone, and Tidy marks the others. A trim stops

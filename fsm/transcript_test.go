@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // TestTranscripts runs the transcripts of testdata. Their directives:

@@ -14,8 +14,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/bubble"
 	"tidemark/internal/overload"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
 

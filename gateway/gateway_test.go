@@ -14,7 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"tidemark"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
 

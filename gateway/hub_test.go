@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

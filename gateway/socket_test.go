@@ -11,7 +11,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // The device neither reads its goodbye nor closes its connection.

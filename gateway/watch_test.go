@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"tidemark/internal/crashfs"
+	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore/storetest"
 )
 

@@ -18,8 +18,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )

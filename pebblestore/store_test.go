@@ -18,9 +18,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 

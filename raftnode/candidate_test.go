@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // A node that was alone for a long time has a leader soon after a majority returns. Its log is the

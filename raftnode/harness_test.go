@@ -17,8 +17,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )

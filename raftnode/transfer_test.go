@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // These tests show traps of the bare library that this package defends against. If one fails, a new

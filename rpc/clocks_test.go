@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark/housekeeping"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"

@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"

@@ -14,7 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/housekeeping"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"

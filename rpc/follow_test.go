@@ -11,8 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -17,8 +17,8 @@ import (
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/bubble"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // hiddenHistoryProbes are the ways to ask for a message besides its SeqId. Each is answered, or finds no message.

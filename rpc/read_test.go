@@ -15,8 +15,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/bubble"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
 )

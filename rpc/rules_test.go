@@ -15,7 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

@@ -16,7 +16,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
 )

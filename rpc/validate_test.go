@@ -18,7 +18,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -16,7 +16,7 @@ import (
 	"tidemark/bench/process"
 	"tidemark/bench/system"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
 

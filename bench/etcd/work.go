@@ -7,7 +7,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"tidemark/bench/system"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/measure"
 )
 
 // growing is a cluster that grows.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // The dimensions: what can grow while everything else stays the same.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/measure"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/measure"
+	"tidemark/internal/testbed/plot"
 )
 
 // The size of a chart in pixels, and the number of charts side by side.

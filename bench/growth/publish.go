@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"tidemark/internal/docs/marked"
-	"tidemark/internal/measure"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/measure"
+	"tidemark/internal/testbed/plot"
 )
 
 // record is the latest measurement of a dimension.

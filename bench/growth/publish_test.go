@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // measured makes up a dimension with two steps.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"tidemark/bench/process"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // Space is what the data of a step takes on disk and in memory.

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // Step is what was measured at one size.

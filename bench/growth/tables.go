@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"tidemark/internal/measure"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/measure"
+	"tidemark/internal/testbed/plot"
 )
 
 // Table has a row of cells for each line below its head. Columns from Numbers on hold numbers.

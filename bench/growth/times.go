@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
 

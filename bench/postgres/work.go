@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"tidemark/bench/system"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"tidemark/internal/child"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/child"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // Command describes a server to start.

@@ -5,7 +5,7 @@ import (
 
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // figure is something that is measured in each run.

@@ -6,8 +6,8 @@ import (
 
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/plot"
 )
 
 // plotsOf draws all charts for which there are measurements.

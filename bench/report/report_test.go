@@ -14,7 +14,7 @@ import (
 
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 var update = flag.Bool("update", false, "write testdata anew")

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // Report is one comparison.

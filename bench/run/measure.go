@@ -9,7 +9,7 @@ import (
 	"tidemark/bench/process"
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 const (

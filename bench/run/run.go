@@ -14,7 +14,7 @@ import (
 	"tidemark/bench/process"
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // Step is one system's work in one round. The system starts without data, and no other one runs.

@@ -13,8 +13,8 @@ import (
 
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // fake is a system that answers each call after a while, and writes down what happens to it.

@@ -8,8 +8,8 @@ import (
 
 	"tidemark/bench/process"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // simulate returns a function that simulates the day of an instant messenger. `tidemark bench

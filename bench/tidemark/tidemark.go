@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"tidemark/bench/system"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 const nodes = 3

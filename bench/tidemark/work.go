@@ -11,7 +11,7 @@ import (
 	words "tidemark"
 	"tidemark/bench/system"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
 

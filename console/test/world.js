@@ -31,7 +31,7 @@ export async function eventually(check) {
   }
 }
 
-/** Owns a block of 100 ports by listening on its first one, as internal/localcluster does. */
+/** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
 async function ownPorts() {
   for (;;) {
     const first = 20000 + 100 * Math.floor(Math.random() * 120);

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // A cluster of each release is upgraded node by node, and goes back by the commands of docs/upgrading.md. It then has

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // Members need only each other's Raft port: they accept writes although the advertised client

@@ -22,8 +22,8 @@ import (
 
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/child"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/child"
+	"tidemark/internal/testbed/localcluster"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -17,7 +17,7 @@ import (
 	tm "tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange/verify"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // A node names a damaged file and refuses to use it, at the start or at the first read. The cluster

@@ -21,7 +21,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"tidemark/client"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // pods are nodes with an address each, which find each other by names that only they know.

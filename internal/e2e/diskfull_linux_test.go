@@ -18,7 +18,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // smallDisk mounts a separate file system for the node's data.

@@ -20,7 +20,7 @@ import (
 	"testing"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 func (c *testCluster) startGateway() *localcluster.Gateway {

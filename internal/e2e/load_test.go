@@ -15,7 +15,7 @@ import (
 	tm "tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange/verify"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // load is a set of writers that append to the same timelines, each one message after another, and

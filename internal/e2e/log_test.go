@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // logEntry is a line of `tidemark log --output jsonl`.

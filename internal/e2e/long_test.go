@@ -10,7 +10,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // takeSnapshots makes the node take five snapshots. It returns how long they took and how much the

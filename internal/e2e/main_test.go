@@ -15,8 +15,8 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/testbin"
 	"tidemark/rpc/tidemarkv1"
 )
 

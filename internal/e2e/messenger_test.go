@@ -17,7 +17,7 @@ import (
 	"github.com/coder/websocket"
 
 	"tidemark/examples/chat"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // messengerReader follows docs/messenger.md, in a directory and on ports of its own.

@@ -23,7 +23,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // The commands of the tutorial print what the page shows. The leader is killed where the page says so.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // serveArgs returns the arguments for starting the node by hand.

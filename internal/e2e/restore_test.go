@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // holdings is everything that a cluster holds, as the command line prints it: every timeline with

@@ -18,7 +18,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/exchange"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -31,7 +31,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 	"tidemark/rpc/tidemarkv1"
 )
 

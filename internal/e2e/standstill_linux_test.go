@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // pipeLog replaces the node's log by a pipe. Only drain reads from it, and full fills it so that

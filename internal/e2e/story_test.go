@@ -14,7 +14,7 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"tidemark/internal/planted"
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/testbin"
 )
 
 // traces returns byte strings that a program with planted bugs contains: the name of the variable,

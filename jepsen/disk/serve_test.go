@@ -14,8 +14,8 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/testbin"
 )
 
 // server is a node alone, whose data directory is on a disk.

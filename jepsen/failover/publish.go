@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tidemark/internal/docs/marked"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 )
 
 // Figures are the measurements of one run, with their origin.

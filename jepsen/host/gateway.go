@@ -14,7 +14,7 @@ import (
 	"sync"
 	"syscall"
 
-	"tidemark/internal/child"
+	"tidemark/internal/testbed/child"
 )
 
 // Gateway is a gateway in a network of its own. Devices reach it without TLS. It signs in to a secure cluster as an

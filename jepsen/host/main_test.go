@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/testbin"
 )
 
 // program is the tidemark under test. It is built once.

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"tidemark/internal/child"
+	"tidemark/internal/testbed/child"
 )
 
 // process is one start of a node.

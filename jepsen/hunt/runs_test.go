@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark/internal/planted"
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/run"
 )
 

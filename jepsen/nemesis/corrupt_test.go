@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/client"
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/host"
 )

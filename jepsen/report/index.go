@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 )
 
 // Index is the content of a page about several runs.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 )

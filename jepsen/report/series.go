@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/history"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbin"
+	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 )

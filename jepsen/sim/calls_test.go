@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/simnet"
+	"tidemark/internal/testbed/simnet"
 )
 
 // While a third of Raft's calls are lost, doubled or late, writes are acknowledged

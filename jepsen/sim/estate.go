@@ -11,8 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/crashfs"
 	"tidemark/internal/planted"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // CheckIdentity is that a node that lost its disks, or came back with older ones, takes no part.

@@ -20,7 +20,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/crashfs"
+	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/crashfs"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // commitIntoLog commits a key through the log of the database, synced, as former versions did.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 )
 
 // memRegistry is a Registry that keeps nothing.

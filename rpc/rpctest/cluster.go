@@ -13,8 +13,8 @@ import (
 
 	"tidemark/housekeeping"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/bubble"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/localcluster"
 	"tidemark/raftnode"
 	"tidemark/rpc"
 )

@@ -1,7 +1,7 @@
 package rpctest
 
 import (
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
 )

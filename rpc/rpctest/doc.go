@@ -4,7 +4,7 @@
 // store is checked as a whole.
 //
 // The tests of this module can run a cluster in virtual time, with its network and its
-// stores in memory: see internal/bubble. All other tests get real ports and files.
+// stores in memory: see internal/testbed/bubble. All other tests get real ports and files.
 //
 // Only tests may import it.
 package rpctest

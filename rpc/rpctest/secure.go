@@ -11,8 +11,8 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/bubble"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/localcluster"
 	"tidemark/raftnode"
 	"tidemark/raftnode/peer"
 )

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"tidemark/docs"
-	"tidemark/internal/bubble"
+	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )

@@ -14,7 +14,7 @@ import (
 
 	"tidemark/bench/cmd/internal/tool"
 	"tidemark/bench/internal/age"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 func main() { tool.Main(command()) }

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // write writes a report as `tidemark bench` does, with a run and what it has of one kind.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/load"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/plot"
 )
 
 //go:embed page.html

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/measure"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/measure"
+	"tidemark/internal/testbed/plot"
 )
 
 // report is what one file says. It does not depend on which benchmark wrote it: whatever has a

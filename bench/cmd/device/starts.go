@@ -16,7 +16,7 @@ import (
 	"tidemark/client"
 	"tidemark/device"
 	"tidemark/device/boltstore"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 )
 
 var (

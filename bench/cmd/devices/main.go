@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/bench/cmd/internal/tool"
-	"tidemark/internal/measure"
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/measure"
+	"tidemark/internal/testbed/plot"
 )
 
 func main() {

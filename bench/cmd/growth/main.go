@@ -15,8 +15,8 @@ import (
 
 	"tidemark/bench/cmd/internal/tool"
 	"tidemark/bench/growth"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 func main() { tool.Main(command()) }

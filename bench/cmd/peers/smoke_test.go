@@ -13,7 +13,7 @@ import (
 	"tidemark/bench/report"
 	"tidemark/bench/result"
 	"tidemark/bench/system"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // smokeTimeout bounds one system.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 const sample = "../../../testdata/irc-sample.jsonl.gz"

@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 const (

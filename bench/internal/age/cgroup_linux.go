@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // cgroup limits the memory of the starved nodes together, and with it their page cache. It is below the cgroup of this

@@ -5,7 +5,7 @@ package age
 import (
 	"errors"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 type cgroup struct{ limit int64 }

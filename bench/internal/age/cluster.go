@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/load"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/measure"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // Config says how large the stores are, and how long each load lasts.

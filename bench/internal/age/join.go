@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/plot"
+	"tidemark/internal/testbed/plot"
 )
 
 // figure is a row of the table.

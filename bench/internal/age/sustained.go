@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"tidemark/bench/process"
 	"tidemark/client"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // pageMessages is what a phone asks for when it opens a conversation.

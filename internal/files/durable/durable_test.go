@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"tidemark/internal/crashfs"
 	"tidemark/internal/files/durable"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // memFS is a vfs.FS as a durable.FS.

@@ -16,7 +16,7 @@ export async function run(program: string, args: string[], cwd = root, env = {})
   return (await promisify(execFile)(program, args, options).catch(failed)).stdout;
 }
 
-/** Owns a block of 100 ports by listening on its first one, as internal/localcluster does. */
+/** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
 async function ownPorts(): Promise<number> {
   for (;;) {
     const first = 20000 + 100 * Math.floor(Math.random() * 120);

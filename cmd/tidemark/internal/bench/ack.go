@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/imday"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/imday"
+	"tidemark/internal/testbed/measure"
 )
 
 // AckConfig says how to measure acknowledgements.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // How messages are appended.

@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/load"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/measure"
 )
 
 var churnDevices = flag.Int("devices", 18_000, "how many BenchmarkChurn connects")

@@ -21,9 +21,9 @@ import (
 	"tidemark/gateway"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/load"
-	"tidemark/internal/localcluster"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/measure"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

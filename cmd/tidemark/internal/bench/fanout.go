@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // FanOutConfig says how to measure fan-outs.

@@ -19,7 +19,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

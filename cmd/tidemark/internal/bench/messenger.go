@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/imday"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/imday"
+	"tidemark/internal/testbed/measure"
 )
 
 // messenger does the operations of a day through the SDK, as the servers of an instant messenger

@@ -17,7 +17,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // messengerCluster is real nodes with certificates, tokens, and the grants of a messenger.

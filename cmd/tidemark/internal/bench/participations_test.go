@@ -15,8 +15,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 // The modes of a read.

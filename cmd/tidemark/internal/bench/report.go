@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // Report is what a benchmark found. As JSON it has everything.

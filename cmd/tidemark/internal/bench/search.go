@@ -17,8 +17,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 	"tidemark/search"

@@ -17,8 +17,8 @@ import (
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/load"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/load"
+	"tidemark/internal/testbed/measure"
 )
 
 // httpOffset is how far above its client port a node of "tidemark dev" serves HTTP.

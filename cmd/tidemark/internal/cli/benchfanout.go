@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/measure"
 )
 
 func (a *app) benchFanOutCommand() *cobra.Command {

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
-	"tidemark/internal/imday"
-	"tidemark/internal/measure"
+	"tidemark/internal/testbed/imday"
+	"tidemark/internal/testbed/measure"
 )
 
 func (a *app) benchMixedCommand() *cobra.Command {

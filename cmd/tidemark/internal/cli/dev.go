@@ -14,7 +14,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // startTimeout is how long the nodes of a local cluster may take to become ready. Electing a leader

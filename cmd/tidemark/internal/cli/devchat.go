@@ -17,7 +17,7 @@ import (
 	"tidemark/client"
 	"tidemark/examples/chat"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // chatOffset is how far above --base-port the page of the chat is served.

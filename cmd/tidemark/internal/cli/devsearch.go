@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 // searchOffset is how far above --base-port the search server answers queries, and searchAdminOffset operators.

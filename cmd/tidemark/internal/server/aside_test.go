@@ -20,7 +20,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc/tidemarkv1"

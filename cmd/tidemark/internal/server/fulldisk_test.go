@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/localcluster"
+	"tidemark/internal/testbed/localcluster"
 )
 
 func TestDiskUseBehindASymbolicLink(t *testing.T) {

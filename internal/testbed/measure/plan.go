@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 // Plan says what is measured, and how calls are made.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/child"
+	"tidemark/internal/testbed/child"
 )
 
 // Gateway is the process of a gateway.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"tidemark/internal/load"
+	"tidemark/internal/testbed/load"
 )
 
 const (

@@ -1,5 +1,5 @@
 // Package child runs child processes that do not outlive this process, however it ends. It knows
-// nothing about what they are; internal/localcluster runs nodes with it, and so do the test
+// nothing about what they are; internal/testbed/localcluster runs nodes with it, and so do the test
 // harnesses.
 //
 // On Linux the kernel kills the children of a process that has ended. On other systems, children of

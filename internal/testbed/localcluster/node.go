@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/child"
+	"tidemark/internal/testbed/child"
 )
 
 // Node is one member's identity and addresses and, while it runs, its process. Its methods must not

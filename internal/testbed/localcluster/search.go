@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/child"
+	"tidemark/internal/testbed/child"
 )
 
 // Search is the process of a search server.

@@ -21,7 +21,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"tidemark/internal/simnet"
+	"tidemark/internal/testbed/simnet"
 )
 
 // grace is how long goroutines may outlive the cleanups of their test. After it they count as a leak.
