@@ -78,9 +78,9 @@ fix-format: ## format all files
 
 fix-generated: ## generate code, OpenAPI and TypeScript from the .proto files, and the references from the code
 	$(TOOL) buf generate
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/openapi docs/openapi.json
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/typescript sdk/typescript/src/wire.ts
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/docs/typescript -calls console/src/api.ts
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/openapi docs/openapi.json
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/typescript sdk/typescript/src/wire.ts
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/typescript -calls console/src/api.ts
 	@$(MAKE) --no-print-directory fix-references
 
 clean: ## remove build results, and the data of make run
@@ -301,7 +301,7 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 
 fix-references: ## write docs/cli.md and docs/metrics.md
 	go run ./cmd/tidemark/manuals -markdown docs/cli.md
-	go run ./internal/docs/metrics docs/metrics.md
+	go run ./internal/gen/metrics docs/metrics.md
 
 fix-console: console/node_modules ## build the bundle of the console from its sources
 	$(BUNDLE_CONSOLE) --outfile=console/page/console.js

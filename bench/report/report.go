@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"tidemark/bench/result"
-	"tidemark/internal/docs/marked"
+	"tidemark/internal/gen/marked"
 )
 
 // measured is the file of the measurements, among the charts.

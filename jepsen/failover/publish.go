@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/docs/marked"
+	"tidemark/internal/gen/marked"
 	"tidemark/internal/testbed/plot"
 )
 
