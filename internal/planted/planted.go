@@ -123,6 +123,12 @@ const (
 	DeviceUnreadRedacted Bug = "device-unread-redacted"
 )
 
+// HooksPositionEarly moves the position of a hook past events before the endpoint has answered (internal/hooks).
+const HooksPositionEarly Bug = "hooks-position-early"
+
+// OfHooks returns the bugs of the hook server. Only a run with hooks can find them.
+func OfHooks() []Bug { return []Bug{HooksPositionEarly} }
+
 // OfDevices returns the bugs of package device.
 func OfDevices() []Bug {
 	return []Bug{DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted}
