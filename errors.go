@@ -7,7 +7,7 @@ import (
 )
 
 // The errors are grouped by what the caller knows when it gets one. Other packages wrap them and do
-// not declare their own for the same case. rpc/errors.go maps each of them to a gRPC status.
+// not declare their own for the same case. docs/errors.md lists how clients are told them.
 
 // Permanent: nothing was changed, and the same call will fail again.
 var (

@@ -14,8 +14,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/relay"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
-	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -90,12 +90,12 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	}
 	token, began := tokenOf(ctx), time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
-	if err := rpc.CheckSize(request.(proto.Message)); err != nil {
+	if err := requests.CheckSize(request.(proto.Message)); err != nil {
 		return err
 	}
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
-	caller := overload.Client{Class: rpc.ClassOf(method), Principal: token}
+	caller := overload.Client{Class: requests.ClassOf(method), Principal: token}
 	if err := c.calls.enter(bounded, caller); err != nil {
 		return err
 	}

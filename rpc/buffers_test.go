@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -15,7 +16,7 @@ import (
 // TestBuffersFit holds the memory of a request to about what admission counts for it.
 func TestBuffersFit(t *testing.T) {
 	t.Parallel()
-	for size := 4097; size <= maxRequestBytes; size = size*3/2 + 1 {
+	for size := 4097; size <= requests.MaxBytes; size = size*3/2 + 1 {
 		buffer := wire.Buffers.Get(size)
 		if len(*buffer) != size || cap(*buffer) > 4*size || size > 16<<10 && cap(*buffer) > 2*size {
 			t.Errorf("a buffer for %d bytes has %d and room for %d", size, len(*buffer), cap(*buffer))

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/reasons"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
@@ -114,7 +115,7 @@ func (s *Server) marked(ctx context.Context) context.Context {
 // done, and if it was, nobody here knows.
 func relayError(ctx context.Context, err error, sent bool) error {
 	switch {
-	case hasReason(status.Convert(err)):
+	case reasons.Given(status.Convert(err)):
 		return err
 	case sent:
 		return fmt.Errorf("%w: the leader was asked and did not answer: %w", tidemark.ErrOutcomeUnknown, err)

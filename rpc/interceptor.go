@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/reasons"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -156,7 +157,7 @@ func (s *Server) toldError(method string, err error) error {
 	told := StatusOf(err, s.options.Retries)
 	switch told.Code() {
 	case codes.Internal, codes.DataLoss:
-		if omitted, due := s.failures.Due(method + " " + reasonOf(err).name); due {
+		if omitted, due := s.failures.Due(method + " " + reasons.NameOf(err)); due {
 			s.options.Logger.Error("a call failed because of this node", "method", method, "error", err, "omitted",
 				omitted)
 		}

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
@@ -69,7 +70,7 @@ func newLeaderConnections(dial func(context.Context, cluster.Leader) (net.Conn, 
 		}),
 		// A leader that vanished without a word is noticed within the time of an election or two.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxRequestBytes), grpc.ForceCodecV2(newPooledCodec())),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(requests.MaxBytes), grpc.ForceCodecV2(newPooledCodec())),
 		experimental.WithBufferPool(wire.Buffers),
 		grpc.WithStaticStreamWindowSize(streamWindow),
 		grpc.WithStaticConnWindowSize(connectionWindow),

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
@@ -21,12 +22,12 @@ func TestEveryCallHasItsClass(t *testing.T) {
 	t.Parallel()
 	methods := newMetrics().methods
 	for _, method := range methods {
-		if _, ok := classByMethod[method.name]; !ok {
-			t.Errorf("%s has no class: give it one in classes.go and in docs/overload.md", method.name)
+		if _, ok := requests.ClassByMethod[method.name]; !ok {
+			t.Errorf("%s has no class: give it one in package requests and in docs/overload.md", method.name)
 		}
 	}
-	if len(classByMethod) != len(methods) {
-		t.Errorf("%d methods have a class, of %d", len(classByMethod), len(methods))
+	if len(requests.ClassByMethod) != len(methods) {
+		t.Errorf("%d methods have a class, of %d", len(requests.ClassByMethod), len(methods))
 	}
 }
 

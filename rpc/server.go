@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/reflection"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/overload/retryafter"
@@ -160,10 +161,6 @@ func New(o Options) (*Server, error) {
 // Service returns the service behind the door, for other doors of the node.
 func (s *Server) Service() *service.Service { return s.service }
 
-// maxRequestBytes bounds one request as it is received: the largest batch, and for each of its messages
-// the names and the encoding that MaxBatchBytes does not count.
-const maxRequestBytes = tidemark.MaxBatchBytes + tidemark.MaxBatchMessages*(tidemark.MaxTimelineIDBytes+256) + 1<<20
-
 // streamWindow and connectionWindow are how much is sent to this node before it is read: less than a
 // stream may hold, and enough for 20 MB/s over a link of 50 ms. They are set because gRPC measures what
 // it would choose itself with a ping for nearly every message that comes alone, and each ping wakes both
@@ -193,7 +190,7 @@ func (s *Server) serverOptions() []grpc.ServerOption {
 		experimental.BufferPool(wire.Buffers),
 		grpc.WriteBufferSize(writeBufferBytes),
 		grpc.NumStreamWorkers(callWorkers),
-		grpc.MaxRecvMsgSize(maxRequestBytes),
+		grpc.MaxRecvMsgSize(requests.MaxBytes),
 		grpc.MaxHeaderListSize(maxHeaderBytes),
 		grpc.MaxConcurrentStreams(transport.MaxConnectionCalls),
 		grpc.StaticStreamWindowSize(streamWindow),

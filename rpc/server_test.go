@@ -24,6 +24,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
+	"tidemark/internal/api/reasons"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
@@ -112,7 +113,7 @@ func testShortDeadlines(t *testing.T) {
 		if node.count() == before {
 			reason = "DEADLINE_EXCEEDED"
 		}
-		if got := reasonOf(err).name; got != reason {
+		if got := reasons.NameOf(err); got != reason {
 			t.Errorf("%T: %s, and %d were proposed", request, got, node.count()-before)
 		}
 		if err := call(soon, d, request); err == nil {

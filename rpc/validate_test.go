@@ -18,6 +18,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm/fsmpb"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -258,7 +259,7 @@ func testUndecodableRequests(t *testing.T) {
 			grpc.ForceCodecV2(rawCodec{}))
 		wantInvalid(t, err, field, name)
 	}
-	err := call(testContext(t), d, anAppend(func(r *pb.AppendRequest) { r.Payload = make([]byte, maxRequestBytes) }))
+	err := call(testContext(t), d, anAppend(func(r *pb.AppendRequest) { r.Payload = make([]byte, requests.MaxBytes) }))
 	if status.Code(err) != codes.ResourceExhausted || !strings.Contains(err.Error(), "larger than max") {
 		t.Errorf("too large a request got %v", err)
 	}

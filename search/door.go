@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -62,7 +62,7 @@ func (d *door) Search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Sear
 	if ctx, err = d.signIn(ctx); err == nil {
 		answer, err = d.server.search(ctx, r)
 	}
-	return answer, rpc.StatusOf(err, nil).Err()
+	return answer, reasons.StatusOf(err, nil).Err()
 }
 
 // EraseIndex implements pb.SearchServiceServer.
@@ -71,7 +71,7 @@ func (d *door) EraseIndex(ctx context.Context, _ *pb.EraseIndexRequest) (*pb.Era
 	if err == nil {
 		err = d.server.erase(ctx)
 	}
-	return &pb.EraseIndexResponse{}, rpc.StatusOf(err, nil).Err()
+	return &pb.EraseIndexResponse{}, reasons.StatusOf(err, nil).Err()
 }
 
 // signIn is authenticate for a call of gRPC.

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -42,7 +42,7 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	before := s.progress.Load() // the snapshot has at least this
 	err = s.index.view(func(reader *snapshot) error { return q.answer(ctx, reader, v, answer) })
 	if errors.Is(err, context.DeadlineExceeded) {
-		timeout := rpc.StatusOf(err, nil).Proto() // which has only the text of context.DeadlineExceeded
+		timeout := reasons.StatusOf(err, nil).Proto() // which has only the text of context.DeadlineExceeded
 		timeout.Message += fmt.Sprintf(": the limit of a query is %v; add words, or name a timeline", s.timeout)
 		err = status.ErrorProto(timeout)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 )
 
 type metrics struct {
@@ -39,5 +39,5 @@ func newMetrics(s *Server) *metrics {
 }
 
 func (m *metrics) count(err error, took time.Duration) {
-	m.queries.WithLabelValues(rpc.StatusOf(err, nil).Code().String()).Observe(took.Seconds())
+	m.queries.WithLabelValues(reasons.StatusOf(err, nil).Code().String()).Observe(took.Seconds())
 }

@@ -10,14 +10,7 @@ import (
 )
 
 // NotLeaderError names the node that leads. It is tidemark.ErrNotLeader.
-type NotLeaderError struct{ Leader cluster.Leader }
-
-func (e *NotLeaderError) Error() string {
-	return fmt.Sprintf("%v; %s at %s is", tidemark.ErrNotLeader, e.Leader.ID, e.Leader.ClientAddress)
-}
-
-// Unwrap makes it tidemark.ErrNotLeader.
-func (e *NotLeaderError) Unwrap() error { return tidemark.ErrNotLeader }
+type NotLeaderError = cluster.NotLeaderError
 
 // finalErrors are those with which the same call fails again.
 var finalErrors = []error{

@@ -43,7 +43,7 @@ func onLeader[T any](ctx context.Context, s *Service, do func(context.Context) (
 			return result, err
 		}
 		if leader.ID != "" {
-			return result, &NotLeaderError{leader}
+			return result, &NotLeaderError{Leader: leader}
 		}
 	}
 }

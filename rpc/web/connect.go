@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"tidemark"
-	"tidemark/rpc"
+	"tidemark/internal/api/requests"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -170,7 +170,7 @@ func (c codec) UnmarshalRead(_ context.Context, from io.Reader, into any) error 
 
 // FromProtobuf decodes a request. Its error wraps tidemark.ErrInvalid.
 func FromProtobuf(body []byte, m proto.Message) error {
-	if err := rpc.CheckParts(body, m.ProtoReflect().Descriptor()); err != nil {
+	if err := requests.CheckParts(body, m.ProtoReflect().Descriptor()); err != nil {
 		return err
 	}
 	if proto.Unmarshal(body, m) != nil {

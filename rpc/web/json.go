@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/rpc"
+	"tidemark/internal/api/requests"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -42,8 +42,8 @@ func FromJSON(body []byte, m proto.Message) error {
 	if request, ok := m.(*pb.AppendRequest); ok && scanAppendRequest(body, request) {
 		return nil
 	}
-	if countObjects(body) > rpc.MaxRequestParts {
-		return rpc.ErrTooManyParts
+	if countObjects(body) > requests.MaxRequestParts {
+		return requests.ErrTooManyParts
 	}
 	if err := checkValues(body); err != nil {
 		return err

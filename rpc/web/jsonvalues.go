@@ -3,7 +3,7 @@ package web
 import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tidemark/rpc"
+	"tidemark/internal/api/requests"
 )
 
 const (
@@ -20,10 +20,10 @@ type container struct {
 	values int
 }
 
-// checkValues is the part of rpc.CheckParts that bounds lists and maps, for JSON. It counts the commas between
-// values. Commas after objects separate messages, which rpc.MaxRequestParts bounds.
+// checkValues is the part of requests.CheckParts that bounds lists and maps, for JSON. It counts the commas between
+// values. Commas after objects separate messages, which requests.MaxRequestParts bounds.
 func checkValues(text []byte) error {
-	if len(text) <= rpc.MaxItemValues {
+	if len(text) <= requests.MaxItemValues {
 		return nil
 	}
 	var (
@@ -54,8 +54,8 @@ func checkValues(text []byte) error {
 			}
 			inner := &open[depth-1]
 			inner.values++
-			if all++; inner.values >= rpc.MaxItemValues || all >= rpc.MaxRequestValues {
-				return rpc.TooManyValues(inner.field())
+			if all++; inner.values >= requests.MaxItemValues || all >= requests.MaxRequestValues {
+				return requests.TooManyValues(inner.field())
 			}
 		}
 		if i < len(text) {

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark/internal/api/problem"
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -34,7 +34,7 @@ func (d *Door) Problem(err error) *pb.Problem {
 
 // problemOf returns what a client is told of an error, also as a status.
 func (d *Door) problemOf(err error) (*pb.Problem, *status.Status) {
-	told := rpc.StatusOf(err, d.options.Retries)
+	told := reasons.StatusOf(err, d.options.Retries)
 	exact, _ := errors.AsType[withStatus](err)
 	return problem.Of(told, exact.status, d.options.Retries), told
 }
@@ -71,7 +71,7 @@ func isEventSource(r *http.Request) bool {
 
 // errorOfItem returns the error of a subscription as that of a call.
 func errorOfItem(item *pb.Error, timeline string) error {
-	info := &errdetails.ErrorInfo{Reason: item.GetReason(), Domain: rpc.Domain, Metadata: item.GetMetadata()}
+	info := &errdetails.ErrorInfo{Reason: item.GetReason(), Domain: reasons.Domain, Metadata: item.GetMetadata()}
 	if info.Metadata == nil {
 		info.Metadata = map[string]string{}
 	}

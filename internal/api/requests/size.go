@@ -1,4 +1,6 @@
-package rpc
+// Package requests has what every server checks of a request before it acts on it: its size, the number of its parts,
+// and its class of overload.
+package requests
 
 import (
 	"fmt"
@@ -9,12 +11,16 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
+// MaxBytes bounds one request as it is received: the largest batch, and for each of its messages
+// the names and the encoding that MaxBatchBytes does not count.
+const MaxBytes = tidemark.MaxBatchBytes + tidemark.MaxBatchMessages*(tidemark.MaxTimelineIDBytes+256) + 1<<20
+
 // CheckSize refuses a request that is larger than a node receives by gRPC. A server that forwards requests calls it
 // first, because the refusal of gRPC names no field and has the code of an overload. The error wraps
 // tidemark.ErrInvalid, and names the payload if that is the cause.
 func CheckSize(request proto.Message) error {
 	size := proto.Size(request)
-	if size <= maxRequestBytes {
+	if size <= MaxBytes {
 		return nil
 	}
 	field, bytes, limit := "payload", 0, tidemark.MaxPayloadBytes
@@ -38,5 +44,5 @@ func CheckSize(request proto.Message) error {
 	if bytes > limit {
 		return tidemark.Invalid(field, "has %d bytes; limit is %d bytes", bytes, limit)
 	}
-	return tidemark.Invalid("request", "has %d bytes; limit is %d bytes", size, maxRequestBytes)
+	return tidemark.Invalid("request", "has %d bytes; limit is %d bytes", size, MaxBytes)
 }

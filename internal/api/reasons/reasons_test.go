@@ -1,4 +1,4 @@
-package rpc
+package reasons
 
 import (
 	"context"
@@ -28,7 +28,7 @@ import (
 func TestEverySentinelIsMapped(t *testing.T) {
 	t.Parallel()
 	declared := map[string]bool{}
-	files, err := filepath.Glob("../*.go")
+	files, err := filepath.Glob("../../../*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestEverySentinelIsMapped(t *testing.T) {
 			len(declared))
 	}
 	mapped := map[string]bool{}
-	ast.Inspect(parse(t, "errors.go"), func(n ast.Node) bool {
+	ast.Inspect(parse(t, "reasons.go"), func(n ast.Node) bool {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok || spec.Names[0].Name != "reasons" {
 			return true
@@ -88,7 +88,7 @@ func parse(t *testing.T, file string) *ast.File {
 // column retry exactly if it is final.
 func TestEveryReasonIsDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/errors.md")
+	page, err := os.ReadFile("../../../docs/errors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func TestWrappedErrorsMap(t *testing.T) {
 			if hasRetry != (r.retryAfter > 0) {
 				t.Errorf("%s: RetryInfo is there: %v", r.name, hasRetry)
 			}
-			item := toItem(err)
+			item := ItemOf(err)
 			if item.GetReason() != info.GetReason() || codes.Code(item.GetCode()) != r.code {
 				t.Errorf("%s: an item is told %v", r.name, item)
 			}
@@ -183,7 +183,7 @@ func TestNothingInternalLeaks(t *testing.T) {
 		fmt.Errorf("%w: %w", tidemark.ErrOutcomeUnknown, secret),
 		fmt.Errorf("%w: %w", secret, context.Canceled),
 	} {
-		if text := toStatus(err).String() + toItem(err).String(); strings.Contains(text, "/var/lib") ||
+		if text := toStatus(err).String() + ItemOf(err).String(); strings.Contains(text, "/var/lib") ||
 			strings.Contains(text, "input/output") {
 			t.Errorf("a client is told %s", text)
 		}
@@ -198,4 +198,19 @@ func TestStatusPassesThrough(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 	wantReason(t, toStatus(errors.New("x")).Err(), codes.Internal, "INTERNAL")
+}
+
+func toStatus(err error) *status.Status { return StatusOf(err, nil) }
+
+func wantReason(t *testing.T, err error, code codes.Code, reason string) (*errdetails.ErrorInfo, []any) {
+	t.Helper()
+	told := status.Convert(err)
+	if told.Code() != code || len(told.Details()) == 0 {
+		t.Fatalf("got %v; want %v with the reason %s", err, code, reason)
+	}
+	info, _ := told.Details()[0].(*errdetails.ErrorInfo)
+	if info.GetReason() != reason || info.GetDomain() != Domain {
+		t.Fatalf("got %v; want the reason %s", info, reason)
+	}
+	return info, told.Details()
 }

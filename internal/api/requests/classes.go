@@ -1,15 +1,9 @@
-package rpc
+package requests
 
 import (
-	"context"
 	"path"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/peer"
-
-	"tidemark/internal/auth/authn"
 	"tidemark/internal/overload"
-	"tidemark/rpc/service"
 )
 
 // classes has the methods of each class. docs/overload.md has the same as a table.
@@ -31,8 +25,8 @@ var classes = map[overload.Class][]string{
 	overload.Bulk:   {"Changes", "Audit", "Backup"},
 }
 
-// classByMethod has the class of each method by its name.
-var classByMethod = func() map[string]overload.Class {
+// ClassByMethod has the class of each method by its name.
+var ClassByMethod = func() map[string]overload.Class {
 	byName := map[string]overload.Class{}
 	for class, methods := range classes {
 		for _, name := range methods {
@@ -43,26 +37,4 @@ var classByMethod = func() map[string]overload.Class {
 }()
 
 // ClassOf returns the class of a method, given as /PACKAGE.SERVICE/METHOD.
-func ClassOf(fullMethod string) overload.Class { return classByMethod[path.Base(fullMethod)] }
-
-// ofClient returns the context of a call with who makes it. The address of a member that passes a call on says
-// nothing about that.
-func ofClient(ctx context.Context, method string) context.Context {
-	c := overload.Client{Class: classByMethod[method]}
-	if caller := authn.CallerOf(ctx); caller != nil {
-		if c.Network = overload.NetworkOf(caller.From); caller.Method != authn.Anonymous {
-			c.Principal = caller.Who()
-		}
-	} else if from, ok := peer.FromContext(ctx); ok && !isForwarded(ctx) {
-		c.Network = overload.NetworkOfAddr(from.Addr)
-	}
-	return service.WithClient(ctx, c)
-}
-
-// clientStream is a stream with the context of ofClient.
-type clientStream struct {
-	grpc.ServerStream
-	ctx context.Context
-}
-
-func (s clientStream) Context() context.Context { return s.ctx }
+func ClassOf(fullMethod string) overload.Class { return ClassByMethod[path.Base(fullMethod)] }

@@ -1,4 +1,4 @@
-package rpc
+package requests
 
 import (
 	"google.golang.org/protobuf/encoding/protowire"
@@ -26,11 +26,6 @@ const (
 func TooManyValues(field string) error {
 	return tidemark.Invalid(field, "has too many values; limit is %d in a request or item, and %d in all items",
 		MaxItemValues, MaxRequestValues)
-}
-
-// HasTooManyParts reports whether CheckParts refuses a request.
-func HasTooManyParts(encoded []byte, of protoreflect.MessageDescriptor) bool {
-	return CheckParts(encoded, of) != nil
 }
 
 // CheckParts returns an error that wraps tidemark.ErrInvalid if an encoded request of a type is beyond

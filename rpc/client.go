@@ -1,0 +1,35 @@
+package rpc
+
+import (
+	"context"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/peer"
+
+	"tidemark/internal/api/requests"
+	"tidemark/internal/auth/authn"
+	"tidemark/internal/overload"
+	"tidemark/rpc/service"
+)
+
+// ofClient returns the context of a call with who makes it. The address of a member that passes a call on says
+// nothing about that.
+func ofClient(ctx context.Context, method string) context.Context {
+	c := overload.Client{Class: requests.ClassByMethod[method]}
+	if caller := authn.CallerOf(ctx); caller != nil {
+		if c.Network = overload.NetworkOf(caller.From); caller.Method != authn.Anonymous {
+			c.Principal = caller.Who()
+		}
+	} else if from, ok := peer.FromContext(ctx); ok && !isForwarded(ctx) {
+		c.Network = overload.NetworkOfAddr(from.Addr)
+	}
+	return service.WithClient(ctx, c)
+}
+
+// clientStream is a stream with the context of ofClient.
+type clientStream struct {
+	grpc.ServerStream
+	ctx context.Context
+}
+
+func (s clientStream) Context() context.Context { return s.ctx }
