@@ -1,0 +1,19 @@
+// Package pause waits for a time, or until the work is called off.
+package pause
+
+import (
+	"context"
+	"time"
+)
+
+// For waits for d. It returns false if ctx ends first.
+func For(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
