@@ -12,7 +12,6 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/requests"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 const jsonType = "application/json"
@@ -20,13 +19,6 @@ const jsonType = "application/json"
 // ToJSON returns a message on one line. Fields have the names of the .proto files, as on the command line, and are
 // there even if they are zero. 64-bit numbers are strings.
 func ToJSON(m proto.Message) ([]byte, error) {
-	if response, ok := m.(*pb.AppendResponse); ok && response.GetServerTime().IsValid() {
-		return appendResponseJSON(response), nil
-	}
-	return byProtojson(m)
-}
-
-func byProtojson(m proto.Message) ([]byte, error) {
 	encoded, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(m)
 	if err != nil {
 		return nil, err
@@ -39,9 +31,6 @@ func byProtojson(m proto.Message) ([]byte, error) {
 
 // FromJSON decodes a request. It refuses unknown fields, as the API does. Its error wraps tidemark.ErrInvalid.
 func FromJSON(body []byte, m proto.Message) error {
-	if request, ok := m.(*pb.AppendRequest); ok && scanAppendRequest(body, request) {
-		return nil
-	}
 	if countObjects(body) > requests.MaxRequestParts {
 		return requests.ErrTooManyParts
 	}
