@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"bytes"
-	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -107,9 +106,6 @@ func (c *socket) listen(s *session, first bool) {
 			c.early = next
 		}
 		idle.hasty = false
-		if encrypted, ok := c.conn.(*tls.Conn); ok {
-			releaseTLSBuffers(encrypted)
-		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
