@@ -6,9 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tidemark"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -116,9 +115,9 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 
 // do does a request after the first, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
-	call := func(method string, request, reply proto.Message) error {
+	if call, ok := relay.CallOf(r, answer); ok {
 		ctx := context.WithValue(withToken(s.gateway.ctx, s.token), sessionKey{}, s)
-		return s.gateway.cluster.Invoke(ctx, method, request, reply)
+		return s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
 	}
 	switch r := r.GetRequest().(type) {
 	case *pb.DeviceFrame_Renew:
@@ -130,37 +129,6 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_Unsubscribe:
 		s.unsubscribe(tidemark.TimelineID(r.Unsubscribe))
 		return nil
-	case *pb.DeviceFrame_Append:
-		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{}}
-		return call(pb.TimelineService_Append_FullMethodName, r.Append, answer.GetAppend())
-	case *pb.DeviceFrame_Ack:
-		answer.Content = &pb.GatewayFrame_Ack{Ack: &pb.AckResponse{}}
-		return call(pb.TimelineService_Ack_FullMethodName, r.Ack, answer.GetAck())
-	case *pb.DeviceFrame_Sync:
-		answer.Content = &pb.GatewayFrame_Sync{Sync: &pb.SyncResponse{}}
-		return call(pb.TimelineService_Sync_FullMethodName, r.Sync, answer.GetSync())
-	case *pb.DeviceFrame_Revise:
-		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{}}
-		return call(pb.TimelineService_Revise_FullMethodName, r.Revise, answer.GetRevise())
-	case *pb.DeviceFrame_Read:
-		answer.Content = &pb.GatewayFrame_Read{Read: &pb.ReadResponse{}}
-		return call(pb.TimelineService_Read_FullMethodName, r.Read, answer.GetRead())
-	case *pb.DeviceFrame_Verify:
-		answer.Content = &pb.GatewayFrame_Verify{Verify: &pb.VerifyResponse{}}
-		return call(pb.TimelineService_Verify_FullMethodName, r.Verify, answer.GetVerify())
-	case *pb.DeviceFrame_ListCursors:
-		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
-		return call(pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors())
-	case *pb.DeviceFrame_SetParticipants:
-		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: &pb.SetParticipantsResponse{}}
-		return call(pb.TimelineService_SetParticipants_FullMethodName, r.SetParticipants, answer.GetSetParticipants())
-	case *pb.DeviceFrame_ListParticipants:
-		list := &pb.ListParticipantsResponse{}
-		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: list}
-		return call(pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, list)
-	case *pb.DeviceFrame_Signal:
-		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
-		return call(pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled())
 	case *pb.DeviceFrame_Watch:
 		return s.watch(r.Watch)
 	}

@@ -16,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -125,10 +126,10 @@ func (s *session) serve(requests <-chan *pb.DeviceFrame) {
 
 // do does a request, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
-	ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
-	defer cancel()
-	call := func(method string, request, reply proto.Message) error {
-		return s.client.Forward(ctx, method, request, reply)
+	if call, ok := relay.CallOf(r, answer); ok {
+		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
+		defer cancel()
+		return s.client.Forward(ctx, call.Method, call.Request, call.Reply)
 	}
 	switch r := r.GetRequest().(type) {
 	case *pb.DeviceFrame_Hello:
@@ -145,38 +146,6 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 		defer s.mu.Unlock()
 		s.unsubscribe(r.Unsubscribe)
 		return nil
-	case *pb.DeviceFrame_Append:
-		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{}}
-		return call(pb.TimelineService_Append_FullMethodName, r.Append, answer.GetAppend())
-	case *pb.DeviceFrame_Ack:
-		answer.Content = &pb.GatewayFrame_Ack{Ack: &pb.AckResponse{}}
-		return call(pb.TimelineService_Ack_FullMethodName, r.Ack, answer.GetAck())
-	case *pb.DeviceFrame_Sync:
-		answer.Content = &pb.GatewayFrame_Sync{Sync: &pb.SyncResponse{}}
-		return call(pb.TimelineService_Sync_FullMethodName, r.Sync, answer.GetSync())
-	case *pb.DeviceFrame_Revise:
-		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{}}
-		return call(pb.TimelineService_Revise_FullMethodName, r.Revise, answer.GetRevise())
-	case *pb.DeviceFrame_Read:
-		answer.Content = &pb.GatewayFrame_Read{Read: &pb.ReadResponse{}}
-		return call(pb.TimelineService_Read_FullMethodName, r.Read, answer.GetRead())
-	case *pb.DeviceFrame_Verify:
-		answer.Content = &pb.GatewayFrame_Verify{Verify: &pb.VerifyResponse{}}
-		return call(pb.TimelineService_Verify_FullMethodName, r.Verify, answer.GetVerify())
-	case *pb.DeviceFrame_ListCursors:
-		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
-		return call(pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors())
-	case *pb.DeviceFrame_SetParticipants:
-		reply := &pb.SetParticipantsResponse{}
-		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: reply}
-		return call(pb.TimelineService_SetParticipants_FullMethodName, r.SetParticipants, reply)
-	case *pb.DeviceFrame_ListParticipants:
-		reply := &pb.ListParticipantsResponse{}
-		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: reply}
-		return call(pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, reply)
-	case *pb.DeviceFrame_Signal:
-		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
-		return call(pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled())
 	}
 	return tidemark.Invalid("frame", "has a request that needs a gateway")
 }

@@ -1,0 +1,53 @@
+package relay
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// Call is a call of the API that a frame of a device stands for.
+type Call struct {
+	Method         string
+	Request, Reply proto.Message
+}
+
+// CallOf returns the call of a frame, and puts its empty reply into answer. It returns false for a frame that the
+// session must answer itself.
+func CallOf(frame *pb.DeviceFrame, answer *pb.GatewayFrame) (Call, bool) {
+	switch r := frame.GetRequest().(type) {
+	case *pb.DeviceFrame_Append:
+		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{}}
+		return Call{pb.TimelineService_Append_FullMethodName, r.Append, answer.GetAppend()}, true
+	case *pb.DeviceFrame_Ack:
+		answer.Content = &pb.GatewayFrame_Ack{Ack: &pb.AckResponse{}}
+		return Call{pb.TimelineService_Ack_FullMethodName, r.Ack, answer.GetAck()}, true
+	case *pb.DeviceFrame_Sync:
+		answer.Content = &pb.GatewayFrame_Sync{Sync: &pb.SyncResponse{}}
+		return Call{pb.TimelineService_Sync_FullMethodName, r.Sync, answer.GetSync()}, true
+	case *pb.DeviceFrame_Revise:
+		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{}}
+		return Call{pb.TimelineService_Revise_FullMethodName, r.Revise, answer.GetRevise()}, true
+	case *pb.DeviceFrame_Read:
+		answer.Content = &pb.GatewayFrame_Read{Read: &pb.ReadResponse{}}
+		return Call{pb.TimelineService_Read_FullMethodName, r.Read, answer.GetRead()}, true
+	case *pb.DeviceFrame_Verify:
+		answer.Content = &pb.GatewayFrame_Verify{Verify: &pb.VerifyResponse{}}
+		return Call{pb.TimelineService_Verify_FullMethodName, r.Verify, answer.GetVerify()}, true
+	case *pb.DeviceFrame_ListCursors:
+		answer.Content = &pb.GatewayFrame_ListCursors{ListCursors: &pb.ListCursorsResponse{}}
+		return Call{pb.TimelineService_ListCursors_FullMethodName, r.ListCursors, answer.GetListCursors()}, true
+	case *pb.DeviceFrame_SetParticipants:
+		reply := &pb.SetParticipantsResponse{}
+		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: reply}
+		return Call{pb.TimelineService_SetParticipants_FullMethodName, r.SetParticipants, reply}, true
+	case *pb.DeviceFrame_ListParticipants:
+		reply := &pb.ListParticipantsResponse{}
+		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: reply}
+		return Call{pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, reply}, true
+	case *pb.DeviceFrame_Signal:
+		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
+		return Call{pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled()}, true
+	}
+	return Call{}, false
+}
