@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"tidemark"
+	"tidemark/internal/api/coder"
 )
 
 // entryVersion is the version of the entries that AppendEntry returns. It names the rules by which
@@ -57,67 +59,76 @@ func TimeOf(data []byte) (tidemark.Time, error) {
 // decodeEntry decodes the data of a log entry. It reuses the memory of commands.
 func decodeEntry(data []byte, commands [][]byte) (e entry, err error) {
 	e.commands = commands[:0]
-	var c coder
-	if c.read("entry", data); len(data) == 0 {
-		c.damaged(io.ErrUnexpectedEOF)
+	var c coder.Coder
+	if c.ReadStrictly("entry", data); len(data) == 0 {
+		c.Damaged(io.ErrUnexpectedEOF)
 	}
 	switch {
-	case c.err != nil:
-		return e, c.err
-	case !c.is(1, protowire.VarintType):
+	case c.Err() != nil:
+		return e, c.Err()
+	case !c.Is(1, protowire.VarintType):
 		return e, fmt.Errorf("%w: entry does not begin with its version", tidemark.ErrCorrupt)
-	case c.next.value != entryVersion: // checked before the next field is read, which may be anything
+	case c.Value() != entryVersion: // checked before the next field is read, which may be anything
 		return e, fmt.Errorf("%w: entry has version %d, and this build knows only %d",
-			tidemark.ErrNewerFormat, c.next.value, entryVersion)
+			tidemark.ErrNewerFormat, c.Value(), entryVersion)
 	}
-	c.advance(2)
-	timed := c.is(2, protowire.Fixed64Type)
-	instant(&c, 2, &e.leaderTime, 0)
-	for c.is(3, protowire.BytesType) {
-		e.commands = append(e.commands, c.next.bytes)
-		c.advance(3)
+	c.Advance(2)
+	timed := c.Is(2, protowire.Fixed64Type)
+	coder.Instant(&c, 2, &e.leaderTime, 0)
+	for c.Is(3, protowire.BytesType) {
+		e.commands = append(e.commands, c.Bytes())
+		c.Advance(3)
 	}
-	if c.end(); c.err == nil && !timed {
+	if c.Unread(); c.Err() == nil && !timed {
 		return e, fmt.Errorf("%w: entry has no leader time", tidemark.ErrCorrupt)
 	}
-	return e, c.err
+	return e, c.Err()
 }
+
+// encodeBuffers hold a command while its size is not known yet. A larger one moves to memory of its own.
+var encodeBuffers = sync.Pool{New: func() any { return new([encodeBufferBytes]byte) }}
+
+const encodeBufferBytes = 64 << 10
 
 // encode returns the command for AppendEntry.
 func encode(cmd *command) []byte {
-	c := coder{mode: measuring}
+	buffer := encodeBuffers.Get().(*[encodeBufferBytes]byte)
+	defer encodeBuffers.Put(buffer)
+	c := coder.Coder{Out: buffer[:0]}
+	mark := c.Enter(cmd.kind, 0)
 	cmd.fields(&c)
-	c.mode, c.out = writing, make([]byte, 0, protowire.SizeTag(cmd.kind)+protowire.SizeBytes(c.size))
-	c.out = protowire.AppendTag(c.out, cmd.kind, protowire.BytesType)
-	c.out = protowire.AppendVarint(c.out, uint64(c.size))
-	cmd.fields(&c)
-	return c.out
+	c.Close(mark)
+	if cap(c.Out) > len(buffer) {
+		return c.Out
+	}
+	return slices.Clone(c.Out)
 }
 
 // decodeCommand decodes one command of an entry.
 func decodeCommand(data []byte, cmd *command) error {
 	*cmd = command{}
-	var c coder
-	if c.read("command", data); len(data) == 0 {
-		c.damaged(io.ErrUnexpectedEOF)
+	var c coder.Coder
+	if c.ReadStrictly("command", data); len(data) == 0 {
+		c.Damaged(io.ErrUnexpectedEOF)
 	}
-	if c.next.wire != protowire.BytesType {
-		c.end()
+	kind, wire := c.Next()
+	if wire != protowire.BytesType {
+		c.Unread()
 	}
-	if c.err != nil {
-		return c.err
+	if c.Err() != nil {
+		return c.Err()
 	}
-	kind, more := c.next.number, len(c.rest) > 0
+	more := c.Left() > 0
 	if int(kind) >= len(kindNames) || kindNames[kind] == "" {
 		return fmt.Errorf("%w: command has the unknown kind %d", tidemark.ErrNewerFormat, kind)
 	}
 	cmd.kind = kind
-	c.read(kindNames[kind], c.next.bytes)
+	c.ReadStrictly(kindNames[kind], c.Bytes())
 	cmd.fields(&c)
-	if c.end(); c.err == nil && more {
+	if c.Unread(); c.Err() == nil && more {
 		return fmt.Errorf("%w: command has more than one kind", tidemark.ErrCorrupt)
 	}
-	return c.err
+	return c.Err()
 }
 
 // Grows reports whether an encoded command adds to the stored data. A node with a full disk refuses

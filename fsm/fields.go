@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"tidemark"
+	"tidemark/internal/api/coder"
 )
 
 // This file is fsmpb/command.proto for package fsm: each message has one function that lists its
@@ -116,7 +117,7 @@ type command struct {
 	participants *SetParticipants
 }
 
-func (cmd *command) fields(c *coder) {
+func (cmd *command) fields(c *coder.Coder) {
 	switch cmd.kind {
 	case kindAppend:
 		cmd.append.fields(c)
@@ -125,7 +126,7 @@ func (cmd *command) fields(c *coder) {
 	case kindAck:
 		cmd.ack.fields(c)
 	case kindRaiseLevel:
-		number(c, 1, &cmd.raiseLevel.Level)
+		coder.Number(c, 1, &cmd.raiseLevel.Level)
 	case kindSetRecipients:
 		cmd.setRecipients.fields(c)
 	case kindTrim:
@@ -149,7 +150,7 @@ func (cmd *command) fields(c *coder) {
 	case kindTidy:
 		cmd.tidy.fields(c)
 	case kindSettle:
-		number(c, 1, &cmd.settle.Index)
+		coder.Number(c, 1, &cmd.settle.Index)
 	case kindChangeAccess:
 		allocated(&cmd.changeAccess).fields(c)
 	case kindAct:
@@ -167,215 +168,214 @@ func allocated[T any](pointer **T) *T {
 	return *pointer
 }
 
-func (a *Append) fields(c *coder) {
+func (a *Append) fields(c *coder.Coder) {
 	d := &a.Draft
-	text(c, 1, &d.Timeline)
-	text(c, 2, &d.ID)
-	text(c, 3, &d.Sender)
-	text(c, 4, &d.Type)
+	coder.Text(c, 1, &d.Timeline)
+	coder.Text(c, 2, &d.ID)
+	coder.Text(c, 3, &d.Sender)
+	coder.Text(c, 4, &d.Type)
 	attributes(c, 5, &d.Attributes)
-	instant(c, 6, &d.ClientTime, tidemark.NoTime)
-	optional(c, 7, &a.Expected)
-	payload(c, 8, &d.Payload)
-	flag(c, 9, &a.FanOut.Recipients)
-	texts(c, 10, &a.FanOut.Inboxes)
-	flag(c, 11, &a.AdvanceSender)
-	flag(c, 12, &a.Participant)
+	coder.Instant(c, 6, &d.ClientTime, tidemark.NoTime)
+	coder.Optional(c, 7, &a.Expected)
+	coder.Payload(c, 8, &d.Payload)
+	coder.Flag(c, 9, &a.FanOut.Recipients)
+	coder.Texts(c, 10, &a.FanOut.Inboxes)
+	coder.Flag(c, 11, &a.AdvanceSender)
+	coder.Flag(c, 12, &a.Participant)
 }
 
-func attributes(c *coder, n protowire.Number, values *tidemark.Attributes) {
-	for a := range messages(c, n, "attribute", (*[]tidemark.Attribute)(values)) {
-		text(c, 1, &a.Key)
-		text(c, 2, &a.Value)
+func attributes(c *coder.Coder, n protowire.Number, values *tidemark.Attributes) {
+	for a := range coder.Messages(c, n, "attribute", (*[]tidemark.Attribute)(values)) {
+		coder.Text(c, 1, &a.Key)
+		coder.Text(c, 2, &a.Value)
 	}
 }
 
-func (b *AppendBatch) fields(c *coder) {
-	for item := range messages(c, 1, "append", &b.Items) {
+func (b *AppendBatch) fields(c *coder.Coder) {
+	for item := range coder.Messages(c, 1, "append", &b.Items) {
 		item.fields(c)
 	}
 }
 
-func (a *Ack) fields(c *coder) {
-	text(c, 1, &a.Reader)
-	for item := range messages(c, 2, "ack_item", &a.Items) {
-		text(c, 1, &item.Timeline)
-		optional(c, 2, &item.Delivered)
-		optional(c, 3, &item.Read)
-		optional(c, 4, &item.Floor)
-		flag(c, 5, &item.Participant)
+func (a *Ack) fields(c *coder.Coder) {
+	coder.Text(c, 1, &a.Reader)
+	for item := range coder.Messages(c, 2, "ack_item", &a.Items) {
+		coder.Text(c, 1, &item.Timeline)
+		coder.Optional(c, 2, &item.Delivered)
+		coder.Optional(c, 3, &item.Read)
+		coder.Optional(c, 4, &item.Floor)
+		coder.Flag(c, 5, &item.Participant)
 	}
-	flag(c, 3, &a.Rewind)
-	flag(c, 4, &a.Partial)
+	coder.Flag(c, 3, &a.Rewind)
+	coder.Flag(c, 4, &a.Partial)
 }
 
-func (s *SetRecipients) fields(c *coder) {
-	text(c, 1, &s.Timeline)
-	flag(c, 2, &s.Change.Replace)
-	texts(c, 3, &s.Change.Add)
-	texts(c, 4, &s.Change.Remove)
-	optional(c, 5, &s.Change.ExpectedVersion)
+func (s *SetRecipients) fields(c *coder.Coder) {
+	coder.Text(c, 1, &s.Timeline)
+	coder.Flag(c, 2, &s.Change.Replace)
+	coder.Texts(c, 3, &s.Change.Add)
+	coder.Texts(c, 4, &s.Change.Remove)
+	coder.Optional(c, 5, &s.Change.ExpectedVersion)
 }
 
-func (s *SetParticipants) fields(c *coder) {
-	text(c, 1, &s.Timeline)
-	for join := range messages(c, 2, "join", &s.Change.Add) {
-		text(c, 1, &join.User)
-		number(c, 2, &join.Role)
-		number(c, 3, &join.First)
+func (s *SetParticipants) fields(c *coder.Coder) {
+	coder.Text(c, 1, &s.Timeline)
+	for join := range coder.Messages(c, 2, "join", &s.Change.Add) {
+		coder.Text(c, 1, &join.User)
+		coder.Number(c, 2, &join.Role)
+		coder.Number(c, 3, &join.First)
 	}
-	texts(c, 3, &s.Change.Remove)
-	setting(c, 4, &s.Change.FanOut)
-	setting(c, 5, &s.Change.PrivateReadMarks)
-	optional(c, 6, &s.Change.ExpectedVersion)
-	for a := range message(c, 7, "append", &s.Message) {
+	coder.Texts(c, 3, &s.Change.Remove)
+	coder.Setting(c, 4, &s.Change.FanOut)
+	coder.Setting(c, 5, &s.Change.PrivateReadMarks)
+	coder.Optional(c, 6, &s.Change.ExpectedVersion)
+	for a := range coder.Message(c, 7, "append", &s.Message) {
 		a.fields(c)
 	}
 }
 
-func (t *Trim) fields(c *coder) {
-	text(c, 1, &t.Timeline)
-	number(c, 2, &t.First)
+func (t *Trim) fields(c *coder.Coder) {
+	coder.Text(c, 1, &t.Timeline)
+	coder.Number(c, 2, &t.First)
 }
 
-func (d *DeleteTimeline) fields(c *coder) {
-	text(c, 1, &d.Timeline)
-	optional(c, 2, &d.Expected)
+func (d *DeleteTimeline) fields(c *coder.Coder) {
+	coder.Text(c, 1, &d.Timeline)
+	coder.Optional(c, 2, &d.Expected)
 }
 
-func (u *UpdateTimeline) fields(c *coder) {
-	text(c, 1, &u.Timeline)
+func (u *UpdateTimeline) fields(c *coder.Coder) {
+	coder.Text(c, 1, &u.Timeline)
 	attributes(c, 2, &u.Set)
-	texts(c, 3, &u.Remove)
+	coder.Texts(c, 3, &u.Remove)
 }
 
-func (s *SetPolicy) fields(c *coder) {
+func (s *SetPolicy) fields(c *coder.Coder) {
 	p := &s.Policy
-	text(c, 1, &p.Prefix)
-	number(c, 2, &p.MaxAge)
-	number(c, 3, &p.MaxMessages)
-	number(c, 4, &p.MaxBytes)
-	flag(c, 5, &p.AckedByAll)
-	texts(c, 6, &p.AckedBy)
-	number(c, 7, &p.KeepAtLeast)
-	number(c, 8, &p.CursorMaxIdle)
-	number(c, 9, &p.CompactRevisionsAfter)
+	coder.Text(c, 1, &p.Prefix)
+	coder.Number(c, 2, &p.MaxAge)
+	coder.Number(c, 3, &p.MaxMessages)
+	coder.Number(c, 4, &p.MaxBytes)
+	coder.Flag(c, 5, &p.AckedByAll)
+	coder.Texts(c, 6, &p.AckedBy)
+	coder.Number(c, 7, &p.KeepAtLeast)
+	coder.Number(c, 8, &p.CursorMaxIdle)
+	coder.Number(c, 9, &p.CompactRevisionsAfter)
 }
 
-func (i *Import) fields(c *coder) {
-	text(c, 1, &i.Timeline)
-	number(c, 2, &i.First)
-	hash(c, 3, i.Previous[:])
-	for item := range messages(c, 4, "import_item", &i.Items) {
+func (i *Import) fields(c *coder.Coder) {
+	coder.Text(c, 1, &i.Timeline)
+	coder.Number(c, 2, &i.First)
+	coder.Hash(c, 3, i.Previous[:])
+	for item := range coder.Messages(c, 4, "import_item", &i.Items) {
 		item.fields(c)
 	}
-	instant(c, 5, &i.PreviousTime, 0)
+	coder.Instant(c, 5, &i.PreviousTime, 0)
 }
 
-func (i *ImportItem) fields(c *coder) {
+func (i *ImportItem) fields(c *coder.Coder) {
 	draftField(c, &i.Draft)
-	instant(c, 2, &i.ServerTime, 0)
-	hash(c, 3, i.Digest[:])
-	for r := range message(c, 4, "import_revision", &i.Revision) {
-		number(c, 1, &r.Number)
-		instant(c, 2, &r.Time, 0)
-		flag(c, 3, &r.Redacted)
-		hash(c, 4, r.Original[:])
+	coder.Instant(c, 2, &i.ServerTime, 0)
+	coder.Hash(c, 3, i.Digest[:])
+	for r := range coder.Message(c, 4, "import_revision", &i.Revision) {
+		coder.Number(c, 1, &r.Number)
+		coder.Instant(c, 2, &r.Time, 0)
+		coder.Flag(c, 3, &r.Redacted)
+		coder.Hash(c, 4, r.Original[:])
 	}
-	for r := range message(c, 5, "import_revises", &i.Revises) {
-		number(c, 1, &r.SeqID)
-		number(c, 2, &r.Number)
-		flag(c, 3, &r.Redacted)
-		hash(c, 4, r.Content[:])
-		flag(c, 5, &r.Superseded)
-		flag(c, 6, &r.Compacted)
+	for r := range coder.Message(c, 5, "import_revises", &i.Revises) {
+		coder.Number(c, 1, &r.SeqID)
+		coder.Number(c, 2, &r.Number)
+		coder.Flag(c, 3, &r.Redacted)
+		coder.Hash(c, 4, r.Content[:])
+		coder.Flag(c, 5, &r.Superseded)
+		coder.Flag(c, 6, &r.Compacted)
 	}
 }
 
-func (r *Revise) fields(c *coder) {
-	if c.mode == reading {
+func (r *Revise) fields(c *coder.Coder) {
+	if c.Reading() {
 		r.Draft.ClientTime = tidemark.NoTime // also if there is no draft
 	}
 	a := draftField(c, &r.Draft)
 	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant ||
 		a.Draft.ClientTime != tidemark.NoTime {
-		c.fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
+		c.Fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}
-	number(c, 2, &r.SeqID)
-	optional(c, 3, &r.Expected)
-	flag(c, 4, &r.Redact)
-	flag(c, 5, &r.Participant)
+	coder.Number(c, 2, &r.SeqID)
+	coder.Optional(c, 3, &r.Expected)
+	coder.Flag(c, 4, &r.Redact)
+	coder.Flag(c, 5, &r.Participant)
 }
 
 // draftField is field 1, an Append that stands for its draft. It returns the Append.
-func draftField(c *coder, d *tidemark.Draft) (a Append) {
+func draftField(c *coder.Coder, d *tidemark.Draft) (a Append) {
 	a.Draft = *d
-	if c.mode != reading || c.is(1, protowire.BytesType) {
-		o := c.enter(1, "append")
+	always := &a
+	for range coder.Message(c, 1, "append", &always) {
 		a.fields(c)
-		c.leave(o, 2)
 	}
 	*d = a.Draft
 	return a
 }
 
-func (t *TrimChanges) fields(c *coder) {
-	if c.mode != reading || c.next.value != 0 { // 0 is refused
-		number(c, 1, &t.First)
+func (t *TrimChanges) fields(c *coder.Coder) {
+	if !c.Reading() || c.Value() != 0 { // 0 is refused
+		coder.Number(c, 1, &t.First)
 	}
 }
 
-func (n *NameCluster) fields(c *coder) {
-	if c.is(1, protowire.BytesType) && len(c.next.bytes) != len(n.ID) {
-		c.fail(fmt.Errorf("%w: the id of a cluster has %d bytes, not %d",
-			tidemark.ErrCorrupt, len(c.next.bytes), len(n.ID)))
+func (n *NameCluster) fields(c *coder.Coder) {
+	if c.Is(1, protowire.BytesType) && len(c.Bytes()) != len(n.ID) {
+		c.Fail(fmt.Errorf("%w: the id of a cluster has %d bytes, not %d",
+			tidemark.ErrCorrupt, len(c.Bytes()), len(n.ID)))
 	}
-	hash(c, 1, n.ID[:])
+	coder.Hash(c, 1, n.ID[:])
 }
 
-func (d *DeleteCursors) fields(c *coder) {
-	for cursor := range messages(c, 1, "cursor_name", &d.Cursors) {
-		text(c, 1, &cursor.Timeline)
-		text(c, 2, &cursor.Reader)
+func (d *DeleteCursors) fields(c *coder.Coder) {
+	for cursor := range coder.Messages(c, 1, "cursor_name", &d.Cursors) {
+		coder.Text(c, 1, &cursor.Timeline)
+		coder.Text(c, 2, &cursor.Reader)
 	}
-	instant(c, 2, &d.IdleSince, tidemark.NoTime)
+	coder.Instant(c, 2, &d.IdleSince, tidemark.NoTime)
 }
 
-func (t *Tidy) fields(c *coder) {
-	text(c, 1, &t.Timeline)
-	number(c, 2, &t.First)
-	number(c, 3, &t.Last)
-	flag(c, 4, &t.Compact)
+func (t *Tidy) fields(c *coder.Coder) {
+	coder.Text(c, 1, &t.Timeline)
+	coder.Number(c, 2, &t.First)
+	coder.Number(c, 3, &t.Last)
+	coder.Flag(c, 4, &t.Compact)
 }
 
-func (a *ChangeAccess) fields(c *coder) {
-	number(c, 1, &a.Action)
-	text(c, 2, &a.Grant.Subject)
-	number(c, 3, &a.Grant.Verbs)
-	text(c, 4, &a.Grant.Scope)
-	flag(c, 5, &a.Grant.Exact)
-	flag(c, 6, &a.Grant.Deny)
-	text(c, 7, &a.Principal)
-	text(c, 8, &a.Name)
-	hash(c, 9, a.Hash[:])
-	number(c, 10, &a.Lifetime)
-	number(c, 11, &a.Overlap)
-	text(c, 12, &a.FirstAdmin)
-	text(c, 13, &a.Author.Principal)
-	number(c, 14, &a.Author.Issued)
-	hash(c, 15, a.Author.Key[:])
-	number(c, 16, &a.WallTime)
-	flag(c, 17, &a.Grant.Participants)
+func (a *ChangeAccess) fields(c *coder.Coder) {
+	coder.Number(c, 1, &a.Action)
+	coder.Text(c, 2, &a.Grant.Subject)
+	coder.Number(c, 3, &a.Grant.Verbs)
+	coder.Text(c, 4, &a.Grant.Scope)
+	coder.Flag(c, 5, &a.Grant.Exact)
+	coder.Flag(c, 6, &a.Grant.Deny)
+	coder.Text(c, 7, &a.Principal)
+	coder.Text(c, 8, &a.Name)
+	coder.Hash(c, 9, a.Hash[:])
+	coder.Number(c, 10, &a.Lifetime)
+	coder.Number(c, 11, &a.Overlap)
+	coder.Text(c, 12, &a.FirstAdmin)
+	coder.Text(c, 13, &a.Author.Principal)
+	coder.Number(c, 14, &a.Author.Issued)
+	coder.Hash(c, 15, a.Author.Key[:])
+	coder.Number(c, 16, &a.WallTime)
+	coder.Flag(c, 17, &a.Grant.Participants)
 }
 
-func (a *Act) fields(c *coder) {
-	text(c, 1, &a.ID)
-	text(c, 2, &a.Who)
-	text(c, 3, &a.How)
-	text(c, 4, &a.From)
-	text(c, 5, &a.Node)
-	text(c, 6, &a.Action)
-	text(c, 7, &a.Detail)
-	text(c, 8, &a.Outcome)
-	payload(c, 9, &a.Command)
+func (a *Act) fields(c *coder.Coder) {
+	coder.Text(c, 1, &a.ID)
+	coder.Text(c, 2, &a.Who)
+	coder.Text(c, 3, &a.How)
+	coder.Text(c, 4, &a.From)
+	coder.Text(c, 5, &a.Node)
+	coder.Text(c, 6, &a.Action)
+	coder.Text(c, 7, &a.Detail)
+	coder.Text(c, 8, &a.Outcome)
+	coder.Payload(c, 9, &a.Command)
 }

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/api/coder"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -26,22 +27,22 @@ type Append struct {
 	AdvanceSender bool
 }
 
-func appendFields(c *coder, a *Append) {
+func appendFields(c *coder.Coder, a *Append) {
 	d := &a.Draft
-	text(c, 1, &d.Timeline)
-	text(c, 2, &d.ID)
-	text(c, 3, &d.Sender)
-	text(c, 4, &d.Type)
-	for attribute := range messages(c, 5, (*[]tidemark.Attribute)(&d.Attributes)) {
-		text(c, 1, &attribute.Key)
-		text(c, 2, &attribute.Value)
+	coder.Text(c, 1, &d.Timeline)
+	coder.Text(c, 2, &d.ID)
+	coder.Text(c, 3, &d.Sender)
+	coder.Text(c, 4, &d.Type)
+	for attribute := range coder.Messages(c, 5, "attribute", (*[]tidemark.Attribute)(&d.Attributes)) {
+		coder.Text(c, 1, &attribute.Key)
+		coder.Text(c, 2, &attribute.Value)
 	}
-	instant(c, 6, &d.ClientTime, tidemark.NoTime)
-	optional(c, 7, &a.Expected)
-	payload(c, 8, &d.Payload)
-	flag(c, 9, &a.FanOut.Recipients)
-	texts(c, 10, &a.FanOut.Inboxes)
-	flag(c, 11, &a.AdvanceSender)
+	coder.Instant(c, 6, &d.ClientTime, tidemark.NoTime)
+	coder.Optional(c, 7, &a.Expected)
+	coder.Payload(c, 8, &d.Payload)
+	coder.Flag(c, 9, &a.FanOut.Recipients)
+	coder.Texts(c, 10, &a.FanOut.Inboxes)
+	coder.Flag(c, 11, &a.AdvanceSender)
 }
 
 // commandField is the field of an AppendFrame that holds an append. A command of the Raft log has
@@ -55,11 +56,11 @@ func (a *Append) Command() []byte {
 	for _, inbox := range a.FanOut.Inboxes {
 		size += name + len(inbox)
 	}
-	c := coder{out: make([]byte, 0, size)}
-	start := c.enter(commandField)
+	c := coder.Coder{Out: make([]byte, 0, size)}
+	start := c.Enter(commandField, 0)
 	appendFields(&c, a)
-	c.close(start)
-	return c.out
+	c.Close(start)
+	return c.Out
 }
 
 // DecodeCommand decodes a command that Command returned, or one of another protobuf library. The
@@ -67,17 +68,17 @@ func (a *Append) Command() []byte {
 // does not know, or 0.
 func (a *Append) DecodeCommand(command []byte) (unknown int, err error) {
 	*a = Append{Draft: tidemark.Draft{ClientTime: tidemark.NoTime}}
-	var c coder
-	for c.read(command); c.more(); {
-		if c.is(commandField, protowire.BytesType) {
-			outer := c.descend()
-			for c.more() {
+	var c coder.Coder
+	for c.Read(command); c.More(); {
+		if c.Is(commandField, protowire.BytesType) {
+			outer := c.Descend("")
+			for c.More() {
 				appendFields(&c, a)
 			}
-			c.leave(outer)
+			c.Leave(outer, 1)
 		}
 	}
-	return int(c.unknown), c.err
+	return c.Unknown(), c.Err()
 }
 
 // AppendStreamRequest has one append, or a frame of them.
@@ -89,16 +90,16 @@ type AppendStreamRequest struct {
 	Frame [][]byte
 }
 
-func appendStreamRequestFields(c *coder, r *AppendStreamRequest) {
-	number(c, 1, &r.Tag)
+func appendStreamRequestFields(c *coder.Coder, r *AppendStreamRequest) {
+	coder.Number(c, 1, &r.Tag)
 	generated(c, 2, &r.Append)
 	commands(c, 3, &r.Frame)
 }
 
 // commands is an AppendFrame. Each command is a field of it, with its key.
-func commands(c *coder, n protowire.Number, values *[][]byte) {
+func commands(c *coder.Coder, n protowire.Number, values *[][]byte) {
 	switch {
-	case !c.reading:
+	case !c.Reading():
 		if len(*values) == 0 {
 			return
 		}
@@ -106,24 +107,23 @@ func commands(c *coder, n protowire.Number, values *[][]byte) {
 		for _, command := range *values {
 			size += len(command)
 		}
-		c.varint(keyOf(n, protowire.BytesType))
-		c.varint(uint64(size))
+		c.Enter(n, size) // with the exact size, nothing is left to close
 		for _, command := range *values {
-			c.out = append(c.out, command...)
+			c.Out = append(c.Out, command...)
 		}
-	case c.is(n, protowire.BytesType):
-		frame := bytes.Clone(c.bytes())
-		outer := c.descend()
-		for ; c.is(commandField, protowire.BytesType); c.advance() {
-			end := len(frame) - (c.end - c.after)
+	case c.Is(n, protowire.BytesType):
+		frame := bytes.Clone(c.Bytes())
+		outer := c.Descend("")
+		for ; c.Is(commandField, protowire.BytesType); c.Advance(1) {
+			end := len(frame) - c.Left()
 			if *values == nil { // the others are mostly as long as the first
 				*values = make([][]byte, 0, min(len(frame)/end+1, tidemark.MaxBatchMessages))
 			}
 			*values = append(*values, frame[:end:end])
 			frame = frame[end:]
 		}
-		c.unread()
-		c.leave(outer)
+		c.Unread()
+		c.Leave(outer, 1)
 	}
 }
 
@@ -141,20 +141,20 @@ func (r *AppendStreamRequest) Size() int {
 
 // Encode appends the request to b.
 func (r *AppendStreamRequest) Encode(b []byte) ([]byte, error) {
-	c := coder{out: b}
+	c := coder.Coder{Out: b}
 	appendStreamRequestFields(&c, r)
-	return c.out, c.err
+	return c.Out, c.Err()
 }
 
 // Decode decodes a request. unknown is the number of the first field that this version does not
 // know, or 0.
 func (r *AppendStreamRequest) Decode(data []byte) (unknown int, err error) {
 	*r = AppendStreamRequest{}
-	var c coder
-	for c.read(data); c.more(); {
+	var c coder.Coder
+	for c.Read(data); c.More(); {
 		appendStreamRequestFields(&c, r)
 	}
-	return int(c.unknown), c.err
+	return c.Unknown(), c.Err()
 }
 
 // AppendStreamResponse has the outcome of one append, in Response or Error, or those of several, in
@@ -181,20 +181,20 @@ type AppendOutcome struct {
 	Error *tidemarkv1.Error
 }
 
-func appendStreamResponseFields(c *coder, r *AppendStreamResponse) {
-	number(c, 1, &r.Tag)
+func appendStreamResponseFields(c *coder.Coder, r *AppendStreamResponse) {
+	coder.Number(c, 1, &r.Tag)
 	generated(c, 2, &r.Response)
 	generated(c, 3, &r.Error)
-	for o := range messages(c, 4, &r.Outcomes) {
-		number(c, 1, &o.SeqID)
-		instant(c, 2, &o.ServerTime, 0)
-		digest(c, 3, &o.Digest)
-		flag(c, 4, &o.Duplicate)
-		number(c, 5, &o.Inboxes)
-		number(c, 6, &o.RecipientsVersion)
+	for o := range coder.Messages(c, 4, "outcome", &r.Outcomes) {
+		coder.Number(c, 1, &o.SeqID)
+		coder.Instant(c, 2, &o.ServerTime, 0)
+		coder.Hash(c, 3, o.Digest[:])
+		coder.Flag(c, 4, &o.Duplicate)
+		coder.Number(c, 5, &o.Inboxes)
+		coder.Number(c, 6, &o.RecipientsVersion)
 		generated(c, 7, &o.Error)
 	}
-	payload(c, 5, &r.Position)
+	coder.Payload(c, 5, &r.Position)
 }
 
 // Size returns an upper bound for the encoded size.
@@ -217,18 +217,18 @@ func (r *AppendStreamResponse) Size() int {
 
 // Encode appends the response to b.
 func (r *AppendStreamResponse) Encode(b []byte) ([]byte, error) {
-	c := coder{out: b}
+	c := coder.Coder{Out: b}
 	appendStreamResponseFields(&c, r)
-	return c.out, c.err
+	return c.Out, c.Err()
 }
 
 // Decode decodes a response. It uses the memory of Outcomes again, and shares none with data.
 func (r *AppendStreamResponse) Decode(data []byte) error {
 	*r = AppendStreamResponse{Outcomes: r.Outcomes[:0]}
-	var c coder
-	for c.read(data); c.more(); {
+	var c coder.Coder
+	for c.Read(data); c.More(); {
 		appendStreamResponseFields(&c, r)
 	}
 	r.Position = bytes.Clone(r.Position)
-	return c.err
+	return c.Err()
 }

@@ -6,47 +6,48 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
+	"tidemark/internal/api/coder"
 	"tidemark/rpc/tidemarkv1"
 )
 
 // messageFields has the fields of a Message.
-func messageFields(c *coder, m *tidemark.Message) {
-	text(c, 1, &m.Timeline)
-	number(c, 2, &m.SeqID)
-	text(c, 3, &m.ID)
-	text(c, 4, &m.Sender)
-	text(c, 5, &m.Type)
-	payload(c, 6, &m.Payload)
-	for attribute := range messages(c, 7, (*[]tidemark.Attribute)(&m.Attributes)) {
-		text(c, 1, &attribute.Key)
-		text(c, 2, &attribute.Value)
+func messageFields(c *coder.Coder, m *tidemark.Message) {
+	coder.Text(c, 1, &m.Timeline)
+	coder.Number(c, 2, &m.SeqID)
+	coder.Text(c, 3, &m.ID)
+	coder.Text(c, 4, &m.Sender)
+	coder.Text(c, 5, &m.Type)
+	coder.Payload(c, 6, &m.Payload)
+	for attribute := range coder.Messages(c, 7, "attribute", (*[]tidemark.Attribute)(&m.Attributes)) {
+		coder.Text(c, 1, &attribute.Key)
+		coder.Text(c, 2, &attribute.Value)
 	}
 	timestamp(c, 8, &m.ClientTime)
 	timestamp(c, 9, &m.ServerTime)
-	hash(c, 10, m.Digest[:])
-	for source := range message(c, 11, &m.Source) {
-		text(c, 1, &source.Timeline)
-		number(c, 2, &source.SeqID)
-		hash(c, 3, source.Digest[:])
-		flag(c, 4, &source.Gone)
+	fullHash(c, 10, m.Digest[:])
+	for source := range coder.Message(c, 11, "source", &m.Source) {
+		coder.Text(c, 1, &source.Timeline)
+		coder.Number(c, 2, &source.SeqID)
+		fullHash(c, 3, source.Digest[:])
+		coder.Flag(c, 4, &source.Gone)
 	}
-	for revision := range message(c, 12, &m.Revision) {
-		number(c, 1, &revision.Number)
+	for revision := range coder.Message(c, 12, "revision", &m.Revision) {
+		coder.Number(c, 1, &revision.Number)
 		timestamp(c, 2, &revision.Time)
-		number(c, 3, &revision.SeqID)
-		flag(c, 4, &revision.Redacted)
-		hash(c, 5, revision.Original[:])
+		coder.Number(c, 3, &revision.SeqID)
+		coder.Flag(c, 4, &revision.Redacted)
+		fullHash(c, 5, revision.Original[:])
 	}
-	for revises := range message(c, 13, &m.Revises) {
-		number(c, 1, &revises.SeqID)
-		number(c, 2, &revises.Number)
-		flag(c, 3, &revises.Redacted)
-		hash(c, 4, revises.Content[:])
-		flag(c, 5, &revises.Superseded)
-		flag(c, 6, &revises.Gone)
-		flag(c, 7, &revises.Compacted)
+	for revises := range coder.Message(c, 13, "revises", &m.Revises) {
+		coder.Number(c, 1, &revises.SeqID)
+		coder.Number(c, 2, &revises.Number)
+		coder.Flag(c, 3, &revises.Redacted)
+		fullHash(c, 4, revises.Content[:])
+		coder.Flag(c, 5, &revises.Superseded)
+		coder.Flag(c, 6, &revises.Gone)
+		coder.Flag(c, 7, &revises.Compacted)
 	}
-	flag(c, 14, &m.Silent)
+	coder.Flag(c, 14, &m.Silent)
 }
 
 // fieldOf returns the number of a field by its name.
@@ -87,13 +88,13 @@ func MessagesSize(list []tidemark.Message) (size int) {
 
 // AppendMessages appends the messages to b as a repeated field.
 func AppendMessages(b []byte, field protowire.Number, list []tidemark.Message) []byte {
-	c := coder{out: b}
-	c.putMessages(field, list)
-	return c.out
+	c := coder.Coder{Out: b}
+	putMessages(&c, field, list)
+	return c.Out
 }
 
-func (c *coder) putMessages(field protowire.Number, list []tidemark.Message) {
-	for m := range messages(c, field, &list) {
+func putMessages(c *coder.Coder, field protowire.Number, list []tidemark.Message) {
+	for m := range coder.Messages(c, field, "message", &list) {
 		messageFields(c, m)
 	}
 }
@@ -105,16 +106,16 @@ func TailPageSize(list []tidemark.Message) int {
 
 // AppendTailPage appends an event of a TailResponse with the messages of one subscription.
 func AppendTailPage(b []byte, tag uint64, list []tidemark.Message, previous tidemark.Digest) []byte {
-	c := coder{out: b}
+	c := coder.Coder{Out: b}
 	size := MessagesSize(list)
-	event := c.enterLong(TailEvents, size)
-	number(&c, tailTag, &tag)
-	page := c.enterLong(TailPage, size)
-	c.putMessages(TailPageMessages, list)
-	hash(&c, tailDigest, previous[:])
-	c.close(page)
-	c.close(event)
-	return c.out
+	event := c.Enter(TailEvents, size)
+	coder.Number(&c, tailTag, &tag)
+	page := c.Enter(TailPage, size)
+	putMessages(&c, TailPageMessages, list)
+	fullHash(&c, tailDigest, previous[:])
+	c.Close(page)
+	c.Close(event)
+	return c.Out
 }
 
 // MessageDecoder decodes messages. Many of them share one allocation of up to 32 KiB.
@@ -142,9 +143,9 @@ func (d *MessageDecoder) Decode(data []byte) (*tidemark.Message, error) {
 		Draft:      tidemark.Draft{Attributes: d.message.Attributes[:0], ClientTime: tidemark.NoTime},
 		ServerTime: tidemark.NoTime,
 	}
-	var c coder
-	for c.read(d.chunk[start:]); c.more(); {
+	var c coder.Coder
+	for c.Read(d.chunk[start:]); c.More(); {
 		messageFields(&c, &d.message)
 	}
-	return &d.message, c.err
+	return &d.message, c.Err()
 }
