@@ -126,7 +126,7 @@ func readAccess(opened *engine.View, err error) (*access.Rules, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &view{engine: opened, iter: opened.Iterator()}
+	v := &view{rows: rows{engine: opened, iter: opened.Iterator()}}
 	defer v.close()
 	records, err := v.accessRecords()
 	if err != nil {

@@ -22,6 +22,22 @@ import (
 // A batch ends by Commit or Discard; until then no other one may begin. The first error of a write is
 // returned by Commit.
 type Batch struct {
+	stage
+
+	applied *raftlog.Applied
+	// level is the feature level, or 0 if the batch does not change it.
+	level uint32
+	// access has the access rules, or is nil if the batch does not change them.
+	access *access.Rules
+	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
+	nextNumber uint64
+	// cursorFound says whether the cursor that was looked for last exists.
+	cursorFound bool
+}
+
+// stage is the lower half of a batch: the records and heads that wait for the commit, and the memory that the next
+// batch uses again. Batch composes the writes of the state machine from it.
+type stage struct {
 	store  *Store
 	engine *engine.Batch // nil if err says why there is none
 	view   view
@@ -30,24 +46,16 @@ type Batch struct {
 	// number tells the batches of a store apart.
 	number uint32
 
-	applied *raftlog.Applied
-	// level is the feature level, or 0 if the batch does not change it.
-	level uint32
-	// access has the access rules, or is nil if the batch does not change them.
-	access *access.Rules
 	// heads are the heads that the batch has changed. They are written at its commit, however often they
 	// changed. found is the one that was looked for last.
 	heads []residentHead
 	found residentHead
 	// touched are timelines whose cursors or marks the batch has changed.
 	touched []uint64
-	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
-	nextNumber uint64
 	// changes are those since the last EndEntry.
 	changes []query.ChangeRun
-	// cursor is the key of the cursor that was looked for last, and cursorFound says whether it exists.
-	cursor      []byte
-	cursorFound bool
+	// cursor is the key of the cursor that was looked for last.
+	cursor []byte
 	// key and value are memory for what is being written.
 	key, value []byte
 }
@@ -61,7 +69,7 @@ type writer struct {
 	sent        resident[sentRow]
 	sentEpochs  map[uint64]uint32
 	recipients  recipientSets
-	batch       Batch // the last one, for its memory
+	batch       stage // the last one, for its memory
 	prefetching prefetching
 	warming     warming
 	// absent has the ids that the last Prefetch of the open batch has not found.
@@ -108,7 +116,7 @@ func (w *writer) forgetTimeline(number uint64) {
 func (s *Store) NewBatch() *Batch {
 	opened, err := s.db.NewBatch()
 	if err != nil {
-		return &Batch{store: s, err: err}
+		return &Batch{stage: stage{store: s, err: err}}
 	}
 	s.shared.withdraw()
 	w := &s.writer
@@ -119,21 +127,21 @@ func (s *Store) NewBatch() *Batch {
 	w.sent.trim()
 	last := &w.batch
 	clear(last.heads)
-	b := &Batch{
+	b := &Batch{stage: stage{
 		store: s, engine: opened, number: last.number + 1,
 		heads: last.heads[:0], changes: last.changes[:0], cursor: last.cursor[:0], key: last.key, value: last.value,
-	}
+	}}
 	if b.number == 0 { // all rows say that they were changed in an earlier batch
 		w.forget()
 		b.number = 1
 	}
-	b.view = view{iter: opened.Iterator(), index: opened.Index(), key: last.view.key}
+	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index()}
 	b.warm()
 	return b
 }
 
 // fail keeps the first error.
-func (b *Batch) fail(err error) {
+func (b *stage) fail(err error) {
 	if b.err == nil {
 		b.err = err
 	}
@@ -209,7 +217,7 @@ func (b *Batch) IsReference(number uint64, seq tidemark.SeqID) (bool, error) {
 }
 
 // record returns the record of an entry that the timeline has.
-func (b *Batch) record(number uint64, seq tidemark.SeqID) ([]byte, error) {
+func (b *stage) record(number uint64, seq tidemark.SeqID) ([]byte, error) {
 	if b.err != nil {
 		return nil, b.err
 	}
@@ -260,7 +268,7 @@ func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 }
 
 // putRecord encodes a message straight into the memory of the store, and returns its record.
-func (b *Batch) putRecord(number uint64, m *tidemark.Message) []byte {
+func (b *stage) putRecord(number uint64, m *tidemark.Message) []byte {
 	b.key = appendMessageKey(b.key[:0], number, m.SeqID)
 	record := b.putEntry(number, messageRecordSize(m))
 	if written := appendMessage(record[:0], m); len(written) != len(record) {
@@ -270,7 +278,7 @@ func (b *Batch) putRecord(number uint64, m *tidemark.Message) []byte {
 }
 
 // putEntry returns the memory for the record of n bytes of an entry of a timeline, whose key is in b.key.
-func (b *Batch) putEntry(number uint64, n int) []byte {
+func (b *stage) putEntry(number uint64, n int) []byte {
 	if row := b.found.row; row != nil && row.number == number {
 		return b.engine.PutAt(&row.messages, b.key, n)
 	}
@@ -378,14 +386,14 @@ func (b *Batch) Discard() {
 }
 
 // end leaves the memory of the batch to the next one.
-func (b *Batch) end() {
+func (b *stage) end() {
 	b.done = true
 	if b.engine == nil {
 		return
 	}
-	b.store.writer.batch = Batch{
+	b.store.writer.batch = stage{
 		number: b.number, heads: b.heads, changes: b.changes, cursor: b.cursor, key: b.key, value: b.value,
-		view: view{key: b.view.key},
+		view: view{rows: rows{key: b.view.key}},
 	}
 	b.engine.Discard()
 }

@@ -112,7 +112,7 @@ func decodeChanges(key, record []byte, runs []query.ChangeRun) (now tidemark.Tim
 }
 
 // changed records a change. Consecutive messages of a timeline become one run.
-func (b *Batch) changed(kind tidemark.ChangeKind, number uint64, seq tidemark.SeqID) {
+func (b *stage) changed(kind tidemark.ChangeKind, number uint64, seq tidemark.SeqID) {
 	if n := len(b.changes); n > 0 && kind == tidemark.ChangeAppended {
 		last := &b.changes[n-1]
 		if last.Kind == kind && last.Timeline == number && last.Seq+tidemark.SeqID(last.Count) == seq {
@@ -168,14 +168,14 @@ func (b *Batch) Feed() (id, first uint64, found bool, err error) {
 	return f.id, f.first, found, err
 }
 
-func (b *Batch) feed() (f feed, found bool, err error) {
+func (b *stage) feed() (f feed, found bool, err error) {
 	if b.err != nil {
 		return f, false, b.err
 	}
 	return b.view.feed()
 }
 
-func (b *Batch) setFeed(f feed) { b.engine.Set(keyFeed, appendFeed(nil, f)) }
+func (b *stage) setFeed(f feed) { b.engine.Set(keyFeed, appendFeed(nil, f)) }
 
 // TrimChanges deletes what the change feed has of log entries before first, which is more than its present
 // start. It costs the same however many there are.

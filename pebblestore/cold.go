@@ -39,7 +39,7 @@ type absentID struct {
 }
 
 // loadHeads makes the heads of the entries resident. rows has those that probably are.
-func (b *Batch) loadHeads(entries []Upcoming, rows []*residentRow[headRow]) {
+func (b *stage) loadHeads(entries []Upcoming, rows []*residentRow[headRow]) {
 	w := &b.store.writer
 	cold := w.prefetching.cold[:0]
 	for i := range entries {
@@ -63,7 +63,7 @@ func (c *coldLookup) readHead(v *view) {
 }
 
 // loadRest looks up the ids and the senders that the summaries do not answer.
-func (b *Batch) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent []*residentRow[sentRow]) {
+func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent []*residentRow[sentRow]) {
 	w := &b.store.writer
 	clear(w.absent)
 	cold := w.prefetching.cold[:0]
@@ -111,14 +111,14 @@ func (c *coldLookup) readRest(v *view) {
 }
 
 // inParallel calls read for each lookup and returns them, or returns none if they are too few to gain anything.
-func (b *Batch) inParallel(cold []coldLookup, read func(*coldLookup, *view)) []coldLookup {
+func (b *stage) inParallel(cold []coldLookup, read func(*coldLookup, *view)) []coldLookup {
 	workers := min(len(cold)/coldPerWorker, maxColdWorkers)
 	if workers < 2 {
 		return nil
 	}
 	var next atomic.Int32
 	work := func() {
-		v := view{iter: b.view.iter.Clone()}
+		v := view{rows: rows{iter: b.view.iter.Clone()}}
 		defer v.closeIterators()
 		for i := int(next.Add(1)) - 1; i < len(cold); i = int(next.Add(1)) - 1 {
 			read(&cold[i], &v)

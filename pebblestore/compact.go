@@ -34,7 +34,7 @@ func compactedEntry(record []byte, before uint64) []byte {
 }
 
 // recordOf returns the record of an entry, or nil if there is none, and leaves its key in v.key.
-func (v *view) recordOf(number uint64, seq tidemark.SeqID) ([]byte, error) {
+func (v *rows) recordOf(number uint64, seq tidemark.SeqID) ([]byte, error) {
 	v.key = appendMessageKey(v.key[:0], number, seq)
 	record, found, err := v.find(v.key)
 	if err != nil || found {
@@ -52,7 +52,7 @@ func firstOf(record []byte) []byte {
 }
 
 // recordAt returns the record of an entry if the iterator stands on what has it, or nil.
-func (v *view) recordAt(positioned bool, number uint64, seq tidemark.SeqID) ([]byte, error) {
+func (v *rows) recordAt(positioned bool, number uint64, seq tidemark.SeqID) ([]byte, error) {
 	v.key = appendMessageKey(v.key[:0], number, seq)
 	if !positioned {
 		return nil, v.err(v.key)
@@ -72,7 +72,7 @@ func (v *view) recordAt(positioned bool, number uint64, seq tidemark.SeqID) ([]b
 }
 
 // toNext moves the iterator from the record of the entry before seq to the record of seq.
-func (v *view) toNext(seq tidemark.SeqID) bool {
+func (v *rows) toNext(seq tidemark.SeqID) bool {
 	if _, last, ok := splitMessageKey(v.iter.Key()); ok && last >= seq {
 		return true
 	}
@@ -80,7 +80,7 @@ func (v *view) toNext(seq tidemark.SeqID) bool {
 }
 
 // toPrevious moves the iterator from the record of the entry after seq to the record of seq.
-func (v *view) toPrevious(seq tidemark.SeqID) bool {
+func (v *rows) toPrevious(seq tidemark.SeqID) bool {
 	_, last, _ := splitMessageKey(v.iter.Key())
 	if record, err := v.iter.Value(); err == nil && uint64(last-seq) < compactedRun(record) {
 		return true
@@ -233,7 +233,7 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 
 // putRun writes the record of a run of compacted entries, and its entry in the index of revision entries.
 // ordinal is that of the last entry, and before has the digests of the others, the oldest first.
-func (b *Batch) putRun(number uint64, last *tidemark.Message, before []tidemark.Digest, ordinal uint64) {
+func (b *stage) putRun(number uint64, last *tidemark.Message, before []tidemark.Digest, ordinal uint64) {
 	b.key = appendMessageKey(b.key[:0], number, last.SeqID)
 	record := b.engine.Put(b.key, messageFixed+len(before)*digestBytes)
 	record = appendMessage(record[:0], &tidemark.Message{

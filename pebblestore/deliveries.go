@@ -154,7 +154,7 @@ func (d *Delivery) WasListed(setVersion uint64) bool {
 }
 
 // trimDeliveries deletes the lists of the messages from a SeqID on, up to before another one.
-func (b *Batch) trimDeliveries(number uint64, from, to tidemark.SeqID) error {
+func (b *stage) trimDeliveries(number uint64, from, to tidemark.SeqID) error {
 	key := appendDeliveryKey(nil, number, from)
 	end := appendDeliveryKey(nil, number, to)
 	some := b.view.iter.SeekGE(key, engine.SameSeries) && bytes.Compare(b.view.iter.Key(), end) < 0

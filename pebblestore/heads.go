@@ -62,7 +62,7 @@ func (b *Batch) AnyHead(id tidemark.TimelineID) (tidemark.Head, bool, error) {
 }
 
 // headRow returns the row of a timeline, or nil if the timeline never existed.
-func (b *Batch) headRow(id tidemark.TimelineID) (*headRow, error) {
+func (b *stage) headRow(id tidemark.TimelineID) (*headRow, error) {
 	if b.err != nil {
 		return nil, b.err
 	}
@@ -89,7 +89,7 @@ func (b *Batch) headRow(id tidemark.TimelineID) (*headRow, error) {
 }
 
 // addHead adds the row of a timeline that has none.
-func (b *Batch) addHead(h *tidemark.Head) *headRow {
+func (b *stage) addHead(h *tidemark.Head) *headRow {
 	row := b.store.writer.heads.add(string(h.Timeline))
 	*row = headRow{}
 	row.set(h)
@@ -113,7 +113,7 @@ func (b *Batch) PutHead(h tidemark.Head) {
 }
 
 // changeHead has a head written at the commit.
-func (b *Batch) changeHead(h residentHead) {
+func (b *stage) changeHead(h residentHead) {
 	if h.row.changedIn != b.number {
 		h.row.changedIn = b.number
 		b.heads = append(b.heads, h)
@@ -162,7 +162,7 @@ func (b *Batch) headOf(number uint64) (tidemark.Head, error) {
 }
 
 // writeHeads writes the changed heads.
-func (b *Batch) writeHeads() {
+func (b *stage) writeHeads() {
 	b.store.writer.changedHeads.Add(uint64(len(b.heads)))
 	for i := range b.heads {
 		row := b.heads[i].row

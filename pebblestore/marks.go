@@ -78,7 +78,7 @@ func (b *Batch) PutRedacted(number uint64, seq tidemark.SeqID, user string) erro
 	return b.mark(tableRedacted, number, seq, user)
 }
 
-func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
+func (b *stage) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
 	b.touched = append(b.touched, number)
 	// The mark for everyone names the user whose entries a trim deletes with it.
 	if err := b.markFor(everyone, table, number, seq, []byte(user)); err != nil || user == "" {
@@ -88,7 +88,7 @@ func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string)
 }
 
 // markFor writes the entry under one name, and counts it in its block.
-func (b *Batch) markFor(name string, table byte, number uint64, seq tidemark.SeqID, value []byte) error {
+func (b *stage) markFor(name string, table byte, number uint64, seq tidemark.SeqID, value []byte) error {
 	b.engine.Set(appendMarkKey(b.key[:0], table, number, name, markEntries, uint64(seq)), value)
 	b.key = appendMarkKey(b.key[:0], table, number, name, markBlocks, uint64(seq)>>markBlockBits)
 	before, found, err := b.view.find(b.key)
@@ -166,7 +166,7 @@ func (v *view) markedOfOthers(table byte, number uint64, seq tidemark.SeqID, use
 
 // trimMarks deletes the marks of the entries from a SeqID on, up to before another one, which becomes the
 // first of the timeline, and the counts of the blocks that end before it.
-func (b *Batch) trimMarks(table byte, number uint64, from, to tidemark.SeqID) error {
+func (b *stage) trimMarks(table byte, number uint64, from, to tidemark.SeqID) error {
 	users := make(map[string]bool)
 	end := appendMarkKey(nil, table, number, everyone, markEntries, uint64(to))
 	first := appendMarkKey(nil, table, number, everyone, markEntries, uint64(from))

@@ -196,7 +196,7 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 }
 
 // deleteConversation deletes what a range deletion does not reach of a timeline's participants.
-func (b *Batch) deleteConversation(h *tidemark.Head) error {
+func (b *stage) deleteConversation(h *tidemark.Head) error {
 	c, err := b.view.conversation(h.Number)
 	if err != nil || c.Version == 0 {
 		return err

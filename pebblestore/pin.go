@@ -36,7 +36,7 @@ func (s *Store) PinnedPart(ctx context.Context, id string, after []byte, max int
 		return part, err
 	}
 	defer done()
-	v := view{iter: state.Iterator()}
+	v := view{rows: rows{iter: state.Iterator()}}
 	defer v.closeIterators()
 	from := []byte{tableNextNumber}
 	if len(after) > 0 {

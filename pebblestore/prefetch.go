@@ -58,7 +58,7 @@ func (b *Batch) Prefetch(entries []Upcoming) {
 
 // planPrefetch collects the keys of an entry. head and sent are its rows in memory, or nil. In rare cases they are the
 // rows of others, because only the hashes were compared.
-func (b *Batch) planPrefetch(entry *Upcoming, head *residentRow[headRow], sent *residentRow[sentRow]) {
+func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow], sent *residentRow[sentRow]) {
 	if head == nil {
 		b.engine.PlanPrefetch(nil, appendHeadKey(b.key[:0], entry.Timeline))
 		return

@@ -23,7 +23,7 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 		return m, err
 	}
 	if v.sources == nil {
-		v.sources = &sources{view: view{iter: v.iter.Clone()}, ids: make(map[uint64]tidemark.TimelineID)}
+		v.sources = &sources{view: view{rows: rows{iter: v.iter.Clone()}}, ids: map[uint64]tidemark.TimelineID{}}
 	}
 	number, _, _ := splitMessageKey(key)
 	switch {

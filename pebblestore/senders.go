@@ -107,7 +107,7 @@ type sentRow struct {
 }
 
 // sent returns the row of a user in a timeline, for the caller to change. It is good until the batch ends.
-func (b *Batch) sent(number uint64, user string) (*sentRow, error) {
+func (b *stage) sent(number uint64, user string) (*sentRow, error) {
 	w := &b.store.writer
 	name := b.sentName(number, user)
 	if row := w.sent.find(name); row != nil {
@@ -126,7 +126,7 @@ func (b *Batch) sent(number uint64, user string) (*sentRow, error) {
 }
 
 // sentName returns the key of a row of writer.sent, in b.key.
-func (b *Batch) sentName(number uint64, user string) string {
+func (b *stage) sentName(number uint64, user string) string {
 	b.key = append(binary.BigEndian.AppendUint64(b.key[:0], number), user...)
 	if epochs := b.store.writer.sentEpochs; len(epochs) > 0 {
 		b.key = binary.BigEndian.AppendUint32(b.key, epochs[number])
@@ -177,7 +177,7 @@ func (v *view) sentFrom(number uint64, user string, seq tidemark.SeqID) (uint64,
 
 // trimSent deletes the entries of a user up to a message, except for the user's last one, however old it
 // is: the ordinals continue after it.
-func (b *Batch) trimSent(number uint64, user string, upTo tidemark.SeqID) error {
+func (b *stage) trimSent(number uint64, user string, upTo tidemark.SeqID) error {
 	v := &b.view
 	v.key = appendSenderKey(v.key[:0], number, user, upTo+1)
 	later, _, err := v.sentHere(v.iter.SeekGE(v.key, engine.SameSeries))

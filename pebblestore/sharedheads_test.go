@@ -22,7 +22,7 @@ func mustView(t *testing.T, s *Store) *view {
 // wantStoredHead fails unless the view shows the head that is in its records, and takes it from the writer or not.
 func wantStoredHead(t *testing.T, v *view, id tidemark.TimelineID, shared bool) {
 	t.Helper()
-	stored, _, err := (&view{iter: v.iter}).anyHead(id)
+	stored, _, err := (&view{rows: rows{iter: v.iter}}).anyHead(id)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -191,7 +191,7 @@ func (b *Batch) raiseCeiling(number uint64, m *tidemark.Message) error {
 }
 
 // greatestID searches the ids of a timeline from before SummaryLevel. That happens once for each.
-func (b *Batch) greatestID(row *headRow, next tidemark.SeqID) (id []byte, err error) {
+func (b *stage) greatestID(row *headRow, next tidemark.SeqID) (id []byte, err error) {
 	ids := tableRange(tableDedupe, row.number)
 	var key []byte
 	// A search of the memtable sorts all of its ids. It has none of a timeline whose last message is not there.
@@ -211,7 +211,7 @@ func (b *Batch) greatestID(row *headRow, next tidemark.SeqID) (id []byte, err er
 }
 
 // knownSummary returns the summary of a timeline if its head was the last one to be looked for, or an empty one.
-func (b *Batch) knownSummary(number uint64) *summary {
+func (b *stage) knownSummary(number uint64) *summary {
 	if row := b.found.row; row != nil && row.number == number {
 		return &row.summary
 	}

@@ -84,7 +84,7 @@ func messageRange(number uint64, from, to tidemark.SeqID) engine.Range {
 
 // trimIndexes deletes the marks and delivery lists of the entries from a SeqID on, up to before another
 // one.
-func (b *Batch) trimIndexes(number uint64, from, to tidemark.SeqID) error {
+func (b *stage) trimIndexes(number uint64, from, to tidemark.SeqID) error {
 	for _, table := range []byte{tableRedacted, tableGone} {
 		if err := b.trimMarks(table, number, from, to); err != nil {
 			return err
@@ -94,7 +94,7 @@ func (b *Batch) trimIndexes(number uint64, from, to tidemark.SeqID) error {
 }
 
 // forgetID deletes the dedupe entry of a message. A compacted entry has none.
-func (b *Batch) forgetID(number uint64, id tidemark.MessageID) {
+func (b *stage) forgetID(number uint64, id tidemark.MessageID) {
 	if id != "" {
 		b.engine.Delete(appendDedupeKey(b.key[:0], number, id))
 	}
@@ -223,7 +223,7 @@ func tableRange(table byte, number uint64) engine.Range {
 }
 
 // readersOf returns the readers that have a cursor in the timeline.
-func (b *Batch) readersOf(number uint64) (readers []tidemark.ReaderID, err error) {
+func (b *stage) readersOf(number uint64) (readers []tidemark.ReaderID, err error) {
 	prefix := appendNumberPrefix(nil, tableCursor, number)
 	err = b.view.scan(prefix, prefix, func(key, _ []byte) (bool, error) {
 		readers = append(readers, tidemark.ReaderID(key[len(prefix):]))

@@ -13,17 +13,11 @@ import (
 // of the same moment, including the applied index. It is not safe for concurrent use, and is to be closed
 // soon: it keeps memory and files from being released.
 type view struct {
-	// engine is nil if somebody else closes it.
-	engine *engine.View
-	iter   *engine.Iterator
+	rows
 	// shared is nil for a view that reads all heads from the store, as checks must.
 	shared *sharedHeads
 	// index is the applied index.
 	index uint64
-	key   []byte // scratch
-	// piece is memory for copies of records. ahead is how many more records of about one size to expect.
-	piece []byte
-	ahead int
 	// sources resolves references, as of the same moment. It is nil until there is one.
 	sources *sources
 	// viewer is nil for a view of everything. firstSeen has the participant's first SeqID for each timeline whose
@@ -32,13 +26,24 @@ type view struct {
 	firstSeen map[uint64]tidemark.SeqID
 }
 
+// rows finds, decodes and walks the records under one iterator. It knows no cache, no reference and no viewer.
+type rows struct {
+	// engine is nil if somebody else closes it.
+	engine *engine.View
+	iter   *engine.Iterator
+	key    []byte // scratch
+	// piece is memory for copies of records. ahead is how many more records of about one size to expect.
+	piece []byte
+	ahead int
+}
+
 // view returns a view of the last commit.
 func (s *Store) view() (*view, error) {
 	opened, err := s.db.View()
 	if err != nil {
 		return nil, err
 	}
-	return &view{engine: opened, iter: opened.Iterator(), shared: &s.shared, index: opened.Index()}, nil
+	return &view{rows: rows{engine: opened, iter: opened.Iterator()}, shared: &s.shared, index: opened.Index()}, nil
 }
 
 func (v *view) close() {
@@ -54,7 +59,7 @@ func (v *view) closeIterators() {
 }
 
 // find returns the value of a key, which is good until the next positioning.
-func (v *view) find(key []byte) (value []byte, found bool, err error) {
+func (v *rows) find(key []byte) (value []byte, found bool, err error) {
 	if value, err = v.iter.Find(key); err != nil {
 		return nil, false, wrap(key, err)
 	}
@@ -62,7 +67,7 @@ func (v *view) find(key []byte) (value []byte, found bool, err error) {
 }
 
 // err returns the error that ended the last positioning, if any.
-func (v *view) err(key []byte) error {
+func (v *rows) err(key []byte) error {
 	if err := v.iter.Err(); err != nil {
 		return wrap(key, err)
 	}
@@ -72,7 +77,7 @@ func (v *view) err(key []byte) error {
 func wrap(key []byte, err error) error { return fmt.Errorf("read %s: %w", describeKey(key), err) }
 
 // value returns the value at the iterator's position.
-func (v *view) value() ([]byte, error) {
+func (v *rows) value() ([]byte, error) {
 	value, err := v.iter.Value()
 	if err != nil {
 		return nil, wrap(v.iter.Key(), err)
@@ -101,7 +106,7 @@ func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err
 }
 
 // storedHead reads the record of a head.
-func (v *view) storedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
+func (v *rows) storedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
 	v.key = appendHeadKey(v.key[:0], id)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
@@ -124,7 +129,7 @@ func (v *view) mustHead(id tidemark.TimelineID) (tidemark.Head, error) {
 }
 
 // record returns the record of an entry that must exist, and leaves its key in v.key.
-func (v *view) record(number uint64, seq tidemark.SeqID) ([]byte, error) {
+func (v *rows) record(number uint64, seq tidemark.SeqID) ([]byte, error) {
 	record, err := v.recordOf(number, seq)
 	if err == nil && record == nil {
 		err = damaged(v.key, "record is missing")
@@ -144,7 +149,7 @@ func (v *view) message(id tidemark.TimelineID, number uint64, seq tidemark.SeqID
 const pieceBytes = 64 << 10
 
 // copyOf returns a copy of a record that nobody writes to any more.
-func (v *view) copyOf(record []byte) []byte {
+func (v *rows) copyOf(record []byte) []byte {
 	if len(record) > cap(v.piece)-len(v.piece) {
 		v.piece = make([]byte, 0, max(len(record), min(len(record)*v.ahead, pieceBytes)))
 	}
@@ -154,7 +159,7 @@ func (v *view) copyOf(record []byte) []byte {
 	return v.piece[at:len(v.piece):len(v.piece)]
 }
 
-func (v *view) dedupe(number uint64, id tidemark.MessageID) (e DedupeEntry, found bool, err error) {
+func (v *rows) dedupe(number uint64, id tidemark.MessageID) (e DedupeEntry, found bool, err error) {
 	v.key = appendDedupeKey(v.key[:0], number, id)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
@@ -165,7 +170,7 @@ func (v *view) dedupe(number uint64, id tidemark.MessageID) (e DedupeEntry, foun
 }
 
 // cursor leaves the key of the cursor in v.key.
-func (v *view) cursor(number uint64, reader tidemark.ReaderID) (c tidemark.Cursor, found bool, err error) {
+func (v *rows) cursor(number uint64, reader tidemark.ReaderID) (c tidemark.Cursor, found bool, err error) {
 	v.key = appendCursorKey(v.key[:0], number, reader)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
@@ -176,7 +181,7 @@ func (v *view) cursor(number uint64, reader tidemark.ReaderID) (c tidemark.Curso
 }
 
 // timelineID returns the id of a number that must exist.
-func (v *view) timelineID(number uint64) (tidemark.TimelineID, error) {
+func (v *rows) timelineID(number uint64) (tidemark.TimelineID, error) {
 	v.key = appendNumberKey(v.key[:0], number)
 	id, found, err := v.find(v.key)
 	if err == nil && !found {
@@ -186,7 +191,7 @@ func (v *view) timelineID(number uint64) (tidemark.TimelineID, error) {
 }
 
 // nextNumber reads the number of the next timeline.
-func (v *view) nextNumber() (uint64, error) {
+func (v *rows) nextNumber() (uint64, error) {
 	record, _, err := v.find(keyNextNumber)
 	if err != nil {
 		return 0, err
@@ -199,16 +204,16 @@ func (v *view) nextNumber() (uint64, error) {
 
 // scan calls visit with the keys that begin with prefix, from the key from on and in order, until visit
 // returns false. Keys and values are good only within visit, which must not move the view.
-func (v *view) scan(prefix, from []byte, visit func(key, value []byte) (bool, error)) error {
+func (v *rows) scan(prefix, from []byte, visit func(key, value []byte) (bool, error)) error {
 	return v.walk(from, len(prefix), visit)
 }
 
 // scanSeries is scan for the keys that only differ from the key from in the number that they end in.
-func (v *view) scanSeries(from []byte, visit func(key, value []byte) (bool, error)) error {
+func (v *rows) scanSeries(from []byte, visit func(key, value []byte) (bool, error)) error {
 	return v.walk(from, engine.SameSeries, visit)
 }
 
-func (v *view) walk(from []byte, scope int, visit func(key, value []byte) (bool, error)) error {
+func (v *rows) walk(from []byte, scope int, visit func(key, value []byte) (bool, error)) error {
 	for ok := v.iter.SeekGE(from, scope); ok; ok = v.iter.Next() {
 		if v.engine != nil && v.engine.Replaced() {
 			v.engine.Step() // counts can take long, and the install makes progress with them

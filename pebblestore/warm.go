@@ -29,7 +29,7 @@ type warming struct {
 
 // warm reads more heads into memory. The batch must not have changed any. Errors are left to the write that needs
 // the head.
-func (b *Batch) warm() {
+func (b *stage) warm() {
 	w := &b.store.writer
 	lookups := w.coldHeads.Load() - w.warming.paid
 	if w.warming.ended || lookups == 0 || w.warming.next == nil && lookups < lookupsBeforeWarming {
