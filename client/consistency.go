@@ -52,17 +52,17 @@ func Local(maxStaleness time.Duration) Consistency {
 }
 
 // chosen returns the last of the given consistencies, or the default of the client.
-func (c *Client) chosen(given []Consistency) Consistency {
+func (defaults *options) chosen(given []Consistency) Consistency {
 	if len(given) > 0 {
 		return given[len(given)-1]
 	}
-	return c.options.consistency
+	return defaults.consistency
 }
 
 // requestConsistency returns the chosen consistency for a request that is sent now: that of a
 // session depends on what the client has seen so far.
 func (c *Client) requestConsistency(given ...Consistency) *pb.Consistency {
-	switch chosen := c.chosen(given); chosen.kind {
+	switch chosen := c.options.chosen(given); chosen.kind {
 	case consistencySession:
 		return atLeast(c.session().Token())
 	case consistencyPosition:

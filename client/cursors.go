@@ -192,13 +192,13 @@ func (c *Client) CursorsIn(
 // CountCursors returns how many cursors TimelineCursors would yield.
 func (c *Client) CountCursors(ctx context.Context, timeline tidemark.TimelineID, opts ...ListOption) (uint64, error) {
 	request := &pb.ListCursorsRequest{By: &pb.ListCursorsRequest_Timeline{Timeline: string(timeline)}, CountOnly: true}
-	request.Consistency = c.requestConsistency(c.applyList(request, opts))
+	request.Consistency = c.requestConsistency(c.options.applyList(request, opts))
 	reply, err := c.listCursors(ctx, request)
 	return reply.GetCount(), err
 }
 
-func (c *Client) applyList(request *pb.ListCursorsRequest, opts []ListOption) Consistency {
-	chosen := c.options.consistency
+func (defaults *options) applyList(request *pb.ListCursorsRequest, opts []ListOption) Consistency {
+	chosen := defaults.consistency
 	for _, option := range opts {
 		option.applyList(request, &chosen)
 	}
@@ -212,7 +212,7 @@ func (c *Client) listCursors(ctx context.Context, request *pb.ListCursorsRequest
 func (c *Client) cursors(
 	ctx context.Context, first *pb.ListCursorsRequest, opts []ListOption,
 ) iter.Seq2[Cursor, error] {
-	chosen := c.applyList(first, opts)
+	chosen := c.options.applyList(first, opts)
 	return func(yield func(Cursor, error) bool) {
 		request := proto.CloneOf(first)
 		request.PageSize = tidemark.MaxListItems

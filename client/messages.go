@@ -26,7 +26,7 @@ import (
 func (c *Client) Messages(
 	ctx context.Context, timeline tidemark.TimelineID, opts ...ReadOption,
 ) iter.Seq2[Message, error] {
-	o := c.readOptions(opts)
+	o := c.options.forRead(opts)
 	return func(yield func(Message, error) bool) {
 		if err := o.validate(); err != nil {
 			yield(Message{}, err)

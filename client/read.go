@@ -127,17 +127,17 @@ type Page struct {
 // Read returns one page of a timeline. Its error wraps [tidemark.ErrTimelineNotFound] if the
 // timeline does not exist. Use [Client.Messages] to read all pages.
 func (c *Client) Read(ctx context.Context, timeline tidemark.TimelineID, opts ...ReadOption) (*Page, error) {
-	o := c.readOptions(opts)
+	o := c.options.forRead(opts)
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
 	return c.read(ctx, o.requestFor(c, timeline))
 }
 
-func (c *Client) readOptions(opts []ReadOption) readOptions {
+func (defaults *options) forRead(opts []ReadOption) readOptions {
 	o := readOptions{
 		request:     &pb.ReadRequest{Start: startAt(1), Direction: pb.Direction_DIRECTION_FORWARD},
-		consistency: c.options.consistency,
+		consistency: defaults.consistency,
 	}
 	for _, option := range opts {
 		option.applyRead(&o)

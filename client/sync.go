@@ -252,7 +252,7 @@ func (a *syncAll) run(ctx context.Context, yield func(SyncedTimeline, error) boo
 		if err != nil {
 			return err
 		}
-		mayBeBehind := a.c.chosen(a.consistency).kind != consistencyLinearizable
+		mayBeBehind := a.c.options.chosen(a.consistency).kind != consistencyLinearizable
 		if mayBeBehind {
 			a.consistency = []Consistency{SessionAt(synced.Position)}
 		}
