@@ -78,9 +78,9 @@ fix-format: ## format all files
 
 fix-generated: ## generate code, OpenAPI and TypeScript from the .proto files, and the references from the code
 	$(TOOL) buf generate
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/openapi docs/openapi.json
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/typescript sdk/typescript/src/wire.ts
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/gen/typescript -calls console/src/api.ts
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/openapi docs/openapi.json
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript sdk/typescript/src/wire.ts
+	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript -calls console/src/api.ts
 	@$(MAKE) --no-print-directory fix-references
 
 clean: ## remove build results, and the data of make run
@@ -301,7 +301,7 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 
 fix-references: ## write docs/cli.md and docs/metrics.md
 	go run ./cmd/tidemark/manuals -markdown docs/cli.md
-	go run ./internal/gen/metrics docs/metrics.md
+	go run ./internal/repo/gen/metrics docs/metrics.md
 
 fix-console: console/node_modules ## build the bundle of the console from its sources
 	$(BUNDLE_CONSOLE) --outfile=console/page/console.js
@@ -312,4 +312,4 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include internal/compat/gates.mk
+include internal/repo/compat/gates.mk

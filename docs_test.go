@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/compat"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/repo/compat"
 )
 
 // repositoryFiles returns the paths of all files of the repository, without what builds leave.
@@ -255,7 +255,7 @@ func TestQuotedMessages(t *testing.T) {
 
 // Commands, flags and targets of make that a page names exist.
 func TestNamedCommandsExist(t *testing.T) {
-	code, makefile := sources(t), textOf(t, "Makefile")+textOf(t, "internal/compat/gates.mk")
+	code, makefile := sources(t), textOf(t, "Makefile")+textOf(t, "internal/repo/compat/gates.mk")
 	target := regexp.MustCompile("(?m)(?:^    |^|[`$] ?)make ([a-z][a-z0-9-]*)(?:`|$|  | [A-Z]+=)")
 	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
 	command := regexp.MustCompile("(?m)(?:^ +|[`$] ?)(?:bin/)?tidemark ([a-z]+)")

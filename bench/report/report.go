@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"tidemark/bench/result"
-	"tidemark/internal/gen/marked"
+	"tidemark/internal/repo/gen/marked"
 )
 
 // measured is the file of the measurements, among the charts.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/gen/marked"
+	"tidemark/internal/repo/gen/marked"
 	"tidemark/internal/testbed/plot"
 )
 

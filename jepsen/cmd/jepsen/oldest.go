@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"tidemark/internal/compat"
+	"tidemark/internal/repo/compat"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/run"

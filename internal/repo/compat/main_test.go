@@ -23,7 +23,7 @@ const commandTimeout = 20 * time.Minute
 // inTree returns the absolute path of a file of the repository.
 func inTree(t *testing.T, path ...string) string {
 	t.Helper()
-	return filepath.Join(must(filepath.Abs("../.."))(t), filepath.Join(path...))
+	return filepath.Join(must(filepath.Abs("../../.."))(t), filepath.Join(path...))
 }
 
 // result is the output and the exit status of a command.
