@@ -1,4 +1,4 @@
-package tidemark_test
+package lint
 
 import (
 	"go/ast"
@@ -30,6 +30,7 @@ const (
 
 // Functions, files and lines stay short.
 func TestSourceStaysShort(t *testing.T) {
+	t.Chdir(root)
 	longFunctions, longLines := 0, 0
 	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
 		switch {

@@ -1,4 +1,4 @@
-package tidemark_test
+package lint
 
 import (
 	"go/scanner"
@@ -18,8 +18,11 @@ var destructiveAdvice = regexp.MustCompile("(?i)(empty|wipe|delete|erase) (its|t
 	"rm -r|run `tidemark (trim|delete|redact)|--keep 0|delete every message")
 
 func TestNoMessageAdvisesToDestroyData(t *testing.T) {
-	t.Parallel()
-	for _, dir := range []string{"cmd", "client", "fsm", "gateway", "housekeeping", "pebblestore", "raftnode", "rpc"} {
+	t.Chdir(root)
+	dirs := []string{
+		"cmd", "client", "fsm", "gateway", "housekeeping", "internal/api", "pebblestore", "raftnode", "rpc",
+	}
+	for _, dir := range dirs {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err

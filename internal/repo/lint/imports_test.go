@@ -1,4 +1,4 @@
-package tidemark_test
+package lint
 
 import (
 	"os/exec"
@@ -124,6 +124,7 @@ var direct = []floor{
 // Imports point downward only. The test says which packages each floor must not import, why, and
 // what to do instead.
 func TestImportFloors(t *testing.T) {
+	t.Chdir(root)
 	for _, floor := range floors {
 		check(t, floor, "{{range .Deps}}{{.}} {{end}}", "reaches")
 	}
@@ -135,6 +136,7 @@ func TestImportFloors(t *testing.T) {
 // Package engine is the only one that knows Pebble. The others here use the file system in memory that comes
 // with it, for tests.
 func TestOnlyTheEngineImportsPebble(t *testing.T) {
+	t.Chdir(root)
 	allowed := []string{
 		"tidemark/internal/testbed/crashfs", "tidemark/jepsen/backup", "tidemark/jepsen/sim", "tidemark/pebblestore/engine",
 		"tidemark/pebblestore/storetest",

@@ -1,4 +1,4 @@
-package tidemark_test
+package lint
 
 import (
 	"fmt"
@@ -16,6 +16,9 @@ import (
 	"tidemark/internal/raftlog"
 	"tidemark/internal/repo/compat"
 )
+
+// root is the top of the repository, where each test runs.
+const root = "../../.."
 
 // repositoryFiles returns the paths of all files of the repository, without what builds leave.
 func repositoryFiles(t *testing.T) (all []string) {
@@ -73,6 +76,7 @@ var (
 // link whose text is a measured figure leads to a section that contains this figure. So no page
 // keeps a figure that was measured anew.
 func TestLinks(t *testing.T) {
+	t.Chdir(root)
 	all := pages(t)
 	for page, text := range all {
 		for _, link := range markdownLink.FindAllStringSubmatch(text, -1) {
@@ -125,6 +129,7 @@ func anchorOf(title string) string {
 
 // The README is short, and both it and the index link every page of the manual.
 func TestEveryPageIsListed(t *testing.T) {
+	t.Chdir(root)
 	all := pages(t)
 	if words := len(strings.Fields(all["README.md"])); words > 1200 {
 		t.Errorf("README.md has %d words; move details into docs/", words)
@@ -143,6 +148,7 @@ func TestEveryPageIsListed(t *testing.T) {
 
 // Pages and headings that code, alerts and packages name exist.
 func TestLinksFromCode(t *testing.T) {
+	t.Chdir(root)
 	all := pages(t)
 	link := regexp.MustCompile(`\b(docs/\w+\.md)(?:#([\w-]+))?`)
 	for _, file := range repositoryFiles(t) {
@@ -161,6 +167,7 @@ func TestLinksFromCode(t *testing.T) {
 
 // The table of limits is that of the code.
 func TestLimits(t *testing.T) {
+	t.Chdir(root)
 	bytes := func(n int) string {
 		switch {
 		case n%(1<<20) == 0:
@@ -206,6 +213,7 @@ func TestLimits(t *testing.T) {
 
 // The digests in docs/format.md, with which other programs test themselves, are those of TestDigestVectors.
 func TestFormatVectors(t *testing.T) {
+	t.Chdir(root)
 	tested, err := os.ReadFile("digest_test.go")
 	if err != nil {
 		t.Fatal(err)
@@ -227,6 +235,7 @@ var separators = regexp.MustCompile(`…|; or |, or |; |, and |, |"?\bn\d\b"?( i
 
 // Pages that explain messages quote them as the code has them.
 func TestQuotedMessages(t *testing.T) {
+	t.Chdir(root)
 	code := sources(t)
 	quoted := 0
 	for path, page := range pages(t) {
@@ -255,6 +264,7 @@ func TestQuotedMessages(t *testing.T) {
 
 // Commands, flags and targets of make that a page names exist.
 func TestNamedCommandsExist(t *testing.T) {
+	t.Chdir(root)
 	code, makefile := sources(t), textOf(t, "Makefile")+textOf(t, "internal/repo/compat/gates.mk")
 	target := regexp.MustCompile("(?m)(?:^    |^|[`$] ?)make ([a-z][a-z0-9-]*)(?:`|$|  | [A-Z]+=)")
 	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
@@ -292,6 +302,7 @@ func TestNamedCommandsExist(t *testing.T) {
 
 // Source files and tests that a page names exist. A page may give the end of a file's path.
 func TestNamedFilesExist(t *testing.T) {
+	t.Chdir(root)
 	all := repositoryFiles(t)
 	paths := "/" + strings.Join(all, "\n/") + "\n"
 	function := regexp.MustCompile(`\b(?:Test|Fuzz|Benchmark)[A-Z]\w+`)
@@ -333,6 +344,7 @@ func sources(t *testing.T) string {
 
 // The page on upgrades names each release, and the oldest version from which the harness upgrades.
 func TestOldestVersion(t *testing.T) {
+	t.Chdir(root)
 	text := strings.Join(strings.Fields(pages(t)["docs/upgrading.md"]), " ")
 	if want := "The oldest one is commit `" + compat.OldestFormat.Short() + "`"; !strings.Contains(text, want) {
 		t.Errorf("docs/upgrading.md does not say %q", want)
@@ -347,6 +359,7 @@ func TestOldestVersion(t *testing.T) {
 // Only docs/benchmarks.md has rates and latencies. Other pages link to it: figures grow old, and nobody finds all
 // copies.
 func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
+	t.Chdir(root)
 	figures := regexp.MustCompile(`\d (ns|µs|messages/s|appends/s|MiB/s)\b|\bp(50|99) \d`)
 	for path, page := range pages(t) {
 		found := figures.FindString(markdownLink.ReplaceAllString(page, ""))
@@ -358,6 +371,7 @@ func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
 
 // Pages state the present. They name a commit only as a release, or as the source of a result.
 func TestPagesKeepNoDiary(t *testing.T) {
+	t.Chdir(root)
 	all := pages(t)
 	suite, found := section(all["jepsen/README.md"], "the-last-suite")
 	if !found {
@@ -380,6 +394,7 @@ func TestPagesKeepNoDiary(t *testing.T) {
 // The map in ARCHITECTURE.md, below "The packages", names each package of the module. An entry that
 // ends in "/..." covers the packages below it. No entry is without a package.
 func TestArchitectureMap(t *testing.T) {
+	t.Chdir(root)
 	out, err := exec.Command("go", "list", "./...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
