@@ -27,6 +27,19 @@ const (
 	protobufPath = "google.golang.org/protobuf"
 )
 
+const onlyTheAPI = "the SDKs and the servers beside a cluster know it by its API alone; shared code is in internal/api"
+
+// serverCode is what makes a node.
+var serverCode = []ban{
+	{"tidemark/fsm", onlyTheAPI},
+	{"tidemark/pebblestore", onlyTheAPI},
+	{"tidemark/raftnode", onlyTheAPI},
+	{"tidemark/rpc/service", onlyTheAPI},
+	{"tidemark/internal/node", onlyTheAPI},
+	{pebblePath, onlyTheAPI},
+	{raftPath, onlyTheAPI},
+}
+
 var floors = []floor{
 	{"tidemark", []ban{
 		{"tidemark/", "the words stand on nothing but the standard library; move the code to the floor that it is about"},
@@ -76,13 +89,14 @@ var floors = []floor{
 		{"tidemark/pebblestore", "the harness sees a cluster as its users do, or it would believe what it should check; only jepsen/sim runs the floors"},
 		{"tidemark/raftnode", "the harness sees a cluster as its users do, or it would believe what it should check; only jepsen/sim runs the floors"},
 	}},
-	{"tidemark/client", []ban{
-		{"tidemark/fsm", "the SDK is for other people's programs; no server code may come with it"},
-		{"tidemark/pebblestore", "the SDK is for other people's programs; no server code may come with it"},
-		{"tidemark/raftnode", "the SDK is for other people's programs; no server code may come with it"},
-		{pebblePath, "the SDK is for other people's programs; no server code may come with it"},
-		{raftPath, "the SDK is for other people's programs; no server code may come with it"},
-	}},
+	{"tidemark/client/...", serverCode},
+	{"tidemark/device/...", serverCode},
+	{"tidemark/gateway/...", serverCode},
+	{"tidemark/search/...", serverCode},
+	{"tidemark/console/...", serverCode},
+	{"tidemark/rpc/web", serverCode},
+	{"tidemark/internal/api/...", serverCode},
+	{"tidemark/internal/hooks/...", serverCode},
 }
 
 // The bans of direct hold only for a package's own imports: the packages that it imports may use
@@ -93,18 +107,8 @@ var direct = []floor{
 		{pebblePath, "rpc does not know Pebble"},
 		{raftPath, "rpc does not know hashicorp/raft; raftnode translates"},
 	}},
-	{"tidemark/gateway", []ban{
-		{"tidemark/rpc/service", "a gateway is a client of the cluster: the nodes decide what a device may do"},
-		{"tidemark/fsm", "a gateway knows only the messages of the API"},
-	}},
 	{"tidemark/search", []ban{
-		{"tidemark/rpc/service", "a search server is a client of the cluster: the nodes decide what a caller may find"},
 		{"tidemark/internal/auth/access", "a search server interprets no grant; ask the nodes with the caller's token"},
-		{"tidemark/fsm", "a search server knows only the messages of the API"},
-	}},
-	{"tidemark/rpc/web", []ban{
-		{"tidemark/rpc/service", "the HTTP door calls the API, so that no rule of the API can be left out"},
-		{"tidemark/fsm", "the HTTP door knows only the messages of the API"},
 	}},
 	{"tidemark/rpc/service", []ban{
 		{"tidemark/pebblestore", "the service reads through its own interface Store"},
