@@ -243,10 +243,9 @@ bench-participants: build ## measure 10 million participations, and joins beside
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
 
-bench-device: ## measure the device layer and its stores, and draw docs/benchmarks/device.svg
+bench-device: ## measure the device layer, and draw docs/benchmarks/device.svg
 	go run -C bench ./cmd/device stress --svg ../docs/benchmarks/device.svg
 	go run -C bench ./cmd/device starts
-	go run -C bench ./cmd/stores
 
 bench-devices: build ## measure a gateway with 18,000 devices, without and with TLS, and draw docs/benchmarks/gateway.svg
 	mkdir -p build/devices
