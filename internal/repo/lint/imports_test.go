@@ -142,8 +142,8 @@ func TestImportFloors(t *testing.T) {
 func TestOnlyTheEngineImportsPebble(t *testing.T) {
 	t.Chdir(root)
 	allowed := []string{
-		"tidemark/internal/testbed/crashfs", "tidemark/jepsen/backup", "tidemark/jepsen/sim", "tidemark/pebblestore/engine",
-		"tidemark/pebblestore/storetest",
+		"tidemark/internal/testbed/crashfs", "tidemark/jepsen/backup", "tidemark/jepsen/sim",
+		"tidemark/pebblestore/engine", "tidemark/pebblestore/storetest",
 	}
 	out, err := exec.Command("go", "list", "-f", "{{.ImportPath}} {{range .Imports}}{{.}} {{end}}", "./...").Output()
 	if err != nil {
