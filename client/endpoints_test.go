@@ -14,16 +14,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 )
 
 // eventually waits until the condition holds.
 func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !condition(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
-		}
-	}
+	wait.Until(t, 10*time.Second, what, condition)
 }
 
 func TestAppendsGoToTheLeader(t *testing.T) { bubble.Run(t, testAppendsGoToTheLeader) }

@@ -76,7 +76,7 @@ func (n *node) appendOne(ctx context.Context, request *pb.AppendStreamRequest) (
 	if f == nil {
 		f = &fault{}
 	}
-	wait(ctx, f.delay)
+	delay(ctx, f.delay)
 	var response *pb.AppendResponse
 	var err error
 	switch {

@@ -9,6 +9,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // anyFault returns a random failure of those that the contract allows for an append.
@@ -40,13 +42,9 @@ func anyFault(rng *rand.Rand, rate float64, mute bool) func() *fault {
 	}
 }
 
-func wait(ctx context.Context, d time.Duration) {
-	if d <= 0 {
-		return
-	}
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
+func delay(ctx context.Context, d time.Duration) {
+	if d > 0 {
+		pause.For(ctx, d)
 	}
 }
 

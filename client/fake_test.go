@@ -227,7 +227,7 @@ func (n *node) intercept(ctx context.Context, request any, info *grpc.UnaryServe
 	if f == nil {
 		return handle(ctx, request)
 	}
-	wait(ctx, f.delay)
+	delay(ctx, f.delay)
 	var reply any
 	var err error
 	switch {

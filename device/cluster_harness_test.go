@@ -18,6 +18,7 @@ import (
 	"tidemark/device/direct"
 	"tidemark/gateway"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -53,11 +54,7 @@ func until[T any](t *testing.T, what string, results iter.Seq[T], met func(T) bo
 
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !condition(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not after %v: %s", patience, what)
-		}
-	}
+	wait.Until(t, patience, what, condition)
 }
 
 // cluster is real nodes, and a client that may do everything.

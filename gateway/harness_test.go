@@ -19,6 +19,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -43,11 +44,7 @@ func must[T any](value T, err error) T {
 
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !condition(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not after %v: %s", patience, what)
-		}
-	}
+	wait.Until(t, patience, what, condition)
 }
 
 // world is a cluster, and a client that may do everything.

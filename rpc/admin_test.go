@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 	"tidemark/rpc/rpctest"
@@ -21,11 +22,7 @@ import (
 // until waits for a condition that the cluster brings about.
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !condition(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not after 20 s: %s", what)
-		}
-	}
+	wait.Until(t, 20*time.Second, what, condition)
 }
 
 func role(members []*pb.Member, id string) pb.MemberRole {

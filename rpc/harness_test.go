@@ -24,6 +24,7 @@ import (
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -415,11 +416,7 @@ func wantReason(t *testing.T, err error, code codes.Code, reason string) (*errde
 // eventually waits for a condition that something else brings about.
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !condition(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("still not after 10 s: %s", what)
-		}
-	}
+	wait.Until(t, 10*time.Second, what, condition)
 }
 
 // drain reads a stream to its end.

@@ -15,6 +15,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -35,13 +36,7 @@ func check(err error) {
 
 func eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for limit, tick := time.After(patience), time.Tick(5*time.Millisecond); !holds(); {
-		select {
-		case <-tick:
-		case <-limit:
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
+	wait.Until(t, patience, what, holds)
 }
 
 // world is a cluster, and a client that may do everything.

@@ -17,6 +17,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
 	"tidemark/internal/testbed/testbin"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -211,17 +212,7 @@ func (c *testCluster) follower(cl *client.Client) *localcluster.Node {
 // eventually retries until there is no error, and fails the test after some time.
 func eventually(t *testing.T, limit time.Duration, condition func() error) {
 	t.Helper()
-	deadline := time.Now().Add(limit)
-	for {
-		err := condition()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("not within %v: %v", limit, err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	wait.UntilNil(t, limit, condition)
 }
 
 // result is the output and exit status of a command.

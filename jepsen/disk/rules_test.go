@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"tidemark/internal/testbed/wait"
 )
 
 func TestMatch(t *testing.T) {
@@ -276,11 +278,7 @@ func TestOtherSignalsDoNotInterrupt(t *testing.T) {
 
 func waitFor(t *testing.T, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("not within a minute")
-		}
-	}
+	wait.Until(t, time.Minute, "the condition holds", condition)
 }
 
 func TestFillLeavesWhatItSays(t *testing.T) {

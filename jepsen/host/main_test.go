@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tidemark/internal/testbed/testbin"
+	"tidemark/internal/testbed/wait"
 )
 
 // program is the tidemark under test. It is built once.
@@ -61,11 +62,7 @@ func testContext(t *testing.T) context.Context {
 // eventually waits until the condition holds.
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !condition(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s did not come to be within %v", what, patience)
-		}
-	}
+	wait.Until(t, patience, what, condition)
 }
 
 // describeHost describes a cluster that is removed at the end of its test.

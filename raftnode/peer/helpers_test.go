@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 )
 
 // memRegistry is a Registry that keeps nothing.
@@ -137,11 +138,7 @@ const hangTimeout = time.Minute
 // eventually polls until ok.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(hangTimeout); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain for: %s", what)
-		}
-	}
+	wait.Until(t, hangTimeout, what, ok)
 }
 
 // testContext ends before the test does.

@@ -19,6 +19,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/housekeeping"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	"tidemark/rpc/tidemarkv1"
@@ -45,13 +46,7 @@ func check(t *testing.T, err error) {
 // eventually retries until there is no error.
 func eventually(t *testing.T, condition func() error) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
-	for err := condition(); err != nil; err = condition() {
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	wait.UntilNil(t, patience, condition)
 }
 
 func connect(t *testing.T, c *rpctest.Cluster, as signin.Credentials) *client.Client {

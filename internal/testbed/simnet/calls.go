@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // Traffic counts what the network did.
@@ -130,7 +132,7 @@ func (c *callConn) called() {
 func (n *Network) again(from *host, boot int, to string, after time.Duration, hello, call []byte, arrives func()) {
 	ctx, cancel := context.WithTimeout(context.Background(), after+CopyPatience)
 	defer cancel()
-	if !wait(ctx, after) {
+	if !pause.For(ctx, after) {
 		return
 	}
 	c, err := n.dial(ctx, from, boot, to)

@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // Link says how one direction between two hosts behaves.
@@ -264,7 +266,7 @@ func (n *Network) Down(id string, power bool) {
 
 func (n *Network) dial(ctx context.Context, from *host, boot int, to string) (*conn, error) {
 	for {
-		if !wait(ctx, 2*n.linkOf(from, to).transit()) {
+		if !pause.For(ctx, 2*n.linkOf(from, to).transit()) {
 			return nil, dialError(from, to, ctx.Err())
 		}
 		c, retry, err := n.connect(from, boot, to)
@@ -274,7 +276,7 @@ func (n *Network) dial(ctx context.Context, from *host, boot int, to string) (*c
 		case !retry:
 			return c, nil
 		}
-		if !wait(ctx, redialAfter) {
+		if !pause.For(ctx, redialAfter) {
 			return nil, dialError(from, to, ctx.Err())
 		}
 	}
@@ -345,16 +347,4 @@ func (n *Network) pair(from, to *host, there, back *link) (dialed, accepted *con
 	}
 	out.reset, in.reset = dialed.reset, dialed.reset
 	return dialed, accepted
-}
-
-// wait returns false if ctx ends before the time has passed.
-func wait(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
