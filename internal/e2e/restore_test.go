@@ -107,10 +107,12 @@ func TestRestoreDrill(t *testing.T) {
 	l.waitFor(100)
 	full, first, second := filepath.Join(c.dir, "full"), filepath.Join(c.dir, "first"), filepath.Join(c.dir, "second")
 	begin := time.Now()
+	c.cli("", "participants", "group/1", "--add", "alice", "--add", "bob", "--message", "created")
 	c.cli("", "backup", full, "--timeout", "1m")
 	took("full backup", begin)
 	l.waitFor(100)
 	c.cli("", "append", "mixed/1", "after the full backup", "--message-id", "late", "--sender", "alice", "--fan-out")
+	c.cli("", "participants", "group/1", "--add", "carol", "--role", "moderator", "--remove", "bob")
 	c.cli("", "backup", first, "--after", full)
 	l.waitFor(100)
 	l.end()
@@ -146,6 +148,7 @@ func TestRestoreDrill(t *testing.T) {
 	if got := restored.holdings("mixed/"); got != want {
 		t.Errorf("it holds\n%s\nand held\n%s", got, want)
 	}
+	wantRestoredParticipants(restored)
 	l.verify(restored, restored.Nodes...)
 	verifyBulk(t, restored, "bulk", timelines, messages)
 	if audit := restored.cli("", "audit", "--state", "-o", "jsonl"); strings.Contains(audit, "difference") {
@@ -173,6 +176,19 @@ func TestRestoreDrill(t *testing.T) {
 	wantFailure(t, restored.tryCLI("", "backup", filepath.Join(c.dir, "mixed up"), "--after", second), 1, "belongs to the history of cluster", "take a full backup")
 	wantFailure(t, tidemark(t, "", "backup", "verify", full, again), 1, "name the files of one of them")
 	refusedRestores(t, restored.Nodes[0], full, first)
+}
+
+// wantRestoredParticipants looks for alice from the full backup, and for the changes from an increment.
+func wantRestoredParticipants(c *testCluster) {
+	c.t.Helper()
+	got := c.cli("", "participants", "group/1", "-o", "jsonl")
+	if !strings.Contains(got, `"user":"alice","role":"writer"`) || strings.Contains(got, "bob") ||
+		!strings.Contains(got, `"user":"carol","role":"moderator","first_seq_id":"2"`) {
+		c.t.Errorf("the participants are\n%s", got)
+	}
+	if got := c.cli("", "participants", "--user", "carol"); !strings.Contains(got, "group/1") {
+		c.t.Errorf("the conversations of carol are\n%s", got)
+	}
 }
 
 // mixture writes every kind of data that a cluster can hold.
