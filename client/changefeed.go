@@ -48,6 +48,8 @@ type Change struct {
 	// Message is the appended message. It is nil if the message is gone by now; a later change
 	// reports that.
 	Message *Message
+	// Imported reports that Message is history which [Client.Import] has brought, and no new message.
+	Imported bool
 	// Participant is that of a ChangeParticipant, without JoinedTime. It has no role after a removal.
 	Participant *tidemark.Participant
 }
@@ -259,6 +261,7 @@ func changeOf(c *changesReplyChange) (change Change, err error) {
 	}
 	if c.appended != nil {
 		change.Kind, change.SeqID, change.Message = tidemark.ChangeAppended, c.appended.SeqID, c.appended
+		change.Imported = c.GetImported()
 		return change, nil
 	}
 	switch what := c.GetChange().(type) {

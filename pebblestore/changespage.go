@@ -24,7 +24,13 @@ const (
 //
 // It reads up to 4,096 log entries, so a page can be empty although there are more changes. The cost is a step for
 // each entry, and a lookup for each timeline and for each run of messages.
-func (s *Store) Changes(q query.ChangesQuery) (page query.ChangesPage, err error) {
+func (s *Store) Changes(q query.ChangesQuery) (query.ChangesPage, error) {
+	page, err := s.Feed(q)
+	return page.ChangesPage, err
+}
+
+// Feed is Changes, and also says which messages were imported.
+func (s *Store) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	v, err := s.view()
 	if err != nil {
 		return page, err
@@ -73,6 +79,8 @@ type listedRun struct {
 	at, behind tidemark.ChangePosition
 	// last reports that the run is the last one of its entry.
 	last bool
+	// time is the leader's time of its entry.
+	time tidemark.Time
 }
 
 // listedRuns has the runs of consecutive entries, up to the entry before next.
@@ -99,7 +107,7 @@ func (v *view) changesFrom(
 			return false, nil
 		}
 		records++
-		_, runs, err := decodeChanges(key, record, scratch[:0])
+		now, runs, err := decodeChanges(key, record, scratch[:0])
 		if err != nil {
 			return false, err
 		}
@@ -108,7 +116,7 @@ func (v *view) changesFrom(
 		if index == from.Index {
 			skip = from.Offset
 		}
-		added := listed.add(tidemark.ChangePosition{Feed: from.Feed, Index: index}, runs, skip)
+		added := listed.add(tidemark.ChangePosition{Feed: from.Feed, Index: index}, now, runs, skip)
 		found = found || index == from.Index && added > 0
 		changes += added
 		return true, nil
@@ -120,7 +128,9 @@ func (v *view) changesFrom(
 }
 
 // add lists the runs of an entry without the changes before skip, and returns the number of listed changes.
-func (l *listedRuns) add(at tidemark.ChangePosition, runs []query.ChangeRun, skip uint64) (added uint64) {
+func (l *listedRuns) add(
+	at tidemark.ChangePosition, now tidemark.Time, runs []query.ChangeRun, skip uint64,
+) (added uint64) {
 	for i, run := range runs {
 		end := at
 		end.Offset += run.Count
@@ -132,7 +142,7 @@ func (l *listedRuns) add(at tidemark.ChangePosition, runs []query.ChangeRun, ski
 			gone := skip - at.Offset
 			run.Seq, run.Count, at.Offset = run.Seq+tidemark.SeqID(gone), run.Count-gone, skip
 		}
-		listed := listedRun{ChangeRun: run, at: at, behind: end, last: i == len(runs)-1}
+		listed := listedRun{ChangeRun: run, at: at, behind: end, last: i == len(runs)-1, time: now}
 		if listed.last {
 			listed.behind = tidemark.ChangePosition{Feed: at.Feed, Index: at.Index + 1}
 		}
@@ -156,7 +166,7 @@ type changedTimeline struct {
 type changeReader struct {
 	view      *view
 	query     *query.ChangesQuery
-	page      *query.ChangesPage
+	page      *query.FeedPage
 	timelines map[uint64]changedTimeline
 	size      int
 }
@@ -227,6 +237,10 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 		}
 		r.page.Changes = append(r.page.Changes, change)
 		r.page.Next = change.Position
+		// No append or revision has a server time before that of its entry.
+		if change.Message != nil && change.Message.ServerTime < run.time {
+			r.page.MarkImported(change.Position)
+		}
 	}
 	return false, nil
 }

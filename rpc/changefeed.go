@@ -48,7 +48,9 @@ func toChangesResponse(changes *service.Changes) *tidemarkv1.ChangesResponse {
 		Exceptions: changes.Exceptions,
 	}
 	for i := range changes.Changes {
-		response.Changes = append(response.Changes, toChange(&changes.Changes[i]))
+		change := toChange(&changes.Changes[i])
+		change.Imported = changes.Imported[changes.Changes[i].Position]
+		response.Changes = append(response.Changes, change)
 	}
 	return response
 }

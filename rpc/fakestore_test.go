@@ -206,6 +206,10 @@ func (s *fakeStore) Unmarked(tidemark.TimelineID, tidemark.SeqID) (first, last, 
 func (s *fakeStore) Changes(q query.ChangesQuery) (query.ChangesPage, error) {
 	return query.ChangesPage{Next: tidemark.ChangePosition{Feed: 1, Index: 21}, Applied: 20}, nil
 }
+func (s *fakeStore) Feed(q query.ChangesQuery) (query.FeedPage, error) {
+	page, err := s.Changes(q)
+	return query.FeedPage{ChangesPage: page}, err
+}
 func (s *fakeStore) ChangesEnd() (tidemark.ChangePosition, error) {
 	return tidemark.ChangePosition{Feed: 1, Index: 21}, nil
 }

@@ -1128,6 +1128,7 @@ export interface Change {
   trimmed_first_seq_id?: string;
   deleted_last_seq_id?: string;
   participant?: Participant;
+  imported: boolean;
 }
 
 export interface FirstMember {

@@ -32,6 +32,8 @@ type ChangesRequest struct {
 // Changes is one response of the change feed.
 type Changes struct {
 	query.ChangesPage
+	// Imported has the positions of the changes whose messages are imported history.
+	Imported map[tidemark.ChangePosition]bool
 	// CaughtUp says that the page ends with the last change that the node has applied.
 	CaughtUp  bool
 	Staleness time.Duration
@@ -130,18 +132,18 @@ func (f *changesStream) run(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (f *changesStream) read(ctx context.Context) (query.ChangesPage, error) {
+func (f *changesStream) read(ctx context.Context) (query.FeedPage, error) {
 	release, err := f.service.admission.waitStreamPage(ctx, int64(f.next.MaxBytes))
 	if err != nil {
-		return query.ChangesPage{}, err
+		return query.FeedPage{}, err
 	}
 	defer release()
-	page, err := f.service.store.Changes(f.next)
+	page, err := f.service.store.Feed(f.next)
 	if err != nil {
 		return page, err
 	}
 	f.next.From = page.Next
-	return page, f.hide(ctx, &page)
+	return page, f.hide(ctx, &page.ChangesPage)
 }
 
 // hide takes what the caller may not see out of a page. It fails if the caller may no longer follow
@@ -167,7 +169,7 @@ func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error
 }
 
 // respond sends a page or, if it has no changes, a heartbeat if there is something to say.
-func (f *changesStream) respond(page *query.ChangesPage) error {
+func (f *changesStream) respond(page *query.FeedPage) error {
 	// A node that is behind the position has not caught up with anybody.
 	caughtUp := !page.More && page.Next.Index == page.Applied+1
 	same := caughtUp == f.caughtUp && bytes.Equal(f.exceptions, f.sentExceptions)
@@ -175,7 +177,7 @@ func (f *changesStream) respond(page *query.ChangesPage) error {
 		return nil
 	}
 	response := &Changes{
-		ChangesPage: *page, CaughtUp: caughtUp, Staleness: f.service.node.Staleness(),
+		ChangesPage: page.ChangesPage, Imported: page.Imported, CaughtUp: caughtUp, Staleness: f.service.node.Staleness(),
 		History: f.service.store.Applied().History, Exceptions: f.exceptions,
 	}
 	if err := f.send(response); err != nil {

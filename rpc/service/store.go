@@ -93,6 +93,8 @@ type ParticipantStore interface {
 // ChangeStore reads the change feed.
 type ChangeStore interface {
 	Changes(query.ChangesQuery) (query.ChangesPage, error)
+	// Feed is Changes, and also says which messages were imported.
+	Feed(query.ChangesQuery) (query.FeedPage, error)
 	// ChangesEnd returns the position after all changes that were applied.
 	ChangesEnd() (tidemark.ChangePosition, error)
 }

@@ -4251,7 +4251,9 @@ type Change struct {
 	//	*Change_TrimmedFirstSeqId
 	//	*Change_DeletedLastSeqId
 	//	*Change_Participant
-	Change        isChange_Change `protobuf_oneof:"change"`
+	Change isChange_Change `protobuf_oneof:"change"`
+	// The message in appended is history that Import has brought, with a server time of the past.
+	Imported      bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4350,6 +4352,13 @@ func (x *Change) GetParticipant() *Participant {
 		}
 	}
 	return nil
+}
+
+func (x *Change) GetImported() bool {
+	if x != nil {
+		return x.Imported
+	}
+	return false
 }
 
 type isChange_Change interface {
@@ -8835,7 +8844,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ahistory\x18\x06 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12\x1e\n" +
 	"\n" +
 	"exceptions\x18\a \x01(\fR\n" +
-	"exceptions\"\xc2\x02\n" +
+	"exceptions\"\xde\x02\n" +
 	"\x06Change\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\fR\bposition\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x122\n" +
@@ -8843,7 +8852,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vgone_seq_id\x18\x04 \x01(\x04H\x00R\tgoneSeqId\x121\n" +
 	"\x14trimmed_first_seq_id\x18\x05 \x01(\x04H\x00R\x11trimmedFirstSeqId\x12/\n" +
 	"\x13deleted_last_seq_id\x18\x06 \x01(\x04H\x00R\x10deletedLastSeqId\x12<\n" +
-	"\vparticipant\x18\a \x01(\v2\x18.tidemark.v1.ParticipantH\x00R\vparticipantB\b\n" +
+	"\vparticipant\x18\a \x01(\v2\x18.tidemark.v1.ParticipantH\x00R\vparticipant\x12\x1a\n" +
+	"\bimported\x18\b \x01(\bR\bimportedB\b\n" +
 	"\x06change\"\x91\x01\n" +
 	"\n" +
 	"AckRequest\x12\x16\n" +
