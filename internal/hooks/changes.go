@@ -1,0 +1,123 @@
+package hooks
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+const (
+	// roundInterval is the least time between two readings of the feed. Changes that come meanwhile share a request.
+	roundInterval = 50 * time.Millisecond
+	// maxContentAge bounds how long messages wait in the buffers of the feed. They may be redacted meanwhile.
+	maxContentAge = time.Second
+)
+
+// sendChanges is a round of StreamChanges. It sends what the feed has, or waits for the next changes and sends those.
+//
+// Each round opens the feed anew. Only then does "caught up" prove a moment on this machine's own clock.
+func (s *stream) sendChanges(ctx context.Context) error {
+	began := time.Now()
+	defer func() { sleep(ctx, roundInterval-time.Since(began)) }()
+	feed, err := s.openFeed()
+	if err != nil {
+		return err
+	}
+	defer feed.Close()
+	var outdated time.Time
+	for waited := false; ; {
+		batch, err := s.next(ctx, feed)
+		if err != nil {
+			return err
+		}
+		if outdated.IsZero() {
+			outdated = time.Now().Add(maxContentAge)
+		}
+		if done, err := s.sendBatch(ctx, &batch, outdated); err != nil || !done {
+			return err
+		}
+		if !batch.CaughtUp {
+			continue
+		}
+		s.raiseComplete(began)
+		if waited || len(batch.Changes) > 0 {
+			return nil
+		}
+		waited = true
+		outdated = time.Time{}
+	}
+}
+
+// sendBatch sends the events of a batch, and advances past each request. It is not done if what it has read becomes
+// outdated first.
+func (s *stream) sendBatch(ctx context.Context, batch *client.ChangeBatch, outdated time.Time) (done bool, err error) {
+	events := make([]Event, 0, len(batch.Changes))
+	positions := make([]tidemark.ChangePosition, 0, len(batch.Changes))
+	for i := range batch.Changes {
+		if event, wanted := s.options.eventOf(&batch.Changes[i]); wanted {
+			events = append(events, event)
+			positions = append(positions, batch.Changes[i].Position)
+		}
+	}
+	plantedPositionEarly(s, batch.Position)
+	for sent := 0; sent < len(events); {
+		if m := events[sent].Message; m != nil {
+			s.raiseComplete(m.ServerTime)
+		}
+		n, err := s.send(ctx, events[sent:])
+		if err != nil {
+			return false, err
+		}
+		if sent += n; n > 0 {
+			s.advance(positions[sent-1])
+		}
+		if time.Now().After(outdated) {
+			return false, nil
+		}
+	}
+	s.advance(batch.Position)
+	s.succeeded()
+	return true, nil
+}
+
+// raiseComplete never goes back, because imported messages are older than their place in the feed.
+func (s *stream) raiseComplete(to time.Time) {
+	if to.After(s.complete) {
+		s.setComplete(to)
+	}
+}
+
+// isOwn reports whether a hook writes the timeline. An event of it would cause the next one.
+func isOwn(id tidemark.TimelineID) bool { return strings.HasPrefix(string(id), Prefix) }
+
+// eventOf returns the event of a change, and whether the hook sends it.
+func (o *Options) eventOf(c *client.Change) (e Event, wanted bool) {
+	if isOwn(c.Timeline) || c.Imported && !o.Imported {
+		return e, false
+	}
+	e = Event{ID: c.Position.String(), Timeline: c.Timeline, SeqID: c.SeqID}
+	switch c.Kind {
+	case tidemark.ChangeAppended:
+		e.Type = TypeMessage
+		e.setMessage(c.Message, o.WithoutContent)
+		if c.Message == nil { // nothing tells any more whether it was a revision entry
+			return e, o.wants(TypeMessage, TypeRevision)
+		}
+		if c.Message.Revises != nil {
+			e.Type = TypeRevision
+		}
+	case tidemark.ChangeDeleted:
+		e.Type = TypeDeleted
+	case tidemark.ChangeParticipant:
+		p := c.Participant
+		e = Event{ID: e.ID, Type: TypeParticipants, Timeline: c.Timeline, User: string(p.User), Removed: p.Role == 0}
+		if !e.Removed {
+			e.Role = p.Role.String()
+			e.FirstSeqID = p.First
+		}
+	}
+	return e, o.wants(e.Type)
+}

@@ -1,0 +1,131 @@
+package hooks
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"time"
+	"unicode/utf8"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// The types of events.
+const (
+	TypeMessage      = "message"
+	TypeRevision     = "revision"
+	TypeDeleted      = "deleted"
+	TypeParticipants = "participants"
+	TypeUndelivered  = "undelivered"
+	TypeWithdrawn    = "withdrawn"
+	TypePresence     = "presence"
+	TypeGap          = "gap"
+)
+
+// Request is the body of a request to the endpoint.
+type Request struct {
+	Hook   string  `json:"hook"`
+	Events []Event `json:"events"`
+}
+
+// Event is one event. docs/hooks.md says which fields each type has.
+type Event struct {
+	// ID is the same on each attempt.
+	ID       string              `json:"id"`
+	Type     string              `json:"type"`
+	Timeline tidemark.TimelineID `json:"timeline,omitempty"`
+	SeqID    tidemark.SeqID      `json:"seq_id,omitempty,string"`
+
+	Revises    tidemark.SeqID `json:"revises_seq_id,omitempty,string"`
+	Superseded bool           `json:"superseded,omitempty"`
+
+	User       string              `json:"user,omitempty"`
+	Device     string              `json:"device,omitempty"`
+	Role       string              `json:"role,omitempty"`
+	Removed    bool                `json:"removed,omitempty"`
+	FirstSeqID tidemark.SeqID      `json:"first_seq_id,omitempty,string"`
+	Inbox      tidemark.TimelineID `json:"inbox,omitempty"`
+	InboxSeqID tidemark.SeqID      `json:"inbox_seq_id,omitempty,string"`
+
+	Message *Message `json:"message,omitempty"`
+	Gone    bool     `json:"gone,omitempty"`
+
+	Unread  *uint64 `json:"unread,omitempty"`
+	Badge   *uint64 `json:"badge,omitempty"`
+	Devices *int    `json:"devices,omitempty"`
+
+	Reason string `json:"reason,omitempty"`
+	Stream string `json:"stream,omitempty"`
+	From   string `json:"from,omitempty"`
+	To     string `json:"to,omitempty"`
+
+	// refusedAs is the SeqID of the event among the refused ones, if it is sent again.
+	refusedAs tidemark.SeqID
+}
+
+// Message is a message in an event.
+type Message struct {
+	ID     tidemark.MessageID `json:"message_id"`
+	Sender string             `json:"sender,omitempty"`
+	Type   string             `json:"type,omitempty"`
+	// Body is a payload that is UTF-8, and Payload any other.
+	Body       string            `json:"body,omitempty"`
+	Payload    []byte            `json:"payload,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	ClientTime time.Time         `json:"client_time,omitzero"`
+	ServerTime time.Time         `json:"server_time"`
+	Silent     bool              `json:"silent,omitempty"`
+	Revision   uint64            `json:"revision,omitempty"`
+	Redacted   bool              `json:"redacted,omitempty"`
+}
+
+// setMessage puts a message into the event. nil stands for one that is gone.
+func (e *Event) setMessage(m *client.Message, withoutContent bool) {
+	e.Message = nil
+	e.Gone = m == nil || m.Source != nil && m.Source.Gone
+	if e.Gone {
+		return
+	}
+	e.Message = &Message{
+		ID: m.ID, Sender: m.Sender, Type: m.Type, ClientTime: m.ClientTime, ServerTime: m.ServerTime, Silent: m.Silent,
+	}
+	if m.Revision != nil {
+		e.Message.Revision = m.Revision.Number
+		e.Message.Redacted = m.Revision.Redacted
+	}
+	if m.Revises != nil {
+		e.Revises = m.Revises.SeqID
+		e.Superseded = m.Revises.Superseded
+		e.Gone = m.Revises.Gone
+		e.Message.Revision = m.Revises.Number
+		e.Message.Redacted = m.Revises.Redacted
+	}
+	if withoutContent {
+		return
+	}
+	e.Message.Attributes = m.Attributes
+	if utf8.Valid(m.Payload) {
+		e.Message.Body = string(m.Payload)
+	} else {
+		e.Message.Payload = m.Payload
+	}
+}
+
+// withoutContent returns a copy that a redaction need not reach.
+func (e Event) withoutContent() Event {
+	if m := e.Message; m != nil {
+		e.Message = &Message{ID: m.ID, Sender: m.Sender, ServerTime: m.ServerTime}
+	}
+	return e
+}
+
+// idOf returns an id that depends on its parts alone. Names have no control characters, so the parts cannot run
+// into each other.
+func idOf(parts ...any) string {
+	hash := sha256.New()
+	for _, part := range parts {
+		fmt.Fprintln(hash, part)
+	}
+	return base64.RawURLEncoding.EncodeToString(hash.Sum(nil)[:18])
+}

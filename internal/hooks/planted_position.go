@@ -1,0 +1,16 @@
+package hooks
+
+import (
+	"tidemark"
+	"tidemark/internal/planted"
+)
+
+// The bug in this file is planted on purpose in test builds: see package planted.
+
+// plantedPositionEarly moves the position past a batch before the endpoint has answered. If the request fails, or the
+// server is killed after its next report, those events never arrive.
+func plantedPositionEarly(s *stream, after tidemark.ChangePosition) {
+	if planted.Is(planted.HooksPositionEarly) {
+		s.advance(after)
+	}
+}
