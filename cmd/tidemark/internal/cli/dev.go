@@ -14,6 +14,8 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/hooks"
+	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
 )
 
@@ -29,20 +31,14 @@ const stopTimeout = 30 * time.Second
 
 type devFlags struct {
 	nodes, gateways, basePort int
-	dataDir                   string
+	dataDir, hooks            string
 	secure, chat, search      bool
 	origins                   []string
 	// tokens are the arguments of the nodes that say which JSON Web Tokens they accept.
 	tokens []string
 }
 
-func (a *app) devCommand() *cobra.Command {
-	var f devFlags
-	tokens, accepted := devTokenFlags()
-	cmd := &cobra.Command{
-		Use:   "dev",
-		Short: "Run a local cluster for development",
-		Long: `Run a cluster of separate processes on this machine until Ctrl-C or SIGTERM, which stop all of them.
+const devHelp = `Run a cluster of separate processes on this machine until Ctrl-C or SIGTERM, which stop all of them.
 Node i, counted from 0, listens for clients at port --base-port + 10·i, for the other nodes at the
 next port, and for HTTP at the one after that. Gateway i listens for devices at port
 --base-port + 10·i + 5, and for operators at the next. Data and logs stay in --data-dir.
@@ -56,8 +52,19 @@ With --chat, at least two gateways run, and a chat for the browser is served at 
 With --secure too, the nodes accept the chat's tokens and enforce its groups. The gateways and the
 search server then serve without TLS, so that a browser needs no certificate.
 
-With --search, a search server answers queries at port --base-port + 7, and operators at + 9.`,
-		Args: cobra.NoArgs,
+With --search, a search server answers queries at port --base-port + 7, and operators at + 9.
+
+With --hooks, a hook server posts all events to that address, and serves operators at port
+--base-port + 4. Its secret is in the file hooks.secret of --data-dir.`
+
+func (a *app) devCommand() *cobra.Command {
+	var f devFlags
+	tokens, accepted := devTokenFlags()
+	cmd := &cobra.Command{
+		Use:   "dev",
+		Short: "Run a local cluster for development",
+		Long:  devHelp,
+		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.chat && f.gateways >= 0 {
 				f.gateways = max(f.gateways, chatGateways)
@@ -83,6 +90,9 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 			case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
 				return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
 			}
+			if _, err := hooks.ParseURL(f.hooks); err != nil && a.onCommandLine("hooks") {
+				return exit.Usagef("--hooks %v", err)
+			}
 			return a.runDev(cmd.Context(), f)
 		},
 	}
@@ -94,6 +104,7 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
+	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts all events to this `address`")
 	flags.StringSliceVar(&f.origins, "origins", nil,
 		"other sites whose pages may call the gateways and the search server, `http://HOST:PORT`,…")
 	flags.AddFlagSet(tokens)
@@ -124,20 +135,8 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 			return err
 		}
 	}
-	for _, node := range cluster.Nodes {
-		// All nodes share one disk with each other and with other programs.
-		node.Args = append(node.Args, "--disk-reserve", "64MiB",
-			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
-		node.Args = append(node.Args, f.tokens...)
-		if f.search {
-			node.Args = append(node.Args, "--search-url", f.searchURL())
-		}
-	}
-	defer func() {
-		stopping, cancel := context.WithTimeout(context.Background(), stopTimeout)
-		defer cancel()
-		err = errors.Join(err, cluster.Stop(stopping))
-	}()
+	a.addNodeArgs(cluster, f)
+	defer func() { err = errors.Join(err, stopWithin(cluster.Stop)) }()
 	starting, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := cluster.Start(starting); err != nil {
@@ -155,6 +154,13 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 	if err := a.startSearch(starting, cluster, f); err != nil {
 		return err
 	}
+	hookServer, err := a.startHooks(starting, binary, cluster, f)
+	if err != nil {
+		return err
+	}
+	if hookServer != nil {
+		defer func() { err = errors.Join(err, stopWithin(hookServer.Stop)) }()
+	}
 	if f.chat {
 		stop, err := startChat(starting, cluster, f)
 		if err != nil {
@@ -162,10 +168,22 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 		}
 		defer stop()
 	}
-	if err := a.printDev(starting, cluster, f); err != nil {
+	if err := a.printDev(starting, cluster, hookServer, f); err != nil {
 		return err
 	}
 	return a.watchNodes(ctx, cluster)
+}
+
+func (a *app) addNodeArgs(cluster *localcluster.Cluster, f devFlags) {
+	for _, node := range cluster.Nodes {
+		// All nodes share one disk with each other and with other programs.
+		node.Args = append(node.Args, "--disk-reserve", "64MiB",
+			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
+		node.Args = append(node.Args, f.tokens...)
+		if f.search {
+			node.Args = append(node.Args, "--search-url", f.searchURL())
+		}
+	}
 }
 
 func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
@@ -193,7 +211,9 @@ func (f devFlags) pageOrigins() []string {
 }
 
 // printDev prints the nodes, and the environment with which other commands reach them.
-func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
+func (a *app) printDev(
+	ctx context.Context, cluster *localcluster.Cluster, hookServer *child.Process, f devFlags,
+) error {
 	scheme, exports := f.scheme(), "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
 	if certificates := cluster.Certificates; certificates != nil {
 		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {
@@ -213,8 +233,14 @@ func (a *app) printDev(ctx context.Context, cluster *localcluster.Cluster, f dev
 		if s := cluster.Search; s != nil {
 			t.row(s.Name, f.searchURL(), "http://"+s.AdminListen, s.Dir, s.LogPath, s.PID())
 		}
+		if h := hookServer; h != nil {
+			t.row(h.Name, "-", "http://"+f.hooksAdmin(), "-", h.LogPath, h.PID())
+		}
 	}); err != nil {
 		return err
+	}
+	if hookServer != nil {
+		exports += "\n\nThe secret that signs the hooks is in " + f.hooksSecretFile()
 	}
 	if f.chat {
 		exports += "\n\nThe chat is at http://" + f.chatAddress()
@@ -246,4 +272,11 @@ func (a *app) watchNodes(ctx context.Context, cluster *localcluster.Cluster) err
 		}
 	}
 	return errors.New("all nodes have ended")
+}
+
+// stopWithin gives a server, or a cluster, stopTimeout to stop.
+func stopWithin(stop func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	return stop(ctx)
 }

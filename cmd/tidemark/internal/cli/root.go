@@ -141,7 +141,7 @@ func (a *app) root() *cobra.Command {
 			root.AddCommand(command)
 		}
 	}
-	add(groupRun, a.serveCommand(), a.gatewayCommand(), a.devCommand())
+	add(groupRun, a.serveCommand(), a.gatewayCommand(), a.hooksCommand(), a.devCommand())
 	add(groupUse, a.appendCommand(), a.reviseCommand(), a.redactCommand(), a.readCommand(), a.tailCommand(),
 		a.changesCommand(), a.syncCommand(), a.getCommand(), a.explainCommand(), a.ackCommand(), a.leaveCommand(),
 		a.cursorsCommand(), a.participantsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(),

@@ -14,7 +14,7 @@ import (
 )
 
 // startsServers has the commands that would listen or start processes. Only their arguments are checked.
-var startsServers = []string{"serve", "gateway", "dev", "console", "search serve", "bench devices"}
+var startsServers = []string{"serve", "gateway", "dev", "console", "search serve", "hooks serve", "bench devices"}
 
 // runEnded runs a command with a context that has ended, so that it stops at its first call.
 func runEnded(t *testing.T, path, args []string, address string) outcome {

@@ -53,8 +53,9 @@ const introduction = `# Metrics
 
 <!-- Written by make fix-generated. Do not edit. -->
 
-Each server has Prometheus metrics at ` + "`/metrics`" + `: a node on its HTTP port, a gateway and a search server on
-their admin ports. All of them also serve the usual ` + "`go_*` and `process_*`" + ` metrics. A metric with labels
+Each server has Prometheus metrics at ` + "`/metrics`" + `: a node on its HTTP port, and the other servers on their
+admin ports. Those of a hook server also have the label ` + "`hook`" + `.
+All of them also serve the usual ` + "`go_*` and `process_*`" + ` metrics. A metric with labels
 may be missing until its first sample. [operating.md](operating.md#alerts-and-dashboard) sets up scraping, alerts and
 the dashboard.
 `
@@ -69,6 +70,7 @@ var groups = []group{
 	{"Node: store", "tidemark_store_"},
 	{"Gateway", "tidemark_gateway_"},
 	{"Search server", "tidemark_search_"},
+	{"Hook server", "tidemark_hooks_"},
 	{"Written by audit and verify", "tidemark_comparison_"},
 }
 

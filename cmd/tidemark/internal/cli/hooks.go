@@ -1,0 +1,154 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/internal/hooks"
+)
+
+func (a *app) hooksCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "hooks", Short: "Post the events of a cluster to your backend", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd.AddCommand(a.hooksServeCommand(), a.hooksStatusCommand(), a.hooksResendCommand())
+	return cmd
+}
+
+func (a *app) hooksServeCommand() *cobra.Command {
+	cfg := server.DefaultHooksConfig()
+	cmd := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a hook server",
+		Long: `Post the events of the cluster at --endpoints to --url until Ctrl-C or SIGTERM: each at least once,
+in the order of its timeline, and signed as Standard Webhooks. The cluster keeps the position under
+--name. Of several servers with one name, one is active and the others stand by.
+
+The endpoint takes a request with a status of 2xx. With 422 it refuses an event for good, which is
+then kept for "tidemark hooks resend". Everything else is retried.
+
+--secret-file has one secret on each line, and each signs every request. Make one with
+echo "whsec_$(openssl rand -base64 32)". The server reads the file again when it changes.`,
+		Example: `  tidemark hooks serve --name backend --url https://example.com/hooks --secret-file hooks.secret
+  tidemark hooks serve --name push --url https://example.com/push --secret-file hooks.secret \
+      --events undelivered --prefix conv/ --hooks-admin-listen 127.0.0.1:7414`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			cfg.Endpoints = a.global.endpoints
+			if cfg.Credentials, err = a.global.credentials.read(); err != nil {
+				return startup.CredentialsError(err)
+			}
+			if cfg.Logger, err = a.logger(); err != nil {
+				return err
+			}
+			return server.RunHooks(cmd.Context(), cfg)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&cfg.Name, "name", "", "`name` of the hook, under which the cluster keeps its position")
+	flags.StringVar(&cfg.URL, "url", "", "`address` of the endpoint")
+	flags.StringVar(&cfg.SecretFile, "secret-file", "", "`file` with the secrets that sign requests")
+	flags.StringVar(&cfg.URLAuthorities, "url-ca", "",
+		"`file` with the authorities of the endpoint's certificate, instead of the system's")
+	flags.StringSliceVar(&cfg.Events, "events", cfg.Events,
+		"`types` of events to send, of "+strings.Join(hooks.Selectable(), ", "))
+	complete(cmd, "events", hooks.Selectable()...)
+	flags.StringVar(&cfg.Prefix, "prefix", "", prefixUsage)
+	flags.BoolVar(&cfg.WithoutContent, "without-content", false, "leave out payloads and attributes")
+	flags.BoolVar(&cfg.Imported, "imported", false, "also send the messages that were imported as history")
+	flags.BoolVar(&cfg.FromStart, "from-start", false, "begin a new hook at the oldest change that is kept, not now")
+	flags.DurationVar(&cfg.UndeliveredAfter, "undelivered-after", cfg.UndeliveredAfter,
+		"time in which a device must store a message, up to 24h")
+	flags.IntVar(&cfg.Batch, "batch", cfg.Batch, "most events in one request, 1 to 1000")
+	flags.DurationVar(&cfg.RequestTimeout, "request-timeout", cfg.RequestTimeout, "time limit of one request")
+	flags.DurationVar(&cfg.MaxBackoff, "max-backoff", cfg.MaxBackoff,
+		"longest pause between attempts, unless Retry-After asks for more")
+	flags.DurationVar(&cfg.Lease, "lease", cfg.Lease,
+		"how long the active server may be silent before another takes over")
+	flags.StringVar(&cfg.AdminListen, "hooks-admin-listen", cfg.AdminListen,
+		"`HOST:PORT` that serves health checks and metrics")
+	flags.BoolVar(&cfg.Insecure, "insecure", false, "confirm that --url may be beyond loopback without TLS")
+	return cmd
+}
+
+func checkHookName(name string) error {
+	if err := hooks.CheckName(name); err != nil {
+		return exit.Usagef("the name of a hook %v", err)
+	}
+	return nil
+}
+
+func (a *app) hooksStatusCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "status [NAME]",
+		Short: "Show the lag and the last error of each hook",
+		Long: `Show what the active server of each hook has last reported to the cluster. A hook is active, failing
+if its last attempt has failed, stopped, or silent if no server has reported within --lease.`,
+		Example: "  tidemark hooks status\n  tidemark hooks status backend -o json",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var name string
+			if len(args) > 0 {
+				name = args[0]
+				if err := checkHookName(name); err != nil {
+					return err
+				}
+			}
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				all, err := hooks.List(ctx, c, name)
+				if err != nil {
+					return err
+				}
+				return printList(a, map[string]any{"hooks": all}, all, func(t *table) { hookRows(t, all) })
+			})
+		},
+	}
+}
+
+func hookRows(t *table, all []hooks.Hook) {
+	t.row("NAME", "STATUS", "LAG", "REFUSED", "GAPS", "SERVER", "LAST ERROR")
+	for _, h := range all {
+		lag := 0.0
+		for _, stream := range h.Streams {
+			lag = max(lag, stream.LagSeconds)
+		}
+		var lastError string
+		if h.LastError != "" {
+			lastError = cellText(h.LastErrorAt) + " " + h.LastError
+		}
+		t.row(h.Name, h.Status, fmt.Sprintf("%.1fs", lag), h.Refused, h.Gaps, h.Server, cmp.Or(lastError, "-"))
+	}
+}
+
+func (a *app) hooksResendCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "resend NAME",
+		Short: "Send the events again that an endpoint has refused",
+		Long: `Have the hook's server send the events in the timeline hooks/NAME/refused again, each with its message
+as that is now. The command does not wait: "tidemark hooks status" counts those that are left. An
+event that is refused again stays.`,
+		Example: "  tidemark hooks resend backend",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkHookName(args[0]); err != nil {
+				return err
+			}
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				n, err := hooks.Resend(ctx, c, args[0])
+				if err != nil {
+					return err
+				}
+				return a.printOne(map[string]int{"events": n}, func(t *table) {
+					t.row(fmt.Sprint("Events to send again: ", n))
+				})
+			})
+		},
+	}
+}

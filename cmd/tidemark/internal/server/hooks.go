@@ -1,0 +1,108 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/signature"
+)
+
+// HooksConfig holds the settings of a hook server. Start from DefaultHooksConfig.
+type HooksConfig struct {
+	hooks.Options
+	// SecretFile has the secrets that sign requests. URLAuthorities is empty for those of the system.
+	SecretFile, URLAuthorities string
+	AdminListen                string
+	// Insecure confirms that events may leave the machine without TLS.
+	Insecure bool
+}
+
+// DefaultHooksConfig returns the defaults.
+func DefaultHooksConfig() HooksConfig {
+	return HooksConfig{Options: hooks.DefaultOptions(), AdminListen: "127.0.0.1:7404"}
+}
+
+const (
+	// maxHookHeaderBytes bounds the headers of an endpoint's answer.
+	maxHookHeaderBytes = 64 << 10
+	// hookConnections is one for each stream of a hook.
+	hookConnections = 4
+)
+
+// complete checks the settings, and reads their files.
+func (c *HooksConfig) complete() (err error) {
+	if err := c.Check(); err != nil {
+		return &exit.UsageError{Err: err}
+	}
+	address, _ := hooks.ParseURL(c.URL) // Check has parsed it
+	plain := address.Scheme == "http"
+	switch {
+	case c.SecretFile == "":
+		return exit.Usagef("--secret-file must be given")
+	case plain && c.URLAuthorities != "":
+		return exit.Usagef("--url-ca needs a --url with https")
+	case plain && !c.Insecure && !startup.IsLoopback(net.JoinHostPort(address.Hostname(), "0")):
+		return exit.Usagef("--url is not on loopback, and messages would cross the network in the clear; " +
+			"use https, or confirm with --insecure")
+	}
+	if c.Signer, err = signature.Open(c.SecretFile); err != nil {
+		return startup.CredentialsError(fmt.Errorf("--secret-file: %w", err))
+	}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.MaxResponseHeaderBytes = maxHookHeaderBytes
+	transport.MaxIdleConnsPerHost = hookConnections
+	if c.URLAuthorities != "" {
+		authorities, err := pki.OpenAuthorities(c.URLAuthorities)
+		if err != nil {
+			return startup.CredentialsError(fmt.Errorf("--url-ca: %w", err))
+		}
+		transport.TLSClientConfig = &tls.Config{RootCAs: authorities.Current()}
+	}
+	c.Transport = transport
+	host, _ := os.Hostname() // the name only tells operators where to look
+	c.Instance = fmt.Sprint(host, ":", os.Getpid())
+	return nil
+}
+
+// RunHooks runs a hook server until ctx ends. It returns nil after a clean shutdown.
+func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
+	if err := cfg.complete(); err != nil {
+		return err
+	}
+	ports, err := startup.OpenAdmin("--hooks-admin-listen", cfg.AdminListen, cfg.Credentials, cfg.Logger)
+	if err != nil {
+		return err
+	}
+	defer ports.Close()
+	cfg.Registerer = ports.Metrics
+	s, err := hooks.New(cfg.Options)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	disconnect := ports.ServeAdmin(ports.AdminMux(s.Ready))
+	defer disconnect()
+	cfg.Logger.Info("serving", "hook", cfg.Name, "admin", cfg.AdminListen, "events", cfg.Events, "prefix", cfg.Prefix)
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- ports.Explain(s.Run(running)) }()
+	go startup.WatchSecrets(running, cfg.Signer, cfg.Logger)
+	select {
+	case err = <-ended:
+	case err = <-ports.Failed:
+		stop()
+		<-ended
+	}
+	ports.Stopping()
+	return err
+}

@@ -1,0 +1,48 @@
+package startup
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/signin"
+	"tidemark/internal/overload"
+)
+
+// OpenAdmin is Open for a server without callers, such as a hook server. It has the port for operators only, which
+// flag sets. Call ServeAdmin in place of Serve.
+func OpenAdmin(flag, address string, own signin.Credentials, logger *slog.Logger) (_ *Server, err error) {
+	if err := CheckAddress(flag, address, false); err != nil {
+		return nil, err
+	}
+	s := &Server{Metrics: prometheus.NewRegistry(), Failed: make(chan error, 1), logger: logger}
+	s.credentials = &credentials{
+		own: own, logger: logger, changes: map[string]int{}, expiry: map[string]*pki.ExpiryLog{},
+	}
+	s.Metrics.MustRegister(
+		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.credentials)
+	if s.operators, err = net.Listen("tcp", address); err != nil {
+		return nil, fmt.Errorf("%s %s: %w", flag, address, err)
+	}
+	s.Callers = s.operators // for Close
+	s.Supervisor = Supervise(logger, s.credentials.reload)
+	var ctx context.Context
+	ctx, s.stopWatching = context.WithCancel(context.Background())
+	s.watching.Go(func() { s.credentials.watch(ctx) })
+	return s, nil
+}
+
+// ServeAdmin serves the port for operators until disconnect is called, and tells systemd that the server is ready.
+func (s *Server) ServeAdmin(operators http.Handler) (disconnect func()) {
+	s.admin = NewHTTPServer(operators, s.logger)
+	s.operators = LimitConnections(s.operators, ReservedFiles/4, overload.Shares{}, s.logger)
+	go func() { s.Failed <- s.admin.Serve(s.operators) }()
+	s.Started()
+	return func() { _ = s.admin.Close() } // the error is that of a listener that is closed already
+}
