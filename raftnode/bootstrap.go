@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/peer"
 )
 
@@ -84,11 +85,11 @@ func (n *Node) form() {
 			n.logger.Warn("the cluster has not formed yet", "error", err)
 			told = text
 		}
-		pause := introduceInterval
+		interval := introduceInterval
 		if asked >= introduceFastCount {
-			pause = introduceSlowInterval
+			interval = introduceSlowInterval
 		}
-		if !sleep(n.ctx, pause) {
+		if !pause.For(n.ctx, interval) {
 			return
 		}
 	}

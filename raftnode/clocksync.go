@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/peer"
 )
 
@@ -68,7 +69,7 @@ func (n *Node) watchClocks() {
 			// If the file remains, the next start only waits needlessly.
 			_ = os.Remove(filepath.Join(n.dir.path, unsettledFile))
 		}
-		if !sleep(n.ctx, clockInterval) {
+		if !pause.For(n.ctx, clockInterval) {
 			return
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/peer"
 )
 
@@ -68,7 +69,7 @@ func (c commitCheck) isDue() bool {
 // watchCommits keeps Node.stall up to date.
 func (n *Node) watchCommits() {
 	var checks []commitCheck
-	for sleep(n.ctx, n.watchdog.every) {
+	for pause.For(n.ctx, n.watchdog.every) {
 		now := n.checkCommits()
 		checks = append(checks[max(len(checks)-stallChecks, 0):], now)
 		err := n.judgeCommits(checks)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // A follower of hashicorp/raft starts an election when it has not heard from a leader for a random
@@ -185,7 +187,7 @@ func (n *Node) probeLeader() {
 	ctx, cancel := context.WithTimeout(n.ctx, leaderProbeTimeout)
 	defer cancel()
 	for i := range refusals {
-		if i > 0 && !sleep(ctx, refusalsApart) {
+		if i > 0 && !pause.For(ctx, refusalsApart) {
 			return
 		}
 		if !n.mux.Refused(ctx, id, string(server.Address)) {

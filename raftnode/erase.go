@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // The log has the text of every message that its entries appended, also if a later one has redacted it. The node does
@@ -81,7 +83,7 @@ func (n *Node) eraseOldEntries() {
 	var seen [eraseChecks]uint64
 	period := n.cfg.EraseAfter / eraseChecks
 	// The first check comes soon: a node that restarts often must get to it.
-	for i, wait := 0, min(period, n.cfg.SnapshotInterval); sleep(n.ctx, wait); i, wait = i+1, period {
+	for i, wait := 0, min(period, n.cfg.SnapshotInterval); pause.For(n.ctx, wait); i, wait = i+1, period {
 		applied := n.machine.Applied().Index
 		oldest := time.Now().Add(-n.cfg.EraseAfter)
 		old := max(seen[i%eraseChecks], n.lastBefore(oldest, applied))

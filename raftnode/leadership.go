@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/peer"
 )
@@ -56,7 +57,7 @@ func (n *Node) establish(epoch, term uint64) {
 	}
 	// Restored nodes have members, so one of them may be elected before it learns that the cluster
 	// has formed. Anything that it acknowledged then would belong to the history of the parent.
-	for !n.inCluster() && n.raft.CurrentTerm() == term && sleep(n.ctx, retryTransferInterval) {
+	for !n.inCluster() && n.raft.CurrentTerm() == term && pause.For(n.ctx, retryTransferInterval) {
 	}
 	if !n.establishWith(epoch, term, func(l raft.Log) raft.ApplyFuture { return n.raft.ApplyLog(l, 0) }) {
 		n.proposer.endEpoch(epoch, tidemark.ErrNotLeader)
@@ -88,7 +89,7 @@ func (n *Node) establishWith(epoch, term uint64, apply func(raft.Log) raft.Apply
 				ErrRestart, time.Since(start).Round(time.Millisecond)))
 			return false
 		}
-		if !sleep(n.ctx, retryTransferInterval) {
+		if !pause.For(n.ctx, retryTransferInterval) {
 			return false
 		}
 	}

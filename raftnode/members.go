@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/peer"
 )
@@ -115,7 +116,7 @@ func (v *memberView) learn(n *Node) func() {
 			infos := n.survey(n.ctx, v.configuration())
 			v.update(infos, n.machine)
 			n.learnReplacements(infos)
-			if !sleep(n.ctx, learnInterval) {
+			if !pause.For(n.ctx, learnInterval) {
 				return
 			}
 		}
@@ -179,7 +180,7 @@ func (n *Node) membershipApplied(c raft.Configuration) {
 // logRemoved logs that this node was removed. It waits first: the node may be reading old log
 // entries, and have been added again since.
 func (n *Node) logRemoved() {
-	if sleep(n.ctx, unreachableLogDelay) && n.notMember() != nil {
+	if pause.For(n.ctx, unreachableLogDelay) && n.notMember() != nil {
 		n.logger.Warn("this node was removed from the cluster: stop it; " +
 			"to let it join again, move its data directory aside with `tidemark rebuild`")
 	}

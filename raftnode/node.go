@@ -404,13 +404,3 @@ func (n *Node) bound(ctx context.Context) (context.Context, context.CancelFunc) 
 	stop := context.AfterFunc(n.ctx, func() { cancel(tidemark.ErrStopping) })
 	return ctx, func() { stop(); cancel(nil) }
 }
-
-// sleep waits for d. It reports false if ctx ended first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/peer"
 )
 
@@ -163,7 +164,7 @@ func (n *Node) dialed(id, address string, err error) {
 // watchUnreachable logs each unreachable member once, and dials it until it is reached. Nothing
 // else may dial it: older connections can survive a network fault that makes new ones fail.
 func (n *Node) watchUnreachable() {
-	for sleep(n.ctx, time.Second) {
+	for pause.For(n.ctx, time.Second) {
 		for id, p := range n.reachability.due(time.Now()) {
 			n.logger.Warn("cannot reach a member", "peer", id, "address", p.address, "since", p.since,
 				"error", p.err)

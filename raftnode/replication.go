@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // replication records, on a leader, which members accept its log. A member can answer heartbeats and status calls
@@ -87,7 +89,7 @@ func (n *Node) awaitAccepted(ctx context.Context, servers []raft.Server) error {
 	defer cancel()
 	for since := time.Now(); ; {
 		err := n.majorityAccepted(servers, since)
-		if err == nil || !sleep(ctx, n.cfg.CommitTimeout) {
+		if err == nil || !pause.For(ctx, n.cfg.CommitTimeout) {
 			return err
 		}
 	}
@@ -107,7 +109,7 @@ func (n *Node) awaitJoined(ctx context.Context, member raft.Server) error {
 		if err == nil && info.AppliedIndex >= change {
 			return nil
 		}
-		if !sleep(ctx, n.cfg.CommitTimeout) {
+		if !pause.For(ctx, n.cfg.CommitTimeout) {
 			return fmt.Errorf("%s has not applied entry %d, the last membership change", member.ID, change)
 		}
 	}

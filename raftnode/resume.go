@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/peer"
 )
@@ -166,7 +167,7 @@ func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (
 func (n *Node) awaitReceiver(id, address string, term uint64) received {
 	ctx, cancel := context.WithTimeout(n.ctx, resumePatience)
 	defer cancel()
-	for sleep(ctx, resumePoll) && n.sends(id, address, term) {
+	for pause.For(ctx, resumePoll) && n.sends(id, address, term) {
 		if info, err := n.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
 			return received{info.SnapshotBytes, info.SnapshotSum}
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 )
 
 // ageFile holds the age of the data directory.
@@ -97,7 +98,7 @@ func (a *age) get() (value, process uint64) { return a.value.Load(), a.process }
 // advanceAge increases the age while the log grows. Mux.Meet tells the peers.
 func (n *Node) advanceAge() {
 	last := n.logs.LastIndex()
-	for sleep(n.ctx, ageInterval) {
+	for pause.For(n.ctx, ageInterval) {
 		now := n.logs.LastIndex()
 		if now == last {
 			continue

@@ -3,6 +3,8 @@ package raftnode
 import (
 	"math/rand/v2"
 	"time"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // The log can only be cut as far as the state is durable, and a snapshot makes it so. But each snapshot leaves the
@@ -28,7 +30,7 @@ func (n *Node) shortenLog() {
 	// atSnapshot is retention.appliedBytes at the last one. An install counts anew, which makes the difference large.
 	var atSnapshot uint64
 	// A random wait keeps the nodes from flushing at the same moment.
-	for sleep(n.ctx, n.cfg.SnapshotInterval+rand.N(n.cfg.SnapshotInterval)) {
+	for pause.For(n.ctx, n.cfg.SnapshotInterval+rand.N(n.cfg.SnapshotInterval)) {
 		first, last := n.logs.FirstIndex(), n.logs.LastIndex()
 		expired := n.retention.deletable(min(n.machine.Applied().Index, last-min(last, trailingEntries)))
 		if first == 0 || expired < first {

@@ -5,6 +5,8 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
+
+	"tidemark/internal/failstop/pause"
 )
 
 // staleness holds the last moment up to which this node is known to have everything.
@@ -75,7 +77,7 @@ func (n *Node) probeStaleness() {
 		if fresh, ok := n.probeOnce(); ok {
 			n.staleness.last.Store(&fresh)
 		}
-		if !sleep(n.ctx, n.cfg.ProbeInterval) {
+		if !pause.For(n.ctx, n.cfg.ProbeInterval) {
 			return
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/failstop/progress"
 )
 
@@ -138,7 +139,7 @@ func (n *Node) pingMainLoop() {
 		n.watchdog.loop.Begin()
 		err := n.raft.BootstrapCluster(raft.Configuration{}).Error()
 		n.watchdog.loop.End()
-		if errors.Is(err, raft.ErrRaftShutdown) || !sleep(n.ctx, n.watchdog.every) {
+		if errors.Is(err, raft.ErrRaftShutdown) || !pause.For(n.ctx, n.watchdog.every) {
 			return
 		}
 	}
