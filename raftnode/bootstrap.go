@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -105,12 +106,13 @@ func (n *Node) startCluster(members []peer.FirstMember) error {
 	}
 	if n.cluster.restored == "" {
 		// Another member may already lead, and have sent the first entry or asked for a vote.
-		if err := n.raft.BootstrapCluster(configurationOf(members)).Error(); err != nil &&
+		if err := n.raft.BootstrapCluster(membership.Configuration(members)).Error(); err != nil &&
 			!errors.Is(err, raft.ErrCantBootstrap) {
 			return err
 		}
 	}
-	n.logger.Info("formed a cluster", "cluster_id", n.cluster.ID().String(), "members", formatMembers(members))
+	n.logger.Info("formed a cluster", "cluster_id", n.cluster.ID().String(),
+		"members", membership.Format(members))
 	n.members.refresh()
 	n.elections.kick()
 	return nil
@@ -167,9 +169,9 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 		switch {
 		case errs[i] != nil:
 			missing = append(missing, fmt.Errorf("%s does not answer at %s: %w", m.ID, m.RaftAddress, errs[i]))
-		case formatMembers(answers[i].Members) != formatMembers(members):
+		case membership.Format(answers[i].Members) != membership.Format(members):
 			missing = append(missing, fmt.Errorf("%s was started with another --initial-cluster: %s", m.ID,
-				diffMembers(members, answers[i].Members)))
+				membership.Diff(members, answers[i].Members)))
 		case answers[i].Restored != own.Restored:
 			missing = append(missing, restoredMismatch(m.ID, answers[i].Restored, own.Restored))
 		default:
@@ -178,7 +180,7 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 	}
 	if len(missing) > 0 {
 		err := fmt.Errorf("waiting to form a cluster with %s, all of whom must answer "+
-			"and have no data, or the same backup: %w", formatMembers(members), errors.Join(missing...))
+			"and have no data, or the same backup: %w", membership.Format(members), errors.Join(missing...))
 		n.formation.set(tidemark.ClusterID{}, err)
 		return nil, err
 	}
@@ -206,12 +208,12 @@ func (n *Node) formedBy(answers []peer.Introduction) ([]peer.FirstMember, error)
 			if m.ID != n.cfg.NodeID || m.Incarnation != n.dir.id.Incarnation {
 				continue
 			}
-			if formatMembers(a.Members) == formatMembers(n.cluster.initial) {
+			if membership.Format(a.Members) == membership.Format(n.cluster.initial) {
 				return a.Members, nil
 			}
 			return nil, fmt.Errorf("%s has formed cluster %v with this node, "+
 				"which was started with another --initial-cluster now: %s",
-				a.NodeID, a.Cluster, diffMembers(a.Members, n.cluster.initial))
+				a.NodeID, a.Cluster, membership.Diff(a.Members, n.cluster.initial))
 		}
 		return nil, fmt.Errorf("%s has data of a cluster (%v), and this node belongs to none, "+
 			"so it forms no other cluster. %s",
@@ -299,7 +301,7 @@ func (n *Node) bootstrap() error {
 	if err := n.logs.Stable().SetUint64(keyCurrentTerm, bootstrapTerm); err != nil {
 		return fmt.Errorf("bootstrap: write the term: %w", err)
 	}
-	entry := firstEntry(raft.EncodeConfiguration(configurationOf(members)), n.cluster.ID())
+	entry := firstEntry(raft.EncodeConfiguration(membership.Configuration(members)), n.cluster.ID())
 	if err := n.logs.Log().StoreLog(entry); err != nil {
 		return fmt.Errorf("bootstrap: write the first members: %w", err)
 	}

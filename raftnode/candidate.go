@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/raftnode/internal/membership"
 )
 
 // preVoteTimeout is how long a candidate waits for pre-votes. Voters that grant one do so within
@@ -133,5 +135,5 @@ func (n *Node) voted(candidate string, term uint64, granted bool, took time.Dura
 // lostElection reports whether this node has lost its election, although its Raft is still a
 // candidate.
 func (n *Node) lostElection() bool {
-	return n.elections.refused.lost(n.raft.CurrentTerm(), len(voters(n.members.configuration())))
+	return n.elections.refused.lost(n.raft.CurrentTerm(), len(membership.Voters(n.members.configuration())))
 }

@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -37,7 +38,7 @@ func (n *Node) AgreedTime() (time.Time, error) {
 	if plantedTrustedClock() {
 		return n.Now(), nil
 	}
-	return n.Now(), n.clock.disagreement(voterIDs(n.members.configuration()))
+	return n.Now(), n.clock.disagreement(membership.VoterIDs(n.members.configuration()))
 }
 
 // ResetClock sets the cluster clock to the median of the voters' wall clocks at once, and returns
@@ -49,7 +50,7 @@ func (n *Node) ResetClock(ctx context.Context) (moved time.Duration, err error) 
 		return 0, tidemark.ErrNotLeader
 	}
 	n.askClocks()
-	moved = n.clock.reset(voterIDs(n.members.configuration()))
+	moved = n.clock.reset(membership.VoterIDs(n.members.configuration()))
 	n.logger.Warn("the cluster clock was reset by an operator", "moved", moved)
 	// If all nodes stop, the clock restarts no earlier than the time of the last entry.
 	_, err = n.Propose(ctx, n.cfg.Noop)
@@ -105,7 +106,7 @@ func (n *Node) askClocks() {
 	}
 	asking.Wait()
 	if n.IsLeader() {
-		n.clock.steer(voterIDs(c))
+		n.clock.steer(membership.VoterIDs(c))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -75,13 +76,14 @@ func openClusterIdentity(dir string, known tidemark.ClusterID) (*clusterIdentity
 // initialFor returns the members that this node is to form a cluster with, if any. After a restore
 // these are the members that the restore named. The caller may name the same ones again.
 func (ci *clusterIdentity) initialFor(initial map[string]string) ([]peer.FirstMember, error) {
-	members := initialMembers(initial)
+	members := membership.Initial(initial)
 	if ci.restored == "" || !ci.ID().IsZero() {
 		return members, nil
 	}
-	if first := ci.firstMembers(); len(members) > 0 && formatMembers(members) != formatMembers(first) {
+	first := ci.firstMembers()
+	if len(members) > 0 && membership.Format(members) != membership.Format(first) {
 		return nil, tidemark.Invalid("initial-cluster", "is not the one that the backup was restored for: %s",
-			diffMembers(members, first))
+			membership.Diff(members, first))
 	}
 	return ci.firstMembers(), nil
 }
@@ -101,9 +103,9 @@ func (ci *clusterIdentity) ID() tidemark.ClusterID {
 // Members implements peer.Cluster.
 func (ci *clusterIdentity) Members() string {
 	if c := ci.members(); len(c.Servers) > 0 {
-		return formatMembers(firstMembersOf(c))
+		return membership.Format(membership.FirstMembers(c))
 	}
-	return formatMembers(ci.initial)
+	return membership.Format(ci.initial)
 }
 
 // Join implements peer.Cluster.
@@ -117,7 +119,7 @@ func (ci *clusterIdentity) Join(id tidemark.ClusterID) error {
 		return nil // a cluster without an id, or one that is receiving it now
 	case len(ci.initial) > 0:
 		return fmt.Errorf("this node is to form a new cluster with %s; to let it join another one, "+
-			"start it with --join and an empty data directory", formatMembers(ci.initial))
+			"start it with --join and an empty data directory", membership.Format(ci.initial))
 	case ci.waits:
 		return errors.New("this node has no answer yet from the cluster that it is to join")
 	case !ci.wanted.IsZero() && id != ci.wanted:

@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -106,7 +107,7 @@ func (n *Node) judgeCommits(checks []commitCheck) error {
 		return nil
 	}
 	if now.led != 0 && now.led == first.led {
-		if err := n.majorityAccepted(voters(n.members.configuration()), first.at); err != nil {
+		if err := n.majorityAccepted(membership.Voters(n.members.configuration()), first.at); err != nil {
 			return cannotCommitf("no majority accepts the log: %v", err)
 		}
 	}

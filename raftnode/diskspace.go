@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -39,7 +40,7 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 	infos := n.survey(ctx, c)
 	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow()}
 	var short []string
-	roomy, all := 0, voters(c)
+	roomy, all := 0, membership.Voters(c)
 	for _, v := range all {
 		switch info, answers := infos[string(v.ID)]; {
 		case info.DiskLow:

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 )
 
 // A follower of hashicorp/raft starts an election when it has not heard from a leader for a random
@@ -154,12 +155,8 @@ func (n *Node) follows(leader string, term uint64) (lastLog uint64, ok bool) {
 
 // mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it.
 func (n *Node) mayStand() bool {
-	return n.raft.State() == raft.Follower && n.votes(n.cfg.NodeID) && !n.stopping.Load() && n.inCluster()
-}
-
-func (n *Node) votes(id string) bool {
-	server, ok := findServer(n.members.configuration(), id)
-	return ok && server.Suffrage == raft.Voter
+	return n.raft.State() == raft.Follower && membership.IsVoter(n.members.configuration(), n.cfg.NodeID) &&
+		!n.stopping.Load() && n.inCluster()
 }
 
 const (
@@ -179,7 +176,7 @@ const (
 // lead, it has restarted.
 func (n *Node) probeLeader() {
 	id, term := n.elections.detector.leader()
-	server, ok := findServer(n.members.configuration(), id)
+	server, ok := membership.Find(n.members.configuration(), id)
 	if !ok {
 		return
 	}

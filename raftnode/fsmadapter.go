@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/membership"
 )
 
 // fsmAdapter passes committed entries from Raft to the state machine. Raft calls it from one
@@ -224,7 +225,7 @@ func (f *fsmAdapter) Restore(source io.ReadCloser) error {
 	}
 	f.applied.Store(f.machine.Applied().Index)
 	f.announce()
-	configuration, err := decodeMembership(f.machine.Applied().Membership)
+	configuration, err := membership.Decode(f.machine.Applied().Membership)
 	if err != nil {
 		f.fatal(err)
 		return err

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 )
 
@@ -222,7 +223,7 @@ func TestConfigNamesWhatIsWrong(t *testing.T) {
 	} {
 		c := good
 		c.InitialCluster, c.RaftAdvertise = initial, "127.0.0.1:1"
-		if err := c.checkInitial(initialMembers(c.InitialCluster)); !errors.Is(err, tidemark.ErrInvalid) || !strings.Contains(err.Error(), want) {
+		if err := c.checkInitial(membership.Initial(c.InitialCluster)); !errors.Is(err, tidemark.ErrInvalid) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v", initial, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -102,7 +103,7 @@ func (n *Node) sends(id, address string, term uint64) bool {
 	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != term {
 		return false
 	}
-	server, ok := findServer(n.members.configuration(), id)
+	server, ok := membership.Find(n.members.configuration(), id)
 	return ok && string(server.Address) == address
 }
 

@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -33,7 +34,7 @@ type memberView struct {
 func newMemberView(a raftlog.Applied) (*memberView, error) {
 	v := &memberView{refreshes: make(chan struct{}, 1)}
 	if a.Index > 0 {
-		c, err := decodeMembership(a.Membership)
+		c, err := membership.Decode(a.Membership)
 		if err != nil {
 			return nil, err
 		}
@@ -72,7 +73,7 @@ func (v *memberView) contains(id string) bool {
 	if len(c.Servers) == 0 {
 		return true
 	}
-	if _, ok := findServer(c, id); ok {
+	if _, ok := membership.Find(c, id); ok {
 		return true
 	}
 	v.mu.Lock()
@@ -147,7 +148,7 @@ func (v *memberView) replace(c raft.Configuration) (left []string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, s := range v.applied.Servers {
-		if _, ok := findServer(c, string(s.ID)); !ok {
+		if _, ok := membership.Find(c, string(s.ID)); !ok {
 			left = append(left, string(s.ID))
 			delete(v.learned, string(s.ID))
 		}
@@ -194,7 +195,7 @@ func (n *Node) forgetNonMembers() error {
 		return nil // the members are not known yet
 	}
 	return n.registry.Keep(func(id string) bool {
-		_, member := findServer(c, id)
+		_, member := membership.Find(c, id)
 		return member
 	})
 }
@@ -222,7 +223,7 @@ func (n *Node) notMember() error {
 	if len(c.Servers) == 0 {
 		return fmt.Errorf("%w: this node waits to be added to a cluster", tidemark.ErrNoLeader)
 	}
-	if _, ok := findServer(c, n.cfg.NodeID); !ok {
+	if _, ok := membership.Find(c, n.cfg.NodeID); !ok {
 		return fmt.Errorf("%w: this node is not a member of the cluster any more", tidemark.ErrNoLeader)
 	}
 	return nil

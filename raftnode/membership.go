@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -71,7 +72,7 @@ func (n *Node) mayBeAdded(ctx context.Context, id, raftAddress string) error {
 func (n *Node) PromoteMember(ctx context.Context, id string) error {
 	return n.change(ctx, func() error {
 		c := n.members.configuration()
-		server, ok := findServer(c, id)
+		server, ok := membership.Find(c, id)
 		if !ok {
 			return fmt.Errorf("%w: %s", tidemark.ErrMemberNotFound, id)
 		}
@@ -98,7 +99,7 @@ func (n *Node) PromoteMember(ctx context.Context, id string) error {
 		if err := n.awaitJoined(ctx, server); err != nil {
 			return fmt.Errorf("%w: %w", tidemark.ErrMemberNotReady, err)
 		}
-		if err := n.checkQuorum(ctx, append(voters(c), server), infos, "promoting "+id); err != nil {
+		if err := n.checkQuorum(ctx, append(membership.Voters(c), server), infos, "promoting "+id); err != nil {
 			return err
 		}
 		return n.reconfigure(ctx, "promote "+id, func(timeout time.Duration) raft.IndexFuture {
@@ -114,13 +115,13 @@ func (n *Node) PromoteMember(ctx context.Context, id string) error {
 func (n *Node) RemoveMember(ctx context.Context, id string) error {
 	err := n.change(ctx, func() error {
 		c := n.members.configuration()
-		server, ok := findServer(c, id)
+		server, ok := membership.Find(c, id)
 		if !ok {
 			return fmt.Errorf("%w: %s", tidemark.ErrMemberNotFound, id)
 		}
 		if server.Suffrage == raft.Voter {
 			var rest []raft.Server
-			for _, v := range voters(c) {
+			for _, v := range membership.Voters(c) {
 				if v.ID != server.ID {
 					rest = append(rest, v)
 				}

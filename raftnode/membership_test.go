@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -69,7 +70,7 @@ func TestMembersJoinAndLeave(t *testing.T) {
 		if err := leader.AddMember(testContext(t), "n5", joined.address); !errors.Is(err, tidemark.ErrMemberExists) {
 			t.Fatalf("adding its address with another id: %v", err)
 		}
-		if server, _ := findServer(leader.members.configuration(), "n4"); server.Suffrage == 0 {
+		if server, _ := membership.Find(leader.members.configuration(), "n4"); server.Suffrage == 0 {
 			t.Fatal("a new member votes at once")
 		}
 		c.agree()
@@ -81,7 +82,7 @@ func TestMembersJoinAndLeave(t *testing.T) {
 				return ok
 			})
 		}
-		if n := len(voters(c.leader().members.configuration())); n != 4 {
+		if n := len(membership.Voters(c.leader().members.configuration())); n != 4 {
 			t.Fatalf("%d voters, want 4", n)
 		}
 		c.propose("y")

@@ -1,6 +1,9 @@
 package raftnode
 
-import "tidemark/raftnode/peer"
+import (
+	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/peer"
+)
 
 // candidateID implements peer.TransportConfig.CandidateID. The library refuses its vote to a candidate that is no
 // voter in its own configuration. A node that was away during a promotion would refuse the new voter, and if that
@@ -8,7 +11,8 @@ import "tidemark/raftnode/peer"
 // (section 4.1 of Ongaro's thesis). The library therefore sees such a candidate under the id of a voter that it
 // knows. It still compares terms and logs, and the handshake has already refused nodes that are no members.
 func (n *Node) candidateID(id string) string {
-	if all := voters(n.members.configuration()); len(all) > 0 && !n.votes(id) {
+	all := membership.Voters(n.members.configuration())
+	if len(all) > 0 && !membership.IsVoter(n.members.configuration(), id) {
 		return string(all[0].ID)
 	}
 	return id

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -142,7 +143,7 @@ func (a *peerAddresses) forget(c raft.Configuration) (left map[string]string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.moved, func(id, address string) bool {
-		server, ok := findServer(c, id)
+		server, ok := membership.Find(c, id)
 		return !ok || string(server.Address) == address
 	})
 	left = maps.Clone(a.written)
@@ -153,7 +154,7 @@ func (a *peerAddresses) forget(c raft.Configuration) (left map[string]string) {
 // followAddresses checks the addresses that members claim. While this node leads, it updates the
 // configuration.
 func (n *Node) followAddresses() {
-	self, ok := findServer(n.members.configuration(), n.cfg.NodeID)
+	self, ok := membership.Find(n.members.configuration(), n.cfg.NodeID)
 	if ok && string(self.Address) != n.cfg.RaftAdvertise {
 		n.logger.Warn("the address of this node has changed; if the other members have moved too "+
 			"and there is no leader, run `tidemark recover --address` on each",
@@ -184,7 +185,7 @@ const addressRetryInterval = time.Second
 // checkClaim dials a member at the address that it claims. It returns false to be called again
 // soon.
 func (n *Node) checkClaim(id, address string) (done bool) {
-	server, ok := findServer(n.members.configuration(), id)
+	server, ok := membership.Find(n.members.configuration(), id)
 	if !ok || n.addresses.locate(id, string(server.Address)) == address {
 		return true
 	}
@@ -242,7 +243,7 @@ func (n *Node) updateConfiguredAddresses() {
 // reaches m at its new address. The member itself and this node count as voters. An address that
 // only some nodes can dial, such as a loopback address, must not replace one that all can dial.
 func (n *Node) checkReachableAt(m peer.Member, c raft.Configuration, infos map[string]peer.Info) error {
-	all, found := voters(c), 0
+	all, found := membership.Voters(c), 0
 	for _, v := range all {
 		id := string(v.ID)
 		info, answers := infos[id]
@@ -272,7 +273,7 @@ func (n *Node) changeAddress(m peer.Member, infos map[string]peer.Info) error {
 	id, address := m.ID, m.RaftAddress
 	return n.change(ctx, func() error {
 		c := n.members.configuration()
-		server, ok := findServer(c, id)
+		server, ok := membership.Find(c, id)
 		if !ok || string(server.Address) == address {
 			return nil
 		}

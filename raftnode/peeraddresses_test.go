@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 )
 
@@ -31,7 +32,7 @@ func (c *testCluster) settled() {
 	for _, node := range c.nodes {
 		eventually(c.t, node.id+" knows where all are", func() bool {
 			for _, other := range c.nodes {
-				server, ok := findServer(node.members.configuration(), other.id)
+				server, ok := membership.Find(node.members.configuration(), other.id)
 				if !ok || string(server.Address) != other.address {
 					return false
 				}
@@ -121,7 +122,7 @@ func testAddressThatOthersDoNotReach(t *testing.T) {
 	})
 	c.nodes["n1"].updateConfiguredAddresses()
 	for _, node := range c.nodes {
-		if server, _ := findServer(node.members.configuration(), "n1"); string(server.Address) != c.nodes["n1"].address {
+		if server, _ := membership.Find(node.members.configuration(), "n1"); string(server.Address) != c.nodes["n1"].address {
 			t.Errorf("%s looks for n1 at %s", node.id, server.Address)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -124,7 +125,7 @@ func (c *canvass) extend(candidate string) bool {
 // supported reports whether a majority of the voters, this node included, would support an election
 // of this node.
 func (n *Node) supported(self peer.Candidate, timeout time.Duration) bool {
-	all := voters(n.members.configuration())
+	all := membership.Voters(n.members.configuration())
 	ctx, cancel := context.WithTimeout(n.ctx, timeout)
 	defer cancel()
 	answers := make(chan bool, len(all))
@@ -168,7 +169,7 @@ func (s peerService) Canvass(_ context.Context, candidate peer.Candidate) (bool,
 	if n.raft.State() == raft.Leader && !n.elections.hasResigned(n.raft.CurrentTerm()) {
 		return false, n.cfg.NodeID + " leads", nil
 	}
-	if !n.votes(candidate.ID) {
+	if !membership.IsVoter(n.members.configuration(), candidate.ID) {
 		return false, candidate.ID + " is not a voter", nil
 	}
 	if n.electing() {

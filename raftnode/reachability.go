@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -117,7 +118,7 @@ func (n *Node) Unreached() []string { return n.unreached(n.cfg.PeerTimeout) }
 // counts.
 func (n *Node) noLeader() error {
 	reasons := n.unreached(0)
-	self, ok := findServer(n.members.configuration(), n.cfg.NodeID)
+	self, ok := membership.Find(n.members.configuration(), n.cfg.NodeID)
 	if ok && string(self.Address) != n.cfg.RaftAdvertise && len(reasons) > 0 {
 		reasons = append(reasons, fmt.Sprintf("this node has moved from %s to %s: "+
 			"if the other members have moved too, run `tidemark recover --address` on each", self.Address,

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -95,7 +96,7 @@ func (n *Node) readIndexFor(ctx context.Context, follower string, itsTerm uint64
 
 // isMajorityWith reports whether this node and another one are a majority of the voters.
 func (n *Node) isMajorityWith(other string) bool {
-	all, both := voters(n.members.configuration()), 0
+	all, both := membership.Voters(n.members.configuration()), 0
 	for _, v := range all {
 		if id := string(v.ID); id == n.cfg.NodeID || id == other {
 			both++
@@ -154,7 +155,7 @@ func (n *Node) established(ctx context.Context, term uint64) error {
 func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.Time, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := voters(n.members.configuration())
+	all := membership.Voters(n.members.configuration())
 	need := len(all)/2 + 1
 	type answer struct {
 		heard time.Duration

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/membership"
 )
 
 // Recover makes this node, alone or with others, the start of a new cluster after the majority of
@@ -37,7 +38,7 @@ func Recover(cfg Config, peers []Peer) (err error) {
 	if err != nil {
 		return err
 	}
-	if self, ok := findServer(configuration, cfg.NodeID); !ok || self.Suffrage != raft.Voter {
+	if !membership.IsVoter(configuration, cfg.NodeID) {
 		return fmt.Errorf("%w: peers does not name this node, %s, as a voter", tidemark.ErrMembershipUnsafe, cfg.NodeID)
 	}
 	dir := cfg.Directory
@@ -144,7 +145,7 @@ func checkPeers(peers []Peer) (c raft.Configuration, err error) {
 			suffrage = raft.Voter
 			votes++
 		}
-		c.Servers = append(c.Servers, serverOf(p.ID, p.Address, suffrage))
+		c.Servers = append(c.Servers, membership.Server(p.ID, p.Address, suffrage))
 	}
 	if votes == 0 {
 		return c, errors.Join(tidemark.ErrMembershipUnsafe, tidemark.Invalid("peers", "names no voter"))

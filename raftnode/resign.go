@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 )
 
 // resign asks the other voters to elect another leader. It needs neither Raft's main loop nor the
@@ -22,7 +23,7 @@ func (n *Node) resign(term uint64, why string) {
 }
 
 func (n *Node) sendResignation(term uint64) {
-	for _, v := range voters(n.members.configuration()) {
+	for _, v := range membership.Voters(n.members.configuration()) {
 		if string(v.ID) == n.cfg.NodeID {
 			continue
 		}
@@ -79,7 +80,7 @@ func (n *Node) checkResignation() {
 // resignReason returns why this node should not lead, or "" if it can, or if the others have no
 // majority without it.
 func (n *Node) resignReason() string {
-	if len(voters(n.members.configuration())) < 3 {
+	if len(membership.Voters(n.members.configuration())) < 3 {
 		return ""
 	}
 	if busy := n.logs.Busy(); busy >= n.resignAfter() {

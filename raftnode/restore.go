@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/files/durable"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 )
 
@@ -125,7 +126,7 @@ func Restore(cfg Config) error {
 	if err := cfg.check(); err != nil {
 		return err
 	}
-	members := initialMembers(cfg.InitialCluster)
+	members := membership.Initial(cfg.InitialCluster)
 	if err := cfg.checkInitial(members); err != nil {
 		return err
 	}
@@ -133,14 +134,15 @@ func Restore(cfg Config) error {
 	if a.Index == 0 {
 		return fmt.Errorf("%w: the backup comes from a node without data", tidemark.ErrCorrupt)
 	}
-	parents, err := decodeMembership(a.Membership)
+	parents, err := membership.Decode(a.Membership)
 	if err != nil {
 		return err
 	}
 	// The members distinguish clusters that have no id.
-	restored := fmt.Sprintf("%v (%s), term %d", a.Position(), formatMembers(firstMembersOf(parents)), a.Term)
+	restored := fmt.Sprintf("%v (%s), term %d",
+		a.Position(), membership.Format(membership.FirstMembers(parents)), a.Term)
 	a.Parent, a.History = a.Position(), tidemark.History{}
-	a.Membership = raft.EncodeConfiguration(configurationOf(members))
+	a.Membership = raft.EncodeConfiguration(membership.Configuration(members))
 	a.MembershipIndex, a.InstalledIndex = a.Index, a.Index
 	if err := cfg.Machine.SetMembership(a); err != nil {
 		return fmt.Errorf("write the new members: %w", err)

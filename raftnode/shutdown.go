@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 )
 
 // shutdownLimit bounds Shutdown if its context does not.
@@ -27,7 +28,7 @@ func (n *Node) shutdown(ctx context.Context) error {
 	defer cancel()
 	n.stopping.Store(true)
 	n.leader.kick()
-	if n.IsLeader() && len(voters(n.members.configuration())) > 1 {
+	if n.IsLeader() && len(membership.Voters(n.members.configuration())) > 1 {
 		handOver, cancel := context.WithTimeout(ctx, 2*n.cfg.ElectionTimeout)
 		if next, err := n.transfer(handOver, ""); err != nil {
 			n.logger.Warn("cannot transfer leadership before stopping; the other members will elect a leader",

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/membership"
 )
 
 // snapshotStore presents the state machine to Raft as its only snapshot.
@@ -88,7 +89,7 @@ func newSnapshotStore(cfg *Config, keep *retention) *snapshotStore {
 }
 
 func snapshotMeta(id string, a raftlog.Applied, size int64) (*raft.SnapshotMeta, error) {
-	configuration, err := decodeMembership(a.Membership)
+	configuration, err := membership.Decode(a.Membership)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -209,7 +210,7 @@ func testTransferOfAnEarlierTermEnds(t *testing.T) {
 	leader := c.leader()
 	c.propose("before")
 	term := leader.raft.CurrentTerm()
-	target, ok := findServer(leader.members.configuration(), c.followers(leader)[0].id)
+	target, ok := membership.Find(leader.members.configuration(), c.followers(leader)[0].id)
 	if !ok {
 		t.Fatal("the successor is no member")
 	}

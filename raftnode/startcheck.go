@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 )
 
 // startLog is the part of Logs that checkStart needs.
@@ -34,7 +35,7 @@ func checkStart(log startLog, machine StateMachine) error {
 		}
 		return nil
 	}
-	if _, err := decodeMembership(a.Membership); err != nil {
+	if _, err := membership.Decode(a.Membership); err != nil {
 		return err
 	}
 	if a.Index == a.InstalledIndex {

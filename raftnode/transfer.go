@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -82,7 +83,7 @@ func (n *Node) transferTo(ctx context.Context, id string) (string, error) {
 func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, error) {
 	c := n.members.configuration()
 	if id != "" {
-		if server, ok := findServer(c, id); !ok {
+		if server, ok := membership.Find(c, id); !ok {
 			return raft.Server{}, fmt.Errorf("%w: %s", tidemark.ErrMemberNotFound, id)
 		} else if server.Suffrage != raft.Voter {
 			return raft.Server{}, fmt.Errorf("%w: %s is not a voter", tidemark.ErrMemberNotReady, id)
@@ -92,7 +93,7 @@ func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, err
 	var best raft.Server
 	var longest uint64
 	var least int // the reluctance of best
-	for _, v := range voters(c) {
+	for _, v := range membership.Voters(c) {
 		info, ok := infos[string(v.ID)]
 		if !ok || id != "" && string(v.ID) != id {
 			continue

@@ -1,4 +1,5 @@
-package raftnode
+// Package membership reads, builds and formats the members of a cluster, as Raft's configuration holds them.
+package membership
 
 import (
 	"cmp"
@@ -12,9 +13,9 @@ import (
 	"tidemark/raftnode/peer"
 )
 
-// decodeMembership decodes the members in a state machine's Applied record. Unlike
+// Decode decodes the members in a state machine's Applied record. Unlike
 // raft.DecodeConfiguration, it does not panic on damaged bytes.
-func decodeMembership(data []byte) (c raft.Configuration, err error) {
+func Decode(data []byte) (c raft.Configuration, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%w: the members in the state machine's record are damaged: %v", tidemark.ErrCorrupt, p)
@@ -26,7 +27,8 @@ func decodeMembership(data []byte) (c raft.Configuration, err error) {
 	return raft.DecodeConfiguration(data), nil
 }
 
-func findServer(c raft.Configuration, id string) (raft.Server, bool) {
+// Find returns the member with an id.
+func Find(c raft.Configuration, id string) (raft.Server, bool) {
 	for _, s := range c.Servers {
 		if string(s.ID) == id {
 			return s, true
@@ -35,11 +37,19 @@ func findServer(c raft.Configuration, id string) (raft.Server, bool) {
 	return raft.Server{}, false
 }
 
-func serverOf(id, address string, suffrage raft.ServerSuffrage) raft.Server {
+// IsVoter reports whether id is a member and votes.
+func IsVoter(c raft.Configuration, id string) bool {
+	server, ok := Find(c, id)
+	return ok && server.Suffrage == raft.Voter
+}
+
+// Server returns a member as Raft represents it.
+func Server(id, address string, suffrage raft.ServerSuffrage) raft.Server {
 	return raft.Server{Suffrage: suffrage, ID: raft.ServerID(id), Address: raft.ServerAddress(address)}
 }
 
-func voters(c raft.Configuration) []raft.Server {
+// Voters returns the members that vote.
+func Voters(c raft.Configuration) []raft.Server {
 	var out []raft.Server
 	for _, s := range c.Servers {
 		if s.Suffrage == raft.Voter {
@@ -49,15 +59,16 @@ func voters(c raft.Configuration) []raft.Server {
 	return out
 }
 
-func configurationOf(members []peer.FirstMember) (c raft.Configuration) {
+// Configuration returns the configuration in which all first members vote.
+func Configuration(members []peer.FirstMember) (c raft.Configuration) {
 	for _, m := range members {
-		c.Servers = append(c.Servers, serverOf(m.ID, m.RaftAddress, raft.Voter))
+		c.Servers = append(c.Servers, Server(m.ID, m.RaftAddress, raft.Voter))
 	}
 	return c
 }
 
-// diffMembers describes how two lists of members differ, member by member.
-func diffMembers(ours, theirs []peer.FirstMember) string {
+// Diff describes how two lists of members differ, member by member.
+func Diff(ours, theirs []peer.FirstMember) string {
 	var items []string
 	find := func(list []peer.FirstMember, id string) string {
 		if i := slices.IndexFunc(list, func(m peer.FirstMember) bool { return m.ID == id }); i >= 0 {
@@ -82,15 +93,16 @@ func diffMembers(ours, theirs []peer.FirstMember) string {
 	return strings.Join(items, "; ")
 }
 
-func firstMembersOf(c raft.Configuration) (members []peer.FirstMember) {
+// FirstMembers returns the ids and addresses of all members.
+func FirstMembers(c raft.Configuration) (members []peer.FirstMember) {
 	for _, s := range c.Servers {
 		members = append(members, peer.FirstMember{ID: string(s.ID), RaftAddress: string(s.Address)})
 	}
 	return members
 }
 
-// formatMembers formats members like the flag --initial-cluster.
-func formatMembers(members []peer.FirstMember) string {
+// Format formats members like the flag --initial-cluster.
+func Format(members []peer.FirstMember) string {
 	var items []string
 	for _, m := range members {
 		items = append(items, m.ID+"="+m.RaftAddress)
@@ -98,8 +110,8 @@ func formatMembers(members []peer.FirstMember) string {
 	return strings.Join(items, ",")
 }
 
-// initialMembers returns Config.InitialCluster, sorted by id.
-func initialMembers(initial map[string]string) []peer.FirstMember {
+// Initial returns raftnode.Config.InitialCluster, sorted by id.
+func Initial(initial map[string]string) []peer.FirstMember {
 	var members []peer.FirstMember
 	for id, address := range initial {
 		members = append(members, peer.FirstMember{ID: id, RaftAddress: address})
@@ -108,8 +120,9 @@ func initialMembers(initial map[string]string) []peer.FirstMember {
 	return members
 }
 
-func voterIDs(c raft.Configuration) (ids []string) {
-	for _, voter := range voters(c) {
+// VoterIDs returns the ids of the members that vote.
+func VoterIDs(c raft.Configuration) (ids []string) {
+	for _, voter := range Voters(c) {
 		ids = append(ids, string(voter.ID))
 	}
 	return ids
