@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/failstop/ending"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -322,7 +323,7 @@ func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	rc.SnapshotThreshold = math.MaxUint64
 	rc.SnapshotInterval = c.SnapshotInterval
 	rc.NotifyCh = notify
-	rc.Logger = newRaftLogger(c.Logger)
+	rc.Logger = raftlogger.New(c.Logger)
 	// The state machine is the snapshot, and it is complete when the node starts.
 	rc.NoSnapshotRestoreOnStart = true
 	// With true, a restart loses the membership.

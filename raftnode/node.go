@@ -30,6 +30,7 @@ import (
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/peer"
 )
 
@@ -256,7 +257,7 @@ func (n *Node) listen() error {
 			n.failures.Warn(n.logger, "message of "+id, "refused a message from a peer", "peer", id, "error", err)
 		},
 		Logger:     n.logger,
-		RaftLogger: newRaftLogger(n.logger),
+		RaftLogger: raftlogger.New(n.logger),
 	})
 	return nil
 }

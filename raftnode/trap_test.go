@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/raftlogger"
 )
 
 // These tests show traps of the bare library that this package defends against. If one fails, a new
@@ -76,7 +77,7 @@ func bareCluster(t *testing.T, fsm raft.FSM, tune func(id raft.ServerID, c *raft
 		c.LocalID = node.id
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = 100*time.Millisecond, 100*time.Millisecond, 100*time.Millisecond
 		c.CommitTimeout = 5 * time.Millisecond
-		c.Logger = newRaftLogger(testLogger(t))
+		c.Logger = raftlogger.New(testLogger(t))
 		tune(node.id, c)
 		store, snapshots := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
 		if err := raft.BootstrapCluster(c, store, store, snapshots, node.transport, members); err != nil {

@@ -1,4 +1,4 @@
-package raftnode
+package raftlogger
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ func TestRaftRepeatsItselfOnceAMinute(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		logger := newRaftLogger(slog.New(slog.NewTextHandler(&out, nil)))
+		logger := New(slog.New(slog.NewTextHandler(&out, nil)))
 		refused := errors.New("connection refused")
 		for range 5 * 60 {
 			for _, peer := range []raft.ServerAddress{"n2:1", "n3:1"} {

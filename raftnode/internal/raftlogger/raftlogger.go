@@ -1,4 +1,5 @@
-package raftnode
+// Package raftlogger writes the log lines of hashicorp/raft to slog.
+package raftlogger
 
 import (
 	"context"
@@ -28,7 +29,7 @@ type raftLine struct{ message, peer string }
 
 // attempts are the messages about one failed attempt to reach a member, which go to Debug. If the
 // member does not answer, Raft also logs "failed to heartbeat to". If only its log does not follow,
-// Node.watchFollowers reports it.
+// the leader reports it as a stalled follower.
 var attempts = map[string]bool{
 	"failed to appendEntries to":              true,
 	"failed to pipeline appendEntries":        true,
@@ -38,7 +39,8 @@ var attempts = map[string]bool{
 
 var _ hclog.Logger = (*raftLogger)(nil)
 
-func newRaftLogger(to *slog.Logger) hclog.Logger {
+// New returns the logger for Raft and its transport.
+func New(to *slog.Logger) hclog.Logger {
 	return &raftLogger{to: to.With("component", "raft"), lines: new(ratelog.Lines[raftLine])}
 }
 
