@@ -3,6 +3,7 @@ package raftnode
 import (
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/raftnode/internal/proposer"
 )
 
 // Leader is what Node.Leader returns.
@@ -16,3 +17,9 @@ type Member = cluster.Member
 
 // Pipeline is what Node.NewPipeline returns. It is an interface: write Pipeline, not *Pipeline.
 type Pipeline = raftlog.Pipeline
+
+// Pending is a group of proposed commands whose outcome may not be known yet. Its method Done returns a channel that is
+// closed once the outcome is known, and Wait returns the outcome. No command was applied if the error of Wait wraps
+// tidemark.ErrNotLeader, ErrOverloaded, ErrStopping or ErrInvalid. If it wraps ErrOutcomeUnknown, as it does when the
+// context ends first, the commands may be applied, now or later.
+type Pending = proposer.Pending

@@ -16,6 +16,7 @@ import (
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
 )
 
@@ -44,7 +45,7 @@ func (n *Node) AgreedTime() (time.Time, error) {
 // ResetClock sets the cluster clock to the median of the voters' wall clocks at once, and returns
 // how far that moved it. An operator calls it to vouch for those clocks: from then on, data that is
 // old by the new time may be deleted. It works on the leader only and returns tidemark.ErrNotLeader
-// elsewhere. Pending.Wait lists its other errors. After any error it can be called again.
+// elsewhere. Pending lists its other errors. After any error it can be called again.
 func (n *Node) ResetClock(ctx context.Context) (moved time.Duration, err error) {
 	if !n.IsLeader() {
 		return 0, tidemark.ErrNotLeader
@@ -162,7 +163,7 @@ func (n *Node) lastStamp() (tidemark.Time, error) {
 		if entry.Type != raft.LogCommand {
 			continue
 		}
-		_, commands, err := openEntry(entry.Data)
+		_, commands, err := proposer.OpenEntry(entry.Data)
 		if err != nil {
 			return 0, fmt.Errorf("read the time of log entry %d: %w", index, err)
 		}

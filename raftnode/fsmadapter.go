@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 )
 
 // fsmAdapter passes committed entries from Raft to the state machine. Raft calls it from one
@@ -43,22 +44,6 @@ type fsmAdapter struct {
 }
 
 var _ raft.BatchingFSM = (*fsmAdapter)(nil)
-
-// applied is the result of one entry.
-type applied struct {
-	results []any
-	void    bool
-	// halted means that this node did not apply the entry. It is committed, and will be applied when
-	// the node starts again.
-	halted bool
-	// history is the history of the state after this entry or a later one.
-	history tidemark.History
-	// began and ended are the times of the state machine's batch.
-	began, ended tidemark.Time
-}
-
-// executed reports whether the state machine has executed the entry as it was proposed.
-func (a applied) executed() bool { return !a.void && !a.halted }
 
 func newFSMAdapter(cfg *Config, store *snapshotStore, keep *retention) *fsmAdapter {
 	f := &fsmAdapter{
@@ -106,7 +91,7 @@ func (f *fsmAdapter) ApplyBatch(logs []*raft.Log) []any {
 	answers := make([]any, len(logs))
 	if f.halted.Load() {
 		for i := range answers {
-			answers[i] = applied{halted: true}
+			answers[i] = proposer.Result{Halted: true}
 		}
 		return answers
 	}
@@ -120,7 +105,7 @@ func (f *fsmAdapter) ApplyBatch(logs []*raft.Log) []any {
 		if void {
 			f.metrics.voidEntries.Inc()
 		}
-		entries[i], answers[i] = entry, applied{void: void}
+		entries[i], answers[i] = entry, proposer.Result{Void: void}
 		bytes += len(l.Data)
 	}
 	if err := f.awaitSynced(logs[len(logs)-1].Index); err != nil {
@@ -134,10 +119,10 @@ func (f *fsmAdapter) ApplyBatch(logs []*raft.Log) []any {
 	start := time.Now()
 	results := f.machine.ApplyBatch(entries)
 	took := time.Since(start)
-	answer := applied{history: f.machine.Applied().History, began: tidemark.Time(start.UnixNano())}
-	answer.ended = answer.began + tidemark.Time(took)
+	answer := proposer.Result{History: f.machine.Applied().History, Began: tidemark.Time(start.UnixNano())}
+	answer.Ended = answer.Began + tidemark.Time(took)
 	for i := range results {
-		answer.results, answer.void = results[i], answers[i].(applied).void
+		answer.Results, answer.Void = results[i], answers[i].(proposer.Result).Void
 		answers[i] = answer
 	}
 	f.applied.Store(logs[len(logs)-1].Index)
@@ -195,7 +180,7 @@ func (f *fsmAdapter) entry(l *raft.Log) (entry raftlog.Entry, void bool, err err
 		}
 		return entry, false, nil
 	case raft.LogCommand:
-		fence, commands, err := openEntry(l.Data)
+		fence, commands, err := proposer.OpenEntry(l.Data)
 		if err != nil {
 			return entry, false, err
 		}

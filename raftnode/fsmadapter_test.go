@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/proposer"
 )
 
 var threeMembers = raft.Configuration{Servers: []raft.Server{
@@ -36,7 +37,7 @@ func commandLog(index, term, fence uint64, commands ...string) *raft.Log {
 	for _, c := range commands {
 		raw = append(raw, []byte(c))
 	}
-	return &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: appendFake(entryHead(fence), time.Unix(1, 0), raw)}
+	return &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: appendFake(proposer.EntryHead(fence), time.Unix(1, 0), raw)}
 }
 
 func configLog(index, term uint64, c raft.Configuration) *raft.Log {
@@ -51,7 +52,7 @@ func TestAdapterAppliesCommandsAndConfigurations(t *testing.T) {
 	f.onMembership = func(c raft.Configuration) { told = append(told, c) }
 	progress := f.progress()
 	answers := f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(3, 2, 2, "a", "b"), commandLog(4, 2, 2, "c")})
-	if got := answers[1].(applied).results; !slices.Equal(got, []any{1, 2}) {
+	if got := answers[1].(proposer.Result).Results; !slices.Equal(got, []any{1, 2}) {
 		t.Errorf("results are %v", got)
 	}
 	if got := m.commands(); !slices.Equal(got, []string{"a", "b", "c"}) {
@@ -75,7 +76,7 @@ func TestAdapterVoidsFencedEntries(t *testing.T) {
 	m := newFakeMachine()
 	f := testAdapter(m)
 	answers := f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 5, 4, "stale"), commandLog(3, 5, 5, "good")})
-	if !answers[1].(applied).void || answers[2].(applied).void {
+	if !answers[1].(proposer.Result).Void || answers[2].(proposer.Result).Void {
 		t.Errorf("answers are %v", answers)
 	}
 	if got := m.commands(); !slices.Equal(got, []string{"good"}) || m.Applied().Index != 3 {
@@ -109,29 +110,6 @@ func TestAdapterStopsAtWhatItCannotRead(t *testing.T) {
 			f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), l})
 		})
 	}
-}
-
-func TestSealAndOpen(t *testing.T) {
-	t.Parallel()
-	data := append(entryHead(1<<40), "commands"...)
-	fence, body, err := openEntry(data)
-	if err != nil || fence != 1<<40 || string(body) != "commands" {
-		t.Fatal(fence, string(body), err)
-	}
-	if want := "\x01\x00\x00\x01\x00\x00\x00\x00\x00commands"; string(data) != want {
-		t.Fatalf("the format changed: %x", data)
-	}
-}
-
-func FuzzOpenEntry(f *testing.F) {
-	f.Add(append(entryHead(7), "x"...))
-	f.Add([]byte{})
-	f.Fuzz(func(t *testing.T, data []byte) {
-		fence, body, err := openEntry(data)
-		if err == nil && data[0] == entryVersion && string(append(entryHead(fence), body...)) != string(data) {
-			t.Fatalf("%x does not come back", data)
-		}
-	})
 }
 
 func TestLocalSnapshotMakesDurable(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/logstore"
 )
 
@@ -85,8 +86,8 @@ func TestHaltedAdapterAppliesNothing(t *testing.T) {
 	f := testAdapter(m)
 	f.ApplyBatch([]*raft.Log{commandLog(1, 1, 1, "a")})
 	f.halt()
-	answer := f.ApplyBatch([]*raft.Log{commandLog(2, 1, 1, "b")})[0].(applied)
-	if !answer.halted || answer.executed() || m.Applied().Index != 1 {
+	answer := f.ApplyBatch([]*raft.Log{commandLog(2, 1, 1, "b")})[0].(proposer.Result)
+	if !answer.Halted || answer.Executed() || m.Applied().Index != 1 {
 		t.Errorf("answered %+v, applied %d", answer, m.Applied().Index)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
 )
 
@@ -28,7 +29,7 @@ func (n *Node) followLeadership(ready <-chan struct{}) {
 			if leads {
 				n.elected()
 			} else {
-				n.proposer.end(tidemark.ErrNotLeader)
+				n.proposer.End(tidemark.ErrNotLeader)
 			}
 			n.leader.kick()
 		case <-n.raftDone:
@@ -39,7 +40,7 @@ func (n *Node) followLeadership(ready <-chan struct{}) {
 
 func (n *Node) elected() {
 	term := n.raft.CurrentTerm()
-	epoch := n.proposer.begin(term)
+	epoch := n.proposer.Begin(term)
 	n.tasks.Go(func() { n.establish(epoch, term) })
 }
 
@@ -61,7 +62,7 @@ func (n *Node) establish(epoch, term uint64) {
 	for !n.inCluster() && n.raft.CurrentTerm() == term && pause.For(n.ctx, retryTransferInterval) {
 	}
 	if !n.establishWith(epoch, term, func(l raft.Log) raft.ApplyFuture { return n.raft.ApplyLog(l, 0) }) {
-		n.proposer.endEpoch(epoch, tidemark.ErrNotLeader)
+		n.proposer.EndEpoch(epoch, tidemark.ErrNotLeader)
 		n.leader.kick()
 	}
 }
@@ -71,13 +72,13 @@ func (n *Node) establishWith(epoch, term uint64, apply func(raft.Log) raft.Apply
 	if !n.clock.isStarted() {
 		n.askClocks() // entries keep their time, even if the clock was wrong
 	}
-	data := n.cfg.AppendEntry(entryHead(term), n.Now(), [][]byte{n.firstCommand()})
+	data := n.cfg.AppendEntry(proposer.EntryHead(term), n.Now(), [][]byte{n.firstCommand()})
 	for n.raft.CurrentTerm() == term {
 		future := apply(raft.Log{Data: data})
-		err := await(future, n.raftDone)
+		err := proposer.Await(future, n.raftDone)
 		switch {
-		case err == nil && future.Response().(applied).executed():
-			if n.proposer.open(epoch) {
+		case err == nil && future.Response().(proposer.Result).Executed():
+			if n.proposer.Open(epoch) {
 				n.logger.Info("this node leads", "term", term, "after", time.Since(start))
 				n.leader.kick()
 			}
@@ -194,7 +195,7 @@ func (n *Node) APIListener() net.Listener { return n.mux.APIListener() }
 
 // IsLeader reports whether this node accepts proposals. They stay queued until its leadership is
 // established.
-func (n *Node) IsLeader() bool { return n.proposer.accepts() }
+func (n *Node) IsLeader() bool { return n.proposer.Accepts() }
 
 // LeaderChanged returns a channel that is closed when the result of Leader or IsLeader changes. Get
 // the channel before calling them.
@@ -238,7 +239,7 @@ func (n *Node) look() bool {
 	if leader.ID == n.cfg.NodeID {
 		leader.ClientAddress = n.cfg.ClientAddress
 	}
-	if n.leader.update(leader, n.proposer.accepts()) {
+	if n.leader.update(leader, n.proposer.Accepts()) {
 		n.metrics.leadershipChanges.Inc()
 		n.logger.Info("leader changed", "leader", leader.ID, "term", n.raft.CurrentTerm())
 	}

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
 )
 
@@ -227,7 +228,7 @@ func (n *Node) reconfigure(
 	}()
 	select {
 	case err := <-done:
-		if err = outcome(err); err != nil {
+		if err = proposer.Outcome(err); err != nil {
 			return fmt.Errorf("%s: %w", what, err)
 		}
 		n.logger.Info("membership changed", "change", what)

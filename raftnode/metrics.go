@@ -1,23 +1,16 @@
 package raftnode
 
 import (
-	"errors"
-	"time"
-
 	"github.com/prometheus/client_golang/prometheus"
 
-	"tidemark"
+	"tidemark/raftnode/internal/proposer"
 )
 
 // Metrics holds the Prometheus metrics of one node.
 type Metrics struct {
-	proposals      *prometheus.CounterVec
-	proposeSeconds prometheus.Histogram
-	entryBytes     prometheus.Histogram
-	entryCommands  prometheus.Histogram
-	overloads      prometheus.Counter
-	voidEntries    prometheus.Counter
-	applySeconds   prometheus.Histogram
+	proposer     proposer.Metrics
+	voidEntries  prometheus.Counter
+	applySeconds prometheus.Histogram
 
 	readIndexRounds  *prometheus.CounterVec
 	readIndexSeconds prometheus.Histogram
@@ -66,16 +59,16 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		opts := prometheus.HistogramOpts{Name: metricsPrefix + name, Help: help, Buckets: buckets}
 		return registered(r, prometheus.NewHistogram(opts))
 	}
-	m.proposals = counters("proposals_total",
+	m.proposer.Proposals = counters("proposals_total",
 		"Commands proposed by this node, by outcome: applied, not_applied or unknown.", "outcome")
-	m.proposeSeconds = histogram("commit_seconds",
+	m.proposer.Seconds = histogram("commit_seconds",
 		"Time from passing an entry to Raft until it is applied on this node.",
 		latencyBuckets)
-	m.entryBytes = histogram("entry_bytes", "Size of the entries that this node proposed.",
+	m.proposer.EntryBytes = histogram("entry_bytes", "Size of the entries that this node proposed.",
 		prometheus.ExponentialBuckets(64, 2, 14))
-	m.entryCommands = histogram("entry_commands", "Commands per entry that this node proposed.",
+	m.proposer.EntryCommands = histogram("entry_commands", "Commands per entry that this node proposed.",
 		prometheus.ExponentialBuckets(1, 2, 11))
-	m.overloads = counter("overloads_total", "Commands refused because the queue was full.")
+	m.proposer.Overloads = counter("overloads_total", "Commands refused because the queue was full.")
 	m.voidEntries = counter("void_entries_total",
 		"Entries applied without effect because leadership changed while they were proposed.")
 	m.applySeconds = histogram("apply_seconds", "Time to apply one batch of committed entries.", latencyBuckets)
@@ -162,17 +155,4 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 			m.register.Unregister(c)
 		}
 	}
-}
-
-func (m *Metrics) observeProposal(commands int, took time.Duration, err error) {
-	label := "applied"
-	switch {
-	case errors.Is(err, tidemark.ErrOutcomeUnknown):
-		label = "unknown"
-	case err != nil:
-		label = "not_applied"
-	default:
-		m.proposeSeconds.Observe(took.Seconds())
-	}
-	m.proposals.WithLabelValues(label).Add(float64(commands))
 }

@@ -30,6 +30,7 @@ import (
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/peer"
 )
@@ -70,7 +71,7 @@ type Node struct {
 	replacedWarnings ratelog.Lines[bool]
 
 	raft     *raft.Raft
-	proposer *proposer
+	proposer *proposer.Proposer
 	clock    *clusterClock
 	// notify carries Raft's leadership changes. It must stay unbuffered: see followLeadership.
 	notify    chan bool
@@ -295,7 +296,15 @@ func (n *Node) startRaft() error {
 	}
 	n.raft = r
 	leads.Store(r)
-	n.proposer = newProposer(&n.cfg, n.Now, func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) })
+	n.proposer = proposer.New(proposer.Config{
+		Apply:              func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) },
+		Now:                n.Now,
+		AppendEntry:        n.cfg.AppendEntry,
+		MaxInFlightEntries: n.cfg.MaxInFlightEntries,
+		MaxQueuedBytes:     n.cfg.MaxQueuedBytes,
+		MaxQueuedCommands:  n.cfg.MaxQueuedCommands,
+		Metrics:            n.metrics.proposer,
+	})
 	n.members.follow(r)
 	close(ready)
 	return nil
@@ -331,22 +340,19 @@ func (n *Node) start() {
 		"first_log_index", n.logs.FirstIndex(), "last_log_index", n.logs.LastIndex(), "applied_index", a.Index)
 }
 
-// Propose replicates and applies a command, and returns its result. Pending.Wait lists the errors.
+// Propose replicates and applies a command, and returns its result. Pending lists the errors.
 // If ctx ended before the call, nothing was proposed.
 func (n *Node) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
-	if err := ctx.Err(); err != nil {
-		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
-	}
-	return n.ProposeAsync(command).Wait(ctx)
+	return n.proposer.Propose(ctx, command)
 }
 
 // ProposeAsync queues a command. The log has the commands in the order of the calls; see Pipeline
 // for callers that keep proposing while something fails. The caller must not modify the command
 // until the proposal is Done.
-func (n *Node) ProposeAsync(command []byte) *Pending {
-	pending, _ := n.proposer.enqueue([][]byte{command}, 0)
-	return pending
-}
+func (n *Node) ProposeAsync(command []byte) *Pending { return n.proposer.ProposeAsync(command) }
+
+// NewPipeline implements raftlog.Proposer. A pipeline needs no closing.
+func (n *Node) NewPipeline() raftlog.Pipeline { return n.proposer.NewPipeline() }
 
 // TakeSnapshot makes the state durable and shortens the log. It returns an index and a term up to
 // which the state is durable.

@@ -1,24 +1,9 @@
 package raftnode
 
-import (
-	"fmt"
-
-	"tidemark"
-	"tidemark/internal/planted"
-)
+import "tidemark/internal/planted"
 
 // Planted bugs of the log, snapshots and forming a cluster: faults that test builds contain on
 // purpose. See package internal/planted.
-
-// plantedRefusal returns the outcome of an entry: err. The planted bug RefusedInFlight reports an
-// applied entry as not applied if this node has handed over leadership meanwhile. The check
-// "failed-append-visible" finds it.
-func (p *proposer) plantedRefusal(err error) error {
-	if planted.Is(planted.RefusedInFlight) && err == nil && !p.accepts() {
-		return fmt.Errorf("%w: leadership was given up meanwhile", tidemark.ErrNotLeader)
-	}
-	return err
-}
 
 // plantedStaleSnapshot reports whether Raft may finish a local snapshot that an installed one has
 // overtaken. The planted bug SnapshotBehindInstall allows it. The check "snapshots-for-ever" finds

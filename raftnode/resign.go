@@ -15,7 +15,7 @@ import (
 func (n *Node) resign(term uint64, why string) {
 	n.elections.resigned.Store(&resignation{term: term, at: time.Now(), told: time.Now()})
 	n.metrics.resignations.Inc()
-	n.proposer.endTerm(term, fmt.Errorf("%w: this node asked for another leader: %s", tidemark.ErrNotLeader, why))
+	n.proposer.EndTerm(term, fmt.Errorf("%w: this node asked for another leader: %s", tidemark.ErrNotLeader, why))
 	n.leader.kick()
 	n.sendResignation(term)
 	// The logger may be what hangs.

@@ -17,6 +17,7 @@ import (
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/increment"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/logstore"
 )
 
@@ -123,7 +124,7 @@ func (c *testCluster) firstCommandAfter(id string, index uint64) []byte {
 		if l.Type != raft.LogCommand {
 			continue
 		}
-		_, commands, err := openEntry(l.Data)
+		_, commands, err := proposer.OpenEntry(l.Data)
 		if err != nil {
 			c.t.Fatal(err)
 		}

@@ -38,8 +38,8 @@ func (n *Node) shutdown(ctx context.Context) error {
 		}
 		cancel()
 	}
-	n.proposer.stop()
-	n.proposer.drained(after(ctx, n.cfg.ElectionTimeout))
+	n.proposer.Stop()
+	n.proposer.Drained(after(ctx, n.cfg.ElectionTimeout))
 	n.cancel(tidemark.ErrStopping)
 	n.stopMetrics()
 	stopped := make(chan error, 1)
@@ -56,11 +56,11 @@ func (n *Node) shutdown(ctx context.Context) error {
 	case err = <-stopped:
 	case <-ctx.Done():
 		close(n.raftDone)
-		n.proposer.giveUp()
+		n.proposer.GiveUp()
 		return fmt.Errorf("raft does not stop: %w", context.Cause(ctx))
 	}
 	close(n.raftDone)
-	n.proposer.abandon()
+	n.proposer.Abandon()
 	n.tasks.Wait()
 	err = errors.Join(err, n.closeStores())
 	n.logger.Info("node stopped")

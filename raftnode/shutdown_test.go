@@ -99,7 +99,8 @@ func testShutdownResolvesWhatIsPending(t *testing.T) {
 						t.Error("a proposal was never resolved")
 						return
 					}
-					if err := p.err; err != nil && !errors.Is(err, tidemark.ErrStopping) && !errors.Is(err, tidemark.ErrNotLeader) &&
+					_, err := p.Wait(t.Context())
+					if err != nil && !errors.Is(err, tidemark.ErrStopping) && !errors.Is(err, tidemark.ErrNotLeader) &&
 						!errors.Is(err, tidemark.ErrOutcomeUnknown) {
 						t.Errorf("resolved with %v", err)
 					}

@@ -61,14 +61,14 @@ func (n *Node) transferTo(ctx context.Context, id string) (string, error) {
 		return "", err
 	}
 	term := n.raft.CurrentTerm()
-	n.proposer.end(fmt.Errorf("%w: leadership is being handed to %s", tidemark.ErrNotLeader, target.ID))
+	n.proposer.End(fmt.Errorf("%w: leadership is being handed to %s", tidemark.ErrNotLeader, target.ID))
 	n.leader.kick()
 	if err := n.handOver(ctx, target, term); err != nil {
 		// If Raft still leads, it accepts proposals again once the transfer has failed.
 		if n.leads(term) && !n.elections.hasResigned(term) {
 			n.elected()
 			if n.elections.hasResigned(term) { // in the meantime
-				n.proposer.end(fmt.Errorf("%w: this node asked for another leader", tidemark.ErrNotLeader))
+				n.proposer.End(fmt.Errorf("%w: this node asked for another leader", tidemark.ErrNotLeader))
 			}
 			n.leader.kick()
 		}
@@ -133,7 +133,7 @@ func (n *Node) SetDrained(drained bool) { n.drained.Store(drained) }
 func (n *Node) handOver(ctx context.Context, target raft.Server, term uint64) error {
 	ready, cancel := context.WithTimeout(ctx, n.cfg.ElectionTimeout)
 	defer cancel()
-	if !n.proposer.drained(ready.Done()) {
+	if !n.proposer.Drained(ready.Done()) {
 		return fmt.Errorf("%w: earlier proposals are not committed yet", tidemark.ErrMemberNotReady)
 	}
 	if err := n.awaitLog(ready, target); err != nil {

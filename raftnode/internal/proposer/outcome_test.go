@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"errors"
@@ -43,18 +43,18 @@ var outcomes = map[string]struct {
 func TestOutcomes(t *testing.T) {
 	t.Parallel()
 	for name, o := range outcomes {
-		if got := outcome(o.err); !errors.Is(got, o.want) {
+		if got := Outcome(o.err); !errors.Is(got, o.want) {
 			t.Errorf("%s is %v, want %v", name, got, o.want)
 		}
 		if o.err == nil {
 			continue
 		}
-		if got := outcome(fmt.Errorf("wrapped: %w", o.err)); !errors.Is(got, o.want) {
+		if got := Outcome(fmt.Errorf("wrapped: %w", o.err)); !errors.Is(got, o.want) {
 			t.Errorf("wrapped %s is %v, want %v", name, got, o.want)
 		}
 	}
 	disk := errors.New("unable to store logs within log store, err: disk")
-	if got := outcome(disk); !errors.Is(got, tidemark.ErrOutcomeUnknown) || !errors.Is(got, disk) {
+	if got := Outcome(disk); !errors.Is(got, tidemark.ErrOutcomeUnknown) || !errors.Is(got, disk) {
 		t.Errorf("an error of a store is %v", got)
 	}
 }

@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"fmt"
@@ -71,7 +71,7 @@ func TestCallersShareEntries(t *testing.T) {
 				if each, want := float64(commands)/entries, 0.8*min(float64(callers), worthwhileCommands); each < want {
 					t.Errorf("an entry has %.1f commands; want %.1f", each, want)
 				}
-				p.stop()
+				p.Stop()
 				synctest.Wait()
 				for len(r.entries) > 0 {
 					(<-r.entries).answer <- nil

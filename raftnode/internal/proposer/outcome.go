@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"errors"
@@ -9,7 +9,24 @@ import (
 	"tidemark"
 )
 
-// outcome translates an error of hashicorp/raft into what it means for the entry. No other code
+// Result is what the state machine answers to Raft for one entry.
+type Result struct {
+	Results []any
+	// Void means that the fence has voided the entry; see entry.go.
+	Void bool
+	// Halted means that this node did not apply the entry. It is committed, and will be applied when
+	// the node starts again.
+	Halted bool
+	// History is the history of the state after this entry or a later one.
+	History tidemark.History
+	// Began and Ended are the times of the state machine's batch.
+	Began, Ended tidemark.Time
+}
+
+// Executed reports whether the state machine has executed the entry as it was proposed.
+func (r Result) Executed() bool { return !r.Void && !r.Halted }
+
+// Outcome translates an error of hashicorp/raft into what it means for the entry. No other code
 // decides that.
 //
 // An entry is certainly not applied only if Raft refused it before writing it to any log: this node
@@ -17,7 +34,7 @@ import (
 // Every other outcome is unknown, even if the error sounds harmless. When a leader steps down or
 // stops, its entry may be on another node's disk, and the next leader may commit it. The same holds
 // if the local write failed, because the followers may have received the entry first.
-func outcome(err error) error {
+func Outcome(err error) error {
 	switch {
 	case err == nil:
 		return nil

@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -36,7 +37,7 @@ type fakeFuture struct {
 func newFakeRaft() *fakeRaft { return &fakeRaft{entries: make(chan *fakeFuture, 1024)} }
 
 func (r *fakeRaft) apply(l raft.Log) raft.ApplyFuture {
-	fence, body, err := openEntry(l.Data)
+	fence, body, err := OpenEntry(l.Data)
 	if err != nil {
 		panic(err)
 	}
@@ -53,45 +54,53 @@ func (f *fakeFuture) Response() any {
 	for _, c := range f.commands {
 		results = append(results, "did "+string(c))
 	}
-	return applied{results: results, void: f.void}
+	return Result{Results: results, Void: f.void}
 }
 
 func (f *fakeFuture) text() string { return string(bytes.Join(f.commands, []byte(" "))) }
 
-func testProposer(t *testing.T, r *fakeRaft, tune func(*Config)) *proposer {
-	cfg := DefaultConfig()
-	cfg.AppendEntry, cfg.Metrics = appendFake, NewMetrics(nil)
+func testProposer(t *testing.T, r *fakeRaft, tune func(*Config)) *Proposer {
+	histogram := prometheus.NewHistogram(prometheus.HistogramOpts{Name: "any"})
+	cfg := Config{
+		Apply: r.apply, Now: time.Now, AppendEntry: appendFake,
+		MaxInFlightEntries: 2, MaxQueuedBytes: 64 << 20, MaxQueuedCommands: 64 << 10,
+		Metrics: Metrics{
+			Proposals: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "proposals"}, []string{"outcome"}),
+			Overloads: prometheus.NewCounter(prometheus.CounterOpts{Name: "overloads"}),
+			Seconds:   histogram, EntryBytes: histogram, EntryCommands: histogram,
+		},
+	}
 	if tune != nil {
 		tune(&cfg)
 	}
-	p := newProposer(&cfg, time.Now, r.apply)
-	t.Cleanup(func() { p.stop(); p.abandon() })
+	p := New(cfg)
+	t.Cleanup(func() { p.Stop(); p.Abandon() })
 	return p
 }
 
-func lead(t *testing.T, p *proposer, term uint64) uint64 {
+func lead(t *testing.T, p *Proposer, term uint64) uint64 {
 	t.Helper()
-	epoch := p.begin(term)
-	if !p.open(epoch) {
+	epoch := p.Begin(term)
+	if !p.Open(epoch) {
 		t.Fatal("the epoch does not open")
 	}
 	return epoch
 }
 
-func enqueue(p *proposer, command string) *Pending {
+func enqueue(p *Proposer, command string) *Pending {
 	pending, _ := p.enqueue([][]byte{[]byte(command)}, 0)
 	return pending
 }
 
 // enqueueMany enqueues so many commands that they become an entry while another one is in flight.
-func enqueueMany(p *proposer, command string) *Pending {
+func enqueueMany(p *Proposer, command string) *Pending {
 	pending, _ := p.enqueue(slices.Repeat([][]byte{[]byte(command)}, worthwhileCommands), 0)
 	return pending
 }
 
 func wantError(t *testing.T, p raftlog.Pending, want error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	if _, err := p.Wait(ctx); !errors.Is(err, want) {
 		t.Fatalf("outcome is %v, want %v", err, want)
@@ -269,15 +278,15 @@ func TestQueueIsRefusedWhenLeadershipEnds(t *testing.T) {
 		r := newFakeRaft()
 		p := testProposer(t, r, nil)
 		wantError(t, enqueue(p, "before"), tidemark.ErrNotLeader)
-		epoch := p.begin(3)
+		epoch := p.Begin(3)
 		waits := enqueue(p, "waits")
 		synctest.Wait()
 		if n := len(r.entries); n != 0 {
 			t.Fatal("an entry was proposed before the leadership was established")
 		}
-		p.end(tidemark.ErrNotLeader)
+		p.End(tidemark.ErrNotLeader)
 		wantError(t, waits, tidemark.ErrNotLeader)
-		if p.open(epoch) {
+		if p.Open(epoch) {
 			t.Fatal("an epoch that has ended opened")
 		}
 	})
@@ -303,9 +312,8 @@ func TestPipelineBreaksAtTheFirstFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft()
 		p := testProposer(t, r, func(c *Config) { c.MaxQueuedCommands = 1; c.MaxInFlightEntries = 1 })
-		n := &Node{proposer: p}
 		lead(t, p, 1)
-		pipe := n.NewPipeline()
+		pipe := p.NewPipeline()
 		a := pipe.ProposeAsync([]byte("a"))
 		synctest.Wait()
 		b := pipe.ProposeAsync([]byte("b"))
@@ -317,12 +325,12 @@ func TestPipelineBreaksAtTheFirstFailure(t *testing.T) {
 		wantError(t, b, nil)
 		// The queue has space again, but d must not overtake c.
 		wantError(t, pipe.ProposeAsync([]byte("d")), tidemark.ErrNotLeader)
-		pipe = n.NewPipeline()
+		pipe = p.NewPipeline()
 		c := pipe.ProposeAsync([]byte("c"))
 		(<-r.entries).answer <- nil
 		wantError(t, c, nil)
 		// A leadership that ends and returns breaks it too.
-		p.end(tidemark.ErrNotLeader)
+		p.End(tidemark.ErrNotLeader)
 		lead(t, p, 2)
 		wantError(t, pipe.ProposeAsync([]byte("e")), tidemark.ErrNotLeader)
 	})
@@ -339,16 +347,16 @@ func TestDrainedWaitsForWhatIsInFlight(t *testing.T) {
 				enqueueMany(p, "x")
 				synctest.Wait()
 			}
-			p.end(tidemark.ErrNotLeader)
+			p.End(tidemark.ErrNotLeader)
 			short, cancel := context.WithTimeout(t.Context(), time.Second)
-			if p.drained(short.Done()) {
+			if p.Drained(short.Done()) {
 				t.Fatal("drained while entries are in flight")
 			}
 			cancel()
 			for range inFlight {
 				(<-r.entries).answer <- nil
 			}
-			if !p.drained(nil) {
+			if !p.Drained(nil) {
 				t.Fatal("not drained")
 			}
 		})
@@ -365,15 +373,15 @@ func TestStopResolvesEverything(t *testing.T) {
 		flying := enqueue(p, "a")
 		synctest.Wait()
 		queued := enqueue(p, "b")
-		p.stop()
+		p.Stop()
 		wantError(t, queued, tidemark.ErrStopping)
 		wantError(t, enqueue(p, "c"), tidemark.ErrStopping)
-		p.end(tidemark.ErrNotLeader)
+		p.End(tidemark.ErrNotLeader)
 		wantError(t, enqueue(p, "c"), tidemark.ErrStopping)
-		if p.begin(2) != 0 {
+		if p.Begin(2) != 0 {
 			t.Fatal("an epoch began after the stop")
 		}
-		p.giveUp()
+		p.GiveUp()
 		p.wg.Wait()
 		wantError(t, flying, tidemark.ErrOutcomeUnknown)
 		p.abandoned = make(chan struct{})            // the cleanup closes it again
@@ -396,9 +404,8 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 }
 
 // proposeInOrder proposes 500 commands and retries the failed ones in order.
-func proposeInOrder(t *testing.T, p *proposer, caller int) {
-	n := &Node{proposer: p}
-	pipe := n.NewPipeline()
+func proposeInOrder(t *testing.T, p *Proposer, caller int) {
+	pipe := p.NewPipeline()
 	var todo []string
 	for i := range 500 {
 		todo = append(todo, fmt.Sprintf("%d %04d", caller, i))
@@ -420,7 +427,7 @@ func proposeInOrder(t *testing.T, p *proposer, caller int) {
 		}
 		if failed >= 0 {
 			batch = failed
-			pipe = n.NewPipeline()
+			pipe = p.NewPipeline()
 		}
 		todo = todo[batch:]
 	}
@@ -445,8 +452,8 @@ func TestProposerUnderChangingLeadership(t *testing.T) {
 					f.answer <- raft.ErrNotLeader
 					if f.fence == term {
 						term++
-						p.end(tidemark.ErrNotLeader)
-						p.open(p.begin(term))
+						p.End(tidemark.ErrNotLeader)
+						p.Open(p.Begin(term))
 					}
 					continue
 				}

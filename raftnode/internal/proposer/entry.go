@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"encoding/binary"
@@ -16,7 +16,7 @@ import (
 //	9       n     the commands, encoded by Config.AppendEntry
 //
 // An entry is void if its fence differs from its term in the log. Every replica sees both numbers
-// and applies Config.Noop instead. This happens when a proposal is passed to Raft at the moment in
+// and applies a no-op instead. This happens when a proposal is passed to Raft at the moment in
 // which this node loses leadership and wins it again. Without the fence, such an entry could be
 // applied although an earlier one of the same caller was refused. The fence also voids an entry
 // that a leader stamps with a term that it does not lead (hashicorp/raft #695).
@@ -30,12 +30,13 @@ const (
 	maxCommandBytes = raftlog.MaxEntryBytes - entryHeadBytes - envelopeBytes - perCommandBytes
 )
 
-// entryHead returns the header of an entry, which the commands are appended to.
-func entryHead(term uint64) []byte {
+// EntryHead returns the header of an entry, which the commands are appended to.
+func EntryHead(term uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{entryVersion}, term)
 }
 
-func openEntry(data []byte) (fence uint64, commands []byte, err error) {
+// OpenEntry splits the data of an entry. The error wraps tidemark.ErrCorrupt or tidemark.ErrNewerFormat.
+func OpenEntry(data []byte) (fence uint64, commands []byte, err error) {
 	if len(data) < entryHeadBytes {
 		return 0, nil, fmt.Errorf("%w: the entry has %d bytes, but its header has %d",
 			tidemark.ErrCorrupt, len(data), entryHeadBytes)

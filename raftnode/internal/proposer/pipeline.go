@@ -1,4 +1,4 @@
-package raftnode
+package proposer
 
 import (
 	"fmt"
@@ -9,10 +9,10 @@ import (
 )
 
 // pipeline is a raftlog.Pipeline. A caller that retries the failed commands in order, by a new
-// pipeline, keeps their order. Node.ProposeAsync keeps it only while the node leads without
+// pipeline, keeps their order. Proposer.ProposeAsync keeps it only while the node leads without
 // interruption and is not overloaded.
 type pipeline struct {
-	proposer *proposer
+	proposer *Proposer
 
 	mu    sync.Mutex
 	epoch uint64
@@ -20,8 +20,8 @@ type pipeline struct {
 	broken error
 }
 
-// NewPipeline implements raftlog.Proposer. A pipeline needs no closing.
-func (n *Node) NewPipeline() raftlog.Pipeline { return &pipeline{proposer: n.proposer} }
+// NewPipeline returns a pipeline, which needs no closing.
+func (p *Proposer) NewPipeline() raftlog.Pipeline { return &pipeline{proposer: p} }
 
 // ProposeAsync implements raftlog.Pipeline. It is safe for concurrent use, but concurrent calls have
 // no defined order.

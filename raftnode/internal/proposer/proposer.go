@@ -1,6 +1,9 @@
-package raftnode
+// Package proposer turns the commands that callers propose into entries of the Raft log, in order, and tells each
+// caller the outcome. It knows Raft only as Config.Apply.
+package proposer
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"sync"
@@ -12,7 +15,19 @@ import (
 	"tidemark/internal/raftlog"
 )
 
-// proposer batches the commands that callers propose into Raft entries (group commit). Callers
+// Config configures a proposer.
+type Config struct {
+	// Apply passes an entry to Raft, without a timeout. The response of its future is a Result.
+	Apply func(raft.Log) raft.ApplyFuture
+	// Now returns the time to stamp an entry with.
+	Now func() time.Time
+	// AppendEntry and the limits are those of raftnode.Config.
+	AppendEntry                                           func(b []byte, leaderTime time.Time, commands [][]byte) []byte
+	MaxInFlightEntries, MaxQueuedBytes, MaxQueuedCommands int
+	Metrics                                               Metrics
+}
+
+// Proposer batches the commands that callers propose into Raft entries (group commit). Callers
 // propose groups of one or more commands, and one entry holds a group as a whole. One goroutine,
 // run, takes a free slot and then all queued groups, up to the limits of one entry, and passes them
 // to Raft. Another, reap, waits for the entries in order and resolves the callers.
@@ -32,14 +47,14 @@ import (
 //     the caller of the failed entry learns of it.
 //
 // A caller that keeps proposing while one epoch ends and the next one opens must notice that its
-// commands now belong to another epoch: see Pipeline.
-type proposer struct {
+// commands now belong to another epoch: see NewPipeline.
+type Proposer struct {
 	apply    func(raft.Log) raft.ApplyFuture
 	encode   func([]byte, time.Time, [][]byte) []byte
 	clock    func() time.Time
 	maxBytes int
 	maxCount int
-	metrics  *Metrics
+	metrics  Metrics
 
 	mu    sync.Mutex
 	state proposerState
@@ -89,12 +104,12 @@ type flight struct {
 	future   raft.ApplyFuture
 }
 
-// newProposer starts a proposer that stamps entries with the time of clock.
-func newProposer(cfg *Config, clock func() time.Time, apply func(raft.Log) raft.ApplyFuture) *proposer {
-	p := &proposer{
-		apply:     apply,
+// New starts a proposer. It refuses proposals until Begin.
+func New(cfg Config) *Proposer {
+	p := &Proposer{
+		apply:     cfg.Apply,
 		encode:    cfg.AppendEntry,
-		clock:     clock,
+		clock:     cfg.Now,
 		maxBytes:  cfg.MaxQueuedBytes,
 		maxCount:  cfg.MaxQueuedCommands,
 		metrics:   cfg.Metrics,
@@ -111,10 +126,24 @@ func newProposer(cfg *Config, clock func() time.Time, apply func(raft.Log) raft.
 	return p
 }
 
+// Propose queues a command and waits for its outcome. If ctx ended before the call, nothing was proposed.
+func (p *Proposer) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
+	if err := ctx.Err(); err != nil {
+		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
+	}
+	return p.ProposeAsync(command).Wait(ctx)
+}
+
+// ProposeAsync queues a command, in whichever epoch is the current one.
+func (p *Proposer) ProposeAsync(command []byte) *Pending {
+	pending, _ := p.enqueue([][]byte{command}, 0)
+	return pending
+}
+
 // enqueue queues a group of commands. Raft receives groups in the order of these calls. If want is
 // not 0, it is the epoch that the proposal must belong to: enqueue refuses the proposal in any
 // other. It returns the epoch of the proposal.
-func (p *proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
+func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
 	pending := newPending(group)
 	if err := pending.check(); err != nil {
 		return failedPending(err), want
@@ -127,7 +156,7 @@ func (p *proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
 	case want != 0 && want != p.epoch:
 		return failedPending(fmt.Errorf("%w: leadership changed since the pipeline began", tidemark.ErrNotLeader)), want
 	case p.queuedCommands+len(group) > p.maxCount || p.queuedBytes+pending.bytes > p.maxBytes:
-		p.metrics.overloads.Add(float64(len(group)))
+		p.metrics.Overloads.Add(float64(len(group)))
 		return failedPending(fmt.Errorf("%w: %d commands with %d bytes are queued already; "+
 			"limits are %d commands and %d bytes",
 			tidemark.ErrOverloaded, p.queuedCommands, p.queuedBytes, p.maxCount, p.maxBytes)), p.epoch
@@ -139,15 +168,15 @@ func (p *proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
 	return pending, p.epoch
 }
 
-func (p *proposer) notify() {
+func (p *Proposer) notify() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
 	}
 }
 
-// begin starts an epoch. Proposals are queued from now on.
-func (p *proposer) begin(term uint64) (epoch uint64) {
+// Begin starts an epoch. Proposals are queued from now on.
+func (p *Proposer) Begin(term uint64) (epoch uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.isStopping() {
@@ -159,8 +188,8 @@ func (p *proposer) begin(term uint64) (epoch uint64) {
 	return p.epoch
 }
 
-// open passes the proposals of epoch to Raft, if it is still the current epoch.
-func (p *proposer) open(epoch uint64) bool {
+// Open passes the proposals of epoch to Raft, if it is still the current epoch.
+func (p *Proposer) Open(epoch uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.state != proposerOpening || p.epoch != epoch {
@@ -171,9 +200,9 @@ func (p *proposer) open(epoch uint64) bool {
 	return true
 }
 
-// end ends the current epoch. Queued and new proposals are refused with reason, which must wrap an
+// End ends the current epoch. Queued and new proposals are refused with reason, which must wrap an
 // error that means "not applied".
-func (p *proposer) end(reason error) {
+func (p *Proposer) End(reason error) {
 	p.mu.Lock()
 	refused := p.close(reason)
 	p.mu.Unlock()
@@ -182,18 +211,18 @@ func (p *proposer) end(reason error) {
 	}
 }
 
-// endTerm ends the current epoch if it belongs to term.
-func (p *proposer) endTerm(term uint64, reason error) {
+// EndTerm ends the current epoch if it belongs to term.
+func (p *Proposer) EndTerm(term uint64, reason error) {
 	p.endIf(func() bool { return p.term == term }, reason)
 }
 
-// endEpoch ends epoch if it is the current one.
-func (p *proposer) endEpoch(epoch uint64, reason error) {
+// EndEpoch ends epoch if it is the current one.
+func (p *Proposer) EndEpoch(epoch uint64, reason error) {
 	p.endIf(func() bool { return p.epoch == epoch }, reason)
 }
 
 // endIf ends the epoch if current returns true. It calls current with mu held.
-func (p *proposer) endIf(current func() bool, reason error) {
+func (p *Proposer) endIf(current func() bool, reason error) {
 	p.mu.Lock()
 	if p.state == proposerClosed || !current() {
 		p.mu.Unlock()
@@ -207,7 +236,7 @@ func (p *proposer) endIf(current func() bool, reason error) {
 }
 
 // close ends the epoch and returns the queued proposals to refuse. The caller holds mu.
-func (p *proposer) close(reason error) []*Pending {
+func (p *Proposer) close(reason error) []*Pending {
 	refused := p.queue
 	p.queue, p.queuedCommands, p.queuedBytes = nil, 0, 0
 	p.state = proposerClosed
@@ -217,15 +246,15 @@ func (p *proposer) close(reason error) []*Pending {
 	return refused
 }
 
-// accepts reports whether the proposer accepts proposals.
-func (p *proposer) accepts() bool {
+// Accepts reports whether the proposer accepts proposals.
+func (p *Proposer) Accepts() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.state != proposerClosed
 }
 
 // run passes queued commands to Raft.
-func (p *proposer) run() {
+func (p *Proposer) run() {
 	defer p.wg.Done()
 	defer close(p.flights)
 	commands := make([][]byte, 0, raftlog.MaxEntryCommands)
@@ -242,9 +271,9 @@ func (p *proposer) run() {
 		for _, pending := range batch {
 			commands = append(commands, pending.commands...)
 		}
-		data := p.encode(entryHead(term), p.clock(), commands)
-		p.metrics.entryBytes.Observe(float64(len(data)))
-		p.metrics.entryCommands.Observe(float64(len(commands)))
+		data := p.encode(EntryHead(term), p.clock(), commands)
+		p.metrics.EntryBytes.Observe(float64(len(data)))
+		p.metrics.EntryCommands.Observe(float64(len(commands)))
 		sent := time.Now()
 		p.flights <- flight{batch, len(commands), term, sent, p.apply(raft.Log{Data: data})}
 		clear(commands)
@@ -253,7 +282,7 @@ func (p *proposer) run() {
 }
 
 // next waits until there are commands to propose, and takes them.
-func (p *proposer) next() (batch []*Pending, term uint64, ok bool) {
+func (p *Proposer) next() (batch []*Pending, term uint64, ok bool) {
 	gathered := time.NewTimer(math.MaxInt64)
 	defer gathered.Stop()
 	for {
@@ -275,7 +304,7 @@ func (p *proposer) next() (batch []*Pending, term uint64, ok bool) {
 
 // take removes the groups of the next entry from the queue. If it returns none, wait says when to
 // try again; 0 means at the next wake.
-func (p *proposer) take(now time.Time) (batch []*Pending, term uint64, wait time.Duration) {
+func (p *Proposer) take(now time.Time) (batch []*Pending, term uint64, wait time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.state != proposerOpen || len(p.queue) == 0 {
@@ -306,10 +335,10 @@ func (p *proposer) take(now time.Time) (batch []*Pending, term uint64, wait time
 }
 
 // reap resolves the callers of each entry, in order.
-func (p *proposer) reap() {
+func (p *Proposer) reap() {
 	defer p.wg.Done()
 	for f := range p.flights {
-		err := await(f.future, p.abandoned)
+		err := Await(f.future, p.abandoned)
 		p.completed(f)
 		p.settle(f, err)
 		p.release()
@@ -317,39 +346,39 @@ func (p *proposer) reap() {
 }
 
 // completed tells company of an entry before its callers can propose again.
-func (p *proposer) completed(f flight) {
+func (p *Proposer) completed(f flight) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
 	p.company.entryCompleted(now, now.Sub(f.sent), f.commands, p.queuedCommands)
 }
 
-func (p *proposer) settle(f flight, err error) {
-	var answer applied
+func (p *Proposer) settle(f flight, err error) {
+	var answer Result
 	if err == nil {
-		switch answer = f.future.Response().(applied); {
-		case answer.void:
+		switch answer = f.future.Response().(Result); {
+		case answer.Void:
 			err = errFenced
-		case answer.halted:
-			err = outcome(raft.ErrRaftShutdown)
+		case answer.Halted:
+			err = Outcome(raft.ErrRaftShutdown)
 		}
 	} else {
-		err = outcome(err)
+		err = Outcome(err)
 	}
 	err = p.plantedRefusal(err)
 	p.metrics.observeProposal(f.commands, time.Since(f.sent), err)
 	if err != nil {
-		p.endTerm(f.term, fmt.Errorf("%w: an earlier entry failed", tidemark.ErrNotLeader))
+		p.EndTerm(f.term, fmt.Errorf("%w: an earlier entry failed", tidemark.ErrNotLeader))
 		for _, pending := range f.batch {
 			pending.resolve(raftlog.Proposal{}, err)
 		}
 		return
 	}
 	proposal := raftlog.Proposal{
-		Position: tidemark.Position{History: answer.history, Index: f.future.Index()},
-		Sent:     tidemark.Time(f.sent.UnixNano()), Committed: answer.began, Applied: answer.ended,
+		Position: tidemark.Position{History: answer.History, Index: f.future.Index()},
+		Sent:     tidemark.Time(f.sent.UnixNano()), Committed: answer.Began, Applied: answer.Ended,
 	}
-	results := answer.results
+	results := answer.Results
 	for _, pending := range f.batch {
 		n := len(pending.commands)
 		proposal.Results, results = results[:n:n], results[n:]
@@ -357,9 +386,9 @@ func (p *proposer) settle(f flight, err error) {
 	}
 }
 
-// drained waits until nothing is in flight. It reports false if giveUp is closed first. The epoch
+// Drained waits until nothing is in flight. It reports false if giveUp is closed first. The epoch
 // must have ended.
-func (p *proposer) drained(giveUp <-chan struct{}) bool {
+func (p *Proposer) Drained(giveUp <-chan struct{}) bool {
 	p.mu.Lock()
 	if p.inFlight == 0 {
 		p.mu.Unlock()
@@ -379,7 +408,7 @@ func (p *proposer) drained(giveUp <-chan struct{}) bool {
 }
 
 // release frees the slot of an entry.
-func (p *proposer) release() {
+func (p *Proposer) release() {
 	p.mu.Lock()
 	if len(p.queue) > 0 {
 		p.notify()
@@ -392,27 +421,27 @@ func (p *proposer) release() {
 	<-p.slots
 }
 
-// stop refuses queued and new proposals for good.
-func (p *proposer) stop() {
+// Stop refuses queued and new proposals for good.
+func (p *Proposer) Stop() {
 	p.stopOnce.Do(func() {
 		p.mu.Lock()
 		p.refusal = tidemark.ErrStopping
 		close(p.stopping)
 		p.mu.Unlock()
-		p.end(tidemark.ErrStopping)
+		p.End(tidemark.ErrStopping)
 	})
 }
 
-// abandon resolves the entries in flight with an unknown outcome. Raft must have shut down.
-func (p *proposer) abandon() {
-	p.giveUp()
+// Abandon resolves the entries in flight with an unknown outcome. Raft must have shut down.
+func (p *Proposer) Abandon() {
+	p.GiveUp()
 	p.wg.Wait()
 }
 
-// giveUp does the same if Raft hangs. It does not wait for run, which may be stuck in Raft.
-func (p *proposer) giveUp() { close(p.abandoned) }
+// GiveUp does the same if Raft hangs. It does not wait for run, which may be stuck in Raft.
+func (p *Proposer) GiveUp() { close(p.abandoned) }
 
-func (p *proposer) isStopping() bool {
+func (p *Proposer) isStopping() bool {
 	select {
 	case <-p.stopping:
 		return true
@@ -421,9 +450,9 @@ func (p *proposer) isStopping() bool {
 	}
 }
 
-// await waits for a Raft future or until abandoned is closed. A future has no context, and Raft
+// Await waits for a Raft future or until abandoned is closed. A future has no context, and Raft
 // never answers one if it shuts down at the wrong moment. The goroutine then leaks.
-func await(f raft.Future, abandoned <-chan struct{}) error {
+func Await(f raft.Future, abandoned <-chan struct{}) error {
 	answer := make(chan error, 1)
 	go func() { answer <- f.Error() }()
 	select {
