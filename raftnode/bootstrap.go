@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
@@ -57,21 +58,18 @@ func (f *formation) get() (tidemark.ClusterID, error) {
 	return f.plan, f.reason
 }
 
-// shouldForm reports whether this node belongs to no cluster and was told to form one.
-func (n *Node) shouldForm() bool { return len(n.cluster.initial) > 0 && !n.inCluster() }
-
-// inCluster reports whether this node belongs to a cluster. The cluster may have no id yet.
-func (n *Node) inCluster() bool {
-	return !n.cluster.ID().IsZero() || n.hasData() && n.cluster.restored == ""
+// hasData reports whether the data directory holds data of a cluster or of a backup.
+func hasData(logs Logs, machine StateMachine) bool {
+	return logs.LastIndex() > 0 || machine.Applied().Index > 0
 }
 
-// hasData reports whether the data directory holds data of a cluster or of a backup.
-func (n *Node) hasData() bool { return n.logs.LastIndex() > 0 || n.machine.Applied().Index > 0 }
+// JoinOnly makes a node without a cluster join this cluster and no other. Zero allows any cluster.
+func (n *Node) JoinOnly(id tidemark.ClusterID) { n.cluster.JoinOnly(id) }
 
 // form forms a cluster as soon as the other first members agree.
 func (n *Node) form() {
 	told := ""
-	for asked := 0; n.shouldForm(); asked++ {
+	for asked := 0; n.cluster.ShouldForm(); asked++ {
 		members, err := n.agree()
 		if err == nil {
 			if err := n.startCluster(members); err != nil && n.ctx.Err() == nil {
@@ -98,13 +96,13 @@ func (n *Node) form() {
 
 // startCluster records that the cluster exists, and writes the first log entry.
 func (n *Node) startCluster(members []peer.FirstMember) error {
-	if err := n.cluster.form(members); err != nil {
+	if err := n.cluster.Form(members); err != nil {
 		return err
 	}
 	if err := n.rememberFirstMembers(members); err != nil {
 		return err
 	}
-	if n.cluster.restored == "" {
+	if n.cluster.Restored() == "" {
 		// Another member may already lead, and have sent the first entry or asked for a vote.
 		if err := n.raft.BootstrapCluster(membership.Configuration(members)).Error(); err != nil &&
 			!errors.Is(err, raft.ErrCantBootstrap) {
@@ -184,7 +182,7 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 		n.formation.set(tidemark.ClusterID{}, err)
 		return nil, err
 	}
-	plan := newClusterID(members)
+	plan := datadir.NewClusterID(members)
 	n.formation.set(plan, errNotAgreed)
 	for i := range answers {
 		if answers[i].NodeID != n.cfg.NodeID && answers[i].Cluster != plan {
@@ -205,15 +203,15 @@ func (n *Node) formedBy(answers []peer.Introduction) ([]peer.FirstMember, error)
 			continue
 		}
 		for _, m := range a.Members {
-			if m.ID != n.cfg.NodeID || m.Incarnation != n.dir.id.Incarnation {
+			if m.ID != n.cfg.NodeID || m.Incarnation != datadir.IdentityOf(n.dir).Incarnation {
 				continue
 			}
-			if membership.Format(a.Members) == membership.Format(n.cluster.initial) {
+			if membership.Format(a.Members) == membership.Format(n.cluster.Initial()) {
 				return a.Members, nil
 			}
 			return nil, fmt.Errorf("%s has formed cluster %v with this node, "+
 				"which was started with another --initial-cluster now: %s",
-				a.NodeID, a.Cluster, membership.Diff(a.Members, n.cluster.initial))
+				a.NodeID, a.Cluster, membership.Diff(a.Members, n.cluster.Initial()))
 		}
 		return nil, fmt.Errorf("%s has data of a cluster (%v), and this node belongs to none, "+
 			"so it forms no other cluster. %s",
@@ -233,11 +231,11 @@ func (n *Node) lostDisk() string {
 // introduction returns what this node tells the other first members.
 func (n *Node) introduction() peer.Introduction {
 	i := peer.Introduction{
-		NodeID: n.cfg.NodeID, Incarnation: n.dir.id.Incarnation,
-		Members: n.cluster.initial, Restored: n.cluster.restored,
+		NodeID: n.cfg.NodeID, Incarnation: datadir.IdentityOf(n.dir).Incarnation,
+		Members: n.cluster.Initial(), Restored: n.cluster.Restored(),
 	}
-	if n.inCluster() {
-		i.Formed, i.Cluster, i.Members = true, n.cluster.ID(), n.cluster.firstMembers()
+	if n.cluster.Belongs() {
+		i.Formed, i.Cluster, i.Members = true, n.cluster.ID(), n.cluster.FirstMembers()
 		return i
 	}
 	i.Cluster, _ = n.formation.get()
@@ -280,8 +278,8 @@ var keyCurrentTerm, keyLastVoteTerm = []byte("CurrentTerm"), []byte("LastVoteTer
 // exists and writing the entry: the node is a first member, its log is empty, and it has never
 // voted. Raft's BootstrapCluster would refuse after a crash between its own two writes.
 func (n *Node) bootstrap() error {
-	members := n.cluster.firstMembers()
-	if len(members) == 0 || n.hasData() {
+	members := n.cluster.FirstMembers()
+	if len(members) == 0 || hasData(n.logs, n.machine) {
 		return nil
 	}
 	if err := n.rememberFirstMembers(members); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -115,7 +116,7 @@ func testFirstMemberThatMissedTheForming(t *testing.T) {
 	c.propose("a")
 	c.leader()
 	late := c.nodes["n3"]
-	incarnation, err := os.ReadFile(filepath.Join(late.dir, identityFile))
+	incarnation, err := os.ReadFile(filepath.Join(late.dir, datadir.IdentityFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +124,7 @@ func testFirstMemberThatMissedTheForming(t *testing.T) {
 	c.wipe("n3")
 	// The directory as a process leaves it that ended right after it had introduced itself. (No
 	// peer has connected to it yet. That distinguishes it from a member that lost its data.)
-	if err := errors.Join(os.Mkdir(late.dir, 0o700), os.WriteFile(filepath.Join(late.dir, identityFile), incarnation, 0o600)); err != nil {
+	if err := errors.Join(os.Mkdir(late.dir, 0o700), os.WriteFile(filepath.Join(late.dir, datadir.IdentityFile), incarnation, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	for _, id := range []string{"n1", "n2"} {
@@ -148,16 +149,18 @@ func testLeaderIsQuickerThanAFirstMember(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, nil)
 	c.propose("a")
 	late := c.followers(c.leader())[0]
-	if err := late.startCluster(late.cluster.firstMembers()); err != nil {
+	if err := late.startCluster(late.cluster.FirstMembers()); err != nil {
 		t.Error(err)
 	}
 	c.propose("b")
 	c.agree()
 }
 
+func (n *testNode) hasData() bool { return hasData(n.logs, n.machine) }
+
 func (n *testNode) incarnation(t *testing.T) string {
 	t.Helper()
-	id, err := readIdentity(filepath.Join(n.dir, identityFile))
+	id, err := datadir.ReadIdentity(filepath.Join(n.dir, datadir.IdentityFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -291,12 +294,13 @@ func testDirectoryThatWasRolledBack(t *testing.T) {
 	c.restart("n3")
 	c.propose("b")
 	c.agree()
+	_, process := n3.age.Get()
 	seen := func(id string) uint64 {
-		data, err := os.ReadFile(filepath.Join(c.nodes[id].dir, registryFile))
+		data, err := os.ReadFile(filepath.Join(c.nodes[id].dir, datadir.RegistryFile))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return uint64(strings.Count(string(data), fmt.Sprint(n3.age.process)))
+		return uint64(strings.Count(string(data), fmt.Sprint(process)))
 	}
 	eventually(t, "both others know how old n3 is", func() bool { return seen("n1") == 1 && seen("n2") == 1 })
 	c.stop("n3")

@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
@@ -69,7 +70,7 @@ func (n *Node) watchClocks() {
 		if !settled && n.clock.hasSettled() {
 			settled = true
 			// If the file remains, the next start only waits needlessly.
-			_ = os.Remove(filepath.Join(n.dir.path, unsettledFile))
+			_ = os.Remove(filepath.Join(n.dir.Path(), unsettledFile))
 		}
 		if !pause.For(n.ctx, clockInterval) {
 			return
@@ -141,14 +142,14 @@ const unsettledFile = "UNSETTLED"
 // had not settled when the process ended cannot confirm its own time. lastStamp defines the result
 // if there is no such entry.
 func (n *Node) lastSettled() (last tidemark.Time, err error) {
-	name := filepath.Join(n.dir.path, unsettledFile)
-	if err := readSmallFile(name, &last); !errors.Is(err, fs.ErrNotExist) {
+	name := filepath.Join(n.dir.Path(), unsettledFile)
+	if err := datadir.ReadSmallFile(name, &last); !errors.Is(err, fs.ErrNotExist) {
 		return last, err
 	}
 	if last, err = n.lastStamp(); err != nil || last == tidemark.NoTime {
 		return last, err
 	}
-	return last, writeSmallFile(name, last)
+	return last, datadir.WriteSmallFile(name, last)
 }
 
 // lastStamp returns the server time of the last command in the log. If the log has none, as after a
@@ -169,7 +170,7 @@ func (n *Node) lastStamp() (tidemark.Time, error) {
 		}
 		return n.cfg.TimeOf(commands)
 	}
-	if n.hasData() {
+	if hasData(n.logs, n.machine) {
 		return n.machine.Applied().Time, nil
 	}
 	return tidemark.NoTime, nil

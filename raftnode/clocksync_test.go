@@ -67,7 +67,7 @@ func testRestartDoesNotSettleClock(t *testing.T) {
 		t.Errorf("after an hour: %v", err)
 	}
 	eventually(t, "the clock has settled for the next start, too", func() bool {
-		_, err := os.Stat(filepath.Join(c.leader().Node.dir.path, unsettledFile))
+		_, err := os.Stat(filepath.Join(c.leader().Node.dir.Path(), unsettledFile))
 		return errors.Is(err, fs.ErrNotExist)
 	})
 }

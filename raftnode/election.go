@@ -156,7 +156,7 @@ func (n *Node) follows(leader string, term uint64) (lastLog uint64, ok bool) {
 // mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it.
 func (n *Node) mayStand() bool {
 	return n.raft.State() == raft.Follower && membership.IsVoter(n.members.configuration(), n.cfg.NodeID) &&
-		!n.stopping.Load() && n.inCluster()
+		!n.stopping.Load() && n.cluster.Belongs()
 }
 
 const (

@@ -59,7 +59,7 @@ func (n *Node) establish(epoch, term uint64) {
 	}
 	// Restored nodes have members, so one of them may be elected before it learns that the cluster
 	// has formed. Anything that it acknowledged then would belong to the history of the parent.
-	for !n.inCluster() && n.raft.CurrentTerm() == term && pause.For(n.ctx, retryTransferInterval) {
+	for !n.cluster.Belongs() && n.raft.CurrentTerm() == term && pause.For(n.ctx, retryTransferInterval) {
 	}
 	if !n.establishWith(epoch, term, func(l raft.Log) raft.ApplyFuture { return n.raft.ApplyLog(l, 0) }) {
 		n.proposer.EndEpoch(epoch, tidemark.ErrNotLeader)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/google/uuid"
+
 	"tidemark"
 )
 
@@ -95,4 +97,55 @@ func (n *Node) commonLevel() uint32 {
 // understands reports whether a member that supports level may vote in this cluster.
 func (n *Node) understands(level uint32) bool {
 	return n.cfg.Levels.InForce == nil || max(level, firstLevel) >= n.cfg.Levels.InForce()
+}
+
+// firstCommand returns the first command of a leadership. It is a Noop, or it names a restored
+// cluster, so that nothing is acknowledged in the history of the parent.
+func (n *Node) firstCommand() []byte {
+	if !n.canName() || n.cluster.ID().IsZero() {
+		return n.cfg.Noop
+	}
+	return n.cfg.Levels.Name(n.cluster.ID())
+}
+
+// canName reports whether the state machine has no cluster id yet and accepts one.
+func (n *Node) canName() bool {
+	levels := &n.cfg.Levels
+	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && n.machine.Applied().History.Cluster.IsZero()
+}
+
+// nameCluster gives the cluster an id if an older version formed it without one, or if it was
+// restored from the backup of such a cluster. Once the state machine has the id, the node records
+// it in its directory.
+func (n *Node) nameCluster() {
+	for {
+		changed := n.LeaderChanged()
+		if known := n.machine.Applied().History.Cluster; !known.IsZero() {
+			if err := n.cluster.Learn(known); err != nil {
+				n.cfg.Fatal(err)
+			}
+			return
+		}
+		if n.cluster.Belongs() && n.canName() && n.IsLeader() {
+			id := n.cluster.ID()
+			if id.IsZero() {
+				id = tidemark.ClusterID(uuid.New())
+			}
+			n.proposeName(id)
+		}
+		select {
+		case <-changed:
+		case <-time.After(raiseLevelInterval):
+		case <-n.ctx.Done():
+			return
+		}
+	}
+}
+
+func (n *Node) proposeName(id tidemark.ClusterID) {
+	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	defer cancel()
+	if _, err := n.Propose(ctx, n.cfg.Levels.Name(id)); err != nil {
+		n.failures.Warn(n.logger, "name", "cannot name the cluster; trying again", "error", err)
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/logstore"
 )
 
@@ -52,7 +53,7 @@ func openLogIn(dir *Directory, cfg *Config, mustExist bool) (Logs, error) {
 	machine, metrics := cfg.Machine, cfg.Metrics
 	return cfg.OpenLogs(logstore.Options{
 		Kind:         cfg.LogStore,
-		Dir:          filepath.Join(dir.path, raftDir),
+		Dir:          filepath.Join(dir.Path(), datadir.RaftDir),
 		SegmentBytes: cfg.LogSegmentBytes,
 		MustExist:    mustExist,
 		Logger:       cfg.Logger,

@@ -216,7 +216,7 @@ func (n *Node) membershipMissed(c raft.Configuration) {
 
 // notMember returns why this node cannot serve if no configuration contains it.
 func (n *Node) notMember() error {
-	if _, reason := n.formation.get(); reason != nil && n.shouldForm() {
+	if _, reason := n.formation.get(); reason != nil && n.cluster.ShouldForm() {
 		return fmt.Errorf("%w: %w", tidemark.ErrNoLeader, reason)
 	}
 	c := n.members.configuration()

@@ -30,6 +30,7 @@ import (
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/peer"
@@ -51,9 +52,9 @@ type Node struct {
 	fsm       *fsmAdapter
 
 	registry  *peer.FileRegistry
-	cluster   *clusterIdentity
+	cluster   *datadir.Cluster
 	formation formation
-	age       *age
+	age       *datadir.Age
 	// addresses has the members that moved, and reachability those that this node cannot reach.
 	addresses       *peerAddresses
 	reachability    reachability
@@ -156,21 +157,24 @@ func (n *Node) openStores() error {
 			return err
 		}
 		n.dir, n.ownsDir = dir, true
-	} else if n.dir.id.NodeID != n.cfg.NodeID || n.dir.id.LogStore != n.cfg.LogStore {
+	} else if id := datadir.IdentityOf(n.dir); id.NodeID != n.cfg.NodeID || id.LogStore != n.cfg.LogStore {
 		return fmt.Errorf("%w: the claimed directory belongs to node %s and has log store %s",
-			tidemark.ErrForeignData, n.dir.id.NodeID, n.dir.id.LogStore)
+			tidemark.ErrForeignData, id.NodeID, id.LogStore)
 	}
 	n.retention = newRetention(n.cfg.TrailingTime, n.cfg.TrailingBytes)
-	cluster, err := openClusterIdentity(n.dir.path, n.machine.Applied().History.Cluster)
+	cluster, err := datadir.OpenCluster(n.dir.Path(), n.machine.Applied().History.Cluster)
 	if err != nil {
 		return err
 	}
-	if cluster.initial, err = cluster.initialFor(n.cfg.InitialCluster); err != nil {
+	if err := cluster.Prepare(datadir.Start{
+		InitialCluster: n.cfg.InitialCluster,
+		AwaitJoinOnly:  n.cfg.AwaitJoinOnly,
+		HasData:        func() bool { return hasData(n.logs, n.machine) },
+		Epoch:          func() uint32 { return n.machine.Applied().History.Epoch },
+		Members:        func() raft.Configuration { return n.members.configuration() },
+	}); err != nil {
 		return err
 	}
-	cluster.waits = n.cfg.AwaitJoinOnly
-	cluster.held, cluster.epoch = n.hasData, func() uint32 { return n.machine.Applied().History.Epoch }
-	cluster.members = func() raft.Configuration { return n.members.configuration() }
 	n.cluster = cluster
 	logs, err := openLog(&n.cfg, n.dir)
 	if err != nil {
@@ -186,22 +190,22 @@ func (n *Node) openStores() error {
 		return err
 	}
 	n.clock = newClusterClock(n.cfg.NodeID, n.cfg.Clock, n.cfg.Elapsed, last)
-	if n.registry, err = peer.OpenRegistry(filepath.Join(n.dir.path, registryFile)); err != nil {
+	if n.registry, err = peer.OpenRegistry(filepath.Join(n.dir.Path(), datadir.RegistryFile)); err != nil {
 		return err
 	}
 	if n.members, err = newMemberView(n.machine.Applied()); err != nil {
 		return err
 	}
-	if n.shouldForm() {
-		if err := n.cfg.checkInitial(cluster.initial); err != nil {
+	if n.cluster.ShouldForm() {
+		if err := n.cfg.checkInitial(cluster.Initial()); err != nil {
 			return err
 		}
 	}
-	if n.addresses, err = openPeerAddresses(n.dir.path); err != nil {
+	if n.addresses, err = openPeerAddresses(n.dir.Path()); err != nil {
 		return err
 	}
 	// Last, once nothing else can keep the node from starting.
-	if n.age, err = openAge(n.dir.path); err != nil {
+	if n.age, err = datadir.OpenAge(n.dir.Path()); err != nil {
 		return err
 	}
 	return n.forgetNonMembers()
@@ -214,12 +218,12 @@ func (n *Node) listen() error {
 	}
 	mux, err := peer.Listen(peer.Config{
 		NodeID:      n.cfg.NodeID,
-		Incarnation: n.dir.id.Incarnation,
+		Incarnation: datadir.IdentityOf(n.dir).Incarnation,
 		Listen:      n.cfg.RaftListen,
 		Advertise:   n.cfg.RaftAdvertise,
-		Age:         n.age.get,
+		Age:         n.age.Get,
 		Cluster:     n.cluster,
-		Registry:    gatedRegistry{n.registry, n.inCluster},
+		Registry:    n.cluster.Gate(n.registry),
 		IsMember:    n.members.contains,
 		OnRefused:   n.refused,
 		OnAccepted: func(_ string, kind peer.Kind, _ bool) {
@@ -338,6 +342,14 @@ func (n *Node) start() {
 	a := n.machine.Applied()
 	n.logger.Info("node started", "raft_address", n.cfg.RaftAdvertise, "log_store", n.cfg.LogStore,
 		"first_log_index", n.logs.FirstIndex(), "last_log_index", n.logs.LastIndex(), "applied_index", a.Index)
+}
+
+// advanceAge increases the age of the data directory while the log grows.
+func (n *Node) advanceAge() {
+	n.age.Advance(n.ctx, n.logs.LastIndex, func(err error) {
+		n.failures.Warn(n.logger, "age", "cannot update the age of the data directory; peers may miss a rollback",
+			"error", err)
+	})
 }
 
 // Propose replicates and applies a command, and returns its result. Pending lists the errors.

@@ -9,13 +9,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
@@ -26,9 +26,6 @@ import (
 // there, and then dial the new address. When a majority reaches it there, the leader changes the
 // configuration. If so many members move at once that no leader can be elected, the operator tells
 // each node the new addresses (Relocate).
-
-// addressesFile holds the addresses from Relocate until the configuration contains them.
-const addressesFile = "ADDRESSES"
 
 // peerAddresses holds the addresses of members that are not where the configuration says.
 type peerAddresses struct {
@@ -46,40 +43,16 @@ type peerAddresses struct {
 
 func openPeerAddresses(dir string) (*peerAddresses, error) {
 	a := &peerAddresses{
-		name:   filepath.Join(dir, addressesFile),
+		name:   filepath.Join(dir, datadir.AddressesFile),
 		moved:  map[string]string{},
 		claims: map[string]string{},
 		signal: make(chan struct{}, 1),
 	}
-	if err := readSmallFile(a.name, &a.moved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := datadir.ReadSmallFile(a.name, &a.moved); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the addresses of members that have moved: %w", err)
 	}
 	a.written = maps.Clone(a.moved)
 	return a, nil
-}
-
-// Relocate tells a stopped node the new addresses of members. It is only needed if several members
-// moved together: a single one finds the others by itself. Call it on each node that must find a
-// moved member.
-func (d *Directory) Relocate(addresses map[string]string) error {
-	known, err := d.registered()
-	if err != nil {
-		return err
-	}
-	if !known {
-		return fmt.Errorf("%s belongs to no cluster: start it with --initial-cluster or --join", d.path)
-	}
-	peers, err := peer.OpenRegistry(filepath.Join(d.path, registryFile))
-	if err != nil {
-		return err
-	}
-	members := append(peers.IDs(), d.id.NodeID)
-	for id := range addresses {
-		if !slices.Contains(members, id) {
-			return fmt.Errorf("%w: %q; this node knows %s", tidemark.ErrMemberNotFound, id, strings.Join(members, ", "))
-		}
-	}
-	return writeSmallFile(filepath.Join(d.path, addressesFile), addresses)
 }
 
 // locate implements peer.Config.Locate.
@@ -128,7 +101,7 @@ func (a *peerAddresses) dropConfigured(c raft.Configuration) error {
 		return nil
 	}
 	if len(left) > 0 {
-		if err := writeSmallFile(a.name, left); err != nil {
+		if err := datadir.WriteSmallFile(a.name, left); err != nil {
 			return err
 		}
 	} else if err := os.Remove(a.name); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
 )
@@ -37,7 +38,7 @@ func (c *testCluster) settled() {
 					return false
 				}
 			}
-			_, err := os.Stat(filepath.Join(node.dir, addressesFile))
+			_, err := os.Stat(filepath.Join(node.dir, datadir.AddressesFile))
 			return errors.Is(err, fs.ErrNotExist)
 		})
 	}

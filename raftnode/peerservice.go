@@ -135,7 +135,7 @@ func (n *Node) refused(r peer.Refusal) {
 	if r.OwnDataRolledBack() {
 		go func() { // the caller must not be blocked
 			err := fmt.Errorf("%w: %s", tidemark.ErrRolledBack, r.Detail)
-			if markErr := n.age.rolledBack(); markErr != nil {
+			if markErr := n.age.MarkRolledBack(); markErr != nil {
 				err = fmt.Errorf("%w (%v; do not start the node again)", err, markErr)
 			}
 			n.cfg.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 )
 
@@ -43,16 +44,16 @@ func Recover(cfg Config, peers []Peer) (err error) {
 	}
 	dir := cfg.Directory
 	if dir == nil {
-		if dir, err = claim(cfg.DataDir, cfg.NodeID, cfg.LogStore, false); err != nil {
+		if dir, err = datadir.ClaimExisting(cfg.DataDir, cfg.NodeID, cfg.LogStore); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, dir.Close()) }()
 	}
-	if cluster, err := openClusterIdentity(dir.path, cfg.Machine.Applied().History.Cluster); err != nil {
+	if cluster, err := datadir.OpenCluster(dir.Path(), cfg.Machine.Applied().History.Cluster); err != nil {
 		return err
-	} else if cluster.restored != "" && cluster.ID().IsZero() {
+	} else if cluster.Restored() != "" && cluster.ID().IsZero() {
 		return fmt.Errorf("%s holds a restored backup whose cluster has not formed yet: "+
-			"to form it with other members, restore the backup again", dir.path)
+			"to form it with other members, restore the backup again", dir.Path())
 	}
 	logs, err := openLog(&cfg, dir)
 	if err != nil {
@@ -63,7 +64,7 @@ func Recover(cfg Config, peers []Peer) (err error) {
 		return err
 	}
 	if logs.LastIndex() == 0 && cfg.Machine.Applied().Index == 0 {
-		return fmt.Errorf("%s holds no state to recover: start a new cluster in its place", dir.path)
+		return fmt.Errorf("%s holds no state to recover: start a new cluster in its place", dir.Path())
 	}
 	return rewrite(&cfg, dir, logs, configuration)
 }
@@ -89,10 +90,11 @@ func rewrite(cfg *Config, dir *Directory, logs Logs, configuration raft.Configur
 		return fmt.Errorf("empty the log: %w", err)
 	}
 	// Nodes with new data directories may join under any id.
-	if err := os.Remove(filepath.Join(dir.path, registryFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	err = os.Remove(filepath.Join(dir.Path(), datadir.RegistryFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("forget the old members: %w", err)
 	}
-	if err := acceptRolledBack(dir.path); err != nil {
+	if err := datadir.AcceptRolledBack(dir.Path()); err != nil {
 		return err
 	}
 	cfg.Logger.Warn("recovered this node after the majority was lost", "node_id", cfg.NodeID, "index", a.Index,

@@ -17,6 +17,7 @@ import (
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/increment"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/logstore"
 )
@@ -215,7 +216,7 @@ func TestUnfinishedRestore(t *testing.T) {
 	if _, err := ClaimForRestore(path, "n3", logstore.WAL); !errors.Is(err, tidemark.ErrInvalid) || !strings.Contains(err.Error(), "is not empty, it holds NODE") {
 		t.Errorf("restored over a node's data: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(path, identityFile)); err != nil {
+	if _, err := os.Stat(filepath.Join(path, datadir.IdentityFile)); err != nil {
 		t.Error(err)
 	}
 }

@@ -3,11 +3,9 @@ package raftnode
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"tidemark"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 )
 
@@ -71,32 +69,7 @@ func hasTakenPart(machine StateMachine, dir *Directory) (bool, error) {
 	if machine.Applied().Index > 0 {
 		return true, nil
 	}
-	return dir.registered()
-}
-
-// IsNew reports whether the directory never belonged to a cluster, according to its files. A
-// damaged directory is not new.
-func (d *Directory) IsNew() bool {
-	registered, err := d.registered()
-	return err == nil && !registered
-}
-
-// IsUnclaimed reports whether the directory does not exist or belongs to no node yet.
-func IsUnclaimed(path string) bool {
-	_, err := os.Stat(filepath.Join(path, identityFile))
-	return errors.Is(err, fs.ErrNotExist)
-}
-
-// registered reports whether a node with this directory has ever met its peers or belonged to a
-// cluster.
-func (d *Directory) registered() (bool, error) {
-	for _, name := range []string{registryFile, clusterFile} {
-		_, err := os.Stat(filepath.Join(d.path, name))
-		if !errors.Is(err, fs.ErrNotExist) {
-			return err == nil, err
-		}
-	}
-	return false, nil
+	return datadir.Registered(dir)
 }
 
 // fitLog adapts the log to a snapshot that was just installed.

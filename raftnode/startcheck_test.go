@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -92,7 +93,7 @@ func TestOpenRefusesALostLog(t *testing.T) {
 		c.fill("a", 20)
 		c.stop("n1")
 		node := c.nodes["n1"]
-		if err := os.RemoveAll(filepath.Join(node.dir, raftDir)); err != nil {
+		if err := os.RemoveAll(filepath.Join(node.dir, datadir.RaftDir)); err != nil {
 			t.Fatal(err)
 		}
 		cfg := c.config(node)
@@ -121,7 +122,7 @@ func testLogs(t *testing.T, dir string) *logstore.Store {
 // exists.
 func formedNode(t *testing.T, logs Logs, incarnations ...string) *Node {
 	t.Helper()
-	cluster, err := openClusterIdentity(t.TempDir(), tidemark.ClusterID{})
+	cluster, err := datadir.OpenCluster(t.TempDir(), tidemark.ClusterID{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,10 +130,10 @@ func formedNode(t *testing.T, logs Logs, incarnations ...string) *Node {
 	for i, incarnation := range incarnations {
 		members = append(members, peer.FirstMember{ID: fmt.Sprintf("n%d", i+1), RaftAddress: fmt.Sprintf("a:%d", i+1), Incarnation: incarnation})
 	}
-	if err := cluster.form(members); err != nil {
+	if err := cluster.Form(members); err != nil {
 		t.Fatal(err)
 	}
-	registry, err := peer.OpenRegistry(filepath.Join(t.TempDir(), registryFile))
+	registry, err := peer.OpenRegistry(filepath.Join(t.TempDir(), datadir.RegistryFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
-package raftnode
+package datadir
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -9,9 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"sync"
-	"time"
 
-	"github.com/google/uuid"
 	"github.com/hashicorp/raft"
 
 	"tidemark"
@@ -26,18 +23,18 @@ const clusterFile = "CLUSTER"
 // clusterRecord is the content of clusterFile.
 type clusterRecord struct {
 	ID string `json:"cluster_id"`
-	// Restored describes the state that was restored from a backup; see restore.go. It is empty in
-	// other directories.
+	// Restored describes the state that was restored from a backup; see raftnode.Restore. It is
+	// empty in other directories.
 	Restored string `json:"restored,omitempty"`
 	// FirstMembers are the members that formed the cluster, if this node was one of them, or that
 	// are to form it from a restored backup. Later membership changes do not affect them.
 	FirstMembers []peer.FirstMember `json:"first_members,omitempty"`
 }
 
-// clusterIdentity is the cluster that this node belongs to, if any. It implements peer.Cluster.
-type clusterIdentity struct {
+// Cluster is the cluster that this node belongs to, if any. It implements peer.Cluster.
+type Cluster struct {
 	name string
-	// members returns the current members. initial are those of Config.InitialCluster.
+	// members returns the current members. initial are those to form a cluster with.
 	members func() raft.Configuration
 	initial []peer.FirstMember
 	// held reports whether the node has data, even of a cluster without an id. epoch returns the
@@ -56,13 +53,13 @@ type clusterIdentity struct {
 	waits  bool
 }
 
-var _ peer.Cluster = (*clusterIdentity)(nil)
+var _ peer.Cluster = (*Cluster)(nil)
 
-// openClusterIdentity reads clusterFile. It writes the file if only the state machine knows the
+// OpenCluster reads clusterFile. It writes the file if only the state machine knows the
 // cluster id.
-func openClusterIdentity(dir string, known tidemark.ClusterID) (*clusterIdentity, error) {
-	ci := &clusterIdentity{name: filepath.Join(dir, clusterFile)}
-	err := readSmallFile(ci.name, &ci.record)
+func OpenCluster(dir string, known tidemark.ClusterID) (*Cluster, error) {
+	ci := &Cluster{name: filepath.Join(dir, clusterFile)}
+	err := ReadSmallFile(ci.name, &ci.record)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read which cluster the data directory belongs to: %w", err)
 	}
@@ -70,38 +67,78 @@ func openClusterIdentity(dir string, known tidemark.ClusterID) (*clusterIdentity
 		return nil, fmt.Errorf("%w: %s: %v", tidemark.ErrCorrupt, ci.name, err)
 	}
 	ci.restored = ci.record.Restored
-	return ci, ci.learn(known)
+	return ci, ci.Learn(known)
 }
+
+// Start is what a Cluster must know of the node that starts with the directory.
+type Start struct {
+	// InitialCluster and AwaitJoinOnly are those of raftnode.Config.
+	InitialCluster map[string]string
+	AwaitJoinOnly  bool
+	// HasData reports whether the node has data, even of a cluster without an id.
+	HasData func() bool
+	// Epoch returns the epoch of the data.
+	Epoch func() uint32
+	// Members returns the current members.
+	Members func() raft.Configuration
+}
+
+// Prepare must be called before another goroutine uses the Cluster. Without it, only the record can be read and
+// written: ID, Restored, FirstMembers, Learn and Form.
+func (ci *Cluster) Prepare(s Start) (err error) {
+	if ci.initial, err = ci.initialFor(s.InitialCluster); err != nil {
+		return err
+	}
+	ci.waits = s.AwaitJoinOnly
+	ci.held = s.HasData
+	ci.epoch = s.Epoch
+	ci.members = s.Members
+	return nil
+}
+
+// Initial returns the members that this node is to form a cluster with, if any.
+func (ci *Cluster) Initial() []peer.FirstMember { return ci.initial }
+
+// Restored describes the state that was restored from a backup. It is empty in other directories.
+func (ci *Cluster) Restored() string { return ci.restored }
+
+// Belongs reports whether this node belongs to a cluster. The cluster may have no id yet.
+func (ci *Cluster) Belongs() bool {
+	return !ci.ID().IsZero() || ci.held() && ci.restored == ""
+}
+
+// ShouldForm reports whether this node belongs to no cluster and was told to form one.
+func (ci *Cluster) ShouldForm() bool { return len(ci.initial) > 0 && !ci.Belongs() }
 
 // initialFor returns the members that this node is to form a cluster with, if any. After a restore
 // these are the members that the restore named. The caller may name the same ones again.
-func (ci *clusterIdentity) initialFor(initial map[string]string) ([]peer.FirstMember, error) {
+func (ci *Cluster) initialFor(initial map[string]string) ([]peer.FirstMember, error) {
 	members := membership.Initial(initial)
 	if ci.restored == "" || !ci.ID().IsZero() {
 		return members, nil
 	}
-	first := ci.firstMembers()
+	first := ci.FirstMembers()
 	if len(members) > 0 && membership.Format(members) != membership.Format(first) {
 		return nil, tidemark.Invalid("initial-cluster", "is not the one that the backup was restored for: %s",
 			membership.Diff(members, first))
 	}
-	return ci.firstMembers(), nil
+	return ci.FirstMembers(), nil
 }
 
 // History implements peer.Cluster.
-func (ci *clusterIdentity) History() tidemark.History {
+func (ci *Cluster) History() tidemark.History {
 	return tidemark.History{Cluster: ci.ID(), Epoch: ci.epoch()}
 }
 
 // ID returns zero while the node belongs to no cluster, or to one without an id.
-func (ci *clusterIdentity) ID() tidemark.ClusterID {
+func (ci *Cluster) ID() tidemark.ClusterID {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
 	return ci.id
 }
 
 // Members implements peer.Cluster.
-func (ci *clusterIdentity) Members() string {
+func (ci *Cluster) Members() string {
 	if c := ci.members(); len(c.Servers) > 0 {
 		return membership.Format(membership.FirstMembers(c))
 	}
@@ -109,7 +146,7 @@ func (ci *clusterIdentity) Members() string {
 }
 
 // Join implements peer.Cluster.
-func (ci *clusterIdentity) Join(id tidemark.ClusterID) error {
+func (ci *Cluster) Join(id tidemark.ClusterID) error {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
 	switch {
@@ -131,16 +168,14 @@ func (ci *clusterIdentity) Join(id tidemark.ClusterID) error {
 }
 
 // JoinOnly makes a node without a cluster join this cluster and no other. Zero allows any cluster.
-func (n *Node) JoinOnly(id tidemark.ClusterID) { n.cluster.want(id) }
-
-func (ci *clusterIdentity) want(id tidemark.ClusterID) {
+func (ci *Cluster) JoinOnly(id tidemark.ClusterID) {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
 	ci.wanted, ci.waits = id, false
 }
 
-// learn records the cluster id that the state machine has.
-func (ci *clusterIdentity) learn(id tidemark.ClusterID) error {
+// Learn records the cluster id that the state machine has.
+func (ci *Cluster) Learn(id tidemark.ClusterID) error {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
 	switch {
@@ -153,33 +188,33 @@ func (ci *clusterIdentity) learn(id tidemark.ClusterID) error {
 	return ci.write(clusterRecord{ID: id.String()}, id)
 }
 
-// form records that this node and the other first members have formed their cluster.
-func (ci *clusterIdentity) form(members []peer.FirstMember) error {
+// Form records that this node and the other first members have formed their cluster.
+func (ci *Cluster) Form(members []peer.FirstMember) error {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
-	id := newClusterID(members)
+	id := NewClusterID(members)
 	return ci.write(clusterRecord{ID: id.String(), Restored: ci.restored, FirstMembers: members}, id)
 }
 
-// firstMembers returns the members that formed the cluster, if this node was one of them.
-func (ci *clusterIdentity) firstMembers() []peer.FirstMember {
+// FirstMembers returns the members that formed the cluster, if this node was one of them.
+func (ci *Cluster) FirstMembers() []peer.FirstMember {
 	ci.mu.Lock()
 	defer ci.mu.Unlock()
 	return ci.record.FirstMembers
 }
 
 // write replaces clusterFile. The caller holds mu.
-func (ci *clusterIdentity) write(record clusterRecord, id tidemark.ClusterID) error {
-	if err := writeSmallFile(ci.name, record); err != nil {
+func (ci *Cluster) write(record clusterRecord, id tidemark.ClusterID) error {
+	if err := WriteSmallFile(ci.name, record); err != nil {
 		return fmt.Errorf("record which cluster the data directory belongs to: %w", err)
 	}
 	ci.record, ci.id = record, id
 	return nil
 }
 
-// newClusterID returns the id of the cluster that these members form. The incarnations are random,
+// NewClusterID returns the id of the cluster that these members form. The incarnations are random,
 // and so is the id. Every member computes the same id, without asking anybody.
-func newClusterID(members []peer.FirstMember) (id tidemark.ClusterID) {
+func NewClusterID(members []peer.FirstMember) (id tidemark.ClusterID) {
 	hash := sha256.New()
 	hash.Write([]byte("tidemark cluster 1\n"))
 	for _, m := range members {
@@ -191,6 +226,9 @@ func newClusterID(members []peer.FirstMember) (id tidemark.ClusterID) {
 	copy(id[:], hash.Sum(nil))
 	return id
 }
+
+// Gate returns a registry that remembers no peer while this node belongs to no cluster.
+func (ci *Cluster) Gate(r peer.Registry) peer.Registry { return gatedRegistry{r, ci.Belongs} }
 
 // gatedRegistry remembers no peer while this node belongs to no cluster. A peer that connects then
 // may belong to another cluster, and one that will form a cluster with this node may still lose its
@@ -212,55 +250,4 @@ func (r gatedRegistry) Remember(id string, life peer.DirectoryState) error {
 		return nil
 	}
 	return r.Registry.Remember(id, life)
-}
-
-// firstCommand returns the first command of a leadership. It is a Noop, or it names a restored
-// cluster, so that nothing is acknowledged in the history of the parent.
-func (n *Node) firstCommand() []byte {
-	if !n.canName() || n.cluster.ID().IsZero() {
-		return n.cfg.Noop
-	}
-	return n.cfg.Levels.Name(n.cluster.ID())
-}
-
-// canName reports whether the state machine has no cluster id yet and accepts one.
-func (n *Node) canName() bool {
-	levels := &n.cfg.Levels
-	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && n.machine.Applied().History.Cluster.IsZero()
-}
-
-// nameCluster gives the cluster an id if an older version formed it without one, or if it was
-// restored from the backup of such a cluster. Once the state machine has the id, the node records
-// it in its directory.
-func (n *Node) nameCluster() {
-	for {
-		changed := n.LeaderChanged()
-		if known := n.machine.Applied().History.Cluster; !known.IsZero() {
-			if err := n.cluster.learn(known); err != nil {
-				n.cfg.Fatal(err)
-			}
-			return
-		}
-		if n.inCluster() && n.canName() && n.IsLeader() {
-			id := n.cluster.ID()
-			if id.IsZero() {
-				id = tidemark.ClusterID(uuid.New())
-			}
-			n.proposeName(id)
-		}
-		select {
-		case <-changed:
-		case <-time.After(raiseLevelInterval):
-		case <-n.ctx.Done():
-			return
-		}
-	}
-}
-
-func (n *Node) proposeName(id tidemark.ClusterID) {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
-	defer cancel()
-	if _, err := n.Propose(ctx, n.cfg.Levels.Name(id)); err != nil {
-		n.failures.Warn(n.logger, "name", "cannot name the cluster; trying again", "error", err)
-	}
 }

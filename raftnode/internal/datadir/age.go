@@ -1,6 +1,7 @@
-package raftnode
+package datadir
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -21,11 +22,11 @@ const ageFile = "AGE"
 // miss a rollback that takes back less than this.
 const ageInterval = 30 * time.Second
 
-// age detects a data directory that was rolled back, for example by restoring an image of the disk
+// Age detects a data directory that was rolled back, for example by restoring an image of the disk
 // or of the whole machine. It grows with each start, and with the time in which the node writes.
 // The peers remember it and refuse a directory that returns with a lower age, because the node has
 // forgotten votes and acknowledgements.
-type age struct {
+type Age struct {
 	name string
 	// process distinguishes two processes that run on copies of one directory.
 	process uint64
@@ -43,11 +44,11 @@ type ageRecord struct {
 	RolledBack bool `json:"rolled_back,omitempty"`
 }
 
-// openAge durably increases the age, before any peer hears from this process. The error wraps
+// OpenAge durably increases the age, before any peer hears from this process. The error wraps
 // tidemark.ErrRolledBack if the peers have refused the directory.
-func openAge(dir string) (*age, error) {
-	a := &age{name: filepath.Join(dir, ageFile), process: rand.Uint64()}
-	if err := readSmallFile(a.name, &a.record); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func OpenAge(dir string) (*Age, error) {
+	a := &Age{name: filepath.Join(dir, ageFile), process: rand.Uint64()}
+	if err := ReadSmallFile(a.name, &a.record); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the age of the data directory: %w", err)
 	}
 	if a.record.RolledBack {
@@ -56,21 +57,21 @@ func openAge(dir string) (*age, error) {
 	return a, a.raise()
 }
 
-func (a *age) raise() error {
+func (a *Age) raise() error {
 	return a.change(func(r *ageRecord) { r.Age++ })
 }
 
-// rolledBack keeps the node from starting with this directory again.
-func (a *age) rolledBack() error {
+// MarkRolledBack keeps the node from starting with this directory again.
+func (a *Age) MarkRolledBack() error {
 	return a.change(func(r *ageRecord) { r.RolledBack = true })
 }
 
-func (a *age) change(edit func(*ageRecord)) error {
+func (a *Age) change(edit func(*ageRecord)) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	next := a.record
 	edit(&next)
-	if err := writeSmallFile(a.name, next); err != nil {
+	if err := WriteSmallFile(a.name, next); err != nil {
 		return fmt.Errorf("write the age of the data directory: %w", err)
 	}
 	a.record = next
@@ -78,11 +79,11 @@ func (a *age) change(edit func(*ageRecord)) error {
 	return nil
 }
 
-// acceptRolledBack allows a node to start with a directory that its peers have refused. Recover
+// AcceptRolledBack allows a node to start with a directory that its peers have refused. Recover
 // calls it, because those peers are lost.
-func acceptRolledBack(dir string) error {
-	a := &age{name: filepath.Join(dir, ageFile)}
-	err := readSmallFile(a.name, &a.record)
+func AcceptRolledBack(dir string) error {
+	a := &Age{name: filepath.Join(dir, ageFile)}
+	err := ReadSmallFile(a.name, &a.record)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !a.record.RolledBack {
 		return nil
 	}
@@ -92,21 +93,21 @@ func acceptRolledBack(dir string) error {
 	return a.change(func(r *ageRecord) { r.RolledBack = false })
 }
 
-// get returns the age and the process id for peer.Config.
-func (a *age) get() (value, process uint64) { return a.value.Load(), a.process }
+// Get returns the age and the process id for peer.Config.
+func (a *Age) Get() (value, process uint64) { return a.value.Load(), a.process }
 
-// advanceAge increases the age while the log grows. Mux.Meet tells the peers.
-func (n *Node) advanceAge() {
-	last := n.logs.LastIndex()
-	for pause.For(n.ctx, ageInterval) {
-		now := n.logs.LastIndex()
+// Advance increases the age while the log grows, until ctx ends. Mux.Meet tells the peers. After a failure it calls
+// failed, and tries again later.
+func (a *Age) Advance(ctx context.Context, lastIndex func() uint64, failed func(error)) {
+	last := lastIndex()
+	for pause.For(ctx, ageInterval) {
+		now := lastIndex()
 		if now == last {
 			continue
 		}
-		if err := n.age.raise(); err != nil {
+		if err := a.raise(); err != nil {
 			// No peer knows the new age yet. If the disk is broken, the log store ends the process.
-			n.failures.Warn(n.logger, "age", "cannot update the age of the data directory; peers may miss a rollback",
-				"error", err)
+			failed(err)
 			continue
 		}
 		last = now

@@ -1,4 +1,9 @@
-package raftnode
+// Package datadir owns the files that say whose a data directory is and what happened to it: LOCK, NODE, CLUSTER, AGE
+// and RESTORING.
+//
+// raftnode exports Directory, so each of its exported methods is public API. What only the node may do with a
+// directory is a function here.
+package datadir
 
 import (
 	"encoding/json"
@@ -21,13 +26,13 @@ import (
 const (
 	// lockFile is locked with flock(2) while a process uses the directory.
 	lockFile = "LOCK"
-	// identityFile says which node the directory belongs to.
-	identityFile = "NODE"
-	// raftDir holds the log, the term and the vote.
-	raftDir = "raft"
-	// registryFile holds the incarnations of the peers. It is outside raftDir: if raftDir is lost,
+	// IdentityFile says which node the directory belongs to.
+	IdentityFile = "NODE"
+	// RaftDir holds the log, the term and the vote.
+	RaftDir = "raft"
+	// RegistryFile holds the incarnations of the peers. It is outside RaftDir: if RaftDir is lost,
 	// it still shows that the node was a member.
-	registryFile = "PEERS"
+	RegistryFile = "PEERS"
 
 	// dataFileMode is the permissions of the files that the node itself writes.
 	dataFileMode = 0o640
@@ -35,8 +40,8 @@ const (
 
 const identityFormat = 1
 
-// identity is the content of the file NODE, which is written once.
-type identity struct {
+// Identity is the content of the file NODE, which is written once.
+type Identity struct {
 	Format int    `json:"format"`
 	NodeID string `json:"node_id"`
 	// Incarnation is a new random id for each new directory. By it the peers recognize a node that
@@ -49,13 +54,13 @@ type identity struct {
 
 // sum returns the CRC-32C, in hexadecimal, of the other fields. Without it, a damaged id would name
 // another member, and a damaged incarnation would mean a node that lost its disk.
-func (id identity) sum() string {
+func (id Identity) sum() string {
 	text := fmt.Sprintf("%d\n%s\n%s\n%s\n", id.Format, id.NodeID, id.Incarnation, id.LogStore)
 	return fmt.Sprintf("%08x", crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// readIdentity reads the file NODE at the path name.
-func readIdentity(name string) (id identity, err error) {
+// ReadIdentity reads the file NODE at the path name.
+func ReadIdentity(name string) (id Identity, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return id, fmt.Errorf("read whose data directory it is: %w", err)
@@ -76,10 +81,9 @@ func readIdentity(name string) (id identity, err error) {
 	return id, nil
 }
 
-// Owner returns the id of the node that a data directory belongs to, and the kind of its log store.
-// It changes nothing. The error wraps fs.ErrNotExist if path is not a data directory.
+// Owner reads the file NODE without locking the directory. The error wraps fs.ErrNotExist if there is none.
 func Owner(path string) (nodeID string, kind logstore.Kind, err error) {
-	id, err := readIdentity(filepath.Join(path, identityFile))
+	id, err := ReadIdentity(filepath.Join(path, IdentityFile))
 	return id.NodeID, id.LogStore, err
 }
 
@@ -87,24 +91,22 @@ func Owner(path string) (nodeID string, kind logstore.Kind, err error) {
 type Directory struct {
 	path string
 	lock *os.File
-	id   identity
+	id   Identity
 	// fresh says that this call of Claim created the directory.
 	fresh bool
 }
 
-// Claim locks a data directory for a node, and creates it if it does not exist. Call it before you
-// open anything in the directory.
-//
-// If Claim fails, no data was changed. The error wraps tidemark.ErrForeignData if the directory
-// belongs to another node, logstore.ErrOtherKind if it holds another kind of log store,
-// ErrRestoring if a restore into it was not finished, tidemark.ErrNewerFormat if a newer version
-// created it, and tidemark.ErrCorrupt if it holds data, but no file says which node it belongs to.
+// Claim locks a data directory for a node, and creates it if it does not exist. raftnode.Claim lists the errors.
 func Claim(path, nodeID string, kind logstore.Kind) (*Directory, error) {
 	return claim(path, nodeID, kind, true)
 }
 
-// ClaimReadOnly locks an existing data directory without writing to it, so it works on a read-only
-// mount. The caller must not write to the directory either. It returns the errors of Claim.
+// ClaimExisting is like Claim, but creates nothing.
+func ClaimExisting(path, nodeID string, kind logstore.Kind) (*Directory, error) {
+	return claim(path, nodeID, kind, false)
+}
+
+// ClaimReadOnly locks an existing data directory without writing to it.
 func ClaimReadOnly(path string) (*Directory, error) {
 	f, err := os.Open(filepath.Join(path, lockFile))
 	if errors.Is(err, fs.ErrNotExist) { // a copy that no node has used
@@ -118,7 +120,7 @@ func ClaimReadOnly(path string) (*Directory, error) {
 		return nil, err
 	}
 	if err = d.refuseRestoring(); err == nil {
-		d.id, err = readIdentity(filepath.Join(path, identityFile))
+		d.id, err = ReadIdentity(filepath.Join(path, IdentityFile))
 	}
 	if err != nil {
 		return nil, errors.Join(err, d.Close())
@@ -200,8 +202,8 @@ func lockOpened(path string, f *os.File) (*os.File, error) {
 // identify reads the file NODE. If there is none and create is true, it writes one, unless the
 // directory holds data.
 func (d *Directory) identify(nodeID string, kind logstore.Kind, create bool) error {
-	name := filepath.Join(d.path, identityFile)
-	id, err := readIdentity(name)
+	name := filepath.Join(d.path, IdentityFile)
+	id, err := ReadIdentity(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && create:
 		return d.create(name, nodeID, kind)
@@ -225,12 +227,12 @@ func (d *Directory) create(name, nodeID string, kind logstore.Kind) error {
 		return fmt.Errorf("read the data directory: %w", err)
 	}
 	for _, e := range entries {
-		if e.Name() == raftDir || e.Name() == "store" {
+		if e.Name() == RaftDir || e.Name() == "store" {
 			return fmt.Errorf("%w: %s holds %s, but no file %s that says whose data it is",
-				tidemark.ErrCorrupt, d.path, e.Name(), identityFile)
+				tidemark.ErrCorrupt, d.path, e.Name(), IdentityFile)
 		}
 	}
-	d.id = identity{Format: identityFormat, NodeID: nodeID, Incarnation: uuid.NewString(), LogStore: kind}
+	d.id = Identity{Format: identityFormat, NodeID: nodeID, Incarnation: uuid.NewString(), LogStore: kind}
 	d.id.Checksum = d.id.sum()
 	d.fresh = true
 	data, err := json.MarshalIndent(d.id, "", "  ")
@@ -243,8 +245,36 @@ func (d *Directory) create(name, nodeID string, kind logstore.Kind) error {
 	return nil
 }
 
+// IdentityOf returns the content of the file NODE.
+func IdentityOf(d *Directory) Identity { return d.id }
+
 // Path returns the path of the directory.
 func (d *Directory) Path() string { return d.path }
 
 // Close unlocks the directory. Close everything in it before.
 func (d *Directory) Close() error { return d.lock.Close() }
+
+// IsNew reports whether the directory never belonged to a cluster, according to its files. A
+// damaged directory is not new.
+func (d *Directory) IsNew() bool {
+	registered, err := Registered(d)
+	return err == nil && !registered
+}
+
+// IsUnclaimed reports whether the file NODE is missing.
+func IsUnclaimed(path string) bool {
+	_, err := os.Stat(filepath.Join(path, IdentityFile))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// Registered reports whether a node with this directory has ever met its peers or belonged to a
+// cluster.
+func Registered(d *Directory) (bool, error) {
+	for _, name := range []string{RegistryFile, clusterFile} {
+		_, err := os.Stat(filepath.Join(d.path, name))
+		if !errors.Is(err, fs.ErrNotExist) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}

@@ -1,4 +1,4 @@
-package raftnode
+package datadir
 
 import (
 	"encoding/json"
@@ -24,10 +24,10 @@ func (f smallFile) sum() string {
 	return fmt.Sprintf("%08x", crc32.Checksum(f.Content, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// readSmallFile decodes a file of writeSmallFile into content. The error wraps fs.ErrNotExist if
+// ReadSmallFile decodes a file of WriteSmallFile into content. The error wraps fs.ErrNotExist if
 // there is no file, tidemark.ErrCorrupt if it is damaged, and tidemark.ErrNewerFormat if a newer
 // version wrote it.
-func readSmallFile(name string, content any) error {
+func ReadSmallFile(name string, content any) error {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -50,8 +50,8 @@ func readSmallFile(name string, content any) error {
 	return nil
 }
 
-// writeSmallFile replaces the file durably. The errors are those of durable.WriteFile.
-func writeSmallFile(name string, content any) error {
+// WriteSmallFile replaces the file durably. The errors are those of durable.WriteFile.
+func WriteSmallFile(name string, content any) error {
 	data, err := json.Marshal(content)
 	if err != nil {
 		return err

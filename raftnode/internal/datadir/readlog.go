@@ -1,4 +1,4 @@
-package raftnode
+package datadir
 
 import (
 	"crypto/sha256"
@@ -27,12 +27,12 @@ type LogEntry struct {
 // ReadLog calls visit for each log entry of a stopped node, oldest first. It changes nothing, and
 // reads what the node would find when it starts: see logstore.Read.
 func (d *Directory) ReadLog(visit func(LogEntry) error) error {
-	mustExist, err := d.registered()
+	mustExist, err := Registered(d)
 	if err != nil {
 		return err
 	}
 	return logstore.Read(logstore.Options{
-		Kind: d.id.LogStore, Dir: filepath.Join(d.path, raftDir), MustExist: mustExist,
+		Kind: d.id.LogStore, Dir: filepath.Join(d.path, RaftDir), MustExist: mustExist,
 	}, func(l *raft.Log) error { return visit(logEntry(l)) })
 }
 

@@ -1,0 +1,93 @@
+package raftnode
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"tidemark"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/logstore"
+)
+
+func TestOpenRefusesAnotherNodesDirectory(t *testing.T) {
+	bubble.Run(t, testOpenRefusesAnotherNodesDirectory)
+}
+
+func testOpenRefusesAnotherNodesDirectory(t *testing.T) {
+	c := newCluster(t, logstore.WAL, 1, nil)
+	c.propose("a")
+	c.stop("n1")
+	node := c.nodes["n1"]
+	cfg := c.config(node)
+	cfg.NodeID, cfg.RaftListen = "n9", "127.0.0.1:0"
+	if _, err := Open(cfg); !errors.Is(err, tidemark.ErrForeignData) {
+		t.Fatal(err)
+	}
+	cfg = c.config(node)
+	cfg.LogStore, cfg.RaftListen = logstore.BoltDB, "127.0.0.1:0"
+	if _, err := Open(cfg); !errors.Is(err, logstore.ErrOtherKind) {
+		t.Fatal(err)
+	}
+	c.restart("n1")
+	c.propose("b")
+	c.agree()
+}
+
+func TestOpenSaysThatThePortIsTaken(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, logstore.WAL, 1, nil)
+	other := c.add("n2", c.nodes["n1"].address)
+	cfg := c.config(other)
+	cfg.RaftListen = c.nodes["n1"].address
+	if _, err := Open(cfg); err == nil || !strings.Contains(err.Error(), cfg.RaftListen) {
+		t.Fatal(err)
+	}
+	delete(c.nodes, "n2")
+	// Everything was given back.
+	dir, err := Claim(other.dir, "n2", logstore.WAL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := dir.Close(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestConfigNamesWhatIsWrong(t *testing.T) {
+	t.Parallel()
+	good := DefaultConfig()
+	good.NodeID, good.DataDir, good.RaftListen = "n1", "d", "127.0.0.1:1"
+	good.Machine, good.AppendEntry, good.TimeOf, good.Noop = newFakeMachine(), appendFake, timeOfFake, fakeNoop
+	if err := good.check(); err != nil {
+		t.Fatal(err)
+	}
+	for field, change := range map[string]func(*Config){
+		"node-id":               func(c *Config) { c.NodeID = "" },
+		"data-dir":              func(c *Config) { c.DataDir = "" },
+		"raft-listen":           func(c *Config) { c.RaftListen = "" },
+		"max-in-flight-entries": func(c *Config) { c.MaxInFlightEntries = 5 },
+		"max-queued-bytes":      func(c *Config) { c.MaxQueuedBytes = 1 },
+		"max-queued-commands":   func(c *Config) { c.MaxQueuedCommands = 0 },
+		"heartbeat-timeout":     func(c *Config) { c.HeartbeatTimeout = c.ElectionTimeout + 1 },
+		"snapshot-interval":     func(c *Config) { c.SnapshotInterval = 0 },
+	} {
+		c := good
+		change(&c)
+		if err := c.check(); !errors.Is(err, tidemark.ErrInvalid) || !strings.Contains(err.Error(), field) {
+			t.Errorf("%s: %v", field, err)
+		}
+	}
+	for want, initial := range map[string]map[string]string{
+		"does not name this node": {"n2": "x:1"},
+		"advertises":              {"n1": "x:1"},
+		"is not empty":            {"n1": "127.0.0.1:1", "n2": ""},
+	} {
+		c := good
+		c.InitialCluster, c.RaftAdvertise = initial, "127.0.0.1:1"
+		if err := c.checkInitial(membership.Initial(c.InitialCluster)); !errors.Is(err, tidemark.ErrInvalid) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v: %v", initial, err)
+		}
+	}
+}
