@@ -90,7 +90,8 @@ func (n *Node) checkCommits() commitCheck {
 	if n.raft.State() == raft.Leader {
 		c.led = n.raft.CurrentTerm()
 	} else if address, id := n.raft.LeaderWithID(); id != "" {
-		if info, err := n.askInfo(n.ctx, string(id), string(address)); err == nil && info.Role == leaderRole {
+		info, err := n.peers.askInfo(n.ctx, string(id), string(address))
+		if err == nil && info.Role == leaderRole {
 			c.leader = &info
 		}
 	}

@@ -37,7 +37,7 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	c := n.members.configuration()
-	infos := n.survey(ctx, c)
+	infos := n.peers.survey(ctx, c)
 	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow()}
 	var short []string
 	roomy, all := 0, membership.Voters(c)

@@ -307,7 +307,7 @@ func testElectionBesideConnectionsThatCarryNothing(t *testing.T) {
 	for range 3 {
 		leader := c.leader()
 		for _, other := range c.followers(leader) {
-			if _, err := leader.askInfo(testContext(t), other.id, other.address); err != nil {
+			if _, err := leader.peers.askInfo(testContext(t), other.id, other.address); err != nil {
 				t.Fatal(err)
 			}
 		}

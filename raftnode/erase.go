@@ -36,7 +36,7 @@ type scrubber interface {
 // EraseLog removes the entries before an index from all files of the log. It waits until the node has applied that
 // index. A member that lacks any of them needs a snapshot afterwards. The error may be ErrErasureHeld.
 func (n *Node) EraseLog(ctx context.Context, before uint64) error {
-	if err := n.WaitApplied(ctx, before); err != nil || before == 0 {
+	if err := n.waitApplied(ctx, before); err != nil || before == 0 {
 		return err
 	}
 	upTo := n.retention.erasable(min(before, max(n.logs.LastIndex(), 1)) - 1)

@@ -182,7 +182,7 @@ func (n *Node) DialLeader(ctx context.Context, leader cluster.Leader) (net.Conn,
 	}
 	address := leader.ClientAddress
 	if address == "" { // it becomes known a moment after the leader
-		info, err := n.askInfo(ctx, leader.ID, leader.RaftAddress)
+		info, err := n.peers.askInfo(ctx, leader.ID, leader.RaftAddress)
 		if address = info.ClientAddress; err != nil {
 			return nil, err
 		}
@@ -274,7 +274,7 @@ func (n *Node) askClientAddress(leader cluster.Leader, changed <-chan struct{}) 
 		case <-ctx.Done():
 		}
 	}()
-	info, err := n.askInfo(ctx, leader.ID, leader.RaftAddress)
+	info, err := n.peers.askInfo(ctx, leader.ID, leader.RaftAddress)
 	if err != nil || info.ClientAddress == "" {
 		return false
 	}

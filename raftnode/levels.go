@@ -79,7 +79,7 @@ func (n *Node) raiseLevel() {
 // not answer.
 func (n *Node) commonLevel() uint32 {
 	c := n.members.configuration()
-	infos := n.survey(n.ctx, c)
+	infos := n.peers.survey(n.ctx, c)
 	level := n.cfg.Levels.Supported
 	for _, server := range c.Servers {
 		if string(server.ID) == n.cfg.NodeID {

@@ -58,7 +58,7 @@ func testLevelIsRaisedWhenAllMembersSupportIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "n4 answers", func() bool {
-		_, ok := leader.survey(testContext(t), leader.members.configuration())["n4"]
+		_, ok := leader.peers.survey(testContext(t), leader.members.configuration())["n4"]
 		return ok
 	})
 	if err := leader.PromoteMember(testContext(t), "n4"); !errors.Is(err, tidemark.ErrMemberNotReady) || !strings.Contains(err.Error(), "feature level 3") {

@@ -114,7 +114,7 @@ func (v *memberView) learn(n *Node) func() {
 			case <-n.ctx.Done():
 				return
 			}
-			infos := n.survey(n.ctx, v.configuration())
+			infos := n.peers.survey(n.ctx, v.configuration())
 			v.update(infos, n.machine)
 			n.learnReplacements(infos)
 			if !pause.For(n.ctx, learnInterval) {

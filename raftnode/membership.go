@@ -81,7 +81,7 @@ func (n *Node) PromoteMember(ctx context.Context, id string) error {
 			return nil
 		}
 		commit := n.raft.CommitIndex()
-		infos := n.survey(ctx, c)
+		infos := n.peers.survey(ctx, c)
 		info, ok := infos[id]
 		if !ok {
 			if err := n.reachability.check(id, 0); err != nil {
@@ -127,7 +127,7 @@ func (n *Node) RemoveMember(ctx context.Context, id string) error {
 					rest = append(rest, v)
 				}
 			}
-			if err := n.checkQuorum(ctx, rest, n.survey(ctx, c), "removing "+id); err != nil {
+			if err := n.checkQuorum(ctx, rest, n.peers.survey(ctx, c), "removing "+id); err != nil {
 				return err
 			}
 		}

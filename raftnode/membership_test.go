@@ -38,7 +38,7 @@ func replaceMember(t *testing.T, c *testCluster, joined *testNode) {
 	eventually(t, "the new n4 is promoted", func() bool { return c.leader().PromoteMember(testContext(t), "n4") == nil })
 	for _, node := range c.followers(again) {
 		eventually(t, node.id+" talks to the new n4", func() bool {
-			_, err := node.askInfo(testContext(t), "n4", again.address)
+			_, err := node.peers.askInfo(testContext(t), "n4", again.address)
 			return err == nil
 		})
 	}
@@ -208,7 +208,7 @@ func testMemberThatLagsIsNotPromoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "n2 answers", func() bool {
-		_, ok := leader.survey(testContext(t), leader.members.configuration())["n2"]
+		_, ok := leader.peers.survey(testContext(t), leader.members.configuration())["n2"]
 		return ok
 	})
 	if err := leader.PromoteMember(testContext(t), "n2"); !errors.Is(err, tidemark.ErrMemberNotReady) {
@@ -334,13 +334,13 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 	defer apply.open()
 	c.restart(away.id)
 	eventually(t, "it is refused", func() bool {
-		_, err := again.askInfo(testContext(t), away.id, away.address)
+		_, err := again.peers.askInfo(testContext(t), away.id, away.address)
 		return err != nil && counterValue(t, away.metrics.refusals.WithLabelValues("dialer_changed")) > 0
 	})
 	apply.open()
 	c.agree()
 	eventually(t, "they talk", func() bool {
-		_, err := again.askInfo(testContext(t), away.id, away.address)
+		_, err := again.peers.askInfo(testContext(t), away.id, away.address)
 		return err == nil
 	})
 	c.propose("b")
@@ -386,7 +386,7 @@ func testRejoinedNodeIsKnownToAPeerThatGetsASnapshot(t *testing.T) {
 	c.agree()
 	eventually(t, "it installs a snapshot", func() bool { return counterValue(t, away.metrics.snapshotsInstalled) > 0 })
 	eventually(t, "they talk", func() bool {
-		_, err := again.askInfo(testContext(t), away.id, away.address)
+		_, err := again.peers.askInfo(testContext(t), away.id, away.address)
 		return err == nil
 	})
 }

@@ -18,7 +18,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
@@ -38,10 +37,7 @@ import (
 
 // Node is one running member of the cluster. All methods are safe for concurrent use.
 type Node struct {
-	cfg     Config
-	logger  *slog.Logger
-	machine StateMachine
-	metrics *Metrics
+	*environment
 	started time.Time
 
 	dir       *Directory
@@ -64,9 +60,7 @@ type Node struct {
 	clients         *peer.Clients
 	server          *grpc.Server
 	members         *memberView
-	// failures limits how often the log repeats a failure that is being retried, by what failed and
-	// for which peer.
-	failures ratelog.Lines[string]
+	peers           *surveyor
 	// replacedWarnings limits how often peers can make this node log that they refuse its data
 	// directory, by whether the peer dialed.
 	replacedWarnings ratelog.Lines[bool]
@@ -93,13 +87,6 @@ type Node struct {
 	leaderReads   sharedRounds[readPoint]
 	followerReads sharedRounds[readPoint]
 
-	// ctx ends when the node stops. tasks are the goroutines that end with it.
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	tasks  sync.WaitGroup
-	// raftDone is closed when Raft has shut down.
-	raftDone     chan struct{}
-	stopping     atomic.Bool
 	drained      atomic.Bool
 	stopOnce     sync.Once
 	stopErr      error
@@ -121,14 +108,16 @@ func Open(cfg Config) (node *Node, err error) {
 		return nil, err
 	}
 	n := &Node{
-		cfg: cfg, logger: cfg.Logger.With("node_id", cfg.NodeID), machine: cfg.Machine, metrics: cfg.Metrics,
-		started: time.Now(), dir: cfg.Directory,
-		notify: make(chan bool), changing: make(chan struct{}, 1), raftDone: make(chan struct{}),
-		leader: newLeaderView(), elections: newElections(&cfg), stopMetrics: func() {},
+		environment: newEnvironment(cfg),
+		started:     time.Now(),
+		dir:         cfg.Directory,
+		notify:      make(chan bool),
+		changing:    make(chan struct{}, 1),
+		leader:      newLeaderView(),
+		elections:   newElections(&cfg),
+		stopMetrics: func() {},
 	}
-	n.cfg.Logger = n.logger
 	n.initWatchdog()
-	n.ctx, n.cancel = context.WithCancelCause(context.Background())
 	n.leaderReads.run, n.followerReads.run = n.leaderRound, n.followerRound
 	defer func() {
 		if err != nil {
@@ -242,6 +231,7 @@ func (n *Node) listen() error {
 	}
 	n.mux = mux
 	n.clients = peer.NewClients(mux)
+	n.peers = &surveyor{self: n.cfg.NodeID, clients: n.clients, timeout: n.cfg.PeerTimeout}
 	n.transport = peer.NewTransport(mux, peer.TransportConfig{
 		AdmitSnapshot: n.admitSnapshot,
 		// Raft's main loop waits for a snapshot. A leader that stalls while it sends one must be
@@ -409,17 +399,5 @@ func (n *Node) snapshot(ctx context.Context) error {
 // configurations. Raft's own no-op entries never reach a state machine; readindex.go explains why a
 // read index is never one of theirs.
 func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
-	if n.machine.Applied().Index >= index {
-		return nil
-	}
-	ctx, cancel := n.bound(ctx)
-	defer cancel()
-	return n.machine.WaitApplied(ctx, index)
-}
-
-// bound returns a context that also ends when the node stops, with the cause ErrStopping.
-func (n *Node) bound(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(n.ctx, func() { cancel(tidemark.ErrStopping) })
-	return ctx, func() { stop(); cancel(nil) }
+	return n.waitApplied(ctx, index)
 }

@@ -199,7 +199,7 @@ func (n *Node) updateConfiguredAddresses() {
 			continue
 		}
 		if infos == nil {
-			infos = n.survey(n.ctx, n.members.configuration())
+			infos = n.peers.survey(n.ctx, n.members.configuration())
 		}
 		err := n.changeAddress(m, infos)
 		if err == nil {

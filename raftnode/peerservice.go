@@ -72,55 +72,6 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 	return info, nil
 }
 
-// askInfo asks a member for its status.
-func (n *Node) askInfo(ctx context.Context, id, address string) (peer.Info, error) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.PeerTimeout)
-	defer cancel()
-	client, err := n.clients.Get(id, address)
-	if err != nil {
-		return peer.Info{}, err
-	}
-	return client.Info(ctx)
-}
-
-// survey asks the other members of a configuration for their status, all at the same time. The
-// result lacks members that do not answer within PeerTimeout.
-func (n *Node) survey(ctx context.Context, c raft.Configuration) map[string]peer.Info {
-	infos, _ := n.surveyWithErrors(ctx, c)
-	return infos
-}
-
-// surveyWithErrors is survey, and also returns the error of each member that did not answer.
-func (n *Node) surveyWithErrors(ctx context.Context, c raft.Configuration) (map[string]peer.Info, map[string]error) {
-	type answer struct {
-		id   string
-		info peer.Info
-		err  error
-	}
-	answers := make(chan answer, len(c.Servers))
-	asked := 0
-	for _, server := range c.Servers {
-		if string(server.ID) == n.cfg.NodeID {
-			continue
-		}
-		asked++
-		go func() {
-			info, err := n.askInfo(ctx, string(server.ID), string(server.Address))
-			answers <- answer{string(server.ID), info, err}
-		}()
-	}
-	infos := map[string]peer.Info{}
-	failures := map[string]error{}
-	for range asked {
-		if a := <-answers; a.err == nil {
-			infos[a.id] = a.info
-		} else {
-			failures[a.id] = a.err
-		}
-	}
-	return infos, failures
-}
-
 // refused is called for each connection that this node or a peer refused.
 func (n *Node) refused(r peer.Refusal) {
 	n.metrics.refusals.WithLabelValues(r.Reason.String()).Inc()

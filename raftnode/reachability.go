@@ -188,7 +188,7 @@ func (n *Node) watchUnreachable() {
 // of the other.
 func (n *Node) findAddress(m peer.Member) {
 	tried := map[string]bool{n.atCurrentAddress(m).RaftAddress: true, n.cfg.RaftAdvertise: true}
-	for _, info := range n.survey(n.ctx, n.members.configuration()) {
+	for _, info := range n.peers.survey(n.ctx, n.members.configuration()) {
 		for _, known := range info.Members {
 			if known.ID != m.ID || tried[known.RaftAddress] {
 				continue

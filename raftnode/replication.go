@@ -105,7 +105,7 @@ func (n *Node) awaitJoined(ctx context.Context, member raft.Server) error {
 	defer cancel()
 	change := n.machine.Applied().MembershipIndex
 	for {
-		info, err := n.askInfo(ctx, string(member.ID), string(member.Address))
+		info, err := n.peers.askInfo(ctx, string(member.ID), string(member.Address))
 		if err == nil && info.AppliedIndex >= change {
 			return nil
 		}

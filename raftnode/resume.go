@@ -168,7 +168,7 @@ func (n *Node) awaitReceiver(id, address string, term uint64) received {
 	ctx, cancel := context.WithTimeout(n.ctx, resumePatience)
 	defer cancel()
 	for pause.For(ctx, resumePoll) && n.sends(id, address, term) {
-		if info, err := n.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
+		if info, err := n.peers.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
 			return received{info.SnapshotBytes, info.SnapshotSum}
 		}
 	}

@@ -24,7 +24,7 @@ func (w abortedWriter) Abort() error {
 
 func TestBrokenTransferMakesRoom(t *testing.T) {
 	t.Parallel()
-	n := &Node{cfg: Config{DataDir: t.TempDir()}}
+	n := &Node{environment: &environment{cfg: Config{DataDir: t.TempDir()}}}
 	store := newSnapshotStore(&n.cfg, nil)
 	store.kept = &n.kept
 	removed := false

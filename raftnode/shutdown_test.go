@@ -193,8 +193,10 @@ func testHangingTransferEndsTheProcess(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 1, nil)
 	node := c.leader()
 	fatal := make(chan error, 1)
-	n := &Node{cfg: node.cfg, raft: node.raft, machine: node.machine, clock: node.clock, proposer: node.proposer, leader: node.leader, logger: node.logger,
-		ctx: node.ctx, raftDone: node.raftDone}
+	n := &Node{raft: node.raft, clock: node.clock, proposer: node.proposer, leader: node.leader}
+	n.environment = &environment{
+		cfg: node.cfg, machine: node.machine, logger: node.logger, ctx: node.ctx, raftDone: node.raftDone,
+	}
 	n.cfg.Fatal = func(err error) { fatal <- err }
 	n.cfg.ElectionTimeout = time.Millisecond
 	refuse := func(raft.Log) raft.ApplyFuture { return refused{raft.ErrLeadershipTransferInProgress} }
@@ -367,7 +369,7 @@ func (c *freezingConn) Read(p []byte) (int, error) {
 
 func TestFullDiskRefusesSnapshots(t *testing.T) {
 	t.Parallel()
-	n := &Node{cfg: Config{DataDir: t.TempDir()}}
+	n := &Node{environment: &environment{cfg: Config{DataDir: t.TempDir()}}}
 	if err := n.admitSnapshot(1); err != nil {
 		t.Fatal(err)
 	}

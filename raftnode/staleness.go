@@ -91,6 +91,6 @@ func (n *Node) probeOnce() (fresh caughtUp, ok bool) {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
 	defer cancel()
-	err = n.WaitApplied(ctx, point.index)
+	err = n.waitApplied(ctx, point.index)
 	return caughtUp{plantedProbeTime(asked), point.term, point.unopposed}, err == nil
 }

@@ -140,7 +140,7 @@ func testMemberThatRefusesTheLogIsNotPromoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "n4 answers", func() bool {
-		_, err := leader.askInfo(testContext(t), "n4", n4.address)
+		_, err := leader.peers.askInfo(testContext(t), "n4", n4.address)
 		return err == nil
 	})
 	err := leader.PromoteMember(testContext(t), "n4")

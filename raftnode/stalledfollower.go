@@ -32,7 +32,7 @@ func (n *Node) watchFollowers() {
 			continue
 		}
 		last := n.raft.LastIndex()
-		for id, stalled := range watch.look(last, n.survey(n.ctx, n.members.configuration())) {
+		for id, stalled := range watch.look(last, n.peers.survey(n.ctx, n.members.configuration())) {
 			value := 0.0
 			if stalled {
 				value = 1

@@ -137,7 +137,7 @@ func formedNode(t *testing.T, logs Logs, incarnations ...string) *Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Node{cluster: cluster, logs: logs, machine: newFakeMachine(), registry: registry}
+	return &Node{environment: &environment{machine: newFakeMachine()}, cluster: cluster, logs: logs, registry: registry}
 }
 
 // Every first member writes the same entry, any number of times, even after a crash between the two

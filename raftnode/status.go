@@ -75,7 +75,7 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 	}
 	s.ClusterTime, s.ClockDoubt = n.AgreedTime()
 	c := n.members.configuration()
-	infos, failures := n.surveyWithErrors(ctx, c)
+	infos, failures := n.peers.surveyWithErrors(ctx, c)
 	for _, server := range c.Servers {
 		m := cluster.Member{
 			ID: string(server.ID), RaftAddress: string(server.Address),

@@ -89,7 +89,7 @@ func (n *Node) chooseSuccessor(ctx context.Context, id string) (raft.Server, err
 			return raft.Server{}, fmt.Errorf("%w: %s is not a voter", tidemark.ErrMemberNotReady, id)
 		}
 	}
-	infos := n.survey(ctx, c)
+	infos := n.peers.survey(ctx, c)
 	var best raft.Server
 	var longest uint64
 	var least int // the reluctance of best
@@ -168,7 +168,7 @@ const askLogInterval = 2 * time.Millisecond
 // awaitLog waits until the target's log is as long as this node's, which does not grow meanwhile.
 func (n *Node) awaitLog(ctx context.Context, target raft.Server) error {
 	for {
-		info, err := n.askInfo(ctx, string(target.ID), string(target.Address))
+		info, err := n.peers.askInfo(ctx, string(target.ID), string(target.Address))
 		if err == nil && info.LastIndex >= n.raft.LastIndex() {
 			return nil
 		}
