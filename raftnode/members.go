@@ -175,7 +175,7 @@ func (n *Node) membershipApplied(c raft.Configuration) {
 		n.logger.Info("member removed", "peer", id)
 	}
 	n.members.refresh()
-	n.leader.kick()
+	n.leaderView.kick()
 }
 
 // logRemoved logs that this node was removed. It waits first: the node may be reading old log

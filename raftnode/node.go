@@ -69,12 +69,13 @@ type Node struct {
 	proposer *proposer.Proposer
 	clock    *clusterClock
 	// notify carries Raft's leadership changes. It must stay unbuffered: see followLeadership.
-	notify    chan bool
-	leader    *leaderView
-	elections *elections
-	staleness staleness
-	planted   plantedNode
-	watchdog  watchdog
+	notify     chan bool
+	leaderView *leaderView
+	leader     *leaderWatch
+	elections  *elections
+	staleness  staleness
+	planted    plantedNode
+	watchdog   watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
 	// erasureDue has the entries that should have been erased; nil if there are none.
@@ -113,7 +114,7 @@ func Open(cfg Config) (node *Node, err error) {
 		dir:         cfg.Directory,
 		notify:      make(chan bool),
 		changing:    make(chan struct{}, 1),
-		leader:      newLeaderView(),
+		leaderView:  newLeaderView(),
 		elections:   newElections(&cfg),
 		stopMetrics: func() {},
 	}
@@ -268,9 +269,6 @@ func (n *Node) startRaft() error {
 	if err := n.bootstrap(); err != nil {
 		return err
 	}
-	// Raft can report a leadership change before NewRaft returns.
-	ready := make(chan struct{})
-	n.tasks.Go(func() { n.followLeadership(ready) })
 	var leads atomic.Pointer[raft.Raft]
 	var log raft.LogStore = leaderLog{n.logs.Log(), n.logs, func() bool {
 		r := leads.Load()
@@ -284,8 +282,6 @@ func (n *Node) startRaft() error {
 	r, err := raft.NewRaft(n.cfg.raftConfig(n.notify), n.fsm, log, n.logs.Stable(), n.snapshots, n.transport)
 	if err != nil {
 		close(n.raftDone)
-		close(ready)
-		n.tasks.Wait()
 		return fmt.Errorf("start raft: %w", err)
 	}
 	n.raft = r
@@ -300,7 +296,9 @@ func (n *Node) startRaft() error {
 		Metrics:            n.metrics.proposer,
 	})
 	n.members.follow(r)
-	close(ready)
+	n.buildParts()
+	// Raft can report a leadership change before NewRaft returns. Its main loop waits for this goroutine.
+	n.tasks.Go(n.followLeadership)
 	return nil
 }
 
@@ -308,8 +306,8 @@ func (n *Node) startRaft() error {
 func (n *Node) start() {
 	n.server = peer.NewServer(n.mux, peerService{n})
 	n.stopMetrics = n.metrics.watch(n)
-	n.tasks.Go(n.watchLeader)
-	n.tasks.Go(n.learnClientAddress)
+	n.tasks.Go(n.leader.run)
+	n.tasks.Go(n.leader.learnClientAddress)
 	n.tasks.Go(n.watchElections)
 	n.tasks.Go(n.watchClocks)
 	n.tasks.Go(n.probeStaleness)
