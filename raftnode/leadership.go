@@ -63,8 +63,8 @@ func (n *Node) establish(epoch, term uint64) {
 
 func (n *Node) establishWith(epoch, term uint64, apply func(raft.Log) raft.ApplyFuture) (led bool) {
 	start := time.Now()
-	if !n.clock.isStarted() {
-		n.askClocks() // entries keep their time, even if the clock was wrong
+	if !n.clock.Started() {
+		n.clockSync.Ask() // entries keep their time, even if the clock was wrong
 	}
 	data := n.cfg.AppendEntry(proposer.EntryHead(term), n.Now(), [][]byte{n.firstCommand()})
 	for n.raft.CurrentTerm() == term {

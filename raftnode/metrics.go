@@ -146,7 +146,8 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		return float64(size)
 	})
 	gauge("staleness_seconds", "How old a local read may be.", func() float64 { return n.Staleness().Seconds() })
-	for _, c := range []prometheus.Collector{clockCollector{n}, reachabilityCollector{n}} {
+	collectors := []prometheus.Collector{clockCollector{n.clock, n.members}, reachabilityCollector{n}}
+	for _, c := range collectors {
 		m.register.MustRegister(c)
 		all = append(all, c)
 	}

@@ -29,6 +29,7 @@ import (
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
@@ -65,9 +66,10 @@ type Node struct {
 	// directory, by whether the peer dialed.
 	replacedWarnings ratelog.Lines[bool]
 
-	raft     *raft.Raft
-	proposer *proposer.Proposer
-	clock    *clusterClock
+	raft      *raft.Raft
+	proposer  *proposer.Proposer
+	clock     *clock.Clock
+	clockSync *clock.Sync
 	// notify carries Raft's leadership changes. It must stay unbuffered: see followLeadership.
 	notify     chan bool
 	leaderView *leaderView
@@ -175,11 +177,15 @@ func (n *Node) openStores() error {
 		return err
 	}
 	n.retention.restart(max(n.logs.FirstIndex(), 1) - 1)
-	last, err := n.lastSettled()
-	if err != nil {
+	if n.clock, err = clock.Open(clock.Config{
+		NodeID:    n.cfg.NodeID,
+		Dir:       n.dir.Path(),
+		Wall:      n.cfg.Clock,
+		Elapsed:   n.cfg.Elapsed,
+		LastStamp: n.lastStamp,
+	}); err != nil {
 		return err
 	}
-	n.clock = newClusterClock(n.cfg.NodeID, n.cfg.Clock, n.cfg.Elapsed, last)
 	if n.registry, err = peer.OpenRegistry(filepath.Join(n.dir.Path(), datadir.RegistryFile)); err != nil {
 		return err
 	}
@@ -288,7 +294,7 @@ func (n *Node) startRaft() error {
 	leads.Store(r)
 	n.proposer = proposer.New(proposer.Config{
 		Apply:              func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) },
-		Now:                n.Now,
+		Now:                n.clock.Now,
 		AppendEntry:        n.cfg.AppendEntry,
 		MaxInFlightEntries: n.cfg.MaxInFlightEntries,
 		MaxQueuedBytes:     n.cfg.MaxQueuedBytes,
@@ -309,7 +315,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.leader.run)
 	n.tasks.Go(n.leader.learnClientAddress)
 	n.tasks.Go(n.watchElections)
-	n.tasks.Go(n.watchClocks)
+	n.tasks.Go(n.clockSync.Run)
 	n.tasks.Go(n.probeStaleness)
 	n.tasks.Go(n.watchFollowers)
 	n.tasks.Go(n.watchCommits)

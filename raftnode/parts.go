@@ -1,5 +1,7 @@
 package raftnode
 
+import "tidemark/raftnode/internal/clock"
+
 // buildParts builds the parts that need Raft, each after those that it uses. It starts nothing.
 func (n *Node) buildParts() {
 	n.leader = &leaderWatch{
@@ -8,5 +10,19 @@ func (n *Node) buildParts() {
 		raft:        n.raft,
 		proposer:    n.proposer,
 		peers:       n.peers,
+	}
+	n.clockSync = &clock.Sync{
+		Context:     n.ctx,
+		Clock:       n.clock,
+		Clients:     n.clients,
+		PeerTimeout: n.cfg.PeerTimeout,
+		Logger:      n.logger,
+		Members:     n.members.configuration,
+		LeaderID: func() string {
+			leader, _ := n.leader.known()
+			return leader.ID
+		},
+		IsLeader: n.proposer.Accepts,
+		Answered: n.reachability.heard,
 	}
 }

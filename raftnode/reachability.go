@@ -23,6 +23,9 @@ type reachability struct {
 	answered sync.Map
 }
 
+// heard records that a member has answered.
+func (r *reachability) heard(id string) { r.answered.Store(id, time.Now()) }
+
 // lastHeard returns zero if the member has not answered since this node started.
 func (r *reachability) lastHeard(id string) time.Time {
 	at, _ := r.answered.Load(id)

@@ -97,7 +97,7 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 		if m.Reachable && s.CommitIndex > m.AppliedIndex {
 			m.Lag = s.CommitIndex - m.AppliedIndex
 		}
-		m.ClockOffset, m.ClockError, m.ClockKnown = n.clock.offset(m.ID)
+		m.ClockOffset, m.ClockError, m.ClockKnown = n.clock.Offset(m.ID)
 		s.Members = append(s.Members, m)
 	}
 	return s

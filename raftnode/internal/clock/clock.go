@@ -1,4 +1,6 @@
-package raftnode
+// Package clock keeps the cluster clock, which stamps the log entries. It does not jump when a wall clock is stepped,
+// and one wrong wall clock cannot move it.
+package clock
 
 import (
 	"errors"
@@ -26,13 +28,13 @@ const (
 	// clockDrift is how far two clocks drift apart in a second at most. A time service adjusts a
 	// clock by half of that.
 	clockDrift = 0.001
-	// After a node was down for longer than longDowntime, it allows no deletion by age for as long
+	// After a node was down for longer than LongDowntime, it allows no deletion by age for as long
 	// again. Machines that were down together may all start with a wrong clock, and a time service
 	// corrects it in that time. Readers that were down with the cluster also have time to return.
-	longDowntime = time.Hour
+	LongDowntime = time.Hour
 )
 
-// clusterClock is a node's copy of the cluster clock.
+// Clock is a node's copy of the cluster clock.
 //
 // The leader's copy is the cluster clock, which stamps the entries. It runs with the monotonic
 // clock and is steered towards the median of the voters' wall clocks, without ever jumping. The
@@ -44,8 +46,8 @@ const (
 // Of three clocks it is not the median. Of two, or with a third one unknown, the interval reaches
 // from the wrong clock to the right one.
 //
-// clusterClock uses neither the network nor Raft. All methods are safe for concurrent use.
-type clusterClock struct {
+// Clock uses neither the network nor Raft. All methods are safe for concurrent use.
+type Clock struct {
 	// self is this node's id, wall its wall clock, and elapsed its monotonic clock.
 	self    string
 	wall    func() time.Time
@@ -53,6 +55,8 @@ type clusterClock struct {
 	// last is the server time of the last entry that a trusted clock stamped before the process
 	// started, or NoTime.
 	last tidemark.Time
+	// unsettled is the path of UnsettledFile.
+	unsettled string
 
 	// course is replaced under mu and never modified.
 	course atomic.Pointer[course]
@@ -101,31 +105,48 @@ func (w wallClock) errorAt(elapsed time.Duration) time.Duration {
 	return w.within + time.Duration(clockDrift*float64(elapsed-w.seen))
 }
 
-// newClusterClock returns a clock that has not started. It shows the current wall time, but no less
+// newClock returns a clock that has not started. It shows the current wall time, but no less
 // than last.
-func newClusterClock(
+func newClock(
 	self string, wall func() time.Time, elapsed func() time.Duration, last tidemark.Time,
-) *clusterClock {
-	c := &clusterClock{self: self, wall: wall, elapsed: elapsed, last: last, walls: map[string]wallClock{}}
+) *Clock {
+	c := &Clock{self: self, wall: wall, elapsed: elapsed, last: last, walls: map[string]wallClock{}}
 	c.course.Store(&course{at: max(last, c.wallTime()), from: elapsed()})
 	return c
 }
 
-func (c *clusterClock) wallTime() tidemark.Time { return tidemark.Time(c.wall().UnixNano()) }
+func (c *Clock) wallTime() tidemark.Time { return tidemark.Time(c.wall().UnixNano()) }
 
-// now returns the clock's time. It takes no lock.
-func (c *clusterClock) now() tidemark.Time { return c.course.Load().show(c.elapsed()) }
+// read returns the clock's time. It takes no lock.
+func (c *Clock) read() tidemark.Time { return c.course.Load().show(c.elapsed()) }
 
-// clocks returns the clocks that this node reports to others.
-func (c *clusterClock) clocks() peer.Clocks {
+// Now returns the time to stamp an entry with.
+func (c *Clock) Now() time.Time {
+	if plantedWallClock() {
+		return c.wall()
+	}
+	return c.read().Go()
+}
+
+// AgreedTime returns Now, and why nothing may be deleted by age now, or nil.
+func (c *Clock) AgreedTime(voters []string) (time.Time, error) {
+	if plantedTrustedClock() {
+		return c.Now(), nil
+	}
+	return c.Now(), c.disagreement(voters)
+}
+
+// Clocks returns the clocks that this node reports to others.
+func (c *Clock) Clocks() peer.Clocks {
 	clocks := peer.Clocks{Wall: c.wallTime(), Cluster: tidemark.NoTime}
-	if c.isStarted() {
-		clocks.Cluster = c.now()
+	if c.Started() {
+		clocks.Cluster = c.read()
 	}
 	return clocks
 }
 
-func (c *clusterClock) isStarted() bool {
+// Started reports whether the clock is more than a guess.
+func (c *Clock) Started() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.started
@@ -134,7 +155,7 @@ func (c *clusterClock) isStarted() bool {
 // hear records the answer of a member. asked and answered are the elapsed times of the request and
 // the answer. If the member leads, the clock is set to its copy, within the error of the reading. A
 // clock that has not started is set to the copy of any member.
-func (c *clusterClock) hear(id string, told peer.Clocks, asked, answered time.Duration, leads bool) {
+func (c *Clock) hear(id string, told peer.Clocks, asked, answered time.Duration, leads bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	seen, within := asked+(answered-asked)/2, (answered-asked)/2
@@ -161,7 +182,7 @@ func (c *clusterClock) hear(id string, told peer.Clocks, asked, answered time.Du
 // steer moves the clock towards the median of the voters' wall clocks. Only the leader calls it. A
 // clock that has not started starts at the time that a majority shows, but not before the last
 // entry: entries stamped too early would make messages look too old later.
-func (c *clusterClock) steer(voters []string) {
+func (c *Clock) steer(voters []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	elapsed := c.elapsed()
@@ -176,16 +197,16 @@ func (c *clusterClock) steer(voters []string) {
 }
 
 // hasSettled reports whether the clock has started and no longer waits after a long downtime.
-func (c *clusterClock) hasSettled() bool {
+func (c *Clock) hasSettled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.started && c.settling <= c.elapsed()
 }
 
 // start sets a clock that has not started.
-func (c *clusterClock) start(elapsed time.Duration, at tidemark.Time) {
-	if c.last != tidemark.NoTime && at > c.last+tidemark.Time(longDowntime) {
-		c.settling = elapsed + longDowntime
+func (c *Clock) start(elapsed time.Duration, at tidemark.Time) {
+	if c.last != tidemark.NoTime && at > c.last+tidemark.Time(LongDowntime) {
+		c.settling = elapsed + LongDowntime
 	}
 	c.set(elapsed, at, 0)
 	c.started = true
@@ -193,7 +214,7 @@ func (c *clusterClock) start(elapsed time.Duration, at tidemark.Time) {
 
 // reset sets the clock to the median of the voters' wall clocks at once, and returns how far that
 // moved it. Only the leader calls it, for an operator who vouches for those clocks.
-func (c *clusterClock) reset(voters []string) (moved time.Duration) {
+func (c *Clock) reset(voters []string) (moved time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	elapsed := c.elapsed()
@@ -206,7 +227,7 @@ func (c *clusterClock) reset(voters []string) (moved time.Duration) {
 }
 
 // set replaces the course.
-func (c *clusterClock) set(elapsed time.Duration, at tidemark.Time, left time.Duration) {
+func (c *Clock) set(elapsed time.Duration, at tidemark.Time, left time.Duration) {
 	rate := min(max(float64(left)/float64(steerTime), -maxSteerRate), maxSteerRate)
 	c.course.Store(&course{at: at, from: elapsed, left: left, rate: rate})
 }
@@ -219,7 +240,7 @@ const (
 
 // median returns the bounds of the median of the voters' wall clocks. For an even number of voters
 // they enclose both middle clocks.
-func (c *clusterClock) median(voters []string, elapsed time.Duration) (low, high tidemark.Time) {
+func (c *Clock) median(voters []string, elapsed time.Duration) (low, high tidemark.Time) {
 	if len(voters) == 0 {
 		return unknownLow, unknownHigh
 	}
@@ -237,7 +258,7 @@ func (c *clusterClock) median(voters []string, elapsed time.Duration) (low, high
 	return lows[(len(voters)-1)/2], highs[len(voters)/2]
 }
 
-func (c *clusterClock) wallOf(id string, elapsed time.Duration) (w wallClock, known bool) {
+func (c *Clock) wallOf(id string, elapsed time.Duration) (w wallClock, known bool) {
 	if id == c.self {
 		return wallClock{zero: c.wallTime() - tidemark.Time(elapsed), seen: elapsed}, true
 	}
@@ -245,8 +266,8 @@ func (c *clusterClock) wallOf(id string, elapsed time.Duration) (w wallClock, kn
 	return w, known
 }
 
-// offset returns how far a member's wall clock is ahead of the cluster clock, plus or minus within.
-func (c *clusterClock) offset(id string) (ahead, within time.Duration, known bool) {
+// Offset returns how far a member's wall clock is ahead of the cluster clock, plus or minus within.
+func (c *Clock) Offset(id string) (ahead, within time.Duration, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	elapsed := c.elapsed()
@@ -258,14 +279,14 @@ func (c *clusterClock) offset(id string) (ahead, within time.Duration, known boo
 }
 
 // disagreement returns why nothing may be deleted by age according to this clock, or nil.
-func (c *clusterClock) disagreement(voters []string) error {
-	if !c.isStarted() {
+func (c *Clock) disagreement(voters []string) error {
+	if !c.Started() {
 		return errors.New("this node does not know the cluster clock yet: " +
 			"no majority of the voters has reported its time")
 	}
 	agree, why := 0, ""
 	for _, id := range voters {
-		ahead, within, known := c.offset(id)
+		ahead, within, known := c.Offset(id)
 		switch {
 		case !known:
 			why += fmt.Sprintf("; %s has not reported its time", id)
@@ -283,7 +304,7 @@ func (c *clusterClock) disagreement(voters []string) error {
 	defer c.mu.Unlock()
 	if left := c.settling - c.elapsed(); left > 0 {
 		return fmt.Errorf("this node started more than %s after its last log entry, "+
-			"and clocks may be wrong after a long downtime; it waits for another %s", longDowntime,
+			"and clocks may be wrong after a long downtime; it waits for another %s", LongDowntime,
 			left.Round(time.Second))
 	}
 	return nil

@@ -1,4 +1,4 @@
-package raftnode
+package clock
 
 import "tidemark/internal/planted"
 

@@ -1,4 +1,4 @@
-package raftnode
+package clock
 
 import (
 	"fmt"
@@ -24,18 +24,18 @@ var testEpoch = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 func (m *machines) time() tidemark.Time { return tidemark.Time(testEpoch.Add(m.elapsed).UnixNano()) }
 
 // clock returns the cluster clock of n1.
-func (m *machines) clock(last tidemark.Time) *clusterClock {
-	return newClusterClock("n1", func() time.Time { return testEpoch.Add(m.elapsed + m.wrong["n1"]) }, func() time.Duration { return m.elapsed }, last)
+func (m *machines) clock(last tidemark.Time) *Clock {
+	return newClock("n1", func() time.Time { return testEpoch.Add(m.elapsed + m.wrong["n1"]) }, func() time.Duration { return m.elapsed }, last)
 }
 
 // tell makes another machine answer, with an error of within.
-func (m *machines) tell(c *clusterClock, id string, within time.Duration) {
+func (m *machines) tell(c *Clock, id string, within time.Duration) {
 	wall := m.time() + tidemark.Time(m.wrong[id])
 	c.hear(id, peer.Clocks{Wall: wall, Cluster: tidemark.NoTime}, m.elapsed-within, m.elapsed+within, false)
 }
 
 // off returns how far a clock is ahead of the true time.
-func (m *machines) off(c *clusterClock) time.Duration { return time.Duration(c.now() - m.time()) }
+func (m *machines) off(c *Clock) time.Duration { return time.Duration(c.read() - m.time()) }
 
 // The clock starts with the right time. Then the wall clocks are stepped, and the clock is steered
 // once a second.
@@ -81,9 +81,9 @@ func TestClusterClockIsSteered(t *testing.T) {
 					}
 				}
 				c.steer(voters)
-				before := c.now()
+				before := c.read()
 				m.elapsed += time.Second
-				if passed := time.Duration(c.now() - before); passed < 750*time.Millisecond || passed > 1250*time.Millisecond {
+				if passed := time.Duration(c.read() - before); passed < 750*time.Millisecond || passed > 1250*time.Millisecond {
 					t.Fatalf("in a second the clock goes on by %v", passed)
 				}
 			}
@@ -106,7 +106,7 @@ func TestClusterClockStarts(t *testing.T) {
 		// last is the age of the last entry, or never if there is none.
 		last time.Duration
 		// want is how far the clock is ahead. believed means that data may be deleted by age at
-		// once, and not only after longDowntime.
+		// once, and not only after LongDowntime.
 		want              time.Duration
 		believed, settles bool
 	}{
@@ -132,17 +132,17 @@ func TestClusterClockStarts(t *testing.T) {
 					m.tell(c, id, 0)
 				}
 			}
-			if c.clocks().Cluster != tidemark.NoTime {
+			if c.Clocks().Cluster != tidemark.NoTime {
 				t.Error("a clock that has not started is told to others")
 			}
 			c.steer(voters)
-			if got := m.off(c); got != test.want || !c.isStarted() {
+			if got := m.off(c); got != test.want || !c.Started() {
 				t.Errorf("the clock is ahead by %v, want %v", got, test.want)
 			}
 			if err := c.disagreement(voters); (err == nil) != test.believed {
 				t.Errorf("doubt: %v", err)
 			}
-			if m.elapsed += longDowntime; test.settles {
+			if m.elapsed += LongDowntime; test.settles {
 				for _, id := range voters[1:] {
 					m.tell(c, id, 0)
 				}
@@ -156,7 +156,7 @@ func TestClusterClockStarts(t *testing.T) {
 	m := &machines{wrong: map[string]time.Duration{"n1": 10 * day}}
 	c := m.clock(tidemark.NoTime)
 	c.steer([]string{"n1", "n2", "n3"})
-	if c.isStarted() || c.disagreement([]string{"n1"}) == nil {
+	if c.Started() || c.disagreement([]string{"n1"}) == nil {
 		t.Error("the clock has started with the word of one, or is believed before it has")
 	}
 }
@@ -236,7 +236,7 @@ func TestBestAnswerCounts(t *testing.T) {
 	t.Parallel()
 	m := &machines{wrong: map[string]time.Duration{}}
 	c := m.clock(tidemark.NoTime)
-	if _, _, known := c.offset("n2"); known {
+	if _, _, known := c.Offset("n2"); known {
 		t.Error("a clock is known that nobody told of")
 	}
 	for _, step := range []struct {
@@ -252,7 +252,7 @@ func TestBestAnswerCounts(t *testing.T) {
 		m.wrong["n2"] = step.wrong
 		m.tell(c, "n2", step.within)
 		m.elapsed += step.passes
-		if ahead, within, known := c.offset("n2"); !known || within != step.want || (ahead-step.wrong).Abs() > within+50*time.Millisecond {
+		if ahead, within, known := c.Offset("n2"); !known || within != step.want || (ahead-step.wrong).Abs() > within+50*time.Millisecond {
 			t.Errorf("%+v: ahead by %v, give or take %v", step, ahead, within)
 		}
 	}
@@ -281,9 +281,9 @@ func TestDisagreementNamesTheClocks(t *testing.T) {
 
 func BenchmarkClusterClock(b *testing.B) {
 	start := time.Now()
-	c := newClusterClock("n1", time.Now, func() time.Duration { return time.Since(start) }, tidemark.NoTime)
+	c := newClock("n1", time.Now, func() time.Duration { return time.Since(start) }, tidemark.NoTime)
 	c.steer([]string{"n1"})
 	for b.Loop() {
-		c.now()
+		c.read()
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/logstore"
 )
 
@@ -53,7 +54,7 @@ func testRestartDoesNotSettleClock(t *testing.T) {
 	if err := doubt(); err != nil {
 		t.Errorf("a new node doubts its clock: %v", err)
 	}
-	wrong.Store(int64(10 * day))
+	wrong.Store(int64(10 * 24 * time.Hour))
 	for range 2 {
 		c.stop("n1")
 		c.restart("n1")
@@ -62,12 +63,12 @@ func testRestartDoesNotSettleClock(t *testing.T) {
 			t.Error("a clock that was wrong at the start is trusted at once")
 		}
 	}
-	passed.Store(int64(longDowntime))
+	passed.Store(int64(clock.LongDowntime))
 	if err := doubt(); err != nil {
 		t.Errorf("after an hour: %v", err)
 	}
 	eventually(t, "the clock has settled for the next start, too", func() bool {
-		_, err := os.Stat(filepath.Join(c.leader().Node.dir.Path(), unsettledFile))
+		_, err := os.Stat(filepath.Join(c.leader().Node.dir.Path(), clock.UnsettledFile))
 		return errors.Is(err, fs.ErrNotExist)
 	})
 }
