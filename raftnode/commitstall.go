@@ -26,7 +26,7 @@ import (
 // than a disk pauses, and than a failover takes.
 const stallChecks = 3
 
-func (n *Node) stallTime() time.Duration { return stallChecks * n.watchdog.every }
+func (n *Node) stallTime() time.Duration { return stallChecks * n.cfg.checkInterval() }
 
 // stall says why nothing was committed after an index.
 type stall struct {
@@ -70,7 +70,7 @@ func (c commitCheck) isDue() bool {
 // watchCommits keeps Node.stall up to date.
 func (n *Node) watchCommits() {
 	var checks []commitCheck
-	for pause.For(n.ctx, n.watchdog.every) {
+	for pause.For(n.ctx, n.cfg.checkInterval()) {
 		now := n.checkCommits()
 		checks = append(checks[max(len(checks)-stallChecks, 0):], now)
 		err := n.judgeCommits(checks)

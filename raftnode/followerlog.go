@@ -34,7 +34,7 @@ func (n *Node) awaitBacklog(closed <-chan struct{}) {
 		if backlog.last < backlog.first+maxBacklog {
 			return
 		}
-		if _, found := n.unappliedIn(backlog); !found {
+		if _, found := unappliedIn(n.logs.Log(), backlog); !found {
 			return // Raft's own entries are never applied
 		}
 		select {

@@ -77,7 +77,7 @@ type Node struct {
 	elections  *elections
 	staleness  staleness
 	planted    plantedNode
-	watchdog   watchdog
+	watchdog   *watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
 	// erasureDue has the entries that should have been erased; nil if there are none.
@@ -120,7 +120,7 @@ func Open(cfg Config) (node *Node, err error) {
 		elections:   newElections(&cfg),
 		stopMetrics: func() {},
 	}
-	n.initWatchdog()
+	n.watchdog = newWatchdog(n.environment)
 	n.leaderReads.run, n.followerReads.run = n.leaderRound, n.followerRound
 	defer func() {
 		if err != nil {
@@ -320,9 +320,9 @@ func (n *Node) start() {
 	n.tasks.Go(n.watchFollowers)
 	n.tasks.Go(n.watchCommits)
 	n.tasks.Go(n.watchHeartbeats)
-	n.tasks.Go(n.watchProgress)
-	n.tasks.Go(n.pingMainLoop)
-	n.tasks.Go(n.searchUnapplied)
+	n.tasks.Go(n.watchdog.run)
+	n.tasks.Go(n.watchdog.pingMainLoop)
+	n.tasks.Go(n.watchdog.searchUnapplied)
 	n.tasks.Go(n.form)
 	n.tasks.Go(n.advanceAge)
 	n.tasks.Go(n.followAddresses)

@@ -25,4 +25,5 @@ func (n *Node) buildParts() {
 		IsLeader: n.proposer.Accepts,
 		Answered: n.reachability.heard,
 	}
+	n.watchdog.attach(n.raft, n.fsm.applied.Load, n.logs.Log())
 }

@@ -86,7 +86,7 @@ func (n *Node) resignReason() string {
 	if busy := n.logs.Busy(); busy >= n.resignAfter() {
 		return fmt.Sprintf("its log has been waiting for the disk for %s", busy.Round(time.Millisecond))
 	}
-	if standing := n.watchdog.current.Load(); standing != nil {
+	if standing := n.watchdog.standstill(); standing != nil {
 		return standing.Error()
 	}
 	return ""

@@ -30,7 +30,7 @@ func (n *Node) role() string {
 // The error wraps tidemark.ErrStopping, ErrNoLeader or ErrNotCaughtUp, or is a *Standstill.
 func (n *Node) Ready() error {
 	// First, because the other checks take locks.
-	if standing := n.watchdog.current.Load(); standing != nil {
+	if standing := n.watchdog.standstill(); standing != nil {
 		return standing
 	}
 	if n.stopping.Load() {

@@ -38,6 +38,12 @@ const checksPerWarning = 5
 // watchdog detects a standstill. It reads the progress of the node's work, and takes no lock that
 // this work can hold.
 type watchdog struct {
+	*environment
+	// raft, applied and log are set by attach. applied returns the applied index without a lock.
+	raft    *raft.Raft
+	applied func() uint64
+	log     raft.LogStore
+
 	// every is the time between two checks. Each check without progress counts for that long.
 	every time.Duration
 	watch *progress.Watch
@@ -55,65 +61,83 @@ type watchdog struct {
 // span is a range of indexes, both inclusive.
 type span struct{ first, last uint64 }
 
-// initWatchdog must be called before any other goroutine runs.
-func (n *Node) initWatchdog() {
-	n.watchdog.every = n.cfg.StandstillWarning / checksPerWarning
-	n.watchdog.search = make(chan span, 1)
-	meters := n.meters()
-	n.watchdog.watch = progress.NewWatch(meters...)
+// checkInterval is the time between two checks of the watchdog.
+func (c *Config) checkInterval() time.Duration { return c.StandstillWarning / checksPerWarning }
+
+// newWatchdog returns a watchdog that can take the steps of received snapshots before Raft exists.
+func newWatchdog(env *environment) *watchdog {
+	w := &watchdog{environment: env, every: env.cfg.checkInterval(), search: make(chan span, 1)}
+	meters := w.meters()
+	w.watch = progress.NewWatch(meters...)
 	for _, m := range meters {
-		n.metrics.standstill.WithLabelValues(m.Name).Set(0)
+		w.metrics.standstill.WithLabelValues(m.Name).Set(0)
 	}
+	return w
+}
+
+// attach must be called before the watchdog's goroutines start.
+func (w *watchdog) attach(r *raft.Raft, applied func() uint64, log raft.LogStore) {
+	w.raft = r
+	w.applied = applied
+	w.log = log
+}
+
+// standstill returns a *Standstill, or nil while everything makes progress.
+func (w *watchdog) standstill() error {
+	if standing := w.current.Load(); standing != nil {
+		return standing
+	}
+	return nil
 }
 
 // meters returns the work that the watchdog checks.
-func (n *Node) meters() []progress.Meter {
+func (w *watchdog) meters() []progress.Meter {
 	return append([]progress.Meter{
-		{Name: "apply", Read: n.readApply},
-		{Name: "raft_loop", Read: n.readLoop},
+		{Name: "apply", Read: w.readApply},
+		{Name: "raft_loop", Read: w.readLoop},
 		{Name: "install", Read: func() (bool, uint64) {
-			receiving, steps := n.watchdog.receive.Read()
-			return receiving, steps + n.cfg.Steps()
+			receiving, steps := w.receive.Read()
+			return receiving, steps + w.cfg.Steps()
 		}},
-	}, n.cfg.Watched...)
+	}, w.cfg.Watched...)
 }
 
 // readApply reports whether the state machine still has to apply a committed entry. The commit
 // index may be that of a no-op, which never reaches the state machine, so searchUnapplied has to
 // find an entry that does.
-func (n *Node) readApply() (waiting bool, steps uint64) {
-	applied, committed := n.fsm.applied.Load(), n.raft.CommitIndex()
-	found := n.watchdog.unapplied.Load()
+func (w *watchdog) readApply() (waiting bool, steps uint64) {
+	applied, committed := w.applied(), w.raft.CommitIndex()
+	found := w.unapplied.Load()
 	waiting = applied < found && found <= committed
 	if !waiting && applied < committed {
 		select {
-		case n.watchdog.search <- span{applied + 1, committed}:
+		case w.search <- span{applied + 1, committed}:
 		default:
 		}
 	}
-	return waiting, applied + n.cfg.Steps()
+	return waiting, applied + w.cfg.Steps()
 }
 
 // searchUnapplied looks in the log for entries that the state machine receives. It has its own
 // goroutine because the log can hang.
-func (n *Node) searchUnapplied() {
+func (w *watchdog) searchUnapplied() {
 	for {
 		select {
-		case s := <-n.watchdog.search:
-			if i, ok := n.unappliedIn(s); ok {
-				n.watchdog.unapplied.Store(i)
+		case s := <-w.search:
+			if i, ok := unappliedIn(w.log, s); ok {
+				w.unapplied.Store(i)
 			}
-		case <-n.ctx.Done():
+		case <-w.ctx.Done():
 			return
 		}
 	}
 }
 
 // unappliedIn returns the first entry of the span that the state machine receives.
-func (n *Node) unappliedIn(s span) (index uint64, ok bool) {
+func unappliedIn(log raft.LogStore, s span) (index uint64, ok bool) {
 	var entry raft.Log
 	for i := s.first; i <= s.last; i++ {
-		if err := n.logs.Log().GetLog(i, &entry); err != nil {
+		if err := log.GetLog(i, &entry); err != nil {
 			return 0, false // a snapshot was installed past it, or the log store has ended the process
 		}
 		if entry.Type == raft.LogCommand || entry.Type == raft.LogConfiguration {
@@ -126,52 +150,52 @@ func (n *Node) unappliedIn(s span) (index uint64, ok bool) {
 // readLoop reports whether Raft's main loop has yet to answer. Anything that changes only if the
 // loop runs counts as progress. So does the work that the loop waits for: receiving a snapshot and
 // applying batches.
-func (n *Node) readLoop() (owes bool, steps uint64) {
-	owes, steps = n.watchdog.loop.Read()
-	return owes, steps + n.watchdog.receive.Steps() + n.fsm.applied.Load() + n.cfg.Steps() +
-		n.raft.CurrentTerm() + n.raft.LastIndex() + n.raft.CommitIndex()
+func (w *watchdog) readLoop() (owes bool, steps uint64) {
+	owes, steps = w.loop.Read()
+	return owes, steps + w.receive.Steps() + w.applied() + w.cfg.Steps() +
+		w.raft.CurrentTerm() + w.raft.LastIndex() + w.raft.CommitIndex()
 }
 
 // pingMainLoop keeps sending Raft's main loop a request that it answers in any state: to bootstrap
 // a cluster without members, which it refuses without reading anything.
-func (n *Node) pingMainLoop() {
+func (w *watchdog) pingMainLoop() {
 	for {
-		n.watchdog.loop.Begin()
-		err := n.raft.BootstrapCluster(raft.Configuration{}).Error()
-		n.watchdog.loop.End()
-		if errors.Is(err, raft.ErrRaftShutdown) || !pause.For(n.ctx, n.watchdog.every) {
+		w.loop.Begin()
+		err := w.raft.BootstrapCluster(raft.Configuration{}).Error()
+		w.loop.End()
+		if errors.Is(err, raft.ErrRaftShutdown) || !pause.For(w.ctx, w.every) {
 			return
 		}
 	}
 }
 
-// watchProgress checks all meters regularly, until the node stops or reaches StandstillLimit.
-func (n *Node) watchProgress() {
-	every := time.NewTicker(n.watchdog.every)
+// run checks all meters regularly, until the node stops or reaches StandstillLimit.
+func (w *watchdog) run() {
+	every := time.NewTicker(w.every)
 	defer every.Stop()
 	for {
 		select {
 		case <-every.C:
-		case <-n.ctx.Done():
+		case <-w.ctx.Done():
 			return
 		}
-		now := n.checkProgress()
-		n.reportStandstill(now)
-		if now != nil && now.For >= n.cfg.StandstillLimit {
+		now := w.checkProgress()
+		w.reportStandstill(now)
+		if now != nil && now.For >= w.cfg.StandstillLimit {
 			now.Stacks = stacks()
 			// This goroutine must end with the node, whatever Fatal does.
-			go n.cfg.Fatal(now)
+			go w.cfg.Fatal(now)
 			return
 		}
 	}
 }
 
 // checkProgress returns nil unless some work has made no progress for StandstillWarning.
-func (n *Node) checkProgress() *Standstill {
+func (w *watchdog) checkProgress() *Standstill {
 	var now Standstill
-	n.watchdog.watch.Look(func(name string, looks int) {
-		stood := time.Duration(looks) * n.watchdog.every
-		n.metrics.standstill.WithLabelValues(name).Set(stood.Seconds())
+	w.watch.Look(func(name string, looks int) {
+		stood := time.Duration(looks) * w.every
+		w.metrics.standstill.WithLabelValues(name).Set(stood.Seconds())
 		if looks >= checksPerWarning {
 			now.What = append(now.What, name)
 			now.For = max(now.For, stood)
@@ -183,17 +207,17 @@ func (n *Node) checkProgress() *Standstill {
 	return &now
 }
 
-// reportStandstill publishes the result for Ready, Status and resignReason, and logs a change. The
+// reportStandstill publishes the result for Ready, Status and the elections, and logs a change. The
 // logger runs in its own goroutine because it may be what hangs.
-func (n *Node) reportStandstill(now *Standstill) {
-	before := n.watchdog.current.Swap(now)
+func (w *watchdog) reportStandstill(now *Standstill) {
+	before := w.current.Swap(now)
 	switch {
 	case now == nil && before != nil:
-		n.tasks.Go(func() { n.logger.Info("this node makes progress again", "stood", before.What, "for", before.For) })
+		w.tasks.Go(func() { w.logger.Info("this node makes progress again", "stood", before.What, "for", before.For) })
 	case now != nil && before == nil:
-		n.tasks.Go(func() {
-			n.logger.Error("this node stands still; it gives up leadership, and exits if this continues",
-				"what", now.What, "for", now.For, "ends_after", n.cfg.StandstillLimit)
+		w.tasks.Go(func() {
+			w.logger.Error("this node stands still; it gives up leadership, and exits if this continues",
+				"what", now.What, "for", now.For, "ends_after", w.cfg.StandstillLimit)
 		})
 	}
 }

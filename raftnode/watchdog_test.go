@@ -347,13 +347,13 @@ func testNoopIsNothingToApply(t *testing.T) {
 	if noop == 0 || command <= noop {
 		t.Fatalf("the log has a no-op at %d and a command at %d", noop, command)
 	}
-	if i, ok := node.unappliedIn(span{noop, noop}); ok {
+	if i, ok := unappliedIn(node.logs.Log(), span{noop, noop}); ok {
 		t.Errorf("the no-op %d is to be applied", i)
 	}
-	if i, ok := node.unappliedIn(span{noop, command}); !ok || i <= noop || i > command {
+	if i, ok := unappliedIn(node.logs.Log(), span{noop, command}); !ok || i <= noop || i > command {
 		t.Errorf("to be applied is %d, %v", i, ok)
 	}
-	if _, ok := node.unappliedIn(span{command + 1, command + 10}); ok {
+	if _, ok := unappliedIn(node.logs.Log(), span{command + 1, command + 10}); ok {
 		t.Error("what is not there is to be applied")
 	}
 }
