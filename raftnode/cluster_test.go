@@ -350,7 +350,7 @@ func TestEpochOfALeadershipThatIsOverEnds(t *testing.T) {
 func testEpochOfALeadershipThatIsOverEnds(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, nil)
 	follower := c.followers(c.leader())[0]
-	follower.elected()
+	follower.leadership.elected()
 	pending := follower.ProposeAsync([]byte("a"))
 	if _, err := pending.Wait(testContext(t)); !errors.Is(err, tidemark.ErrNotLeader) {
 		t.Fatalf("outcome is %v, want %v", err, tidemark.ErrNotLeader)

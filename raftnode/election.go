@@ -141,18 +141,6 @@ func (n *Node) observeLeader() leaderObservation {
 	return seen
 }
 
-// follows implements peer.TransportConfig.Follows. It reads the term last: if that
-// still matches, this node has followed no later leader in between.
-func (n *Node) follows(leader string, term uint64) (lastLog uint64, ok bool) {
-	r := n.members.raft.Load()
-	if r == nil || r.State() != raft.Follower {
-		return 0, false
-	}
-	_, id := r.LeaderWithID()
-	lastLog = r.LastIndex()
-	return lastLog, string(id) == leader && r.CurrentTerm() == term
-}
-
 // mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it.
 func (n *Node) mayStand() bool {
 	return n.raft.State() == raft.Follower && membership.IsVoter(n.members.configuration(), n.cfg.NodeID) &&

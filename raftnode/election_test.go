@@ -375,7 +375,7 @@ func testOneElectionIsEnoughOnSlowDisks(t *testing.T) {
 			t.Fatal(err)
 		}
 		eventually(t, "another node leads", func() bool {
-			return slices.ContainsFunc(c.followers(dead), func(n *testNode) bool { return n.IsLeader() && n.leads(n.raft.CurrentTerm()) })
+			return slices.ContainsFunc(c.followers(dead), func(n *testNode) bool { return n.IsLeader() && n.leadership.Leads(n.raft.CurrentTerm()) })
 		})
 		// Six writes in a row, and the rest of an election.
 		if took := elapsed(); took > 6*delay+time.Second {

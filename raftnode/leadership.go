@@ -3,39 +3,97 @@ package raftnode
 import (
 	"errors"
 	"fmt"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
-	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/clock"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
 )
 
-// followLeadership begins and ends the proposer's epochs. Raft's main loop waits until this
+// leadership is what this node does about its own leading: it begins and ends the proposer's epochs, and transfers
+// leadership (transfer.go).
+type leadership struct {
+	*environment
+	raft        *raft.Raft
+	proposer    *proposer.Proposer
+	clock       *clock.Sync
+	cluster     *datadir.Cluster
+	leader      *leaderWatch
+	members     *memberView
+	peers       *surveyor
+	replication *replication
+	// hasResigned reports whether this node has asked for another leader in a term.
+	hasResigned func(term uint64) bool
+
+	// notify carries Raft's leadership changes. It must stay unbuffered: see follow.
+	notify <-chan bool
+	// transferring is held until Raft has answered a transfer. Callers only try to take it.
+	transferring sync.Mutex
+	// handedOver is the last term in which this node told another one to start an election.
+	handedOver atomic.Uint64
+}
+
+// Leads reports whether Raft leads in term.
+func (l *leadership) Leads(term uint64) bool {
+	return l.raft.State() == raft.Leader && l.raft.CurrentTerm() == term
+}
+
+// Keeps reports whether this node leads in term, and has neither resigned nor told another one to start an election.
+func (l *leadership) Keeps(term uint64) bool {
+	return l.Leads(term) && !l.hasResigned(term) && l.handedOver.Load() != term
+}
+
+// Yield ends the epoch of term, although Raft may still lead. Proposals are refused with reason.
+func (l *leadership) Yield(term uint64, reason error) {
+	l.proposer.EndTerm(term, reason)
+	l.leader.kick()
+}
+
+// Resume begins a new epoch after Yield. Call it within UnlessTransferring.
+func (l *leadership) Resume() {
+	l.elected()
+	l.leader.kick()
+}
+
+// UnlessTransferring calls do, and lets no transfer begin meanwhile. It does nothing while Raft may still accept a
+// transfer request.
+func (l *leadership) UnlessTransferring(do func()) {
+	if !l.transferring.TryLock() {
+		return
+	}
+	defer l.transferring.Unlock()
+	do()
+}
+
+// follow begins and ends the proposer's epochs. Raft's main loop waits until this
 // goroutine has received each change, because the channel is unbuffered. So an epoch has ended
 // before this node can lead again. Nothing here may wait for Raft.
-func (n *Node) followLeadership() {
+func (l *leadership) follow() {
 	for {
 		select {
-		case leads := <-n.notify:
+		case leads := <-l.notify:
 			if leads {
-				n.elected()
+				l.elected()
 			} else {
-				n.proposer.End(tidemark.ErrNotLeader)
+				l.proposer.End(tidemark.ErrNotLeader)
 			}
-			n.leader.kick()
-		case <-n.raftDone:
+			l.leader.kick()
+		case <-l.raftDone:
 			return
 		}
 	}
 }
 
-func (n *Node) elected() {
-	term := n.raft.CurrentTerm()
-	epoch := n.proposer.Begin(term)
-	n.tasks.Go(func() { n.establish(epoch, term) })
+func (l *leadership) elected() {
+	term := l.raft.CurrentTerm()
+	epoch := l.proposer.Begin(term)
+	l.tasks.Go(func() { l.establish(epoch, term) })
 }
 
 // retryTransferInterval is how often a leader checks whether a failed leadership transfer is over.
@@ -47,61 +105,52 @@ const retryTransferInterval = 5 * time.Millisecond
 // If the proposal fails, this node does not lead, and establish ends the epoch. It must: Raft may
 // have reported the loss before the epoch began (a failed transfer begins one too), and the queued
 // proposals would wait forever.
-func (n *Node) establish(epoch, term uint64) {
+func (l *leadership) establish(epoch, term uint64) {
 	if epoch == 0 {
 		return
 	}
 	// Restored nodes have members, so one of them may be elected before it learns that the cluster
 	// has formed. Anything that it acknowledged then would belong to the history of the parent.
-	for !n.cluster.Belongs() && n.raft.CurrentTerm() == term && pause.For(n.ctx, retryTransferInterval) {
+	for !l.cluster.Belongs() && l.raft.CurrentTerm() == term && pause.For(l.ctx, retryTransferInterval) {
 	}
-	if !n.establishWith(epoch, term, func(l raft.Log) raft.ApplyFuture { return n.raft.ApplyLog(l, 0) }) {
-		n.proposer.EndEpoch(epoch, tidemark.ErrNotLeader)
-		n.leader.kick()
+	apply := func(entry raft.Log) raft.ApplyFuture { return l.raft.ApplyLog(entry, 0) }
+	if !l.establishWith(epoch, term, apply) {
+		l.proposer.EndEpoch(epoch, tidemark.ErrNotLeader)
+		l.leader.kick()
 	}
 }
 
-func (n *Node) establishWith(epoch, term uint64, apply func(raft.Log) raft.ApplyFuture) (led bool) {
+func (l *leadership) establishWith(epoch, term uint64, apply func(raft.Log) raft.ApplyFuture) (led bool) {
 	start := time.Now()
-	if !n.clock.Started() {
-		n.clockSync.Ask() // entries keep their time, even if the clock was wrong
+	if !l.clock.Clock.Started() {
+		l.clock.Ask() // entries keep their time, even if the clock was wrong
 	}
-	data := n.cfg.AppendEntry(proposer.EntryHead(term), n.Now(), [][]byte{n.firstCommand()})
-	for n.raft.CurrentTerm() == term {
+	data := l.cfg.AppendEntry(proposer.EntryHead(term), l.clock.Clock.Now(), [][]byte{l.cfg.firstCommand(l.cluster)})
+	for l.raft.CurrentTerm() == term {
 		future := apply(raft.Log{Data: data})
-		err := proposer.Await(future, n.raftDone)
+		err := proposer.Await(future, l.raftDone)
 		switch {
 		case err == nil && future.Response().(proposer.Result).Executed():
-			if n.proposer.Open(epoch) {
-				n.logger.Info("this node leads", "term", term, "after", time.Since(start))
-				n.leader.kick()
+			if l.proposer.Open(epoch) {
+				l.logger.Info("this node leads", "term", term, "after", time.Since(start))
+				l.leader.kick()
 			}
 			return true
 		case !errors.Is(err, raft.ErrLeadershipTransferInProgress):
 			return false
-		case time.Since(start) > n.transferLimit():
-			n.cfg.Fatal(fmt.Errorf("%w: a leadership transfer has been hanging for %s, "+
+		case time.Since(start) > l.transferLimit():
+			l.cfg.Fatal(fmt.Errorf("%w: a leadership transfer has been hanging for %s, "+
 				"and raft refuses all writes meanwhile; the process ends so that another node can lead",
 				ErrRestart, time.Since(start).Round(time.Millisecond)))
 			return false
 		}
-		if !pause.For(n.ctx, retryTransferInterval) {
+		if !pause.For(l.ctx, retryTransferInterval) {
 			return false
 		}
 	}
 	return false
 }
 
-// sends implements peer.TransportConfig.Sends.
-func (n *Node) sends(id, address string, term uint64) bool {
-	r := n.members.raft.Load()
-	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != term {
-		return false
-	}
-	server, ok := membership.Find(n.members.configuration(), id)
-	return ok && string(server.Address) == address
-}
-
 // transferLimit is how long a leadership transfer may take. Raft gives up after one election
 // timeout, or two if the target has received the request.
-func (n *Node) transferLimit() time.Duration { return 8 * n.cfg.ElectionTimeout }
+func (l *leadership) transferLimit() time.Duration { return 8 * l.cfg.ElectionTimeout }

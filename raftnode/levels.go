@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"tidemark"
+	"tidemark/raftnode/internal/datadir"
 )
 
 // Levels describes the feature levels of the state machine. A level stands for commands that older
@@ -101,17 +102,17 @@ func (n *Node) understands(level uint32) bool {
 
 // firstCommand returns the first command of a leadership. It is a Noop, or it names a restored
 // cluster, so that nothing is acknowledged in the history of the parent.
-func (n *Node) firstCommand() []byte {
-	if !n.canName() || n.cluster.ID().IsZero() {
-		return n.cfg.Noop
+func (c *Config) firstCommand(cluster *datadir.Cluster) []byte {
+	if !c.canName() || cluster.ID().IsZero() {
+		return c.Noop
 	}
-	return n.cfg.Levels.Name(n.cluster.ID())
+	return c.Levels.Name(cluster.ID())
 }
 
 // canName reports whether the state machine has no cluster id yet and accepts one.
-func (n *Node) canName() bool {
-	levels := &n.cfg.Levels
-	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && n.machine.Applied().History.Cluster.IsZero()
+func (c *Config) canName() bool {
+	levels := &c.Levels
+	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && c.Machine.Applied().History.Cluster.IsZero()
 }
 
 // nameCluster gives the cluster an id if an older version formed it without one, or if it was
@@ -126,7 +127,7 @@ func (n *Node) nameCluster() {
 			}
 			return
 		}
-		if n.cluster.Belongs() && n.canName() && n.IsLeader() {
+		if n.cluster.Belongs() && n.cfg.canName() && n.IsLeader() {
 			id := n.cluster.ID()
 			if id.IsZero() {
 				id = tidemark.ClusterID(uuid.New())

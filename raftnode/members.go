@@ -94,6 +94,41 @@ func (v *memberView) addresses() map[string]string {
 	return addresses
 }
 
+// sends implements peer.TransportConfig.Sends.
+func (v *memberView) sends(id, address string, term uint64) bool {
+	r := v.raft.Load()
+	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != term {
+		return false
+	}
+	server, ok := membership.Find(v.configuration(), id)
+	return ok && string(server.Address) == address
+}
+
+// follows implements peer.TransportConfig.Follows. It reads the term last: if that
+// still matches, this node has followed no later leader in between.
+func (v *memberView) follows(leader string, term uint64) (lastLog uint64, ok bool) {
+	r := v.raft.Load()
+	if r == nil || r.State() != raft.Follower {
+		return 0, false
+	}
+	_, id := r.LeaderWithID()
+	lastLog = r.LastIndex()
+	return lastLog, string(id) == leader && r.CurrentTerm() == term
+}
+
+// candidateID implements peer.TransportConfig.CandidateID. The library refuses its vote to a candidate that is no
+// voter in its own configuration. A node that was away during a promotion would refuse the new voter, and if that
+// has the longest log of the majority, nobody could be elected. In Raft only the candidate's configuration counts
+// (section 4.1 of Ongaro's thesis). The library therefore sees such a candidate under the id of a voter that it
+// knows. It still compares terms and logs, and the handshake has already refused nodes that are no members.
+func (v *memberView) candidateID(id string) string {
+	all := membership.Voters(v.configuration())
+	if len(all) > 0 && !membership.IsVoter(v.configuration(), id) {
+		return string(all[0].ID)
+	}
+	return id
+}
+
 // refresh makes learn ask the members soon.
 func (v *memberView) refresh() {
 	select {

@@ -1,22 +1,6 @@
 package raftnode
 
-import (
-	"tidemark/raftnode/internal/membership"
-	"tidemark/raftnode/peer"
-)
-
-// candidateID implements peer.TransportConfig.CandidateID. The library refuses its vote to a candidate that is no
-// voter in its own configuration. A node that was away during a promotion would refuse the new voter, and if that
-// has the longest log of the majority, nobody could be elected. In Raft only the candidate's configuration counts
-// (section 4.1 of Ongaro's thesis). The library therefore sees such a candidate under the id of a voter that it
-// knows. It still compares terms and logs, and the handshake has already refused nodes that are no members.
-func (n *Node) candidateID(id string) string {
-	all := membership.Voters(n.members.configuration())
-	if len(all) > 0 && !membership.IsVoter(n.members.configuration(), id) {
-		return string(all[0].ID)
-	}
-	return id
-}
+import "tidemark/raftnode/peer"
 
 // learnReplacements lets members connect that left and joined again with another data directory while this node was
 // away. Otherwise only the log tells, and this node would refuse such a member forever if it is the one that leads.

@@ -66,12 +66,11 @@ type Node struct {
 	// directory, by whether the peer dialed.
 	replacedWarnings ratelog.Lines[bool]
 
-	raft      *raft.Raft
-	proposer  *proposer.Proposer
-	clock     *clock.Clock
-	clockSync *clock.Sync
-	// notify carries Raft's leadership changes. It must stay unbuffered: see followLeadership.
-	notify     chan bool
+	raft       *raft.Raft
+	proposer   *proposer.Proposer
+	clock      *clock.Clock
+	clockSync  *clock.Sync
+	leadership *leadership
 	leaderView *leaderView
 	leader     *leaderWatch
 	elections  *elections
@@ -90,13 +89,10 @@ type Node struct {
 	leaderReads   sharedRounds[readPoint]
 	followerReads sharedRounds[readPoint]
 
-	drained      atomic.Bool
-	stopOnce     sync.Once
-	stopErr      error
-	stopMetrics  func()
-	transferring sync.Mutex
-	// handedOver is the last term in which this node told another one to start an election.
-	handedOver atomic.Uint64
+	drained     atomic.Bool
+	stopOnce    sync.Once
+	stopErr     error
+	stopMetrics func()
 	// changing is a semaphore: its holder decides on a membership change and owns unanswered.
 	// unanswered is closed when Raft has answered the previous change; it is nil if there was none.
 	changing   chan struct{}
@@ -114,7 +110,6 @@ func Open(cfg Config) (node *Node, err error) {
 		environment: newEnvironment(cfg),
 		started:     time.Now(),
 		dir:         cfg.Directory,
-		notify:      make(chan bool),
 		changing:    make(chan struct{}, 1),
 		leaderView:  newLeaderView(),
 		elections:   newElections(&cfg),
@@ -247,12 +242,12 @@ func (n *Node) listen() error {
 		ReceivedSnapshot: n.watchdog.receive.Step,
 		ResumeSnapshot:   n.resumeSnapshot,
 		Committed:        n.logs.Synced,
-		Follows:          n.follows,
-		Sends:            n.sends,
+		Follows:          n.members.follows,
+		Sends:            n.members.sends,
 		OnReplicated:     n.replication.record,
 		BeforeAppend:     n.beforeAppend,
 		OnStreamEnded:    func(string) { n.elections.kick() },
-		CandidateID:      n.candidateID,
+		CandidateID:      n.members.candidateID,
 		OnVoted:          n.voted,
 		OnVoteRefused:    n.voteRefused,
 		OnInvalid: func(id string, err error) {
@@ -285,7 +280,8 @@ func (n *Node) startRaft() error {
 	if n.cfg.wrapLog != nil {
 		log = n.cfg.wrapLog(log)
 	}
-	r, err := raft.NewRaft(n.cfg.raftConfig(n.notify), n.fsm, log, n.logs.Stable(), n.snapshots, n.transport)
+	notify := make(chan bool) // unbuffered: see leadership.follow
+	r, err := raft.NewRaft(n.cfg.raftConfig(notify), n.fsm, log, n.logs.Stable(), n.snapshots, n.transport)
 	if err != nil {
 		close(n.raftDone)
 		return fmt.Errorf("start raft: %w", err)
@@ -302,9 +298,9 @@ func (n *Node) startRaft() error {
 		Metrics:            n.metrics.proposer,
 	})
 	n.members.follow(r)
-	n.buildParts()
+	n.buildParts(notify)
 	// Raft can report a leadership change before NewRaft returns. Its main loop waits for this goroutine.
-	n.tasks.Go(n.followLeadership)
+	n.tasks.Go(n.leadership.follow)
 	return nil
 }
 

@@ -3,7 +3,7 @@ package raftnode
 import "tidemark/raftnode/internal/clock"
 
 // buildParts builds the parts that need Raft, each after those that it uses. It starts nothing.
-func (n *Node) buildParts() {
+func (n *Node) buildParts(notify <-chan bool) {
 	n.leader = &leaderWatch{
 		environment: n.environment,
 		leaderView:  n.leaderView,
@@ -26,4 +26,17 @@ func (n *Node) buildParts() {
 		Answered: n.reachability.heard,
 	}
 	n.watchdog.attach(n.raft, n.fsm.applied.Load, n.logs.Log())
+	n.leadership = &leadership{
+		environment: n.environment,
+		raft:        n.raft,
+		proposer:    n.proposer,
+		clock:       n.clockSync,
+		cluster:     n.cluster,
+		leader:      n.leader,
+		members:     n.members,
+		peers:       n.peers,
+		replication: &n.replication,
+		hasResigned: n.elections.hasResigned,
+		notify:      notify,
+	}
 }

@@ -118,21 +118,17 @@ func (n *Node) confirmLeadership(
 	if err != nil {
 		return readPoint{}, err
 	}
-	if !n.leads(term) {
+	if !n.leadership.Leads(term) {
 		return readPoint{}, tidemark.ErrNotLeader
 	}
 	return readPoint{index, term, unopposed}, nil
-}
-
-func (n *Node) leads(term uint64) bool {
-	return n.raft.State() == raft.Leader && n.raft.CurrentTerm() == term
 }
 
 // established waits until the state machine has applied an entry of term, which this node leads.
 func (n *Node) established(ctx context.Context, term uint64) error {
 	for {
 		progress, changed := n.fsm.progress(), n.LeaderChanged()
-		if !n.leads(term) {
+		if !n.leadership.Leads(term) {
 			return tidemark.ErrNotLeader
 		}
 		if n.machine.Applied().Term == term {

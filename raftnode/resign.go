@@ -15,8 +15,7 @@ import (
 func (n *Node) resign(term uint64, why string) {
 	n.elections.resigned.Store(&resignation{term: term, at: time.Now(), told: time.Now()})
 	n.metrics.resignations.Inc()
-	n.proposer.EndTerm(term, fmt.Errorf("%w: this node asked for another leader: %s", tidemark.ErrNotLeader, why))
-	n.leader.kick()
+	n.leadership.Yield(term, fmt.Errorf("%w: this node asked for another leader: %s", tidemark.ErrNotLeader, why))
 	n.sendResignation(term)
 	// The logger may be what hangs.
 	n.tasks.Go(func() { n.logger.Warn("asking the other voters to elect another leader", "term", term, "reason", why) })
@@ -52,7 +51,7 @@ func (s peerService) Resign(_ context.Context, leader string, term uint64) error
 // its followers could. If it recovers before another node takes over, it continues to lead.
 func (n *Node) checkResignation() {
 	term := n.raft.CurrentTerm()
-	if !n.leads(term) {
+	if !n.leadership.Leads(term) {
 		return
 	}
 	why, resigned := n.resignReason(), n.elections.resigned.Load()
@@ -62,14 +61,11 @@ func (n *Node) checkResignation() {
 			n.resign(term, why)
 		}
 	case why == "" && n.logs.Busy() == 0 && time.Since(resigned.at) >= n.cfg.HeartbeatTimeout:
-		if !n.transferring.TryLock() {
-			return // Raft may still accept a transfer request
-		}
-		defer n.transferring.Unlock()
-		n.elections.resigned.Store(nil)
-		n.elected()
-		n.leader.kick()
-		n.logger.Info("no other node took over, and this node has recovered: it continues to lead", "term", term)
+		n.leadership.UnlessTransferring(func() {
+			n.elections.resigned.Store(nil)
+			n.leadership.Resume()
+			n.logger.Info("no other node took over, and this node has recovered: it continues to lead", "term", term)
+		})
 	case time.Since(resigned.told) >= n.cfg.HeartbeatTimeout/2:
 		// A voter that was away may be needed for a majority.
 		n.elections.resigned.Store(&resignation{term: term, at: resigned.at, told: time.Now()})

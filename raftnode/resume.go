@@ -152,7 +152,7 @@ func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (
 	}
 	var skipped received
 	err := checkpoint.Rewind()
-	for err == nil && skipped.bytes < has.bytes && n.sends(id, address, term) {
+	for err == nil && skipped.bytes < has.bytes && n.members.sends(id, address, term) {
 		_, err = io.CopyN(&skipped, stream.SnapshotReader, int64(min(has.bytes-skipped.bytes, leastResumed)))
 		n.retention.extend(stream.hold)
 	}
@@ -167,7 +167,7 @@ func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (
 func (n *Node) awaitReceiver(id, address string, term uint64) received {
 	ctx, cancel := context.WithTimeout(n.ctx, resumePatience)
 	defer cancel()
-	for pause.For(ctx, resumePoll) && n.sends(id, address, term) {
+	for pause.For(ctx, resumePoll) && n.members.sends(id, address, term) {
 		if info, err := n.peers.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
 			return received{info.SnapshotBytes, info.SnapshotSum}
 		}

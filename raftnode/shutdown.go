@@ -30,7 +30,7 @@ func (n *Node) shutdown(ctx context.Context) error {
 	n.leader.kick()
 	if n.IsLeader() && len(membership.Voters(n.members.configuration())) > 1 {
 		handOver, cancel := context.WithTimeout(ctx, 2*n.cfg.ElectionTimeout)
-		if next, err := n.transfer(handOver, ""); err != nil {
+		if next, err := n.leadership.transfer(handOver, ""); err != nil {
 			n.logger.Warn("cannot transfer leadership before stopping; the other members will elect a leader",
 				"error", err)
 		} else {

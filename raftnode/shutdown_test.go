@@ -193,7 +193,7 @@ func testHangingTransferEndsTheProcess(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 1, nil)
 	node := c.leader()
 	fatal := make(chan error, 1)
-	n := &Node{raft: node.raft, clock: node.clock, proposer: node.proposer, leader: node.leader}
+	n := &leadership{raft: node.raft, clock: node.clockSync, proposer: node.proposer, leader: node.leader}
 	n.environment = &environment{
 		cfg: node.cfg, machine: node.machine, logger: node.logger, ctx: node.ctx, raftDone: node.raftDone,
 	}

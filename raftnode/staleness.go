@@ -63,7 +63,7 @@ func (n *Node) Staleness() time.Duration {
 		return Never
 	}
 	// No node shows an entry before its leader has committed it.
-	if n.leads(fresh.term) && !n.elections.hasResigned(fresh.term) && n.handedOver.Load() != fresh.term &&
+	if n.leadership.Keeps(fresh.term) &&
 		n.machine.Applied().Index >= n.raft.CommitIndex() && time.Now().Before(fresh.unopposed) {
 		return 0
 	}

@@ -176,13 +176,13 @@ func testTransferOutlivesItsContext(t *testing.T) {
 		_, err := leader.TransferLeadership(ctx, target.id)
 		ended <- err
 	}()
-	eventually(t, "Raft hands over", func() bool { return leader.handedOver.Load() > 0 })
+	eventually(t, "Raft hands over", func() bool { return leader.leadership.handedOver.Load() > 0 })
 	cancel()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Errorf("the transfer ended with %v", err)
 	}
-	if leader.transferring.TryLock() {
-		leader.transferring.Unlock()
+	if leader.leadership.transferring.TryLock() {
+		leader.leadership.transferring.Unlock()
 		t.Error("another transfer may begin while Raft hands over")
 	}
 	if leader.IsLeader() {
@@ -192,10 +192,10 @@ func testTransferOutlivesItsContext(t *testing.T) {
 		t.Errorf("another transfer: %v", err)
 	}
 	eventually(t, "the transfer is over", func() bool {
-		if !leader.transferring.TryLock() {
+		if !leader.leadership.transferring.TryLock() {
 			return false
 		}
-		leader.transferring.Unlock()
+		leader.leadership.transferring.Unlock()
 		return true
 	})
 }
@@ -214,10 +214,10 @@ func testTransferOfAnEarlierTermEnds(t *testing.T) {
 	if !ok {
 		t.Fatal("the successor is no member")
 	}
-	if err := leader.handOver(testContext(t), target, term-1); !errors.Is(err, tidemark.ErrNotLeader) {
+	if err := leader.leadership.handOver(testContext(t), target, term-1); !errors.Is(err, tidemark.ErrNotLeader) {
 		t.Errorf("got %v, want ErrNotLeader", err)
 	}
-	if !leader.leads(term) {
+	if !leader.leadership.Leads(term) {
 		t.Error("it does not lead any more")
 	}
 	c.propose("after")
