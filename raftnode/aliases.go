@@ -3,6 +3,7 @@ package raftnode
 import (
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
 )
 
@@ -23,3 +24,7 @@ type Pipeline = raftlog.Pipeline
 // tidemark.ErrNotLeader, ErrOverloaded, ErrStopping or ErrInvalid. If it wraps ErrOutcomeUnknown, as it does when the
 // context ends first, the commands may be applied, now or later.
 type Pending = proposer.Pending
+
+// Campaign describes an election that this node starts early: Node starts it because Leader, the leader of Term, is
+// gone. Leader is empty if none was known. Cause is "dead", "resigned", "silent" or "leaderless".
+type Campaign = election.Campaign

@@ -112,7 +112,7 @@ func (n *Node) startCluster(members []peer.FirstMember) error {
 	n.logger.Info("formed a cluster", "cluster_id", n.cluster.ID().String(),
 		"members", membership.Format(members))
 	n.members.refresh()
-	n.elections.kick()
+	n.elections.Kick()
 	return nil
 }
 

@@ -4,7 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/election"
 )
 
 // A node that was alone for a long time has a leader soon after a majority returns. Its log is the
@@ -22,7 +25,7 @@ func testMajorityThatIsBackElectsSoon(t *testing.T) {
 	c.stop(others[0].id)
 	c.fill("only on two", 10)
 	c.stop(others[1].id)
-	eventually(t, "the library has made it a candidate", func() bool { return !alone.elections.candidacy.Load().since.IsZero() })
+	eventually(t, "the library has made it a candidate", func() bool { return alone.raft.State() == raft.Candidate })
 	c.restart(others[0].id)
 	elapsed := stopwatch(t)
 	c.propose("after")
@@ -55,23 +58,23 @@ func testRefusedVoteEndsTheElection(t *testing.T) {
 			c.network.heal(node.id)
 		}
 		candidate, voter := behind[0], ahead[0]
-		before := candidate.candidate()
+		before := candidate.elections.Candidate()
 		for _, node := range append(behind[1:], voter) {
 			eventually(t, "what it said before the first leader was there is over", func() bool {
-				ok, _ := node.elections.canvass.support(before, before)
-				return ok && node.elections.canvass.extend(candidate.id)
+				ok, _ := node.elections.Canvass.Support(before, before)
+				return ok && node.elections.Canvass.Extend(candidate.id)
 			})
 		}
-		eventually(t, "the candidate supports nobody else any more", func() bool { return candidate.elections.canvass.begin(before, 0) })
+		eventually(t, "the candidate supports nobody else any more", func() bool { return candidate.elections.Canvass.Begin(before, 0) })
 		elapsed := stopwatch(t)
-		if !candidate.elections.canvass.decide() {
+		if !candidate.elections.Canvass.Decide() {
 			t.Fatal("the candidate supports another one")
 		}
 		if err := candidate.transport.Campaign(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, "the voter leads", func() bool { return voter.IsLeader() })
-		if took := elapsed(); took >= electionSupportTime {
+		if took := elapsed(); took >= election.ElectionSupportTime {
 			t.Errorf("%d members: it took %s", members, took)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
@@ -91,7 +92,7 @@ func (n *Node) checkCommits() commitCheck {
 		c.led = n.raft.CurrentTerm()
 	} else if address, id := n.raft.LeaderWithID(); id != "" {
 		info, err := n.peers.askInfo(n.ctx, string(id), string(address))
-		if err == nil && info.Role == leaderRole {
+		if err == nil && info.Role == election.LeaderRole {
 			c.leader = &info
 		}
 	}

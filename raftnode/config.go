@@ -162,7 +162,7 @@ func DefaultConfig() Config {
 		LogStore: logstore.WAL,
 		// Heartbeats wait for fsyncs of the log, because the library's fast path around them is
 		// unsafe (hashicorp/raft #695). Two seconds is longer than the pauses of an ordinary disk.
-		// Followers replace a silent leader after three quarters of it; see newElections.
+		// Followers replace a silent leader after three quarters of it; see election.New.
 		HeartbeatTimeout:   2 * time.Second,
 		ElectionTimeout:    2 * time.Second,
 		LeaderLeaseTimeout: 2 * time.Second,

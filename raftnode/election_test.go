@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
 )
@@ -31,7 +32,7 @@ func patientCluster(t *testing.T, n int, timeout time.Duration, tune func(*Confi
 	})
 	c.leader()
 	for len(campaigns) > 0 {
-		if campaign := <-campaigns; campaign.Cause != causeLeaderless {
+		if campaign := <-campaigns; campaign.Cause != election.CauseLeaderless {
 			t.Errorf("the first leader was elected by %+v", campaign)
 		}
 	}
@@ -52,7 +53,7 @@ func testLeaderWhoseProcessDiedIsReplacedAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		campaign := <-campaigns
-		if campaign.Cause != causeDead || campaign.Leader != dead.id {
+		if campaign.Cause != election.CauseDead || campaign.Leader != dead.id {
 			t.Errorf("campaign is %+v, and %s died", campaign, dead.id)
 		}
 		c.stop(dead.id)
@@ -89,7 +90,7 @@ func testLeaderThatWasStartedAgainIsReplacedAtOnce(t *testing.T) {
 	c.restart(old.id)
 	hold.Store(false)
 	c.propose("after")
-	if campaign := <-campaigns; campaign.Cause == causeSilent || campaign.Cause == causeDead {
+	if campaign := <-campaigns; campaign.Cause == election.CauseSilent || campaign.Cause == election.CauseDead {
 		t.Errorf("campaign is %+v", campaign)
 	}
 }
@@ -102,7 +103,7 @@ func testSilentLeaderIsReplaced(t *testing.T) {
 	c.network.isolate(silent.id)
 	c.propose("after")
 	campaign := <-campaigns
-	if campaign.Cause != causeSilent || campaign.Leader != silent.id {
+	if campaign.Cause != election.CauseSilent || campaign.Leader != silent.id {
 		t.Errorf("campaign is %+v", campaign)
 	}
 	c.network.heal(silent.id)
@@ -152,7 +153,7 @@ func testNodeThatAloneLosesTheLeaderDisturbsNobody(t *testing.T) {
 		n.mux.Disconnect(follower.id)
 	}
 	eventually(t, "the follower asks in vain", func() bool {
-		return counterValue(t, follower.metrics.canvasses.WithLabelValues("false")) >= 20
+		return counterValue(t, follower.metrics.election.Canvasses.WithLabelValues("false")) >= 20
 	})
 	if got := leader.raft.CurrentTerm(); got != term || !leader.IsLeader() {
 		t.Errorf("the term is %d, not %d, or %s leads no more", got, term, leader.id)
@@ -188,14 +189,14 @@ func testLeaderWhoseDiskHangsResigns(t *testing.T) {
 	})
 	c.fill("before", 10)
 	hung := c.leader()
-	busy[hung.id].Store(int64(hung.resignAfter() - time.Millisecond))
+	busy[hung.id].Store(int64(hung.elections.ResignAfter() - time.Millisecond))
 	c.fill("during a pause", 10)
 	if hung != c.leader() || len(campaigns) > 0 {
 		t.Fatal("a leader whose disk paused was replaced")
 	}
-	busy[hung.id].Store(int64(hung.resignAfter()))
+	busy[hung.id].Store(int64(hung.elections.ResignAfter()))
 	eventually(t, "another leader", func() bool { return c.leader() != hung })
-	if campaign := <-campaigns; campaign.Cause != causeResigned || campaign.Leader != hung.id {
+	if campaign := <-campaigns; campaign.Cause != election.CauseResigned || campaign.Leader != hung.id {
 		t.Errorf("campaign is %+v", campaign)
 	}
 	c.propose("after")
@@ -219,11 +220,11 @@ func testLeaderThatResignedInVainLeadsOn(t *testing.T) {
 		}
 	})
 	leader := c.leader()
-	busy.Store(int64(leader.resignAfter()))
-	if why := leader.resignReason(); why != "" || !leader.IsLeader() {
+	busy.Store(int64(leader.elections.ResignAfter()))
+	if why := leader.elections.ResignReason(); why != "" || !leader.IsLeader() {
 		t.Errorf("a single node resigns: %s", why)
 	}
-	leader.resign(leader.raft.CurrentTerm(), "of a test")
+	leader.elections.Resign(leader.raft.CurrentTerm(), "of a test")
 	if leader.IsLeader() {
 		t.Error("a leader that resigned takes proposals")
 	}
@@ -318,7 +319,7 @@ func testElectionBesideConnectionsThatCarryNothing(t *testing.T) {
 	stuck.Store(true)
 	c.network.isolate(silent.id)
 	elapsed := stopwatch(t)
-	if campaign := <-campaigns; campaign.Cause != causeSilent || campaign.Leader != silent.id {
+	if campaign := <-campaigns; campaign.Cause != election.CauseSilent || campaign.Leader != silent.id {
 		t.Errorf("campaign is %+v", campaign)
 	}
 	eventually(t, "another node leads", func() bool {

@@ -3,12 +3,14 @@ package raftnode
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
 )
 
 // Metrics holds the Prometheus metrics of one node.
 type Metrics struct {
 	proposer     proposer.Metrics
+	election     election.Metrics
 	voidEntries  prometheus.Counter
 	applySeconds prometheus.Histogram
 
@@ -20,9 +22,6 @@ type Metrics struct {
 	installAlarms                                     prometheus.Counter
 
 	leadershipChanges prometheus.Counter
-	campaigns         *prometheus.CounterVec
-	canvasses         *prometheus.CounterVec
-	resignations      prometheus.Counter
 	stalledFollowers  *prometheus.GaugeVec
 	standstill        *prometheus.GaugeVec
 	logAppendSeconds  prometheus.Histogram
@@ -84,14 +83,17 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	m.installAlarms = counter("install_alarms_total", "Snapshots installed in excess of three a minute.")
 	m.leadershipChanges = counter("leader_changes_total",
 		"Leader changes that this node saw, including the loss of a leader.")
-	m.campaigns = counters("campaigns_total", "Elections that this node started early, "+
+	m.election.Campaigns = counters("campaigns_total", "Elections that this node started early, "+
 		"by why the leader was gone: dead, resigned, silent or leaderless.", "cause")
-	for _, cause := range []string{causeDead, causeResigned, causeSilent, causeLeaderless} {
-		m.campaigns.WithLabelValues(cause) // Prometheus sees no increase in the first sample of a series
+	for _, cause := range []string{
+		election.CauseDead, election.CauseResigned, election.CauseSilent, election.CauseLeaderless,
+	} {
+		m.election.Campaigns.WithLabelValues(cause) // Prometheus sees no increase in the first sample of a series
 	}
-	m.canvasses = counters("canvasses_total", "Times that this node asked the voters to support an election, "+
-		"by whether a majority agreed: true or false.", "agreed")
-	m.resignations = counter("resignations_total",
+	m.election.Canvasses = counters("canvasses_total",
+		"Times that this node asked the voters to support an election, "+
+			"by whether a majority agreed: true or false.", "agreed")
+	m.election.Resignations = counter("resignations_total",
 		"Times that this node, as the leader, asked the voters to elect another one.")
 	m.stalledFollowers = gauges("stalled_follower",
 		"1 for a member that answers while its log does not grow.", "node_id")

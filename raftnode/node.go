@@ -31,6 +31,7 @@ import (
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/internal/datadir"
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/peer"
@@ -73,7 +74,7 @@ type Node struct {
 	leadership *leadership
 	leaderView *leaderView
 	leader     *leaderWatch
-	elections  *elections
+	elections  *election.Elections
 	staleness  staleness
 	planted    plantedNode
 	watchdog   *watchdog
@@ -112,9 +113,9 @@ func Open(cfg Config) (node *Node, err error) {
 		dir:         cfg.Directory,
 		changing:    make(chan struct{}, 1),
 		leaderView:  newLeaderView(),
-		elections:   newElections(&cfg),
 		stopMetrics: func() {},
 	}
+	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)
 	n.leaderReads.run, n.followerReads.run = n.leaderRound, n.followerRound
 	defer func() {
@@ -246,10 +247,10 @@ func (n *Node) listen() error {
 		Sends:            n.members.sends,
 		OnReplicated:     n.replication.record,
 		BeforeAppend:     n.beforeAppend,
-		OnStreamEnded:    func(string) { n.elections.kick() },
+		OnStreamEnded:    func(string) { n.elections.Kick() },
 		CandidateID:      n.members.candidateID,
-		OnVoted:          n.voted,
-		OnVoteRefused:    n.voteRefused,
+		OnVoted:          n.elections.Voted,
+		OnVoteRefused:    n.elections.VoteRefused,
 		OnInvalid: func(id string, err error) {
 			n.failures.Warn(n.logger, "message of "+id, "refused a message from a peer", "peer", id, "error", err)
 		},
@@ -310,7 +311,7 @@ func (n *Node) start() {
 	n.stopMetrics = n.metrics.watch(n)
 	n.tasks.Go(n.leader.run)
 	n.tasks.Go(n.leader.learnClientAddress)
-	n.tasks.Go(n.watchElections)
+	n.tasks.Go(n.elections.Run)
 	n.tasks.Go(n.clockSync.Run)
 	n.tasks.Go(n.probeStaleness)
 	n.tasks.Go(n.watchFollowers)

@@ -1,6 +1,9 @@
 package raftnode
 
-import "tidemark/raftnode/internal/clock"
+import (
+	"tidemark/raftnode/internal/clock"
+	"tidemark/raftnode/internal/election"
+)
 
 // buildParts builds the parts that need Raft, each after those that it uses. It starts nothing.
 func (n *Node) buildParts(notify <-chan bool) {
@@ -36,7 +39,37 @@ func (n *Node) buildParts(notify <-chan bool) {
 		members:     n.members,
 		peers:       n.peers,
 		replication: &n.replication,
-		hasResigned: n.elections.hasResigned,
+		hasResigned: n.elections.HasResigned,
 		notify:      notify,
 	}
+	n.attachElections()
+}
+
+func newElections(env *environment) *election.Elections {
+	return election.New(election.Config{
+		NodeID:           env.cfg.NodeID,
+		HeartbeatTimeout: env.cfg.HeartbeatTimeout,
+		ElectionTimeout:  env.cfg.ElectionTimeout,
+		PeerTimeout:      env.cfg.PeerTimeout,
+		OnCampaign:       env.cfg.OnCampaign,
+		Logger:           env.logger,
+		Metrics:          env.metrics.election,
+	})
+}
+
+func (n *Node) attachElections() {
+	n.elections.Attach(election.Node{
+		Context:    n.ctx,
+		Go:         n.tasks.Go,
+		Raft:       n.raft,
+		Transport:  n.transport,
+		Log:        n.logs,
+		Leadership: n.leadership,
+		Clients:    n.clients,
+		Refused:    n.mux.Refused,
+		Members:    n.members.configuration,
+		Applied:    n.machine.Applied,
+		TakesPart:  func() bool { return !n.stopping.Load() && n.cluster.Belongs() },
+		Standstill: n.watchdog.standstill,
+	})
 }

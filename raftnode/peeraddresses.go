@@ -177,7 +177,7 @@ func (n *Node) checkClaim(id, address string) (done bool) {
 	conn.Close()
 	n.logger.Info("a member has moved", "peer", id, "from", server.Address, "to", address)
 	n.addresses.set(id, address)
-	n.elections.kick()
+	n.elections.Kick()
 	return true
 }
 

@@ -19,7 +19,7 @@ var _ peer.Service = peerService{}
 // Term implements peer.Service.
 func (s peerService) Term(context.Context) (term uint64, heard time.Duration, err error) {
 	term = s.node.raft.CurrentTerm()
-	heard = s.node.heardLeader(term)
+	heard = s.node.elections.HeardLeader(term)
 	// The term is unchanged, so this node had not voted for a later leader when it heard this one.
 	if s.node.raft.CurrentTerm() != term {
 		heard = peer.NotHeard
@@ -34,6 +34,18 @@ func (s peerService) ReadIndex(ctx context.Context, follower string, itsTerm uin
 	}
 	point, err := s.node.readIndexFor(ctx, follower, itsTerm)
 	return point.index, point.term, err
+}
+
+// Canvass implements peer.Service.
+func (s peerService) Canvass(_ context.Context, candidate peer.Candidate) (bool, string, error) {
+	granted, reason := s.node.elections.Answer(candidate)
+	return granted, reason, nil
+}
+
+// Resign implements peer.Service.
+func (s peerService) Resign(_ context.Context, leader string, term uint64) error {
+	s.node.elections.Resigned(leader, term)
+	return nil
 }
 
 // Info implements peer.Service.

@@ -162,7 +162,7 @@ func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.
 	for _, v := range all {
 		if string(v.ID) == n.cfg.NodeID {
 			own := answer{}
-			if n.elections.supports(term) {
+			if n.elections.Supports(term) {
 				own.heard = peer.NotHeard
 			}
 			answers <- own

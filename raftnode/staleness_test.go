@@ -119,42 +119,6 @@ func testStalenessOfAReplacedLeader(t *testing.T) {
 	}
 }
 
-// No voter reports that it hears its leader while it may be part of an election.
-func TestWhoSupportsAnotherDoesNotHearItsLeader(t *testing.T) {
-	t.Parallel()
-	e := newElections(&Config{NodeID: "n2", HeartbeatTimeout: time.Second})
-	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now(), Streams: 1}}, 0)
-	if _, ok := e.hears(4); ok {
-		t.Error("a leader is heard that has only been seen")
-	}
-	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now().Add(1), Streams: 1}}, 0)
-	if ago, ok := e.hears(4); !ok || ago < 0 {
-		t.Errorf("a leader is not heard that speaks: %v", ago)
-	}
-	if _, ok := e.hears(5); ok {
-		t.Error("the leader of another term is heard")
-	}
-	e.asking.Add(1)
-	if _, ok := e.hears(4); ok {
-		t.Error("the leader is heard while a canvass is decided on")
-	}
-	e.support(4)
-	e.asking.Add(-1)
-	if _, ok := e.hears(4); ok {
-		t.Error("the leader is heard though another candidate is supported")
-	}
-	for _, s := range []support{{4, time.Now().Add(-2 * supportMemory)}, {3, time.Now()}} {
-		e.supported.Store(&s)
-		if _, ok := e.hears(4); !ok {
-			t.Errorf("the leader is not heard, though another candidate was supported only in %v", s)
-		}
-	}
-	e.detector.conclude("n1", 4, causeResigned, time.Now())
-	if _, ok := e.hears(4); ok {
-		t.Error("a leader is heard that has resigned")
-	}
-}
-
 // A caller whose context ends returns at once. The transfer continues: until Raft has given it up,
 // no epoch opens and no other transfer begins.
 func TestTransferOutlivesItsContext(t *testing.T) { bubble.Run(t, testTransferOutlivesItsContext) }

@@ -13,9 +13,6 @@ import (
 	"tidemark/internal/raftlog/cluster"
 )
 
-// leaderRole is the role of a leader.
-const leaderRole = "leader"
-
 // role returns Raft's state as Status and Info report it.
 func (n *Node) role() string {
 	if state := n.raft.State(); state != raft.Shutdown {

@@ -1,4 +1,6 @@
-package raftnode
+// Package election starts an election as soon as a majority sees no leader, and makes a leader resign that cannot
+// commit.
+package election
 
 import (
 	"context"
@@ -27,11 +29,16 @@ import (
 // disturbs nobody. The library's own timers keep running, for voters of a version without the
 // canvass.
 
-// elections is the state that a node keeps to start elections early.
-type elections struct {
+// Elections starts elections early for one node.
+type Elections struct {
+	cfg Config
+	// Node must not be used before attached is set.
+	Node
+	attached atomic.Bool
+
 	detector failureDetector
-	canvass  canvass
-	// kicked holds a token when watchElections should look again at once.
+	Canvass  Canvass
+	// kicked holds a token when Run should look again at once.
 	kicked chan struct{}
 	// asking counts the canvass requests that this node is answering right now. supported is when,
 	// and in which term, it last found that it would support another leader. See hears.
@@ -41,7 +48,7 @@ type elections struct {
 	refused   refusedVotes
 	// resigned is set once this node has asked for another leader.
 	resigned atomic.Pointer[resignation]
-	// tries counts the canvasses of this node since it last saw a leader. watchElections owns it.
+	// tries counts the canvasses of this node since it last saw a leader. Run owns it.
 	tries int
 }
 
@@ -51,13 +58,17 @@ type resignation struct {
 	at, told time.Time
 }
 
-func (e *elections) hasResigned(term uint64) bool {
+// HasResigned reports whether this node has asked for another leader in term.
+func (e *Elections) HasResigned(term uint64) bool {
 	r := e.resigned.Load()
 	return r != nil && r.term == term
 }
 
-func newElections(cfg *Config) *elections {
-	e := &elections{
+// New returns Elections that can take the transport's calls at once: Kick, Voted and VoteRefused. All other methods
+// need Attach.
+func New(cfg Config) *Elections {
+	e := &Elections{
+		cfg: cfg,
 		detector: failureDetector{
 			// Earlier than the library's own timer, which fires after a whole heartbeat timeout at
 			// the earliest: it makes the node a candidate, and a candidate ignores TimeoutNow.
@@ -67,19 +78,29 @@ func newElections(cfg *Config) *elections {
 			// A leader that has resigned repeats it after half as long.
 			resignationLasts: cfg.HeartbeatTimeout,
 		},
-		canvass: canvass{self: cfg.NodeID},
+		Canvass: Canvass{self: cfg.NodeID},
 		kicked:  make(chan struct{}, 1),
 	}
 	e.candidacy.Store(&candidacy{})
 	return e
 }
 
-func (e *elections) kick() {
+// Attach passes the rest of the node, once Raft exists.
+func (e *Elections) Attach(node Node) {
+	e.Node = node
+	e.attached.Store(true)
+}
+
+// Kick makes Run look at the leader again at once.
+func (e *Elections) Kick() {
 	select {
 	case e.kicked <- struct{}{}:
 	default:
 	}
 }
+
+// LeaderRole is peer.Info.Role of a leader.
+const LeaderRole = "leader"
 
 // Campaign describes an election that this node starts early.
 type Campaign struct {
@@ -89,9 +110,9 @@ type Campaign struct {
 	Term                uint64
 }
 
-// watchElections watches the leader until the node stops, and starts an election when it is gone.
-func (n *Node) watchElections() {
-	every := min(max(n.cfg.HeartbeatTimeout/100, 2*time.Millisecond), 20*time.Millisecond)
+// Run watches the leader until the node stops, and starts an election when it is gone.
+func (e *Elections) Run() {
+	every := min(max(e.cfg.HeartbeatTimeout/100, 2*time.Millisecond), 20*time.Millisecond)
 	tick := time.NewTicker(every)
 	defer tick.Stop()
 	last := time.Now()
@@ -100,51 +121,50 @@ func (n *Node) watchElections() {
 	for {
 		select {
 		case <-tick.C:
-		case <-n.elections.kicked:
-		case <-n.ctx.Done():
+		case <-e.kicked:
+		case <-e.Context.Done():
 			return
 		}
 		now, before := time.Now(), seen
-		seen = n.observeLeader()
-		n.elections.detector.observe(seen, min(now.Sub(last), n.cfg.HeartbeatTimeout/8))
+		seen = e.observeLeader()
+		e.detector.observe(seen, min(now.Sub(last), e.cfg.HeartbeatTimeout/8))
 		last = now
 		if seen.leader != "" && (seen.leader != before.leader || seen.term != before.term) {
-			n.elections.canvass.endWithin(seen.leader, 0)
-			n.elections.tries = 0
+			e.Canvass.endWithin(seen.leader, 0)
+			e.tries = 0
 		}
-		n.watchCandidate()
-		n.checkResignation()
-		if n.elections.detector.suspects() {
-			n.probeLeader()
+		e.watchCandidate()
+		e.checkResignation()
+		if e.detector.suspects() {
+			e.probeLeader()
 		}
-		cause := n.elections.detector.gone(0)
-		if cause == "" || now.Before(rest) || !n.mayStand() || n.transport.VotePending() {
+		cause := e.detector.gone(0)
+		if cause == "" || now.Before(rest) || !e.mayStand() || e.Transport.VotePending() {
 			continue
 		}
-		n.stand(cause)
+		e.stand(cause)
 		rest = time.Now().Add(every + rand.N(2*every))
 	}
 }
 
 // observeLeader returns what this node sees of its leader. A leader sees itself, and is never gone.
-func (n *Node) observeLeader() leaderObservation {
-	term := n.raft.CurrentTerm()
-	_, id := n.raft.LeaderWithID()
+func (e *Elections) observeLeader() leaderObservation {
+	term := e.Raft.CurrentTerm()
+	_, id := e.Raft.LeaderWithID()
 	seen := leaderObservation{leader: string(id), term: term}
-	if seen.leader == n.cfg.NodeID {
+	if seen.leader == e.cfg.NodeID {
 		seen.heard.Busy = true
 	} else if seen.leader != "" {
-		seen.heard = n.transport.Heard(seen.leader)
+		seen.heard = e.Transport.Heard(seen.leader)
 	} else {
-		seen.heard.Busy = n.transport.VotePending()
+		seen.heard.Busy = e.Transport.VotePending()
 	}
 	return seen
 }
 
 // mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it.
-func (n *Node) mayStand() bool {
-	return n.raft.State() == raft.Follower && membership.IsVoter(n.members.configuration(), n.cfg.NodeID) &&
-		!n.stopping.Load() && n.cluster.Belongs()
+func (e *Elections) mayStand() bool {
+	return e.Raft.State() == raft.Follower && membership.IsVoter(e.Members(), e.cfg.NodeID) && e.TakesPart()
 }
 
 const (
@@ -154,7 +174,7 @@ const (
 	refusalsApart      = 10 * time.Millisecond
 	leaderProbeTimeout = 200 * time.Millisecond
 	canvassTimeout     = 250 * time.Millisecond
-	// campaignTimeout is much shorter than electionSupportTime: a node that has not started its
+	// campaignTimeout is much shorter than ElectionSupportTime: a node that has not started its
 	// election by then must ask for support again.
 	campaignTimeout = 150 * time.Millisecond
 )
@@ -162,72 +182,72 @@ const (
 // probeLeader checks whether the leader's process still exists after its connections ended. If
 // nothing listens on its port, the kernel says that it does not. If a process answers and does not
 // lead, it has restarted.
-func (n *Node) probeLeader() {
-	id, term := n.elections.detector.leader()
-	server, ok := membership.Find(n.members.configuration(), id)
+func (e *Elections) probeLeader() {
+	id, term := e.detector.leader()
+	server, ok := membership.Find(e.Members(), id)
 	if !ok {
 		return
 	}
 	asked := time.Now()
-	ctx, cancel := context.WithTimeout(n.ctx, leaderProbeTimeout)
+	ctx, cancel := context.WithTimeout(e.Context, leaderProbeTimeout)
 	defer cancel()
 	for i := range refusals {
 		if i > 0 && !pause.For(ctx, refusalsApart) {
 			return
 		}
-		if !n.mux.Refused(ctx, id, string(server.Address)) {
-			n.askWhetherItLeads(ctx, server, term, asked)
+		if !e.Refused(ctx, id, string(server.Address)) {
+			e.askWhetherItLeads(ctx, server, term, asked)
 			return
 		}
 	}
-	n.elections.detector.conclude(id, term, causeDead, asked)
+	e.detector.conclude(id, term, CauseDead, asked)
 }
 
-func (n *Node) askWhetherItLeads(ctx context.Context, leader raft.Server, term uint64, asked time.Time) {
-	client, err := n.clients.Get(string(leader.ID), string(leader.Address))
+func (e *Elections) askWhetherItLeads(ctx context.Context, leader raft.Server, term uint64, asked time.Time) {
+	client, err := e.Clients.Get(string(leader.ID), string(leader.Address))
 	if err != nil {
 		return
 	}
 	info, err := client.Info(ctx)
-	if err == nil && info.Term >= term && info.Role != leaderRole {
-		n.elections.detector.conclude(string(leader.ID), term, causeResigned, asked)
+	if err == nil && info.Term >= term && info.Role != LeaderRole {
+		e.detector.conclude(string(leader.ID), term, CauseResigned, asked)
 	}
 }
 
 // stand asks the voters for support, and starts an election if a majority agrees.
-func (n *Node) stand(cause string) {
-	leader, term := n.elections.detector.leader()
-	self := n.candidate()
+func (e *Elections) stand(cause string) {
+	leader, term := e.detector.leader()
+	self := e.Candidate()
 	self.Leader, self.Cause = leader, cause
-	timeout := n.canvassTimeout()
-	if !n.elections.canvass.begin(self, timeout) {
+	timeout := e.canvassTimeout()
+	if !e.Canvass.Begin(self, timeout) {
 		return
 	}
-	n.elections.tries++
-	defer n.elections.canvass.withdraw()
-	n.elections.refused.begin(n.raft.CurrentTerm() + 1)
-	n.elections.support(n.raft.CurrentTerm())
-	if n.elections.detector.gone(0) == "" {
+	e.tries++
+	defer e.Canvass.withdraw()
+	e.refused.begin(e.Raft.CurrentTerm() + 1)
+	e.support(e.Raft.CurrentTerm())
+	if e.detector.gone(0) == "" {
 		return
 	}
-	supported := n.supported(self, timeout)
-	n.metrics.canvasses.WithLabelValues(strconv.FormatBool(supported)).Inc()
-	if !supported || !n.mayStand() || n.transport.VotePending() || !n.elections.canvass.decide() {
+	supported := e.majoritySupports(self, timeout)
+	e.cfg.Metrics.Canvasses.WithLabelValues(strconv.FormatBool(supported)).Inc()
+	if !supported || !e.mayStand() || e.Transport.VotePending() || !e.Canvass.Decide() {
 		return
 	}
-	n.logger.Warn("starting an election early", "cause", cause, "leader", leader, "term", term)
-	n.metrics.campaigns.WithLabelValues(cause).Inc()
-	if n.cfg.OnCampaign != nil {
-		n.cfg.OnCampaign(Campaign{Node: n.cfg.NodeID, Leader: leader, Cause: cause, Term: term})
+	e.cfg.Logger.Warn("starting an election early", "cause", cause, "leader", leader, "term", term)
+	e.cfg.Metrics.Campaigns.WithLabelValues(cause).Inc()
+	if e.cfg.OnCampaign != nil {
+		e.cfg.OnCampaign(Campaign{Node: e.cfg.NodeID, Leader: leader, Cause: cause, Term: term})
 	}
 	if leader != "" {
-		n.transport.Disconnect(leader)
+		e.Transport.Disconnect(leader)
 	}
 	self.Stands = true
-	n.tasks.Go(func() { n.supported(self, timeout) }) // extends their support for the length of the election
-	ctx, cancel := context.WithTimeout(n.ctx, campaignTimeout)
+	e.Go(func() { e.majoritySupports(self, timeout) }) // extends their support for the length of the election
+	ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
 	defer cancel()
-	if err := n.transport.Campaign(ctx); err != nil {
-		n.logger.Warn("cannot start an election: raft's main loop is busy", "error", err)
+	if err := e.Transport.Campaign(ctx); err != nil {
+		e.cfg.Logger.Warn("cannot start an election: raft's main loop is busy", "error", err)
 	}
 }

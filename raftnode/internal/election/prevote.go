@@ -1,4 +1,4 @@
-package raftnode
+package election
 
 import (
 	"cmp"
@@ -17,17 +17,17 @@ const (
 	// supportTime is how long a node that supports a candidate refuses all others. It is short
 	// because the candidate may find no majority, or yield to a better one.
 	supportTime = 300 * time.Millisecond
-	// electionSupportTime replaces supportTime once the candidate has started its election, unless
+	// ElectionSupportTime replaces supportTime once the candidate has started its election, unless
 	// the election ends earlier. An election takes milliseconds, but a candidate syncs three times
 	// before it asks for a vote, and disks can be slow.
-	electionSupportTime = 2 * time.Second
+	ElectionSupportTime = 2 * time.Second
 )
 
-// A canvass is this package's own pre-vote: before a node starts an election, it asks the voters
-// whether they would support it. The type canvass keeps simultaneous elections from splitting the
+// A Canvass is this package's own pre-vote: before a node starts an election, it asks the voters
+// whether they would support it. The type keeps simultaneous elections from splitting the
 // votes. A node supports one candidate at a time, and any two majorities share a node. The state is
 // in memory only: safety rests on Raft's votes.
-type canvass struct {
+type Canvass struct {
 	self string
 
 	mu sync.Mutex
@@ -50,9 +50,9 @@ func hasLogOf(a, b peer.Candidate) bool {
 	return cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.LastIndex, b.LastIndex)) >= 0
 }
 
-// begin reports whether this node may ask the others for their support. It then supports itself for
+// Begin reports whether this node may ask the others for their support. It then supports itself for
 // as long as they may take to answer.
-func (c *canvass) begin(self peer.Candidate, timeout time.Duration) bool {
+func (c *Canvass) Begin(self peer.Candidate, timeout time.Duration) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Now().Before(c.until) && c.supported.ID != c.self {
@@ -62,20 +62,20 @@ func (c *canvass) begin(self peer.Candidate, timeout time.Duration) bool {
 	return true
 }
 
-// decide is called when a majority supports this node. It reports whether this node still supports
-// itself, and then keeps it from supporting others for electionSupportTime.
-func (c *canvass) decide() bool {
+// Decide is called when a majority supports this node. It reports whether this node still supports
+// itself, and then keeps it from supporting others for ElectionSupportTime.
+func (c *Canvass) Decide() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.supported.ID != c.self {
 		return false
 	}
-	c.decided, c.until = true, time.Now().Add(electionSupportTime)
+	c.decided, c.until = true, time.Now().Add(ElectionSupportTime)
 	return true
 }
 
 // withdraw ends this node's support for itself, unless it has decided.
-func (c *canvass) withdraw() {
+func (c *Canvass) withdraw() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.supported.ID == c.self && !c.decided {
@@ -84,7 +84,7 @@ func (c *canvass) withdraw() {
 }
 
 // endWithin limits the remaining support for candidate: the election is over by then.
-func (c *canvass) endWithin(candidate string, within time.Duration) {
+func (c *Canvass) endWithin(candidate string, within time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if end := time.Now().Add(within); c.supported.ID == candidate && end.Before(c.until) {
@@ -92,9 +92,9 @@ func (c *canvass) endWithin(candidate string, within time.Duration) {
 	}
 }
 
-// support reports whether this node supports candidate from now on, or else why not. own describes
+// Support reports whether this node supports candidate from now on, or else why not. own describes
 // the end of this node's log.
-func (c *canvass) support(candidate, own peer.Candidate) (ok bool, reason string) {
+func (c *Canvass) Support(candidate, own peer.Candidate) (ok bool, reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !hasLogOf(candidate, own) {
@@ -110,39 +110,39 @@ func (c *canvass) support(candidate, own peer.Candidate) (ok bool, reason string
 	return true, ""
 }
 
-// extend prolongs the support for candidate to the length of an election. It reports false if the
+// Extend prolongs the support for candidate to the length of an election. It reports false if the
 // support has ended.
-func (c *canvass) extend(candidate string) bool {
+func (c *Canvass) Extend(candidate string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.supported.ID != candidate || !time.Now().Before(c.until) {
 		return false
 	}
-	c.until = time.Now().Add(electionSupportTime)
+	c.until = time.Now().Add(ElectionSupportTime)
 	return true
 }
 
-// supported reports whether a majority of the voters, this node included, would support an election
+// majoritySupports reports whether a majority of the voters, this node included, would support an election
 // of this node.
-func (n *Node) supported(self peer.Candidate, timeout time.Duration) bool {
-	all := membership.Voters(n.members.configuration())
-	ctx, cancel := context.WithTimeout(n.ctx, timeout)
+func (e *Elections) majoritySupports(self peer.Candidate, timeout time.Duration) bool {
+	all := membership.Voters(e.Members())
+	ctx, cancel := context.WithTimeout(e.Context, timeout)
 	defer cancel()
 	answers := make(chan bool, len(all))
 	for _, v := range all {
-		if string(v.ID) == n.cfg.NodeID {
+		if string(v.ID) == e.cfg.NodeID {
 			answers <- true
 			continue
 		}
 		go func() {
-			client, err := n.clients.Get(string(v.ID), string(v.Address))
+			client, err := e.Clients.Get(string(v.ID), string(v.Address))
 			if err != nil {
 				answers <- false
 				return
 			}
 			granted, reason, err := client.Canvass(ctx, self)
 			if !granted {
-				n.logger.Debug("no support for an election", "peer", v.ID, "cause", self.Cause, "reason", reason,
+				e.cfg.Logger.Debug("no support for an election", "peer", v.ID, "cause", self.Cause, "reason", reason,
 					"error", err)
 			}
 			answers <- granted
@@ -157,55 +157,54 @@ func (n *Node) supported(self peer.Candidate, timeout time.Duration) bool {
 	return need == 0
 }
 
-// Canvass implements peer.Service.
-func (s peerService) Canvass(_ context.Context, candidate peer.Candidate) (bool, string, error) {
-	n := s.node
+// Answer is this node's answer to the canvass of a candidate: whether it supports it, or else why not.
+func (e *Elections) Answer(candidate peer.Candidate) (granted bool, why string) {
 	if candidate.Stands {
-		return n.elections.canvass.extend(candidate.ID), n.cfg.NodeID + " has not agreed, or not lately", nil
+		return e.Canvass.Extend(candidate.ID), e.cfg.NodeID + " has not agreed, or not lately"
 	}
 	// This comes first: a leader that finds no opponent must not have missed this request.
-	n.elections.asking.Add(1)
-	defer n.elections.asking.Add(-1)
-	if n.raft.State() == raft.Leader && !n.elections.hasResigned(n.raft.CurrentTerm()) {
-		return false, n.cfg.NodeID + " leads", nil
+	e.asking.Add(1)
+	defer e.asking.Add(-1)
+	if e.Raft.State() == raft.Leader && !e.HasResigned(e.Raft.CurrentTerm()) {
+		return false, e.cfg.NodeID + " leads"
 	}
-	if !membership.IsVoter(n.members.configuration(), candidate.ID) {
-		return false, candidate.ID + " is not a voter", nil
+	if !membership.IsVoter(e.Members(), candidate.ID) {
+		return false, candidate.ID + " is not a voter"
 	}
-	if n.electing() {
-		return false, n.cfg.NodeID + " takes part in an election", nil
+	if e.electing() {
+		return false, e.cfg.NodeID + " takes part in an election"
 	}
-	if n.lostElection() {
-		n.elections.canvass.endWithin(n.cfg.NodeID, 0)
+	if e.lostElection() {
+		e.Canvass.endWithin(e.cfg.NodeID, 0)
 	}
-	leader, _ := n.elections.detector.leader()
-	if leader != "" && leader != candidate.ID && leader != n.cfg.NodeID &&
-		n.elections.detector.gone(n.cfg.HeartbeatTimeout/2) == "" {
-		n.elections.kick()
-		return false, n.cfg.NodeID + " hears " + leader, nil
+	leader, _ := e.detector.leader()
+	if leader != "" && leader != candidate.ID && leader != e.cfg.NodeID &&
+		e.detector.gone(e.cfg.HeartbeatTimeout/2) == "" {
+		e.Kick()
+		return false, e.cfg.NodeID + " hears " + leader
 	}
-	if leader == "" && n.elections.detector.gone(0) == "" {
+	if leader == "" && e.detector.gone(0) == "" {
 		// This node may have just started, and not have heard from the leader yet.
-		return false, n.cfg.NodeID + " has not looked for a leader for long enough", nil
+		return false, e.cfg.NodeID + " has not looked for a leader for long enough"
 	}
-	n.elections.support(n.raft.CurrentTerm())
-	ok, reason := n.elections.canvass.support(candidate, n.candidate())
-	if ok && leader != "" && leader != candidate.ID && leader != n.cfg.NodeID {
+	e.support(e.Raft.CurrentTerm())
+	ok, reason := e.Canvass.Support(candidate, e.Candidate())
+	if ok && leader != "" && leader != candidate.ID && leader != e.cfg.NodeID {
 		// Raft's main loop may be reading a snapshot from the old leader, and could not vote
 		// meanwhile.
-		n.transport.Disconnect(leader)
+		e.Transport.Disconnect(leader)
 	}
-	return ok, reason, nil
+	return ok, reason
 }
 
-// candidate describes this node as a candidate.
-func (n *Node) candidate() peer.Candidate {
-	c := peer.Candidate{ID: n.cfg.NodeID, LastIndex: n.raft.LastIndex()}
-	if term, ok, err := n.logs.Term(c.LastIndex); err == nil && ok {
+// Candidate describes this node as a candidate.
+func (e *Elections) Candidate() peer.Candidate {
+	c := peer.Candidate{ID: e.cfg.NodeID, LastIndex: e.Raft.LastIndex()}
+	if term, ok, err := e.Log.Term(c.LastIndex); err == nil && ok {
 		c.LastTerm = term
 	} else {
 		// The log is empty after an installed snapshot.
-		a := n.machine.Applied()
+		a := e.Applied()
 		c.LastIndex, c.LastTerm = max(c.LastIndex, a.Index), a.Term
 	}
 	return c
@@ -214,9 +213,9 @@ func (n *Node) candidate() peer.Candidate {
 // canvassTimeout returns how long the voters have to answer. Every fourth time it is much longer,
 // for voters that are slow or far away. If it always were, a voter that is down would keep this
 // node from asking again soon.
-func (n *Node) canvassTimeout() time.Duration {
-	if n.elections.tries%4 == 3 {
-		return max(canvassTimeout, n.cfg.ElectionTimeout/2)
+func (e *Elections) canvassTimeout() time.Duration {
+	if e.tries%4 == 3 {
+		return max(canvassTimeout, e.cfg.ElectionTimeout/2)
 	}
 	return canvassTimeout
 }
@@ -225,12 +224,13 @@ func (n *Node) canvassTimeout() time.Duration {
 // paused.
 const supportMemory = 30 * time.Second
 
-func (e *elections) support(term uint64) { e.supported.Store(&support{term, time.Now()}) }
+// support records that this node may be part of an election in term.
+func (e *Elections) support(term uint64) { e.supported.Store(&support{term, time.Now()}) }
 
 // hears returns how long ago the leader of term was last heard. ok is false while this node may be
 // part of an election against that leader: from before the node considers its support until
 // supportMemory after it last gave it in this term.
-func (e *elections) hears(term uint64) (ago time.Duration, ok bool) {
+func (e *Elections) hears(term uint64) (ago time.Duration, ok bool) {
 	ago, ok = e.detector.heard(term)
 	if !ok || e.asking.Load() > 0 { // read before supported, which is set before asking goes down
 		return 0, false
@@ -239,24 +239,24 @@ func (e *elections) hears(term uint64) (ago time.Duration, ok bool) {
 	return ago, last == nil || last.term != term || time.Since(last.at) >= supportMemory
 }
 
-// supports reports whether this node may be part of an election against the leader of term, which
+// Supports reports whether this node may be part of an election against the leader of term, which
 // may be this node itself.
-func (e *elections) supports(term uint64) bool {
+func (e *Elections) Supports(term uint64) bool {
 	last := e.supported.Load()
 	return e.asking.Load() > 0 || last != nil && last.term == term && time.Since(last.at) < supportMemory
 }
 
-// heardLeader returns how long ago this node last heard the leader of term, or peer.NotHeard.
-// Staleness explains what a leader concludes from it.
-func (n *Node) heardLeader(term uint64) time.Duration {
-	ago, ok := n.elections.hears(term)
-	_, leader := n.raft.LeaderWithID()
-	if !ok || leader == "" || n.raft.State() != raft.Follower {
+// HeardLeader returns how long ago this node last heard the leader of term, or peer.NotHeard.
+// Package reads explains what a leader concludes from it.
+func (e *Elections) HeardLeader(term uint64) time.Duration {
+	ago, ok := e.hears(term)
+	_, leader := e.Raft.LeaderWithID()
+	if !ok || leader == "" || e.Raft.State() != raft.Follower {
 		return peer.NotHeard
 	}
 	// A message may have arrived and still wait for Raft's main loop, whose own timer has not seen
 	// it.
-	return max(ago, time.Since(n.raft.LastContact()))
+	return max(ago, time.Since(e.Raft.LastContact()))
 }
 
 type support struct {

@@ -1,4 +1,4 @@
-package raftnode
+package election
 
 import (
 	"testing"
@@ -11,12 +11,12 @@ import (
 func TestCanvassSupportsOneCandidateAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := &canvass{self: "n3"}
+		c := &Canvass{self: "n3"}
 		own := peer.Candidate{ID: "n3", LastTerm: 2, LastIndex: 10}
 		a := peer.Candidate{ID: "n1", LastTerm: 2, LastIndex: 10}
 		b := peer.Candidate{ID: "n2", LastTerm: 3, LastIndex: 9}
 		support := func(candidate peer.Candidate) bool {
-			ok, reason := c.support(candidate, own)
+			ok, reason := c.Support(candidate, own)
 			if !ok && reason == "" {
 				t.Error("no reason")
 			}
@@ -32,7 +32,7 @@ func TestCanvassSupportsOneCandidateAtATime(t *testing.T) {
 				t.Error("does not support the first candidate, or not twice")
 			}
 		}
-		if support(b) || c.begin(own, 0) {
+		if support(b) || c.Begin(own, 0) {
 			t.Error("supports another one, or itself, at the same time")
 		}
 		time.Sleep(supportTime)
@@ -48,29 +48,29 @@ func TestCanvassYieldsToTheBetterCandidate(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		better, worse := peer.Candidate{ID: "n1", LastTerm: 2, LastIndex: 10}, peer.Candidate{ID: "n2", LastTerm: 2, LastIndex: 10}
-		one, two := &canvass{self: "n1"}, &canvass{self: "n2"}
-		if !one.begin(better, 0) || !two.begin(worse, 0) {
+		one, two := &Canvass{self: "n1"}, &Canvass{self: "n2"}
+		if !one.Begin(better, 0) || !two.Begin(worse, 0) {
 			t.Fatal("cannot begin")
 		}
-		if ok, _ := one.support(worse, better); ok {
+		if ok, _ := one.Support(worse, better); ok {
 			t.Error("the better candidate yields")
 		}
-		if ok, reason := two.support(better, worse); !ok {
+		if ok, reason := two.Support(better, worse); !ok {
 			t.Errorf("the worse one does not: %s", reason)
 		}
-		if !one.decide() || two.decide() {
+		if !one.Decide() || two.Decide() {
 			t.Error("not just the better one decides to stand")
 		}
 		time.Sleep(supportTime)
-		if ok, _ := one.support(peer.Candidate{ID: "n3", LastTerm: 9}, better); ok {
+		if ok, _ := one.Support(peer.Candidate{ID: "n3", LastTerm: 9}, better); ok {
 			t.Error("one that decided to stand supports another candidate")
 		}
-		time.Sleep(electionSupportTime)
-		if !two.begin(worse, 0) {
+		time.Sleep(ElectionSupportTime)
+		if !two.Begin(worse, 0) {
 			t.Error("cannot begin anew when the election is over")
 		}
 		two.withdraw()
-		if ok, reason := two.support(peer.Candidate{ID: "n3", LastTerm: 2, LastIndex: 10}, worse); !ok {
+		if ok, reason := two.Support(peer.Candidate{ID: "n3", LastTerm: 2, LastIndex: 10}, worse); !ok {
 			t.Errorf("one that withdrew supports nobody: %s", reason)
 		}
 	})
@@ -83,31 +83,67 @@ func TestSupportOfACandidateThatYieldsIsShort(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		better, worse, own := peer.Candidate{ID: "n1", LastIndex: 10}, peer.Candidate{ID: "n2", LastIndex: 10}, peer.Candidate{LastIndex: 10}
-		yields, voter := &canvass{self: "n2"}, &canvass{self: "n3"}
-		yields.begin(worse, 0)
-		if ok, _ := voter.support(worse, own); !ok {
+		yields, voter := &Canvass{self: "n2"}, &Canvass{self: "n3"}
+		yields.Begin(worse, 0)
+		if ok, _ := voter.Support(worse, own); !ok {
 			t.Fatal("no support for the first one")
 		}
-		if ok, _ := yields.support(better, worse); !ok || yields.decide() {
+		if ok, _ := yields.Support(better, worse); !ok || yields.Decide() {
 			t.Fatal("the worse one does not yield")
 		}
-		if ok, _ := voter.support(better, own); ok {
+		if ok, _ := voter.Support(better, own); ok {
 			t.Error("support for two at the same time")
 		}
 		time.Sleep(supportTime)
-		if ok, reason := voter.support(better, own); !ok {
+		if ok, reason := voter.Support(better, own); !ok {
 			t.Errorf("no support for the better one: %s", reason)
 		}
-		if voter.extend("n2") || !voter.extend("n1") {
+		if voter.Extend("n2") || !voter.Extend("n1") {
 			t.Error("another one stands than it supports")
 		}
-		time.Sleep(electionSupportTime - time.Millisecond)
-		if ok, _ := voter.support(worse, own); ok {
+		time.Sleep(ElectionSupportTime - time.Millisecond)
+		if ok, _ := voter.Support(worse, own); ok {
 			t.Error("support for another one during the election")
 		}
 		time.Sleep(time.Millisecond)
-		if voter.extend("n1") {
+		if voter.Extend("n1") {
 			t.Error("support that has ended is prolonged")
 		}
 	})
+}
+
+// No voter reports that it hears its leader while it may be part of an election.
+func TestWhoSupportsAnotherDoesNotHearItsLeader(t *testing.T) {
+	t.Parallel()
+	e := New(Config{NodeID: "n2", HeartbeatTimeout: time.Second})
+	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now(), Streams: 1}}, 0)
+	if _, ok := e.hears(4); ok {
+		t.Error("a leader is heard that has only been seen")
+	}
+	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now().Add(1), Streams: 1}}, 0)
+	if ago, ok := e.hears(4); !ok || ago < 0 {
+		t.Errorf("a leader is not heard that speaks: %v", ago)
+	}
+	if _, ok := e.hears(5); ok {
+		t.Error("the leader of another term is heard")
+	}
+	e.asking.Add(1)
+	if _, ok := e.hears(4); ok {
+		t.Error("the leader is heard while a canvass is decided on")
+	}
+	e.support(4)
+	e.asking.Add(-1)
+	if _, ok := e.hears(4); ok {
+		t.Error("the leader is heard though another candidate is supported")
+	}
+	for _, s := range []support{{4, time.Now().Add(-2 * supportMemory)}, {3, time.Now()}} {
+		e.supported.Store(&s)
+		if _, ok := e.hears(4); !ok {
+			t.Errorf("the leader is not heard, though another candidate was supported only in %v", s)
+		}
+	}
+	e.detector.conclude("n1", 4, CauseResigned, time.Now())
+	if _, ok := e.hears(4); ok {
+		t.Error("a leader is heard that has resigned")
+	}
 }

@@ -1,4 +1,4 @@
-package raftnode
+package election
 
 import (
 	"context"
@@ -29,20 +29,20 @@ type candidacy struct {
 // make a node that hears nobody a candidate, and it remains one until it hears a leader. A
 // candidate ignores TimeoutNow, and if its log is the longest, no other node can win. When a
 // majority returns, the cluster would be without a leader for up to two timeouts.
-func (n *Node) watchCandidate() {
-	term := n.raft.CurrentTerm() // before the state: a later term belongs to a later candidacy
-	last := n.elections.candidacy.Load()
+func (e *Elections) watchCandidate() {
+	term := e.Raft.CurrentTerm() // before the state: a later term belongs to a later candidacy
+	last := e.candidacy.Load()
 	switch {
-	case n.raft.State() != raft.Candidate:
+	case e.Raft.State() != raft.Candidate:
 		if last.term != term || !last.since.IsZero() {
-			n.elections.candidacy.Store(&candidacy{term: term})
+			e.candidacy.Store(&candidacy{term: term})
 		}
 	case last.since.IsZero() || last.term != term:
-		n.elections.candidacy.Store(&candidacy{term: term, since: time.Now(), elects: last.elects || last.term != term})
-	case last.stuckInPreVote(n.cfg.ElectionTimeout):
-		ctx, cancel := context.WithTimeout(n.ctx, campaignTimeout)
+		e.candidacy.Store(&candidacy{term: term, since: time.Now(), elects: last.elects || last.term != term})
+	case last.stuckInPreVote(e.cfg.ElectionTimeout):
+		ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
 		defer cancel()
-		n.transport.StepDown(ctx, term)
+		e.Transport.StepDown(ctx, term)
 	}
 }
 
@@ -58,13 +58,13 @@ func (c *candidacy) stuckInPreVote(electionTimeout time.Duration) bool {
 // electing reports whether an election is under way in which this node is a candidate or was asked
 // for its vote. Another election would take votes from it, and depose its winner. A candidacy
 // counts for ElectionTimeout, which is how long a candidate waits for votes at least.
-func (n *Node) electing() bool {
-	if n.transport.VotePending() {
+func (e *Elections) electing() bool {
+	if e.Transport.VotePending() {
 		return true
 	}
-	c := n.elections.candidacy.Load()
-	return n.raft.State() == raft.Candidate && !n.lostElection() &&
-		(c.since.IsZero() || time.Since(c.since) < n.cfg.ElectionTimeout)
+	c := e.candidacy.Load()
+	return e.Raft.State() == raft.Candidate && !e.lostElection() &&
+		(c.since.IsZero() || time.Since(c.since) < e.cfg.ElectionTimeout)
 }
 
 // refusedVotes are the votes that this node was refused in its last election.
@@ -111,29 +111,28 @@ func (r *refusedVotes) lost(term uint64, voters int) bool {
 	return len(r.voters) >= (voters+1)/2 || time.Since(r.first) >= max(supportTime, r.first.Sub(r.asked))
 }
 
-// voteRefused implements peer.TransportConfig.OnVoteRefused.
-func (n *Node) voteRefused(voter string, term uint64) {
-	n.elections.refused.add(term, voter)
-	n.elections.kick()
+// VoteRefused implements peer.TransportConfig.OnVoteRefused.
+func (e *Elections) VoteRefused(voter string, term uint64) {
+	e.refused.add(term, voter)
+	e.Kick()
 }
 
-// voted implements peer.TransportConfig.OnVoted. A candidate that loses waits for a timeout before
+// Voted implements peer.TransportConfig.OnVoted. A candidate that loses waits for a timeout before
 // it tries again. The other nodes need not: a voter that received another entry after the canvass
 // refuses its vote, and can win itself. So a vote ends the support for the candidate: at once if
 // refused, and otherwise when the other voters have had as much time for theirs.
-func (n *Node) voted(candidate string, term uint64, granted bool, took time.Duration) {
-	r := n.members.raft.Load()
+func (e *Elections) Voted(candidate string, term uint64, granted bool, took time.Duration) {
 	switch {
 	case granted:
-		n.elections.canvass.endWithin(candidate, max(supportTime, took))
-	case r != nil && term >= r.CurrentTerm(): // otherwise the vote belongs to an earlier election
-		n.elections.canvass.endWithin(candidate, 0)
+		e.Canvass.endWithin(candidate, max(supportTime, took))
+	case e.attached.Load() && term >= e.Raft.CurrentTerm(): // otherwise the vote belongs to an earlier election
+		e.Canvass.endWithin(candidate, 0)
 	}
-	n.elections.kick()
+	e.Kick()
 }
 
 // lostElection reports whether this node has lost its election, although its Raft is still a
 // candidate.
-func (n *Node) lostElection() bool {
-	return n.elections.refused.lost(n.raft.CurrentTerm(), len(membership.Voters(n.members.configuration())))
+func (e *Elections) lostElection() bool {
+	return e.refused.lost(e.Raft.CurrentTerm(), len(membership.Voters(e.Members())))
 }

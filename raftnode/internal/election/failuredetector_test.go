@@ -1,4 +1,4 @@
-package raftnode
+package election
 
 import (
 	"testing"
@@ -36,11 +36,11 @@ func TestDetectorSilence(t *testing.T) {
 	quiet := leaderObservation{"n1", 4, peer.Heard{At: at(0), Streams: 2}}
 	d.observe(quiet, time.Second)
 	wantGone(t, d, "")
-	if d.gone(time.Second) != causeSilent {
+	if d.gone(time.Second) != CauseSilent {
 		t.Error("a shorter limit of the caller does not count")
 	}
 	d.observe(quiet, 600*time.Millisecond)
-	wantGone(t, d, causeSilent)
+	wantGone(t, d, CauseSilent)
 	d.observe(leaderObservation{"n1", 4, peer.Heard{At: at(time.Second), Streams: 2}}, time.Second)
 	wantGone(t, d, "")
 	if d.suspects() {
@@ -66,15 +66,15 @@ func TestDetectorDeath(t *testing.T) {
 	if !d.suspects() {
 		t.Fatal("a leader without connections is not suspected")
 	}
-	d.conclude("n2", 4, causeDead, at(time.Second))
-	d.conclude("n1", 3, causeDead, at(time.Second))
+	d.conclude("n2", 4, CauseDead, at(time.Second))
+	d.conclude("n1", 3, CauseDead, at(time.Second))
 	wantGone(t, d, "")
-	d.conclude("n1", 4, causeDead, at(time.Second))
-	wantGone(t, d, causeDead)
+	d.conclude("n1", 4, CauseDead, at(time.Second))
+	wantGone(t, d, CauseDead)
 	// The leader is heard: it was not dead.
 	d.observe(leaderObservation{"n1", 4, peer.Heard{At: at(2 * time.Second), Streams: 1, Ended: 2}}, time.Millisecond)
 	wantGone(t, d, "")
-	d.conclude("n1", 4, causeDead, at(time.Second))
+	d.conclude("n1", 4, CauseDead, at(time.Second))
 	wantGone(t, d, "")
 	if d.suspects() {
 		t.Error("a leader with a connection is suspected")
@@ -93,15 +93,15 @@ func TestDetectorDeathOfANewLeader(t *testing.T) {
 func TestDetectorResignation(t *testing.T) {
 	t.Parallel()
 	d := newDetector()
-	d.conclude("n1", 4, causeResigned, at(time.Second))
+	d.conclude("n1", 4, CauseResigned, at(time.Second))
 	// Its heartbeats continue.
 	d.observe(leaderObservation{"n1", 4, peer.Heard{At: at(2 * time.Second), Streams: 2}}, time.Millisecond)
-	wantGone(t, d, causeResigned)
+	wantGone(t, d, CauseResigned)
 	// It has not repeated the resignation for long enough.
 	d.resignationLasts = 0
 	d.observe(leaderObservation{"n1", 4, peer.Heard{At: at(3 * time.Second), Streams: 2}}, time.Millisecond)
 	wantGone(t, d, "")
-	d.conclude("n1", 4, causeResigned, at(4*time.Second))
+	d.conclude("n1", 4, CauseResigned, at(4*time.Second))
 	d.observe(leaderObservation{"n2", 5, peer.Heard{}}, time.Millisecond)
 	wantGone(t, d, "")
 }
@@ -117,5 +117,5 @@ func TestDetectorNoLeader(t *testing.T) {
 	d.observe(leaderObservation{term: 5}, 400*time.Millisecond)
 	wantGone(t, d, "")
 	d.observe(leaderObservation{term: 5}, 400*time.Millisecond)
-	wantGone(t, d, causeLeaderless)
+	wantGone(t, d, CauseLeaderless)
 }

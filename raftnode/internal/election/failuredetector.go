@@ -1,4 +1,4 @@
-package raftnode
+package election
 
 import (
 	"sync"
@@ -9,14 +9,14 @@ import (
 
 // The reasons why a node considers its leader gone.
 const (
-	// causeDead: the leader's connections ended, and nothing listens at its address.
-	causeDead = "dead"
-	// causeResigned: the leader said so, or a new process with its id answers and does not lead.
-	causeResigned = "resigned"
-	// causeSilent: the node has not heard from the leader for silenceLimit.
-	causeSilent = "silent"
-	// causeLeaderless: the node has known no leader for leaderlessLimit.
-	causeLeaderless = "leaderless"
+	// CauseDead: the leader's connections ended, and nothing listens at its address.
+	CauseDead = "dead"
+	// CauseResigned: the leader said so, or a new process with its id answers and does not lead.
+	CauseResigned = "resigned"
+	// CauseSilent: the node has not heard from the leader for silenceLimit.
+	CauseSilent = "silent"
+	// CauseLeaderless: the node has known no leader for leaderlessLimit.
+	CauseLeaderless = "leaderless"
 )
 
 // leaderObservation is what a node sees of its leader at one moment.
@@ -45,7 +45,7 @@ type failureDetector struct {
 	heardAt time.Time
 	// quiet is how long the leader has been silent, or how long there has been none.
 	quiet time.Duration
-	// cause is causeDead or causeResigned once the node knows it of the leader, since concluded.
+	// cause is CauseDead or CauseResigned once the node knows it of the leader, since concluded.
 	cause     string
 	concluded time.Time
 	// endedBefore counts the connections that had ended when the leader was last heard.
@@ -71,7 +71,7 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 	case now.leader != "" && (now.heard.At.After(before.heard.At) || now.heard.Busy):
 		// The leader is alive. That refutes an earlier conclusion, except a recent resignation.
 		d.quiet, d.heardAt = 0, time.Now()
-		if d.cause == causeDead || d.cause == causeResigned && time.Since(d.concluded) >= d.resignationLasts {
+		if d.cause == CauseDead || d.cause == CauseResigned && time.Since(d.concluded) >= d.resignationLasts {
 			d.cause = ""
 		}
 		if now.heard.Streams > 0 {
@@ -94,13 +94,13 @@ func (d *failureDetector) gone(limit time.Duration) string {
 	}
 	switch {
 	case d.seen.leader == "" && d.quiet >= d.leaderlessLimit:
-		return causeLeaderless
+		return CauseLeaderless
 	case d.seen.leader == "":
 		return ""
 	case d.cause != "":
 		return d.cause
 	case d.quiet >= limit:
-		return causeSilent
+		return CauseSilent
 	}
 	return ""
 }
