@@ -5,17 +5,17 @@ import (
 
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
+	"tidemark/raftnode/internal/reads"
 )
 
 // Metrics holds the Prometheus metrics of one node.
 type Metrics struct {
-	proposer     proposer.Metrics
-	election     election.Metrics
+	proposer proposer.Metrics
+	election election.Metrics
+	reads    reads.Metrics
+
 	voidEntries  prometheus.Counter
 	applySeconds prometheus.Histogram
-
-	readIndexRounds  *prometheus.CounterVec
-	readIndexSeconds prometheus.Histogram
 
 	snapshotsTaken, snapshotsSent, snapshotsInstalled prometheus.Counter
 	snapshotBytesSent, snapshotBytesReceived          prometheus.Counter
@@ -71,9 +71,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	m.voidEntries = counter("void_entries_total",
 		"Entries applied without effect because leadership changed while they were proposed.")
 	m.applySeconds = histogram("apply_seconds", "Time to apply one batch of committed entries.", latencyBuckets)
-	m.readIndexRounds = counters("read_index_rounds_total",
+	m.reads.Rounds = counters("read_index_rounds_total",
 		"Read index rounds, by who answered: leader or follower, and failed ones.", "role")
-	m.readIndexSeconds = histogram("read_index_seconds", "Duration of a read index round.", latencyBuckets)
+	m.reads.Seconds = histogram("read_index_seconds", "Duration of a read index round.", latencyBuckets)
 	m.snapshotsTaken = counter("snapshots_taken_total",
 		"Local snapshots: the state was made durable to shorten the log.")
 	m.snapshotsSent = counter("snapshots_sent_total", "Snapshots opened for a follower.")

@@ -34,6 +34,7 @@ import (
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/raftlogger"
+	"tidemark/raftnode/internal/reads"
 	"tidemark/raftnode/peer"
 )
 
@@ -75,8 +76,7 @@ type Node struct {
 	leaderView *leaderView
 	leader     *leaderWatch
 	elections  *election.Elections
-	staleness  staleness
-	planted    plantedNode
+	reads      *reads.Reads
 	watchdog   *watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
@@ -86,9 +86,6 @@ type Node struct {
 	kept keptSnapshot
 	// stall is nil while entries are committed, or none is due.
 	stall atomic.Pointer[stall]
-
-	leaderReads   sharedRounds[readPoint]
-	followerReads sharedRounds[readPoint]
 
 	drained     atomic.Bool
 	stopOnce    sync.Once
@@ -117,7 +114,6 @@ func Open(cfg Config) (node *Node, err error) {
 	}
 	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)
-	n.leaderReads.run, n.followerReads.run = n.leaderRound, n.followerRound
 	defer func() {
 		if err != nil {
 			n.cancel(err)
@@ -313,7 +309,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.leader.learnClientAddress)
 	n.tasks.Go(n.elections.Run)
 	n.tasks.Go(n.clockSync.Run)
-	n.tasks.Go(n.probeStaleness)
+	n.tasks.Go(n.reads.Probe)
 	n.tasks.Go(n.watchFollowers)
 	n.tasks.Go(n.watchCommits)
 	n.tasks.Go(n.watchHeartbeats)
@@ -397,7 +393,7 @@ func (n *Node) snapshot(ctx context.Context) error {
 
 // WaitApplied returns nil once this node's state machine has applied index. The index must come
 // from ReadIndex, Proposal.Position or an Applied record, which only return indexes of commands and
-// configurations. Raft's own no-op entries never reach a state machine; readindex.go explains why a
+// configurations. Raft's own no-op entries never reach a state machine; package reads explains why a
 // read index is never one of theirs.
 func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 	return n.waitApplied(ctx, index)

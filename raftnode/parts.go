@@ -3,6 +3,7 @@ package raftnode
 import (
 	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/internal/election"
+	"tidemark/raftnode/internal/reads"
 )
 
 // buildParts builds the parts that need Raft, each after those that it uses. It starts nothing.
@@ -43,6 +44,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 		notify:      notify,
 	}
 	n.attachElections()
+	n.reads = n.newReads()
 }
 
 func newElections(env *environment) *election.Elections {
@@ -71,5 +73,26 @@ func (n *Node) attachElections() {
 		Applied:    n.machine.Applied,
 		TakesPart:  func() bool { return !n.stopping.Load() && n.cluster.Belongs() },
 		Standstill: n.watchdog.standstill,
+	})
+}
+
+func (n *Node) newReads() *reads.Reads {
+	return reads.New(reads.Config{
+		NodeID:           n.cfg.NodeID,
+		HeartbeatTimeout: n.cfg.HeartbeatTimeout,
+		PeerTimeout:      n.cfg.PeerTimeout,
+		ProbeInterval:    n.cfg.ProbeInterval,
+		Metrics:          n.metrics.reads,
+		Context:          n.ctx,
+		Stopping:         n.stopping.Load,
+		Raft:             n.raft,
+		Leadership:       n.leadership,
+		Clients:          n.clients,
+		Members:          n.members.configuration,
+		LeaderChanged:    n.leader.changes,
+		SupportsElection: n.elections.Supports,
+		Applied:          n.machine.Applied,
+		WaitApplied:      n.environment.waitApplied,
+		Progress:         n.fsm.progress,
 	})
 }

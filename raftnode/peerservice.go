@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"tidemark"
 	"tidemark/raftnode/peer"
 )
@@ -29,11 +27,7 @@ func (s peerService) Term(context.Context) (term uint64, heard time.Duration, er
 
 // ReadIndex implements peer.Service.
 func (s peerService) ReadIndex(ctx context.Context, follower string, itsTerm uint64) (index, term uint64, err error) {
-	if s.node.raft.State() != raft.Leader {
-		return 0, 0, tidemark.ErrNotLeader
-	}
-	point, err := s.node.readIndexFor(ctx, follower, itsTerm)
-	return point.index, point.term, err
+	return s.node.reads.IndexFor(ctx, follower, itsTerm)
 }
 
 // Canvass implements peer.Service.

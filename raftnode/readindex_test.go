@@ -100,7 +100,7 @@ func testFollowersReadWithoutARoundOfTheLeader(t *testing.T) {
 		c := newCluster(t, logstore.WAL, size, func(cfg *Config) { cfg.ProbeInterval = time.Hour })
 		c.propose("a")
 		leader := c.leader()
-		before := counterValue(t, leader.metrics.readIndexRounds.WithLabelValues("leader"))
+		before := counterValue(t, leader.metrics.reads.Rounds.WithLabelValues("leader"))
 		for _, node := range c.followers(leader) {
 			eventually(t, "it knows the leader", func() bool {
 				_, ok := node.Leader()
@@ -110,7 +110,7 @@ func testFollowersReadWithoutARoundOfTheLeader(t *testing.T) {
 				t.Fatal(node.id, index, err)
 			}
 		}
-		rounds := counterValue(t, leader.metrics.readIndexRounds.WithLabelValues("leader")) - before
+		rounds := counterValue(t, leader.metrics.reads.Rounds.WithLabelValues("leader")) - before
 		if (rounds == 0) != (size == 3) {
 			t.Errorf("with %d nodes, the leader ran %v rounds for its followers", size, rounds)
 		}
@@ -159,8 +159,8 @@ func testReadersShareRounds(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, func(cfg *Config) { cfg.ProbeInterval = time.Hour })
 	c.propose("a")
 	for _, node := range c.nodes {
-		before := counterValue(t, node.metrics.readIndexRounds.WithLabelValues("leader")) +
-			counterValue(t, node.metrics.readIndexRounds.WithLabelValues("follower"))
+		before := counterValue(t, node.metrics.reads.Rounds.WithLabelValues("leader")) +
+			counterValue(t, node.metrics.reads.Rounds.WithLabelValues("follower"))
 		const readers = 2000
 		var wg sync.WaitGroup
 		for range readers {
@@ -171,8 +171,8 @@ func testReadersShareRounds(t *testing.T) {
 			})
 		}
 		wg.Wait()
-		rounds := counterValue(t, node.metrics.readIndexRounds.WithLabelValues("leader")) +
-			counterValue(t, node.metrics.readIndexRounds.WithLabelValues("follower")) - before
+		rounds := counterValue(t, node.metrics.reads.Rounds.WithLabelValues("leader")) +
+			counterValue(t, node.metrics.reads.Rounds.WithLabelValues("follower")) - before
 		if rounds > readers/4 {
 			t.Errorf("%s: %v rounds for %d readers", node.id, rounds, readers)
 		}

@@ -43,7 +43,7 @@ func (n *Node) Ready() error {
 	if _, id := n.raft.LeaderWithID(); id == "" {
 		return n.noLeader()
 	}
-	if n.staleness.last.Load() == nil {
+	if !n.reads.HasCaughtUp() {
 		return cmp.Or(n.commitStall(), tidemark.ErrNotCaughtUp)
 	}
 	return cmp.Or(n.reachesLeader(), n.commitStall())

@@ -1,16 +1,12 @@
-package raftnode
+package reads
 
 import (
 	"context"
 	"math"
-	"sync/atomic"
 	"time"
 
 	"tidemark/internal/failstop/pause"
 )
-
-// staleness holds the last moment up to which this node is known to have everything.
-type staleness struct{ last atomic.Pointer[caughtUp] }
 
 // caughtUp says that the node has everything that was acknowledged before at. The leader of term
 // confirmed it. A majority will not elect another leader before unopposed.
@@ -22,6 +18,9 @@ type caughtUp struct {
 
 // Never is the staleness of a node that has not caught up since it started.
 const Never = time.Duration(math.MaxInt64)
+
+// HasCaughtUp reports whether this node has caught up once since it started.
+func (r *Reads) HasCaughtUp() bool { return r.fresh.Load() != nil }
 
 // Staleness returns how old the data of this node may be. The node has everything that was
 // acknowledged, or shown by a linearizable read, longer ago than that. The result is 0 on a leader
@@ -42,8 +41,8 @@ const Never = time.Duration(math.MaxInt64)
 //   - In an election by the library's timers, each majority shares a voter with ours. That voter
 //     refuses its vote while it knows a leader. It starts an election or forgets the leader no
 //     earlier than HeartbeatTimeout after c.
-//   - An early election needs a canvass with a majority, which also shares a voter with ours. That
-//     voter agrees because of silence only after HeartbeatTimeout/2, counted from c or later, and
+//   - An early election (package election) needs a canvass with a majority, which also shares a voter with ours.
+//     That voter agrees because of silence only after HeartbeatTimeout/2, counted from c or later, and
 //     because of a death or a resignation only when it knows of one. This process is alive, and
 //     does not return 0 after it has resigned. A voter that has agreed in T does not report for
 //     supportMemory that it hears the leader of T. When it reports it again, the election that it
@@ -57,40 +56,40 @@ const Never = time.Duration(math.MaxInt64)
 // forgets its leader by restarting within half a HeartbeatTimeout, that no process is paused for
 // supportMemory between a canvass and the election, and that no TimeoutNow of an earlier term takes
 // effect in this one. A linearizable read assumes none of that: it asks.
-func (n *Node) Staleness() time.Duration {
-	fresh := n.staleness.last.Load()
+func (r *Reads) Staleness() time.Duration {
+	fresh := r.fresh.Load()
 	if fresh == nil {
 		return Never
 	}
 	// No node shows an entry before its leader has committed it.
-	if n.leadership.Keeps(fresh.term) &&
-		n.machine.Applied().Index >= n.raft.CommitIndex() && time.Now().Before(fresh.unopposed) {
+	if r.cfg.Leadership.Keeps(fresh.term) &&
+		r.cfg.Applied().Index >= r.cfg.Raft.CommitIndex() && time.Now().Before(fresh.unopposed) {
 		return 0
 	}
 	return time.Since(fresh.at)
 }
 
-// probeStaleness keeps asking for a read index. Once this node has applied it, the node has
+// Probe keeps asking for a read index. Once this node has applied it, the node has
 // everything that was acknowledged before the question.
-func (n *Node) probeStaleness() {
+func (r *Reads) Probe() {
 	for {
-		if fresh, ok := n.probeOnce(); ok {
-			n.staleness.last.Store(&fresh)
+		if fresh, ok := r.probeOnce(); ok {
+			r.fresh.Store(&fresh)
 		}
-		if !pause.For(n.ctx, n.cfg.ProbeInterval) {
+		if !pause.For(r.cfg.Context, r.cfg.ProbeInterval) {
 			return
 		}
 	}
 }
 
-func (n *Node) probeOnce() (fresh caughtUp, ok bool) {
+func (r *Reads) probeOnce() (fresh caughtUp, ok bool) {
 	asked := time.Now()
-	point, err := n.readIndex(n.ctx)
+	point, err := r.readIndex(r.cfg.Context)
 	if err != nil {
 		return fresh, false
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
 	defer cancel()
-	err = n.waitApplied(ctx, point.index)
+	err = r.cfg.WaitApplied(ctx, point.index)
 	return caughtUp{plantedProbeTime(asked), point.term, point.unopposed}, err == nil
 }

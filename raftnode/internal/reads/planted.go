@@ -1,7 +1,6 @@
-package raftnode
+package reads
 
 import (
-	"sync/atomic"
 	"time"
 
 	"tidemark/internal/planted"
@@ -9,11 +8,6 @@ import (
 
 // Planted bugs of reads: faults that test builds contain on purpose. See package internal/planted.
 // This node has no leader lease: only the planted bug ClockLease takes one.
-
-// plantedNode is the state that planted bugs keep in a Node.
-type plantedNode struct {
-	lease atomic.Pointer[plantedLease]
-}
 
 // plantedLease belongs to the planted bug ClockLease: a leader that a majority has confirmed once
 // answers linearizable reads by its own clock for plantedLeaseTime, unless it hears of a newer
@@ -27,27 +21,27 @@ type plantedLease struct {
 const plantedLeaseTime = 12 * time.Second
 
 // plantedTakeLease starts the lease of the planted bug ClockLease when a read index round succeeds.
-func (n *Node) plantedTakeLease(at time.Time, term uint64, err error) {
+func (r *Reads) plantedTakeLease(at time.Time, term uint64, err error) {
 	if planted.Is(planted.ClockLease) && err == nil {
-		n.planted.lease.Store(&plantedLease{at, term})
+		r.plantedLease.Store(&plantedLease{at, term})
 	}
 }
 
 // plantedReadPoint answers a linearizable read with what this node has applied. The planted bug
 // NoReadIndex always does, and ClockLease does while the lease lasts. The check "stale-read" finds
 // both.
-func (n *Node) plantedReadPoint() (point readPoint, ok bool) {
+func (r *Reads) plantedReadPoint() (point readPoint, ok bool) {
 	if !planted.Is(planted.NoReadIndex) && !planted.Is(planted.ClockLease) {
 		return point, false
 	}
-	term := n.raft.CurrentTerm()
+	term := r.cfg.Raft.CurrentTerm()
 	if planted.Is(planted.ClockLease) {
-		lease := n.planted.lease.Load()
+		lease := r.plantedLease.Load()
 		if lease == nil || lease.term != term || time.Since(lease.at) >= plantedLeaseTime {
 			return point, false
 		}
 	}
-	return readPoint{index: n.machine.Applied().Index, term: term}, true
+	return readPoint{index: r.cfg.Applied().Index, term: term}, true
 }
 
 // plantedProbeTime returns when a staleness probe counts from: asked. The planted bug

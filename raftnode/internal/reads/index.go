@@ -1,4 +1,4 @@
-package raftnode
+package reads
 
 import (
 	"context"
@@ -47,58 +47,64 @@ type readPoint struct {
 	unopposed   time.Time
 }
 
-// ReadIndex returns an index that covers every write that was acknowledged, and every linearizable
-// read that was answered, before the call. A follower asks the leader for it. Calls that arrive
-// during a round share the next one. The error wraps tidemark.ErrNoLeader if no leader is known or
-// the leader does not answer, and tidemark.ErrStopping if the node stops.
-func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
-	point, err := n.readIndex(ctx)
+// Index returns a read index for this node's own reads; raftnode.Node.ReadIndex lists the errors.
+func (r *Reads) Index(ctx context.Context) (uint64, error) {
+	point, err := r.readIndex(ctx)
 	return point.index, err
 }
 
-func (n *Node) readIndex(ctx context.Context) (readPoint, error) {
-	if n.stopping.Load() {
+// IndexFor returns a read index and its term for a follower, like peer.Service.ReadIndex.
+func (r *Reads) IndexFor(ctx context.Context, follower string, itsTerm uint64) (index, term uint64, err error) {
+	if r.cfg.Raft.State() != raft.Leader {
+		return 0, 0, tidemark.ErrNotLeader
+	}
+	point, err := r.readIndexFor(ctx, follower, itsTerm)
+	return point.index, point.term, err
+}
+
+func (r *Reads) readIndex(ctx context.Context) (readPoint, error) {
+	if r.cfg.Stopping() {
 		return readPoint{}, tidemark.ErrStopping
 	}
-	if point, ok := n.plantedReadPoint(); ok {
+	if point, ok := r.plantedReadPoint(); ok {
 		return point, nil
 	}
-	if n.raft.State() == raft.Leader {
-		point, err := n.leaderReads.wait(ctx)
+	if r.cfg.Raft.State() == raft.Leader {
+		point, err := r.leaderReads.wait(ctx)
 		if errors.Is(err, tidemark.ErrNotLeader) {
 			err = fmt.Errorf("%w: this node has just lost leadership", tidemark.ErrNoLeader)
 		}
 		return point, err
 	}
-	return n.followerReads.wait(ctx)
+	return r.followerReads.wait(ctx)
 }
 
 // leaderRound runs one round on the leader.
-func (n *Node) leaderRound() (readPoint, error) {
+func (r *Reads) leaderRound() (readPoint, error) {
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
 	defer cancel()
-	point, err := n.confirmLeadership(ctx, n.majorityAtMost)
-	n.plantedTakeLease(start, point.term, err)
-	n.countRound("leader", start, err)
+	point, err := r.confirmLeadership(ctx, r.majorityAtMost)
+	r.plantedTakeLease(start, point.term, err)
+	r.countRound("leader", start, err)
 	return point, err
 }
 
 // readIndexFor answers a follower, which was in its term when it began to ask.
-func (n *Node) readIndexFor(ctx context.Context, follower string, itsTerm uint64) (readPoint, error) {
-	if itsTerm == 0 || !n.isMajorityWith(follower) {
-		return n.leaderReads.wait(ctx)
+func (r *Reads) readIndexFor(ctx context.Context, follower string, itsTerm uint64) (readPoint, error) {
+	if itsTerm == 0 || !r.isMajorityWith(follower) {
+		return r.leaderReads.wait(ctx)
 	}
-	return n.confirmLeadership(ctx, func(_ context.Context, term uint64) (unopposed time.Time, err error) {
+	return r.confirmLeadership(ctx, func(_ context.Context, term uint64) (unopposed time.Time, err error) {
 		return time.Time{}, termAtMost(follower, itsTerm, term)
 	})
 }
 
 // isMajorityWith reports whether this node and another one are a majority of the voters.
-func (n *Node) isMajorityWith(other string) bool {
-	all, both := membership.Voters(n.members.configuration()), 0
+func (r *Reads) isMajorityWith(other string) bool {
+	all, both := membership.Voters(r.cfg.Members()), 0
 	for _, v := range all {
-		if id := string(v.ID); id == n.cfg.NodeID || id == other {
+		if id := string(v.ID); id == r.cfg.NodeID || id == other {
 			both++
 		}
 	}
@@ -106,32 +112,32 @@ func (n *Node) isMajorityWith(other string) bool {
 }
 
 // confirmLeadership takes the steps above, with majorityAtMost for the third.
-func (n *Node) confirmLeadership(
+func (r *Reads) confirmLeadership(
 	ctx context.Context, majorityAtMost func(context.Context, uint64) (time.Time, error),
 ) (readPoint, error) {
-	term := n.raft.CurrentTerm()
-	if err := n.established(ctx, term); err != nil {
+	term := r.cfg.Raft.CurrentTerm()
+	if err := r.established(ctx, term); err != nil {
 		return readPoint{}, err
 	}
-	index := n.raft.CommitIndex()
+	index := r.cfg.Raft.CommitIndex()
 	unopposed, err := majorityAtMost(ctx, term)
 	if err != nil {
 		return readPoint{}, err
 	}
-	if !n.leadership.Leads(term) {
+	if !r.cfg.Leadership.Leads(term) {
 		return readPoint{}, tidemark.ErrNotLeader
 	}
 	return readPoint{index, term, unopposed}, nil
 }
 
 // established waits until the state machine has applied an entry of term, which this node leads.
-func (n *Node) established(ctx context.Context, term uint64) error {
+func (r *Reads) established(ctx context.Context, term uint64) error {
 	for {
-		progress, changed := n.fsm.progress(), n.LeaderChanged()
-		if !n.leadership.Leads(term) {
+		progress, changed := r.cfg.Progress(), r.cfg.LeaderChanged()
+		if !r.cfg.Leadership.Leads(term) {
 			return tidemark.ErrNotLeader
 		}
-		if n.machine.Applied().Term == term {
+		if r.cfg.Applied().Term == term {
 			return nil
 		}
 		select {
@@ -148,10 +154,10 @@ func (n *Node) established(ctx context.Context, term uint64) error {
 // configuration that could elect the next leader, so the majorities share a node. Until unopposed,
 // none of that majority will support the election of another leader. It is zero if there is no such
 // time; see Staleness.
-func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.Time, err error) {
+func (r *Reads) majorityAtMost(ctx context.Context, term uint64) (unopposed time.Time, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := membership.Voters(n.members.configuration())
+	all := membership.Voters(r.cfg.Members())
 	need := len(all)/2 + 1
 	type answer struct {
 		heard time.Duration
@@ -160,21 +166,21 @@ func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.
 	answers := make(chan answer, len(all))
 	asked := time.Now()
 	for _, v := range all {
-		if string(v.ID) == n.cfg.NodeID {
+		if string(v.ID) == r.cfg.NodeID {
 			own := answer{}
-			if n.elections.Supports(term) {
+			if r.cfg.SupportsElection(term) {
 				own.heard = peer.NotHeard
 			}
 			answers <- own
 			continue
 		}
 		go func() {
-			heard, err := n.askTerm(ctx, v, term)
+			heard, err := r.askTerm(ctx, v, term)
 			answers <- answer{heard, err}
 		}()
 	}
 	var errs []error
-	unopposed = asked.Add(n.cfg.HeartbeatTimeout / 2)
+	unopposed = asked.Add(r.cfg.HeartbeatTimeout / 2)
 	for range all {
 		a := <-answers
 		if errors.Is(a.err, tidemark.ErrNotLeader) {
@@ -184,7 +190,7 @@ func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.
 			errs = append(errs, a.err)
 			continue
 		}
-		if until := asked.Add(n.cfg.HeartbeatTimeout/2 - a.heard); a.heard < 0 {
+		if until := asked.Add(r.cfg.HeartbeatTimeout/2 - a.heard); a.heard < 0 {
 			unopposed = time.Time{}
 		} else if until.Before(unopposed) {
 			unopposed = until
@@ -199,8 +205,8 @@ func (n *Node) majorityAtMost(ctx context.Context, term uint64) (unopposed time.
 
 // askTerm returns how long ago the voter heard the leader of term, or peer.NotHeard. The error
 // wraps tidemark.ErrNotLeader if the voter is in a later term.
-func (n *Node) askTerm(ctx context.Context, v raft.Server, term uint64) (heard time.Duration, err error) {
-	client, err := n.clients.Get(string(v.ID), string(v.Address))
+func (r *Reads) askTerm(ctx context.Context, v raft.Server, term uint64) (heard time.Duration, err error) {
+	client, err := r.cfg.Clients.Get(string(v.ID), string(v.Address))
 	if err != nil {
 		return peer.NotHeard, err
 	}
@@ -223,38 +229,38 @@ func termAtMost(other string, theirs, term uint64) error {
 }
 
 // followerRound asks the leader for a read index.
-func (n *Node) followerRound() (readPoint, error) {
+func (r *Reads) followerRound() (readPoint, error) {
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	ctx, cancel := context.WithTimeout(r.cfg.Context, r.cfg.PeerTimeout)
 	defer cancel()
-	point, err := n.askLeader(ctx)
-	n.countRound("follower", start, err)
+	point, err := r.askLeader(ctx)
+	r.countRound("follower", start, err)
 	return point, err
 }
 
-func (n *Node) askLeader(ctx context.Context) (readPoint, error) {
-	own := n.raft.CurrentTerm()
-	address, id := n.raft.LeaderWithID()
-	if id == "" || string(id) == n.cfg.NodeID {
+func (r *Reads) askLeader(ctx context.Context) (readPoint, error) {
+	own := r.cfg.Raft.CurrentTerm()
+	address, id := r.cfg.Raft.LeaderWithID()
+	if id == "" || string(id) == r.cfg.NodeID {
 		return readPoint{}, tidemark.ErrNoLeader
 	}
-	client, err := n.clients.Get(string(id), string(address))
+	client, err := r.cfg.Clients.Get(string(id), string(address))
 	if err != nil {
 		return readPoint{}, fmt.Errorf("%w: %w", tidemark.ErrNoLeader, err)
 	}
-	index, term, err := client.ReadIndex(ctx, n.cfg.NodeID, own)
+	index, term, err := client.ReadIndex(ctx, r.cfg.NodeID, own)
 	if err != nil {
 		return readPoint{}, fmt.Errorf("%w: ask %s for a read index: %w", tidemark.ErrNoLeader, id, err)
 	}
 	return readPoint{index: index, term: term}, nil
 }
 
-func (n *Node) countRound(role string, start time.Time, err error) {
+func (r *Reads) countRound(role string, start time.Time, err error) {
 	if err != nil {
 		role = "failed"
 	}
-	n.metrics.readIndexRounds.WithLabelValues(role).Inc()
+	r.cfg.Metrics.Rounds.WithLabelValues(role).Inc()
 	if err == nil {
-		n.metrics.readIndexSeconds.Observe(time.Since(start).Seconds())
+		r.cfg.Metrics.Seconds.Observe(time.Since(start).Seconds())
 	}
 }

@@ -1,0 +1,85 @@
+// Package reads tells a node when it may answer a read from its own state: at which index a read is linearizable, and
+// how stale its state may be. index.go and staleness.go each have their proof.
+package reads
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"tidemark/internal/raftlog"
+	"tidemark/raftnode/peer"
+)
+
+// Config is all that Reads knows of its node.
+type Config struct {
+	// NodeID and the times are those of raftnode.Config.
+	NodeID                                       string
+	HeartbeatTimeout, PeerTimeout, ProbeInterval time.Duration
+	Metrics                                      Metrics
+	// Context ends when the node stops. Stopping reports whether its shutdown has begun.
+	Context  context.Context
+	Stopping func() bool
+
+	Raft       Raft
+	Leadership Leadership
+	Clients    *peer.Clients
+	// Members returns the latest configuration.
+	Members func() raft.Configuration
+	// LeaderChanged returns a channel that is closed when the leader changes.
+	LeaderChanged func() <-chan struct{}
+	// SupportsElection reports whether this node may be part of an election against the leader of term.
+	SupportsElection func(term uint64) bool
+
+	// Applied and WaitApplied are those of the state machine. Progress returns a channel that is closed when it has
+	// applied more entries.
+	Applied     func() raftlog.Applied
+	WaitApplied func(ctx context.Context, index uint64) error
+	Progress    func() <-chan struct{}
+}
+
+// Raft is the part of *raft.Raft that reads need. VerifyLeader is missing on purpose.
+type Raft interface {
+	State() raft.RaftState
+	CurrentTerm() uint64
+	CommitIndex() uint64
+	LeaderWithID() (raft.ServerAddress, raft.ServerID)
+}
+
+// Leadership is what this node knows of its own leading.
+type Leadership interface {
+	// Leads reports whether Raft leads in term.
+	Leads(term uint64) bool
+	// Keeps reports whether this node leads in term, and has neither resigned nor told another one to start an
+	// election.
+	Keeps(term uint64) bool
+}
+
+// Metrics are what Reads measures.
+type Metrics struct {
+	// Rounds has the role of this node as its label, or "failed". Seconds is the time of the rounds that succeed.
+	Rounds  *prometheus.CounterVec
+	Seconds prometheus.Histogram
+}
+
+// Reads serves the reads of one node. All methods are safe for concurrent use.
+type Reads struct {
+	cfg Config
+
+	leaderReads, followerReads sharedRounds[readPoint]
+	// fresh is the last moment up to which this node is known to have everything.
+	fresh atomic.Pointer[caughtUp]
+	// plantedLease stays nil outside test builds; see planted.go.
+	plantedLease atomic.Pointer[plantedLease]
+}
+
+// New starts nothing. Staleness needs a goroutine that runs Probe.
+func New(cfg Config) *Reads {
+	r := &Reads{cfg: cfg}
+	r.leaderReads.run = r.leaderRound
+	r.followerReads.run = r.followerRound
+	return r
+}

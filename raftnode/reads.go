@@ -1,0 +1,26 @@
+package raftnode
+
+import (
+	"context"
+	"time"
+
+	"tidemark/raftnode/internal/reads"
+)
+
+// ReadIndex returns an index that covers every write that was acknowledged, and every linearizable
+// read that was answered, before the call. A follower asks the leader for it. Calls that arrive
+// during a round share the next one. The error wraps tidemark.ErrNoLeader if no leader is known or
+// the leader does not answer, and tidemark.ErrStopping if the node stops.
+func (n *Node) ReadIndex(ctx context.Context) (uint64, error) { return n.reads.Index(ctx) }
+
+// Never is the staleness of a node that has not caught up since it started.
+const Never = reads.Never
+
+// Staleness returns how old the data of this node may be. The node has everything that was
+// acknowledged, or shown by a linearizable read, longer ago than that. The result is 0 on a leader
+// that has applied everything committed, as long as a majority of the voters will not elect another
+// leader. It is Never if the node has not caught up since it started.
+//
+// The result 0 assumes that HeartbeatTimeout is the same on all nodes, and that monotonic clocks run equally fast.
+// internal/reads/staleness.go has the proof, with all its assumptions. A linearizable read assumes none of that.
+func (n *Node) Staleness() time.Duration { return n.reads.Staleness() }
