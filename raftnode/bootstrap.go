@@ -37,8 +37,19 @@ const (
 	introduceFastCount                       = 50
 )
 
-// formation is what a node knows about the cluster that it is to form.
+// formation forms a cluster with the other first members.
 type formation struct {
+	*environment
+	// incarnation is that of this node's data directory.
+	incarnation string
+	cluster     *datadir.Cluster
+	logs        Logs
+	registry    *peer.FileRegistry
+	members     *memberView
+	clients     *peer.Clients
+	// onFormed is called when the cluster has formed.
+	onFormed func()
+
 	mu sync.Mutex
 	// plan is the cluster that the node would form now, or zero. reason is why it does not form it
 	// yet.
@@ -63,67 +74,64 @@ func hasData(logs Logs, machine StateMachine) bool {
 	return logs.LastIndex() > 0 || machine.Applied().Index > 0
 }
 
-// JoinOnly makes a node without a cluster join this cluster and no other. Zero allows any cluster.
-func (n *Node) JoinOnly(id tidemark.ClusterID) { n.cluster.JoinOnly(id) }
-
-// form forms a cluster as soon as the other first members agree.
-func (n *Node) form() {
+// run forms a cluster as soon as the other first members agree.
+func (f *formation) run(r *raft.Raft) {
 	told := ""
-	for asked := 0; n.cluster.ShouldForm(); asked++ {
-		members, err := n.agree()
+	for asked := 0; f.cluster.ShouldForm(); asked++ {
+		members, err := f.agree()
 		if err == nil {
-			if err := n.startCluster(members); err != nil && n.ctx.Err() == nil {
-				n.cfg.Fatal(fmt.Errorf("form a cluster: %w", err))
+			if err := f.startCluster(r, members); err != nil && f.ctx.Err() == nil {
+				f.cfg.Fatal(fmt.Errorf("form a cluster: %w", err))
 			}
 			return
 		}
-		if n.ctx.Err() != nil {
+		if f.ctx.Err() != nil {
 			return
 		}
 		if text := err.Error(); asked >= introduceFastCount && text != told {
-			n.logger.Warn("the cluster has not formed yet", "error", err)
+			f.logger.Warn("the cluster has not formed yet", "error", err)
 			told = text
 		}
 		interval := introduceInterval
 		if asked >= introduceFastCount {
 			interval = introduceSlowInterval
 		}
-		if !pause.For(n.ctx, interval) {
+		if !pause.For(f.ctx, interval) {
 			return
 		}
 	}
 }
 
 // startCluster records that the cluster exists, and writes the first log entry.
-func (n *Node) startCluster(members []peer.FirstMember) error {
-	if err := n.cluster.Form(members); err != nil {
+func (f *formation) startCluster(r *raft.Raft, members []peer.FirstMember) error {
+	if err := f.cluster.Form(members); err != nil {
 		return err
 	}
-	if err := n.rememberFirstMembers(members); err != nil {
+	if err := f.rememberFirstMembers(members); err != nil {
 		return err
 	}
-	if n.cluster.Restored() == "" {
+	if f.cluster.Restored() == "" {
 		// Another member may already lead, and have sent the first entry or asked for a vote.
-		if err := n.raft.BootstrapCluster(membership.Configuration(members)).Error(); err != nil &&
+		if err := r.BootstrapCluster(membership.Configuration(members)).Error(); err != nil &&
 			!errors.Is(err, raft.ErrCantBootstrap) {
 			return err
 		}
 	}
-	n.logger.Info("formed a cluster", "cluster_id", n.cluster.ID().String(),
+	f.logger.Info("formed a cluster", "cluster_id", f.cluster.ID().String(),
 		"members", membership.Format(members))
-	n.members.refresh()
-	n.elections.Kick()
+	f.members.refresh()
+	f.onFormed()
 	return nil
 }
 
 // rememberFirstMembers records the data directories of the other first members. A member that
 // returns with another one has lost its data.
-func (n *Node) rememberFirstMembers(members []peer.FirstMember) error {
+func (f *formation) rememberFirstMembers(members []peer.FirstMember) error {
 	for _, m := range members {
-		if m.ID == n.cfg.NodeID || m.Incarnation == "" {
+		if m.ID == f.cfg.NodeID || m.Incarnation == "" {
 			continue
 		}
-		if err := n.registry.Remember(m.ID, peer.DirectoryState{Incarnation: m.Incarnation}); err != nil {
+		if err := f.registry.Remember(m.ID, peer.DirectoryState{Incarnation: m.Incarnation}); err != nil {
 			return err
 		}
 	}
@@ -132,10 +140,10 @@ func (n *Node) rememberFirstMembers(members []peer.FirstMember) error {
 
 // agree asks the other first members once. It returns the members of the cluster to form now, or an
 // error that says why there is none yet.
-func (n *Node) agree() ([]peer.FirstMember, error) {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+func (f *formation) agree() ([]peer.FirstMember, error) {
+	ctx, cancel := context.WithTimeout(f.ctx, f.cfg.PeerTimeout)
 	defer cancel()
-	own := n.introduction()
+	own := f.introduction()
 	members := slices.Clone(own.Members)
 	if plantedFormsAlone() {
 		return members, nil
@@ -144,12 +152,12 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 	errs := make([]error, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
-		if m.ID == n.cfg.NodeID {
+		if m.ID == f.cfg.NodeID {
 			members[i].Incarnation, answers[i] = own.Incarnation, own
 			continue
 		}
 		asking.Go(func() {
-			client, err := n.clients.Get(m.ID, m.RaftAddress)
+			client, err := f.clients.Get(m.ID, m.RaftAddress)
 			if err == nil {
 				answers[i], err = client.Introduce(ctx, own)
 			}
@@ -157,9 +165,9 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 		})
 	}
 	asking.Wait()
-	formed, err := n.formedBy(answers)
+	formed, err := f.formedBy(answers)
 	if formed != nil || err != nil {
-		n.formation.set(tidemark.ClusterID{}, err)
+		f.set(tidemark.ClusterID{}, err)
 		return formed, err
 	}
 	var missing []error
@@ -179,13 +187,13 @@ func (n *Node) agree() ([]peer.FirstMember, error) {
 	if len(missing) > 0 {
 		err := fmt.Errorf("waiting to form a cluster with %s, all of whom must answer "+
 			"and have no data, or the same backup: %w", membership.Format(members), errors.Join(missing...))
-		n.formation.set(tidemark.ClusterID{}, err)
+		f.set(tidemark.ClusterID{}, err)
 		return nil, err
 	}
 	plan := datadir.NewClusterID(members)
-	n.formation.set(plan, errNotAgreed)
+	f.set(plan, errNotAgreed)
 	for i := range answers {
-		if answers[i].NodeID != n.cfg.NodeID && answers[i].Cluster != plan {
+		if answers[i].NodeID != f.cfg.NodeID && answers[i].Cluster != plan {
 			return nil, errNotAgreed
 		}
 	}
@@ -197,54 +205,49 @@ var errNotAgreed = errors.New("the first members do not all know each other yet"
 // formedBy looks for members with data. If they formed their cluster with this node's data
 // directory, it returns the members that formed it. Otherwise this node never forms a cluster, and
 // the error says what to do.
-func (n *Node) formedBy(answers []peer.Introduction) ([]peer.FirstMember, error) {
+func (f *formation) formedBy(answers []peer.Introduction) ([]peer.FirstMember, error) {
 	for _, a := range answers {
 		if !a.Formed {
 			continue
 		}
 		for _, m := range a.Members {
-			if m.ID != n.cfg.NodeID || m.Incarnation != datadir.IdentityOf(n.dir).Incarnation {
+			if m.ID != f.cfg.NodeID || m.Incarnation != f.incarnation {
 				continue
 			}
-			if membership.Format(a.Members) == membership.Format(n.cluster.Initial()) {
+			if membership.Format(a.Members) == membership.Format(f.cluster.Initial()) {
 				return a.Members, nil
 			}
 			return nil, fmt.Errorf("%s has formed cluster %v with this node, "+
 				"which was started with another --initial-cluster now: %s",
-				a.NodeID, a.Cluster, membership.Diff(a.Members, n.cluster.Initial()))
+				a.NodeID, a.Cluster, membership.Diff(a.Members, f.cluster.Initial()))
 		}
 		return nil, fmt.Errorf("%s has data of a cluster (%v), and this node belongs to none, "+
 			"so it forms no other cluster. %s",
-			a.NodeID, tidemark.History{Cluster: a.Cluster}, n.lostDisk())
+			a.NodeID, tidemark.History{Cluster: a.Cluster}, f.cfg.lostDisk())
 	}
 	return nil, nil
 }
 
 // lostDisk tells the operator what to do about a member that returns without its data.
-func (n *Node) lostDisk() string {
+func (c *Config) lostDisk() string {
 	return fmt.Sprintf("If its old data directory still exists, start with it. If it is lost: while a majority of "+
 		"the cluster runs, run `tidemark member remove %s` there, empty %s and start with --join; "+
 		"if there is no majority any more, see `tidemark recover`",
-		n.cfg.NodeID, n.cfg.DataDir)
+		c.NodeID, c.DataDir)
 }
 
 // introduction returns what this node tells the other first members.
-func (n *Node) introduction() peer.Introduction {
+func (f *formation) introduction() peer.Introduction {
 	i := peer.Introduction{
-		NodeID: n.cfg.NodeID, Incarnation: datadir.IdentityOf(n.dir).Incarnation,
-		Members: n.cluster.Initial(), Restored: n.cluster.Restored(),
+		NodeID: f.cfg.NodeID, Incarnation: f.incarnation,
+		Members: f.cluster.Initial(), Restored: f.cluster.Restored(),
 	}
-	if n.cluster.Belongs() {
-		i.Formed, i.Cluster, i.Members = true, n.cluster.ID(), n.cluster.FirstMembers()
+	if f.cluster.Belongs() {
+		i.Formed, i.Cluster, i.Members = true, f.cluster.ID(), f.cluster.FirstMembers()
 		return i
 	}
-	i.Cluster, _ = n.formation.get()
+	i.Cluster, _ = f.get()
 	return i
-}
-
-// Introduce implements peer.Service.
-func (s peerService) Introduce(context.Context, peer.Introduction) (peer.Introduction, error) {
-	return s.node.introduction(), nil
 }
 
 // namingLog adds the cluster id to the first log entry.
@@ -277,30 +280,30 @@ var keyCurrentTerm, keyLastVoteTerm = []byte("CurrentTerm"), []byte("LastVoteTer
 // bootstrap writes the first log entry if the process ended between recording that the cluster
 // exists and writing the entry: the node is a first member, its log is empty, and it has never
 // voted. Raft's BootstrapCluster would refuse after a crash between its own two writes.
-func (n *Node) bootstrap() error {
-	members := n.cluster.FirstMembers()
-	if len(members) == 0 || hasData(n.logs, n.machine) {
+func (f *formation) bootstrap() error {
+	members := f.cluster.FirstMembers()
+	if len(members) == 0 || hasData(f.logs, f.machine) {
 		return nil
 	}
-	if err := n.rememberFirstMembers(members); err != nil {
+	if err := f.rememberFirstMembers(members); err != nil {
 		return err
 	}
-	term, err := stableUint64(n.logs.Stable(), keyCurrentTerm)
+	term, err := stableUint64(f.logs.Stable(), keyCurrentTerm)
 	if err != nil {
 		return err
 	}
-	voted, err := stableUint64(n.logs.Stable(), keyLastVoteTerm)
+	voted, err := stableUint64(f.logs.Stable(), keyLastVoteTerm)
 	if err != nil {
 		return err
 	}
 	if term > bootstrapTerm || voted > 0 {
 		return nil
 	}
-	if err := n.logs.Stable().SetUint64(keyCurrentTerm, bootstrapTerm); err != nil {
+	if err := f.logs.Stable().SetUint64(keyCurrentTerm, bootstrapTerm); err != nil {
 		return fmt.Errorf("bootstrap: write the term: %w", err)
 	}
-	entry := firstEntry(raft.EncodeConfiguration(membership.Configuration(members)), n.cluster.ID())
-	if err := n.logs.Log().StoreLog(entry); err != nil {
+	entry := firstEntry(raft.EncodeConfiguration(membership.Configuration(members)), f.cluster.ID())
+	if err := f.logs.Log().StoreLog(entry); err != nil {
 		return fmt.Errorf("bootstrap: write the first members: %w", err)
 	}
 	return nil
@@ -313,4 +316,19 @@ func stableUint64(s raft.StableStore, key []byte) (uint64, error) {
 		return 0, fmt.Errorf("read %s: %w", key, err)
 	}
 	return v, nil
+}
+
+// notMember returns why this node cannot serve if no configuration contains it.
+func (f *formation) notMember() error {
+	if _, reason := f.get(); reason != nil && f.cluster.ShouldForm() {
+		return fmt.Errorf("%w: %w", tidemark.ErrNoLeader, reason)
+	}
+	c := f.members.configuration()
+	if len(c.Servers) == 0 {
+		return fmt.Errorf("%w: this node waits to be added to a cluster", tidemark.ErrNoLeader)
+	}
+	if _, ok := membership.Find(c, f.cfg.NodeID); !ok {
+		return fmt.Errorf("%w: this node is not a member of the cluster any more", tidemark.ErrNoLeader)
+	}
+	return nil
 }

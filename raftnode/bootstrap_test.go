@@ -149,7 +149,7 @@ func testLeaderIsQuickerThanAFirstMember(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, nil)
 	c.propose("a")
 	late := c.followers(c.leader())[0]
-	if err := late.startCluster(late.cluster.FirstMembers()); err != nil {
+	if err := late.formation.startCluster(late.raft, late.cluster.FirstMembers()); err != nil {
 		t.Error(err)
 	}
 	c.propose("b")

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"tidemark"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/logstore"
 )
@@ -54,3 +55,6 @@ func Owner(path string) (nodeID string, kind logstore.Kind, err error) {
 func IsUnclaimed(path string) bool {
 	return datadir.IsUnclaimed(path)
 }
+
+// JoinOnly makes a node without a cluster join this cluster and no other. Zero allows any cluster.
+func (n *Node) JoinOnly(id tidemark.ClusterID) { n.cluster.JoinOnly(id) }

@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"fmt"
 	"maps"
 	"sync"
 	"sync/atomic"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/membership"
@@ -216,7 +214,7 @@ func (n *Node) membershipApplied(c raft.Configuration) {
 // logRemoved logs that this node was removed. It waits first: the node may be reading old log
 // entries, and have been added again since.
 func (n *Node) logRemoved() {
-	if pause.For(n.ctx, unreachableLogDelay) && n.notMember() != nil {
+	if pause.For(n.ctx, unreachableLogDelay) && n.formation.notMember() != nil {
 		n.logger.Warn("this node was removed from the cluster: stop it; " +
 			"to let it join again, move its data directory aside with `tidemark rebuild`")
 	}
@@ -247,19 +245,4 @@ func (n *Node) membershipMissed(c raft.Configuration) {
 	if err := n.registry.AllowReplacement(ids); err != nil {
 		n.logger.Error("cannot mark members as possibly replaced; this node will refuse those that were", "error", err)
 	}
-}
-
-// notMember returns why this node cannot serve if no configuration contains it.
-func (n *Node) notMember() error {
-	if _, reason := n.formation.get(); reason != nil && n.cluster.ShouldForm() {
-		return fmt.Errorf("%w: %w", tidemark.ErrNoLeader, reason)
-	}
-	c := n.members.configuration()
-	if len(c.Servers) == 0 {
-		return fmt.Errorf("%w: this node waits to be added to a cluster", tidemark.ErrNoLeader)
-	}
-	if _, ok := membership.Find(c, n.cfg.NodeID); !ok {
-		return fmt.Errorf("%w: this node is not a member of the cluster any more", tidemark.ErrNoLeader)
-	}
-	return nil
 }

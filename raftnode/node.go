@@ -52,7 +52,7 @@ type Node struct {
 
 	registry  *peer.FileRegistry
 	cluster   *datadir.Cluster
-	formation formation
+	formation *formation
 	age       *datadir.Age
 	// addresses has the members that moved, and reachability those that this node cannot reach.
 	addresses       *peerAddresses
@@ -257,6 +257,7 @@ func (n *Node) listen() error {
 }
 
 func (n *Node) startRaft() error {
+	n.formation = n.newFormation()
 	n.snapshots = newSnapshotStore(&n.cfg, n.retention)
 	n.snapshots.installed, n.snapshots.missed = n.fitLog, n.membershipMissed
 	n.fsm = newFSMAdapter(&n.cfg, n.snapshots, n.retention)
@@ -264,7 +265,7 @@ func (n *Node) startRaft() error {
 	n.snapshots.kept = &n.kept
 	n.fsm.onMembership, n.fsm.awaitSynced = n.membershipApplied, n.logs.AwaitSynced
 	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
-	if err := n.bootstrap(); err != nil {
+	if err := n.formation.bootstrap(); err != nil {
 		return err
 	}
 	var leads atomic.Pointer[raft.Raft]
@@ -316,7 +317,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.watchdog.run)
 	n.tasks.Go(n.watchdog.pingMainLoop)
 	n.tasks.Go(n.watchdog.searchUnapplied)
-	n.tasks.Go(n.form)
+	n.tasks.Go(func() { n.formation.run(n.raft) })
 	n.tasks.Go(n.advanceAge)
 	n.tasks.Go(n.followAddresses)
 	n.tasks.Go(n.watchUnreachable)

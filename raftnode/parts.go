@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"tidemark/raftnode/internal/clock"
+	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/reads"
 )
@@ -95,4 +96,17 @@ func (n *Node) newReads() *reads.Reads {
 		WaitApplied:      n.environment.waitApplied,
 		Progress:         n.fsm.progress,
 	})
+}
+
+func (n *Node) newFormation() *formation {
+	return &formation{
+		environment: n.environment,
+		incarnation: datadir.IdentityOf(n.dir).Incarnation,
+		cluster:     n.cluster,
+		logs:        n.logs,
+		registry:    n.registry,
+		members:     n.members,
+		clients:     n.clients,
+		onFormed:    n.elections.Kick,
+	}
 }

@@ -42,6 +42,11 @@ func (s peerService) Resign(_ context.Context, leader string, term uint64) error
 	return nil
 }
 
+// Introduce implements peer.Service.
+func (s peerService) Introduce(context.Context, peer.Introduction) (peer.Introduction, error) {
+	return s.node.formation.introduction(), nil
+}
+
 // Info implements peer.Service.
 func (s peerService) Info(context.Context) (peer.Info, error) {
 	n := s.node
@@ -105,7 +110,7 @@ func (n *Node) refused(r peer.Refusal) {
 	err := fmt.Errorf("%w: node %s of cluster %s knows %s with another data directory, "+
 		"and this node has lost its earlier votes and acknowledgements with it, "+
 		"so it must not take part under this id. %s. If you meant another cluster, correct the address of %s",
-		tidemark.ErrDataLost, r.Peer, r.Cluster, n.cfg.NodeID, n.lostDisk(), r.Peer)
+		tidemark.ErrDataLost, r.Peer, r.Cluster, n.cfg.NodeID, n.cfg.lostDisk(), r.Peer)
 	switch {
 	case r.Inbound:
 		// Any node can claim that. If it is true, this node's own connections are refused too.

@@ -120,7 +120,7 @@ func testLogs(t *testing.T, dir string) *logstore.Store {
 
 // formedNode is a first member whose process ended right after it had recorded that the cluster
 // exists.
-func formedNode(t *testing.T, logs Logs, incarnations ...string) *Node {
+func formedNode(t *testing.T, logs Logs, incarnations ...string) *formation {
 	t.Helper()
 	cluster, err := datadir.OpenCluster(t.TempDir(), tidemark.ClusterID{})
 	if err != nil {
@@ -137,7 +137,8 @@ func formedNode(t *testing.T, logs Logs, incarnations ...string) *Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Node{environment: &environment{machine: newFakeMachine()}, cluster: cluster, logs: logs, registry: registry}
+	env := &environment{machine: newFakeMachine()}
+	return &formation{environment: env, cluster: cluster, logs: logs, registry: registry}
 }
 
 // Every first member writes the same entry, any number of times, even after a crash between the two

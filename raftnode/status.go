@@ -33,7 +33,7 @@ func (n *Node) Ready() error {
 	if n.stopping.Load() {
 		return tidemark.ErrStopping
 	}
-	if err := n.notMember(); err != nil {
+	if err := n.formation.notMember(); err != nil {
 		return err
 	}
 	// Raft passes on no entry meanwhile, so each linearizable read would wait until its deadline.
