@@ -4,11 +4,9 @@ import (
 	"maps"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
@@ -127,33 +125,11 @@ func (v *memberView) candidateID(id string) string {
 	return id
 }
 
-// refresh makes learn ask the members soon.
+// refresh makes memberTracker.learn ask the members soon.
 func (v *memberView) refresh() {
 	select {
 	case v.refreshes <- struct{}{}:
 	default:
-	}
-}
-
-// learnInterval limits how often strangers can make this node ask its peers.
-const learnInterval = time.Second
-
-// learn asks the members for their view when a stranger was refused or the members changed.
-func (v *memberView) learn(n *Node) func() {
-	return func() {
-		for {
-			select {
-			case <-v.refreshes:
-			case <-n.ctx.Done():
-				return
-			}
-			infos := n.peers.survey(n.ctx, v.configuration())
-			v.update(infos, n.machine)
-			n.learnReplacements(infos)
-			if !pause.For(n.ctx, learnInterval) {
-				return
-			}
-		}
 	}
 }
 
@@ -190,36 +166,6 @@ func (v *memberView) replace(c raft.Configuration) (left []string) {
 	return left
 }
 
-// membershipApplied forgets the members that left: their ids are free for new nodes. It runs on
-// every node when the change is applied.
-func (n *Node) membershipApplied(c raft.Configuration) {
-	for _, id := range n.members.replace(c) {
-		if id == n.cfg.NodeID {
-			go n.logRemoved()
-			continue
-		}
-		if err := n.registry.Forget(id); err != nil {
-			n.logger.Error("cannot forget a removed member; this node will refuse a new one with the same id",
-				"peer", id, "error", err)
-		}
-		n.clients.Remove(id)
-		n.reachability.forget(id)
-		n.mux.Disconnect(id)
-		n.logger.Info("member removed", "peer", id)
-	}
-	n.members.refresh()
-	n.leaderView.kick()
-}
-
-// logRemoved logs that this node was removed. It waits first: the node may be reading old log
-// entries, and have been added again since.
-func (n *Node) logRemoved() {
-	if pause.For(n.ctx, unreachableLogDelay) && n.formation.notMember() != nil {
-		n.logger.Warn("this node was removed from the cluster: stop it; " +
-			"to let it join again, move its data directory aside with `tidemark rebuild`")
-	}
-}
-
 // forgetNonMembers forgets all nodes that are not members when this node starts. The process may
 // have ended between a removal and membershipApplied.
 func (n *Node) forgetNonMembers() error {
@@ -231,18 +177,4 @@ func (n *Node) forgetNonMembers() error {
 		_, member := membership.Find(c, id)
 		return member
 	})
-}
-
-// membershipMissed marks the data directories of all members as doubtful. One of them may have left
-// and returned with another directory. Only the log records that, and a snapshot replaces the log.
-// This runs before the snapshot becomes the state: a crash cannot leave the new members with what
-// the node knew about the old ones. Members that have not changed connect again within a second.
-func (n *Node) membershipMissed(c raft.Configuration) {
-	var ids []string
-	for _, s := range c.Servers {
-		ids = append(ids, string(s.ID))
-	}
-	if err := n.registry.AllowReplacement(ids); err != nil {
-		n.logger.Error("cannot mark members as possibly replaced; this node will refuse those that were", "error", err)
-	}
 }

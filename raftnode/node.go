@@ -64,9 +64,7 @@ type Node struct {
 	server          *grpc.Server
 	members         *memberView
 	peers           *surveyor
-	// replacedWarnings limits how often peers can make this node log that they refuse its data
-	// directory, by whether the peer dialed.
-	replacedWarnings ratelog.Lines[bool]
+	tracker         *memberTracker
 
 	raft       *raft.Raft
 	proposer   *proposer.Proposer
@@ -204,6 +202,7 @@ func (n *Node) listen() error {
 	if n.cfg.TLS != nil {
 		secured = n.cfg.TLS(n.members.addresses)
 	}
+	refusals := &refusalHandler{environment: n.environment, members: n.members, age: n.age}
 	mux, err := peer.Listen(peer.Config{
 		NodeID:      n.cfg.NodeID,
 		Incarnation: datadir.IdentityOf(n.dir).Incarnation,
@@ -213,7 +212,7 @@ func (n *Node) listen() error {
 		Cluster:     n.cluster,
 		Registry:    n.cluster.Gate(n.registry),
 		IsMember:    n.members.contains,
-		OnRefused:   n.refused,
+		OnRefused:   refusals.refused,
 		OnAccepted: func(_ string, kind peer.Kind, _ bool) {
 			n.metrics.connections.WithLabelValues(kind.String()).Inc()
 		},
@@ -258,12 +257,13 @@ func (n *Node) listen() error {
 
 func (n *Node) startRaft() error {
 	n.formation = n.newFormation()
+	n.tracker = n.newMemberTracker()
 	n.snapshots = newSnapshotStore(&n.cfg, n.retention)
-	n.snapshots.installed, n.snapshots.missed = n.fitLog, n.membershipMissed
+	n.snapshots.installed, n.snapshots.missed = n.fitLog, n.tracker.membershipMissed
 	n.fsm = newFSMAdapter(&n.cfg, n.snapshots, n.retention)
 	n.snapshots.receive = &n.watchdog.receive
 	n.snapshots.kept = &n.kept
-	n.fsm.onMembership, n.fsm.awaitSynced = n.membershipApplied, n.logs.AwaitSynced
+	n.fsm.onMembership, n.fsm.awaitSynced = n.tracker.membershipApplied, n.logs.AwaitSynced
 	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
 	if err := n.formation.bootstrap(); err != nil {
 		return err
@@ -325,7 +325,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.nameCluster)
 	n.tasks.Go(n.shortenLog)
 	n.tasks.Go(n.eraseOldEntries)
-	n.tasks.Go(n.members.learn(n))
+	n.tasks.Go(n.tracker.learn)
 	n.tasks.Go(func() { n.mux.Meet(n.ctx, n.members.peers) })
 	a := n.machine.Applied()
 	n.logger.Info("node started", "raft_address", n.cfg.RaftAdvertise, "log_store", n.cfg.LogStore,

@@ -110,3 +110,17 @@ func (n *Node) newFormation() *formation {
 		onFormed:    n.elections.Kick,
 	}
 }
+
+func (n *Node) newMemberTracker() *memberTracker {
+	return &memberTracker{
+		environment:  n.environment,
+		members:      n.members,
+		registry:     n.registry,
+		mux:          n.mux,
+		clients:      n.clients,
+		peers:        n.peers,
+		reachability: &n.reachability,
+		leader:       n.leaderView,
+		notMember:    n.formation.notMember,
+	}
+}
