@@ -3,6 +3,7 @@ package raftnode
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -27,7 +28,19 @@ import (
 // than a disk pauses, and than a failover takes.
 const stallChecks = 3
 
-func (n *Node) stallTime() time.Duration { return stallChecks * n.cfg.checkInterval() }
+func (c *Config) stallTime() time.Duration { return stallChecks * c.checkInterval() }
+
+// commitWatch knows whether the cluster commits.
+type commitWatch struct {
+	*environment
+	raft        *raft.Raft
+	members     *memberView
+	peers       *surveyor
+	replication *replication
+
+	// stall is nil while entries are committed, or none is due.
+	stall atomic.Pointer[stall]
+}
 
 // stall says why nothing was committed after an index.
 type stall struct {
@@ -45,9 +58,9 @@ func cannotCommitf(format string, args ...any) error {
 	return cannotCommit{"the cluster cannot commit: " + fmt.Sprintf(format, args...)}
 }
 
-// commitStall returns nil unless commits have stalled. The next commit ends a stall at once.
-func (n *Node) commitStall() error {
-	if s := n.stall.Load(); s != nil && s.commit == n.raft.CommitIndex() {
+// stalled returns nil unless commits have stalled. The next commit ends a stall at once.
+func (w *commitWatch) stalled() error {
+	if s := w.stall.Load(); s != nil && s.commit == w.raft.CommitIndex() {
 		return s.err
 	}
 	return nil
@@ -68,30 +81,30 @@ func (c commitCheck) isDue() bool {
 	return c.last > c.commit || c.led == 0 && (c.leader == nil || c.leader.CommitIndex > c.commit)
 }
 
-// watchCommits keeps Node.stall up to date.
-func (n *Node) watchCommits() {
+// run keeps stall up to date.
+func (w *commitWatch) run() {
 	var checks []commitCheck
-	for pause.For(n.ctx, n.cfg.checkInterval()) {
-		now := n.checkCommits()
+	for pause.For(w.ctx, w.cfg.checkInterval()) {
+		now := w.check()
 		checks = append(checks[max(len(checks)-stallChecks, 0):], now)
-		err := n.judgeCommits(checks)
+		err := w.judge(checks)
 		if err == nil {
-			n.stall.Store(nil)
+			w.stall.Store(nil)
 			continue
 		}
-		n.stall.Store(&stall{now.commit, err})
+		w.stall.Store(&stall{now.commit, err})
 		if now.led != 0 || now.leader != nil { // a missing leader has its own log lines
-			n.failures.Warn(n.logger, "commits", "this node does not serve, because commits have stalled", "error", err)
+			w.failures.Warn(w.logger, "commits", "this node does not serve, because commits have stalled", "error", err)
 		}
 	}
 }
 
-func (n *Node) checkCommits() commitCheck {
-	c := commitCheck{at: time.Now(), commit: n.raft.CommitIndex(), last: n.raft.LastIndex()}
-	if n.raft.State() == raft.Leader {
-		c.led = n.raft.CurrentTerm()
-	} else if address, id := n.raft.LeaderWithID(); id != "" {
-		info, err := n.peers.askInfo(n.ctx, string(id), string(address))
+func (w *commitWatch) check() commitCheck {
+	c := commitCheck{at: time.Now(), commit: w.raft.CommitIndex(), last: w.raft.LastIndex()}
+	if w.raft.State() == raft.Leader {
+		c.led = w.raft.CurrentTerm()
+	} else if address, id := w.raft.LeaderWithID(); id != "" {
+		info, err := w.peers.askInfo(w.ctx, string(id), string(address))
 		if err == nil && info.Role == election.LeaderRole {
 			c.leader = &info
 		}
@@ -99,8 +112,8 @@ func (n *Node) checkCommits() commitCheck {
 	return c
 }
 
-// judgeCommits returns why commits have stalled, or nil. checks are the latest ones, the oldest first.
-func (n *Node) judgeCommits(checks []commitCheck) error {
+// judge returns why commits have stalled, or nil. checks are the latest ones, the oldest first.
+func (w *commitWatch) judge(checks []commitCheck) error {
 	first, now := checks[0], checks[len(checks)-1]
 	if now.leader != nil && now.leader.CommitStall != "" {
 		return cannotCommit{fmt.Sprintf("its leader, %s, says: %s", now.leader.NodeID, now.leader.CommitStall)}
@@ -109,7 +122,8 @@ func (n *Node) judgeCommits(checks []commitCheck) error {
 		return nil
 	}
 	if now.led != 0 && now.led == first.led {
-		if err := n.majorityAccepted(membership.Voters(n.members.configuration()), first.at); err != nil {
+		voters := membership.Voters(w.members.configuration())
+		if err := w.replication.majorityAccepted(voters, w.raft.CurrentTerm(), first.at); err != nil {
 			return cannotCommitf("no majority accepts the log: %v", err)
 		}
 	}
@@ -119,9 +133,9 @@ func (n *Node) judgeCommits(checks []commitCheck) error {
 	switch {
 	case now.leader != nil && now.leader.CommitIndex > now.commit:
 		return fmt.Errorf("%w: %s has committed entry %d, and this node has been at %d for over %s",
-			tidemark.ErrNotCaughtUp, now.leader.NodeID, now.leader.CommitIndex, now.commit, n.stallTime())
+			tidemark.ErrNotCaughtUp, now.leader.NodeID, now.leader.CommitIndex, now.commit, w.cfg.stallTime())
 	case now.leader == nil && now.led == 0:
-		return fmt.Errorf("%w: none has answered for over %s", tidemark.ErrNoLeader, n.stallTime())
+		return fmt.Errorf("%w: none has answered for over %s", tidemark.ErrNoLeader, w.cfg.stallTime())
 	}
-	return cannotCommitf("entry %d has been waiting for a majority for over %s", now.commit+1, n.stallTime())
+	return cannotCommitf("entry %d has been waiting for a majority for over %s", now.commit+1, w.cfg.stallTime())
 }

@@ -81,9 +81,9 @@ type Node struct {
 	// erasureDue has the entries that should have been erased; nil if there are none.
 	erasureDue atomic.Pointer[dueErasure]
 	// kept belongs to snapshots. The transport, which exists first, uses it too.
-	kept keptSnapshot
-	// stall is nil while entries are committed, or none is due.
-	stall atomic.Pointer[stall]
+	kept      keptSnapshot
+	commits   *commitWatch
+	followers *followerMonitor
 
 	drained     atomic.Bool
 	stopOnce    sync.Once
@@ -108,6 +108,7 @@ func Open(cfg Config) (node *Node, err error) {
 		dir:         cfg.Directory,
 		changing:    make(chan struct{}, 1),
 		leaderView:  newLeaderView(),
+		replication: replication{self: cfg.NodeID},
 		stopMetrics: func() {},
 	}
 	n.elections = newElections(n.environment)
@@ -311,9 +312,9 @@ func (n *Node) start() {
 	n.tasks.Go(n.elections.Run)
 	n.tasks.Go(n.clockSync.Run)
 	n.tasks.Go(n.reads.Probe)
-	n.tasks.Go(n.watchFollowers)
-	n.tasks.Go(n.watchCommits)
-	n.tasks.Go(n.watchHeartbeats)
+	n.tasks.Go(n.followers.watchFollowers)
+	n.tasks.Go(n.commits.run)
+	n.tasks.Go(n.followers.watchHeartbeats)
 	n.tasks.Go(n.watchdog.run)
 	n.tasks.Go(n.watchdog.pingMainLoop)
 	n.tasks.Go(n.watchdog.searchUnapplied)

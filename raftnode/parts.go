@@ -46,6 +46,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 	}
 	n.attachElections()
 	n.reads = n.newReads()
+	n.buildWatches()
 }
 
 func newElections(env *environment) *election.Elections {
@@ -122,5 +123,23 @@ func (n *Node) newMemberTracker() *memberTracker {
 		reachability: &n.reachability,
 		leader:       n.leaderView,
 		notMember:    n.formation.notMember,
+	}
+}
+
+// buildWatches builds the parts that observe replication.
+func (n *Node) buildWatches() {
+	n.commits = &commitWatch{
+		environment: n.environment,
+		raft:        n.raft,
+		members:     n.members,
+		peers:       n.peers,
+		replication: &n.replication,
+	}
+	n.followers = &followerMonitor{
+		environment:   n.environment,
+		raft:          n.raft,
+		members:       n.members,
+		peers:         n.peers,
+		sendsSnapshot: n.snapshots.sending,
 	}
 }

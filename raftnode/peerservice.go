@@ -72,7 +72,7 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 		m.Incarnation, _ = n.registry.Known(m.ID)
 		info.Members = append(info.Members, m)
 	}
-	if err := n.commitStall(); err != nil {
+	if err := n.commits.stalled(); err != nil {
 		info.CommitStall = err.Error()
 	}
 	if err := n.Ready(); err != nil {

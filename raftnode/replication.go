@@ -17,6 +17,9 @@ import (
 // and still refuse every entry. The library sends each member a request at least once in two CommitTimeouts, also
 // without entries, so the record of an idle cluster is current too.
 type replication struct {
+	// self is the id of this node.
+	self string
+
 	mu      sync.Mutex
 	members map[string]replica
 }
@@ -62,15 +65,14 @@ func (r *replication) of(id string, term uint64) replica {
 // fails reports whether the last attempt to send the log to the member failed.
 func (r *replication) fails(id string, term uint64) bool { return r.of(id, term).failure != nil }
 
-// majorityAccepted returns nil if a majority of the servers has accepted a request of this leader since a time.
+// majorityAccepted returns nil if a majority of the servers has accepted a request of term since a time.
 // Otherwise the error gives the reason for each one that has not.
-func (n *Node) majorityAccepted(servers []raft.Server, since time.Time) error {
-	term := n.raft.CurrentTerm()
+func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since time.Time) error {
 	var reasons []string
 	for _, server := range servers {
-		member := n.replication.of(string(server.ID), term)
+		member := r.of(string(server.ID), term)
 		switch {
-		case string(server.ID) == n.cfg.NodeID, !member.accepted.Before(since):
+		case string(server.ID) == r.self, !member.accepted.Before(since):
 		case member.failure != nil:
 			reasons = append(reasons, fmt.Sprintf("%s %v", server.ID, member.failure))
 		default:
@@ -85,10 +87,10 @@ func (n *Node) majorityAccepted(servers []raft.Server, since time.Time) error {
 
 // awaitAccepted waits until a majority of the servers accepts another request, for as long as commits may stall.
 func (n *Node) awaitAccepted(ctx context.Context, servers []raft.Server) error {
-	ctx, cancel := context.WithTimeout(ctx, n.stallTime())
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallTime())
 	defer cancel()
 	for since := time.Now(); ; {
-		err := n.majorityAccepted(servers, since)
+		err := n.replication.majorityAccepted(servers, n.raft.CurrentTerm(), since)
 		if err == nil || !pause.For(ctx, n.cfg.CommitTimeout) {
 			return err
 		}
@@ -101,7 +103,7 @@ func (n *Node) awaitJoined(ctx context.Context, member raft.Server) error {
 	if err := n.awaitAccepted(ctx, []raft.Server{member}); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.stallTime())
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallTime())
 	defer cancel()
 	change := n.machine.Applied().MembershipIndex
 	for {

@@ -13,57 +13,67 @@ import (
 // reports it.
 const stalledChecks = 3
 
+// followerMonitor reports, on a leader, followers that stall and followers that answer again.
+type followerMonitor struct {
+	*environment
+	raft    *raft.Raft
+	members *memberView
+	peers   *surveyor
+	// sendsSnapshot reports whether a snapshot is being sent. The log of its receiver does not grow meanwhile.
+	sendsSnapshot func() bool
+}
+
 // watchFollowers looks for stalled followers while this node leads: members that answer while their
 // log does not grow. Replication to them is stuck (hashicorp/raft #612), and Raft itself never
 // notices. MaxRPCsInFlight 1 avoids the known cause; this check reports unknown ones.
-func (n *Node) watchFollowers() {
+func (m *followerMonitor) watchFollowers() {
 	var watch followerWatch
-	every := time.NewTicker(max(5*time.Second, 2*n.cfg.HeartbeatTimeout))
+	every := time.NewTicker(max(5*time.Second, 2*m.cfg.HeartbeatTimeout))
 	defer every.Stop()
 	for {
 		select {
 		case <-every.C:
-		case <-n.ctx.Done():
+		case <-m.ctx.Done():
 			return
 		}
-		if n.raft.State() != raft.Leader || n.snapshots.sending() {
+		if m.raft.State() != raft.Leader || m.sendsSnapshot() {
 			watch = followerWatch{}
-			n.metrics.stalledFollowers.Reset()
+			m.metrics.stalledFollowers.Reset()
 			continue
 		}
-		last := n.raft.LastIndex()
-		for id, stalled := range watch.look(last, n.peers.survey(n.ctx, n.members.configuration())) {
+		last := m.raft.LastIndex()
+		for id, stalled := range watch.look(last, m.peers.survey(m.ctx, m.members.configuration())) {
 			value := 0.0
 			if stalled {
 				value = 1
-				n.failures.Warn(n.logger, "stalled "+id,
+				m.failures.Warn(m.logger, "stalled "+id,
 					"a member answers, but its log does not grow; restart it, and then this node if that does not help",
 					"peer", id, "its_last_index", watch.seen[id].last, "last_index", last)
 			}
-			n.metrics.stalledFollowers.WithLabelValues(id).Set(value)
+			m.metrics.stalledFollowers.WithLabelValues(id).Set(value)
 		}
 	}
 }
 
 // watchHeartbeats logs, on a leader, when a member answers heartbeats again. Raft itself logs when
 // one stops answering.
-func (n *Node) watchHeartbeats() {
+func (m *followerMonitor) watchHeartbeats() {
 	var lines ratelog.Lines[raft.ServerID]
 	observations := make(chan raft.Observation, 16)
 	observer := raft.NewObserver(observations, false, func(o *raft.Observation) bool {
 		_, ok := o.Data.(raft.ResumedHeartbeatObservation)
 		return ok
 	})
-	n.raft.RegisterObserver(observer)
-	defer n.raft.DeregisterObserver(observer)
+	m.raft.RegisterObserver(observer)
+	defer m.raft.DeregisterObserver(observer)
 	for {
 		select {
 		case o := <-observations:
 			id := o.Data.(raft.ResumedHeartbeatObservation).PeerID
 			if omitted, due := lines.Due(id); due {
-				n.logger.Info("a member answers heartbeats again", "peer", string(id), "omitted", omitted)
+				m.logger.Info("a member answers heartbeats again", "peer", string(id), "omitted", omitted)
 			}
-		case <-n.ctx.Done():
+		case <-m.ctx.Done():
 			return
 		}
 	}

@@ -44,9 +44,9 @@ func (n *Node) Ready() error {
 		return n.noLeader()
 	}
 	if !n.reads.HasCaughtUp() {
-		return cmp.Or(n.commitStall(), tidemark.ErrNotCaughtUp)
+		return cmp.Or(n.commits.stalled(), tidemark.ErrNotCaughtUp)
 	}
-	return cmp.Or(n.reachesLeader(), n.commitStall())
+	return cmp.Or(n.reachesLeader(), n.commits.stalled())
 }
 
 // statusTimeout is how long Status waits for members that do not answer. It is less than the second
