@@ -59,10 +59,10 @@ func (n *Node) raiseLevels() {
 // raiseLevel blocks membership changes meanwhile: the members that it asks must still be all
 // members when the level is raised.
 func (n *Node) raiseLevel() {
-	if n.beginChange(n.ctx) != nil {
+	if n.changes.beginChange(n.ctx) != nil {
 		return
 	}
-	defer n.endChange()
+	defer n.changes.endChange()
 	level := n.commonLevel()
 	if level <= n.cfg.Levels.InForce() {
 		return
@@ -96,8 +96,8 @@ func (n *Node) commonLevel() uint32 {
 }
 
 // understands reports whether a member that supports level may vote in this cluster.
-func (n *Node) understands(level uint32) bool {
-	return n.cfg.Levels.InForce == nil || max(level, firstLevel) >= n.cfg.Levels.InForce()
+func (l *Levels) understands(level uint32) bool {
+	return l.InForce == nil || max(level, firstLevel) >= l.InForce()
 }
 
 // firstCommand returns the first command of a leadership. It is a Noop, or it names a restored

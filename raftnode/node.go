@@ -82,6 +82,7 @@ type Node struct {
 	erasureDue atomic.Pointer[dueErasure]
 	// kept belongs to snapshots. The transport, which exists first, uses it too.
 	kept      keptSnapshot
+	changes   *memberChanges
 	commits   *commitWatch
 	followers *followerMonitor
 
@@ -89,10 +90,6 @@ type Node struct {
 	stopOnce    sync.Once
 	stopErr     error
 	stopMetrics func()
-	// changing is a semaphore: its holder decides on a membership change and owns unanswered.
-	// unanswered is closed when Raft has answered the previous change; it is nil if there was none.
-	changing   chan struct{}
-	unanswered <-chan struct{}
 }
 
 // Open starts a node. Before the node listens or votes, Open checks that the log and the state
@@ -106,7 +103,6 @@ func Open(cfg Config) (node *Node, err error) {
 		environment: newEnvironment(cfg),
 		started:     time.Now(),
 		dir:         cfg.Directory,
-		changing:    make(chan struct{}, 1),
 		leaderView:  newLeaderView(),
 		replication: replication{self: cfg.NodeID},
 		stopMetrics: func() {},

@@ -47,6 +47,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 	n.attachElections()
 	n.reads = n.newReads()
 	n.buildWatches()
+	n.changes = n.newMemberChanges()
 }
 
 func newElections(env *environment) *election.Elections {
@@ -141,5 +142,21 @@ func (n *Node) buildWatches() {
 		members:       n.members,
 		peers:         n.peers,
 		sendsSnapshot: n.snapshots.sending,
+	}
+}
+
+func (n *Node) newMemberChanges() *memberChanges {
+	return &memberChanges{
+		environment:  n.environment,
+		raft:         n.raft,
+		proposer:     n.proposer,
+		leadership:   n.leadership,
+		members:      n.members,
+		registry:     n.registry,
+		mux:          n.mux,
+		peers:        n.peers,
+		reachability: &n.reachability,
+		replication:  &n.replication,
+		changing:     make(chan struct{}, 1),
 	}
 }

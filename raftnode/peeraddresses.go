@@ -244,7 +244,7 @@ func (n *Node) changeAddress(m peer.Member, infos map[string]peer.Info) error {
 	ctx, cancel := context.WithTimeout(n.ctx, 2*n.cfg.ElectionTimeout)
 	defer cancel()
 	id, address := m.ID, m.RaftAddress
-	return n.change(ctx, func() error {
+	return n.changes.change(ctx, func() error {
 		c := n.members.configuration()
 		server, ok := membership.Find(c, id)
 		if !ok || string(server.Address) == address {
@@ -258,7 +258,7 @@ func (n *Node) changeAddress(m peer.Member, infos map[string]peer.Info) error {
 				return fmt.Errorf("%w: %s at %s", tidemark.ErrMemberExists, other.ID, address)
 			}
 		}
-		return n.reconfigure(ctx, "move "+id+" to "+address, func(timeout time.Duration) raft.IndexFuture {
+		return n.changes.reconfigure(ctx, "move "+id+" to "+address, func(timeout time.Duration) raft.IndexFuture {
 			if server.Suffrage == raft.Voter {
 				return n.raft.AddVoter(server.ID, raft.ServerAddress(address), 0, timeout)
 			}

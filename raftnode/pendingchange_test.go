@@ -30,7 +30,7 @@ func testChangeWaitsForOneThatIsNotAnswered(t *testing.T) {
 	}
 	short, cancel := context.WithTimeout(testContext(t), 20*time.Millisecond)
 	defer cancel()
-	err := leader.change(short, func() error {
+	err := leader.changes.change(short, func() error {
 		t.Error("the next change was decided on before the one before was answered")
 		return nil
 	})
@@ -39,6 +39,6 @@ func testChangeWaitsForOneThatIsNotAnswered(t *testing.T) {
 	}
 	gates[leader.id].open()
 	eventually(t, "a change is decided on", func() bool {
-		return c.leader().change(testContext(t), func() error { return nil }) == nil
+		return c.leader().changes.change(testContext(t), func() error { return nil }) == nil
 	})
 }

@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,8 +8,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"tidemark/internal/failstop/pause"
 )
 
 // replication records, on a leader, which members accept its log. A member can answer heartbeats and status calls
@@ -83,36 +80,4 @@ func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since
 		return nil
 	}
 	return errors.New(strings.Join(reasons, "; "))
-}
-
-// awaitAccepted waits until a majority of the servers accepts another request, for as long as commits may stall.
-func (n *Node) awaitAccepted(ctx context.Context, servers []raft.Server) error {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallTime())
-	defer cancel()
-	for since := time.Now(); ; {
-		err := n.replication.majorityAccepted(servers, n.raft.CurrentTerm(), since)
-		if err == nil || !pause.For(ctx, n.cfg.CommitTimeout) {
-			return err
-		}
-	}
-}
-
-// awaitJoined waits until a member accepts the log and has applied the last membership change. Its log then reaches
-// beyond the removal of any earlier member with its id, on which reportedIncarnations relies.
-func (n *Node) awaitJoined(ctx context.Context, member raft.Server) error {
-	if err := n.awaitAccepted(ctx, []raft.Server{member}); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallTime())
-	defer cancel()
-	change := n.machine.Applied().MembershipIndex
-	for {
-		info, err := n.peers.askInfo(ctx, string(member.ID), string(member.Address))
-		if err == nil && info.AppliedIndex >= change {
-			return nil
-		}
-		if !pause.For(ctx, n.cfg.CommitTimeout) {
-			return fmt.Errorf("%s has not applied entry %d, the last membership change", member.ID, change)
-		}
-	}
 }
