@@ -148,7 +148,10 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		return float64(size)
 	})
 	gauge("staleness_seconds", "How old a local read may be.", func() float64 { return n.Staleness().Seconds() })
-	collectors := []prometheus.Collector{clockCollector{n.clock, n.members}, reachabilityCollector{n}}
+	collectors := []prometheus.Collector{
+		clockCollector{n.clock, n.members},
+		reachabilityCollector{&n.reachability, n.members},
+	}
 	for _, c := range collectors {
 		m.register.MustRegister(c)
 		all = append(all, c)

@@ -27,7 +27,6 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
-	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/internal/datadir"
@@ -55,16 +54,16 @@ type Node struct {
 	formation *formation
 	age       *datadir.Age
 	// addresses has the members that moved, and reachability those that this node cannot reach.
-	addresses       *peerAddresses
-	reachability    reachability
-	addressWarnings ratelog.Lines[string]
-	mux             *peer.Mux
-	transport       *peer.Transport
-	clients         *peer.Clients
-	server          *grpc.Server
-	members         *memberView
-	peers           *surveyor
-	tracker         *memberTracker
+	addresses    *peerAddresses
+	reachability reachability
+	addressWatch *addressWatch
+	mux          *peer.Mux
+	transport    *peer.Transport
+	clients      *peer.Clients
+	server       *grpc.Server
+	members      *memberView
+	peers        *surveyor
+	tracker      *memberTracker
 
 	raft       *raft.Raft
 	proposer   *proposer.Proposer
@@ -107,6 +106,7 @@ func Open(cfg Config) (node *Node, err error) {
 		replication: replication{self: cfg.NodeID},
 		stopMetrics: func() {},
 	}
+	n.reachability.logger = n.logger
 	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)
 	defer func() {
@@ -214,7 +214,7 @@ func (n *Node) listen() error {
 			n.metrics.connections.WithLabelValues(kind.String()).Inc()
 		},
 		OnAddress:   n.addresses.claimed,
-		OnDialed:    n.dialed,
+		OnDialed:    n.reachability.onDialed,
 		Locate:      n.addresses.locate,
 		TLS:         secured,
 		Listener:    n.cfg.Listener,
@@ -316,8 +316,8 @@ func (n *Node) start() {
 	n.tasks.Go(n.watchdog.searchUnapplied)
 	n.tasks.Go(func() { n.formation.run(n.raft) })
 	n.tasks.Go(n.advanceAge)
-	n.tasks.Go(n.followAddresses)
-	n.tasks.Go(n.watchUnreachable)
+	n.tasks.Go(n.addressWatch.followAddresses)
+	n.tasks.Go(n.addressWatch.watchUnreachable)
 	n.tasks.Go(n.raiseLevels)
 	n.tasks.Go(n.nameCluster)
 	n.tasks.Go(n.shortenLog)

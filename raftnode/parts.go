@@ -48,6 +48,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 	n.reads = n.newReads()
 	n.buildWatches()
 	n.changes = n.newMemberChanges()
+	n.addressWatch = n.newAddressWatch()
 }
 
 func newElections(env *environment) *election.Elections {
@@ -158,5 +159,21 @@ func (n *Node) newMemberChanges() *memberChanges {
 		reachability: &n.reachability,
 		replication:  &n.replication,
 		changing:     make(chan struct{}, 1),
+	}
+}
+
+func (n *Node) newAddressWatch() *addressWatch {
+	return &addressWatch{
+		environment:  n.environment,
+		addresses:    n.addresses,
+		reachability: &n.reachability,
+		raft:         n.raft,
+		proposer:     n.proposer,
+		leader:       n.leader,
+		members:      n.members,
+		changes:      n.changes,
+		mux:          n.mux,
+		peers:        n.peers,
+		onMoved:      n.elections.Kick,
 	}
 }

@@ -15,8 +15,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/overload/ratelog"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
 )
 
@@ -124,29 +126,48 @@ func (a *peerAddresses) forget(c raft.Configuration) (left map[string]string) {
 	return left
 }
 
+// addressWatch finds members that have moved, and explains which ones this node cannot reach (reachability.go).
+type addressWatch struct {
+	*environment
+	addresses    *peerAddresses
+	reachability *reachability
+	raft         *raft.Raft
+	proposer     *proposer.Proposer
+	leader       *leaderWatch
+	members      *memberView
+	changes      *memberChanges
+	mux          *peer.Mux
+	peers        *surveyor
+	// onMoved is called when this node reaches a member at a new address.
+	onMoved func()
+
+	// warnings limits how often the log repeats a failure, by member.
+	warnings ratelog.Lines[string]
+}
+
 // followAddresses checks the addresses that members claim. While this node leads, it updates the
 // configuration.
-func (n *Node) followAddresses() {
-	self, ok := membership.Find(n.members.configuration(), n.cfg.NodeID)
-	if ok && string(self.Address) != n.cfg.RaftAdvertise {
-		n.logger.Warn("the address of this node has changed; if the other members have moved too "+
+func (w *addressWatch) followAddresses() {
+	self, ok := membership.Find(w.members.configuration(), w.cfg.NodeID)
+	if ok && string(self.Address) != w.cfg.RaftAdvertise {
+		w.logger.Warn("the address of this node has changed; if the other members have moved too "+
 			"and there is no leader, run `tidemark recover --address` on each",
-			"configured", self.Address, "advertised", n.cfg.RaftAdvertise)
+			"configured", self.Address, "advertised", w.cfg.RaftAdvertise)
 	}
 	for {
-		changed := n.LeaderChanged()
-		n.addresses.checkClaims(n.checkClaim)
-		if n.IsLeader() {
-			n.updateConfiguredAddresses()
+		changed := w.leader.changes()
+		w.addresses.checkClaims(w.checkClaim)
+		if w.proposer.Accepts() {
+			w.updateConfiguredAddresses()
 		}
-		if err := n.addresses.dropConfigured(n.members.configuration()); err != nil {
-			n.failures.Warn(n.logger, "remove", "cannot update the file of moved addresses", "error", err)
+		if err := w.addresses.dropConfigured(w.members.configuration()); err != nil {
+			w.failures.Warn(w.logger, "remove", "cannot update the file of moved addresses", "error", err)
 		}
 		select {
-		case <-n.addresses.signal:
+		case <-w.addresses.signal:
 		case <-changed:
 		case <-time.After(addressRetryInterval):
-		case <-n.ctx.Done():
+		case <-w.ctx.Done():
 			return
 		}
 	}
@@ -157,56 +178,56 @@ const addressRetryInterval = time.Second
 
 // checkClaim dials a member at the address that it claims. It returns false to be called again
 // soon.
-func (n *Node) checkClaim(id, address string) (done bool) {
-	server, ok := membership.Find(n.members.configuration(), id)
-	if !ok || n.addresses.locate(id, string(server.Address)) == address {
+func (w *addressWatch) checkClaim(id, address string) (done bool) {
+	server, ok := membership.Find(w.members.configuration(), id)
+	if !ok || w.addresses.locate(id, string(server.Address)) == address {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	ctx, cancel := context.WithTimeout(w.ctx, w.cfg.PeerTimeout)
 	defer cancel()
-	conn, err := n.mux.DialAt(ctx, peer.KindGRPC, id, address)
+	conn, err := w.mux.DialAt(ctx, peer.KindGRPC, id, address)
 	if err != nil {
-		if omitted, due := n.addressWarnings.Due(id); due {
-			n.logger.Warn("cannot reach a member at the address that it advertises", "peer", id,
+		if omitted, due := w.warnings.Due(id); due {
+			w.logger.Warn("cannot reach a member at the address that it advertises", "peer", id,
 				"address", address, "configured", server.Address, "error", err, "omitted", omitted)
 		}
 		// A member that answers at its configured address repeats the claim with its next
 		// connection.
-		return n.reachability.check(id, 0) == nil
+		return w.reachability.check(id, 0) == nil
 	}
 	conn.Close()
-	n.logger.Info("a member has moved", "peer", id, "from", server.Address, "to", address)
-	n.addresses.set(id, address)
-	n.elections.Kick()
+	w.logger.Info("a member has moved", "peer", id, "from", server.Address, "to", address)
+	w.addresses.set(id, address)
+	w.onMoved()
 	return true
 }
 
 // atCurrentAddress returns m with the address at which this node reaches it.
-func (n *Node) atCurrentAddress(m peer.Member) peer.Member {
-	if m.RaftAddress = n.addresses.locate(m.ID, m.RaftAddress); m.ID == n.cfg.NodeID {
-		m.RaftAddress = n.cfg.RaftAdvertise
+func (w *addressWatch) atCurrentAddress(m peer.Member) peer.Member {
+	if m.RaftAddress = w.addresses.locate(m.ID, m.RaftAddress); m.ID == w.cfg.NodeID {
+		m.RaftAddress = w.cfg.RaftAdvertise
 	}
 	return m
 }
 
 // updateConfiguredAddresses updates the configuration for all members that have moved, including
 // this one.
-func (n *Node) updateConfiguredAddresses() {
+func (w *addressWatch) updateConfiguredAddresses() {
 	var infos map[string]peer.Info
-	for _, configured := range n.members.peers() {
-		m := n.atCurrentAddress(configured)
+	for _, configured := range w.members.peers() {
+		m := w.atCurrentAddress(configured)
 		if m == configured {
 			continue
 		}
 		if infos == nil {
-			infos = n.peers.survey(n.ctx, n.members.configuration())
+			infos = w.peers.survey(w.ctx, w.members.configuration())
 		}
-		err := n.changeAddress(m, infos)
+		err := w.changeAddress(m, infos)
 		if err == nil {
 			continue
 		}
-		if omitted, due := n.addressWarnings.Due(m.ID); due {
-			n.logger.Warn("cannot update the address of a member that has moved; trying again",
+		if omitted, due := w.warnings.Due(m.ID); due {
+			w.logger.Warn("cannot update the address of a member that has moved; trying again",
 				"peer", m.ID, "to", m.RaftAddress, "error", err, "omitted", omitted)
 		}
 	}
@@ -215,13 +236,13 @@ func (n *Node) updateConfiguredAddresses() {
 // checkReachableAt returns nil if a majority of the voters answers and every voter that answers
 // reaches m at its new address. The member itself and this node count as voters. An address that
 // only some nodes can dial, such as a loopback address, must not replace one that all can dial.
-func (n *Node) checkReachableAt(m peer.Member, c raft.Configuration, infos map[string]peer.Info) error {
+func (w *addressWatch) checkReachableAt(m peer.Member, c raft.Configuration, infos map[string]peer.Info) error {
 	all, found := membership.Voters(c), 0
 	for _, v := range all {
 		id := string(v.ID)
 		info, answers := infos[id]
 		switch {
-		case id == n.cfg.NodeID:
+		case id == w.cfg.NodeID:
 			_, reached := infos[m.ID]
 			answers = reached || id == m.ID
 		case id != m.ID && answers && !slices.ContainsFunc(info.Members, func(seen peer.Member) bool {
@@ -240,17 +261,17 @@ func (n *Node) checkReachableAt(m peer.Member, c raft.Configuration, infos map[s
 }
 
 // changeAddress changes the address of a member in the configuration. The member keeps its vote.
-func (n *Node) changeAddress(m peer.Member, infos map[string]peer.Info) error {
-	ctx, cancel := context.WithTimeout(n.ctx, 2*n.cfg.ElectionTimeout)
+func (w *addressWatch) changeAddress(m peer.Member, infos map[string]peer.Info) error {
+	ctx, cancel := context.WithTimeout(w.ctx, 2*w.cfg.ElectionTimeout)
 	defer cancel()
 	id, address := m.ID, m.RaftAddress
-	return n.changes.change(ctx, func() error {
-		c := n.members.configuration()
+	return w.changes.change(ctx, func() error {
+		c := w.members.configuration()
 		server, ok := membership.Find(c, id)
 		if !ok || string(server.Address) == address {
 			return nil
 		}
-		if err := n.checkReachableAt(m, c, infos); err != nil {
+		if err := w.checkReachableAt(m, c, infos); err != nil {
 			return err
 		}
 		for _, other := range c.Servers {
@@ -258,11 +279,11 @@ func (n *Node) changeAddress(m peer.Member, infos map[string]peer.Info) error {
 				return fmt.Errorf("%w: %s at %s", tidemark.ErrMemberExists, other.ID, address)
 			}
 		}
-		return n.changes.reconfigure(ctx, "move "+id+" to "+address, func(timeout time.Duration) raft.IndexFuture {
+		return w.changes.reconfigure(ctx, "move "+id+" to "+address, func(timeout time.Duration) raft.IndexFuture {
 			if server.Suffrage == raft.Voter {
-				return n.raft.AddVoter(server.ID, raft.ServerAddress(address), 0, timeout)
+				return w.raft.AddVoter(server.ID, raft.ServerAddress(address), 0, timeout)
 			}
-			return n.raft.AddNonvoter(server.ID, raft.ServerAddress(address), 0, timeout)
+			return w.raft.AddNonvoter(server.ID, raft.ServerAddress(address), 0, timeout)
 		})
 	})
 }

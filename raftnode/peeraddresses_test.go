@@ -121,7 +121,7 @@ func testAddressThatOthersDoNotReach(t *testing.T) {
 		}
 		return c.nodes["n1"].IsLeader()
 	})
-	c.nodes["n1"].updateConfiguredAddresses()
+	c.nodes["n1"].addressWatch.updateConfiguredAddresses()
 	for _, node := range c.nodes {
 		if server, _ := membership.Find(node.members.configuration(), "n1"); string(server.Address) != c.nodes["n1"].address {
 			t.Errorf("%s looks for n1 at %s", node.id, server.Address)

@@ -68,7 +68,7 @@ func (s peerService) Info(context.Context) (peer.Info, error) {
 	info.MembershipIndex = applied.MembershipIndex
 	n.snapshots.describeTransfer(&info)
 	for _, m := range n.members.peers() {
-		m = n.atCurrentAddress(m)
+		m = n.addressWatch.atCurrentAddress(m)
 		m.Incarnation, _ = n.registry.Known(m.ID)
 		info.Members = append(info.Members, m)
 	}

@@ -3,6 +3,7 @@ package raftnode
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"time"
@@ -17,6 +18,8 @@ import (
 
 // reachability holds the members that this node cannot reach.
 type reachability struct {
+	logger *slog.Logger
+
 	mu          sync.Mutex
 	unreachable map[string]*unreachablePeer
 	// answered holds the time.Time at which each member last answered the question for its clock.
@@ -46,7 +49,7 @@ type unreachablePeer struct {
 // that restarts is back by then.
 const unreachableLogDelay = 5 * time.Second
 
-// dialed implements peer.Config.OnDialed. If a member is reachable again and the log mentions that
+// dialed records the result of a dial. If a member is reachable again and the log mentions that
 // it was not, dialed returns its former state.
 func (r *reachability) dialed(id, address string, err error) (former *unreachablePeer) {
 	r.mu.Lock()
@@ -67,6 +70,18 @@ func (r *reachability) dialed(id, address string, err error) (former *unreachabl
 		p.address, p.err = address, err
 	}
 	return nil
+}
+
+// onDialed implements peer.Config.OnDialed. It records the result of a dial. A node that answers that it does not
+// know this kind of connection was reached.
+func (r *reachability) onDialed(id, address string, err error) {
+	if refused, _ := errors.AsType[*peer.RefusedError](err); refused != nil && refused.Reason == peer.ReasonKind {
+		err = nil
+	}
+	if former := r.dialed(id, address, err); former != nil {
+		r.logger.Info("reached a member again", "peer", id, "address", address,
+			"after", time.Since(former.since).Round(time.Second))
+	}
 }
 
 // forget removes a member that left the cluster.
@@ -102,30 +117,30 @@ func (r *reachability) check(id string, grace time.Duration) error {
 	return fmt.Errorf("not reached at %s since %s: %w", p.address, p.since.UTC().Format(time.RFC3339), p.err)
 }
 
+// Unreached describes the members that this node cannot reach: the address that it dialed, since
+// when, and the error. It omits members that have been unreachable for less than
+// Config.PeerTimeout.
+func (n *Node) Unreached() []string { return n.addressWatch.unreached(n.cfg.PeerTimeout) }
+
 // unreached describes the members that have been unreachable for longer than grace.
-func (n *Node) unreached(grace time.Duration) (all []string) {
-	for _, server := range n.members.configuration().Servers {
-		if err := n.reachability.check(string(server.ID), grace); err != nil {
+func (w *addressWatch) unreached(grace time.Duration) (all []string) {
+	for _, server := range w.members.configuration().Servers {
+		if err := w.reachability.check(string(server.ID), grace); err != nil {
 			all = append(all, fmt.Sprintf("%s is %v", server.ID, err))
 		}
 	}
 	return all
 }
 
-// Unreached describes the members that this node cannot reach: the address that it dialed, since
-// when, and the error. It omits members that have been unreachable for less than
-// Config.PeerTimeout.
-func (n *Node) Unreached() []string { return n.unreached(n.cfg.PeerTimeout) }
-
 // noLeader returns an error with the likely reasons. Without a leader, every unreachable member
 // counts.
-func (n *Node) noLeader() error {
-	reasons := n.unreached(0)
-	self, ok := membership.Find(n.members.configuration(), n.cfg.NodeID)
-	if ok && string(self.Address) != n.cfg.RaftAdvertise && len(reasons) > 0 {
+func (w *addressWatch) noLeader() error {
+	reasons := w.unreached(0)
+	self, ok := membership.Find(w.members.configuration(), w.cfg.NodeID)
+	if ok && string(self.Address) != w.cfg.RaftAdvertise && len(reasons) > 0 {
 		reasons = append(reasons, fmt.Sprintf("this node has moved from %s to %s: "+
 			"if the other members have moved too, run `tidemark recover --address` on each", self.Address,
-			n.cfg.RaftAdvertise))
+			w.cfg.RaftAdvertise))
 	}
 	if len(reasons) == 0 {
 		return tidemark.ErrNoLeader
@@ -134,7 +149,10 @@ func (n *Node) noLeader() error {
 }
 
 // reachabilityCollector exports which members this node cannot reach.
-type reachabilityCollector struct{ node *Node }
+type reachabilityCollector struct {
+	reachability *reachability
+	members      *memberView
+}
 
 var unreachableDesc = prometheus.NewDesc(metricsPrefix+"unreachable_member",
 	"1 for a member that this node does not reach.", []string{"node_id"}, nil)
@@ -144,43 +162,31 @@ func (c reachabilityCollector) Describe(out chan<- *prometheus.Desc) { out <- un
 
 // Collect implements prometheus.Collector.
 func (c reachabilityCollector) Collect(out chan<- prometheus.Metric) {
-	for _, server := range c.node.members.configuration().Servers {
+	for _, server := range c.members.configuration().Servers {
 		value := 0.0
-		if c.node.reachability.check(string(server.ID), 0) != nil {
+		if c.reachability.check(string(server.ID), 0) != nil {
 			value = 1
 		}
 		out <- prometheus.MustNewConstMetric(unreachableDesc, prometheus.GaugeValue, value, string(server.ID))
 	}
 }
 
-// dialed records the result of a dial. A node that answers that it does not know this kind of
-// connection was reached.
-func (n *Node) dialed(id, address string, err error) {
-	if refused, _ := errors.AsType[*peer.RefusedError](err); refused != nil && refused.Reason == peer.ReasonKind {
-		err = nil
-	}
-	if former := n.reachability.dialed(id, address, err); former != nil {
-		n.logger.Info("reached a member again", "peer", id, "address", address,
-			"after", time.Since(former.since).Round(time.Second))
-	}
-}
-
 // watchUnreachable logs each unreachable member once, and dials it until it is reached. Nothing
 // else may dial it: older connections can survive a network fault that makes new ones fail.
-func (n *Node) watchUnreachable() {
-	for pause.For(n.ctx, time.Second) {
-		for id, p := range n.reachability.due(time.Now()) {
-			n.logger.Warn("cannot reach a member", "peer", id, "address", p.address, "since", p.since,
+func (w *addressWatch) watchUnreachable() {
+	for pause.For(w.ctx, time.Second) {
+		for id, p := range w.reachability.due(time.Now()) {
+			w.logger.Warn("cannot reach a member", "peer", id, "address", p.address, "since", p.since,
 				"error", p.err)
 		}
-		for _, m := range n.members.peers() {
-			if n.reachability.check(m.ID, 0) == nil {
+		for _, m := range w.members.peers() {
+			if w.reachability.check(m.ID, 0) == nil {
 				continue
 			}
-			if conn, err := n.mux.Dial(n.ctx, peer.KindGRPC, m.ID, m.RaftAddress); err == nil {
+			if conn, err := w.mux.Dial(w.ctx, peer.KindGRPC, m.ID, m.RaftAddress); err == nil {
 				conn.Close()
 			} else {
-				n.findAddress(m)
+				w.findAddress(m)
 			}
 		}
 	}
@@ -189,15 +195,15 @@ func (n *Node) watchUnreachable() {
 // findAddress asks the other members for the address of a member that this node cannot reach. Two
 // members that have swapped addresses find each other only in this way: each dials itself instead
 // of the other.
-func (n *Node) findAddress(m peer.Member) {
-	tried := map[string]bool{n.atCurrentAddress(m).RaftAddress: true, n.cfg.RaftAdvertise: true}
-	for _, info := range n.peers.survey(n.ctx, n.members.configuration()) {
+func (w *addressWatch) findAddress(m peer.Member) {
+	tried := map[string]bool{w.atCurrentAddress(m).RaftAddress: true, w.cfg.RaftAdvertise: true}
+	for _, info := range w.peers.survey(w.ctx, w.members.configuration()) {
 		for _, known := range info.Members {
 			if known.ID != m.ID || tried[known.RaftAddress] {
 				continue
 			}
 			tried[known.RaftAddress] = true
-			if n.checkClaim(m.ID, known.RaftAddress) {
+			if w.checkClaim(m.ID, known.RaftAddress) {
 				return
 			}
 		}
@@ -207,12 +213,12 @@ func (n *Node) findAddress(m peer.Member) {
 // reachesLeader returns an error if this node hears from the leader but cannot reach it, for
 // example because only one of the two addresses is right. Writes and linearizable reads on this
 // node would fail.
-func (n *Node) reachesLeader() error {
-	leader, known := n.Leader()
-	if !known || leader.ID == n.cfg.NodeID {
+func (w *addressWatch) reachesLeader() error {
+	leader, known := w.leader.known()
+	if !known || leader.ID == w.cfg.NodeID {
 		return nil
 	}
-	if err := n.reachability.check(leader.ID, n.cfg.PeerTimeout); err != nil {
+	if err := w.reachability.check(leader.ID, w.cfg.PeerTimeout); err != nil {
 		return fmt.Errorf("%w that can be reached: %s leads, and is %w", tidemark.ErrNoLeader, leader.ID, err)
 	}
 	return nil

@@ -41,12 +41,12 @@ func (n *Node) Ready() error {
 		return fmt.Errorf("%w: it is receiving or installing a snapshot", tidemark.ErrNotCaughtUp)
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
-		return n.noLeader()
+		return n.addressWatch.noLeader()
 	}
 	if !n.reads.HasCaughtUp() {
 		return cmp.Or(n.commits.stalled(), tidemark.ErrNotCaughtUp)
 	}
-	return cmp.Or(n.reachesLeader(), n.commits.stalled())
+	return cmp.Or(n.addressWatch.reachesLeader(), n.commits.stalled())
 }
 
 // statusTimeout is how long Status waits for members that do not answer. It is less than the second
