@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/raftnode/internal/datadir"
+	"tidemark/raftnode/internal/proposer"
 )
 
 // Levels describes the feature levels of the state machine. A level stands for commands that older
@@ -35,22 +36,33 @@ const firstLevel = 1
 // older version.
 const raiseLevelInterval = time.Second
 
+// upgrader brings the replicated state up to what all members understand: its feature level, and its cluster id.
+type upgrader struct {
+	*environment
+	proposer *proposer.Proposer
+	cluster  *datadir.Cluster
+	leader   *leaderView
+	members  *memberView
+	changes  *memberChanges
+	peers    *surveyor
+}
+
 // raiseLevels raises the cluster to the level that all members support, until that is the level
 // that this program supports.
-func (n *Node) raiseLevels() {
-	levels := &n.cfg.Levels
+func (u *upgrader) raiseLevels() {
+	levels := &u.cfg.Levels
 	if levels.InForce == nil {
 		return
 	}
 	for levels.InForce() < levels.Supported {
-		changed := n.LeaderChanged()
-		if n.IsLeader() {
-			n.raiseLevel()
+		changed := u.leader.changes()
+		if u.proposer.Accepts() {
+			u.raiseLevel()
 		}
 		select {
 		case <-changed:
 		case <-time.After(raiseLevelInterval):
-		case <-n.ctx.Done():
+		case <-u.ctx.Done():
 			return
 		}
 	}
@@ -58,37 +70,37 @@ func (n *Node) raiseLevels() {
 
 // raiseLevel blocks membership changes meanwhile: the members that it asks must still be all
 // members when the level is raised.
-func (n *Node) raiseLevel() {
-	if n.changes.beginChange(n.ctx) != nil {
+func (u *upgrader) raiseLevel() {
+	if u.changes.beginChange(u.ctx) != nil {
 		return
 	}
-	defer n.changes.endChange()
-	level := n.commonLevel()
-	if level <= n.cfg.Levels.InForce() {
+	defer u.changes.endChange()
+	level := u.commonLevel()
+	if level <= u.cfg.Levels.InForce() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+	ctx, cancel := context.WithTimeout(u.ctx, u.cfg.PeerTimeout)
 	defer cancel()
-	if _, err := n.Propose(ctx, n.cfg.Levels.Raise(level)); err != nil {
-		n.failures.Warn(n.logger, "level", "cannot raise the feature level; trying again", "level", level, "error", err)
+	if _, err := u.proposer.Propose(ctx, u.cfg.Levels.Raise(level)); err != nil {
+		u.failures.Warn(u.logger, "level", "cannot raise the feature level; trying again", "level", level, "error", err)
 		return
 	}
-	n.logger.Info("raised the feature level: all members understand it", "level", level)
+	u.logger.Info("raised the feature level: all members understand it", "level", level)
 }
 
 // commonLevel returns the highest level that all members support, or the level in force if one does
 // not answer.
-func (n *Node) commonLevel() uint32 {
-	c := n.members.configuration()
-	infos := n.peers.survey(n.ctx, c)
-	level := n.cfg.Levels.Supported
+func (u *upgrader) commonLevel() uint32 {
+	c := u.members.configuration()
+	infos := u.peers.survey(u.ctx, c)
+	level := u.cfg.Levels.Supported
 	for _, server := range c.Servers {
-		if string(server.ID) == n.cfg.NodeID {
+		if string(server.ID) == u.cfg.NodeID {
 			continue
 		}
 		info, answered := infos[string(server.ID)]
 		if !answered {
-			return n.cfg.Levels.InForce()
+			return u.cfg.Levels.InForce()
 		}
 		level = min(level, max(info.Level, firstLevel))
 	}
@@ -118,35 +130,35 @@ func (c *Config) canName() bool {
 // nameCluster gives the cluster an id if an older version formed it without one, or if it was
 // restored from the backup of such a cluster. Once the state machine has the id, the node records
 // it in its directory.
-func (n *Node) nameCluster() {
+func (u *upgrader) nameCluster() {
 	for {
-		changed := n.LeaderChanged()
-		if known := n.machine.Applied().History.Cluster; !known.IsZero() {
-			if err := n.cluster.Learn(known); err != nil {
-				n.cfg.Fatal(err)
+		changed := u.leader.changes()
+		if known := u.machine.Applied().History.Cluster; !known.IsZero() {
+			if err := u.cluster.Learn(known); err != nil {
+				u.cfg.Fatal(err)
 			}
 			return
 		}
-		if n.cluster.Belongs() && n.cfg.canName() && n.IsLeader() {
-			id := n.cluster.ID()
+		if u.cluster.Belongs() && u.cfg.canName() && u.proposer.Accepts() {
+			id := u.cluster.ID()
 			if id.IsZero() {
 				id = tidemark.ClusterID(uuid.New())
 			}
-			n.proposeName(id)
+			u.proposeName(id)
 		}
 		select {
 		case <-changed:
 		case <-time.After(raiseLevelInterval):
-		case <-n.ctx.Done():
+		case <-u.ctx.Done():
 			return
 		}
 	}
 }
 
-func (n *Node) proposeName(id tidemark.ClusterID) {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.PeerTimeout)
+func (u *upgrader) proposeName(id tidemark.ClusterID) {
+	ctx, cancel := context.WithTimeout(u.ctx, u.cfg.PeerTimeout)
 	defer cancel()
-	if _, err := n.Propose(ctx, n.cfg.Levels.Name(id)); err != nil {
-		n.failures.Warn(n.logger, "name", "cannot name the cluster; trying again", "error", err)
+	if _, err := u.proposer.Propose(ctx, u.cfg.Levels.Name(id)); err != nil {
+		u.failures.Warn(u.logger, "name", "cannot name the cluster; trying again", "error", err)
 	}
 }

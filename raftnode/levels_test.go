@@ -40,12 +40,12 @@ func testLevelIsRaisedWhenAllMembersSupportIt(t *testing.T) {
 	})
 	raised := func(id string) uint32 { return inForce(c.nodes[id].machine) }
 	leader := c.leader()
-	if level := leader.commonLevel(); leader.id != "n3" && level != 1 {
+	if level := leader.upgrader.commonLevel(); leader.id != "n3" && level != 1 {
 		t.Errorf("with a member of level 1 the common level is %d", level)
 	}
 	c.stop("n3")
 	leader = c.leader()
-	if level := leader.commonLevel(); level != 1 {
+	if level := leader.upgrader.commonLevel(); level != 1 {
 		t.Errorf("with a member that does not answer the common level is %d", level)
 	}
 	supported["n3"].Store(3)

@@ -82,6 +82,7 @@ type Node struct {
 	// kept belongs to snapshots. The transport, which exists first, uses it too.
 	kept      keptSnapshot
 	changes   *memberChanges
+	upgrader  *upgrader
 	commits   *commitWatch
 	followers *followerMonitor
 
@@ -318,8 +319,8 @@ func (n *Node) start() {
 	n.tasks.Go(n.advanceAge)
 	n.tasks.Go(n.addressWatch.followAddresses)
 	n.tasks.Go(n.addressWatch.watchUnreachable)
-	n.tasks.Go(n.raiseLevels)
-	n.tasks.Go(n.nameCluster)
+	n.tasks.Go(n.upgrader.raiseLevels)
+	n.tasks.Go(n.upgrader.nameCluster)
 	n.tasks.Go(n.shortenLog)
 	n.tasks.Go(n.eraseOldEntries)
 	n.tasks.Go(n.tracker.learn)

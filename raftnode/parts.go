@@ -49,6 +49,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 	n.buildWatches()
 	n.changes = n.newMemberChanges()
 	n.addressWatch = n.newAddressWatch()
+	n.upgrader = n.newUpgrader()
 }
 
 func newElections(env *environment) *election.Elections {
@@ -175,5 +176,17 @@ func (n *Node) newAddressWatch() *addressWatch {
 		mux:          n.mux,
 		peers:        n.peers,
 		onMoved:      n.elections.Kick,
+	}
+}
+
+func (n *Node) newUpgrader() *upgrader {
+	return &upgrader{
+		environment: n.environment,
+		proposer:    n.proposer,
+		cluster:     n.cluster,
+		leader:      n.leaderView,
+		members:     n.members,
+		changes:     n.changes,
+		peers:       n.peers,
 	}
 }
