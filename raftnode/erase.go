@@ -36,22 +36,32 @@ type scrubber interface {
 // EraseLog removes the entries before an index from all files of the log. It waits until the node has applied that
 // index. A member that lacks any of them needs a snapshot afterwards. The error may be ErrErasureHeld.
 func (n *Node) EraseLog(ctx context.Context, before uint64) error {
-	if err := n.waitApplied(ctx, before); err != nil || before == 0 {
+	return n.compactor.erase(ctx, before)
+}
+
+// ErasureDue returns about when the oldest entry was applied that the node has failed to erase, or zero.
+func (n *Node) ErasureDue() time.Time {
+	return n.compactor.erasureDueSince()
+}
+
+// erase is Node.EraseLog.
+func (c *compactor) erase(ctx context.Context, before uint64) error {
+	if err := c.waitApplied(ctx, before); err != nil || before == 0 {
 		return err
 	}
-	upTo := n.retention.erasable(min(before, max(n.logs.LastIndex(), 1)) - 1)
-	if first := n.logs.FirstIndex(); first != 0 && first <= upTo {
-		if n.machine.DurableIndex() < upTo {
-			if err := n.machine.Sync(); err != nil {
+	upTo := c.retention.erasable(min(before, max(c.logs.LastIndex(), 1)) - 1)
+	if first := c.logs.FirstIndex(); first != 0 && first <= upTo {
+		if c.machine.DurableIndex() < upTo {
+			if err := c.machine.Sync(); err != nil {
 				return err
 			}
 		}
-		if err := n.logs.Log().DeleteRange(first, upTo); err != nil {
+		if err := c.logs.Log().DeleteRange(first, upTo); err != nil {
 			return err
 		}
 	}
-	left := n.logs.FirstIndex()
-	if logs, ok := n.logs.(scrubber); ok {
+	left := c.logs.FirstIndex()
+	if logs, ok := c.logs.(scrubber); ok {
 		var err error
 		if left, err = logs.Scrub(); err != nil {
 			return err
@@ -60,64 +70,64 @@ func (n *Node) EraseLog(ctx context.Context, before uint64) error {
 	if left != 0 && left < before {
 		return ErrErasureHeld
 	}
-	if due := n.erasureDue.Load(); due != nil && due.before <= before {
-		n.erasureDue.CompareAndSwap(due, nil)
+	if due := c.erasureDue.Load(); due != nil && due.before <= before {
+		c.erasureDue.CompareAndSwap(due, nil)
 	}
 	return nil
 }
 
-// ErasureDue returns about when the oldest entry was applied that the node has failed to erase, or zero.
-func (n *Node) ErasureDue() time.Time {
-	if due := n.erasureDue.Load(); due != nil {
+// erasureDueSince is Node.ErasureDue.
+func (c *compactor) erasureDueSince() time.Time {
+	if due := c.erasureDue.Load(); due != nil {
 		return due.since
 	}
 	return time.Time{}
 }
 
 // eraseOldEntries runs until the node stops.
-func (n *Node) eraseOldEntries() {
-	if n.cfg.EraseAfter <= 0 {
+func (c *compactor) eraseOldEntries() {
+	if c.cfg.EraseAfter <= 0 {
 		return
 	}
 	// seen has the applied index at each of the last checks. It holds whatever the leader's clock wrote into entries.
 	var seen [eraseChecks]uint64
-	period := n.cfg.EraseAfter / eraseChecks
+	period := c.cfg.EraseAfter / eraseChecks
 	// The first check comes soon: a node that restarts often must get to it.
-	for i, wait := 0, min(period, n.cfg.SnapshotInterval); pause.For(n.ctx, wait); i, wait = i+1, period {
-		applied := n.machine.Applied().Index
-		oldest := time.Now().Add(-n.cfg.EraseAfter)
-		old := max(seen[i%eraseChecks], n.lastBefore(oldest, applied))
-		if old == applied && applied > 0 && n.IsLeader() {
-			n.proposeNoop(period)
+	for i, wait := 0, min(period, c.cfg.SnapshotInterval); pause.For(c.ctx, wait); i, wait = i+1, period {
+		applied := c.machine.Applied().Index
+		oldest := time.Now().Add(-c.cfg.EraseAfter)
+		old := max(seen[i%eraseChecks], c.lastBefore(oldest, applied))
+		if old == applied && applied > 0 && c.proposer.Accepts() {
+			c.proposeNoop(period)
 		}
 		seen[i%eraseChecks] = applied
-		due := &dueErasure{before: min(old+1, n.machine.Applied().Index), since: oldest}
-		switch err := n.EraseLog(n.ctx, due.before); {
+		due := &dueErasure{before: min(old+1, c.machine.Applied().Index), since: oldest}
+		switch err := c.erase(c.ctx, due.before); {
 		case err == nil:
-			n.erasureDue.Store(nil)
-		case n.erasureDue.CompareAndSwap(nil, due) || n.ctx.Err() != nil:
+			c.erasureDue.Store(nil)
+		case c.erasureDue.CompareAndSwap(nil, due) || c.ctx.Err() != nil:
 		default:
-			n.failures.Warn(n.logger, "erase", "cannot erase old log entries; trying again later", "error", err)
+			c.failures.Warn(c.logger, "erase", "cannot erase old log entries; trying again later", "error", err)
 		}
 	}
 }
 
 // proposeNoop ignores a failure: a new leader proposes one too.
-func (n *Node) proposeNoop(timeout time.Duration) {
-	ctx, cancel := context.WithTimeout(n.ctx, timeout)
+func (c *compactor) proposeNoop(timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(c.ctx, timeout)
 	defer cancel()
-	_, _ = n.Propose(ctx, n.cfg.Noop)
+	_, _ = c.proposer.Propose(ctx, c.cfg.Noop)
 }
 
 // lastBefore returns the last index, up to applied, that its leader appended before a time, or 0.
-func (n *Node) lastBefore(t time.Time, applied uint64) uint64 {
-	first := n.logs.FirstIndex()
+func (c *compactor) lastBefore(t time.Time, applied uint64) uint64 {
+	first := c.logs.FirstIndex()
 	if first == 0 || first > applied {
 		return 0
 	}
 	young := sort.Search(int(applied-first+1), func(i int) bool {
 		var entry raft.Log
-		err := n.logs.Log().GetLog(first+uint64(i), &entry)
+		err := c.logs.Log().GetLog(first+uint64(i), &entry)
 		return !errors.Is(err, raft.ErrLogNotFound) && (err != nil || !entry.AppendedAt.Before(t))
 	})
 	if young == 0 {

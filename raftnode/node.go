@@ -77,8 +77,7 @@ type Node struct {
 	watchdog   *watchdog
 	// replication is what the members did with this node's log while it led.
 	replication replication
-	// erasureDue has the entries that should have been erased; nil if there are none.
-	erasureDue atomic.Pointer[dueErasure]
+	compactor   *compactor
 	// kept belongs to snapshots. The transport, which exists first, uses it too.
 	kept      keptSnapshot
 	changes   *memberChanges
@@ -321,8 +320,8 @@ func (n *Node) start() {
 	n.tasks.Go(n.addressWatch.watchUnreachable)
 	n.tasks.Go(n.upgrader.raiseLevels)
 	n.tasks.Go(n.upgrader.nameCluster)
-	n.tasks.Go(n.shortenLog)
-	n.tasks.Go(n.eraseOldEntries)
+	n.tasks.Go(n.compactor.shortenLog)
+	n.tasks.Go(n.compactor.eraseOldEntries)
 	n.tasks.Go(n.tracker.learn)
 	n.tasks.Go(func() { n.mux.Meet(n.ctx, n.members.peers) })
 	a := n.machine.Applied()
@@ -361,7 +360,7 @@ func (n *Node) TakeSnapshot(ctx context.Context) (index, term uint64, err error)
 	for {
 		a := n.machine.Applied()
 		overtaken := n.snapshots.overtaken.Load()
-		err := n.snapshot(ctx)
+		err := n.compactor.snapshot(ctx)
 		switch {
 		case err == nil:
 			return a.Index, a.Term, nil
@@ -370,23 +369,6 @@ func (n *Node) TakeSnapshot(ctx context.Context) (index, term uint64, err error)
 		}
 		// A snapshot from the leader was installed meanwhile: try again. Raft's error does not wrap
 		// the one that Persist returned, so the counter has to tell.
-	}
-}
-
-// snapshot asks Raft to take a snapshot.
-func (n *Node) snapshot(ctx context.Context) error {
-	done := make(chan error, 1)
-	go func() { done <- n.raft.Snapshot().Error() }()
-	select {
-	case err := <-done:
-		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
-			return n.machine.Sync()
-		}
-		return err
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-n.raftDone:
-		return tidemark.ErrStopping
 	}
 }
 

@@ -50,6 +50,13 @@ func (n *Node) buildParts(notify <-chan bool) {
 	n.changes = n.newMemberChanges()
 	n.addressWatch = n.newAddressWatch()
 	n.upgrader = n.newUpgrader()
+	n.compactor = &compactor{
+		environment: n.environment,
+		raft:        n.raft,
+		proposer:    n.proposer,
+		logs:        n.logs,
+		retention:   n.retention,
+	}
 }
 
 func newElections(env *environment) *election.Elections {

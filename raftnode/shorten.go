@@ -1,10 +1,17 @@
 package raftnode
 
 import (
+	"context"
+	"errors"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/raft"
+
+	"tidemark"
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/proposer"
 )
 
 // The log can only be cut as far as the state is durable, and a snapshot makes it so. But each snapshot leaves the
@@ -21,31 +28,60 @@ const (
 	shortTrailing = time.Minute
 )
 
+// compactor cuts the front of the log: as far as retention allows, and from Config.EraseAfter on (erase.go).
+type compactor struct {
+	*environment
+	raft      *raft.Raft
+	proposer  *proposer.Proposer
+	logs      Logs
+	retention *retention
+
+	// erasureDue has the entries that should have been erased; nil if there are none.
+	erasureDue atomic.Pointer[dueErasure]
+}
+
 // shortenLog runs until the node stops.
-func (n *Node) shortenLog() {
-	worth := min(worthBytes, n.cfg.TrailingBytes)
-	if n.cfg.TrailingTime < shortTrailing {
+func (c *compactor) shortenLog() {
+	worth := min(worthBytes, c.cfg.TrailingBytes)
+	if c.cfg.TrailingTime < shortTrailing {
 		worth = 0
 	}
 	// atSnapshot is retention.appliedBytes at the last one. An install counts anew, which makes the difference large.
 	var atSnapshot uint64
 	// A random wait keeps the nodes from flushing at the same moment.
-	for pause.For(n.ctx, n.cfg.SnapshotInterval+rand.N(n.cfg.SnapshotInterval)) {
-		first, last := n.logs.FirstIndex(), n.logs.LastIndex()
-		expired := n.retention.deletable(min(n.machine.Applied().Index, last-min(last, trailingEntries)))
+	for pause.For(c.ctx, c.cfg.SnapshotInterval+rand.N(c.cfg.SnapshotInterval)) {
+		first, last := c.logs.FirstIndex(), c.logs.LastIndex()
+		expired := c.retention.deletable(min(c.machine.Applied().Index, last-min(last, trailingEntries)))
 		if first == 0 || expired < first {
 			continue
 		}
 		var err error
-		switch durable := n.machine.DurableIndex(); {
-		case expired > durable && n.retention.appliedBytes()-atSnapshot >= worth:
-			atSnapshot = n.retention.appliedBytes()
-			err = n.snapshot(n.ctx)
+		switch durable := c.machine.DurableIndex(); {
+		case expired > durable && c.retention.appliedBytes()-atSnapshot >= worth:
+			atSnapshot = c.retention.appliedBytes()
+			err = c.snapshot(c.ctx)
 		case durable >= first:
-			err = n.logs.Log().DeleteRange(first, min(expired, durable))
+			err = c.logs.Log().DeleteRange(first, min(expired, durable))
 		}
-		if err != nil && n.ctx.Err() == nil {
-			n.failures.Warn(n.logger, "shorten", "cannot shorten the log; trying again later", "error", err)
+		if err != nil && c.ctx.Err() == nil {
+			c.failures.Warn(c.logger, "shorten", "cannot shorten the log; trying again later", "error", err)
 		}
+	}
+}
+
+// snapshot asks Raft to take a snapshot.
+func (c *compactor) snapshot(ctx context.Context) error {
+	done := make(chan error, 1)
+	go func() { done <- c.raft.Snapshot().Error() }()
+	select {
+	case err := <-done:
+		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
+			return c.machine.Sync()
+		}
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-c.raftDone:
+		return tidemark.ErrStopping
 	}
 }
