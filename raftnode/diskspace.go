@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"golang.org/x/sys/unix"
-
 	"tidemark"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
@@ -14,17 +12,7 @@ import (
 
 // SetDiskLow tells the node whether its disk is nearly full. While it is, the node keeps little of
 // the log for followers that were away, and receives leadership only if a transfer names it.
-func (n *Node) SetDiskLow(short bool) {
-	n.retention.mu.Lock()
-	defer n.retention.mu.Unlock()
-	n.retention.diskLow = short
-}
-
-func (r *retention) isDiskLow() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.diskLow
-}
+func (n *Node) SetDiskLow(short bool) { n.retention.setDiskLow(short) }
 
 // CheckDiskSpace returns nil if a majority of the voters follows the log and has disk space, or if none is
 // known to be short of it. Otherwise the cluster cannot continue without a member that is short of disk
@@ -53,26 +41,4 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 		return nil
 	}
 	return fmt.Errorf("%w: the disk is nearly full on %s", tidemark.ErrDiskFull, strings.Join(short, ", "))
-}
-
-// admitSnapshot refuses a snapshot that does not fit on the disk. It keeps an extra tenth free for
-// the log.
-func (n *Node) admitSnapshot(size int64) error {
-	var fs unix.Statfs_t
-	if err := unix.Statfs(n.cfg.DataDir, &fs); err != nil {
-		return fmt.Errorf("determine the free disk space: %w", err)
-	}
-	free := int64(fs.Bavail) * int64(fs.Bsize)
-	if need := size + size/10; need > free {
-		if n.kept.broken.Load() != nil {
-			// This snapshot replaces the beginning of a former one, or cannot complete it.
-			if err := n.kept.drop(nil); err != nil {
-				return fmt.Errorf("remove the beginning of a former snapshot: %w", err)
-			}
-			return n.admitSnapshot(size)
-		}
-		return fmt.Errorf("%w: a snapshot of %d bytes needs %d, and %d are free",
-			tidemark.ErrDiskFull, size, need, free)
-	}
-	return nil
 }

@@ -47,8 +47,16 @@ func (n *Node) OpenIncrement(ctx context.Context, after tidemark.Position) (io.R
 			tidemark.ErrLogTrimmed, after.Index, n.cfg.NodeID, first)
 	}
 	n.retention.settle(hold, after.Index)
-	s := &incrementStream{node: n, hold: hold, next: plantedIncrementStart(after.Index+1, a.Index), to: a.Index}
-	s.applied = a
+	s := &incrementStream{
+		nodeID:    n.cfg.NodeID,
+		log:       n.logs.Log(),
+		entry:     n.fsm.entry,
+		retention: n.retention,
+		hold:      hold,
+		applied:   a,
+		next:      plantedIncrementStart(after.Index+1, a.Index),
+		to:        a.Index,
+	}
 	header := increment.Header{History: a.History, After: after.Index, To: a.Index, Time: a.Time}
 	s.pending = s.encoder.Header(nil, &header)
 	return s, nil
@@ -56,7 +64,12 @@ func (n *Node) OpenIncrement(ctx context.Context, after tidemark.Position) (io.R
 
 // incrementStream reads the log on demand.
 type incrementStream struct {
-	node     *Node
+	nodeID string
+	log    raft.LogStore
+	// entry returns what the state machine received for a log entry.
+	entry     func(*raft.Log) (entry raftlog.Entry, void bool, err error)
+	retention *retention
+
 	hold     *hold
 	applied  raftlog.Applied
 	encoder  increment.Encoder
@@ -78,12 +91,12 @@ func (s *incrementStream) Read(p []byte) (int, error) {
 		switch err := s.advance(); {
 		case errors.Is(err, raft.ErrLogNotFound):
 			return 0, fmt.Errorf("%w: %s deleted entry %d while the backup was read: "+
-				"ask another node, or take a full backup", tidemark.ErrLogTrimmed, s.node.cfg.NodeID, s.next)
+				"ask another node, or take a full backup", tidemark.ErrLogTrimmed, s.nodeID, s.next)
 		case err != nil:
 			return 0, fmt.Errorf("read log entry %d for a backup: %w", s.next, err)
 		}
 	}
-	s.node.retention.extend(s.hold)
+	s.retention.extend(s.hold)
 	n := copy(p, s.pending)
 	s.pending = s.pending[n:]
 	return n, nil
@@ -94,13 +107,13 @@ func (s *incrementStream) advance() error {
 	s.pending = s.pending[:0]
 	for ; s.next <= s.to && len(s.pending) < incrementPiece; s.next++ {
 		l := new(raft.Log)
-		if err := s.node.logs.Log().GetLog(s.next, l); err != nil {
+		if err := s.log.GetLog(s.next, l); err != nil {
 			return err
 		}
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue // Raft's own entries never reach a state machine
 		}
-		entry, _, err := s.node.fsm.entry(l)
+		entry, _, err := s.entry(l)
 		if err != nil {
 			return err
 		}
@@ -114,6 +127,6 @@ func (s *incrementStream) advance() error {
 
 // Close implements io.Closer.
 func (s *incrementStream) Close() error {
-	s.node.retention.release(s.hold)
+	s.retention.release(s.hold)
 	return nil
 }

@@ -48,6 +48,7 @@ type Node struct {
 	retention *retention
 	snapshots *snapshotStore
 	fsm       *fsmAdapter
+	appends   *appendGate
 
 	registry  *peer.FileRegistry
 	cluster   *datadir.Cluster
@@ -227,18 +228,20 @@ func (n *Node) listen() error {
 	n.mux = mux
 	n.clients = peer.NewClients(mux)
 	n.peers = &surveyor{self: n.cfg.NodeID, clients: n.clients, timeout: n.cfg.PeerTimeout}
+	n.appends = &appendGate{logs: n.logs, machine: n.machine, members: n.members}
+	sender := &resumer{ctx: n.ctx, members: n.members, peers: n.peers, retention: n.retention}
 	n.transport = peer.NewTransport(mux, peer.TransportConfig{
-		AdmitSnapshot: n.admitSnapshot,
+		AdmitSnapshot: func(size int64) error { return n.kept.admit(n.cfg.DataDir, size) },
 		// Raft's main loop waits for a snapshot. A leader that stalls while it sends one must be
 		// given up long before this node's watchdog takes the wait for a standstill.
 		StallTimeout:     n.cfg.StandstillLimit / 2,
 		ReceivedSnapshot: n.watchdog.receive.Step,
-		ResumeSnapshot:   n.resumeSnapshot,
+		ResumeSnapshot:   sender.resume,
 		Committed:        n.logs.Synced,
 		Follows:          n.members.follows,
 		Sends:            n.members.sends,
 		OnReplicated:     n.replication.record,
-		BeforeAppend:     n.beforeAppend,
+		BeforeAppend:     n.appends.beforeAppend,
 		OnStreamEnded:    func(string) { n.elections.Kick() },
 		CandidateID:      n.members.candidateID,
 		OnVoted:          n.elections.Voted,
@@ -256,8 +259,10 @@ func (n *Node) startRaft() error {
 	n.formation = n.newFormation()
 	n.tracker = n.newMemberTracker()
 	n.snapshots = newSnapshotStore(&n.cfg, n.retention)
-	n.snapshots.installed, n.snapshots.missed = n.fitLog, n.tracker.membershipMissed
+	n.snapshots.installed = func(index, term uint64) error { return fitLog(n.logs, index, term) }
+	n.snapshots.missed = n.tracker.membershipMissed
 	n.fsm = newFSMAdapter(&n.cfg, n.snapshots, n.retention)
+	n.appends.fsm = n.fsm
 	n.snapshots.receive = &n.watchdog.receive
 	n.snapshots.kept = &n.kept
 	n.fsm.onMembership, n.fsm.awaitSynced = n.tracker.membershipApplied, n.logs.AwaitSynced

@@ -4,12 +4,16 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sys/unix"
+
+	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/peer"
@@ -92,6 +96,28 @@ func (k *keptSnapshot) drop(only *brokenSnapshot) error {
 	return broken.writer.Abort()
 }
 
+// admit refuses a snapshot that does not fit on the disk of dir, even without what is kept. It leaves an extra tenth
+// free for the log.
+func (k *keptSnapshot) admit(dir string, size int64) error {
+	var fs unix.Statfs_t
+	if err := unix.Statfs(dir, &fs); err != nil {
+		return fmt.Errorf("determine the free disk space: %w", err)
+	}
+	free := int64(fs.Bavail) * int64(fs.Bsize)
+	if need := size + size/10; need > free {
+		if k.broken.Load() != nil {
+			// This snapshot replaces the beginning of a former one, or cannot complete it.
+			if err := k.drop(nil); err != nil {
+				return fmt.Errorf("remove the beginning of a former snapshot: %w", err)
+			}
+			return k.admit(dir, size)
+		}
+		return fmt.Errorf("%w: a snapshot of %d bytes needs %d, and %d are free",
+			tidemark.ErrDiskFull, size, need, free)
+	}
+	return nil
+}
+
 // keep has the beginning of a snapshot wait for its rest.
 func (s *snapshotStore) keep(writer raftlog.SnapshotWriter, got received) {
 	broken := &brokenSnapshot{received: got, writer: writer}
@@ -136,8 +162,17 @@ func (s *snapshotSink) resume(p []byte) (rest []byte, err error) {
 // rewinder is a raftlog.SnapshotReader that can be read again from its start.
 type rewinder interface{ Rewind() error }
 
-// resumeSnapshot implements peer.TransportConfig.ResumeSnapshot.
-func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (rest io.Reader, size int64, ok bool) {
+// resumer continues a transfer on the sender's side.
+type resumer struct {
+	// ctx ends when the node stops.
+	ctx       context.Context
+	members   *memberView
+	peers     *surveyor
+	retention *retention
+}
+
+// resume implements peer.TransportConfig.ResumeSnapshot.
+func (r *resumer) resume(id, address string, term uint64, data io.Reader) (rest io.Reader, size int64, ok bool) {
 	stream, ok := data.(*snapshotStream)
 	if !ok || stream.read < leastResumed {
 		return nil, 0, false
@@ -146,15 +181,15 @@ func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (
 	if !ok {
 		return nil, 0, false
 	}
-	has := n.awaitReceiver(id, address, term)
+	has := r.awaitReceiver(id, address, term)
 	if has.bytes == 0 || has.bytes >= uint64(stream.Size()) {
 		return nil, 0, false
 	}
 	var skipped received
 	err := checkpoint.Rewind()
-	for err == nil && skipped.bytes < has.bytes && n.members.sends(id, address, term) {
+	for err == nil && skipped.bytes < has.bytes && r.members.sends(id, address, term) {
 		_, err = io.CopyN(&skipped, stream.SnapshotReader, int64(min(has.bytes-skipped.bytes, leastResumed)))
-		n.retention.extend(stream.hold)
+		r.retention.extend(stream.hold)
 	}
 	if err != nil || skipped != has {
 		return nil, 0, false // a damaged table shows again in the next snapshot
@@ -164,11 +199,11 @@ func (n *Node) resumeSnapshot(id, address string, term uint64, data io.Reader) (
 }
 
 // awaitReceiver returns what a member has of a snapshot when it has noticed the break.
-func (n *Node) awaitReceiver(id, address string, term uint64) received {
-	ctx, cancel := context.WithTimeout(n.ctx, resumePatience)
+func (r *resumer) awaitReceiver(id, address string, term uint64) received {
+	ctx, cancel := context.WithTimeout(r.ctx, resumePatience)
 	defer cancel()
-	for pause.For(ctx, resumePoll) && n.members.sends(id, address, term) {
-		if info, err := n.peers.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
+	for pause.For(ctx, resumePoll) && r.members.sends(id, address, term) {
+		if info, err := r.peers.askInfo(ctx, id, address); err == nil && !info.ReceivesSnapshot {
 			return received{info.SnapshotBytes, info.SnapshotSum}
 		}
 	}

@@ -24,15 +24,14 @@ func (w abortedWriter) Abort() error {
 
 func TestBrokenTransferMakesRoom(t *testing.T) {
 	t.Parallel()
-	n := &Node{environment: &environment{cfg: Config{DataDir: t.TempDir()}}}
-	store := newSnapshotStore(&n.cfg, nil)
-	store.kept = &n.kept
+	dir := t.TempDir()
+	store := newSnapshotStore(&Config{}, nil)
 	removed := false
 	store.keep(abortedWriter{abort: func() { removed = true }}, received{bytes: leastResumed})
-	if err := n.admitSnapshot(1); err != nil || removed {
+	if err := store.kept.admit(dir, 1); err != nil || removed {
 		t.Fatalf("a snapshot that fits: %v; the former one is removed: %v", err, removed)
 	}
-	if err := n.admitSnapshot(1 << 60); !errors.Is(err, tidemark.ErrDiskFull) || !removed {
+	if err := store.kept.admit(dir, 1<<60); !errors.Is(err, tidemark.ErrDiskFull) || !removed {
 		t.Errorf("a snapshot that does not fit: %v; the former one is removed: %v", err, removed)
 	}
 }

@@ -113,6 +113,18 @@ func (r *retention) expired(m logMark, now time.Time) bool {
 // follower that restarts. A snapshot would need more space than that part of the log.
 const diskLowDivisor = 64
 
+func (r *retention) setDiskLow(low bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.diskLow = low
+}
+
+func (r *retention) isDiskLow() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.diskLow
+}
+
 // deletable returns the last index that need not be kept. It is at most durable.
 func (r *retention) deletable(durable uint64) uint64 {
 	r.mu.Lock()

@@ -238,7 +238,7 @@ func TestConflictingLogIsDroppedAndTheProcessRestarts(t *testing.T) {
 		install := func(index, term uint64) error {
 			m.state.Applied = raftlog.Applied{Index: index, Term: term, InstalledIndex: index}
 			m.durable = m.state.clone()
-			return (&Node{logs: logs}).fitLog(index, term)
+			return fitLog(logs, index, term)
 		}
 		store(1, 15, 1)
 		if err := install(8, 1); err != nil || logs.LastIndex() != 15 {
@@ -369,17 +369,18 @@ func (c *freezingConn) Read(p []byte) (int, error) {
 
 func TestFullDiskRefusesSnapshots(t *testing.T) {
 	t.Parallel()
-	n := &Node{environment: &environment{cfg: Config{DataDir: t.TempDir()}}}
-	if err := n.admitSnapshot(1); err != nil {
+	var kept keptSnapshot
+	dir := t.TempDir()
+	if err := kept.admit(dir, 1); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.admitSnapshot(1 << 60); !errors.Is(err, tidemark.ErrDiskFull) {
+	if err := kept.admit(dir, 1<<60); !errors.Is(err, tidemark.ErrDiskFull) {
 		t.Fatal(err)
 	}
-	if err := os.Remove(n.cfg.DataDir); err != nil {
+	if err := os.Remove(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.admitSnapshot(1); err == nil {
+	if err := kept.admit(dir, 1); err == nil {
 		t.Fatal("no error for a directory that is gone")
 	}
 }

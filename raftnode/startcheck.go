@@ -73,8 +73,8 @@ func hasTakenPart(machine StateMachine, dir *Directory) (bool, error) {
 }
 
 // fitLog adapts the log to a snapshot that was just installed.
-func (n *Node) fitLog(index, term uint64) error {
-	conflict, err := n.logs.SnapshotInstalled(index, term)
+func fitLog(log startLog, index, term uint64) error {
+	conflict, err := log.SnapshotInstalled(index, term)
 	if err != nil {
 		return fmt.Errorf("adapt the log to the snapshot at %d: %w", index, err)
 	}
