@@ -39,57 +39,66 @@ import (
 
 // Node is one running member of the cluster. All methods are safe for concurrent use.
 type Node struct {
+	// The fields are grouped by the step of Open that sets them.
 	*environment
-	started time.Time
+	started    time.Time
+	leaderView *leaderView
+	elections  *election.Elections
+	watchdog   *watchdog
+	// reachability has the members that this node cannot reach, and replication what the members did with its log
+	// while it led.
+	reachability reachability
+	replication  replication
+	// kept belongs to snapshots. The transport, which exists first, uses it too.
+	kept keptSnapshot
 
+	// openStores
 	dir       *Directory
 	ownsDir   bool
-	logs      Logs
 	retention *retention
+	cluster   *datadir.Cluster
+	logs      Logs
+	clock     *clock.Clock
+	registry  *peer.FileRegistry
+	members   *memberView
+	addresses *peerAddresses
+	age       *datadir.Age
+
+	// listen
+	mux       *peer.Mux
+	clients   *peer.Clients
+	peers     *surveyor
+	appends   *appendGate
+	transport *peer.Transport
+
+	// startRaft
+	formation *formation
+	tracker   *memberTracker
 	snapshots *snapshotStore
 	fsm       *fsmAdapter
-	appends   *appendGate
+	raft      *raft.Raft
+	proposer  *proposer.Proposer
 
-	registry  *peer.FileRegistry
-	cluster   *datadir.Cluster
-	formation *formation
-	age       *datadir.Age
-	// addresses has the members that moved, and reachability those that this node cannot reach.
-	addresses    *peerAddresses
-	reachability reachability
+	// buildParts
+	leader       *leaderWatch
+	clockSync    *clock.Sync
+	leadership   *leadership
+	reads        *reads.Reads
+	commits      *commitWatch
+	followers    *followerMonitor
+	changes      *memberChanges
 	addressWatch *addressWatch
-	mux          *peer.Mux
-	transport    *peer.Transport
-	clients      *peer.Clients
-	server       *grpc.Server
-	members      *memberView
-	peers        *surveyor
-	tracker      *memberTracker
+	upgrader     *upgrader
+	compactor    *compactor
 
-	raft       *raft.Raft
-	proposer   *proposer.Proposer
-	clock      *clock.Clock
-	clockSync  *clock.Sync
-	leadership *leadership
-	leaderView *leaderView
-	leader     *leaderWatch
-	elections  *election.Elections
-	reads      *reads.Reads
-	watchdog   *watchdog
-	// replication is what the members did with this node's log while it led.
-	replication replication
-	compactor   *compactor
-	// kept belongs to snapshots. The transport, which exists first, uses it too.
-	kept      keptSnapshot
-	changes   *memberChanges
-	upgrader  *upgrader
-	commits   *commitWatch
-	followers *followerMonitor
-
-	drained     atomic.Bool
-	stopOnce    sync.Once
-	stopErr     error
+	// start
+	server      *grpc.Server
 	stopMetrics func()
+
+	// SetDrained and Shutdown set these.
+	drained  atomic.Bool
+	stopOnce sync.Once
+	stopErr  error
 }
 
 // Open starts a node. Before the node listens or votes, Open checks that the log and the state
