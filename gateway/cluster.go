@@ -39,6 +39,8 @@ type cluster struct {
 	// count is told of each call that was passed on.
 	count func(ctx context.Context, request proto.Message, err error, took time.Duration)
 	calls calls
+	// guard is nil if all writes go on.
+	guard *guard
 }
 
 func connect(o Options) (c *cluster, err error) {
@@ -68,6 +70,11 @@ func withToken(ctx context.Context, token string) context.Context {
 	return context.WithValue(ctx, tokenKey{}, token)
 }
 
+// withOwnCredentials undoes withToken.
+func withOwnCredentials(ctx context.Context) context.Context {
+	return context.WithValue(ctx, tokenKey{}, nil)
+}
+
 func tokenOf(ctx context.Context) string {
 	token, _ := ctx.Value(tokenKey{}).(string)
 	return token
@@ -88,11 +95,38 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	case *pb.ListParticipantsRequest:
 		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
 	}
-	token, began := tokenOf(ctx), time.Now()
+	began := time.Now()
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
 	if err := requests.CheckSize(request.(proto.Message)); err != nil {
 		return err
 	}
+	if c.guard == nil {
+		return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
+	}
+	writes := writesOf(request.(proto.Message))
+	if err := c.guard.judge(ctx, writes); err != nil {
+		return err
+	}
+	if err := withhold(request.(proto.Message), writes); err != nil {
+		return err
+	}
+	defer reportWithheld(reply.(proto.Message), writes)
+	return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
+}
+
+func (c *cluster) forward(ctx context.Context, method string, request, reply proto.Message) error {
+	return c.admit(ctx, method, func(ctx context.Context) error {
+		// A trace or a bound on the history belongs to one call.
+		if one, ok := request.(*pb.AppendRequest); ok && !hasMetadata(ctx) {
+			return relay.Told(c.appends.do(ctx, one, reply.(*pb.AppendResponse)))
+		}
+		return relay.Told(c.devices.Forward(ctx, method, request, reply))
+	})
+}
+
+// admit runs a call for the token of ctx when it has its turn in the class of a method, and bounds its time.
+func (c *cluster) admit(ctx context.Context, method string, call func(context.Context) error) error {
+	token := tokenOf(ctx)
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
 	caller := overload.Client{Class: requests.ClassOf(method), Principal: token}
@@ -100,11 +134,7 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 		return err
 	}
 	defer c.calls.leave(caller)
-	// A trace or a bound on the history belongs to one call.
-	if one, ok := request.(*pb.AppendRequest); ok && !hasMetadata(ctx) {
-		return relay.Told(c.appends.do(bounded, one, reply.(*pb.AppendResponse)))
-	}
-	return relay.Told(c.devices.Forward(bounded, method, request.(proto.Message), reply.(proto.Message)))
+	return call(bounded)
 }
 
 func hasMetadata(ctx context.Context) bool {

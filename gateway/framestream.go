@@ -103,7 +103,7 @@ func parseFrames(body []byte) ([]request, error) {
 		if len(line) > maxMessageBytes {
 			return nil, tidemark.Invalid("frame", "must be at most %d bytes", maxMessageBytes)
 		}
-		r := request{&pb.DeviceFrame{}, len(line)}
+		r := request{DeviceFrame: &pb.DeviceFrame{}, size: len(line)}
 		if err := web.FromJSON(line, r.DeviceFrame); err != nil {
 			return nil, err
 		}

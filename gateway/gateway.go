@@ -67,6 +67,15 @@ type Options struct {
 	// Elsewhere are other gateways, such as https://b.example.com. A drain names one of them to each device.
 	Elsewhere []string
 
+	// BeforeAppend is asked before an append or an edit is stored.
+	BeforeAppend BeforeAppend
+	// AppendRate is how many appends and edits a user may send in a second, or 0 for any number. AppendBurst is how
+	// many of them may come at once.
+	AppendRate  float64
+	AppendBurst int
+	// UncheckedUsers are exempt from BeforeAppend and AppendRate.
+	UncheckedUsers []string
+
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger
@@ -84,7 +93,9 @@ func DefaultOptions() Options {
 		// A session takes about a millisecond of processor time to begin, in the gateway and the cluster.
 		SessionRate: 750,
 		// Proxies and mobile networks commonly drop a connection that is idle for 30 seconds or more.
-		Heartbeat: 25 * time.Second,
+		Heartbeat:    25 * time.Second,
+		BeforeAppend: BeforeAppend{Timeout: 2 * time.Second},
+		AppendBurst:  20,
 	}
 }
 
@@ -160,6 +171,9 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		}
 	}()
 	if g.metrics, err = newMetrics(g); err != nil {
+		return nil, err
+	}
+	if g.cluster.guard, err = newGuard(o, g.cluster, g.metrics); err != nil {
 		return nil, err
 	}
 	streams := &frameStreams{gateway: g}
@@ -249,6 +263,7 @@ func (g *Gateway) Close() {
 	g.Drain(context.Background(), 0)
 	g.stop(errors.New("the gateway is closed"))
 	g.background.Wait()
+	g.cluster.guard.close()
 	g.cluster.close()
 }
 

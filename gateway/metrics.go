@@ -15,6 +15,14 @@ const (
 	refusedDraining    = "draining"
 )
 
+// The values of the label "outcome".
+const (
+	checkAllowed = "allowed"
+	checkRefused = "refused"
+	checkFailed  = "failed"
+	checkSkipped = "unchecked"
+)
+
 // metrics are what a gateway counts. docs/gateway.md lists them.
 type metrics struct {
 	attached                               prometheus.Gauge
@@ -22,6 +30,9 @@ type metrics struct {
 	refused, goodbyes                      *prometheus.CounterVec
 	received, sent, frames, resumes, heads prometheus.Counter
 	delivery                               *delivery
+	checks                                 *prometheus.CounterVec
+	checkSeconds                           prometheus.Histogram
+	rateLimited                            prometheus.Counter
 }
 
 func newMetrics(g *Gateway) (*metrics, error) {
@@ -47,6 +58,15 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		resumes:  counter("resumes", "Subscriptions that began after a SeqId."),
 		heads:    counter("heads", "Times that a slow device was told the head of a timeline in place of messages."),
 		delivery: newDelivery(),
+
+		rateLimited: counter("rate_limited", "Appends and edits that were beyond the rate of their user."),
+		checks:      labelled("before_append", "Questions to the backend about appends and edits.", "outcome"),
+		checkSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "tidemark_gateway_before_append_seconds", Help: "Time until the backend has answered or failed.",
+		}),
+	}
+	for _, outcome := range []string{checkAllowed, checkRefused, checkFailed, checkSkipped} {
+		m.checks.WithLabelValues(outcome)
 	}
 	g.cluster.count = g.forwarded
 	for _, limit := range []string{refusedConnections, refusedAddress, refusedBacklog, refusedRate, refusedDraining} {
@@ -74,7 +94,7 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		return m, nil
 	}
 	var errs []error
-	for _, c := range append(all, m.attached, m.sessions, m.delivery.messages, m.delivery.seconds) {
+	for _, c := range append(all, m.attached, m.sessions, m.delivery.messages, m.delivery.seconds, m.checkSeconds) {
 		errs = append(errs, g.options.Registerer.Register(c))
 	}
 	return m, errors.Join(errs...)

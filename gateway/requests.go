@@ -23,6 +23,8 @@ const (
 type request struct {
 	*pb.DeviceFrame
 	size int
+	// arrived is since Gateway.began.
+	arrived time.Duration
 }
 
 // ask takes a request from the device. An error ends the session: to refuse one request and do the next would
@@ -40,6 +42,7 @@ func (s *session) ask(r request) error {
 			maxRequests, maxAskedBytes)
 	}
 	if !s.closed {
+		r.arrived = time.Since(s.gateway.began)
 		s.requests, s.asked = append(s.requests, r), s.asked+r.size
 		s.startWorker()
 	}
@@ -76,6 +79,7 @@ func (s *session) takeWork() *pb.DeviceFrame {
 	if s.requests, s.asked = slices.Delete(s.requests, 0, 1), s.asked-first.size; len(s.requests) == 0 {
 		s.requests = nil
 	}
+	s.arrived = first.arrived
 	return first.DeviceFrame
 }
 

@@ -51,6 +51,9 @@ type session struct {
 	// asked to watch.
 	token string
 	wish  atomic.Pointer[pb.Watch]
+	// Only the worker uses these. arrived is that of the request which it does.
+	arrived      time.Duration
+	postponement *postponement
 	// removals counts how often the user has left a timeline during the session.
 	removals atomic.Uint64
 

@@ -161,7 +161,7 @@ func (c *socket) take(s *session, text bool, message []byte, first bool) error {
 	case text:
 		unmarshal = web.FromJSON
 	}
-	r := request{&pb.DeviceFrame{}, len(message)}
+	r := request{DeviceFrame: &pb.DeviceFrame{}, size: len(message)}
 	if err := unmarshal(message, r.DeviceFrame); err != nil {
 		return violation{ws.StatusInvalidFramePayloadData, err}
 	}

@@ -156,6 +156,10 @@ var gatewayRanges = map[string]ends{
 	"max-devices":     {"0", "1", fmt.Sprint(tidemark.MaxUserSessions), fmt.Sprint(tidemark.MaxUserSessions + 1)},
 	"max-per-network": counts,
 	"session-rate":    positiveCounts,
+
+	"append-burst":          {"0", "1", "10000", "10001"},
+	"append-rate":           {"0.009", "0.01", "1000000", "1000001"},
+	"before-append-timeout": {"999us", "1ms", "10s", "10001ms"},
 }
 
 // gatewayLine returns the command line of a gateway, its address for devices and its admin address.

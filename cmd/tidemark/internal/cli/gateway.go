@@ -67,8 +67,31 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 		"gateways to which a drain sends the devices, `https://HOST`,…")
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
+	addGuardFlags(cmd, &cfg)
 	cmd.AddCommand(a.drainCommand())
 	return cmd
+}
+
+// addGuardFlags adds the flags about what devices may write.
+func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
+	flags := cmd.Flags()
+	flags.StringVar(&cfg.BeforeAppend.URL, "before-append", "",
+		"`URL` of a backend that allows or refuses each append and edit")
+	flags.StringVar(&cfg.SecretFile, "before-append-secret-file", "",
+		"`file` with the secrets that sign those requests; read again when it changes")
+	flags.StringVar(&cfg.BackendCA, "before-append-ca", "",
+		"`file` with the authority of that backend's certificate; by default those of the system")
+	flags.DurationVar(&cfg.BeforeAppend.Timeout, "before-append-timeout", cfg.BeforeAppend.Timeout,
+		"how long that backend may take")
+	flags.StringVar(&cfg.Fallback, "before-append-fallback", cfg.Fallback,
+		"`action` while that backend does not answer: refuse with a time to retry, or allow")
+	complete(cmd, "before-append-fallback", server.FallbackRefuse, server.FallbackAllow)
+	flags.Float64Var(&cfg.AppendRate, "append-rate", 0,
+		"most appends and edits of one user in a second; 0 for no limit")
+	flags.IntVar(&cfg.AppendBurst, "append-burst", cfg.AppendBurst,
+		"most appends and edits of one user at once, with --append-rate")
+	flags.StringSliceVar(&cfg.UncheckedUsers, "unchecked-users", nil,
+		"principals that are exempt from --before-append and --append-rate, `NAME`,…")
 }
 
 const adminListenUsage = "`HOST:PORT` at which the gateway serves health checks, metrics and drain"

@@ -20,6 +20,8 @@ type GatewayConfig struct {
 	// StartTimeout bounds the first contact with the cluster. DrainTime is the time over which a shutdown closes
 	// the sessions.
 	StartTimeout, DrainTime time.Duration
+	// SecretFile, BackendCA and Fallback complete Options.BeforeAppend.
+	SecretFile, BackendCA, Fallback string
 }
 
 // DefaultGatewayConfig returns the defaults.
@@ -29,6 +31,7 @@ func DefaultGatewayConfig() GatewayConfig {
 		Ports:   startup.Ports{MinTLS: "1.3", Listen: "127.0.0.1:7405", AdminListen: "127.0.0.1:7406"},
 		// Within the 30 seconds that Kubernetes gives a pod by default.
 		DrainTime: 20 * time.Second,
+		Fallback:  FallbackRefuse,
 	}
 }
 
@@ -39,6 +42,9 @@ func (c *GatewayConfig) check() (err error) {
 		return err
 	}
 	if err := c.checkRanges(); err != nil {
+		return err
+	}
+	if err := c.checkGuard(); err != nil {
 		return err
 	}
 	if c.Name == "" {
