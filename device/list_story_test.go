@@ -168,6 +168,17 @@ var listStories = map[string]func(*world){
 		w.settle()
 		w.has(group, "[]", "hidden")
 	},
+	"earlier-pushes-are-in-the-window-of-the-inbox": func(w *world) {
+		w.pushTo(myInbox, &pb.Message{Payload: []byte("before")})
+		w.settle()
+		w.disconnect()
+		w.pushTo(myInbox, &pb.Message{Payload: []byte("while-away")})
+		w.settle()
+		w.sees(myInbox, 10, "[1,2] loading=false older=false")
+		w.told("arrived inbox/alice 2 m2 while-away", "loaded inbox/alice 1 1")
+		earlier := must(w.Messages(myInbox, Interval{1, 1}))[0]
+		w.require(string(earlier.GetPayload()) == "before", "the window has %v", earlier)
+	},
 	"pushes-and-broadcasts": func(w *world) {
 		w.configure(func(s *script) { s.Pushes = true })
 		w.write(broadcast, "backend", 1)

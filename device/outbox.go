@@ -90,6 +90,7 @@ func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
 				op.ExpectedRevision = r.knownRevision(op)
 			}
 			op.Reason, op.Attempts, op.SinceMillis = "", 0, r.now.UnixMilli()
+			op.Detail = ""
 			r.requeue(op)
 		}
 	})
@@ -159,6 +160,7 @@ func (r *Replica) echo(t *timeline, m *pb.Message) {
 	if op != nil && op.State != Sent && (op.Maybe || op.State == Sending) && m.GetSender() == r.reader() &&
 		op.Target == m.GetRevises().GetSeqId() && (op.Kind != Append || op.saysTheSame(m)) && !r.plantedDoubleEcho() {
 		op.SeqID, op.Reason = m.GetSeqId(), ""
+		op.Detail = ""
 		r.setState(op, Sent)
 	}
 	r.forgetSent(t)
@@ -267,6 +269,10 @@ func (r *Replica) expire() {
 
 // sendOutbox sends the first operation that waits in each timeline, unless one of that timeline is under way.
 func (r *Replica) sendOutbox() {
+	if until := r.link.outboxPausedUntil; r.now.Before(until) {
+		r.wakeAt(until)
+		return
+	}
 	sending, size, blocked := 0, 0, map[string]bool{}
 	for _, op := range r.outbox {
 		if op.State == Sending {
@@ -332,11 +338,12 @@ func (r *Replica) answered(op *Operation, f *pb.GatewayFrame) {
 	case mayPass(p):
 		// Of the failures that name a time, only this one may have changed something.
 		op.Maybe = op.Maybe || p == nil || p.RetryAfterMillis == nil || p.GetTitle() == "OUTCOME_UNKNOWN"
-		r.pause(p)
+		r.pauseOutbox(p)
 		r.requeue(op)
 	default:
 		// The cluster looks an id up before it finds either, so no earlier attempt was applied.
 		op.Maybe = op.Maybe && p.GetTitle() != "MESSAGE_ID_CONFLICT" && p.GetTitle() != conflict
+		op.Detail = p.GetDetail()
 		r.end(op, p.GetTitle())
 	}
 }

@@ -55,6 +55,8 @@ type link struct {
 	unfollowed []string
 	// pausedUntil is when requests go on after a failure. ackAt is when stored messages are acknowledged, or zero.
 	pausedUntil, ackAt time.Time
+	// outboxPausedUntil is pausedUntil after a failure that concerns only the outbox.
+	outboxPausedUntil time.Time
 }
 
 // ask sends a request. kind may be empty.
@@ -70,10 +72,24 @@ func (r *Replica) ask(kind string, request *pb.DeviceFrame, answered func(*pb.Ga
 }
 
 func (r *Replica) pause(p *pb.Problem) {
-	wait := cmp.Or(time.Duration(p.GetRetryAfterMillis())*time.Millisecond, defaultPause)
-	if until := r.now.Add(wait); until.After(r.link.pausedUntil) {
+	if until := r.now.Add(pauseOf(p)); until.After(r.link.pausedUntil) {
 		r.link.pausedUntil = until
 	}
+}
+
+// pauseOutbox is pause for the failure of an operation. A device that may not write for now can still read.
+func (r *Replica) pauseOutbox(p *pb.Problem) {
+	until := r.now.Add(pauseOf(p))
+	switch title := p.GetTitle(); {
+	case title != "RATE_LIMITED" && title != "CHECK_UNAVAILABLE":
+		r.pause(p)
+	case until.After(r.link.outboxPausedUntil):
+		r.link.outboxPausedUntil = until
+	}
+}
+
+func pauseOf(p *pb.Problem) time.Duration {
+	return cmp.Or(time.Duration(p.GetRetryAfterMillis())*time.Millisecond, defaultPause)
 }
 
 // mayPass reports whether a failure may go away by itself.

@@ -182,6 +182,7 @@ func describeEvent(e Event) string {
 		words = append(words, e.New.GetSeqId(), string(e.Old.GetPayload()), "to", string(e.New.GetPayload()))
 	case Outbox, Removed:
 		words = append(words, e.Operation.ID, e.Operation.State, e.Operation.SeqID, e.Operation.Reason)
+		words = append(words, e.Operation.Detail)
 	case Refused:
 		words = append(words, e.Reason)
 	case Joined, Changed:

@@ -201,6 +201,7 @@ func allStories() map[string]func(*world) {
 	all := maps.Clone(stories)
 	maps.Copy(all, participationStories)
 	maps.Copy(all, listStories)
+	maps.Copy(all, refusalStories)
 	return all
 }
 

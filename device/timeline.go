@@ -193,6 +193,8 @@ type Operation struct {
 	SeqID uint64 `json:"seq_id,omitempty"`
 	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway.
 	Reason string `json:"reason,omitempty"`
+	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
+	Detail string `json:"detail,omitempty"`
 	// Attempts counts from SinceMillis. Maybe says that one of them may have been applied.
 	Attempts    int   `json:"attempts,omitempty"`
 	SinceMillis int64 `json:"since_millis,omitempty"`

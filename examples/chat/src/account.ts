@@ -39,7 +39,8 @@ export class Account {
     device.timelines((timelines) => this.#list(timelines.filter((t) => t.id.startsWith("conv/"))));
     void device.follow(device.settings, Priority.Followed);
     device.window(device.settings, 0, 1000, ({ messages, pending }) => {
-      this.#settings = new Map([...messages, ...pending].map((setting) => [setting.type, textOf(setting)]));
+      const all = [...messages, ...pending.filter((setting) => !setting.reason)];
+      this.#settings = new Map(all.map((setting) => [setting.type, textOf(setting)]));
       changed();
     });
   }

@@ -58,6 +58,7 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
     if (pending.kind === "append") {
       if (hasLine(pending)) lines.push(pendingLine(pending, user));
       else if (!pending.reason) takeReaction(user, pending);
+      else Object.assign(bySeq.get(Number(pending.attributes.target)) ?? {}, { pending });
       continue;
     }
     const change = pending.kind === "recall" ? recalled : { text: textOf(pending), edited: true };

@@ -68,9 +68,11 @@ function reactions(c: Conversation, line: Line, focused: boolean): HTMLElement {
     }, `${emoji} ${users.size}`)));
 }
 
-function state({ id, state, reason }: Operation): HTMLElement {
+function state({ id, state, reason, detail }: Operation): HTMLElement {
   const button = (name: string) => !!reason && h("button", { "data-do": name, "data-id": id }, name);
-  return h("p", { class: "state" }, states[state], reason && ` (${reason})`, button("Retry"), button("Discard"));
+  // Only the backend's text is written for users.
+  const why = reason === "REFUSED" && detail ? `: ${detail}` : reason && ` (${reason})`;
+  return h("p", { class: "state" }, states[state], why, button("Retry"), button("Discard"));
 }
 
 function receipt(c: Conversation, seq: number): HTMLElement {

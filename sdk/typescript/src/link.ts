@@ -26,6 +26,8 @@ export class Link {
   unlisted = new Map<string, number>();
   /** When requests go on after a failure. */
   pausedUntil = longAgo;
+  /** When the outbox goes on after a failure that concerns nothing else. */
+  outboxPausedUntil?: number;
   /** When stored messages are acknowledged. */
   ackAt?: number;
 }
@@ -44,6 +46,13 @@ export function ask(r: State, kind: RequestKind, request: DeviceFrame, answered:
 /** Holds all requests back after a failure. */
 export function pause(r: State, p?: Problem): void {
   r.link!.pausedUntil = Math.max(r.link!.pausedUntil, r.now + (p?.retry_after_millis || defaultPause));
+}
+
+/** Is pause for the failure of an operation. A device that may not write for now can still read. */
+export function pauseOutbox(r: State, p?: Problem): void {
+  if (p?.title !== "RATE_LIMITED" && p?.title !== "CHECK_UNAVAILABLE") return pause(r, p);
+  const until = r.now + (p.retry_after_millis || defaultPause);
+  r.link!.outboxPausedUntil = Math.max(r.link!.outboxPausedUntil ?? longAgo, until);
 }
 
 /** Reports whether a failure may go away by itself. */

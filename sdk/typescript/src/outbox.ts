@@ -1,7 +1,7 @@
 import { contentHash } from "./digest.js";
 import { conflict, rebase } from "./edits.js";
 import { seqOf, sizeOf } from "./encoding.js";
-import { ask, mayPass, pause } from "./link.js";
+import { ask, mayPass, pauseOutbox } from "./link.js";
 import { withContent, type State, type Tracked } from "./state.js";
 import { outboxKey } from "./store.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
@@ -64,6 +64,7 @@ export async function echo(r: State, t: Tracked, m: Message): Promise<void> {
   if (mayBeApplied && m.sender === r.reader && (await saysTheSame(op, m))) {
     op.seqId = seqOf(m);
     op.reason = "";
+    delete op.detail;
     setState(r, op, "sent");
   }
   forgetSent(r, t);
@@ -146,6 +147,8 @@ export function expire(r: State): void {
 
 /** Sends the first operation that waits in each timeline, unless one of that timeline is under way. */
 export function sendOutbox(r: State): void {
+  const until = r.link!.outboxPausedUntil;
+  if (until !== undefined && r.now < until) return r.wakeAt(until);
   const sending = r.outbox.filter((op) => op.state === "sending");
   for (const op of r.outbox) {
     const t = r.timelines.get(op.timeline)!;
@@ -191,11 +194,12 @@ function answered(r: State, op: Operation, { append, revise, set_participants, p
   } else if (mayPass(p)) {
     // Of the failures that name a time, only this one may have changed something.
     op.maybe ||= p?.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN";
-    pause(r, p);
+    pauseOutbox(r, p);
     requeue(r, op);
   } else {
     // The cluster looks an id up before it finds either, so no earlier attempt was applied.
     op.maybe &&= p?.title !== "MESSAGE_ID_CONFLICT" && p?.title !== conflict;
+    if (p?.detail) op.detail = p.detail;
     end(r, op, p?.title ?? "");
   }
 }

@@ -239,6 +239,7 @@ export class Replica {
     return this.#step(now, async (r) => {
       const op = operation(r, timeline, id);
       if (op?.reason === conflict) op.expectedRevision = await knownRevision(r, op);
+      delete op?.detail;
       if (op?.reason) requeue(r, Object.assign(op, { reason: "", attempts: 0, sinceMillis: now }));
     });
   }

@@ -171,6 +171,8 @@ export interface Operation {
   seqId: number;
   /** Why it is not sent again: a reason of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway; or empty. */
   reason: string;
+  /** The text that came with the reason, if any. That of REFUSED is the backend's, and is meant for the user. */
+  detail?: string;
   /** Counts from sinceMillis. */
   attempts: number;
   sinceMillis: number;

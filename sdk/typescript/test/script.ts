@@ -131,7 +131,8 @@ function wordsOf(e: Event): unknown[] {
   switch (e.kind) {
     case "arrived": return [seqOf(e.new), e.new.message_id, textOf(e.new)];
     case "revised": return [seqOf(e.new), textOf(e.old), "to", textOf(e.new)];
-    case "outbox": case "removed": return [e.operation.id, e.operation.state, e.operation.seqId, e.operation.reason];
+    case "outbox": case "removed":
+      return [e.operation.id, e.operation.state, e.operation.seqId, e.operation.reason, e.operation.detail];
     case "refused": return [e.reason];
     case "joined": case "changed": return [e.role, e.to];
     case "history_changed": case "news": case "left": return [];
