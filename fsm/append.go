@@ -54,8 +54,8 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 		return v, nil
 	}
 	var writer tidemark.Participant
-	if a.Participant {
-		if writer, err = t.participant(head, exists, a.Draft.Sender); err != nil {
+	if a.Participant && exists {
+		if writer, err = t.batch.Sender(head, tidemark.Principal(tidemark.UserOf(a.Draft.Sender))); err != nil {
 			return v, err
 		}
 	}

@@ -1,9 +1,12 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
+	"testing"
 
 	"tidemark"
+	"tidemark/internal/testbed/crashfs"
 )
 
 // user returns one whose inbox the other commands use too.
@@ -60,4 +63,39 @@ func (g generator) participants() SetParticipants {
 		c.Message.Draft.Timeline = c.Timeline
 	}
 	return c
+}
+
+// The store remembers the role of a sender. Each change of it counts for the next append.
+func TestAnAppendFollowsEachChangeOfItsSender(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, crashfs.New())
+	b.next(RaiseLevel{Level: LevelParticipants}.Encode())
+	change := func(c tidemark.ParticipantChange) []byte {
+		return SetParticipants{Timeline: "conv/1", Change: c}.Encode()
+	}
+	join := func(role tidemark.ParticipantRole) []byte {
+		return change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob", Role: role}}})
+	}
+	remove := change(tidemark.ParticipantChange{Remove: []tidemark.Principal{"bob"}})
+	deletion := DeleteTimeline{Timeline: "conv/1"}.Encode()
+	for i, step := range []struct {
+		commands [][]byte
+		want     error
+	}{
+		{[][]byte{join(tidemark.Writer)}, nil},
+		{[][]byte{join(tidemark.Reader)}, tidemark.ErrPermissionDenied},
+		{[][]byte{join(tidemark.Moderator)}, nil},
+		{[][]byte{remove}, tidemark.ErrPermissionDenied},
+		{[][]byte{join(tidemark.Writer)}, nil},
+		{[][]byte{deletion, appendOf("conv/1", "anew", "")}, tidemark.ErrPermissionDenied},
+		{[][]byte{join(tidemark.Writer)}, nil},
+	} {
+		b.next(step.commands...)
+		a := Append{Draft: draft("conv/1", fmt.Sprint("m", i), "hello"), Participant: true}
+		a.Draft.Sender = "bob#phone"
+		a.FanOut.Recipients = true
+		if got := b.next(a.Encode())[0].(AppendResult).Err; !errors.Is(got, step.want) {
+			t.Errorf("step %d: got %v, want %v", i, got, step.want)
+		}
+	}
 }

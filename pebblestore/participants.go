@@ -144,6 +144,28 @@ func (b *Batch) Participant(h *tidemark.Head, user tidemark.Principal) (tidemark
 	return b.view.participant(h, user)
 }
 
+// Sender is Participant for a user who is about to append, with only Role and First. It keeps them beside the user's
+// count of messages, which the append needs too.
+func (b *Batch) Sender(h *tidemark.Head, user tidemark.Principal) (tidemark.Participant, error) {
+	if b.err != nil {
+		return tidemark.Participant{}, b.err
+	}
+	if row := b.store.writer.sent.find(b.sentName(h.Number, string(user))); row != nil && row.role != 0 {
+		return tidemark.Participant{Role: row.role, First: row.first}, nil
+	}
+	p, err := b.view.participant(h, user)
+	if err != nil || p.Role == 0 {
+		return tidemark.Participant{}, err
+	}
+	row, err := b.sent(h.Number, string(user))
+	if err != nil {
+		return tidemark.Participant{}, err
+	}
+	row.role = p.Role
+	row.first = p.First
+	return tidemark.Participant{Role: p.Role, First: p.First}, nil
+}
+
 // Participants returns the first limit participants of a timeline as this batch leaves them, in byte order.
 func (b *Batch) Participants(h *tidemark.Head, limit int) ([]tidemark.Participant, error) {
 	if b.err != nil {
@@ -182,6 +204,9 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 		return
 	}
 	number := h.Number
+	if row := b.store.writer.sent.find(b.sentName(number, string(p.User))); row != nil {
+		row.role = 0
+	}
 	if p.Role == 0 {
 		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
 		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))

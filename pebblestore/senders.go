@@ -104,6 +104,9 @@ type sentRow struct {
 	ordinal uint64
 	// entries says where the entries of the user were written last.
 	entries engine.Hint
+	// first and role are those of a participant who has appended. The role is 0 if they are not known.
+	first tidemark.SeqID
+	role  tidemark.ParticipantRole
 }
 
 // sent returns the row of a user in a timeline, for the caller to change. It is good until the batch ends.
