@@ -1,0 +1,45 @@
+# The Node.js SDK. sdk/sdk.mk includes this file, and defines SDK_BUILD. It needs Node.js 20.19 or later.
+
+NODE_SDK := $(CURDIR)/sdk/node
+NODE_TOOLS := sdk/node/node_modules/.installed
+NODE_BUILT := sdk/node/dist/index.js
+
+.PHONY: test-node sdk-node-check sdk-node-package sdk-node-driver sdk-node-bug
+
+test-node: sdk-node-check ## check the Node.js SDK, and run its package against a cluster; needs Node
+	go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
+
+# A dependency of ESLint brings Go source, which ./... would take for a package of this module.
+$(NODE_TOOLS): sdk/node/package-lock.json
+	cd sdk/node && npm ci --no-audit --no-fund --ignore-scripts --loglevel error
+	rm -rf sdk/node/node_modules/flatted/golang
+	touch $@
+
+# This generates the protocol's code, which is not committed, and checks the types.
+$(NODE_BUILT): $(NODE_TOOLS) $(wildcard sdk/node/src/*.ts) sdk/node/tsconfig.json sdk/node/buf.gen.yaml \
+		rpc/tidemarkv1/timeline.proto
+	rm -rf sdk/node/dist
+	cd sdk/node && npm run --silent build
+
+sdk-node-check: $(NODE_BUILT)
+	cd sdk/node && npm run --silent lint && npm run --silent test
+
+sdk-node-package: $(NODE_BUILT)
+	cd sdk/node && scripts/check-package.sh && node --test scenarios/cluster.test.js
+
+# node-driver writes the driver into the directory $1, for the SDK in $2.
+define node-driver
+	mkdir -p $1
+	printf '#!/bin/sh\nexec node "%s"\n' '$2/scenarios/driver.js' >$1/node
+	chmod +x $1/node
+endef
+
+sdk-node-driver: $(NODE_BUILT)
+	$(call node-driver,$(SDK_BUILD)/drivers,$(NODE_SDK))
+
+sdk-node-bug: $(NODE_BUILT)
+	rm -rf $(SDK_BUILD)/node-bug && mkdir -p $(SDK_BUILD)/node-bug
+	cd sdk/node && cp -R dist scenarios package.json $(SDK_BUILD)/node-bug
+	ln -s $(NODE_SDK)/node_modules $(SDK_BUILD)/node-bug/node_modules
+	patch --batch --forward -p1 -d $(SDK_BUILD)/node-bug <sdk/node/scenarios/new-id.patch
+	$(call node-driver,$(SDK_BUILD)/bugs,$(SDK_BUILD)/node-bug)

@@ -1,0 +1,58 @@
+// The calls that the shared scenarios leave out, against the real cluster at TIDEMARK_ENDPOINTS.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { Client, HistoryChangedError, newMessageId, pb, RedactedError } from "../dist/index.js";
+import { take } from "../test/fake.js";
+
+const client = new Client({ endpoints: process.env.TIDEMARK_ENDPOINTS, timeoutMs: 60_000 });
+after(() => client.close());
+const newName = () => `node-${newMessageId()}`;
+
+test("pages", async () => {
+  const timeline = newName();
+  await Promise.all(Array.from({ length: 9 }, () => client.append({ timeline, payload: "x" })));
+  const read = async (options) =>
+    (await take(client.messages(timeline, { pageSize: 2, ...options }))).map((message) => Number(message.seqId));
+  assert.deepEqual(await read({ start: 7, consistency: "session" }), [7, 8, 9]);
+  assert.deepEqual(await read({ start: 2, limit: 3, consistency: client.position }), [2, 3, 4]);
+  assert.deepEqual(await read({ reverse: true, limit: 5 }), [9, 8, 7, 6, 5]);
+  assert.deepEqual(await read({ reverse: true, start: 3 }), [3, 2, 1]);
+  assert.deepEqual((await take(client.timelines(timeline))).map((head) => head.lastSeqId), [9n]);
+});
+
+test("a conversation", async () => {
+  const timeline = newName();
+  const user = `bob-${timeline}`;
+  const change = { add: [{ user, role: "moderator" }], message: { payload: "joined" } };
+  assert.equal((await client.setParticipants(timeline, change)).message.seqId, 1n);
+  const [place] = await take(client.participations(user));
+  assert.deepEqual([place.timeline, place.role], [timeline, pb.ParticipantRole.PARTICIPANT_ROLE_MODERATOR]);
+  const attributes = { é: "1", a: "2" };
+  const draft = { timeline, payload: "hello", sender: "alice", attributes, clientTime: new Date(), fanOut: true };
+  const sent = await client.append(draft);
+  assert.ok((await client.append({ ...draft, messageId: sent.messageId })).duplicate);
+  const stored = await client.get(timeline, sent.messageId);
+  assert.deepEqual([sent.inboxes, stored.attributes, stored.clientTime], [1, attributes, draft.clientTime]);
+  assert.equal((await client.ack({ timeline, reader: user, read: 1 }, { ifHistoryOf: sent.position })).readSeqId, 1n);
+  assert.equal((await client.edit({ timeline, seqId: 2, payload: "hi", expectedRevision: 0 })).revision, 1n);
+  const [cursor] = await take(client.conversations(user));
+  assert.deepEqual([cursor.unread, String(cursor.preview.newest.payload)], [1n, "hi"]);
+  await client.redact({ timeline, seqId: 2 });
+  await assert.rejects(client.edit({ timeline, seqId: 2, payload: "again" }), RedactedError);
+  assert.equal((await client.call("deleteTimeline", { timeline })).timeline.lastSeqId, 4n);
+});
+
+test("a call is bound to its history", async () => {
+  const { timeline, position } = await client.append({ timeline: newName(), payload: "hello" });
+  const ifHistoryOf = position.fill(7, 1, 17);
+  await assert.rejects(client.redact({ timeline, seqId: 1 }, { ifHistoryOf }), HistoryChangedError);
+});
+
+test("a tail of more timelines than a request takes", async () => {
+  const name = newName();
+  const events = client.tail(new Map(Array.from({ length: 1100 }, (_, n) => [`${name}/${n}`, "now"])));
+  for (let n = 0; n < 1100; n++) assert.equal((await events.next()).value.kind, "caughtUp");
+  await client.append({ timeline: `${name}/1099`, payload: "hello" });
+  assert.equal(String((await take(events, 1))[0].messages[0].payload), "hello");
+});

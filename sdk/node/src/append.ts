@@ -1,0 +1,112 @@
+// One append: its id, its encoding and its result.
+
+import { randomUUID } from "node:crypto";
+import { invalid } from "./failure.js";
+import type * as pb from "./generated/timeline.js";
+import { type Count, list, toCount, toPayload, utf8 } from "./values.js";
+
+/** A message before it has a SeqId. AppendRequest in timeline.proto has the limits. */
+export interface Draft {
+  timeline: string;
+  /** A string is stored as UTF-8. */
+  payload: Uint8Array | string;
+  /** By default a new one. Give it to repeat an append, or if another process may repeat it. */
+  messageId?: string;
+  sender?: string;
+  type?: string;
+  attributes?: Readonly<Record<string, string>>;
+  clientTime?: Date;
+  expectedLastSeqId?: Count;
+  /** Puts a reference into the inbox of each participant or recipient. */
+  fanOut?: boolean;
+  /** Puts a reference into each of these inboxes. */
+  inboxes?: readonly string[];
+  advanceSenderCursor?: boolean;
+}
+
+/** A message that a timeline has. */
+export interface Appended {
+  timeline: string;
+  messageId: string;
+  seqId: bigint;
+  /** An earlier attempt has appended it. */
+  duplicate: boolean;
+  digest: Buffer;
+  /** A session read at this position sees the message. */
+  position: Buffer;
+  inboxes: number;
+  serverTime: Date;
+}
+
+/** Returns a UUIDv7 (RFC 9562). */
+export function newMessageId(): string {
+  const time = Date.now().toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
+/**
+ * Returns the append as every attempt sends it. Nodes check the fields. Only what would end the stream, which all
+ * appends share, is refused here.
+ */
+export function encode(draft: Draft): pb.FramedAppend {
+  const append: pb.FramedAppend = {
+    timeline: utf8("timeline", draft.timeline),
+    messageId: utf8("messageId", draft.messageId ?? newMessageId()),
+    sender: utf8("sender", draft.sender ?? ""),
+    type: utf8("type", draft.type ?? ""),
+    attributes: Object.entries(draft.attributes ?? {})
+      .map(([key, value]) => ({ key: utf8("attributes", key), value: utf8(`attributes.${key}`, value) }))
+      .sort((a, b) => a.key.compare(b.key)),
+    clientTime: draft.clientTime && nanoseconds(draft.clientTime),
+    expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
+    payload: toPayload(draft.payload),
+    fanOutRecipients: draft.fanOut || undefined,
+    fanOutInboxes: list("inboxes", draft.inboxes).map((inbox) => utf8("inboxes", inbox)),
+    advanceSender: draft.advanceSenderCursor || undefined,
+  };
+  if (append.payload.length > 256 << 10) {
+    throw invalid("payload", `must be at most 262144 bytes; it has ${append.payload.length}`);
+  }
+  if (attributeBytes(append) > 4 << 10) {
+    throw invalid("attributes", "must be at most 4096 bytes, all keys and values together");
+  }
+  if (append.fanOutInboxes.length > 1000) throw invalid("inboxes", "must be at most 1000");
+  if (sizeOf(append) > 1 << 20) {
+    throw invalid("timeline, messageId, sender, type and inboxes", "must be at most 320 bytes each");
+  }
+  return append;
+}
+
+function nanoseconds(time: Date): bigint {
+  // The generated code encodes an earlier time with negative nanoseconds, which nodes refuse.
+  const year = time.getUTCFullYear();
+  if (!(year >= 1970 && year <= 2261)) throw invalid("clientTime", "must have a year from 1970 to 2261");
+  return BigInt(time.getTime()) * 1_000_000n;
+}
+
+function attributeBytes(append: pb.FramedAppend): number {
+  return append.attributes.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+}
+
+export function sizeOf(append: pb.FramedAppend): number {
+  const texts = append.timeline.length + append.messageId.length + append.sender.length + append.type.length;
+  const inboxes = append.fanOutInboxes.reduce((sum, inbox) => sum + inbox.length, 0);
+  return texts + inboxes + attributeBytes(append) + append.payload.length;
+}
+
+/** Returns the append in the form for a node that has not said that it understands frames. */
+export function toRequest(append: pb.FramedAppend): pb.AppendRequest {
+  const fanOut = { recipients: append.fanOutRecipients ?? false, inboxes: append.fanOutInboxes.map(String) };
+  return {
+    timeline: append.timeline.toString(),
+    messageId: append.messageId.toString(),
+    sender: append.sender.toString(),
+    type: append.type.toString(),
+    payload: append.payload,
+    attributes: Object.fromEntries(append.attributes.map(({ key, value }) => [key.toString(), value.toString()])),
+    clientTime: append.clientTime === undefined ? undefined : new Date(Number(append.clientTime / 1_000_000n)),
+    expectedLastSeqId: append.expectedLastSeqId,
+    fanOut: fanOut.recipients || fanOut.inboxes.length > 0 ? fanOut : undefined,
+    advanceSenderCursor: append.advanceSender ?? false,
+  };
+}

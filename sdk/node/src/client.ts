@@ -1,0 +1,302 @@
+import { type Appended, type Draft, encode, newMessageId, toRequest } from "./append.js";
+import { invalid } from "./failure.js";
+import { type After, changes, tail, type TailEvent } from "./follow.js";
+import * as pb from "./generated/timeline.js";
+import { type ConnectOptions, Nodes } from "./nodes.js";
+import { Pending, Pipeline } from "./pipeline.js";
+import { type Consistency, Session } from "./session.js";
+import { call, type Method, type Reply, type Request } from "./unary.js";
+import { type Count, list, positive, toCount, toPayload } from "./values.js";
+
+export interface ClientOptions extends ConnectOptions {
+  /** That of reads which name none. The default is "linearizable". */
+  consistency?: Consistency;
+  /** The time for a call with all its retries, unless the call has its own. The default is 10 s. */
+  timeoutMs?: number;
+  /** After this time without an answer, the client turns to another node. The default is 3 s. */
+  stallTimeoutMs?: number;
+  /** How many appends are sent and unanswered at most. Others wait in the client. The default is 4,096. */
+  maxInFlight?: number;
+}
+
+export interface StreamOptions {
+  /** Ends the call with the signal's reason, or with OutcomeUnknownError if it may have changed something. */
+  signal?: AbortSignal;
+}
+
+export interface AppendOptions extends StreamOptions {
+  /** For all attempts together. Each page of an iterator has this much time. */
+  timeoutMs?: number;
+}
+
+export interface CallOptions extends AppendOptions {
+  /** A position of an earlier reply. In another history, the call fails with HistoryChangedError. */
+  ifHistoryOf?: Uint8Array;
+}
+
+export interface ReadOptions extends CallOptions {
+  consistency?: Consistency;
+}
+
+export interface PageOptions extends ReadOptions {
+  /** At most 1,000. */
+  pageSize?: number;
+}
+
+export interface MessagesOptions extends PageOptions {
+  /** The first SeqId to yield. By default that is the oldest one, or with `reverse` the newest. */
+  start?: Count;
+  /** Goes from new to old. */
+  reverse?: boolean;
+  /** How many messages to yield at most. */
+  limit?: number;
+}
+
+export interface ChangesOptions extends StreamOptions {
+  /** The position of a batch or a change. By default the feed starts with the first change that is retained. */
+  after?: Uint8Array | "now";
+  prefix?: string;
+  withParticipants?: boolean;
+}
+
+/** Names a message, and says who revises it. */
+export interface Revision {
+  timeline: string;
+  seqId: Count;
+  sender?: string;
+  /** The id of the revision, by default a new one. */
+  messageId?: string;
+  expectedRevision?: Count;
+}
+
+export type Role = "reader" | "writer" | "moderator";
+
+export interface Join {
+  user: string;
+  /** By default a participant keeps its role, and a new one is a writer. */
+  role?: Role;
+  /** The first SeqId that the user may see: 1 for the whole history. By default it sees only later messages. */
+  firstSeqId?: Count;
+}
+
+export interface ParticipantsChange {
+  add?: readonly (string | Join)[];
+  remove?: readonly string[];
+  expectedVersion?: Count;
+  /** Is appended in the same step, such as "Bob has left". */
+  message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime">;
+}
+
+const roles = new Map([
+  [undefined, pb.ParticipantRole.PARTICIPANT_ROLE_UNSPECIFIED],
+  ["reader", pb.ParticipantRole.PARTICIPANT_ROLE_READER],
+  ["writer", pb.ParticipantRole.PARTICIPANT_ROLE_WRITER],
+  ["moderator", pb.ParticipantRole.PARTICIPANT_ROLE_MODERATOR],
+]);
+
+/** A client of one cluster. Share it within a process, and close it at the end. */
+export class Client {
+  readonly #nodes: Nodes;
+  readonly #session = new Session();
+  readonly #appends: Pipeline;
+  readonly #consistency: Consistency;
+  readonly #timeoutMs: number;
+  readonly #stallTimeoutMs: number;
+
+  constructor(options: ClientOptions) {
+    const maxInFlight = positive("maxInFlight", options.maxInFlight ?? 4096);
+    this.#timeoutMs = positive("timeoutMs", options.timeoutMs ?? 10_000);
+    this.#stallTimeoutMs = positive("stallTimeoutMs", options.stallTimeoutMs ?? 3000);
+    this.#consistency = options.consistency ?? "linearizable";
+    this.#session.consistency(this.#consistency);
+    this.#nodes = new Nodes({ ...options });
+    this.#appends = new Pipeline(this.#nodes, this.#session, maxInFlight, this.#stallTimeoutMs);
+  }
+
+  /** Waits for the appends in flight, each up to its timeout. Then it ends all other calls with ClosedError. */
+  async close(): Promise<void> {
+    await this.#appends.close();
+    this.#nodes.close();
+  }
+
+  /** The newest position in any reply. `observe` carries it to another client. */
+  get position(): Buffer {
+    return Buffer.from(this.#session.position);
+  }
+
+  /** Makes the session reads of this client show at least everything up to the position. */
+  observe(position: Uint8Array): void {
+    this.#session.adopt(position);
+  }
+
+  /**
+   * Appends a message once, however often it has to be sent. Appends to one timeline take effect in the order of the
+   * calls, whether or not each is awaited. After OutcomeUnknownError, repeat the call with the error's `messageId`.
+   */
+  append(draft: Draft, options: AppendOptions = {}): Promise<Appended> {
+    return new Promise((resolve, reject) => {
+      options.signal?.throwIfAborted();
+      const deadline = performance.now() + positive("timeoutMs", options.timeoutMs ?? this.#timeoutMs);
+      this.#appends.submit(new Pending(encode(draft), deadline, options.signal, resolve, reject));
+    });
+  }
+
+  /** Calls any unary method of TimelineService with the retries that are safe for it: `call("sync", { reader })`. */
+  async call<M extends Method>(method: M, request: Request<M>, options: ReadOptions = {}): Promise<Reply<M>> {
+    return call(this.#nodes, this.#session, method, request, {
+      ...options,
+      consistency: options.consistency ?? this.#consistency,
+      timeoutMs: positive("timeoutMs", options.timeoutMs ?? this.#timeoutMs),
+      stallTimeoutMs: this.#stallTimeoutMs,
+    });
+  }
+
+  /** Returns the message with a SeqId or, for a string, with a message id. */
+  async get(timeline: string, message: Count | string, options?: ReadOptions): Promise<pb.Message> {
+    const by = typeof message === "string" ? { messageId: message } : { seqId: toCount("seqId", message) };
+    return (await this.call("get", { timeline, ...by }, options)).message!;
+  }
+
+  /** Yields the messages of a timeline, and fetches each page when it is needed. */
+  async *messages(timeline: string, options: MessagesOptions = {}): AsyncGenerator<pb.Message, void> {
+    const { reverse = false } = options;
+    const pageSize = positive("pageSize", options.pageSize ?? 1000);
+    const direction = reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD;
+    const fromSeqId = toCount("start", options.start);
+    let start: Request<"read"> = reverse && fromSeqId === undefined ? { newest: true } : { fromSeqId };
+    for (let left = Number(toCount("limit", options.limit) ?? Infinity); left > 0; ) {
+      const page = await this.call("read", { timeline, direction, limit: Math.min(pageSize, left), ...start }, options);
+      yield* reverse ? page.messages.reverse() : page.messages;
+      if (!page.hasMore || page.messages.length === 0) return;
+      left -= page.messages.length;
+      start = reverse ? { beforeSeqId: page.firstSeqId } : { fromSeqId: page.lastSeqId + 1n };
+      options = { ...options, consistency: page.position };
+    }
+  }
+
+  async *#pages<M extends "listTimelines" | "listCursors" | "listParticipants">(
+    method: M,
+    request: Request<M>,
+    options: PageOptions = {},
+  ): AsyncGenerator<Reply<M>, void> {
+    const pageSize = positive("pageSize", options.pageSize ?? (method === "listCursors" ? 100 : 1000));
+    let pageToken = "";
+    do {
+      const page = await this.call(method, { ...request, pageSize, pageToken }, options);
+      yield page;
+      pageToken = page.nextPageToken;
+      options = { ...options, consistency: page.position };
+    } while (pageToken);
+  }
+
+  /** Yields the timelines with the prefix, in byte order of their ids. */
+  async *timelines(prefix = "", options?: PageOptions): AsyncGenerator<pb.Timeline, void> {
+    for await (const page of this.#pages("listTimelines", { prefix }, options)) yield* page.timelines;
+  }
+
+  /** Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes. */
+  tail(
+    timelines: Readonly<Record<string, After>> | Map<string, After>,
+    options: StreamOptions = {},
+  ): AsyncGenerator<TailEvent, void> {
+    const starts = timelines instanceof Map ? [...timelines] : Object.entries(timelines);
+    return tail(this.#nodes, this.#session, starts, options.signal);
+  }
+
+  /**
+   * Yields each message after the start once and in order, for ever. Unlike `tail`, it does not report trims.
+   *
+   * To go on in another process, pass the `seqId` and `digest` of the last message as `after`. The digest reveals a
+   * restored cluster, which then throws DivergedError. "now" is the moment at which the iteration starts.
+   */
+  async *follow(timeline: string, options: StreamOptions & { after?: After } = {}): AsyncGenerator<pb.Message, void> {
+    for await (const event of tail(this.#nodes, this.#session, [[timeline, options.after ?? 0]], options.signal)) {
+      if (event.kind === "error") throw event.error;
+      if (event.kind === "messages") yield* event.messages;
+    }
+  }
+
+  /**
+   * Yields the change feed in batches, for ever. Store the `position` of a batch or a change in one transaction with
+   * its effect, and pass it as `after`.
+   */
+  async *changes(options: ChangesOptions = {}): AsyncGenerator<pb.ChangesResponse, void> {
+    const { after, prefix, withParticipants, signal } = options;
+    const request = pb.ChangesRequest.fromPartial({ prefix, withParticipants });
+    if (after === "now") request.now = true;
+    else if (typeof after === "string") throw invalid("after", 'must be the bytes of a position, or "now"');
+    else if (after?.length) request.position = Buffer.from(after);
+    yield* changes(this.#nodes, request, signal);
+  }
+
+  /** Replaces the type, payload and attributes of a message. */
+  async edit(
+    edit: Revision & Pick<Draft, "payload" | "type" | "attributes">,
+    options?: CallOptions,
+  ): Promise<pb.ReviseResponse> {
+    const content = { type: edit.type, payload: toPayload(edit.payload), attributes: edit.attributes };
+    return this.call("revise", { ...revisionOf(edit), content }, options);
+  }
+
+  /** Removes the content of a message for good. */
+  async redact(message: Revision, options?: CallOptions): Promise<pb.ReviseResponse> {
+    return this.call("revise", { ...revisionOf(message), redact: true }, options);
+  }
+
+  /** Moves the reader's marks forward to these SeqIds. */
+  async ack(
+    marks: { timeline: string; reader: string; delivered?: Count; read?: Count },
+    options?: CallOptions,
+  ): Promise<pb.Cursor> {
+    const { timeline, reader, delivered, read } = marks;
+    const item = { timeline, deliveredSeqId: toCount("delivered", delivered), readSeqId: toCount("read", read) };
+    return (await this.call("ack", { reader, items: [item] }, options)).cursors[0]!;
+  }
+
+  /** Yields the reader's cursors with unread counts and previews, the most recently active timeline first. */
+  async *conversations(reader: string, options?: PageOptions): AsyncGenerator<pb.Cursor, void> {
+    const request = { reader, order: pb.CursorOrder.CURSOR_ORDER_ACTIVITY, withPreviews: true };
+    for await (const page of this.#pages("listCursors", request, options)) yield* page.cursors;
+  }
+
+  /** Adds, changes and removes up to 1,000 users, all or none. */
+  async setParticipants(
+    timeline: string,
+    change: ParticipantsChange,
+    options?: CallOptions,
+  ): Promise<pb.SetParticipantsResponse> {
+    const request = {
+      timeline,
+      add: list("add", change.add).map((join) => joinOf(typeof join === "string" ? { user: join } : join)),
+      remove: [...list("remove", change.remove)],
+      expectedVersion: toCount("expectedVersion", change.expectedVersion),
+      message: change.message && toRequest(encode({ ...change.message, timeline: "" })),
+    };
+    return this.call("setParticipants", request, options);
+  }
+
+  /** Yields the participants of a timeline, in byte order of the users. */
+  async *participants(timeline: string, options?: PageOptions): AsyncGenerator<pb.Participant, void> {
+    for await (const page of this.#pages("listParticipants", { timeline }, options)) yield* page.participants;
+  }
+
+  /** Yields the user's place in each of its conversations, in byte order of the timelines. */
+  async *participations(user: string, options?: PageOptions): AsyncGenerator<pb.Participant, void> {
+    for await (const page of this.#pages("listParticipants", { user }, options)) yield* page.participants;
+  }
+}
+
+function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Revision): Request<"revise"> {
+  return {
+    timeline,
+    seqId: toCount("seqId", seqId),
+    sender,
+    messageId: messageId ?? newMessageId(),
+    expectedRevision: toCount("expectedRevision", expectedRevision),
+  };
+}
+
+function joinOf({ user, role, firstSeqId }: Join): pb.DeepPartial<pb.Join> {
+  if (!roles.has(role)) throw invalid("role", `must be "reader", "writer" or "moderator", not ${role}`);
+  return { user, role: roles.get(role), firstSeqId: toCount("firstSeqId", firstSeqId) };
+}

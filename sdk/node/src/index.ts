@@ -1,0 +1,12 @@
+// The Node.js SDK of Tidemark. `pb` has the generated messages and stubs.
+
+export { type Appended, type Draft, newMessageId } from "./append.js";
+export * from "./client.js";
+export * from "./errors.js";
+export type { After, TailEvent } from "./follow.js";
+export * as pb from "./generated/timeline.js";
+export type { Tls } from "./nodes.js";
+export type { Consistency } from "./session.js";
+export type { Method, Reply, Request } from "./unary.js";
+export type { Count } from "./values.js";
+export { type RequestHeaders, WebhookVerifier } from "./webhook.js";

@@ -1,0 +1,113 @@
+// Unary calls and their retries.
+
+import { HistoryChangedError, OutcomeUnknownError } from "./errors.js";
+import { Failure, invalid, timedOut } from "./failure.js";
+import * as pb from "./generated/timeline.js";
+import { Backoff, type Nodes, throwIfAborted } from "./nodes.js";
+import type { Consistency, Session } from "./session.js";
+
+type Service = typeof pb.TimelineServiceService;
+/** The unary methods of TimelineService. */
+export type Method = { [M in keyof Service]: Service[M]["responseStream"] extends false ? M : never }[keyof Service];
+export type Request<M extends Method> = pb.DeepPartial<ReturnType<Service[M]["requestDeserialize"]>>;
+export type Reply<M extends Method> = ReturnType<Service[M]["responseDeserialize"]>;
+
+/** The fields of any request that decide how it is retried. */
+interface Traits {
+  consistency?: pb.Consistency;
+  ack?: unknown;
+  acks?: unknown[];
+  rewind?: boolean;
+  expectedVersion?: bigint;
+  messageId?: string;
+  message?: { messageId: string };
+}
+
+function writes(method: Method, request: Traits): boolean {
+  if (method === "read") return request.ack !== undefined;
+  if (method === "sync") return Boolean(request.acks?.length);
+  return !/^(get|list|verify|explain|findUser)/.test(method);
+}
+
+/** Whether a write may be sent again although an earlier attempt may have been applied. */
+function isRepeatable(method: Method, request: Traits): boolean {
+  // The error of an item in a repeated batch would hide that the first attempt may have applied that item.
+  if (method === "deleteTimeline" || method === "appendBatch" || request.rewind) return false;
+  return request.expectedVersion === undefined || request.message !== undefined;
+}
+
+export interface Settings {
+  timeoutMs: number;
+  stallTimeoutMs: number;
+  consistency: Consistency;
+  ifHistoryOf?: Uint8Array;
+  signal?: AbortSignal;
+}
+
+/** Completes and encodes a request, once for all attempts. */
+function encode<M extends Method>(method: M, partial: Request<M>, consistency: pb.Consistency): [Traits, Buffer] {
+  if (pb.TimelineServiceService[method]?.responseStream !== false) {
+    throw invalid("method", `must be a unary method of TimelineService, not ${method}`);
+  }
+  const name = `${method.charAt(0).toUpperCase()}${method.slice(1)}Request`;
+  const codec = pb[name as keyof typeof pb] as pb.MessageFns<Traits>;
+  const request = codec.fromPartial(partial as pb.DeepPartial<Traits>);
+  if ("consistency" in request) request.consistency ??= consistency;
+  return [request, Buffer.from(codec.encode(request).finish())];
+}
+
+/** Repeats a call until it succeeds, fails for good, or the time is over. */
+export async function call<M extends Method>(
+  nodes: Nodes,
+  session: Session,
+  method: M,
+  partial: Request<M>,
+  settings: Settings,
+): Promise<Reply<M>> {
+  const [request, body] = encode(method, partial, session.consistency(settings.consistency));
+  const { path, responseDeserialize } = pb.TimelineServiceService[method];
+  const repeatable = isRepeatable(method, request);
+  const unknown = (cause: unknown) =>
+    new OutcomeUnknownError(method, request.messageId ?? request.message?.messageId ?? "", cause);
+  const signals = [settings.signal, nodes.closed];
+  const deadline = performance.now() + settings.timeoutMs;
+  const backoff = new Backoff();
+  let maybeApplied = false;
+  let timeouts = 0;
+  let last: Failure | undefined;
+  for (let left = settings.timeoutMs; left > 0; left = deadline - performance.now()) {
+    if (signals.some((signal) => signal?.aborted)) break;
+    const node = nodes.choose();
+    // The patience doubles with each timeout, so that a slow call succeeds in the end. The first leaves time for more.
+    const share = timeouts === 0 && nodes.all.length > 1 ? left / 2 : left;
+    const patience = repeatable ? Math.min(settings.stallTimeoutMs * 2 ** timeouts, share) : left;
+    const end = performance.now() + patience;
+    try {
+      const metadata = await nodes.prepare(node, patience, signals);
+      if (signals.some((signal) => signal?.aborted)) break;
+      if (settings.ifHistoryOf?.length) metadata.set("tidemark-if-history-of-bin", Buffer.from(settings.ifHistoryOf));
+      const reply = responseDeserialize(await node.request(path, body, metadata, end - performance.now(), signals));
+      session.observe(reply.position);
+      return reply as Reply<M>;
+    } catch (failure) {
+      if (!(failure instanceof Failure)) throw failure;
+      if (failure.verdict === "final") {
+        if (maybeApplied && !failure.settles()) throw unknown(failure.error);
+        const position = request.consistency?.session?.position;
+        if (failure.error instanceof HistoryChangedError && position?.length) session.refused(position);
+        throw failure.error;
+      }
+      maybeApplied ||= failure.verdict === "unknown" && writes(method, request);
+      // An attempt that the deadline cut short explains less than the refusal before it.
+      if (!last || !failure.silent || deadline - performance.now() > 5) last = failure;
+      if (signals.some((signal) => signal?.aborted)) break;
+      nodes.blame(node, failure);
+      if (maybeApplied && !repeatable) break;
+      if (failure.silent) timeouts++;
+      await backoff.pause(failure, signals, deadline - performance.now());
+    }
+  }
+  if (maybeApplied) throw unknown(signals.find((signal) => signal?.aborted)?.reason ?? last?.error);
+  throwIfAborted(signals);
+  throw timedOut(method, last);
+}

@@ -1,0 +1,44 @@
+// Checks of the values that callers pass.
+
+import { invalid } from "./failure.js";
+
+/** A SeqId, a version or a revision. Results have a bigint, because they may exceed 53 bits. */
+export type Count = bigint | number;
+
+export function toCount(field: string, value: Count): bigint;
+export function toCount(field: string, value: Count | undefined): bigint | undefined;
+export function toCount(field: string, value: Count | undefined): bigint | undefined {
+  if (value === undefined) return undefined;
+  const whole = typeof value === "bigint" || Number.isSafeInteger(value);
+  if (!whole || value < 0 || value >= 2n ** 64n) {
+    throw invalid(field, `must be a whole number that is not negative, not ${value}`);
+  }
+  return BigInt(value);
+}
+
+/** The longest delay that a timer of Node.js takes. */
+const maxTimer = 2 ** 31 - 1;
+
+export function positive(field: string, value: number): number {
+  if (!(value > 0 && value <= maxTimer)) throw invalid(field, `must be above 0 and at most ${maxTimer}, not ${value}`);
+  return value;
+}
+
+/** Encodes a text as UTF-8. Buffer.from alone would silently replace half of a surrogate pair. */
+export function utf8(field: string, text: string): Buffer {
+  if (typeof text !== "string" || !text.isWellFormed()) throw invalid(field, "must be a string of valid Unicode");
+  return Buffer.from(text);
+}
+
+/** Returns a copy, so that each attempt sends the same bytes even if the caller reuses its own. */
+export function toPayload(payload: Uint8Array | string): Buffer {
+  if (payload instanceof Uint8Array) return Buffer.from(payload);
+  if (typeof payload !== "string") throw invalid("payload", "must be a string or a Uint8Array");
+  return utf8("payload", payload);
+}
+
+/** Refuses a single string, which would count as one name for each of its characters. */
+export function list<T>(field: string, values: readonly T[] = []): readonly T[] {
+  if (typeof values === "string") throw invalid(field, "must be an array, not one string");
+  return values;
+}

@@ -1,0 +1,67 @@
+"""The calls that the shared scenarios leave out, against the real cluster at TIDEMARK_ENDPOINTS."""
+
+import os
+from datetime import UTC, datetime
+
+import pytest
+
+import tidemark
+from tidemark import pb
+
+
+@pytest.fixture(scope="module")
+def client():
+    with tidemark.Client(os.environ["TIDEMARK_ENDPOINTS"], timeout=60) as opened:
+        yield opened
+
+
+@pytest.fixture
+def name():
+    return f"python-{tidemark.new_message_id()}"
+
+
+def test_pages(client, name):
+    for future in [client.submit(name, str(n)) for n in range(9)]:
+        future.result()
+
+    def read(**options):
+        return [message.seq_id for message in client.messages(name, page_size=2, **options)]
+
+    assert read(start=7, consistency="session") == [7, 8, 9]
+    assert read(start=2, limit=3, consistency=client.position) == [2, 3, 4]
+    assert read(reverse=True, limit=5) == [9, 8, 7, 6, 5]
+    assert read(reverse=True, start=3) == [3, 2, 1]
+    assert [timeline.last_seq_id for timeline in client.timelines(name)] == [9]
+
+
+def test_a_conversation(client, name):
+    bob = f"bob-{name}"
+    joined = client.set_participants(name, add=[bob], role="moderator", message=pb.AppendRequest(payload=b"joined"))
+    assert joined.message.seq_id == 1
+    assert [(p.timeline, p.role) for p in client.participations(bob)] == [(name, pb.PARTICIPANT_ROLE_MODERATOR)]
+    options = {"attributes": {"é": "1", "a": "2"}, "client_time": datetime(2024, 3, 5, tzinfo=UTC), "fan_out": True}
+    sent = client.append(name, "hello", sender="alice", **options)
+    assert client.append(name, "hello", sender="alice", message_id=sent.message_id, **options).duplicate
+    stored = client.get(name, sent.message_id)
+    assert (sent.inboxes, stored.attributes) == (1, options["attributes"])
+    assert stored.server_time.ToDatetime(UTC) == sent.server_time
+    assert client.ack(name, bob, read=1, if_history_of=sent.position).read_seq_id == 1
+    assert client.edit(name, 2, "hi", expected_revision=0).revision == 1
+    assert [(c.unread, c.preview.newest.payload) for c in client.conversations(bob)] == [(1, b"hi")]
+    client.redact(name, 2)
+    with pytest.raises(tidemark.RedactedError):
+        client.edit(name, 2, "again")
+    assert client.call(pb.DeleteTimelineRequest(timeline=name), pb.DeleteTimelineResponse).timeline.last_seq_id == 4
+
+
+def test_a_call_is_bound_to_its_history(client, name):
+    sent = client.append(name, "hello")
+    with pytest.raises(tidemark.HistoryChangedError):
+        client.redact(name, 1, if_history_of=sent.position[:1] + b"\x07" * 16 + sent.position[17:])
+
+
+def test_a_tail_of_more_timelines_than_a_request_takes(client, name):
+    with client.tail({f"{name}/{n}": "now" for n in range(1100)}) as events:
+        assert all(events.next(60).caught_up for _ in range(1100))
+        client.append(f"{name}/1099", "hello")
+        assert events.next(60).messages[0].payload == b"hello"

@@ -1,0 +1,36 @@
+#!/bin/sh
+# Installs the SDK in an empty project outside the checkout, first as a wheel and then from a git URL. Each time it runs
+# the README's programs against the cluster at TIDEMARK_ENDPOINTS. Run it in sdk/python.
+set -eu
+: "${TIDEMARK_ENDPOINTS:?must name the nodes of a running cluster}"
+sdk=$PWD
+project=$(mktemp -d)
+trap 'rm -rf "$project"' EXIT
+
+rm -rf build/wheel
+.venv/bin/pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir build/wheel .
+
+# The repository is made of the files as they are now, committed or not.
+mkdir -p "$project/repository/sdk/python"
+git ls-files --cached --others --exclude-standard | tar -cf - -T - | tar -xf - -C "$project/repository/sdk/python"
+cd "$project"
+git -C repository init --quiet
+git -C repository add .
+git -C repository -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet -m sdk
+
+# A block that begins with an import is a whole program.
+awk '/^```python$/ { getline; if (/^import /) file = "program" ++n ".py" } /^```$/ { file = "" } file { print > file }' \
+	"$sdk/README.md"
+"$sdk/.venv/bin/python" -m venv --without-pip venv
+pip() { "$sdk/.venv/bin/pip" --python venv/bin/python --quiet --disable-pip-version-check "$@"; }
+
+for package in "$sdk"/build/wheel/*.whl "git+file://$project/repository#subdirectory=sdk/python"; do
+	echo "installing $package"
+	pip install --no-compile "$package"
+	test -f venv/lib/python*/site-packages/tidemark/py.typed
+	for program in program1.py program2.py; do
+		venv/bin/python "$program" >output
+		grep 'alice: hello$' output
+	done
+	pip uninstall --yes tidemark-client
+done

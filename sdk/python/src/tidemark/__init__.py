@@ -1,0 +1,79 @@
+"""The Python SDK of Tidemark: `Client` for threads, `AsyncClient` for asyncio, and `pb` for the generated messages."""
+
+from ._append import Appended, AppendOptions, new_message_id
+from ._async_client import AsyncClient, CallOptions, ReadOptions, Role
+from ._client import Client, Stream
+from ._follow import After, TailEvent
+from ._nodes import Tls, Token
+from ._session import Consistency
+from ._stream import AsyncStream
+from ._webhook import WebhookVerifier
+from .errors import (
+    ChangesTrimmedError,
+    ClosedError,
+    DeadlineExceededError,
+    DiskFullError,
+    DivergedError,
+    HistoryChangedError,
+    InvalidArgumentError,
+    MessageIdConflictError,
+    MessageNotFoundError,
+    NoLeaderError,
+    OutcomeUnknownError,
+    OverloadedError,
+    PermissionDeniedError,
+    RecipientsConflictError,
+    RedactedError,
+    RevisionConflictError,
+    SequenceConflictError,
+    TidemarkError,
+    TimelineNotFoundError,
+    UnauthenticatedError,
+    UnavailableError,
+    UpgradeIncompleteError,
+    WebhookError,
+)
+from .v1 import timeline_pb2 as pb
+
+__all__ = [
+    "After",
+    "AppendOptions",
+    "Appended",
+    "AsyncClient",
+    "AsyncStream",
+    "CallOptions",
+    "ChangesTrimmedError",
+    "Client",
+    "ClosedError",
+    "Consistency",
+    "DeadlineExceededError",
+    "DiskFullError",
+    "DivergedError",
+    "HistoryChangedError",
+    "InvalidArgumentError",
+    "MessageIdConflictError",
+    "MessageNotFoundError",
+    "NoLeaderError",
+    "OutcomeUnknownError",
+    "OverloadedError",
+    "PermissionDeniedError",
+    "ReadOptions",
+    "RecipientsConflictError",
+    "RedactedError",
+    "RevisionConflictError",
+    "Role",
+    "SequenceConflictError",
+    "Stream",
+    "TailEvent",
+    "TidemarkError",
+    "TimelineNotFoundError",
+    "Tls",
+    "Token",
+    "UnauthenticatedError",
+    "UnavailableError",
+    "UpgradeIncompleteError",
+    "WebhookError",
+    "WebhookVerifier",
+    "new_message_id",
+    "pb",
+]

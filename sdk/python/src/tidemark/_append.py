@@ -1,0 +1,145 @@
+"""One append: its id, its encoding and its result."""
+
+import os
+import random
+import time
+from collections.abc import Iterable, Mapping
+from datetime import UTC, datetime, timedelta
+from typing import NamedTuple, TypedDict, TypeVar
+
+from ._failure import invalid
+from .v1 import timeline_pb2 as pb
+
+T = TypeVar("T")
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+
+# A generator of its own, because programs seed the shared one. os.urandom would give up the GIL for each id.
+_random = random.Random()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_random.seed)
+
+
+def new_message_id() -> str:
+    """Returns a UUIDv7 (RFC 9562). Make the id yourself if another process may repeat the append."""
+    bits = _random.getrandbits(74)
+    text = f"{time.time_ns() // 1_000_000:012x}7{bits >> 62:03x}{2 << 62 | bits & ((1 << 62) - 1):016x}"
+    return f"{text[:8]}-{text[8:12]}-{text[12:16]}-{text[16:20]}-{text[20:]}"
+
+
+class AppendOptions(TypedDict, total=False):
+    """The keyword arguments of an append. AppendRequest in timeline.proto has their limits."""
+
+    message_id: str | None
+    sender: str
+    type: str
+    attributes: Mapping[str, str] | None
+    client_time: datetime | None
+    expected_last_seq_id: int | None
+    # Puts a reference into the inbox of each participant or recipient, and into each of `inboxes`.
+    fan_out: bool
+    inboxes: Iterable[str]
+    advance_sender_cursor: bool
+
+
+class Appended(NamedTuple):
+    """A message that a timeline has. If it is a `duplicate`, an earlier attempt has appended it."""
+
+    timeline: str
+    message_id: str
+    seq_id: int
+    duplicate: bool
+    digest: bytes
+    # A session read at this position sees the message.
+    position: bytes
+    inboxes: int
+    server_time_ns: int
+
+    @property
+    def server_time(self) -> datetime:
+        return _EPOCH + timedelta(microseconds=self.server_time_ns // 1000)
+
+
+def to_bytes(payload: bytes | str) -> bytes:
+    if isinstance(payload, str):
+        return payload.encode()
+    return payload if isinstance(payload, bytes) else memoryview(payload).tobytes()
+
+
+def names(field: str, values: Iterable[T]) -> list[T]:
+    """Refuses a single string, which would count as one name for each of its characters."""
+    if isinstance(values, str):
+        raise invalid(field, "must be a collection of strings, not one string")
+    return list(values)
+
+
+def encode(
+    timeline: str,
+    payload: bytes | str,
+    *,
+    message_id: str | None = None,
+    sender: str = "",
+    type: str = "",
+    attributes: Mapping[str, str] | None = None,
+    client_time: datetime | None = None,
+    expected_last_seq_id: int | None = None,
+    fan_out: bool = False,
+    inboxes: Iterable[str] = (),
+    advance_sender_cursor: bool = False,
+) -> pb.FramedAppend:
+    """Returns the append as every attempt sends it.
+
+    Nodes check the fields. Only what would end the stream, which all appends share, is refused here.
+    """
+    payload = to_bytes(payload)
+    if len(payload) > 256 << 10:
+        raise invalid("payload", f"must be at most 262144 bytes; it has {len(payload)}")
+    append = pb.FramedAppend(
+        timeline=timeline.encode(),
+        message_id=(new_message_id() if message_id is None else message_id).encode(),
+        sender=sender.encode(),
+        type=type.encode(),
+        payload=payload,
+        expected_last_seq_id=expected_last_seq_id,
+    )
+    if attributes:
+        pairs = sorted((key.encode(), value.encode()) for key, value in attributes.items())
+        if sum(len(key) + len(value) for key, value in pairs) > 4 << 10:
+            raise invalid("attributes", "must be at most 4096 bytes, all keys and values together")
+        append.attributes.extend(pb.FramedAttribute(key=key, value=value) for key, value in pairs)
+    if client_time is not None:
+        if client_time.utcoffset() is None or not 1678 <= client_time.year <= 2261:
+            raise invalid("client_time", "must have a time zone, and a year from 1678 to 2261")
+        append.client_time = (client_time - _EPOCH) // timedelta(microseconds=1) * 1000
+    if inboxes:
+        append.fan_out_inboxes.extend(inbox.encode() for inbox in names("inboxes", inboxes))
+        if len(append.fan_out_inboxes) > 1000:
+            raise invalid("inboxes", "must be at most 1000")
+    if fan_out:
+        append.fan_out_recipients = True
+    if advance_sender_cursor:
+        append.advance_sender = True
+    if append.ByteSize() > 1 << 20:
+        raise invalid("timeline, message_id, sender, type and inboxes", "must be at most 320 bytes each")
+    return append
+
+
+def to_request(append: pb.FramedAppend) -> pb.AppendRequest:
+    """Returns the append in the form for a node that has not said that it understands frames."""
+    request = pb.AppendRequest(
+        timeline=append.timeline.decode(),
+        message_id=append.message_id.decode(),
+        sender=append.sender.decode(),
+        type=append.type.decode(),
+        payload=append.payload,
+        attributes={pair.key.decode(): pair.value.decode() for pair in append.attributes},
+        advance_sender_cursor=append.advance_sender,
+    )
+    if append.HasField("client_time"):
+        request.client_time.FromNanoseconds(append.client_time)
+    if append.HasField("expected_last_seq_id"):
+        request.expected_last_seq_id = append.expected_last_seq_id
+    if append.fan_out_recipients or append.fan_out_inboxes:
+        request.fan_out.recipients = append.fan_out_recipients
+        request.fan_out.inboxes.extend(inbox.decode() for inbox in append.fan_out_inboxes)
+    return request

@@ -1,0 +1,346 @@
+"""The client for asyncio."""
+
+import asyncio
+import contextlib
+from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack
+
+from google.protobuf.message import Message
+
+from . import _follow
+from ._append import Appended, AppendOptions, encode, names, new_message_id, to_bytes
+from ._failure import invalid
+from ._follow import After, TailEvent
+from ._nodes import Metadata, Nodes, Tls, Token
+from ._pipeline import Pending, Pipeline
+from ._session import Consistency, Session, at_least
+from ._stream import AsyncStream
+from ._unary import Call, method_of
+from .v1 import timeline_pb2 as pb
+
+R = TypeVar("R", bound=Message)
+
+Role = Literal["reader", "writer", "moderator"]
+
+
+class CallOptions(TypedDict, total=False):
+    """The keyword arguments of every call but appends, tails and the change feed."""
+
+    # In seconds, for all attempts together. Each page of an iterator has this much time.
+    timeout: float | None
+    # A position of an earlier reply. In another history, the call fails with HistoryChangedError.
+    if_history_of: bytes | None
+
+
+class ReadOptions(CallOptions, total=False):
+    """The keyword arguments of every read."""
+
+    consistency: Consistency | None
+
+
+class AsyncClient:
+    """A client of one cluster. Share it among the tasks of one event loop, and close it at the end.
+
+    `endpoints` are the HOST:PORT of several nodes. `token` is an API key or a JSON Web Token, or a function that
+    returns the current one; that is called for each attempt and each stream, so it should keep its token. `timeout`
+    is the default time in seconds for a call with all its retries. After `stall_timeout` without an answer, the client
+    turns to another node. At most `max_in_flight` appends are sent and unanswered.
+    """
+
+    def __init__(
+        self,
+        endpoints: str | Iterable[str],
+        *,
+        tls: Tls | None = None,
+        token: Token | None = None,
+        consistency: Consistency = "linearizable",
+        timeout: float = 10,
+        stall_timeout: float = 3,
+        max_in_flight: int = 4096,
+    ) -> None:
+        self._timeout = _positive("timeout", timeout)
+        self._stall_timeout = _positive("stall_timeout", stall_timeout)
+        _positive("max_in_flight", max_in_flight)
+        self._nodes = Nodes(endpoints, tls, token)
+        self._session = Session()
+        self._session.consistency(consistency)
+        self._consistency = consistency
+        self._appends = Pipeline(self._nodes, self._session, max_in_flight, stall_timeout)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def close(self) -> None:
+        """Waits for the appends in flight, each up to its timeout. Then it ends all other calls with ClosedError."""
+        try:
+            await self._appends.close()
+        finally:
+            await self._nodes.close()
+
+    @property
+    def position(self) -> bytes:
+        """The newest position in any reply. `observe` carries it to another client."""
+        return self._session.position
+
+    async def observe(self, position: bytes) -> None:
+        """Makes the session reads of this client show at least everything up to the position."""
+        self._session.adopt(position)
+
+    def _time(self, timeout: float | None) -> float:
+        return self._timeout if timeout is None else _positive("timeout", timeout)
+
+    async def append(
+        self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
+    ) -> Appended:
+        """Appends a message once, however often it has to be sent. A str is stored as UTF-8.
+
+        After OutcomeUnknownError, repeat the call with the error's `message_id`. A cancelled append may still be
+        applied, so use `timeout` rather than `asyncio.timeout`, or give a `message_id`.
+        """
+        return await self.submit(timeline, payload, timeout=timeout, **options)
+
+    def submit(
+        self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
+    ) -> asyncio.Future[Appended]:
+        """Starts an append without waiting. Appends to one timeline take effect in the order of the calls."""
+        self._nodes.check()
+        future: asyncio.Future[Appended] = asyncio.get_running_loop().create_future()
+        self._appends.submit(Pending(encode(timeline, payload, **options), self._time(timeout), future))
+        return future
+
+    async def call(self, request: Message, reply_type: type[R], **options: Unpack[CallOptions]) -> R:
+        """Calls any unary method of TimelineService, with the retries that are safe for it.
+
+        reply = await client.call(pb.SyncRequest(reader="bob"), pb.SyncResponse)
+        """
+        if reply_type.DESCRIPTOR.name != (name := f"{method_of(request)}Response"):
+            raise invalid("reply_type", f"must be {name}")
+        own = type(request)()
+        own.CopyFrom(request)
+        reply: R = await self._call(own, options)
+        return reply
+
+    async def _call(self, request: Any, options: Mapping[str, Any]) -> Any:
+        if unknown := options.keys() - ReadOptions.__optional_keys__:
+            raise TypeError(f"unexpected keyword argument {unknown.pop()!r}")
+        if hasattr(request, "consistency") and not request.HasField("consistency"):
+            wanted = options.get("consistency")
+            request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
+        bound = options.get("if_history_of")
+        metadata: Metadata = (("tidemark-if-history-of-bin", bound),) if bound else ()
+        call = Call(self._nodes, self._session, request, metadata)
+        return await call.run(self._time(options.get("timeout")), self._stall_timeout)
+
+    async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:
+        while True:
+            reply = await self._call(request, options)
+            yield getattr(reply, field)
+            if not reply.next_page_token:
+                return
+            request.page_token = reply.next_page_token
+            request.consistency.CopyFrom(at_least(reply.position))
+
+    async def get(self, timeline: str, message: int | str, **options: Unpack[ReadOptions]) -> pb.Message:
+        """Returns the message with a SeqId (int) or a message id (str)."""
+        if isinstance(message, str):
+            request = pb.GetRequest(timeline=timeline, message_id=message)
+        else:
+            request = pb.GetRequest(timeline=timeline, seq_id=message)
+        reply: pb.GetResponse = await self._call(request, options)
+        return reply.message
+
+    def messages(
+        self,
+        timeline: str,
+        *,
+        start: int | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        page_size: int = 1000,
+        **options: Unpack[ReadOptions],
+    ) -> AsyncStream[pb.Message]:
+        """Yields up to `limit` messages from the SeqId `start` on, by default all. `reverse` goes from new to old."""
+        _positive("page_size", page_size)
+        if limit is not None and limit < 0:
+            raise invalid("limit", "must not be negative")
+        direction = pb.DIRECTION_BACKWARD if reverse else pb.DIRECTION_FORWARD
+        request = pb.ReadRequest(timeline=timeline, from_seq_id=start, direction=direction)
+        if reverse and start is None:
+            request.newest = True
+
+        async def pages(left: int | None) -> AsyncGenerator[Sequence[pb.Message], None]:
+            while left != 0:
+                request.limit = min(page_size, left or page_size)
+                page: pb.ReadResponse = await self._call(request, options)
+                yield page.messages[::-1] if reverse else page.messages
+                if not page.has_more or not page.messages:
+                    return
+                if left is not None:
+                    left -= len(page.messages)
+                if reverse:
+                    request.before_seq_id = page.first_seq_id
+                else:
+                    request.from_seq_id = page.last_seq_id + 1
+                request.consistency.CopyFrom(at_least(page.position))
+
+        return AsyncStream(pages(limit))
+
+    def timelines(
+        self, prefix: str = "", *, page_size: int = 1000, **options: Unpack[ReadOptions]
+    ) -> AsyncStream[pb.Timeline]:
+        """Yields the timelines with the prefix, in byte order of their ids."""
+        request = pb.ListTimelinesRequest(prefix=prefix, page_size=page_size)
+        return AsyncStream(self._pages(request, "timelines", options))
+
+    def tail(self, timelines: Mapping[str, After]) -> AsyncStream[TailEvent]:
+        """Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes."""
+        return AsyncStream(_follow.Tail(self._nodes, self._session, timelines).events())
+
+    def follow(self, timeline: str, *, after: After = 0) -> AsyncStream[pb.Message]:
+        """Yields each message after the start once and in order, for ever. Unlike `tail`, it does not report trims.
+
+        To go on in another process, pass `after=(message.seq_id, message.digest)`. The digest reveals a restored
+        cluster, which then raises DivergedError. "now" is the moment at which the iteration starts.
+        """
+        tail = _follow.Tail(self._nodes, self._session, {timeline: after})
+
+        async def messages() -> AsyncGenerator[Sequence[pb.Message], None]:
+            async with contextlib.aclosing(tail.events()) as batches:
+                async for events in batches:
+                    for event in events:
+                        if event.error is not None:
+                            raise event.error
+                        yield event.messages
+
+        return AsyncStream(messages())
+
+    def changes(
+        self, *, after: bytes | Literal["now"] = b"", prefix: str = "", with_participants: bool = False
+    ) -> AsyncStream[pb.ChangesResponse]:
+        """Yields the change feed in batches, for ever, by default from the first change that is retained.
+
+        Store the `position` of a batch or a change in one transaction with its effect, and pass it as `after`.
+        """
+        request = pb.ChangesRequest(prefix=prefix, with_participants=with_participants)
+        if after == "now":
+            request.now = True
+        elif after:
+            request.position = after
+        return AsyncStream(_follow.changes(self._nodes, request))
+
+    async def edit(
+        self,
+        timeline: str,
+        seq_id: int,
+        payload: bytes | str,
+        *,
+        type: str = "",
+        attributes: Mapping[str, str] | None = None,
+        sender: str = "",
+        message_id: str | None = None,
+        expected_revision: int | None = None,
+        **options: Unpack[CallOptions],
+    ) -> pb.ReviseResponse:
+        """Replaces the type, payload and attributes of a message. `message_id` is that of the revision."""
+        content = pb.RevisedContent(type=type, payload=to_bytes(payload), attributes=attributes)
+        request = pb.ReviseRequest(
+            timeline=timeline, seq_id=seq_id, sender=sender, content=content, expected_revision=expected_revision
+        )
+        return await self._revise(request, message_id, options)
+
+    async def redact(
+        self,
+        timeline: str,
+        seq_id: int,
+        *,
+        sender: str = "",
+        message_id: str | None = None,
+        **options: Unpack[CallOptions],
+    ) -> pb.ReviseResponse:
+        """Removes the content of a message for good."""
+        request = pb.ReviseRequest(timeline=timeline, seq_id=seq_id, sender=sender, redact=True)
+        return await self._revise(request, message_id, options)
+
+    async def _revise(
+        self, request: pb.ReviseRequest, message_id: str | None, options: CallOptions
+    ) -> pb.ReviseResponse:
+        request.message_id = new_message_id() if message_id is None else message_id
+        reply: pb.ReviseResponse = await self._call(request, options)
+        return reply
+
+    async def ack(
+        self,
+        timeline: str,
+        reader: str,
+        *,
+        delivered: int | None = None,
+        read: int | None = None,
+        **options: Unpack[CallOptions],
+    ) -> pb.Cursor:
+        """Moves the reader's marks forward to these SeqIds."""
+        item = pb.AckItem(timeline=timeline, delivered_seq_id=delivered, read_seq_id=read)
+        reply: pb.AckResponse = await self._call(pb.AckRequest(reader=reader, items=[item]), options)
+        return reply.cursors[0]
+
+    def conversations(
+        self, reader: str, *, page_size: int = 100, **options: Unpack[ReadOptions]
+    ) -> AsyncStream[pb.Cursor]:
+        """Yields the reader's cursors with unread counts and previews, the most recently active timeline first."""
+        request = pb.ListCursorsRequest(
+            reader=reader, page_size=page_size, order=pb.CURSOR_ORDER_ACTIVITY, with_previews=True
+        )
+        return AsyncStream(self._pages(request, "cursors", options))
+
+    async def set_participants(
+        self,
+        timeline: str,
+        *,
+        add: Iterable[str | pb.Join] = (),
+        remove: Iterable[str] = (),
+        role: Role | None = None,
+        whole_history: bool = False,
+        expected_version: int | None = None,
+        message: pb.AppendRequest | None = None,
+        **options: Unpack[CallOptions],
+    ) -> pb.SetParticipantsResponse:
+        """Adds, changes and removes up to 1,000 users, all or none.
+
+        `role` and `whole_history` apply to the users that `add` names by a str. By default a new one is a writer and
+        sees only later messages. `message`, such as "Bob has left", is appended in the same step.
+        """
+        request = pb.SetParticipantsRequest(
+            timeline=timeline, remove=names("remove", remove), expected_version=expected_version, message=message
+        )
+        role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
+        for user in names("add", add):
+            join = (
+                pb.Join(user=user, role=role_name, first_seq_id=int(whole_history)) if isinstance(user, str) else user
+            )
+            request.add.append(join)
+        if message is not None and not message.message_id:
+            request.message.message_id = new_message_id()
+        reply: pb.SetParticipantsResponse = await self._call(request, options)
+        return reply
+
+    def participants(
+        self, timeline: str, *, page_size: int = 1000, **options: Unpack[ReadOptions]
+    ) -> AsyncStream[pb.Participant]:
+        """Yields the participants of a timeline, in byte order of the users."""
+        request = pb.ListParticipantsRequest(timeline=timeline, page_size=page_size)
+        return AsyncStream(self._pages(request, "participants", options))
+
+    def participations(
+        self, user: str, *, page_size: int = 1000, **options: Unpack[ReadOptions]
+    ) -> AsyncStream[pb.Participant]:
+        """Yields the user's place in each of its conversations, in byte order of the timelines."""
+        request = pb.ListParticipantsRequest(user=user, page_size=page_size)
+        return AsyncStream(self._pages(request, "participants", options))
+
+
+def _positive(name: str, value: float) -> float:
+    if not 0 < value < float("inf"):
+        raise invalid(name, f"must be positive and finite, not {value}")
+    return value

@@ -1,0 +1,141 @@
+"""Unary calls and their retries."""
+
+import asyncio
+import time
+from typing import Any
+
+import grpc
+from google.protobuf.message import Message
+
+from . import errors
+from ._failure import Failure, Verdict, from_rpc, invalid, timed_out, unknown
+from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
+from ._session import Session
+from .v1 import timeline_pb2 as pb
+
+_METHODS = {
+    method.input_type.full_name: method.name
+    for method in pb.DESCRIPTOR.services_by_name["TimelineService"].methods
+    if not method.server_streaming
+}
+_READS = ("Get", "List", "Verify", "Explain", "FindUser")
+
+
+def _writes(method: str, request: Message) -> bool:
+    match request:
+        case pb.ReadRequest():
+            return request.HasField("ack")
+        case pb.SyncRequest():
+            return bool(request.acks)
+    return not method.startswith(_READS)
+
+
+def _is_repeatable(request: Message) -> bool:
+    """Whether a write may be sent again although an earlier attempt may have been applied."""
+    match request:
+        case pb.AckRequest():
+            return not request.rewind
+        case pb.SetRecipientsRequest():
+            return not request.HasField("expected_version")
+        case pb.SetParticipantsRequest():
+            return not request.HasField("expected_version") or request.HasField("message")
+    # The error of an item in a repeated batch would hide that the first attempt may have applied that item.
+    return not isinstance(request, pb.DeleteTimelineRequest | pb.AppendBatchRequest)
+
+
+def _message_id(request: Message) -> str:
+    if isinstance(request, pb.SetParticipantsRequest):
+        return request.message.message_id
+    return request.message_id if isinstance(request, pb.AppendRequest | pb.ReviseRequest) else ""
+
+
+def method_of(request: Message) -> str:
+    """Returns the name of the method that takes the request."""
+    name = request.DESCRIPTOR.full_name
+    if name not in _METHODS:
+        raise invalid("request", f"must be that of a unary method of TimelineService, not {name}")
+    return _METHODS[name]
+
+
+class Call:
+    """One call across its attempts."""
+
+    def __init__(self, nodes: Nodes, session: Session, request: Message, metadata: Metadata = ()) -> None:
+        self._nodes = nodes
+        self._session = session
+        self._request = request
+        self._metadata = metadata
+        self._method = method_of(request)
+        self._writes = _writes(self._method, request)
+        self._repeatable = _is_repeatable(request)
+        self._maybe_applied = False
+        self._timeouts = 0
+
+    async def run(self, timeout: float, stall_timeout: float) -> Any:
+        """Repeats the call until it succeeds, fails for good, or the time is over."""
+        deadline = time.monotonic() + timeout
+        backoff = Backoff()
+        last: Failure | None = None
+        while (left := deadline - time.monotonic()) > 0:
+            try:
+                node = self._nodes.choose()
+                return await self._attempt(node, self._patience(left, stall_timeout))
+            except errors.ClosedError as closed:
+                if self._maybe_applied:
+                    raise self._unknown(closed) from None
+                raise
+            except Failure as failure:
+                self._conclude(node, failure)
+                # An attempt that the deadline cut short explains less than the refusal before it.
+                if last is None or not failure.silent or time.monotonic() < deadline:
+                    last = failure
+                await asyncio.sleep(min(backoff.next(failure), deadline - time.monotonic()))
+        if self._maybe_applied and last is not None:
+            raise self._unknown(last.error)
+        raise timed_out(self._method, last)
+
+    def _patience(self, left: float, stall_timeout: float) -> float:
+        """Doubles with each timeout, so that a slow call succeeds in the end. The first leaves time for a second."""
+        if not self._repeatable:
+            return left
+        if self._timeouts == 0 and len(self._nodes.addresses) > 1:
+            return min(stall_timeout, left / 2)
+        return min(stall_timeout * (1 << self._timeouts), left)
+
+    async def _attempt(self, node: Node, patience: float) -> Any:
+        deadline = time.monotonic() + patience
+        sent = False
+        try:
+            metadata = await self._nodes.prepare(node, patience) + self._metadata
+            sent = True
+            reply = await getattr(node.stub, self._method)(
+                self._request, metadata=metadata, timeout=deadline - time.monotonic()
+            )
+        except grpc.aio.AioRpcError as failed:
+            raise from_rpc(node.address, failed) from None
+        except asyncio.CancelledError:
+            if cancelled_by_caller():
+                raise
+            self._maybe_applied |= sent and self._writes
+            raise errors.ClosedError("the client is closed") from None
+        self._session.observe(reply.position)
+        return reply
+
+    def _conclude(self, node: Node, failure: Failure) -> None:
+        """Raises if the failure ends the call."""
+        if failure.verdict is Verdict.FINAL:
+            if self._maybe_applied and not failure.settles():
+                raise self._unknown(failure.error) from None
+            consistency = getattr(self._request, "consistency", None)
+            if isinstance(failure.error, errors.HistoryChangedError) and consistency and consistency.session.position:
+                self._session.refused(consistency.session.position)
+            raise failure.error from failure.__cause__
+        node.blame(failure)
+        self._timeouts += failure.silent
+        if failure.verdict is Verdict.UNKNOWN and self._writes:
+            self._maybe_applied = True
+            if not self._repeatable:
+                raise self._unknown(failure.error) from None
+
+    def _unknown(self, cause: object) -> errors.OutcomeUnknownError:
+        return unknown(self._method, _message_id(self._request), cause)

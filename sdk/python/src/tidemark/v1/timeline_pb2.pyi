@@ -1,0 +1,1434 @@
+import datetime
+
+from google.protobuf import duration_pb2 as _duration_pb2
+from google.protobuf import timestamp_pb2 as _timestamp_pb2
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+
+DESCRIPTOR: _descriptor.FileDescriptor
+
+class Direction(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    DIRECTION_UNSPECIFIED: _ClassVar[Direction]
+    DIRECTION_FORWARD: _ClassVar[Direction]
+    DIRECTION_BACKWARD: _ClassVar[Direction]
+
+class SyncPriority(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    SYNC_PRIORITY_UNSPECIFIED: _ClassVar[SyncPriority]
+    SYNC_PRIORITY_NORMAL: _ClassVar[SyncPriority]
+    SYNC_PRIORITY_HIGH: _ClassVar[SyncPriority]
+    SYNC_PRIORITY_LOW: _ClassVar[SyncPriority]
+
+class TailPriority(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    TAIL_PRIORITY_UNSPECIFIED: _ClassVar[TailPriority]
+    TAIL_PRIORITY_NORMAL: _ClassVar[TailPriority]
+    TAIL_PRIORITY_HIGH: _ClassVar[TailPriority]
+    TAIL_PRIORITY_LOW: _ClassVar[TailPriority]
+
+class CursorOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    CURSOR_ORDER_UNSPECIFIED: _ClassVar[CursorOrder]
+    CURSOR_ORDER_ACTIVITY: _ClassVar[CursorOrder]
+
+class ParticipantRole(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    PARTICIPANT_ROLE_UNSPECIFIED: _ClassVar[ParticipantRole]
+    PARTICIPANT_ROLE_READER: _ClassVar[ParticipantRole]
+    PARTICIPANT_ROLE_WRITER: _ClassVar[ParticipantRole]
+    PARTICIPANT_ROLE_MODERATOR: _ClassVar[ParticipantRole]
+
+class TimelineOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    TIMELINE_ORDER_UNSPECIFIED: _ClassVar[TimelineOrder]
+    TIMELINE_ORDER_MESSAGES: _ClassVar[TimelineOrder]
+    TIMELINE_ORDER_BYTES: _ClassVar[TimelineOrder]
+    TIMELINE_ORDER_ACTIVITY: _ClassVar[TimelineOrder]
+DIRECTION_UNSPECIFIED: Direction
+DIRECTION_FORWARD: Direction
+DIRECTION_BACKWARD: Direction
+SYNC_PRIORITY_UNSPECIFIED: SyncPriority
+SYNC_PRIORITY_NORMAL: SyncPriority
+SYNC_PRIORITY_HIGH: SyncPriority
+SYNC_PRIORITY_LOW: SyncPriority
+TAIL_PRIORITY_UNSPECIFIED: TailPriority
+TAIL_PRIORITY_NORMAL: TailPriority
+TAIL_PRIORITY_HIGH: TailPriority
+TAIL_PRIORITY_LOW: TailPriority
+CURSOR_ORDER_UNSPECIFIED: CursorOrder
+CURSOR_ORDER_ACTIVITY: CursorOrder
+PARTICIPANT_ROLE_UNSPECIFIED: ParticipantRole
+PARTICIPANT_ROLE_READER: ParticipantRole
+PARTICIPANT_ROLE_WRITER: ParticipantRole
+PARTICIPANT_ROLE_MODERATOR: ParticipantRole
+TIMELINE_ORDER_UNSPECIFIED: TimelineOrder
+TIMELINE_ORDER_MESSAGES: TimelineOrder
+TIMELINE_ORDER_BYTES: TimelineOrder
+TIMELINE_ORDER_ACTIVITY: TimelineOrder
+
+class Message(_message.Message):
+    __slots__ = ("timeline", "seq_id", "message_id", "sender", "type", "payload", "attributes", "client_time", "server_time", "digest", "source", "revision", "revises", "silent")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SENDER_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_TIME_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    REVISES_FIELD_NUMBER: _ClassVar[int]
+    SILENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    message_id: str
+    sender: str
+    type: str
+    payload: bytes
+    attributes: _containers.ScalarMap[str, str]
+    client_time: _timestamp_pb2.Timestamp
+    server_time: _timestamp_pb2.Timestamp
+    digest: bytes
+    source: Source
+    revision: Revision
+    revises: Revises
+    silent: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., source: _Optional[_Union[Source, _Mapping]] = ..., revision: _Optional[_Union[Revision, _Mapping]] = ..., revises: _Optional[_Union[Revises, _Mapping]] = ..., silent: _Optional[bool] = ...) -> None: ...
+
+class Revision(_message.Message):
+    __slots__ = ("revision", "time", "seq_id", "redacted", "original_content_hash")
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    REDACTED_FIELD_NUMBER: _ClassVar[int]
+    ORIGINAL_CONTENT_HASH_FIELD_NUMBER: _ClassVar[int]
+    revision: int
+    time: _timestamp_pb2.Timestamp
+    seq_id: int
+    redacted: bool
+    original_content_hash: bytes
+    def __init__(self, revision: _Optional[int] = ..., time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., seq_id: _Optional[int] = ..., redacted: _Optional[bool] = ..., original_content_hash: _Optional[bytes] = ...) -> None: ...
+
+class Revises(_message.Message):
+    __slots__ = ("seq_id", "revision", "redacted", "content_hash", "superseded", "gone", "compacted")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    REDACTED_FIELD_NUMBER: _ClassVar[int]
+    CONTENT_HASH_FIELD_NUMBER: _ClassVar[int]
+    SUPERSEDED_FIELD_NUMBER: _ClassVar[int]
+    GONE_FIELD_NUMBER: _ClassVar[int]
+    COMPACTED_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    revision: int
+    redacted: bool
+    content_hash: bytes
+    superseded: bool
+    gone: bool
+    compacted: bool
+    def __init__(self, seq_id: _Optional[int] = ..., revision: _Optional[int] = ..., redacted: _Optional[bool] = ..., content_hash: _Optional[bytes] = ..., superseded: _Optional[bool] = ..., gone: _Optional[bool] = ..., compacted: _Optional[bool] = ...) -> None: ...
+
+class Source(_message.Message):
+    __slots__ = ("timeline", "seq_id", "digest", "gone")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    GONE_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    digest: bytes
+    gone: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., gone: _Optional[bool] = ...) -> None: ...
+
+class AppendRequest(_message.Message):
+    __slots__ = ("timeline", "message_id", "sender", "type", "payload", "attributes", "client_time", "expected_last_seq_id", "fan_out", "advance_sender_cursor")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SENDER_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_TIME_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FAN_OUT_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_SENDER_CURSOR_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    message_id: str
+    sender: str
+    type: str
+    payload: bytes
+    attributes: _containers.ScalarMap[str, str]
+    client_time: _timestamp_pb2.Timestamp
+    expected_last_seq_id: int
+    fan_out: FanOut
+    advance_sender_cursor: bool
+    def __init__(self, timeline: _Optional[str] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., expected_last_seq_id: _Optional[int] = ..., fan_out: _Optional[_Union[FanOut, _Mapping]] = ..., advance_sender_cursor: _Optional[bool] = ...) -> None: ...
+
+class FanOut(_message.Message):
+    __slots__ = ("recipients", "inboxes")
+    RECIPIENTS_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    recipients: bool
+    inboxes: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, recipients: _Optional[bool] = ..., inboxes: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class AppendResponse(_message.Message):
+    __slots__ = ("seq_id", "server_time", "digest", "duplicate", "position", "inboxes", "recipients_version")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    RECIPIENTS_VERSION_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    server_time: _timestamp_pb2.Timestamp
+    digest: bytes
+    duplicate: bool
+    position: bytes
+    inboxes: int
+    recipients_version: int
+    def __init__(self, seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., position: _Optional[bytes] = ..., inboxes: _Optional[int] = ..., recipients_version: _Optional[int] = ...) -> None: ...
+
+class AppendBatchRequest(_message.Message):
+    __slots__ = ("items", "atomic")
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    ATOMIC_FIELD_NUMBER: _ClassVar[int]
+    items: _containers.RepeatedCompositeFieldContainer[AppendRequest]
+    atomic: bool
+    def __init__(self, items: _Optional[_Iterable[_Union[AppendRequest, _Mapping]]] = ..., atomic: _Optional[bool] = ...) -> None: ...
+
+class AppendBatchResponse(_message.Message):
+    __slots__ = ("results", "position")
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    results: _containers.RepeatedCompositeFieldContainer[AppendBatchResult]
+    position: bytes
+    def __init__(self, results: _Optional[_Iterable[_Union[AppendBatchResult, _Mapping]]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class AppendBatchResult(_message.Message):
+    __slots__ = ("response", "error")
+    RESPONSE_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    response: AppendResponse
+    error: Error
+    def __init__(self, response: _Optional[_Union[AppendResponse, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ...) -> None: ...
+
+class Error(_message.Message):
+    __slots__ = ("code", "reason", "message", "metadata")
+    class MetadataEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CODE_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    METADATA_FIELD_NUMBER: _ClassVar[int]
+    code: int
+    reason: str
+    message: str
+    metadata: _containers.ScalarMap[str, str]
+    def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., metadata: _Optional[_Mapping[str, str]] = ...) -> None: ...
+
+class TimelineError(_message.Message):
+    __slots__ = ("timeline", "error")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    error: Error
+    def __init__(self, timeline: _Optional[str] = ..., error: _Optional[_Union[Error, _Mapping]] = ...) -> None: ...
+
+class AppendStreamRequest(_message.Message):
+    __slots__ = ("tag", "append", "frame")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    APPEND_FIELD_NUMBER: _ClassVar[int]
+    FRAME_FIELD_NUMBER: _ClassVar[int]
+    tag: int
+    append: AppendRequest
+    frame: AppendFrame
+    def __init__(self, tag: _Optional[int] = ..., append: _Optional[_Union[AppendRequest, _Mapping]] = ..., frame: _Optional[_Union[AppendFrame, _Mapping]] = ...) -> None: ...
+
+class AppendFrame(_message.Message):
+    __slots__ = ("appends",)
+    APPENDS_FIELD_NUMBER: _ClassVar[int]
+    appends: _containers.RepeatedCompositeFieldContainer[FramedAppend]
+    def __init__(self, appends: _Optional[_Iterable[_Union[FramedAppend, _Mapping]]] = ...) -> None: ...
+
+class FramedAppend(_message.Message):
+    __slots__ = ("timeline", "message_id", "sender", "type", "attributes", "client_time", "expected_last_seq_id", "payload", "fan_out_recipients", "fan_out_inboxes", "advance_sender")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SENDER_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_TIME_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    FAN_OUT_RECIPIENTS_FIELD_NUMBER: _ClassVar[int]
+    FAN_OUT_INBOXES_FIELD_NUMBER: _ClassVar[int]
+    ADVANCE_SENDER_FIELD_NUMBER: _ClassVar[int]
+    timeline: bytes
+    message_id: bytes
+    sender: bytes
+    type: bytes
+    attributes: _containers.RepeatedCompositeFieldContainer[FramedAttribute]
+    client_time: int
+    expected_last_seq_id: int
+    payload: bytes
+    fan_out_recipients: bool
+    fan_out_inboxes: _containers.RepeatedScalarFieldContainer[bytes]
+    advance_sender: bool
+    def __init__(self, timeline: _Optional[bytes] = ..., message_id: _Optional[bytes] = ..., sender: _Optional[bytes] = ..., type: _Optional[bytes] = ..., attributes: _Optional[_Iterable[_Union[FramedAttribute, _Mapping]]] = ..., client_time: _Optional[int] = ..., expected_last_seq_id: _Optional[int] = ..., payload: _Optional[bytes] = ..., fan_out_recipients: _Optional[bool] = ..., fan_out_inboxes: _Optional[_Iterable[bytes]] = ..., advance_sender: _Optional[bool] = ...) -> None: ...
+
+class FramedAttribute(_message.Message):
+    __slots__ = ("key", "value")
+    KEY_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    key: bytes
+    value: bytes
+    def __init__(self, key: _Optional[bytes] = ..., value: _Optional[bytes] = ...) -> None: ...
+
+class AppendStreamResponse(_message.Message):
+    __slots__ = ("tag", "response", "error", "outcomes", "position")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    RESPONSE_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    OUTCOMES_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    tag: int
+    response: AppendResponse
+    error: Error
+    outcomes: _containers.RepeatedCompositeFieldContainer[AppendOutcome]
+    position: bytes
+    def __init__(self, tag: _Optional[int] = ..., response: _Optional[_Union[AppendResponse, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[AppendOutcome, _Mapping]]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class AppendOutcome(_message.Message):
+    __slots__ = ("seq_id", "server_time", "digest", "duplicate", "inboxes", "recipients_version", "error")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    RECIPIENTS_VERSION_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    server_time: int
+    digest: bytes
+    duplicate: bool
+    inboxes: int
+    recipients_version: int
+    error: Error
+    def __init__(self, seq_id: _Optional[int] = ..., server_time: _Optional[int] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., inboxes: _Optional[int] = ..., recipients_version: _Optional[int] = ..., error: _Optional[_Union[Error, _Mapping]] = ...) -> None: ...
+
+class History(_message.Message):
+    __slots__ = ("cluster_id", "epoch")
+    CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    cluster_id: str
+    epoch: int
+    def __init__(self, cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ...) -> None: ...
+
+class Consistency(_message.Message):
+    __slots__ = ("linearizable", "session", "local")
+    class Linearizable(_message.Message):
+        __slots__ = ()
+        def __init__(self) -> None: ...
+    class Session(_message.Message):
+        __slots__ = ("position",)
+        POSITION_FIELD_NUMBER: _ClassVar[int]
+        position: bytes
+        def __init__(self, position: _Optional[bytes] = ...) -> None: ...
+    class Local(_message.Message):
+        __slots__ = ("max_staleness_millis",)
+        MAX_STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+        max_staleness_millis: int
+        def __init__(self, max_staleness_millis: _Optional[int] = ...) -> None: ...
+    LINEARIZABLE_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    LOCAL_FIELD_NUMBER: _ClassVar[int]
+    linearizable: Consistency.Linearizable
+    session: Consistency.Session
+    local: Consistency.Local
+    def __init__(self, linearizable: _Optional[_Union[Consistency.Linearizable, _Mapping]] = ..., session: _Optional[_Union[Consistency.Session, _Mapping]] = ..., local: _Optional[_Union[Consistency.Local, _Mapping]] = ...) -> None: ...
+
+class ReadRequest(_message.Message):
+    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "limit", "max_bytes", "direction", "consistency", "reader", "ack", "without_content")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
+    FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    DIRECTION_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
+    ACK_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    from_seq_id: int
+    before_seq_id: int
+    newest: bool
+    from_time: _timestamp_pb2.Timestamp
+    limit: int
+    max_bytes: int
+    direction: Direction
+    consistency: Consistency
+    reader: str
+    ack: ReadAck
+    without_content: bool
+    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ...) -> None: ...
+
+class ReadAck(_message.Message):
+    __slots__ = ("delivered_seq_id", "read_seq_id")
+    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    delivered_seq_id: int
+    read_seq_id: int
+    def __init__(self, delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+
+class ReadResponse(_message.Message):
+    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id")
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    first_seq_id: int
+    last_seq_id: int
+    has_more: bool
+    previous_digest: bytes
+    timeline: Timeline
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    floor_seq_id: int
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ...) -> None: ...
+
+class GetRequest(_message.Message):
+    __slots__ = ("timeline", "seq_id", "message_id", "consistency", "without_content")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    message_id: str
+    consistency: Consistency
+    without_content: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ...) -> None: ...
+
+class GetResponse(_message.Message):
+    __slots__ = ("message", "position", "applied_index", "staleness_millis")
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    message: Message
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    def __init__(self, message: _Optional[_Union[Message, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ...) -> None: ...
+
+class SyncRequest(_message.Message):
+    __slots__ = ("reader", "have", "acks", "max_bytes", "limit", "consistency", "page_token", "partial_success")
+    READER_FIELD_NUMBER: _ClassVar[int]
+    HAVE_FIELD_NUMBER: _ClassVar[int]
+    ACKS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    reader: str
+    have: _containers.RepeatedCompositeFieldContainer[SyncPosition]
+    acks: _containers.RepeatedCompositeFieldContainer[AckItem]
+    max_bytes: int
+    limit: int
+    consistency: Consistency
+    page_token: str
+    partial_success: bool
+    def __init__(self, reader: _Optional[str] = ..., have: _Optional[_Iterable[_Union[SyncPosition, _Mapping]]] = ..., acks: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., max_bytes: _Optional[int] = ..., limit: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., page_token: _Optional[str] = ..., partial_success: _Optional[bool] = ...) -> None: ...
+
+class SyncPosition(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "from_cursor", "priority", "digests", "only")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_CURSOR_FIELD_NUMBER: _ClassVar[int]
+    PRIORITY_FIELD_NUMBER: _ClassVar[int]
+    DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    ONLY_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    after_seq_id: int
+    from_cursor: bool
+    priority: SyncPriority
+    digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
+    only: _containers.RepeatedCompositeFieldContainer[SeqInterval]
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., from_cursor: _Optional[bool] = ..., priority: _Optional[_Union[SyncPriority, str]] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., only: _Optional[_Iterable[_Union[SeqInterval, _Mapping]]] = ...) -> None: ...
+
+class SeqInterval(_message.Message):
+    __slots__ = ("first", "last")
+    FIRST_FIELD_NUMBER: _ClassVar[int]
+    LAST_FIELD_NUMBER: _ClassVar[int]
+    first: int
+    last: int
+    def __init__(self, first: _Optional[int] = ..., last: _Optional[int] = ...) -> None: ...
+
+class SyncResponse(_message.Message):
+    __slots__ = ("timelines", "has_more", "next_page_token", "position", "applied_index", "staleness_millis", "history", "failed_acks", "failed_ack_count")
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    FAILED_ACKS_FIELD_NUMBER: _ClassVar[int]
+    FAILED_ACK_COUNT_FIELD_NUMBER: _ClassVar[int]
+    timelines: _containers.RepeatedCompositeFieldContainer[SyncTimeline]
+    has_more: bool
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    history: History
+    failed_acks: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    failed_ack_count: int
+    def __init__(self, timelines: _Optional[_Iterable[_Union[SyncTimeline, _Mapping]]] = ..., has_more: _Optional[bool] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed_acks: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., failed_ack_count: _Optional[int] = ...) -> None: ...
+
+class SyncTimeline(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "messages", "previous_digest", "has_more", "trimmed_to_seq_id", "cursor", "diverged")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    DIVERGED_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    after_seq_id: int
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    previous_digest: bytes
+    has_more: bool
+    trimmed_to_seq_id: int
+    cursor: Cursor
+    diverged: Diverged
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., after_seq_id: _Optional[int] = ..., messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., has_more: _Optional[bool] = ..., trimmed_to_seq_id: _Optional[int] = ..., cursor: _Optional[_Union[Cursor, _Mapping]] = ..., diverged: _Optional[_Union[Diverged, _Mapping]] = ...) -> None: ...
+
+class Diverged(_message.Message):
+    __slots__ = ("equal_to_seq_id", "differs_at_seq_id")
+    EQUAL_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIFFERS_AT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    equal_to_seq_id: int
+    differs_at_seq_id: int
+    def __init__(self, equal_to_seq_id: _Optional[int] = ..., differs_at_seq_id: _Optional[int] = ...) -> None: ...
+
+class VerifyRequest(_message.Message):
+    __slots__ = ("timeline", "points", "consistency")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POINTS_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    points: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
+    consistency: Consistency
+    def __init__(self, timeline: _Optional[str] = ..., points: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class VerifyPoint(_message.Message):
+    __slots__ = ("seq_id", "digest")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    digest: bytes
+    def __init__(self, seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ...) -> None: ...
+
+class VerifyResponse(_message.Message):
+    __slots__ = ("equal", "equal_to_seq_id", "differs_at_seq_id", "digest", "timeline", "position", "applied_index")
+    EQUAL_FIELD_NUMBER: _ClassVar[int]
+    EQUAL_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIFFERS_AT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    equal: bool
+    equal_to_seq_id: int
+    differs_at_seq_id: int
+    digest: bytes
+    timeline: Timeline
+    position: bytes
+    applied_index: int
+    def __init__(self, equal: _Optional[bool] = ..., equal_to_seq_id: _Optional[int] = ..., differs_at_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class TailRequest(_message.Message):
+    __slots__ = ("subscribe", "unsubscribe", "credit")
+    SUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
+    UNSUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
+    CREDIT_FIELD_NUMBER: _ClassVar[int]
+    subscribe: _containers.RepeatedCompositeFieldContainer[TailSubscription]
+    unsubscribe: _containers.RepeatedScalarFieldContainer[int]
+    credit: int
+    def __init__(self, subscribe: _Optional[_Iterable[_Union[TailSubscription, _Mapping]]] = ..., unsubscribe: _Optional[_Iterable[int]] = ..., credit: _Optional[int] = ...) -> None: ...
+
+class TailSubscription(_message.Message):
+    __slots__ = ("tag", "timeline", "after_seq_id", "newest", "priority", "notify_only", "digests")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
+    PRIORITY_FIELD_NUMBER: _ClassVar[int]
+    NOTIFY_ONLY_FIELD_NUMBER: _ClassVar[int]
+    DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    tag: int
+    timeline: str
+    after_seq_id: int
+    newest: bool
+    priority: TailPriority
+    notify_only: bool
+    digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
+    def __init__(self, tag: _Optional[int] = ..., timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., priority: _Optional[_Union[TailPriority, str]] = ..., notify_only: _Optional[bool] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ...) -> None: ...
+
+class TailResponse(_message.Message):
+    __slots__ = ("events", "position", "applied_index", "staleness_millis", "history")
+    EVENTS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    events: _containers.RepeatedCompositeFieldContainer[TailEvent]
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    history: History
+    def __init__(self, events: _Optional[_Iterable[_Union[TailEvent, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+
+class TailEvent(_message.Message):
+    __slots__ = ("tag", "messages", "notice", "caught_up", "trimmed", "error", "unsubscribed")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    NOTICE_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    UNSUBSCRIBED_FIELD_NUMBER: _ClassVar[int]
+    tag: int
+    messages: TailMessages
+    notice: TailNotice
+    caught_up: TailCaughtUp
+    trimmed: TailTrimmed
+    error: Error
+    unsubscribed: TailUnsubscribed
+    def __init__(self, tag: _Optional[int] = ..., messages: _Optional[_Union[TailMessages, _Mapping]] = ..., notice: _Optional[_Union[TailNotice, _Mapping]] = ..., caught_up: _Optional[_Union[TailCaughtUp, _Mapping]] = ..., trimmed: _Optional[_Union[TailTrimmed, _Mapping]] = ..., error: _Optional[_Union[Error, _Mapping]] = ..., unsubscribed: _Optional[_Union[TailUnsubscribed, _Mapping]] = ...) -> None: ...
+
+class TailMessages(_message.Message):
+    __slots__ = ("messages", "previous_digest")
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    previous_digest: bytes
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ...) -> None: ...
+
+class TailNotice(_message.Message):
+    __slots__ = ("last_seq_id",)
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    last_seq_id: int
+    def __init__(self, last_seq_id: _Optional[int] = ...) -> None: ...
+
+class TailCaughtUp(_message.Message):
+    __slots__ = ("last_seq_id",)
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    last_seq_id: int
+    def __init__(self, last_seq_id: _Optional[int] = ...) -> None: ...
+
+class TailTrimmed(_message.Message):
+    __slots__ = ("first_seq_id",)
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    first_seq_id: int
+    def __init__(self, first_seq_id: _Optional[int] = ...) -> None: ...
+
+class TailUnsubscribed(_message.Message):
+    __slots__ = ()
+    def __init__(self) -> None: ...
+
+class ChangesRequest(_message.Message):
+    __slots__ = ("position", "now", "prefix", "consistency", "without_content", "with_participants")
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    NOW_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    WITH_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    position: bytes
+    now: bool
+    prefix: str
+    consistency: Consistency
+    without_content: bool
+    with_participants: bool
+    def __init__(self, position: _Optional[bytes] = ..., now: _Optional[bool] = ..., prefix: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ..., with_participants: _Optional[bool] = ...) -> None: ...
+
+class ChangesResponse(_message.Message):
+    __slots__ = ("changes", "position", "caught_up", "applied_index", "staleness_millis", "history", "exceptions")
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    EXCEPTIONS_FIELD_NUMBER: _ClassVar[int]
+    changes: _containers.RepeatedCompositeFieldContainer[Change]
+    position: bytes
+    caught_up: bool
+    applied_index: int
+    staleness_millis: int
+    history: History
+    exceptions: bytes
+    def __init__(self, changes: _Optional[_Iterable[_Union[Change, _Mapping]]] = ..., position: _Optional[bytes] = ..., caught_up: _Optional[bool] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., exceptions: _Optional[bytes] = ...) -> None: ...
+
+class Change(_message.Message):
+    __slots__ = ("position", "timeline", "appended", "gone_seq_id", "trimmed_first_seq_id", "deleted_last_seq_id", "participant", "imported")
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    APPENDED_FIELD_NUMBER: _ClassVar[int]
+    GONE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DELETED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    PARTICIPANT_FIELD_NUMBER: _ClassVar[int]
+    IMPORTED_FIELD_NUMBER: _ClassVar[int]
+    position: bytes
+    timeline: str
+    appended: Message
+    gone_seq_id: int
+    trimmed_first_seq_id: int
+    deleted_last_seq_id: int
+    participant: Participant
+    imported: bool
+    def __init__(self, position: _Optional[bytes] = ..., timeline: _Optional[str] = ..., appended: _Optional[_Union[Message, _Mapping]] = ..., gone_seq_id: _Optional[int] = ..., trimmed_first_seq_id: _Optional[int] = ..., deleted_last_seq_id: _Optional[int] = ..., participant: _Optional[_Union[Participant, _Mapping]] = ..., imported: _Optional[bool] = ...) -> None: ...
+
+class AckRequest(_message.Message):
+    __slots__ = ("reader", "items", "rewind", "partial_success")
+    READER_FIELD_NUMBER: _ClassVar[int]
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    REWIND_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    reader: str
+    items: _containers.RepeatedCompositeFieldContainer[AckItem]
+    rewind: bool
+    partial_success: bool
+    def __init__(self, reader: _Optional[str] = ..., items: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., rewind: _Optional[bool] = ..., partial_success: _Optional[bool] = ...) -> None: ...
+
+class AckItem(_message.Message):
+    __slots__ = ("timeline", "delivered_seq_id", "read_seq_id", "floor_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    delivered_seq_id: int
+    read_seq_id: int
+    floor_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ...) -> None: ...
+
+class AckResponse(_message.Message):
+    __slots__ = ("cursors", "position", "failed")
+    CURSORS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    FAILED_FIELD_NUMBER: _ClassVar[int]
+    cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
+    position: bytes
+    failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., position: _Optional[bytes] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
+
+class Cursor(_message.Message):
+    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
+    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UPDATED_AT_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    LAST_SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    PREVIEW_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    reader: str
+    delivered_seq_id: int
+    read_seq_id: int
+    updated_at: _timestamp_pb2.Timestamp
+    last_seq_id: int
+    floor_seq_id: int
+    unread: int
+    last_server_time: _timestamp_pb2.Timestamp
+    first_seq_id: int
+    preview: Preview
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ...) -> None: ...
+
+class Preview(_message.Message):
+    __slots__ = ("newest", "attributes", "role")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    ROLE_FIELD_NUMBER: _ClassVar[int]
+    newest: Message
+    attributes: _containers.ScalarMap[str, str]
+    role: ParticipantRole
+    def __init__(self, newest: _Optional[_Union[Message, _Mapping]] = ..., attributes: _Optional[_Mapping[str, str]] = ..., role: _Optional[_Union[ParticipantRole, str]] = ...) -> None: ...
+
+class DeleteCursorsRequest(_message.Message):
+    __slots__ = ("reader", "timelines")
+    READER_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    reader: str
+    timelines: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, reader: _Optional[str] = ..., timelines: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class DeleteCursorsResponse(_message.Message):
+    __slots__ = ("deleted", "position")
+    DELETED_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    deleted: int
+    position: bytes
+    def __init__(self, deleted: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class ListCursorsRequest(_message.Message):
+    __slots__ = ("timeline", "reader", "read_at_least", "count_only", "page_size", "page_token", "consistency", "order", "timelines", "with_previews", "max_bytes")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
+    READ_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
+    COUNT_ONLY_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    ORDER_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    reader: str
+    read_at_least: int
+    count_only: bool
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    order: CursorOrder
+    timelines: _containers.RepeatedScalarFieldContainer[str]
+    with_previews: bool
+    max_bytes: int
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., read_at_least: _Optional[int] = ..., count_only: _Optional[bool] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., order: _Optional[_Union[CursorOrder, str]] = ..., timelines: _Optional[_Iterable[str]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+
+class ListCursorsResponse(_message.Message):
+    __slots__ = ("cursors", "count", "next_page_token", "position", "applied_index", "history", "failed")
+    CURSORS_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    FAILED_FIELD_NUMBER: _ClassVar[int]
+    cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
+    count: int
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    history: History
+    failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., count: _Optional[int] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
+
+class SetRecipientsRequest(_message.Message):
+    __slots__ = ("timeline", "replace", "add", "remove", "expected_version")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_FIELD_NUMBER: _ClassVar[int]
+    ADD_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_VERSION_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    replace: bool
+    add: _containers.RepeatedScalarFieldContainer[str]
+    remove: _containers.RepeatedScalarFieldContainer[str]
+    expected_version: int
+    def __init__(self, timeline: _Optional[str] = ..., replace: _Optional[bool] = ..., add: _Optional[_Iterable[str]] = ..., remove: _Optional[_Iterable[str]] = ..., expected_version: _Optional[int] = ...) -> None: ...
+
+class SetRecipientsResponse(_message.Message):
+    __slots__ = ("version", "count", "position")
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    version: int
+    count: int
+    position: bytes
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class ListRecipientsRequest(_message.Message):
+    __slots__ = ("timeline", "page_size", "page_token", "consistency")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    def __init__(self, timeline: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class ListRecipientsResponse(_message.Message):
+    __slots__ = ("inboxes", "version", "count", "next_page_token", "position", "applied_index")
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    inboxes: _containers.RepeatedScalarFieldContainer[str]
+    version: int
+    count: int
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    def __init__(self, inboxes: _Optional[_Iterable[str]] = ..., version: _Optional[int] = ..., count: _Optional[int] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class Participant(_message.Message):
+    __slots__ = ("timeline", "user", "role", "first_seq_id", "joined_at")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    USER_FIELD_NUMBER: _ClassVar[int]
+    ROLE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    JOINED_AT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    user: str
+    role: ParticipantRole
+    first_seq_id: int
+    joined_at: _timestamp_pb2.Timestamp
+    def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
+class Conversation(_message.Message):
+    __slots__ = ("version", "count", "fan_out", "private_read_marks")
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    FAN_OUT_FIELD_NUMBER: _ClassVar[int]
+    PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
+    version: int
+    count: int
+    fan_out: bool
+    private_read_marks: bool
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ...) -> None: ...
+
+class Join(_message.Message):
+    __slots__ = ("user", "role", "first_seq_id")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    ROLE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    role: ParticipantRole
+    first_seq_id: int
+    def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ...) -> None: ...
+
+class SetParticipantsRequest(_message.Message):
+    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    ADD_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_FIELD_NUMBER: _ClassVar[int]
+    FAN_OUT_FIELD_NUMBER: _ClassVar[int]
+    PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_VERSION_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    add: _containers.RepeatedCompositeFieldContainer[Join]
+    remove: _containers.RepeatedScalarFieldContainer[str]
+    fan_out: bool
+    private_read_marks: bool
+    expected_version: int
+    message: AppendRequest
+    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ...) -> None: ...
+
+class SetParticipantsResponse(_message.Message):
+    __slots__ = ("conversation", "message", "position")
+    CONVERSATION_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    conversation: Conversation
+    message: AppendResponse
+    position: bytes
+    def __init__(self, conversation: _Optional[_Union[Conversation, _Mapping]] = ..., message: _Optional[_Union[AppendResponse, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class ListParticipantsRequest(_message.Message):
+    __slots__ = ("timeline", "user", "page_size", "page_token", "consistency")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    USER_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    user: str
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class ListParticipantsResponse(_message.Message):
+    __slots__ = ("participants", "conversation", "next_page_token", "position", "applied_index")
+    PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    CONVERSATION_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    participants: _containers.RepeatedCompositeFieldContainer[Participant]
+    conversation: Conversation
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    def __init__(self, participants: _Optional[_Iterable[_Union[Participant, _Mapping]]] = ..., conversation: _Optional[_Union[Conversation, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class FindUserRequest(_message.Message):
+    __slots__ = ("user", "page_token")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    page_token: str
+    def __init__(self, user: _Optional[str] = ..., page_token: _Optional[str] = ...) -> None: ...
+
+class FindUserResponse(_message.Message):
+    __slots__ = ("traces", "next_page_token", "searched", "total", "position")
+    TRACES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    SEARCHED_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    traces: _containers.RepeatedCompositeFieldContainer[UserTrace]
+    next_page_token: str
+    searched: int
+    total: int
+    position: bytes
+    def __init__(self, traces: _Optional[_Iterable[_Union[UserTrace, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., searched: _Optional[int] = ..., total: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class UserTrace(_message.Message):
+    __slots__ = ("timeline", "seq_ids", "readers", "recipient")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_IDS_FIELD_NUMBER: _ClassVar[int]
+    READERS_FIELD_NUMBER: _ClassVar[int]
+    RECIPIENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_ids: _containers.RepeatedScalarFieldContainer[int]
+    readers: _containers.RepeatedScalarFieldContainer[str]
+    recipient: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_ids: _Optional[_Iterable[int]] = ..., readers: _Optional[_Iterable[str]] = ..., recipient: _Optional[bool] = ...) -> None: ...
+
+class Timeline(_message.Message):
+    __slots__ = ("timeline", "first_seq_id", "last_seq_id", "count", "bytes", "created_at", "last_server_time", "digest", "trimmed_digest", "attributes", "participant_count")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    BYTES_FIELD_NUMBER: _ClassVar[int]
+    CREATED_AT_FIELD_NUMBER: _ClassVar[int]
+    LAST_SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    PARTICIPANT_COUNT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    first_seq_id: int
+    last_seq_id: int
+    count: int
+    bytes: int
+    created_at: _timestamp_pb2.Timestamp
+    last_server_time: _timestamp_pb2.Timestamp
+    digest: bytes
+    trimmed_digest: bytes
+    attributes: _containers.ScalarMap[str, str]
+    participant_count: int
+    def __init__(self, timeline: _Optional[str] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., bytes: _Optional[int] = ..., created_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., trimmed_digest: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., participant_count: _Optional[int] = ...) -> None: ...
+
+class UpdateTimelineRequest(_message.Message):
+    __slots__ = ("timeline", "set", "remove")
+    class SetEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SET_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    set: _containers.ScalarMap[str, str]
+    remove: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, timeline: _Optional[str] = ..., set: _Optional[_Mapping[str, str]] = ..., remove: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class UpdateTimelineResponse(_message.Message):
+    __slots__ = ("timeline", "position")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    position: bytes
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class ExplainRequest(_message.Message):
+    __slots__ = ("timeline", "seq_id", "message_id", "max_items", "max_bytes", "without_content")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    MAX_ITEMS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    message_id: str
+    max_items: int
+    max_bytes: int
+    without_content: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., max_items: _Optional[int] = ..., max_bytes: _Optional[int] = ..., without_content: _Optional[bool] = ...) -> None: ...
+
+class ExplainResponse(_message.Message):
+    __slots__ = ("message", "log_index", "inbox_count", "inboxes", "cursor_count", "delivered_count", "read_count", "cursors", "replicas", "position", "applied_index", "truncated", "pushed_to")
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    LOG_INDEX_FIELD_NUMBER: _ClassVar[int]
+    INBOX_COUNT_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_COUNT_FIELD_NUMBER: _ClassVar[int]
+    DELIVERED_COUNT_FIELD_NUMBER: _ClassVar[int]
+    READ_COUNT_FIELD_NUMBER: _ClassVar[int]
+    CURSORS_FIELD_NUMBER: _ClassVar[int]
+    REPLICAS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    TRUNCATED_FIELD_NUMBER: _ClassVar[int]
+    PUSHED_TO_FIELD_NUMBER: _ClassVar[int]
+    message: Message
+    log_index: int
+    inbox_count: int
+    inboxes: _containers.RepeatedCompositeFieldContainer[InboxEntry]
+    cursor_count: int
+    delivered_count: int
+    read_count: int
+    cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
+    replicas: _containers.RepeatedCompositeFieldContainer[Replica]
+    position: bytes
+    applied_index: int
+    truncated: bool
+    pushed_to: _containers.RepeatedCompositeFieldContainer[Session]
+    def __init__(self, message: _Optional[_Union[Message, _Mapping]] = ..., log_index: _Optional[int] = ..., inbox_count: _Optional[int] = ..., inboxes: _Optional[_Iterable[_Union[InboxEntry, _Mapping]]] = ..., cursor_count: _Optional[int] = ..., delivered_count: _Optional[int] = ..., read_count: _Optional[int] = ..., cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., replicas: _Optional[_Iterable[_Union[Replica, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., truncated: _Optional[bool] = ..., pushed_to: _Optional[_Iterable[_Union[Session, _Mapping]]] = ...) -> None: ...
+
+class Session(_message.Message):
+    __slots__ = ("user", "device", "gateway", "transport", "app_version", "age_millis", "unsent_bytes", "subscriptions", "slow")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    DEVICE_FIELD_NUMBER: _ClassVar[int]
+    GATEWAY_FIELD_NUMBER: _ClassVar[int]
+    TRANSPORT_FIELD_NUMBER: _ClassVar[int]
+    APP_VERSION_FIELD_NUMBER: _ClassVar[int]
+    AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    UNSENT_BYTES_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTIONS_FIELD_NUMBER: _ClassVar[int]
+    SLOW_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    device: str
+    gateway: str
+    transport: str
+    app_version: str
+    age_millis: int
+    unsent_bytes: int
+    subscriptions: _containers.RepeatedCompositeFieldContainer[Pushed]
+    slow: bool
+    def __init__(self, user: _Optional[str] = ..., device: _Optional[str] = ..., gateway: _Optional[str] = ..., transport: _Optional[str] = ..., app_version: _Optional[str] = ..., age_millis: _Optional[int] = ..., unsent_bytes: _Optional[int] = ..., subscriptions: _Optional[_Iterable[_Union[Pushed, _Mapping]]] = ..., slow: _Optional[bool] = ...) -> None: ...
+
+class Pushed(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "last_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    after_seq_id: int
+    last_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ...) -> None: ...
+
+class InboxEntry(_message.Message):
+    __slots__ = ("inbox", "seq_id", "gone")
+    INBOX_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    GONE_FIELD_NUMBER: _ClassVar[int]
+    inbox: str
+    seq_id: int
+    gone: bool
+    def __init__(self, inbox: _Optional[str] = ..., seq_id: _Optional[int] = ..., gone: _Optional[bool] = ...) -> None: ...
+
+class Replica(_message.Message):
+    __slots__ = ("node_id", "client_address", "reachable", "applied_index", "has_message")
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    REACHABLE_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    HAS_MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    node_id: str
+    client_address: str
+    reachable: bool
+    applied_index: int
+    has_message: bool
+    def __init__(self, node_id: _Optional[str] = ..., client_address: _Optional[str] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., has_message: _Optional[bool] = ...) -> None: ...
+
+class ReviseRequest(_message.Message):
+    __slots__ = ("timeline", "seq_id", "expected_revision", "message_id", "sender", "content", "redact")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_REVISION_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SENDER_FIELD_NUMBER: _ClassVar[int]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    REDACT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    seq_id: int
+    expected_revision: int
+    message_id: str
+    sender: str
+    content: RevisedContent
+    redact: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., expected_revision: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., content: _Optional[_Union[RevisedContent, _Mapping]] = ..., redact: _Optional[bool] = ...) -> None: ...
+
+class RevisedContent(_message.Message):
+    __slots__ = ("type", "payload", "attributes")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    type: str
+    payload: bytes
+    attributes: _containers.ScalarMap[str, str]
+    def __init__(self, type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ...) -> None: ...
+
+class ReviseResponse(_message.Message):
+    __slots__ = ("revision", "seq_id", "server_time", "digest", "duplicate", "inboxes", "position")
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    revision: int
+    seq_id: int
+    server_time: _timestamp_pb2.Timestamp
+    digest: bytes
+    duplicate: bool
+    inboxes: int
+    position: bytes
+    def __init__(self, revision: _Optional[int] = ..., seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., inboxes: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class TrimRequest(_message.Message):
+    __slots__ = ("timeline", "first_seq_id", "keep_messages")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    KEEP_MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    first_seq_id: int
+    keep_messages: int
+    def __init__(self, timeline: _Optional[str] = ..., first_seq_id: _Optional[int] = ..., keep_messages: _Optional[int] = ...) -> None: ...
+
+class TrimResponse(_message.Message):
+    __slots__ = ("timeline", "trimmed", "position")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    trimmed: int
+    position: bytes
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., trimmed: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class Policy(_message.Message):
+    __slots__ = ("prefix", "max_age", "max_messages", "max_bytes", "acked_by_all", "acked_by", "keep_at_least", "cursor_max_idle", "compact_revisions_after")
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    MAX_AGE_FIELD_NUMBER: _ClassVar[int]
+    MAX_MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    ACKED_BY_ALL_FIELD_NUMBER: _ClassVar[int]
+    ACKED_BY_FIELD_NUMBER: _ClassVar[int]
+    KEEP_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_MAX_IDLE_FIELD_NUMBER: _ClassVar[int]
+    COMPACT_REVISIONS_AFTER_FIELD_NUMBER: _ClassVar[int]
+    prefix: str
+    max_age: _duration_pb2.Duration
+    max_messages: int
+    max_bytes: int
+    acked_by_all: bool
+    acked_by: _containers.RepeatedScalarFieldContainer[str]
+    keep_at_least: int
+    cursor_max_idle: _duration_pb2.Duration
+    compact_revisions_after: _duration_pb2.Duration
+    def __init__(self, prefix: _Optional[str] = ..., max_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., max_messages: _Optional[int] = ..., max_bytes: _Optional[int] = ..., acked_by_all: _Optional[bool] = ..., acked_by: _Optional[_Iterable[str]] = ..., keep_at_least: _Optional[int] = ..., cursor_max_idle: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., compact_revisions_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+
+class SetPolicyRequest(_message.Message):
+    __slots__ = ("policy", "dry_run")
+    POLICY_FIELD_NUMBER: _ClassVar[int]
+    DRY_RUN_FIELD_NUMBER: _ClassVar[int]
+    policy: Policy
+    dry_run: bool
+    def __init__(self, policy: _Optional[_Union[Policy, _Mapping]] = ..., dry_run: _Optional[bool] = ...) -> None: ...
+
+class SetPolicyResponse(_message.Message):
+    __slots__ = ("timelines_seen", "timelines_trimmed", "messages_trimmed", "position", "truncated")
+    TIMELINES_SEEN_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    TRUNCATED_FIELD_NUMBER: _ClassVar[int]
+    timelines_seen: int
+    timelines_trimmed: int
+    messages_trimmed: int
+    position: bytes
+    truncated: bool
+    def __init__(self, timelines_seen: _Optional[int] = ..., timelines_trimmed: _Optional[int] = ..., messages_trimmed: _Optional[int] = ..., position: _Optional[bytes] = ..., truncated: _Optional[bool] = ...) -> None: ...
+
+class ImportRequest(_message.Message):
+    __slots__ = ("timeline", "items", "previous_digest", "trimmed")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    items: _containers.RepeatedCompositeFieldContainer[Message]
+    previous_digest: bytes
+    trimmed: Message
+    def __init__(self, timeline: _Optional[str] = ..., items: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., trimmed: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+
+class ImportResponse(_message.Message):
+    __slots__ = ("timeline", "duplicates", "position")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATES_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    duplicates: int
+    position: bytes
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., duplicates: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class ListPoliciesRequest(_message.Message):
+    __slots__ = ("consistency",)
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    consistency: Consistency
+    def __init__(self, consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class ListPoliciesResponse(_message.Message):
+    __slots__ = ("policies", "position", "applied_index")
+    POLICIES_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    policies: _containers.RepeatedCompositeFieldContainer[Policy]
+    position: bytes
+    applied_index: int
+    def __init__(self, policies: _Optional[_Iterable[_Union[Policy, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class DeleteTimelineRequest(_message.Message):
+    __slots__ = ("timeline", "expected_last_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    expected_last_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., expected_last_seq_id: _Optional[int] = ...) -> None: ...
+
+class DeleteTimelineResponse(_message.Message):
+    __slots__ = ("timeline", "position")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    position: bytes
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class GetTimelineRequest(_message.Message):
+    __slots__ = ("timeline", "consistency", "without_content")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    consistency: Consistency
+    without_content: bool
+    def __init__(self, timeline: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ...) -> None: ...
+
+class GetTimelineResponse(_message.Message):
+    __slots__ = ("timeline", "position", "applied_index")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    position: bytes
+    applied_index: int
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class ListTimelinesRequest(_message.Message):
+    __slots__ = ("prefix", "page_size", "page_token", "consistency", "count_only", "without_content", "order")
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    COUNT_ONLY_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    ORDER_FIELD_NUMBER: _ClassVar[int]
+    prefix: str
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    count_only: bool
+    without_content: bool
+    order: TimelineOrder
+    def __init__(self, prefix: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., count_only: _Optional[bool] = ..., without_content: _Optional[bool] = ..., order: _Optional[_Union[TimelineOrder, str]] = ...) -> None: ...
+
+class ListTimelinesResponse(_message.Message):
+    __slots__ = ("count", "timelines", "next_page_token", "position", "applied_index")
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    count: int
+    timelines: _containers.RepeatedCompositeFieldContainer[Timeline]
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
