@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,9 +19,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/internal/node"
 	"tidemark/internal/testbed/localcluster"
-	"tidemark/pebblestore"
-	"tidemark/raftnode"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -38,6 +36,14 @@ type lonely struct {
 	ballast string
 }
 
+// setVolume is a real one whose free space the test sets.
+type setVolume struct {
+	node.Volume
+	free *atomic.Uint64
+}
+
+func (v setVolume) Free() (uint64, error) { return v.free.Load(), nil }
+
 const lonelyReserve = 100
 
 func startLonely(t *testing.T, free uint64) *lonely {
@@ -50,14 +56,16 @@ func startLonely(t *testing.T, free uint64) *lonely {
 	if err := cfg.check(); err != nil {
 		t.Fatal(err)
 	}
-	n := &lonely{T: t, ended: make(chan error, 1), ballast: filepath.Join(cfg.DataDir, ballastName)}
+	n := &lonely{T: t, ended: make(chan error, 1), ballast: filepath.Join(cfg.DataDir, node.BallastName)}
 	n.free.Store(free)
 	logger := slog.New(slog.DiscardHandler)
-	s := &server{cfg: cfg, logger: logger, base: logger, disk: newDisk(cfg.DataDir, cfg.DiskReserve), clock: time.Now, reason: errors.New("starting")}
+	s := &server{cfg: cfg, logger: logger, base: logger, clock: time.Now}
 	s.supervisor = startup.Supervise(logger, s.guard.reload)
 	t.Cleanup(s.supervisor.Close)
 	n.server = s
-	s.disk.free = func(string) (uint64, error) { return n.free.Load(), nil }
+	wiring := s.nodeConfig()
+	wiring.Volume = setVolume{node.VolumeOf(cfg.DataDir), &n.free}
+	s.node = node.New(wiring)
 	var err error
 	if n.client, err = client.New([]string{cfg.Listen}, client.WithoutDiscovery()); err != nil {
 		t.Fatal(err)
@@ -66,7 +74,7 @@ func startLonely(t *testing.T, free uint64) *lonely {
 	var ctx context.Context
 	ctx, n.stop = context.WithCancel(context.Background())
 	t.Cleanup(n.stop)
-	go func() { n.ended <- s.run(ctx) }()
+	go func() { n.ended <- s.node.Run(ctx) }()
 	return n
 }
 
@@ -189,35 +197,4 @@ func TestStartWithoutRoom(t *testing.T) {
 	n.free.Store(10 * lonelyReserve)
 	n.until("append", nil, n.append)
 	n.end()
-}
-
-// A node may be behind when it steps aside, and the time since then says nothing about its data.
-func TestStalenessWithoutRoom(t *testing.T) {
-	store, err := pebblestore.Open(t.TempDir(), pebblestore.DefaultOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer store.Close()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := listener.Addr().String()
-	listener.Close()
-	cfg, logger := DefaultConfig(), slog.New(slog.DiscardHandler)
-	cfg.NodeID, cfg.Listen, cfg.DataDir = "n1", address, t.TempDir()
-	s := &server{cfg: cfg, logger: logger, base: logger, disk: newDisk(cfg.DataDir, 0), reason: tidemark.ErrDiskFull}
-	neverCaughtUp := &floors{store: store, node: new(raftnode.Node)}
-	end, err := s.standAside(neverCaughtUp)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer end()
-	c, err := client.New([]string{address}, client.WithoutDiscovery())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	n := &lonely{T: t, client: c}
-	n.until("a read of data that is at most an hour old", tidemark.ErrStale, n.read(client.Local(time.Hour)))
 }

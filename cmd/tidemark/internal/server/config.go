@@ -10,8 +10,8 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/console"
 	"tidemark/housekeeping"
+	"tidemark/internal/node"
 	"tidemark/internal/overload"
-	"tidemark/raftnode"
 )
 
 // Config holds the settings of a node. Start from DefaultConfig.
@@ -95,7 +95,8 @@ const (
 
 // DefaultConfig returns the defaults, with the reason for each.
 func DefaultConfig() Config {
-	raft := raftnode.DefaultConfig()
+	defaults := node.DefaultConfig()
+	raft := defaults.Raft
 	cfg := Config{
 		Listen:     "127.0.0.1:7400",
 		RaftListen: "127.0.0.1:7401",
@@ -105,23 +106,20 @@ func DefaultConfig() Config {
 		Security:   defaultSecurity(),
 		// At full load, this is some dozens of traces a second.
 		Traces: Traces{Ratio: 0.001},
-		// See package raftnode for the reasons.
+		// See packages raftnode and node for the reasons.
 		SnapshotInterval: raft.SnapshotInterval,
 		TrailingTime:     raft.TrailingTime,
 		TrailingBytes:    raft.TrailingBytes,
 		StandstillLimit:  raft.StandstillLimit,
-		// This covers what can be written between two checks of the disk, a second apart, and
-		// during shutdown: the next log segment (64 MiB), a memtable and the tables of a
-		// compaction, and a second of appends at full speed.
-		DiskReserve:       256 << 20,
+		DiskReserve:      defaults.DiskReserve,
+		ShutdownTimeout:  defaults.ShutdownTimeout,
+
 		RetentionInterval: housekeeping.DefaultInterval,
 		RetentionShare:    housekeeping.DefaultShare,
 		// A consumer may be down over a long weekend. An entry takes 20 to 40 bytes, so the feed
 		// stays below about 2 GiB under any load.
 		ChangesMaxAge:     7 * 24 * time.Hour,
 		ChangesMaxEntries: 50_000_000,
-		// Longer than a transfer of leadership (2 s) and the calls in progress.
-		ShutdownTimeout: 15 * time.Second,
 		// Behind a proxy or a gateway, all callers have one address.
 		Shares: overload.Shares{Principal: 75, Network: 100},
 	}

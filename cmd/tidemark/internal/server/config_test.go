@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/node"
 )
 
 func validConfig() Config {
@@ -89,11 +90,11 @@ func TestParseMembers(t *testing.T) {
 }
 
 func TestStoreErrorKnowsAFullDisk(t *testing.T) {
-	full := storeError("pebble: write 000004.log: no space left on device")
+	full := node.StoreError("pebble: write 000004.log: no space left on device")
 	if !errors.Is(full, tidemark.ErrDiskFull) || exit.Status(full) != exit.DiskFull {
 		t.Errorf("got %v", full)
 	}
-	if other := storeError("pebble: bad"); errors.Is(other, tidemark.ErrDiskFull) {
+	if other := node.StoreError("pebble: bad"); errors.Is(other, tidemark.ErrDiskFull) {
 		t.Errorf("got %v", other)
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,18 +11,6 @@ import (
 	"tidemark/client"
 	"tidemark/internal/testbed/localcluster"
 )
-
-func TestDiskUseBehindASymbolicLink(t *testing.T) {
-	t.Parallel()
-	dir, link := t.TempDir(), filepath.Join(t.TempDir(), "data")
-	err := errors.Join(os.WriteFile(filepath.Join(dir, "table"), make([]byte, 1000), 0o600), os.Symlink(dir, link))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if used, _, err := newDisk(link, 0).usage(); used != 1000 || err != nil {
-		t.Errorf("%d bytes are used (%v), want 1000", used, err)
-	}
-}
 
 // The status stays 200: reads, and the trims that free space, must still reach the node.
 func TestReadinessSaysThatAFullDiskRefusesAppends(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/node"
 )
 
 func orPanic[T any](value T, err error) T {
@@ -37,6 +38,7 @@ func TestANodeWithAnExpiredCertificateIsNotReady(t *testing.T) {
 		s.cfg.NodeID = "n1"
 		s.cfg.Security.TLS = orPanic(authority.IssueNode("n1", nil, time.Minute))
 		defer orPanic(s.openGuard())()
+		s.node = new(node.Node) // it has no reason not to be ready
 		time.Sleep(2 * time.Minute)
 		if _, err := s.readiness(); err == nil || !strings.Contains(err.Error(), "has expired") {
 			t.Errorf("got %v", err)

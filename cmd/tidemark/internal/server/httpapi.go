@@ -68,7 +68,7 @@ func (s *server) authenticateHTTP(r *http.Request, authorization string) (contex
 	return authn.WithCaller(r.Context(), caller), connection.CountFor(caller)
 }
 
-// presentAPI is a connection to the API that was opened last. The HTTP port stays open while the floors close and
+// presentAPI is a connection to the API that was opened last. The HTTP port stays open while the parts close and
 // open again.
 type presentAPI struct{ server *server }
 

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/raftnode"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -29,7 +30,7 @@ const (
 // join asks the members at cfg.Join to add this node, and to promote it when it has caught up. It
 // tries until it succeeds or ctx ends, and continues where an earlier process stopped. Without
 // cfg.Join it does nothing.
-func (s *server) join(ctx context.Context, f *floors) {
+func (s *server) join(ctx context.Context, raft *raftnode.Node) {
 	if len(s.cfg.Join) == 0 {
 		return
 	}
@@ -38,7 +39,7 @@ func (s *server) join(ctx context.Context, f *floors) {
 	ticker := time.NewTicker(joinInterval)
 	defer ticker.Stop()
 	for {
-		done, err := s.joinStepAnew(ctx, f)
+		done, err := s.joinStepAnew(ctx, raft)
 		if done {
 			return
 		}
@@ -55,14 +56,14 @@ func (s *server) join(ctx context.Context, f *floors) {
 }
 
 // joinStepAnew takes a step over new connections, so that no address of a name is the only one to be asked.
-func (s *server) joinStepAnew(ctx context.Context, f *floors) (done bool, err error) {
+func (s *server) joinStepAnew(ctx context.Context, raft *raftnode.Node) (done bool, err error) {
 	options := append(s.joinOptions(), client.WithDialOptions(grpc.WithContextDialer(dialAny)))
 	c, err := client.New(s.cfg.Join, options...)
 	if err != nil {
 		return false, err
 	}
 	defer c.Close()
-	return s.joinStep(ctx, c.Cluster(), f)
+	return s.joinStep(ctx, c.Cluster(), raft)
 }
 
 // dialAny connects to one of the addresses of a name, at random. Package net would prefer the one that is most like
@@ -84,7 +85,7 @@ func dialAny(ctx context.Context, address string) (conn net.Conn, err error) {
 
 // joinOnly makes the node reject every cluster except the one at cfg.Join. If the node's address
 // once belonged to another cluster, the leader of that may still send to it.
-func joinOnly(ctx context.Context, cluster *client.Cluster, f *floors) error {
+func joinOnly(ctx context.Context, cluster *client.Cluster, raft *raftnode.Node) error {
 	status, err := cluster.Status(ctx)
 	if err != nil {
 		return err
@@ -93,16 +94,16 @@ func joinOnly(ctx context.Context, cluster *client.Cluster, f *floors) error {
 	if err != nil {
 		return err
 	}
-	f.node.JoinOnly(id)
+	raft.JoinOnly(id)
 	return nil
 }
 
 // joinStep takes the next step: none if this node is a voter, ask for promotion if it is a member,
 // and ask to be added otherwise.
-func (s *server) joinStep(ctx context.Context, home *client.Cluster, f *floors) (done bool, err error) {
+func (s *server) joinStep(ctx context.Context, home *client.Cluster, raft *raftnode.Node) (done bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, joinCallTimeout)
 	defer cancel()
-	own := f.node.Status(ctx)
+	own := raft.Status(ctx)
 	if own.NotServing == nil &&
 		slices.ContainsFunc(own.Members, func(m cluster.Member) bool { return m.ID == s.cfg.NodeID && m.Voter }) {
 		return true, nil // whatever cluster is at --join by now
@@ -116,7 +117,7 @@ func (s *server) joinStep(ctx context.Context, home *client.Cluster, f *floors) 
 		named[member.GetNodeId()] = member.GetRaftAddress()
 	}
 	s.guard.named.Store(&named)
-	if err := joinOnly(ctx, home, f); err != nil {
+	if err := joinOnly(ctx, home, raft); err != nil {
 		return false, err
 	}
 	empty := own.AppliedIndex == 0 && own.LastLogIndex == 0

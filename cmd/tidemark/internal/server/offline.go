@@ -10,11 +10,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
+	"tidemark/internal/node"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
@@ -78,13 +77,13 @@ func checkStore(
 ) (finding Finding, durable uint64) {
 	finding = Finding{Part: "store"}
 	// Opening a store that does not exist would create it.
-	if _, err := os.Stat(storeDir(dataDir)); err != nil {
+	if _, err := os.Stat(node.StoreDir(dataDir)); err != nil {
 		finding.Err = err
 		return finding, 0
 	}
 	options := pebblestore.DefaultOptions()
 	options.Logger = logger
-	store, err := pebblestore.Open(storeDir(dataDir), options)
+	store, err := pebblestore.Open(node.StoreDir(dataDir), options)
 	if err != nil {
 		finding.Err = err
 		return finding, 0
@@ -157,18 +156,18 @@ func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (_ Reco
 	if s.cfg.RaftListen == "" {
 		return Recovered{}, fmt.Errorf("the peers do not include this node, %s", owner.NodeID)
 	}
-	f := &floors{directory: directory, metrics: prometheus.NewRegistry()}
+	p := &node.Parts{Directory: directory}
 	options := pebblestore.DefaultOptions()
 	options.Logger = logger
-	if f.store, err = pebblestore.Open(storeDir(dataDir), options); err != nil {
+	if p.Store, err = pebblestore.Open(node.StoreDir(dataDir), options); err != nil {
 		return Recovered{}, err
 	}
-	defer func() { err = errors.Join(err, f.store.Close()) }()
-	f.machine = fsm.New(f.store, fsm.Options{Logger: logger})
-	if err := raftnode.Recover(s.nodeConfig(f), peers); err != nil {
+	defer func() { err = errors.Join(err, p.Store.Close()) }()
+	p.Machine = fsm.New(p.Store, fsm.Options{Logger: logger})
+	if err := raftnode.Recover(node.New(s.nodeConfig()).RaftConfig(p), peers); err != nil {
 		return Recovered{}, err
 	}
-	return Recovered{NodeID: owner.NodeID, Index: f.machine.Applied().Index}, nil
+	return Recovered{NodeID: owner.NodeID, Index: p.Machine.Applied().Index}, nil
 }
 
 // Relocate gives a stopped node the new Raft addresses of members, and returns the node's name. It

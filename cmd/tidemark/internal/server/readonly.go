@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"tidemark/internal/node"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 )
@@ -38,7 +39,7 @@ func checkReadOnly(
 			dataDir, err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(standIn)) }()
-	store := Finding{Part: "store", Err: mirror(storeDir(dataDir), storeDir(standIn))}
+	store := Finding{Part: "store", Err: mirror(node.StoreDir(dataDir), node.StoreDir(standIn))}
 	if store.Err == nil {
 		store, _ = checkStore(standIn, logger, progress)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
+	"tidemark/internal/node"
 	"tidemark/raftnode"
 )
 
@@ -96,7 +97,8 @@ func TestReadOnlyCheckNamesTheDamagedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := findings[0].Err; !errors.Is(err, tidemark.ErrCorrupt) || !strings.Contains(err.Error(), storeDir(dir)) {
+	err = findings[0].Err
+	if !errors.Is(err, tidemark.ErrCorrupt) || !strings.Contains(err.Error(), node.StoreDir(dir)) {
 		t.Errorf("the store is reported as: %v", err)
 	}
 }

@@ -6,11 +6,10 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/fsm"
+	"tidemark/internal/node"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
@@ -57,24 +56,24 @@ func (r *Restored) restoreFiles(
 	directory *raftnode.Directory, cfg Config, until backup.Until, logger *slog.Logger,
 ) (err error) {
 	s := &server{cfg: cfg, logger: logger, base: logger}
-	f := &floors{directory: directory, metrics: prometheus.NewRegistry()}
+	p := &node.Parts{Directory: directory}
 	options := pebblestore.DefaultOptions()
 	options.Logger, options.MemtableBytes = logger, int(cfg.StoreBuffer)
-	options.Fatal = func(message string) { s.fatal(storeError(message)) }
-	if f.store, err = pebblestore.Open(storeDir(cfg.DataDir), options); err != nil {
+	options.Fatal = func(message string) { s.fatal(node.StoreError(message)) }
+	if p.Store, err = pebblestore.Open(node.StoreDir(cfg.DataDir), options); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.store.Close()) }()
-	f.machine = fsm.New(f.store, fsm.Options{Logger: logger, Fatal: func(err error) { panic(applyFailure{err}) }})
+	defer func() { err = errors.Join(err, p.Store.Close()) }()
+	p.Machine = fsm.New(p.Store, fsm.Options{Logger: logger, Fatal: func(err error) { panic(applyFailure{err}) }})
 	for _, file := range r.Files {
 		logger.Info("restoring", "file", file.Name, "up_to_index", file.To)
-		if err := restoreFile(f.machine, &file, until); err != nil {
+		if err := restoreFile(p.Machine, &file, until); err != nil {
 			return fmt.Errorf("restore %s: %w", file.Name, backup.AsDamaged(err))
 		}
 	}
-	a := f.machine.Applied()
+	a := p.Machine.Applied()
 	r.Parent, r.Time = a.Position(), a.Time
-	policies, _, err := f.store.Policies()
+	policies, _, err := p.Store.Policies()
 	if err != nil {
 		return err
 	}
@@ -83,7 +82,7 @@ func (r *Restored) restoreFiles(
 			r.Aging = append(r.Aging, p.Prefix)
 		}
 	}
-	return raftnode.Restore(s.nodeConfig(f))
+	return raftnode.Restore(node.New(s.nodeConfig()).RaftConfig(p))
 }
 
 func restoreFile(machine *fsm.Machine, file *backup.File, until backup.Until) error {

@@ -18,6 +18,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/fsm"
+	"tidemark/internal/node"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
@@ -275,7 +276,7 @@ func TestRestoreToAnyMoment(t *testing.T) {
 // wantState checks a restored store, and compares all its records.
 func wantState(t testing.TB, dir string, parent tidemark.Position, want [32]byte) {
 	t.Helper()
-	store := openStore(t, storeDir(dir))
+	store := openStore(t, node.StoreDir(dir))
 	defer store.Close()
 	if _, err := store.Check(nil); err != nil {
 		t.Error(err)
@@ -326,7 +327,7 @@ func TestChangeFeedOfARestoredCluster(t *testing.T) {
 	if _, err := restored(t, dir, []string{full}, backup.Until{}); err != nil {
 		t.Fatal(err)
 	}
-	store := openStore(t, storeDir(dir))
+	store := openStore(t, node.StoreDir(dir))
 	defer store.Close()
 	machine := fsm.New(store, fsm.Options{Fatal: func(err error) { panic(err) }})
 	a := store.Applied()
@@ -363,7 +364,7 @@ func TestRestoreAnOlderBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store := openStore(t, storeDir(dir))
+	store := openStore(t, node.StoreDir(dir))
 	defer store.Close()
 	machine := fsm.New(store, fsm.Options{Fatal: func(err error) { panic(err) }})
 	a := store.Applied()

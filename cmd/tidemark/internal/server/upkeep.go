@@ -5,13 +5,15 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"tidemark/internal/node"
 )
 
 // upkeep tells operators what gets worse with the age of a store: erasures that are late, and caches that are too
 // small. It implements prometheus.Collector.
 type upkeep struct {
 	cfg       *Config
-	eraser    *eraser
+	parts     *node.Parts
 	shortages *shortages
 }
 
@@ -36,7 +38,7 @@ func (u *upkeep) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (u *upkeep) Collect(out chan<- prometheus.Metric) {
-	out <- prometheus.MustNewConstMetric(erasurePending, gauge, u.eraser.pending().Seconds())
+	out <- prometheus.MustNewConstMetric(erasurePending, gauge, u.parts.ErasurePending().Seconds())
 	out <- prometheus.MustNewConstMetric(erasureDeadline, gauge, u.cfg.eraseWithin().Seconds())
 	for _, c := range caches {
 		short := 0.0
@@ -51,7 +53,7 @@ func (u *upkeep) Collect(out chan<- prometheus.Metric) {
 // warnings returns the lines for the status.
 func (u *upkeep) warnings() []string {
 	warnings := u.shortages.warnings()
-	if age := u.eraser.pending(); age > u.cfg.eraseWithin() {
+	if age := u.parts.ErasurePending(); age > u.cfg.eraseWithin() {
 		warnings = append(warnings, fmt.Sprintf("text that was removed %v ago is not erased yet; --erase-within is %v",
 			age.Round(time.Second), u.cfg.eraseWithin()))
 	}

@@ -1,4 +1,4 @@
-package server
+package node
 
 import (
 	"context"
@@ -16,13 +16,25 @@ import (
 	"tidemark/internal/raftlog"
 )
 
+// fakeVolume has the free space that a function returns.
+type fakeVolume struct {
+	Volume
+	free func() (uint64, error)
+}
+
+func (v fakeVolume) Free() (uint64, error) { return v.free() }
+
+func newDisk(reserve uint64, free func() (uint64, error)) *disk {
+	return &disk{Volume: fakeVolume{free: free}, dir: "dir", reserve: reserve}
+}
+
 func TestFreeBytesOfADirectoryThatIsNotThereYet(t *testing.T) {
 	dir := t.TempDir()
-	want, err := freeBytes(dir)
+	want, err := VolumeOf(dir).Free()
 	if err != nil || want == 0 {
 		t.Fatal(want, err)
 	}
-	got, err := freeBytes(filepath.Join(dir, "a", "b"))
+	got, err := VolumeOf(filepath.Join(dir, "a", "b")).Free()
 	if err != nil || got == 0 {
 		t.Errorf("got %d, %v", got, err)
 	}
@@ -32,12 +44,25 @@ func TestUsedBytes(t *testing.T) {
 	dir := t.TempDir()
 	for name, size := range map[string]int{"a": 10, "b/c": 20} {
 		path := filepath.Join(dir, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, make([]byte, size), 0o644)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, make([]byte, size), 0o644))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if used, err := usedBytes(dir); err != nil || used != 30 {
+	if used, err := VolumeOf(dir).Used(); err != nil || used != 30 {
 		t.Errorf("got %d, %v", used, err)
+	}
+}
+
+func TestDiskUseBehindASymbolicLink(t *testing.T) {
+	t.Parallel()
+	dir, link := t.TempDir(), filepath.Join(t.TempDir(), "data")
+	err := errors.Join(os.WriteFile(filepath.Join(dir, "table"), make([]byte, 1000), 0o600), os.Symlink(dir, link))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if used, err := VolumeOf(link).Used(); used != 1000 || err != nil {
+		t.Errorf("%d bytes are used (%v), want 1000", used, err)
 	}
 }
 
@@ -47,13 +72,12 @@ func TestWaitForRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var free atomic.Uint64
 		free.Store(99)
-		d := newDisk("dir", 100)
-		d.free = func(string) (uint64, error) { return free.Load(), nil }
-		s := &server{disk: d, logger: slog.New(slog.DiscardHandler)}
+		d := newDisk(100, func() (uint64, error) { return free.Load(), nil })
+		n := &Node{disk: d, logger: slog.New(slog.DiscardHandler)}
 		done := make(chan error)
-		go func() { done <- s.waitForRoom(t.Context(), 100) }()
+		go func() { done <- n.waitForRoom(t.Context(), 100) }()
 		time.Sleep(time.Minute)
-		if err := s.ready(); !errors.Is(err, tidemark.ErrDiskFull) {
+		if err := n.Ready(); !errors.Is(err, tidemark.ErrDiskFull) {
 			t.Errorf("while it waits: %v", err)
 		}
 		free.Store(100)
@@ -66,12 +90,11 @@ func TestWaitForRoom(t *testing.T) {
 
 func TestWaitForRoomEndsWithItsContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := newDisk("dir", 100)
-		d.free = func(string) (uint64, error) { return 0, nil }
-		s := &server{disk: d, logger: slog.New(slog.DiscardHandler)}
+		d := newDisk(100, func() (uint64, error) { return 0, nil })
+		n := &Node{disk: d, logger: slog.New(slog.DiscardHandler)}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		if err := s.waitForRoom(ctx, 100); !errors.Is(err, context.DeadlineExceeded) {
+		if err := n.waitForRoom(ctx, 100); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -90,13 +113,12 @@ func TestLow(t *testing.T) {
 		{0, 0, nil, false},
 		{0, 100, broken, false},
 	} {
-		d := newDisk("dir", 100)
-		d.free = func(string) (uint64, error) { return test.free, test.err }
+		d := newDisk(100, func() (uint64, error) { return test.free, test.err })
 		if err := d.low(test.want); errors.Is(err, tidemark.ErrDiskFull) != test.low {
 			t.Errorf("%+v: got %v", test, err)
 		}
 	}
-	if d := newDisk("dir", 100); d.resume() != 150 {
+	if d := newDisk(100, nil); d.resume() != 150 {
 		t.Errorf("it comes back at %d", d.resume())
 	}
 }
@@ -104,9 +126,8 @@ func TestLow(t *testing.T) {
 // A backup whose flush would use the reserve is rejected before it flushes anything. The error says
 // how much space is free, and how much is needed.
 func TestBackupWithoutRoom(t *testing.T) {
-	d := newDisk(t.TempDir(), 100<<20)
 	free, opened := uint64(0), 0
-	d.free = func(string) (uint64, error) { return free, nil }
+	d := newDisk(100<<20, func() (uint64, error) { return free, nil })
 	open := d.withRoom(64<<20, func() (raftlog.SnapshotReader, error) { opened++; return nil, nil })
 	free = 164<<20 - 1
 	_, err := open()

@@ -1,4 +1,4 @@
-package server
+package node
 
 import (
 	"context"
@@ -14,40 +14,13 @@ import (
 )
 
 const (
-	// DefaultEraseWithin is the deadline for erasing removed text.
-	DefaultEraseWithin = 24 * time.Hour
-	// minEraseWithin leaves time for a flush, a compaction and two entries of the log.
-	minEraseWithin = time.Second
 	// erasePatience is how long a call waits for the erasure that it has asked for.
 	erasePatience = time.Second
 	// eraseRetry is the pause while something holds the log.
 	eraseRetry = 200 * time.Millisecond
 )
 
-// eraseWithin returns the deadline. Unless it is given, it leaves the log that incremental backups rely on.
-func (c *Config) eraseWithin() time.Duration {
-	if c.EraseWithin == 0 {
-		return max(DefaultEraseWithin, 2*min(c.TrailingTime, maxWait/2))
-	}
-	return c.EraseWithin
-}
-
-// eraseAfter is when the store and the log begin to erase. The other half of the deadline is for the work.
-func (c *Config) eraseAfter() time.Duration { return c.eraseWithin() / 2 }
-
-// logErasure says if --trailing-time and --erase-within contradict each other.
-func (s *server) logErasure() {
-	switch cfg := &s.cfg; {
-	case cfg.EraseWithin == 0 && cfg.eraseWithin() > DefaultEraseWithin:
-		s.logger.Warn("removed text is erased within twice --trailing-time; set --erase-within to choose",
-			"erase_within", cfg.eraseWithin())
-	case cfg.eraseAfter() < cfg.TrailingTime:
-		s.logger.Warn("the log is kept for half of --erase-within, which is less than --trailing-time",
-			"kept", cfg.eraseAfter())
-	}
-}
-
-// eraser erases on request, and says what is pending. It implements service.Eraser.
+// eraser erases on request. It implements service.Eraser.
 type eraser struct {
 	store *pebblestore.Store
 	node  *raftnode.Node
@@ -148,9 +121,9 @@ func (e *eraser) erase(work *erasure) error {
 	return nil
 }
 
-// pending returns the age of the oldest removed text that a file may still have, or 0.
-func (e *eraser) pending() (age time.Duration) {
-	for _, since := range []time.Time{e.store.Metrics().PurgePendingSince, e.node.ErasureDue()} {
+// ErasurePending returns the age of the oldest removed text that a file may still have, or 0.
+func (p *Parts) ErasurePending() (age time.Duration) {
+	for _, since := range []time.Time{p.Store.Metrics().PurgePendingSince, p.Raft.ErasureDue()} {
 		if !since.IsZero() {
 			age = max(age, time.Since(since))
 		}

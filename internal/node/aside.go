@@ -1,11 +1,9 @@
-package server
+package node
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"net"
 	"time"
 
 	"tidemark"
@@ -13,7 +11,6 @@ import (
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
-	"tidemark/rpc"
 	"tidemark/rpc/service"
 )
 
@@ -22,40 +19,33 @@ import (
 
 // standAside serves the client port until the returned function is called. kept holds the parts of
 // the node that are still open; it may be nil.
-func (s *server) standAside(kept *floors) (end func(), err error) {
-	node := asideNode{server: s, since: time.Now(), staleness: func() time.Duration { return raftnode.Never }}
-	options := rpc.Options{
-		Options: service.Options{
-			NodeID: s.cfg.NodeID, Auth: s.guard.auth, OnCorrupt: s.fatal, Logger: s.logger.With("floor", "rpc"),
-		},
-		Disk: remembered(withDiskTimeout(s.disk.usage)), StoreFormat: pebblestore.FormatVersion, Warnings: s.warnings,
-		Retries: s.retries,
-	}
+func (n *Node) standAside(kept *Parts) (end func(), err error) {
+	node := asideNode{owner: n, since: time.Now(), staleness: func() time.Duration { return raftnode.Never }}
+	options := n.commonOptions()
 	if kept != nil {
-		node.store = kept.store
-		node.staleness = kept.node.Staleness
-		options.Store = kept.store
+		node.store = kept.Store
+		node.staleness = kept.Raft.Staleness
+		options.Store = kept.Store
 	}
 	options.Node = node
-	listener, err := net.Listen("tcp", s.cfg.Listen)
+	listener, err := n.cfg.Listen()
 	if err != nil {
-		return nil, fmt.Errorf("--listen %s: %w", s.cfg.Listen, err)
+		return nil, err
 	}
-	api, err := rpc.New(options)
+	api, err := n.cfg.NewAPI(nil, options)
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
-	s.api.Store(api)
 	served := make(chan error, 1)
 	go func() {
-		served <- api.Serve(s.forClients(listener))
+		served <- api.Serve(listener)
 	}()
 	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		// Only reads are cut off. If the port is gone, opening it again reports the reason.
 		if err := errors.Join(api.Shutdown(ctx), <-served); err != nil {
-			s.logger.Debug("closing the client port", "error", err)
+			n.logger.Debug("closing the client port", "error", err)
 		}
 	}, nil
 }
@@ -63,7 +53,7 @@ func (s *server) standAside(kept *floors) (end func(), err error) {
 // asideNode stands in for the Raft node behind the API. It knows no leader and has no members, and
 // it rejects every call with the reason why this node does not serve.
 type asideNode struct {
-	server *server
+	owner *Node
 	// store is nil while the store is closed.
 	store *pebblestore.Store
 	since time.Time
@@ -75,7 +65,7 @@ type asideNode struct {
 var _ service.Node = asideNode{}
 
 func (n asideNode) Ready() error {
-	if err := n.server.ready(); errors.Is(err, tidemark.ErrDiskFull) {
+	if err := n.owner.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
 		return err
 	}
 	return tidemark.ErrDiskFull // there is space again, and the node is about to open
@@ -93,9 +83,10 @@ func (n asideNode) WaitApplied(_ context.Context, index uint64) error {
 }
 
 func (n asideNode) Status(context.Context) cluster.Status {
+	cfg := &n.owner.cfg.Raft
 	status := cluster.Status{
-		NodeID: n.server.cfg.NodeID, Version: n.server.cfg.Version, Role: "stopped", StartedAt: n.since,
-		NotServing: n.Ready(), LogStore: n.server.cfg.LogStore,
+		NodeID: cfg.NodeID, Version: cfg.Version, Role: "stopped", StartedAt: n.since,
+		NotServing: n.Ready(), LogStore: string(cfg.LogStore),
 	}
 	if n.store != nil {
 		applied := n.store.Applied()

@@ -1,76 +1,37 @@
-package server
+package node
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"tidemark"
-	"tidemark/internal/files/dirsize"
 	"tidemark/internal/raftlog"
 )
 
 // diskInterval is the time between two checks of the free disk space.
 const diskInterval = time.Second
 
-// disk watches the free space of the file system that holds a directory.
+// disk compares the free space of a volume with the reserve.
 type disk struct {
+	Volume
+	// dir is the name of the volume in errors.
 	dir     string
 	reserve uint64
-	// free returns the free bytes. Tests replace it.
-	free func(dir string) (uint64, error)
-}
-
-func newDisk(dir string, reserve uint64) *disk {
-	return &disk{dir: dir, reserve: reserve, free: freeBytes}
-}
-
-// freeBytes returns how much a process without privileges can still write.
-func freeBytes(dir string) (uint64, error) {
-	stat, err := fileSystemOf(dir)
-	return stat.Bavail * uint64(stat.Bsize), err
-}
-
-// sizeBytes returns what is used plus what freeBytes returns, so that both give the percentage that df(1) shows.
-func sizeBytes(dir string) (uint64, error) {
-	stat, err := fileSystemOf(dir)
-	return (stat.Blocks - stat.Bfree + stat.Bavail) * uint64(stat.Bsize), err
-}
-
-// fileSystemOf describes the file system of a directory that need not exist yet.
-func fileSystemOf(dir string) (stat unix.Statfs_t, err error) {
-	for {
-		if err = unix.Statfs(dir, &stat); err == nil {
-			return stat, nil
-		}
-		parent := filepath.Dir(dir)
-		if !errors.Is(err, fs.ErrNotExist) || parent == dir {
-			return unix.Statfs_t{}, fmt.Errorf("free space of %s: %w", dir, err)
-		}
-		dir = parent
-	}
-}
-
-// usedBytes returns the size of all files below the directory, except the ballast. It ignores files
-// that vanish meanwhile.
-func usedBytes(dir string) (uint64, error) {
-	used, err := dirsize.Of(dir, ballastName)
-	return uint64(used), err
 }
 
 // usage returns the disk space for the API's Status.
 func (d *disk) usage() (used, free uint64, err error) {
-	if free, err = d.free(d.dir); err != nil {
+	if free, err = d.Free(); err != nil {
 		return 0, 0, err
 	}
-	used, err = usedBytes(d.dir)
+	used, err = d.Used()
 	return used, free, err
 }
+
+// ballastBytes is the size of the ballast.
+func (d *disk) ballastBytes() uint64 { return d.reserve / 2 }
 
 // resume is the free space at which a node that stepped aside serves again. It is half as much
 // again as the reserve, so that a single file does not make the node come and go.
@@ -104,7 +65,7 @@ func (d *disk) lacks(want uint64) bool { return errors.Is(d.low(want), tidemark.
 
 // low returns an error that wraps tidemark.ErrDiskFull if less than want bytes are free.
 func (d *disk) low(want uint64) error {
-	free, err := d.free(d.dir)
+	free, err := d.Free()
 	if err != nil {
 		return err
 	}

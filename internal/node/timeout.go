@@ -1,4 +1,4 @@
-package server
+package node
 
 import (
 	"fmt"
@@ -90,8 +90,10 @@ func withDiskTimeout(usage diskUsage) diskUsage {
 	}
 }
 
-// guardedRegisterer registers collectors whose metrics are left out while they hang, so that the
-// others can be read.
+// Guarded returns a registerer for collectors that can hang with the disk. Their metrics are left out while
+// they hang, so that the others can be read.
+func Guarded(r prometheus.Registerer) prometheus.Registerer { return guardedRegisterer{r} }
+
 type guardedRegisterer struct{ prometheus.Registerer }
 
 // Register implements prometheus.Registerer.

@@ -1,0 +1,36 @@
+package node
+
+import "github.com/prometheus/client_golang/prometheus"
+
+// DiskCollector returns the metrics of the disk space, which exist whether the node serves or not.
+func (n *Node) DiskCollector() prometheus.Collector { return &diskCollector{n.disk} }
+
+// diskCollector exports the disk space.
+type diskCollector struct{ disk *disk }
+
+var (
+	diskFree = prometheus.NewDesc("tidemark_disk_free_bytes",
+		"Bytes free on the file system of the data directory.", nil, nil)
+	diskSize = prometheus.NewDesc("tidemark_disk_size_bytes",
+		"Bytes used and free on the file system of the data directory.", nil, nil)
+	diskReserve = prometheus.NewDesc("tidemark_disk_reserve_bytes",
+		"Free bytes below which the node stops serving.", nil, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (c *diskCollector) Describe(out chan<- *prometheus.Desc) {
+	out <- diskFree
+	out <- diskSize
+	out <- diskReserve
+}
+
+// Collect implements prometheus.Collector.
+func (c *diskCollector) Collect(out chan<- prometheus.Metric) {
+	if free, err := c.disk.Free(); err == nil {
+		out <- prometheus.MustNewConstMetric(diskFree, prometheus.GaugeValue, float64(free))
+	}
+	if size, err := sizeBytes(c.disk.dir); err == nil {
+		out <- prometheus.MustNewConstMetric(diskSize, prometheus.GaugeValue, float64(size))
+	}
+	out <- prometheus.MustNewConstMetric(diskReserve, prometheus.GaugeValue, float64(c.disk.reserve))
+}
