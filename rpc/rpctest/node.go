@@ -5,16 +5,14 @@ import (
 	"context"
 	"errors"
 	"net"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"tidemark"
-	"tidemark/fsm"
 	"tidemark/housekeeping"
+	"tidemark/internal/node"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/crashfs"
@@ -22,7 +20,6 @@ import (
 	"tidemark/pebblestore/storetest"
 	"tidemark/raftnode"
 	"tidemark/rpc"
-	"tidemark/rpc/service"
 )
 
 // Node is one node of a cluster.
@@ -41,11 +38,11 @@ type Node struct {
 	cluster         *Cluster
 	dir             string
 	listener, peers net.Listener
-	served          chan error
-	directory       *raftnode.Directory
 	conn            *grpc.ClientConn
 	isolated        bool
-	stopKeeper      func()
+	// stop ends the node that runs, and ended is closed when that is done.
+	stop  context.CancelCauseFunc
+	ended <-chan struct{}
 	// files holds the store of a node in a bubble. Otherwise it is nil, and the store is on the disk.
 	files *crashfs.FS
 }
@@ -74,7 +71,7 @@ func (n *Node) Start() {
 	n.start(n.cluster.initial)
 }
 
-func (n *Node) storeDir() string { return filepath.Join(n.dir, "store") }
+func (n *Node) storeDir() string { return node.StoreDir(n.dir) }
 
 func (n *Node) storeOptions() pebblestore.Options {
 	o := storetest.Options(n.cluster.tb, nil)
@@ -85,81 +82,92 @@ func (n *Node) storeOptions() pebblestore.Options {
 	return o
 }
 
+// start returns when the node serves its ports.
 func (n *Node) start(initial map[string]string) {
 	tb := n.cluster.tb
 	tb.Helper()
-	fatal := func(err error) {
+	cfg := n.config(initial)
+	started := make(chan *node.Parts, 1)
+	cfg.Started = func(p *node.Parts) { started <- p }
+	ctx, stop := context.WithCancelCause(context.Background())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		defer stop(nil)
+		if err := node.New(cfg).Run(ctx); err != nil {
+			tb.Errorf("run %s: %v", n.ID, err)
+		}
+	}()
+	select {
+	case p := <-started:
+		n.Raft = p.Raft
+		n.Server = p.API.(patientServer).Server
+		n.Store = p.Store
+		n.stop = stop
+		n.ended = ended
+	case <-ended:
+		tb.Fatalf("%s did not start", n.ID)
+	}
+}
+
+// config is what differs from a node of the binary.
+func (n *Node) config(initial map[string]string) node.Config {
+	tb, options := n.cluster.tb, &n.cluster.options
+	cfg := node.DefaultConfig()
+	n.configureRaft(&cfg.Raft, initial)
+	cfg.Store = n.storeOptions()
+	cfg.StoreDir = n.storeDir()
+	// A test must not depend on the machine's free space, and a node that stepped aside would replace Raft,
+	// Server and Store under it.
+	cfg.DiskReserve = 0
+	cfg.ShutdownTimeout = 2 * patience // calls get half of it
+	cfg.Logger = cfg.Raft.Logger
+	cfg.Fatal = func(err error) {
 		tb.Errorf("%s cannot go on: %v", n.ID, err)
 		select {} // it must not return
 	}
-	cfg := n.raftConfig(initial)
-	cfg.Fatal = fatal
-	directory, err := raftnode.Claim(cfg.DataDir, cfg.NodeID, cfg.LogStore)
-	if err != nil {
-		tb.Fatalf("start %s: %v", n.ID, err)
+	listener, authenticator := n.secure(&cfg.Raft)
+	cfg.Listen = func() (net.Listener, error) { return listener, nil }
+	// Tests fake damaged data, which must not end the node. The check of the store finds real damage.
+	cfg.BeforeHousekeeping = func(o *housekeeping.Options) {
+		o.OnCorrupt = nil
+		if options.Housekeeping != nil {
+			options.Housekeeping(n.ID, o)
+		}
 	}
-	if n.Store, err = pebblestore.Open(n.storeDir(), n.storeOptions()); err != nil {
-		tb.Fatalf("start %s: %v", n.ID, errors.Join(err, directory.Close()))
+	cfg.NewAPI = func(p *node.Parts, o rpc.Options) (node.API, error) {
+		o.OnCorrupt = nil
+		o.Auth = authenticator(p.Store)
+		if options.Server != nil {
+			options.Server(n.ID, &o)
+		}
+		server, err := rpc.New(o)
+		return patientServer{server, n}, err
 	}
-	tails := service.NewTails()
-	machine := fsm.New(n.Store, fsm.Options{Logger: cfg.Logger, Fatal: fatal, Changed: tails.Changed})
-	cfg.Directory, cfg.Machine = directory, machine
-	cfg.Levels = levelsOf(machine)
-	listener, auth := n.secure(&cfg)
-	if n.Raft, err = raftnode.Open(cfg); err != nil {
-		tb.Fatalf("start %s: %v", n.ID, errors.Join(err, n.Store.Close(), directory.Close()))
-	}
-	n.directory = directory
-	keeping := housekeeping.Options{
-		Node: n.Raft, Store: n.Store, Logger: cfg.Logger,
-		Asked: func() uint64 { return n.Server.Service().Asked() },
-	}
-	if n.cluster.options.Housekeeping != nil {
-		n.cluster.options.Housekeeping(n.ID, &keeping)
-	}
-	keeper := housekeeping.New(keeping)
-	options := rpc.Options{
-		Options: service.Options{
-			NodeID: n.ID, Node: n.Raft, Store: n.Store, Tails: tails, OpenSnapshot: machine.OpenSnapshot,
-			Housekeeper: keeper, Auth: auth, Logger: cfg.Logger,
-		},
-		DialLeader: n.Raft.DialLeader, StoreFormat: pebblestore.FormatVersion,
-	}
-	if n.cluster.options.Server != nil {
-		n.cluster.options.Server(n.ID, &options)
-	}
-	if n.Server, err = rpc.New(options); err != nil {
-		tb.Fatalf("start %s: %v", n.ID, err)
-	}
-	untilStopped, stop := context.WithCancel(context.Background())
-	ended := keeper.Start(untilStopped)
-	n.stopKeeper = func() {
-		stop()
-		<-ended
-	}
-	served, server, members := make(chan error, 2), n.Server, n.Raft.APIListener()
-	go func() { served <- server.Serve(listener) }()
-	go func() { served <- server.Serve(members) }()
-	n.served = served
+	return cfg
 }
 
-func levelsOf(machine *fsm.Machine) raftnode.Levels {
-	return raftnode.Levels{
-		Supported: fsm.Level, InForce: machine.Level,
-		Raise:     func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },
-		Name:      func(id tidemark.ClusterID) []byte { return fsm.NameCluster{ID: id}.Encode() },
-		NamedFrom: fsm.LevelClusterNames,
-	}
+// patientServer fails the test if a stop has to cut off calls. A node only logs that.
+type patientServer struct {
+	*rpc.Server
+	node *Node
 }
 
-// raftConfig has timeouts that are short, but long enough for a machine under load.
-func (n *Node) raftConfig(initial map[string]string) raftnode.Config {
-	cfg := raftnode.DefaultConfig()
+func (s patientServer) Shutdown(ctx context.Context) error {
+	abrupt := ctx.Err() != nil
+	err := s.Server.Shutdown(ctx)
+	if err != nil && !abrupt {
+		s.node.cluster.tb.Errorf("stop the server of %s: %v", s.node.ID, err)
+	}
+	return nil
+}
+
+// configureRaft sets timeouts that are short, but long enough for a machine under load.
+func (n *Node) configureRaft(cfg *raftnode.Config, initial map[string]string) {
 	cfg.NodeID, cfg.DataDir = n.ID, n.dir
 	cfg.Listener, cfg.RaftAdvertise, cfg.DialContext = n.peers, n.RaftAddress, n.cluster.links.dialer(n.ID)
 	cfg.ClientAddress, cfg.Version = n.Address, "test"
 	cfg.InitialCluster = initial
-	cfg.AppendEntry, cfg.TimeOf, cfg.Noop = fsm.AppendEntry, fsm.TimeOf, fsm.Noop{}.Encode()
 	cfg.HeartbeatTimeout = 500 * time.Millisecond
 	cfg.ElectionTimeout = 500 * time.Millisecond
 	cfg.LeaderLeaseTimeout = 500 * time.Millisecond
@@ -172,9 +180,8 @@ func (n *Node) raftConfig(initial map[string]string) raftnode.Config {
 		cfg.LogSegmentBytes = bubble.LogSegmentBytes
 	}
 	if n.cluster.options.Raft != nil {
-		n.cluster.options.Raft(n.ID, &cfg)
+		n.cluster.options.Raft(n.ID, cfg)
 	}
-	return cfg
 }
 
 // SteadyLeader is an Options.Raft for a test that runs in real time and loses no leader on purpose. With it, a busy
@@ -191,9 +198,7 @@ func SteadyLeader(_ string, cfg *raftnode.Config) {
 // is in flight. It does nothing if the node does not run.
 func (n *Node) Stop() {
 	n.cluster.tb.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	n.end(ctx)
+	n.end(nil)
 }
 
 // Crash ends the node as a kill of its process does, as far as others can tell: its
@@ -202,9 +207,7 @@ func (n *Node) Crash() {
 	n.cluster.tb.Helper()
 	n.cluster.links.cut(n.ID)
 	defer n.cluster.links.heal(n.ID)
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	n.end(ctx)
+	n.end(node.ErrAbort)
 }
 
 // Alter changes this node's state without an entry in the log, so that it differs from the other
@@ -238,32 +241,13 @@ func (n *Node) Isolate() { n.cluster.links.cut(n.ID); n.isolated = true }
 // Heal ends Isolate.
 func (n *Node) Heal() { n.cluster.links.heal(n.ID); n.isolated = false }
 
-// end takes the node down from the door to the disk. If ctx is over already the door
-// is cut off and nothing handed over.
-func (n *Node) end(ctx context.Context) {
-	tb := n.cluster.tb
-	tb.Helper()
+// end closes the node, abruptly if the cause is node.ErrAbort.
+func (n *Node) end(cause error) {
 	if n.Raft == nil {
 		return
 	}
-	abrupt := ctx.Err() != nil
-	n.stopKeeper()
-	if err := n.Server.Shutdown(ctx); err != nil && !abrupt {
-		tb.Errorf("stop the server of %s: %v", n.ID, err)
-	}
-	for range cap(n.served) {
-		if err := <-n.served; err != nil {
-			tb.Errorf("%s served until: %v", n.ID, err)
-		}
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	if err := n.Raft.Shutdown(ctx); err != nil {
-		tb.Errorf("stop %s: %v", n.ID, err)
-	}
-	if err := errors.Join(n.Store.Close(), n.directory.Close()); err != nil {
-		tb.Errorf("close %s: %v", n.ID, err)
-	}
+	n.stop(cause)
+	<-n.ended
 	if n.conn != nil {
 		n.conn.Close()
 	}

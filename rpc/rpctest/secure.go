@@ -13,16 +13,17 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/raftnode/peer"
 )
 
 // secure gives a node that is about to open its certificates. It returns the listener for clients, and what
-// authenticates them.
-func (n *Node) secure(cfg *raftnode.Config) (net.Listener, *authn.Authenticator) {
+// makes their authenticator once the store is open.
+func (n *Node) secure(cfg *raftnode.Config) (net.Listener, func(*pebblestore.Store) *authn.Authenticator) {
 	c := n.cluster
 	if c.Certificates == nil {
-		return n.listener, nil
+		return n.listener, func(*pebblestore.Store) *authn.Authenticator { return nil }
 	}
 	files, err := c.Certificates.IssueNode(n.ID, []string{"127.0.0.1"}, time.Hour)
 	if err != nil {
@@ -35,12 +36,15 @@ func (n *Node) secure(cfg *raftnode.Config) (net.Listener, *authn.Authenticator)
 		c.tb.Fatal(err)
 	}
 	cfg.TLS = func(func() map[string]string) peer.TLS { return keeper.Peers(false, false, nil) }
-	store := n.Store
+	return keeper.Acceptor(pki.Port{Protocols: []string{"h2"}}).Listener(n.listener), n.authenticator
+}
+
+func (n *Node) authenticator(store *pebblestore.Store) *authn.Authenticator {
 	options := authn.Options{Rules: func() *access.Rules { return store.Access() }, FirstAdmin: localcluster.Admin}
-	if c.options.Auth != nil {
-		c.options.Auth(n.ID, &options)
+	if change := n.cluster.options.Auth; change != nil {
+		change(n.ID, &options)
 	}
-	return keeper.Acceptor(pki.Port{Protocols: []string{"h2"}}).Listener(n.listener), authn.New(options)
+	return authn.New(options)
 }
 
 // Dial returns a connection to the node's API that signs in with the credentials. It ends with the test.
