@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
@@ -136,7 +137,7 @@ func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 
 func (k *Keeper) run(ctx context.Context) {
 	var last memory
-	for pause(ctx, k.Interval) {
+	for pause.For(ctx, k.Interval) {
 		if !k.Node.IsLeader() || k.Store.Level() < fsm.LevelPolicies {
 			last = memory{held: last.held}
 			if store, ok := k.Store.(scheduler); ok {
@@ -200,18 +201,6 @@ func (k *Keeper) proposeOnce(ctx context.Context, command []byte) (result any, e
 	defer cancel()
 	proposal, err := k.Node.Propose(ctx, command)
 	return proposal.Result(), err
-}
-
-// pause waits, and reports whether ctx goes on.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func timeOf(t time.Time) tidemark.Time { return tidemark.Time(t.UnixNano()) }

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog"
 )
 
@@ -110,7 +111,7 @@ func (t *trims) rest(ctx context.Context) error {
 	err := t.flush(ctx)
 	if t.keeper.Asked() != t.asked {
 		share := time.Duration(t.keeper.Share)
-		pause(ctx, min(maxRest, time.Since(t.rested)*(100-share)/share))
+		pause.For(ctx, min(maxRest, time.Since(t.rested)*(100-share)/share))
 	}
 	t.rested, t.asked = time.Now(), t.keeper.Asked()
 	return err

@@ -10,6 +10,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/failstop/pause"
 )
 
 // errNobody refuses anonymous callers what only a principal may do. Otherwise anybody could make a key that
@@ -87,7 +88,7 @@ const maxRevocationWait = 1500 * time.Millisecond
 func awaitNextSecond(ctx context.Context, revoked tidemark.Time) {
 	over := time.Unix(0, int64(revoked)).Truncate(time.Second).Add(time.Second)
 	if wait := time.Until(over); wait > 0 {
-		pause(ctx, min(wait, maxRevocationWait)) // the revocation is in force even if ctx ends
+		pause.For(ctx, min(wait, maxRevocationWait)) // the revocation is in force even if ctx ends
 	}
 }
 
@@ -125,7 +126,7 @@ func (s *Service) confirm(ctx context.Context, index uint64) (unconfirmed []stri
 				unconfirmed, waiting = append(unconfirmed, m.ID), waiting || m.Reachable
 			}
 		}
-		if !waiting || time.Now().After(deadline) || !pause(ctx, confirmPause) {
+		if !waiting || time.Now().After(deadline) || !pause.For(ctx, confirmPause) {
 			return unconfirmed
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
@@ -98,7 +99,7 @@ func (s *Service) awaitUpToDate(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, s.limits.LeaderWait)
 	defer cancel()
 	err := s.awaitReadIndex(waiting)
-	for errors.Is(err, tidemark.ErrNoLeader) && pause(waiting, leaderRetry) {
+	for errors.Is(err, tidemark.ErrNoLeader) && pause.For(waiting, leaderRetry) {
 		err = s.awaitReadIndex(waiting)
 	}
 	switch {

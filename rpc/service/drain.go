@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 )
 
 // drainGap is the longest pause between the ends of two streams. A few of them need no spreading.
@@ -68,7 +69,7 @@ func (f *followers) sendAway(ctx context.Context, within time.Duration, why erro
 	began := time.Now()
 	for i, end := range ends {
 		gap := min(drainGap, within/time.Duration(len(ends)))
-		if !pause(ctx, time.Until(began.Add(gap*time.Duration(i)))) {
+		if !pause.For(ctx, time.Until(began.Add(gap*time.Duration(i)))) {
 			return i
 		}
 		(*end)(why)

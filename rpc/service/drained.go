@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 )
 
 const (
@@ -124,7 +125,7 @@ func (s *Service) stayDrained() {
 		<-s.stopping
 		end()
 	}()
-	for pause(ctx, drainedLook) {
+	for pause.For(ctx, drainedLook) {
 		s.drainage.mu.Lock()
 		if s.drainage.drained.Load() && (!s.node.IsLeader() || s.yield(ctx) == nil) {
 			s.followers.sendAway(ctx, drainTime, drainedError{})

@@ -123,15 +123,3 @@ func (s *Service) noteLeader() {
 	now := time.Now()
 	s.leaderLost.CompareAndSwap(nil, &now)
 }
-
-// pause waits, and reports whether ctx goes on.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 )
 
 // needLevelWait is how long a call waits for a feature level: a cluster that was just formed is
@@ -22,7 +23,7 @@ func (s *Service) needLevel(ctx context.Context, level uint32) error {
 	now := time.Now()
 	if missed := s.levelMissed.Load(); missed == nil || now.Sub(*missed) > needLevelWait {
 		for deadline := now.Add(needLevelWait); s.store.Level() < level && time.Now().Before(deadline); {
-			if !pause(ctx, needLevelWait/50) {
+			if !pause.For(ctx, needLevelWait/50) {
 				return ctx.Err()
 			}
 		}

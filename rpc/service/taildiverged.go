@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
 )
 
@@ -74,7 +75,7 @@ func (t *tailStream) catchUp() {
 			err = t.service.node.WaitApplied(t.ctx, index)
 		}
 		if err != nil {
-			if !pause(t.ctx, catchUpPause) {
+			if !pause.For(t.ctx, catchUpPause) {
 				return
 			}
 			continue

@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/overload/ratelog"
 )
 
@@ -141,7 +142,7 @@ func (s *Service) keepTrail() {
 			for err := s.recordAnywhere(ctx, &queued.Act); err != nil; err = s.recordAnywhere(ctx, &queued.Act) {
 				s.failures.Warn(s.logger, "trail", "an act waits for the audit trail", "action", queued.Action, "error",
 					err)
-				if !pause(ctx, recordPause) {
+				if !pause.For(ctx, recordPause) {
 					return
 				}
 			}
