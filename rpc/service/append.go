@@ -102,7 +102,7 @@ func (s *Service) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inbo
 		}
 		count, err := s.store.CountRecipients(a.Draft.Timeline)
 		if err != nil {
-			s.checkCorrupt(err) // a stream may hand the error on late, or not at all
+			s.faults.checkCorrupt(err) // a stream may hand the error on late, or not at all
 			return 0, err
 		}
 		inboxes += int64(count)

@@ -103,7 +103,7 @@ func (a *appendStream) run() error {
 func (a *appendStream) receive() {
 	defer close(a.queue)
 	defer func() { a.release(a.room) }()
-	defer a.service.recovered("AppendStream", func(err error) { a.end(err) })
+	defer a.service.faults.recovered("AppendStream", func(err error) { a.end(err) })
 	for {
 		received, err := a.client.Receive()
 		switch {

@@ -144,7 +144,7 @@ func (s *Service) runBackup(
 			s.backups.running.Unlock()
 			ended <- err
 		}()
-		defer s.recovered("Backup", func(fault error) { err = fault })
+		defer s.faults.recovered("Backup", func(fault error) { err = fault })
 		sent, err = sendBackup(open, send, &work)
 	}()
 	if err := s.awaitBackup(&work, ended); err != nil {

@@ -88,6 +88,7 @@ type Service struct {
 
 	followers followers
 	drainage  drainage
+	faults    *faults
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -114,7 +115,7 @@ func New(o Options) (*Service, error) {
 	if o.Full != nil {
 		s.node = savingNode{o.Node, o.Full}
 	}
-	s.admission = newAdmission(s.limits, s.meter)
+	s.makeParts()
 	s.noteLeader()
 	go s.watchLeader()
 	if o.Tails != nil {
@@ -126,6 +127,13 @@ func New(o Options) (*Service, error) {
 		go s.recordWithdrawnKeys()
 	}
 	return s, nil
+}
+
+// makeParts makes each part from those before it.
+func (s *Service) makeParts() {
+	o := &s.options
+	s.admission = newAdmission(s.limits, s.meter)
+	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 }
 
 // Limits returns the limits in force.
@@ -184,7 +192,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		ctx, cancel = context.WithTimeout(ctx, s.limits.CallTimeout)
 	}
 	end = func(err error) {
-		s.checkCorrupt(err)
+		s.faults.checkCorrupt(err)
 		cancel()
 		s.admission.leaveCall(ctx, c.Bytes)
 	}
@@ -213,7 +221,7 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 		return nil, err
 	}
 	end = func(err error) {
-		s.checkCorrupt(err)
+		s.faults.checkCorrupt(err)
 		s.admission.streams.release(ctx, 1)
 	}
 	if err := s.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
@@ -230,20 +238,3 @@ func (s *Service) InFlight() (calls, streams, bytes int64) {
 
 // Asked counts everything that clients have asked for so far.
 func (s *Service) Asked() uint64 { return s.admission.asked.Load() }
-
-func (s *Service) checkCorrupt(err error) {
-	if s.options.OnCorrupt != nil && errors.Is(err, tidemark.ErrCorrupt) {
-		s.options.OnCorrupt(err)
-	}
-}
-
-// recovered is for a deferred call in a goroutine that serves a call: it hands the error of a
-// panic on.
-func (s *Service) recovered(method string, end func(error)) {
-	if s.options.Recovered == nil {
-		return
-	}
-	if fault := recover(); fault != nil {
-		end(s.options.Recovered(method, fault))
-	}
-}

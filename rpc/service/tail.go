@@ -232,7 +232,7 @@ func (t *tailStream) status(heartbeat bool) TailStatus {
 
 // receive takes requests until the client has sent everything, or the stream ends.
 func (t *tailStream) receive() {
-	defer t.service.recovered("Tail", func(err error) { t.received <- err })
+	defer t.service.faults.recovered("Tail", func(err error) { t.received <- err })
 	for {
 		request, err := t.client.Receive()
 		switch {

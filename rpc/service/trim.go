@@ -134,7 +134,7 @@ func (s *Service) countMessages(h *tidemark.Head) {
 	if err == nil {
 		h.NonMessages = min(now.NonMessages, h.Entries())
 	}
-	s.checkCorrupt(err)
+	s.faults.checkCorrupt(err)
 }
 
 // UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order.
