@@ -163,12 +163,12 @@ func (s *Service) ListAccess(ctx context.Context, r *ListAccessRequest) (list Ac
 	}
 	for record := range s.options.Auth.Rules().Records(prefix, string(after)) {
 		if n := len(list.Records); n == r.PageSize {
-			list.NextPageToken = s.pageToken("access "+prefix, []byte(access.NameOf(list.Records[n-1])))
+			list.NextPageToken = s.gate.pageToken("access "+prefix, []byte(access.NameOf(list.Records[n-1])))
 			break
 		}
 		list.Records = append(list.Records, record)
 	}
-	list.Shown = s.shown(&r.Consistency, s.store.Applied().Index, age)
+	list.Shown = s.gate.shown(&r.Consistency, s.store.Applied().Index, age)
 	return list, nil
 }
 

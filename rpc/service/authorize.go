@@ -86,7 +86,7 @@ func (s *Service) awaitAllowed(
 		err = s.refusal(ctx, allowed(before))
 	}
 	if err == nil {
-		age, err = s.await(ctx, c)
+		age, err = s.gate.await(ctx, c)
 	}
 	if err == nil {
 		p, err = s.permissions(ctx)
@@ -148,7 +148,7 @@ func (s *Service) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 	if err != nil || p == access.Unrestricted || c.Redact && (c.Participant || asAnybody) {
 		return err
 	}
-	if _, err := s.await(ctx, &Consistency{}); err != nil {
+	if _, err := s.gate.await(ctx, &Consistency{}); err != nil {
 		return err
 	}
 	target, _, err := s.store.Get(id, c.SeqID)
@@ -207,7 +207,7 @@ func (s *Service) certainly(ctx context.Context, c *Consistency, check func() er
 	if err := check(); !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
 	}
-	if _, err := s.await(ctx, c); err != nil {
+	if _, err := s.gate.await(ctx, c); err != nil {
 		return err
 	}
 	return s.refusal(ctx, check())

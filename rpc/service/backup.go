@@ -98,9 +98,9 @@ const leaderRetry = 100 * time.Millisecond
 func (s *Service) awaitUpToDate(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, s.limits.LeaderWait)
 	defer cancel()
-	err := s.awaitReadIndex(waiting)
+	err := s.gate.awaitReadIndex(waiting)
 	for errors.Is(err, tidemark.ErrNoLeader) && pause.For(waiting, leaderRetry) {
-		err = s.awaitReadIndex(waiting)
+		err = s.gate.awaitReadIndex(waiting)
 	}
 	switch {
 	case err == nil || ctx.Err() != nil:

@@ -82,12 +82,12 @@ func (s *Service) beginChanges(ctx context.Context, r *ChangesRequest) error {
 		return err
 	}
 	if r.Waits || r.Now {
-		if _, err := s.await(ctx, &r.Consistency); err != nil {
+		if _, err := s.gate.await(ctx, &r.Consistency); err != nil {
 			return err
 		}
 	}
 	if !r.Now {
-		return s.refuseChangesBeyond(ctx, r.From)
+		return s.gate.refuseChangesBeyond(ctx, r.From)
 	}
 	var err error
 	r.From, err = s.store.ChangesEnd()

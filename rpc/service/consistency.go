@@ -43,70 +43,78 @@ type Shown struct {
 	Staleness time.Duration
 }
 
+// readGate holds a read back until this node may answer it, and says which history and position the answer shows.
+type readGate struct {
+	node        Follower
+	store       Store
+	admission   *admission
+	sessionWait time.Duration
+}
+
 // shown describes an answer that was read at an applied index.
-func (s *Service) shown(c *Consistency, applied uint64, age time.Duration) Shown {
+func (g *readGate) shown(c *Consistency, applied uint64, age time.Duration) Shown {
 	return Shown{
-		Position:     tidemark.Position{History: s.store.Applied().History, Index: max(c.Position.Index, applied)},
+		Position:     tidemark.Position{History: g.store.Applied().History, Index: max(c.Position.Index, applied)},
 		AppliedIndex: applied, Staleness: age,
 	}
 }
 
 // await returns when this node may answer a read of the consistency, and how old the answer may
 // be.
-func (s *Service) await(ctx context.Context, c *Consistency) (age time.Duration, err error) {
-	if err := s.refuseHistory(c); err != nil {
+func (g *readGate) await(ctx context.Context, c *Consistency) (age time.Duration, err error) {
+	if err := g.refuseHistory(c); err != nil {
 		return 0, err
 	}
 	switch c.Kind {
 	case Session:
-		age := s.node.Staleness()
-		if err := s.awaitPosition(ctx, c.Position); err != nil {
+		age := g.node.Staleness()
+		if err := g.awaitPosition(ctx, c.Position); err != nil {
 			return 0, err
 		}
-		return age, s.refuseHistory(c) // the node may have learnt the cluster's name while it waited
+		return age, g.refuseHistory(c) // the node may have learnt the cluster's name while it waited
 	case Local:
-		age := s.node.Staleness()
+		age := g.node.Staleness()
 		if c.Bounded && age > c.MaxStaleness {
 			return 0, fmt.Errorf("%w: last heard from a leader %v ago; the bound is %v", tidemark.ErrStale,
 				age.Round(time.Millisecond), c.MaxStaleness)
 		}
 		return age, nil
 	default:
-		if err := s.awaitReadIndex(ctx); err != nil {
+		if err := g.awaitReadIndex(ctx); err != nil {
 			return 0, err
 		}
-		return 0, s.refuseHistory(c)
+		return 0, g.refuseHistory(c)
 	}
 }
 
 // awaitReadIndex waits until this node has applied all that was acknowledged before the call.
-func (s *Service) awaitReadIndex(ctx context.Context) error {
-	if err := s.admission.queue(ctx, s.admission.readIndexes, 1); err != nil {
+func (g *readGate) awaitReadIndex(ctx context.Context) error {
+	if err := g.admission.queue(ctx, g.admission.readIndexes, 1); err != nil {
 		return err
 	}
-	defer s.admission.readIndexes.release(ctx, 1)
-	index, err := s.node.ReadIndex(ctx)
+	defer g.admission.readIndexes.release(ctx, 1)
+	index, err := g.node.ReadIndex(ctx)
 	if err != nil {
 		return err
 	}
-	return s.node.WaitApplied(ctx, index)
+	return g.node.WaitApplied(ctx, index)
 }
 
 // awaitPosition waits until this node has applied the position: up to SessionWait, and never for
 // the last tenth of the caller's time, so that the answer still reaches the caller.
-func (s *Service) awaitPosition(ctx context.Context, position tidemark.Position) error {
+func (g *readGate) awaitPosition(ctx context.Context, position tidemark.Position) error {
 	if plantedSessionForgets() {
 		return nil
 	}
-	wait := s.limits.SessionWait
+	wait := g.sessionWait
 	if deadline, bounded := ctx.Deadline(); bounded {
 		wait = min(wait, time.Until(deadline)*9/10)
 	}
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	err := s.refuseBeyond(waiting, position)
+	err := g.refuseBeyond(waiting, position)
 	if err == nil {
-		err = s.node.WaitApplied(waiting, position.Index)
+		err = g.node.WaitApplied(waiting, position.Index)
 	}
 	switch {
 	case err == nil:

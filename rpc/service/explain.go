@@ -59,7 +59,7 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if r.WithoutContent {
 		e.Message, e.Head = envelopeOf(&e.Message), outlineOf(&e.Head)
 	}
-	e.Shown = s.shown(&Consistency{}, e.Applied, 0)
+	e.Shown = s.gate.shown(&Consistency{}, e.Applied, 0)
 	e.Replicas = replicas(s.node.Status(ctx).Members, e.Index, e.Applied)
 	e.shorten(r.MaxBytes)
 	return e, nil

@@ -58,8 +58,8 @@ func (s *Service) FindUser(ctx context.Context, r FindUserRequest) (found FoundU
 		if found.Next.Silent {
 			token[16] = 1
 		}
-		found.NextPageToken = s.pageToken(name, token)
+		found.NextPageToken = s.gate.pageToken(name, token)
 	}
-	found.Shown = s.shown(c, found.Applied, 0)
+	found.Shown = s.gate.shown(c, found.Applied, 0)
 	return found, nil
 }

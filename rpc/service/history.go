@@ -13,8 +13,8 @@ import (
 // refuseHistory refuses a read that is bound to another history than that of this node's state.
 // In a later epoch of the same cluster, others are ahead of this node. A node that does not know
 // the cluster's name yet refuses nothing.
-func (s *Service) refuseHistory(c *Consistency) error {
-	present := s.store.Applied().History
+func (g *readGate) refuseHistory(c *Consistency) error {
+	present := g.store.Applied().History
 	for _, given := range [...]tidemark.History{c.Position.History, c.listed} {
 		switch {
 		case given.IsZero() || present.IsZero() || given == present:
@@ -29,16 +29,16 @@ func (s *Service) refuseHistory(c *Consistency) error {
 }
 
 // refuseOtherHistory refuses a call that is bound to another history (Call.IfHistoryOf).
-func (s *Service) refuseOtherHistory(ctx context.Context, bound tidemark.Position) error {
-	if bound == (tidemark.Position{}) || s.store == nil {
+func (g *readGate) refuseOtherHistory(ctx context.Context, bound tidemark.Position) error {
+	if bound == (tidemark.Position{}) || g.store == nil {
 		return nil
 	}
-	if s.store.Applied().History.IsZero() {
-		if _, err := s.await(ctx, &Consistency{}); err != nil { // what this node has not applied may name the cluster
+	if g.store.Applied().History.IsZero() {
+		if _, err := g.await(ctx, &Consistency{}); err != nil { // what this node has not applied may name the cluster
 			return err
 		}
 	}
-	if present := s.store.Applied().History; present != bound.History {
+	if present := g.store.Applied().History; present != bound.History {
 		return &tidemark.HistoryError{Given: bound.History, Present: present}
 	}
 	return nil
@@ -46,12 +46,12 @@ func (s *Service) refuseOtherHistory(ctx context.Context, bound tidemark.Positio
 
 // refuseBeyond refuses a position that is not known to be of this node's history, and is after
 // everything that the cluster has: nobody here can have seen it, and no node would ever reach it.
-func (s *Service) refuseBeyond(ctx context.Context, position tidemark.Position) error {
-	applied := s.store.Applied()
+func (g *readGate) refuseBeyond(ctx context.Context, position tidemark.Position) error {
+	applied := g.store.Applied()
 	if position.Index <= applied.Index || !position.History.IsZero() && position.History == applied.History {
 		return nil
 	}
-	if s.isBeyond(ctx, position.Index) {
+	if g.isBeyond(ctx, position.Index) {
 		return &tidemark.HistoryError{Given: position.History, Present: applied.History}
 	}
 	return nil
@@ -59,9 +59,9 @@ func (s *Service) refuseBeyond(ctx context.Context, position tidemark.Position) 
 
 // refuseChangesBeyond is refuseBeyond for a position in the change feed, for which a stream would
 // wait for ever.
-func (s *Service) refuseChangesBeyond(ctx context.Context, from tidemark.ChangePosition) error {
-	applied := s.store.Applied()
-	if from.Index > applied.Index+1 && s.isBeyond(ctx, from.Index-1) {
+func (g *readGate) refuseChangesBeyond(ctx context.Context, from tidemark.ChangePosition) error {
+	applied := g.store.Applied()
+	if from.Index > applied.Index+1 && g.isBeyond(ctx, from.Index-1) {
 		return &tidemark.HistoryError{Present: applied.History}
 	}
 	return nil
@@ -69,7 +69,7 @@ func (s *Service) refuseChangesBeyond(ctx context.Context, from tidemark.ChangeP
 
 // isBeyond reports whether the cluster has nothing with the index yet. Without a leader, only
 // time can tell.
-func (s *Service) isBeyond(ctx context.Context, index uint64) bool {
-	end, err := s.node.ReadIndex(ctx)
+func (g *readGate) isBeyond(ctx context.Context, index uint64) bool {
+	end, err := g.node.ReadIndex(ctx)
 	return err == nil && index > end
 }

@@ -74,9 +74,9 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 		return list, s.refusal(ctx, err)
 	}
 	if n := len(page.Cursors); page.More && n > 0 {
-		list.NextPageToken = s.pageToken(r.name(), r.endOf(&page.Cursors[n-1], &page.Heads[n-1]))
+		list.NextPageToken = s.gate.pageToken(r.name(), r.endOf(&page.Cursors[n-1], &page.Heads[n-1]))
 	}
-	list.Shown = s.shown(&r.Consistency, page.Applied, age)
+	list.Shown = s.gate.shown(&r.Consistency, page.Applied, age)
 	return list, nil
 }
 

@@ -27,8 +27,8 @@ var errNoPageToken = tidemark.Invalid("page_token", "is not a next_page_token of
 
 // pageToken returns the token of the page that begins after after. query must name the listing
 // and everything that decides what is in it.
-func (s *Service) pageToken(query string, after []byte) string {
-	history := s.store.Applied().History
+func (g *readGate) pageToken(query string, after []byte) string {
+	history := g.store.Applied().History
 	if history.IsZero() {
 		return base64.RawURLEncoding.EncodeToString(append(tokenHeader(bareTokenVersion, query), after...))
 	}

@@ -161,9 +161,9 @@ func (s *Service) ListParticipants(ctx context.Context, r *ListParticipantsReque
 		if r.User != "" {
 			end = string(last.Timeline)
 		}
-		list.NextPageToken = s.pageToken(r.name(), []byte(end))
+		list.NextPageToken = s.gate.pageToken(r.name(), []byte(end))
 	}
-	list.Shown = s.shown(&r.Consistency, list.Applied, age)
+	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, nil
 }
 

@@ -109,7 +109,7 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 	if err != nil && !errors.Is(err, errEnough) {
 		return trial, err
 	}
-	trial.Shown = s.shown(&Consistency{}, s.store.Applied().Index, 0)
+	trial.Shown = s.gate.shown(&Consistency{}, s.store.Applied().Index, 0)
 	return trial, nil
 }
 
@@ -131,6 +131,6 @@ func (s *Service) ListPolicies(ctx context.Context, c Consistency) (list PolicyL
 	}
 	list.Policies = slices.DeleteFunc(list.Policies,
 		func(policy tidemark.Policy) bool { return !coversPolicy(p, policy.Prefix) })
-	list.Shown = s.shown(&c, applied, age)
+	list.Shown = s.gate.shown(&c, applied, age)
 	return list, nil
 }

@@ -51,7 +51,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if _, err := s.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline); err != nil {
 		return page, err
 	}
-	if err := s.refuseHistory(&r.Consistency); err != nil {
+	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
 	item := *r.Ack
@@ -122,7 +122,7 @@ func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err 
 			page.Messages[i] = envelopeOf(&page.Messages[i])
 		}
 	}
-	page.Shown = s.shown(&r.Consistency, page.Page.Applied, age)
+	page.Shown = s.gate.shown(&r.Consistency, page.Page.Applied, age)
 	done = true
 	return page, nil
 }
@@ -172,7 +172,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	if r.WithoutContent {
 		m.Message = envelopeOf(&m.Message)
 	}
-	m.Shown = s.shown(&r.Consistency, applied, age)
+	m.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return m, nil
 }
 

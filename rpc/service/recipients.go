@@ -75,8 +75,8 @@ func (s *Service) ListRecipients(ctx context.Context, r *ListRecipientsRequest) 
 		return list, err
 	}
 	if n := len(list.Inboxes); list.More && n > 0 {
-		list.NextPageToken = s.pageToken(r.name(), []byte(list.Inboxes[n-1]))
+		list.NextPageToken = s.gate.pageToken(r.name(), []byte(list.Inboxes[n-1]))
 	}
-	list.Shown = s.shown(&r.Consistency, list.Applied, age)
+	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, nil
 }

@@ -89,6 +89,7 @@ type Service struct {
 	followers followers
 	drainage  drainage
 	faults    *faults
+	gate      *readGate
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -134,6 +135,7 @@ func (s *Service) makeParts() {
 	o := &s.options
 	s.admission = newAdmission(s.limits, s.meter)
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
+	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
 }
 
 // Limits returns the limits in force.
@@ -196,7 +198,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		cancel()
 		s.admission.leaveCall(ctx, c.Bytes)
 	}
-	if err := s.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
+	if err := s.gate.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
 		end(err)
 		return nil, nil, err
 	}
@@ -224,7 +226,7 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 		s.faults.checkCorrupt(err)
 		s.admission.streams.release(ctx, 1)
 	}
-	if err := s.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
+	if err := s.gate.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
 		end(err)
 		return nil, err
 	}

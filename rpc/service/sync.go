@@ -58,7 +58,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	if err != nil {
 		return page, err
 	}
-	if err := s.refuseHistory(&r.Consistency); err != nil {
+	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
 	if failed, err = failDiverged(sight, r, failed); err != nil {
@@ -180,7 +180,7 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 		}
 	}
 	page.History = s.store.Applied().History
-	page.Shown = s.shown(&r.Consistency, page.SyncPage.Applied, age)
+	page.Shown = s.gate.shown(&r.Consistency, page.SyncPage.Applied, age)
 	done = true
 	return page, nil
 }
@@ -194,7 +194,7 @@ func (s *Service) takePositions(ctx context.Context, r *SyncRequest, p *access.P
 		return "", err
 	}
 	if n := len(page.Heads); page.More && n > 0 {
-		next = s.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
+		next = s.gate.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
 	}
 	r.Positions = make([]query.SyncPosition, len(page.Cursors))
 	for i := range page.Cursors {

@@ -39,7 +39,7 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 	if r.WithoutContent {
 		t.Head = outlineOf(&t.Head)
 	}
-	t.Shown = s.shown(&r.Consistency, applied, age)
+	t.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return t, nil
 }
 
@@ -101,7 +101,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	var applied uint64
 	if r.CountOnly {
 		list.Count, applied, err = visible.count(ctx)
-		list.Shown = s.shown(&r.Consistency, applied, age)
+		list.Shown = s.gate.shown(&r.Consistency, applied, age)
 		return list, err
 	}
 	page, ranks, err := visible.ranked(ctx, r.Order, after, r.PageSize)
@@ -120,8 +120,8 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 		}
 	}
 	if n := len(list.Timelines); n > 0 && (page.More || n < len(page.Timelines)) {
-		list.NextPageToken = s.pageToken(r.name(), r.Order.encode(ranks[n-1]))
+		list.NextPageToken = s.gate.pageToken(r.name(), r.Order.encode(ranks[n-1]))
 	}
-	list.Shown = s.shown(&r.Consistency, page.Applied, age)
+	list.Shown = s.gate.shown(&r.Consistency, page.Applied, age)
 	return list, nil
 }

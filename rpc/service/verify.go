@@ -41,6 +41,6 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 	if v.Comparison, v.Head, applied, err = s.sight(p, tidemark.VerbRead).Compare(r.Timeline, r.Points); err != nil {
 		return v, s.refusal(ctx, err)
 	}
-	v.Shown = s.shown(&r.Consistency, applied, age)
+	v.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return v, nil
 }
