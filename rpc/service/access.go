@@ -13,19 +13,6 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-// errNobody refuses anonymous callers what only a principal may do. Otherwise anybody could make a key that
-// outlasts the move to a secure cluster.
-var errNobody = fmt.Errorf("%w: this call needs TLS and a principal", tidemark.ErrUnauthenticated)
-
-// authorizeAdmin returns the caller if it is a principal with the verb admin.
-func (s *Service) authorizeAdmin(ctx context.Context) (*authn.Caller, error) {
-	caller := authn.CallerOf(ctx)
-	if s.options.Auth == nil || caller == nil || caller.Method == authn.Anonymous {
-		return nil, errNobody
-	}
-	return caller, s.authorize(ctx, onCluster(tidemark.VerbAdmin))
-}
-
 // AccessChanged is the outcome of ChangeAccess.
 type AccessChanged struct {
 	// Unconfirmed are the members that have not said that the change is in force on them.
@@ -36,7 +23,7 @@ type AccessChanged struct {
 // ChangeAccess changes who may do what. It returns when the change is in force on all members that the leader
 // reaches, or confirmWait has passed. After a revocation of credentials it also waits until new ones are accepted.
 func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (changed AccessChanged, err error) {
-	caller, err := s.authorizeAdmin(ctx)
+	caller, err := s.guard.authorizeAdmin(ctx)
 	if err != nil {
 		return changed, err
 	}
@@ -149,7 +136,7 @@ type AccessList struct {
 
 // ListAccess returns one page of access records, in byte order of their owners.
 func (s *Service) ListAccess(ctx context.Context, r *ListAccessRequest) (list AccessList, err error) {
-	if _, err := s.authorizeAdmin(ctx); err != nil {
+	if _, err := s.guard.authorizeAdmin(ctx); err != nil {
 		return list, err
 	}
 	prefix := access.Prefix(r.Kind, r.Owner)
@@ -157,7 +144,7 @@ func (s *Service) ListAccess(ctx context.Context, r *ListAccessRequest) (list Ac
 	if err != nil {
 		return list, err
 	}
-	_, age, err := s.awaitAllowed(ctx, &r.Consistency, onCluster(tidemark.VerbAdmin))
+	_, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, onCluster(tidemark.VerbAdmin))
 	if err != nil {
 		return list, err
 	}
@@ -190,7 +177,7 @@ type Identity struct {
 
 // WhoAmI returns who this node takes the caller for.
 func (s *Service) WhoAmI(ctx context.Context) (Identity, error) {
-	p, err := s.permissions(ctx)
+	p, err := s.guard.permissions(ctx)
 	if err != nil {
 		return Identity{}, err
 	}
@@ -242,12 +229,12 @@ func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err err
 			return d, err
 		}
 	}
-	p, _, err := s.awaitAllowed(ctx, &Consistency{}, anybody)
+	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, anybody)
 	if err != nil {
 		return d, err
 	}
 	if r.Principal != "" && r.Principal != p.Principal() {
-		if _, err := s.authorizeAdmin(ctx); err != nil {
+		if _, err := s.guard.authorizeAdmin(ctx); err != nil {
 			return d, err
 		}
 		if err := r.Principal.Validate("principal"); err != nil {

@@ -40,7 +40,7 @@ func (s *Service) prepareAppend(ctx context.Context, a *fsm.Append) error {
 	if err := validateAppend(a); err != nil {
 		return err
 	}
-	if err := s.authorize(ctx, appends(a)); err != nil {
+	if err := s.guard.authorize(ctx, appends(a)); err != nil {
 		return err
 	}
 	if !needsFanOut(a) {
@@ -76,7 +76,7 @@ func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None(
 func (s *Service) appended(ctx context.Context, given any, took time.Duration) (fsm.AppendResult, error) {
 	result, err := resultAs[fsm.AppendResult](given)
 	if err == nil {
-		err = s.counted(ctx, result.Err)
+		err = s.guard.counted(ctx, result.Err)
 	}
 	if err != nil {
 		return result, err

@@ -142,7 +142,7 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		err = Within("append", validateAppend(received.Append))
 	}
 	if err == nil {
-		if err = Within("append", a.service.authorize(a.ctx, appends(received.Append))); err != nil && !IsFinal(err) {
+		if err = Within("append", a.service.guard.authorize(a.ctx, appends(received.Append))); err != nil && !IsFinal(err) {
 			return a.endAfter(err)
 		}
 	}
@@ -273,7 +273,7 @@ func (a *appendStream) clamp(bytes int64) int64 { return min(bytes, a.service.li
 func (a *appendStream) answer() error {
 	patience := time.NewTimer(a.service.limits.CallTimeout)
 	defer patience.Stop()
-	for recheck := a.service.rechecks(); ; {
+	for recheck := a.service.guard.rechecks(); ; {
 		if len(a.queue) == 0 {
 			if err := a.flush(); err != nil {
 				return err
@@ -289,7 +289,7 @@ func (a *appendStream) answer() error {
 			}
 		case <-recheck:
 			// The receiver ends a busy stream in its place. Here, it may have proposed more.
-			if _, err := a.service.permissions(a.ctx); err != nil && len(a.queue) == 0 {
+			if _, err := a.service.guard.permissions(a.ctx); err != nil && len(a.queue) == 0 {
 				return errors.Join(tidemark.ErrOutcomeUnknown, err)
 			}
 		case <-a.service.stopping:

@@ -24,7 +24,7 @@ func (s *Service) admitAudit(ctx context.Context, id string) error {
 	if n := len(id); n == 0 || n > maxAuditIDBytes {
 		return tidemark.Invalid("audit_id", "has %d bytes; limit is 1 to %d bytes", n, maxAuditIDBytes)
 	}
-	return s.authorize(ctx, onCluster(tidemark.VerbAudit))
+	return s.guard.authorize(ctx, onCluster(tidemark.VerbAudit))
 }
 
 // ArmAudit has this node pin its state after a log entry that it has not applied yet.

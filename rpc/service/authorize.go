@@ -17,17 +17,25 @@ import (
 // before each thing that it takes or sends.
 const recheckInterval = 500 * time.Millisecond
 
+// guard applies the rules of rules.go to the caller of a context.
+type guard struct {
+	// auth is nil if everybody may do everything.
+	auth  *authn.Authenticator
+	store Store
+	gate  *readGate
+}
+
 // rechecks returns a channel that tells a stream when to ask again, or nil without authentication.
-func (s *Service) rechecks() <-chan time.Time {
-	if s.options.Auth == nil {
+func (g *guard) rechecks() <-chan time.Time {
+	if g.auth == nil {
 		return nil
 	}
 	return time.Tick(recheckInterval)
 }
 
 // permissions returns what the caller may do now. A call whose door has authenticated nobody may do nothing.
-func (s *Service) permissions(ctx context.Context) (*access.Permissions, error) {
-	if s.options.Auth == nil {
+func (g *guard) permissions(ctx context.Context) (*access.Permissions, error) {
+	if g.auth == nil {
 		return access.Unrestricted, nil
 	}
 	caller := authn.CallerOf(ctx)
@@ -39,38 +47,38 @@ func (s *Service) permissions(ctx context.Context) (*access.Permissions, error) 
 
 // authorize applies a rule of rules.go to the caller. Every method of Service that a door calls goes through
 // here.
-func (s *Service) authorize(ctx context.Context, allowed rule) error {
-	p, err := s.permissions(ctx)
+func (g *guard) authorize(ctx context.Context, allowed rule) error {
+	p, err := g.permissions(ctx)
 	if err != nil {
 		return err
 	}
-	return s.refusal(ctx, allowed(p))
+	return g.refusal(ctx, allowed(p))
 }
 
 // refusal counts a denied call, and returns what its caller is told. Other errors pass unchanged.
-func (s *Service) refusal(ctx context.Context, err error) error {
-	if err == nil || s.options.Auth == nil || !errors.Is(err, tidemark.ErrPermissionDenied) {
+func (g *guard) refusal(ctx context.Context, err error) error {
+	if err == nil || g.auth == nil || !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
 	}
-	return s.options.Auth.Doubt(s.counted(ctx, err))
+	return g.auth.Doubt(g.counted(ctx, err))
 }
 
 // counted is refusal for an error of the state machine, which is certain.
-func (s *Service) counted(ctx context.Context, err error) error {
-	if err != nil && s.options.Auth != nil && errors.Is(err, tidemark.ErrPermissionDenied) {
+func (g *guard) counted(ctx context.Context, err error) error {
+	if err != nil && g.auth != nil && errors.Is(err, tidemark.ErrPermissionDenied) {
 		caller := authn.CallerOf(ctx)
-		s.options.Auth.Refusals.Add(authn.Denied, caller.From, fmt.Errorf("%s: %w", caller.Who(), err))
+		g.auth.Refusals.Add(authn.Denied, caller.From, fmt.Errorf("%s: %w", caller.Who(), err))
 	}
 	return err
 }
 
 // sight returns the store for a call that needs one of the verbs. Where the permissions lack them, it shows only what
 // the caller may see as a participant. Pass its errors through refusal.
-func (s *Service) sight(p *access.Permissions, verbs tidemark.Verbs) query.Sight {
+func (g *guard) sight(p *access.Permissions, verbs tidemark.Verbs) query.Sight {
 	if !p.MayParticipate() {
-		return s.store
+		return g.store
 	}
-	return s.store.SeenBy(query.Viewer{
+	return g.store.SeenBy(query.Viewer{
 		User:    p.Principal(),
 		Limited: func(id tidemark.TimelineID) bool { return p.On(id)&verbs == 0 },
 	})
@@ -78,32 +86,32 @@ func (s *Service) sight(p *access.Permissions, verbs tidemark.Verbs) query.Sight
 
 // awaitAllowed is await for a read that needs a permission. It asks again after the wait, so the read obeys
 // every change of access that its consistency shows.
-func (s *Service) awaitAllowed(
+func (g *guard) awaitAllowed(
 	ctx context.Context, c *Consistency, allowed rule,
 ) (p *access.Permissions, age time.Duration, err error) {
-	before, err := s.permissions(ctx)
+	before, err := g.permissions(ctx)
 	if err == nil {
-		err = s.refusal(ctx, allowed(before))
+		err = g.refusal(ctx, allowed(before))
 	}
 	if err == nil {
-		age, err = s.gate.await(ctx, c)
+		age, err = g.gate.await(ctx, c)
 	}
 	if err == nil {
-		p, err = s.permissions(ctx)
+		p, err = g.permissions(ctx)
 	}
 	if err == nil && p != before {
-		err = s.refusal(ctx, allowed(p))
+		err = g.refusal(ctx, allowed(p))
 	}
 	return p, age, err
 }
 
 // authorizeBatch adds to errs why the caller may not append an item. It refuses an atomic batch that has one.
-func (s *Service) authorizeBatch(ctx context.Context, b *Batch, errs []error) error {
+func (g *guard) authorizeBatch(ctx context.Context, b *Batch, errs []error) error {
 	for i := range b.Items {
 		if errs[i] != nil {
 			continue
 		}
-		if err := s.authorize(ctx, appends(&b.Items[i])); err != nil {
+		if err := g.authorize(ctx, appends(&b.Items[i])); err != nil {
 			if errs[i] = Within(fmt.Sprintf("items[%d]", i), err); b.Atomic || !IsFinal(err) {
 				return errs[i]
 			}
@@ -114,14 +122,14 @@ func (s *Service) authorizeBatch(ctx context.Context, b *Batch, errs []error) er
 
 // authorizeAcks takes the items that the caller may not acknowledge out of a partial Ack, and returns them. It
 // refuses any other Ack that has one.
-func (s *Service) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark.TimelineError, err error) {
-	p, err := s.permissions(ctx)
+func (g *guard) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark.TimelineError, err error) {
+	p, err := g.permissions(ctx)
 	if err != nil || p == access.Unrestricted {
 		return nil, err
 	}
 	allowed := make([]fsm.AckItem, 0, len(a.Items))
 	for _, item := range a.Items {
-		err := s.refusal(ctx, needCursor(p, a.Reader, item.Timeline))
+		err := g.refusal(ctx, needCursor(p, a.Reader, item.Timeline))
 		switch denied, ok := errors.AsType[*tidemark.TimelineError](err); {
 		case err == nil:
 			item.Participant = p.On(item.Timeline)&(tidemark.VerbAck|tidemark.VerbAckAny) == 0
@@ -141,17 +149,17 @@ func (s *Service) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark
 // listed never change, so the answer still holds when the revision is applied.
 //
 // The state machine judges a participant. It must not learn here whether a message exists.
-func (s *Service) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
+func (g *guard) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 	id := c.Draft.Timeline
-	p, err := s.permissions(ctx)
+	p, err := g.permissions(ctx)
 	asAnybody := err == nil && p.On(id).Has(tidemark.VerbAppendAs)
 	if err != nil || p == access.Unrestricted || c.Redact && (c.Participant || asAnybody) {
 		return err
 	}
-	if _, err := s.gate.await(ctx, &Consistency{}); err != nil {
+	if _, err := g.gate.await(ctx, &Consistency{}); err != nil {
 		return err
 	}
-	target, _, err := s.store.Get(id, c.SeqID)
+	target, _, err := g.store.Get(id, c.SeqID)
 	gone := errors.Is(err, tidemark.ErrTimelineNotFound) || errors.Is(err, tidemark.ErrMessageNotFound)
 	switch {
 	case c.Participant && (gone || err == nil && !p.Principal().Owns(target.Sender)):
@@ -165,50 +173,86 @@ func (s *Service) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 		if c.Participant = c.Redact && p.AsParticipant(id).Has(tidemark.VerbRevise); c.Participant {
 			return nil // it may be a moderator
 		}
-		return s.refusal(ctx, err)
+		return g.refusal(ctx, err)
 	}
 	if c.Redact {
 		return nil
 	}
-	listed, err := s.store.ListedInboxes(id, c.SeqID)
+	listed, err := g.store.ListedInboxes(id, c.SeqID)
 	if err != nil {
 		return err
 	}
-	return s.refusal(ctx, needToEditIn(p, listed, target.Sender))
+	return g.refusal(ctx, needToEditIn(p, listed, target.Sender))
 }
 
 // authorizeMember lets a node ask for its own membership, and those with the verb member for anybody's.
-func (s *Service) authorizeMember(ctx context.Context, id string) error {
+func (g *guard) authorizeMember(ctx context.Context, id string) error {
 	if caller := authn.CallerOf(ctx); caller != nil && caller.Method == authn.Joiner && caller.Name == id {
-		return s.authorize(ctx, anybody)
+		return g.authorize(ctx, anybody)
 	}
-	return s.authorize(ctx, onCluster(tidemark.VerbMember))
+	return g.authorize(ctx, onCluster(tidemark.VerbMember))
 }
 
 // authorizeBeforeAck is authorize for a read that acknowledges first. It also refuses a timeline in which the caller is
 // no participant, because after the acknowledgement the call could only report an unknown outcome.
-func (s *Service) authorizeBeforeAck(
+func (g *guard) authorizeBeforeAck(
 	ctx context.Context, c *Consistency, allowed rule, timelines ...tidemark.TimelineID,
 ) (query.Sight, error) {
-	p, err := s.permissions(ctx)
+	p, err := g.permissions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.refusal(ctx, allowed(p)); err != nil || !p.MayParticipate() {
-		return s.store, err
+	if err := g.refusal(ctx, allowed(p)); err != nil || !p.MayParticipate() {
+		return g.store, err
 	}
-	sight := s.sight(p, tidemark.VerbRead)
-	return sight, s.certainly(ctx, c, func() error { return sight.Sees(timelines) })
+	sight := g.sight(p, tidemark.VerbRead)
+	return sight, g.certainly(ctx, c, func() error { return sight.Sees(timelines) })
 }
 
 // certainly returns the error of a check of participants. Before it believes a refusal, it waits for the consistency:
 // this node may not have applied the join yet.
-func (s *Service) certainly(ctx context.Context, c *Consistency, check func() error) error {
+func (g *guard) certainly(ctx context.Context, c *Consistency, check func() error) error {
 	if err := check(); !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
 	}
-	if _, err := s.gate.await(ctx, c); err != nil {
+	if _, err := g.gate.await(ctx, c); err != nil {
 		return err
 	}
-	return s.refusal(ctx, check())
+	return g.refusal(ctx, check())
 }
+
+// authorizeAdmin returns the caller if it is a principal with the verb admin.
+func (g *guard) authorizeAdmin(ctx context.Context) (*authn.Caller, error) {
+	caller := authn.CallerOf(ctx)
+	if g.auth == nil || caller == nil || caller.Method == authn.Anonymous {
+		return nil, errNobody
+	}
+	return caller, g.authorize(ctx, onCluster(tidemark.VerbAdmin))
+}
+
+func (g *guard) allows(ctx context.Context, allowed rule) bool {
+	p, err := g.permissions(ctx)
+	return err == nil && allowed(p) == nil
+}
+
+// needWriter refuses the timelines in which the caller may append only as a participant, and is none who may write.
+func (g *guard) needWriter(p *access.Permissions, timelines []tidemark.TimelineID) error {
+	for _, id := range timelines {
+		if p.On(id).Has(tidemark.VerbAppend) {
+			continue
+		}
+		participant, _, err := g.store.Participant(id, p.Principal())
+		if err != nil {
+			return err
+		}
+		if participant.Role < tidemark.Writer {
+			refusal := lacks(tidemark.VerbAppend, "as a participant who may write")
+			return &tidemark.TimelineError{Timeline: id, Err: refusal}
+		}
+	}
+	return nil
+}
+
+// errNobody refuses anonymous callers what only a principal may do. Otherwise anybody could make a key that
+// outlasts the move to a secure cluster.
+var errNobody = fmt.Errorf("%w: this call needs TLS and a principal", tidemark.ErrUnauthenticated)

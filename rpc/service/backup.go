@@ -55,7 +55,7 @@ func (s *Service) RestorePoint() time.Time {
 func (s *Service) backUp(ctx context.Context, after *tidemark.Position, stale bool, send func([]byte) error) error {
 	began := time.Now()
 	allowed := onCluster(tidemark.VerbBackup)
-	if err := s.authorize(ctx, allowed); err != nil {
+	if err := s.guard.authorize(ctx, allowed); err != nil {
 		return err
 	}
 	detail := "full"
@@ -70,7 +70,7 @@ func (s *Service) backUp(ctx context.Context, after *tidemark.Position, stale bo
 		}
 		s.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
 		sent, err := s.runBackup(ctx, after, func(chunk []byte) error {
-			if err := s.authorize(ctx, allowed); err != nil {
+			if err := s.guard.authorize(ctx, allowed); err != nil {
 				return err
 			}
 			return send(chunk)

@@ -39,7 +39,7 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 	if err != nil {
 		return BatchResult{}, err
 	}
-	if err := s.authorizeBatch(ctx, b, errs); err != nil {
+	if err := s.guard.authorizeBatch(ctx, b, errs); err != nil {
 		return BatchResult{}, err
 	}
 	var command []byte
@@ -123,7 +123,7 @@ func (s *Service) appendAtomic(ctx context.Context, command []byte) (result Batc
 	}
 	for i := range result.Results {
 		one := &result.Results[i]
-		one.Err = s.counted(ctx, one.Err)
+		one.Err = s.guard.counted(ctx, one.Err)
 		if one.Err == nil && w.Result.Err != nil {
 			one.Err = tidemark.ErrBatchAborted
 		}

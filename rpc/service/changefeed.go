@@ -51,7 +51,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 			return err
 		}
 	}
-	if err := s.authorize(ctx, followsChanges(r.Prefix, r.WithoutContent)); err != nil {
+	if err := s.guard.authorize(ctx, followsChanges(r.Prefix, r.WithoutContent)); err != nil {
 		return err
 	}
 	ctx, end := s.Follow(ctx)
@@ -155,7 +155,7 @@ func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error
 		}
 	}
 	verbs := either(tidemark.VerbChanges, f.withoutContent)
-	return f.service.authorize(ctx, func(p *access.Permissions) error {
+	return f.service.guard.authorize(ctx, func(p *access.Permissions) error {
 		if p != f.permissions {
 			f.permissions = p
 			f.exceptions = p.Exceptions(tidemark.VerbRead|tidemark.VerbChanges, f.next.Prefix)

@@ -51,7 +51,7 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 	if len(failed) > 0 && !a.Partial {
 		return Acked{}, failed[0].Err
 	}
-	denied, err := s.authorizeAcks(ctx, &a)
+	denied, err := s.guard.authorizeAcks(ctx, &a)
 	if err != nil {
 		return Acked{}, err
 	}
@@ -71,7 +71,7 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 	return onLeader(ctx, s, func(ctx context.Context) (Acked, error) {
 		w, err := propose[fsm.AckResult](ctx, s, a.Encode())
 		if err == nil {
-			err = s.counted(ctx, w.Result.Err)
+			err = s.guard.counted(ctx, w.Result.Err)
 		}
 		if err != nil {
 			return Acked{}, err
@@ -173,7 +173,7 @@ func (s *Service) DeleteCursors(
 	if err := validateTimelines("timelines", r.Timelines); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, r.allowed); err != nil {
+	if err := s.guard.authorize(ctx, r.allowed); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelIdleCursors); err != nil {

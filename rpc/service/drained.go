@@ -60,7 +60,7 @@ type DrainRequest struct {
 // streams it has ended. If it fails, the node is not drained. The error wraps tidemark.ErrMemberNotReady if the
 // other voters could not go on without it.
 func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int, err error) {
-	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return 0, err
 	}
 	if r.NodeID != s.nodeID {

@@ -19,7 +19,7 @@ type Eraser interface {
 // MarkErasure adds an entry without effect to the log, and returns an index behind every acknowledged write. begins
 // has the audit trail record it.
 func (s *Service) MarkErasure(ctx context.Context, begins bool) (index uint64, err error) {
-	if err := s.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return 0, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (index uint64, err error) {
@@ -39,7 +39,7 @@ func (s *Service) MarkErasure(ctx context.Context, begins bool) (index uint64, e
 
 // Erase has this node erase what was removed before an index that MarkErasure has returned.
 func (s *Service) Erase(ctx context.Context, before uint64) (cluster.Erasure, error) {
-	if err := s.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return cluster.Erasure{}, err
 	}
 	switch applied := s.store.Applied().Index; {

@@ -45,13 +45,13 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err := r.validate(); err != nil {
 		return e, err
 	}
-	p, _, err := s.awaitAllowed(ctx, &Consistency{}, sees(r.Timeline, r.WithoutContent))
+	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return e, err
 	}
-	sight := s.sight(p, either(tidemark.VerbRead, r.WithoutContent))
+	sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent))
 	if e.Explained, err = sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
-		return e, s.refusal(ctx, err)
+		return e, s.guard.refusal(ctx, err)
 	}
 	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
 		return p.On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0

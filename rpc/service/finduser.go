@@ -45,7 +45,7 @@ func (s *Service) FindUser(ctx context.Context, r FindUserRequest) (found FoundU
 			Silent: token[16] == 1,
 		}
 	}
-	if _, _, err := s.awaitAllowed(ctx, c, onCluster(tidemark.VerbAdmin)); err != nil {
+	if _, _, err := s.guard.awaitAllowed(ctx, c, onCluster(tidemark.VerbAdmin)); err != nil {
 		return found, err
 	}
 	if found.TracePage, err = s.store.Traces(r.User, from); err != nil {

@@ -17,7 +17,7 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if err := s.validateImport(c); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, writes(tidemark.VerbImport, c.Timeline)); err != nil {
+	if err := s.guard.authorize(ctx, writes(tidemark.VerbImport, c.Timeline)); err != nil {
 		return w, err
 	}
 	encoded, limit := c.Encode(), raftlog.MaxEntryBytes-entryOverhead

@@ -48,11 +48,11 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	if err != nil {
 		return list, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return list, err
 	}
-	page, sight := &list.CursorPage, s.sight(p, either(tidemark.VerbRead, r.Reader == ""))
+	page, sight := &list.CursorPage, s.guard.sight(p, either(tidemark.VerbRead, r.Reader == ""))
 	switch {
 	case r.CountOnly:
 		list.Count, page.Applied, err = sight.CountCursors(r.Timeline, r.ReadAtLeast)
@@ -71,7 +71,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 		err = list.addPreviews(sight, r)
 	}
 	if err != nil {
-		return list, s.refusal(ctx, err)
+		return list, s.guard.refusal(ctx, err)
 	}
 	if n := len(page.Cursors); page.More && n > 0 {
 		list.NextPageToken = s.gate.pageToken(r.name(), r.endOf(&page.Cursors[n-1], &page.Heads[n-1]))

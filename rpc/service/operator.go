@@ -37,7 +37,7 @@ func (s *Service) AddMember(ctx context.Context, m NewMember) ([]cluster.Member,
 	if err := validateAddress(m.RaftAddress); err != nil {
 		return nil, err
 	}
-	if err := s.authorizeMember(ctx, m.ID); err != nil {
+	if err := s.guard.authorizeMember(ctx, m.ID); err != nil {
 		return nil, err
 	}
 	return s.changeMembers(ctx, "member.add", m.ID+" at "+m.RaftAddress,
@@ -49,7 +49,7 @@ func (s *Service) RemoveMember(ctx context.Context, id string) ([]cluster.Member
 	if err := validateNodeID(id); err != nil {
 		return nil, err
 	}
-	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return nil, err
 	}
 	return s.changeMembers(ctx, "member.remove", id, func(ctx context.Context) error {
@@ -63,7 +63,7 @@ func (s *Service) PromoteMember(ctx context.Context, id string) ([]cluster.Membe
 	if err := validateNodeID(id); err != nil {
 		return nil, err
 	}
-	if err := s.authorizeMember(ctx, id); err != nil {
+	if err := s.guard.authorizeMember(ctx, id); err != nil {
 		return nil, err
 	}
 	return s.changeMembers(ctx, "member.promote", id,
@@ -89,7 +89,7 @@ func (s *Service) TransferLeadership(ctx context.Context, id string) (leader str
 			return "", err
 		}
 	}
-	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return "", err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (leader string, err error) {
@@ -112,7 +112,7 @@ type ClockReset struct {
 
 // ResetClock sets the cluster clock to the median of the voters' wall clocks.
 func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
-	if err := s.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return ClockReset{}, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (r ClockReset, err error) {
@@ -129,7 +129,7 @@ func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
 
 // TakeSnapshot makes this node's state durable and shortens its log.
 func (s *Service) TakeSnapshot(ctx context.Context) (index, term uint64, err error) {
-	if err := s.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
+	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return 0, 0, err
 	}
 	return s.node.TakeSnapshot(ctx)

@@ -23,7 +23,7 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err := prepareParticipants(c); err != nil {
 		return set, err
 	}
-	err = s.authorize(ctx, func(p *access.Permissions) error {
+	err = s.guard.authorize(ctx, func(p *access.Permissions) error {
 		set.Left = leaves(p, &c.Change) && !p.On(c.Timeline).Has(tidemark.VerbRecipients)
 		return setsParticipants(p, c, set.Left)
 	})
@@ -45,7 +45,7 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.SetParticipantsResult](ctx, s, c.Encode()); err == nil {
-			err = s.counted(ctx, w.Result.Err)
+			err = s.guard.counted(ctx, w.Result.Err)
 		}
 		return w, err
 	})
@@ -142,18 +142,18 @@ func (s *Service) ListParticipants(ctx context.Context, r *ListParticipantsReque
 	if err != nil {
 		return list, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return list, err
 	}
 	if r.User != "" {
 		list.ParticipantPage, err = s.participations(ctx, p, r.User, after, r.PageSize)
 	} else {
-		sight := s.sight(p, rosterVerbs)
+		sight := s.guard.sight(p, rosterVerbs)
 		list.ParticipantPage, err = sight.Participants(r.Timeline, tidemark.Principal(after), r.PageSize)
 	}
 	if err != nil {
-		return list, s.refusal(ctx, err)
+		return list, s.guard.refusal(ctx, err)
 	}
 	if list.More {
 		last := &list.Participants[len(list.Participants)-1]

@@ -19,7 +19,7 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if err := Within("policy", p.Validate()); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, setsPolicy(p.Prefix)); err != nil {
+	if err := s.guard.authorize(ctx, setsPolicy(p.Prefix)); err != nil {
 		return w, err
 	}
 	level := fsm.LevelPolicies
@@ -82,7 +82,7 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 	if err := Within("policy", p.Validate()); err != nil {
 		return trial, err
 	}
-	if _, _, err := s.awaitAllowed(ctx, &Consistency{}, setsPolicy(p.Prefix)); err != nil {
+	if _, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, setsPolicy(p.Prefix)); err != nil {
 		return trial, err
 	}
 	err = query.EachTimeline(s.store, p.Prefix, func(id tidemark.TimelineID) error {
@@ -121,7 +121,7 @@ type PolicyList struct {
 
 // ListPolicies returns the retention policies that the caller may set, in byte order of their prefixes.
 func (s *Service) ListPolicies(ctx context.Context, c Consistency) (list PolicyList, err error) {
-	p, age, err := s.awaitAllowed(ctx, &c, anybody)
+	p, age, err := s.guard.awaitAllowed(ctx, &c, anybody)
 	if err != nil {
 		return list, err
 	}

@@ -48,7 +48,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if r.Ack == nil {
 		return s.readPage(ctx, r)
 	}
-	if _, err := s.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline); err != nil {
+	if _, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline); err != nil {
 		return page, err
 	}
 	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
@@ -88,7 +88,7 @@ func (r *ReadRequest) validate() error {
 
 // readPage reads one page at its consistency.
 func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err error) {
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
@@ -112,9 +112,9 @@ func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err 
 			release()
 		}
 	}
-	sight := s.sight(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
+	sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
 	if page.Page, err = sight.Read(r.Range); err != nil {
-		return page, s.refusal(ctx, err)
+		return page, s.guard.refusal(ctx, err)
 	}
 	if r.WithoutContent {
 		page.Head, page.PreviousDigest = outlineOf(&page.Head), tidemark.Digest{}
@@ -156,18 +156,18 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	if err != nil {
 		return m, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return m, err
 	}
 	var applied uint64
-	if sight := s.sight(p, either(tidemark.VerbRead, r.WithoutContent)); r.ID != "" {
+	if sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent)); r.ID != "" {
 		m.Message, applied, err = sight.GetByID(r.Timeline, r.ID)
 	} else {
 		m.Message, applied, err = sight.Get(r.Timeline, r.SeqID)
 	}
 	if err != nil {
-		return m, s.refusal(ctx, err)
+		return m, s.guard.refusal(ctx, err)
 	}
 	if r.WithoutContent {
 		m.Message = envelopeOf(&m.Message)

@@ -18,7 +18,7 @@ func (s *Service) SetRecipients(
 	if err := command.Change.Validate(command.Timeline); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, setsRecipients(command)); err != nil {
+	if err := s.guard.authorize(ctx, setsRecipients(command)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelFanOut); err != nil {
@@ -67,7 +67,7 @@ func (s *Service) ListRecipients(ctx context.Context, r *ListRecipientsRequest) 
 	if err != nil {
 		return list, err
 	}
-	_, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	_, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return list, err
 	}

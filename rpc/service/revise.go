@@ -15,14 +15,14 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if command.SeqID == 0 {
 		return w, tidemark.Invalid("seq_id", "must not be 0")
 	}
-	if err := s.authorize(ctx, revises(command)); err != nil {
+	if err := s.guard.authorize(ctx, revises(command)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelRevisions); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
-		if err := s.authorizeTarget(ctx, command); err != nil {
+		if err := s.guard.authorizeTarget(ctx, command); err != nil {
 			return w, err
 		}
 		// The revision reaches the inboxes that the message was delivered to, or the present recipients.
@@ -40,7 +40,7 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
 		if w, err = propose[fsm.ReviseResult](ctx, s, command.Encode()); err == nil {
-			err = erasureError(command.Draft.Timeline, s.counted(ctx, w.Result.Err))
+			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, w.Result.Err))
 		}
 		return w, err
 	})

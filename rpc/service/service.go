@@ -90,6 +90,7 @@ type Service struct {
 	drainage  drainage
 	faults    *faults
 	gate      *readGate
+	guard     *guard
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -136,6 +137,7 @@ func (s *Service) makeParts() {
 	s.admission = newAdmission(s.limits, s.meter)
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
+	s.guard = &guard{auth: o.Auth, store: s.store, gate: s.gate}
 }
 
 // Limits returns the limits in force.
@@ -174,7 +176,7 @@ type Call struct {
 // a success the call runs with the returned context, and end must follow with its error,
 // before the caller gets the answer.
 func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end func(error), err error) {
-	if err := s.authorize(ctx, anybody); err != nil {
+	if err := s.guard.authorize(ctx, anybody); err != nil {
 		return nil, nil, err
 	}
 	if s.store == nil && !c.Always {
@@ -207,7 +209,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 
 // BeginStream is Begin for a stream, which has no deadline but its client's.
 func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err error) {
-	if err := s.authorize(ctx, anybody); err != nil {
+	if err := s.guard.authorize(ctx, anybody); err != nil {
 		return nil, err
 	}
 	if err := s.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {

@@ -46,25 +46,7 @@ func (s *Service) AdmitSignal(ctx context.Context, signal *Signal) error {
 	if err != nil || !p.MayParticipate() {
 		return err
 	}
-	return s.certainly(ctx, &Consistency{}, func() error { return s.needWriter(p, signal.Timelines) })
-}
-
-// needWriter refuses the timelines in which the caller may append only as a participant, and is none who may write.
-func (s *Service) needWriter(p *access.Permissions, timelines []tidemark.TimelineID) error {
-	for _, id := range timelines {
-		if p.On(id).Has(tidemark.VerbAppend) {
-			continue
-		}
-		participant, _, err := s.store.Participant(id, p.Principal())
-		if err != nil {
-			return err
-		}
-		if participant.Role < tidemark.Writer {
-			refusal := lacks(tidemark.VerbAppend, "as a participant who may write")
-			return &tidemark.TimelineError{Timeline: id, Err: refusal}
-		}
-	}
-	return nil
+	return s.guard.certainly(ctx, &Consistency{}, func() error { return s.guard.needWriter(p, signal.Timelines) })
 }
 
 // LastRemoval returns the last SeqID of the removal trail on this node, or 0 if there is none.
@@ -95,7 +77,7 @@ func (s *Service) AdmitPresence(ctx context.Context, users []string) ([]string, 
 		return nil, err
 	}
 	// A gateway goes by the answer until access changes again, so a new leader must have applied all changes.
-	p, _, err := s.awaitAllowed(ctx, &Consistency{}, anybody)
+	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, anybody)
 	if err != nil {
 		return nil, err
 	}
@@ -160,23 +142,18 @@ func (s *Service) CloseSession(ctx context.Context, user tidemark.Principal, dev
 
 // SeesAllSessions reports whether AdmitSessions would allow a request. It records no refusal.
 func (s *Service) SeesAllSessions(ctx context.Context) bool {
-	return s.allows(ctx, onCluster(tidemark.VerbAudit))
+	return s.guard.allows(ctx, onCluster(tidemark.VerbAudit))
 }
 
 // Has reports whether the caller has verbs on a timeline now.
 func (s *Service) Has(ctx context.Context, verbs tidemark.Verbs, id tidemark.TimelineID) bool {
-	return s.allows(ctx, func(p *access.Permissions) error { return need(p, verbs, id) })
+	return s.guard.allows(ctx, func(p *access.Permissions) error { return need(p, verbs, id) })
 }
 
 // IsReader reports whether the caller is the user of a reader. Without authentication anybody is.
 func (s *Service) IsReader(ctx context.Context, reader tidemark.ReaderID) bool {
-	p, err := s.permissions(ctx)
+	p, err := s.guard.permissions(ctx)
 	return err == nil && (p == access.Unrestricted || p.Principal().Owns(string(reader)))
-}
-
-func (s *Service) allows(ctx context.Context, allowed rule) bool {
-	p, err := s.permissions(ctx)
-	return err == nil && allowed(p) == nil
 }
 
 // Attach runs the stream of a gateway by serve. Its context ends, with the reason as its cause, when this node leads
@@ -188,7 +165,7 @@ func (s *Service) Attach(ctx context.Context, serve func(context.Context) error)
 	}
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	go func() { end(s.whileAttached(ctx, changed, s.rechecks())) }()
+	go func() { end(s.whileAttached(ctx, changed, s.guard.rechecks())) }()
 	return serve(ctx)
 }
 
@@ -200,7 +177,7 @@ func (s *Service) whileAttached(ctx context.Context, changed <-chan struct{}, re
 				return tidemark.ErrNotLeader
 			}
 		case <-recheck:
-			if err := s.authorize(ctx, attaches); err != nil {
+			if err := s.guard.authorize(ctx, attaches); err != nil {
 				return err
 			}
 		case <-s.stopping:
@@ -212,7 +189,7 @@ func (s *Service) whileAttached(ctx context.Context, changed <-chan struct{}, re
 }
 
 func (s *Service) admitOnLeader(ctx context.Context, allowed rule) error {
-	if err := s.authorize(ctx, allowed); err != nil {
+	if err := s.guard.authorize(ctx, allowed); err != nil {
 		return err
 	}
 	_, err := onLeader(ctx, s, func(context.Context) (struct{}, error) { return struct{}{}, nil })

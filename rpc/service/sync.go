@@ -54,7 +54,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	for i := range r.Positions {
 		timelines[i] = r.Positions[i].Timeline
 	}
-	sight, err := s.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
+	sight, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
 	if err != nil {
 		return page, err
 	}
@@ -143,7 +143,7 @@ const syncPositionBytes = 1 << 10
 
 // readSync reads what is new.
 func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, err error) {
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
@@ -170,8 +170,8 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 	}
 	r.Turn = rand.Uint64()
 	r.SkipHidden = ofReader
-	if page.SyncPage, err = s.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
-		return page, s.refusal(ctx, err)
+	if page.SyncPage, err = s.guard.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
+		return page, s.guard.refusal(ctx, err)
 	}
 	for i := range page.Timelines {
 		t := &page.Timelines[i]
@@ -188,7 +188,7 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
 func (s *Service) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
-	read := cursorsOf(s.sight(p, tidemark.VerbRead), r.Reader, r.after)
+	read := cursorsOf(s.guard.sight(p, tidemark.VerbRead), r.Reader, r.after)
 	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, read)
 	if err != nil {
 		return "", err

@@ -179,7 +179,7 @@ func (t *tailStream) run() error {
 	heartbeat := time.NewTicker(t.service.limits.TailHeartbeat)
 	defer heartbeat.Stop()
 	// A client that has sent everything still gets what it follows.
-	received, recheck := t.received, t.service.rechecks()
+	received, recheck := t.received, t.service.guard.rechecks()
 	for {
 		if err := t.reauthorize(); err != nil {
 			return err
@@ -269,7 +269,7 @@ func (t *tailStream) take(request *TailRequest) error {
 		asked := &request.Subscribe[i]
 		err := asked.validate()
 		if err == nil {
-			if err = t.service.authorize(t.ctx, follows(asked.Timeline)); err != nil && !IsFinal(err) {
+			if err = t.service.guard.authorize(t.ctx, follows(asked.Timeline)); err != nil && !IsFinal(err) {
 				return err
 			}
 		}

@@ -10,7 +10,7 @@ import (
 // reauthorize ends the subscriptions that the caller may no longer have, if its permissions have changed. That
 // is for idle ones: each turn of a subscription asks by itself. An error ends the stream.
 func (t *tailStream) reauthorize() error {
-	p, err := t.service.permissions(t.ctx)
+	p, err := t.service.guard.permissions(t.ctx)
 	if err != nil || p == t.permissions {
 		return err
 	}
@@ -44,16 +44,16 @@ func (t *tailStream) reauthorize() error {
 func (t *tailStream) readAllowed(
 	s *subscription, limit int, memory *query.PageMemory,
 ) (query.Page, query.Sight, error) {
-	before, err := t.service.permissions(t.ctx)
+	before, err := t.service.guard.permissions(t.ctx)
 	if err != nil {
 		return query.Page{}, nil, err
 	}
-	sight := t.service.sight(before, tidemark.VerbTail)
+	sight := t.service.guard.sight(before, tidemark.VerbTail)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
 		// This node may not have applied the join yet.
 		if (s.begun || !t.waitsForNode(s)) && t.end(s) {
-			t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: t.service.counted(t.ctx, err)})
+			t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: t.service.guard.counted(t.ctx, err)})
 		}
 		return page, nil, nil
 	}
@@ -64,7 +64,7 @@ func (t *tailStream) readAllowed(
 	if allowed, err := t.stillAllowed(s); !allowed {
 		return page, nil, err
 	}
-	after, err := t.service.permissions(t.ctx)
+	after, err := t.service.guard.permissions(t.ctx)
 	if err != nil {
 		return page, nil, err
 	}
@@ -78,7 +78,7 @@ func (t *tailStream) readAllowed(
 
 // stillAllowed ends a subscription that the caller may not have. An error ends the stream.
 func (t *tailStream) stillAllowed(s *subscription) (bool, error) {
-	err := t.service.authorize(t.ctx, follows(s.topic.timeline))
+	err := t.service.guard.authorize(t.ctx, follows(s.topic.timeline))
 	switch {
 	case err == nil:
 		return true, nil

@@ -27,14 +27,14 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return t, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
 	if err != nil {
 		return t, err
 	}
 	var applied uint64
-	sight := s.sight(p, either(tidemark.VerbRead, r.WithoutContent))
+	sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent))
 	if t.TimelineInfo, applied, err = sight.Describe(r.Timeline); err != nil {
-		return t, s.refusal(ctx, err)
+		return t, s.guard.refusal(ctx, err)
 	}
 	if r.WithoutContent {
 		t.Head = outlineOf(&t.Head)
@@ -92,12 +92,12 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 	if err != nil {
 		return list, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, anybody)
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, anybody)
 	if err != nil {
 		return list, err
 	}
 	verbs := either(tidemark.VerbRead, r.WithoutContent)
-	visible := visibleTimelines{s.store, s.sight(p, verbs), p, verbs, r.Prefix}
+	visible := visibleTimelines{s.store, s.guard.sight(p, verbs), p, verbs, r.Prefix}
 	var applied uint64
 	if r.CountOnly {
 		list.Count, applied, err = visible.count(ctx)

@@ -36,7 +36,7 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	if err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, writes(tidemark.VerbTrim, r.Timeline)); err != nil {
+	if err := s.guard.authorize(ctx, writes(tidemark.VerbTrim, r.Timeline)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, level); err != nil {
@@ -84,7 +84,7 @@ func (s *Service) DeleteTimeline(
 	if err := command.Timeline.Validate("timeline"); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, deletes(command.Timeline)); err != nil {
+	if err := s.guard.authorize(ctx, deletes(command.Timeline)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {
@@ -144,7 +144,7 @@ func (s *Service) UpdateTimeline(
 	if err := validateUpdate(command); err != nil {
 		return w, err
 	}
-	if err := s.authorize(ctx, writes(tidemark.VerbRecipients, command.Timeline)); err != nil {
+	if err := s.guard.authorize(ctx, writes(tidemark.VerbRecipients, command.Timeline)); err != nil {
 		return w, err
 	}
 	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {

@@ -33,13 +33,13 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 	if err := validatePoints("points", r.Points); err != nil {
 		return v, err
 	}
-	p, age, err := s.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
 	if err != nil {
 		return v, err
 	}
 	var applied uint64
-	if v.Comparison, v.Head, applied, err = s.sight(p, tidemark.VerbRead).Compare(r.Timeline, r.Points); err != nil {
-		return v, s.refusal(ctx, err)
+	if v.Comparison, v.Head, applied, err = s.guard.sight(p, tidemark.VerbRead).Compare(r.Timeline, r.Points); err != nil {
+		return v, s.guard.refusal(ctx, err)
 	}
 	v.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return v, nil
