@@ -41,7 +41,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	if c.Grant.Participants || strings.Contains(string(c.Principal), "#") {
 		level = fsm.LevelParticipants
 	}
-	if err := s.needLevel(ctx, level); err != nil {
+	if err := s.levels.need(ctx, level); err != nil {
 		return changed, err
 	}
 	command := fsm.ChangeAccess{
@@ -51,7 +51,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	if caller.IsFirstAdmin() {
 		command.FirstAdmin = tidemark.Principal(caller.Name)
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (changed AccessChanged, err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (changed AccessChanged, err error) {
 		w, err := proposeAct[fsm.ChangeAccessResult](ctx, s, command.Encode(), c.Action.String(), c.String())
 		if err == nil {
 			err = w.Result.Err

@@ -14,7 +14,7 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 	if err := s.prepareAppend(ctx, a); err != nil {
 		return Written[fsm.AppendResult]{}, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
 		inboxes, err := s.admitFanOut(ctx, a)
 		if err != nil {
 			return w, err
@@ -29,7 +29,7 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		if err != nil {
 			return w, err
 		}
-		s.traceSteps(ctx, start, &proposal)
+		s.proposer.traceSteps(ctx, start, &proposal)
 		w.Position = proposal.Position
 		w.Result, err = s.appended(ctx, proposal.Result(), time.Since(start))
 		return w, err
@@ -46,7 +46,7 @@ func (s *Service) prepareAppend(ctx context.Context, a *fsm.Append) error {
 	if !needsFanOut(a) {
 		return nil
 	}
-	return s.needLevel(ctx, fsm.LevelFanOut)
+	return s.levels.need(ctx, fsm.LevelFanOut)
 }
 
 // validateAppend reports the first broken rule. Field names are built only then, because this
@@ -92,7 +92,7 @@ func (s *Service) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inbo
 	if !slices.ContainsFunc(appends, needsFanOut) {
 		return 0, nil
 	}
-	if err := s.needLevel(ctx, fsm.LevelFanOut); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
 		return 0, err
 	}
 	for _, a := range appends {

@@ -55,13 +55,13 @@ func (s *Service) AdvanceAudit(ctx context.Context, a AuditAdvance) (applied uin
 		return 0, err
 	}
 	beyond := a.Beyond
-	return onLeader(ctx, s, func(ctx context.Context) (uint64, error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (uint64, error) {
 		applied := s.store.Applied().Index
 		if beyond > applied && beyond-applied > maxAuditAdvance {
 			return 0, tidemark.Invalid("advance", "is %d entries ahead; limit is %d", beyond-applied, maxAuditAdvance)
 		}
 		for ; applied <= beyond; applied = s.store.Applied().Index {
-			if _, err := propose[fsm.NoopResult](ctx, s, fsm.Noop{}.Encode()); err != nil {
+			if _, err := propose[fsm.NoopResult](ctx, s.proposer, fsm.Noop{}.Encode()); err != nil {
 				return 0, err
 			}
 		}

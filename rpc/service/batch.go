@@ -57,11 +57,11 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 	}
 	if slices.ContainsFunc(valid, needsFanOut) {
-		if err := s.needLevel(ctx, fsm.LevelFanOut); err != nil {
+		if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
 			return BatchResult{}, err
 		}
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (BatchResult, error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
 		inboxes, err := s.admitFanOut(ctx, valid...)
 		if err != nil {
 			return BatchResult{}, err
@@ -114,7 +114,7 @@ func (b *Batch) validate() (errs []error, err error) {
 // fault, and the others say that another one was.
 func (s *Service) appendAtomic(ctx context.Context, command []byte) (result BatchResult, err error) {
 	start := time.Now()
-	w, err := propose[fsm.AppendBatchResult](ctx, s, command)
+	w, err := propose[fsm.AppendBatchResult](ctx, s.proposer, command)
 	if err != nil {
 		return result, err
 	}
@@ -159,7 +159,7 @@ func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []
 			var proposal raftlog.Proposal
 			if proposal, err = pending[i].Wait(ctx); err == nil {
 				if proposal.Position != result.Position { // once for each entry
-					s.traceSteps(ctx, start, &proposal)
+					s.proposer.traceSteps(ctx, start, &proposal)
 				}
 				result.Position = result.Position.Later(proposal.Position)
 				w.Position = proposal.Position

@@ -78,7 +78,7 @@ func orCause(ctx context.Context, err error) error {
 func (s *Service) beginChanges(ctx context.Context, r *ChangesRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
 	defer cancel()
-	if err := s.needLevel(ctx, fsm.LevelChangeFeed); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelChangeFeed); err != nil {
 		return err
 	}
 	if r.Waits || r.Now {

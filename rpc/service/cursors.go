@@ -64,12 +64,12 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 		needsLevel = needsLevel || a.Items[i].Floor != nil
 	}
 	if needsLevel {
-		if err := s.needLevel(ctx, fsm.LevelCursorFloors); err != nil {
+		if err := s.levels.need(ctx, fsm.LevelCursorFloors); err != nil {
 			return Acked{}, err
 		}
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (Acked, error) {
-		w, err := propose[fsm.AckResult](ctx, s, a.Encode())
+	return onLeader(ctx, s.leader, func(ctx context.Context) (Acked, error) {
+		w, err := propose[fsm.AckResult](ctx, s.proposer, a.Encode())
 		if err == nil {
 			err = s.guard.counted(ctx, w.Result.Err)
 		}
@@ -176,15 +176,15 @@ func (s *Service) DeleteCursors(
 	if err := s.guard.authorize(ctx, r.allowed); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelIdleCursors); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelIdleCursors); err != nil {
 		return w, err
 	}
 	command := fsm.DeleteCursors{IdleSince: tidemark.NoTime}
 	for _, timeline := range r.Timelines {
 		command.Cursors = append(command.Cursors, fsm.CursorName{Timeline: timeline, Reader: r.Reader})
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.DeleteCursorsResult], error) {
-		w, err := propose[fsm.DeleteCursorsResult](ctx, s, command.Encode())
+	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.DeleteCursorsResult], error) {
+		w, err := propose[fsm.DeleteCursorsResult](ctx, s.proposer, command.Encode())
 		if err == nil {
 			err = w.Result.Err
 		}

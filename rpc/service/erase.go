@@ -22,9 +22,9 @@ func (s *Service) MarkErasure(ctx context.Context, begins bool) (index uint64, e
 	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return 0, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (index uint64, err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (index uint64, err error) {
 		mark := func() error {
-			_, err := propose[fsm.NoopResult](ctx, s, fsm.Noop{}.Encode())
+			_, err := propose[fsm.NoopResult](ctx, s.proposer, fsm.Noop{}.Encode())
 			index = s.store.Applied().Index
 			return err
 		}

@@ -33,10 +33,10 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if len(c.Items) == 0 || revised {
 		level = fsm.LevelRevisedImports
 	}
-	if err := s.needLevel(ctx, level); err != nil {
+	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.ImportResult], error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
 		w, err := proposeAct[fsm.ImportResult](ctx, s, encoded, "import",
 			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))
 		if err == nil {

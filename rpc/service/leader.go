@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -22,13 +23,24 @@ func isForwarded(ctx context.Context) bool { return ctx.Value(forwardedKey{}) !=
 // lostLeadershipPause is how long a node that no longer leads may need to notice.
 const lostLeadershipPause = 10 * time.Millisecond
 
+// leaderWatch has writes wait for a leader.
+type leaderWatch struct {
+	nodeID string
+	node   Node
+	// wait is Limits.LeaderWait.
+	wait     time.Duration
+	stopping <-chan struct{}
+	// lost is since when no leader is known, nil if one is.
+	lost atomic.Pointer[time.Time]
+}
+
 // onLeader does a write if this node leads. Otherwise its error names the leader: nothing was
 // done, and the door may pass the request on. While nobody leads it waits for a leader, so a
 // write is served as soon as an election is over.
-func onLeader[T any](ctx context.Context, s *Service, do func(context.Context) (T, error)) (result T, err error) {
-	for until := s.leaderPatience(ctx); ; {
-		changed := s.node.LeaderChanged()
-		if s.node.IsLeader() {
+func onLeader[T any](ctx context.Context, l *leaderWatch, do func(context.Context) (T, error)) (result T, err error) {
+	for until := l.patience(ctx); ; {
+		changed := l.node.LeaderChanged()
+		if l.node.IsLeader() {
 			result, err = do(ctx)
 			if !errors.Is(err, tidemark.ErrNotLeader) || errors.Is(err, tidemark.ErrOutcomeUnknown) ||
 				time.Now().After(until) {
@@ -36,9 +48,9 @@ func onLeader[T any](ctx context.Context, s *Service, do func(context.Context) (
 			}
 			// Leadership was lost, and nothing was done. The node may call itself the leader for
 			// another moment.
-			s.awaitChange(ctx, changed, time.Now().Add(lostLeadershipPause))
+			l.awaitChange(ctx, changed, time.Now().Add(lostLeadershipPause))
 		}
-		leader, err := s.awaitLeader(ctx, until)
+		leader, err := l.awaitLeader(ctx, until)
 		if err != nil {
 			return result, err
 		}
@@ -50,49 +62,49 @@ func onLeader[T any](ctx context.Context, s *Service, do func(context.Context) (
 
 // awaitLeader returns the leader, or no leader if this node leads now. While nobody leads it
 // waits for a leader, unless the call was forwarded.
-func (s *Service) awaitLeader(ctx context.Context, until time.Time) (cluster.Leader, error) {
+func (l *leaderWatch) awaitLeader(ctx context.Context, until time.Time) (cluster.Leader, error) {
 	for {
-		changed := s.node.LeaderChanged()
-		if s.node.IsLeader() {
+		changed := l.node.LeaderChanged()
+		if l.node.IsLeader() {
 			return cluster.Leader{}, nil
 		}
-		if leader, known := s.node.Leader(); known && leader.ID != s.nodeID {
+		if leader, known := l.node.Leader(); known && leader.ID != l.nodeID {
 			return leader, nil
 		}
 		if isForwarded(ctx) {
 			return cluster.Leader{}, tidemark.ErrNotLeader
 		}
-		if err := s.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
+		if err := l.node.Ready(); errors.Is(err, tidemark.ErrDiskFull) {
 			return cluster.Leader{}, err // the node takes part in nothing, and will not learn of a leader
 		}
-		if !s.awaitChange(ctx, changed, until) {
+		if !l.awaitChange(ctx, changed, until) {
 			return cluster.Leader{}, tidemark.ErrNoLeader
 		}
 	}
 }
 
 // awaitChange waits for a change of leadership, and reports whether there was one.
-func (s *Service) awaitChange(ctx context.Context, changed <-chan struct{}, until time.Time) bool {
+func (l *leaderWatch) awaitChange(ctx context.Context, changed <-chan struct{}, until time.Time) bool {
 	enough := time.NewTimer(time.Until(until))
 	defer enough.Stop()
 	select {
 	case <-changed:
 		return true
-	case <-s.stopping:
+	case <-l.stopping:
 	case <-ctx.Done():
 	case <-enough.C:
 	}
 	return false
 }
 
-// leaderPatience returns until when a write waits for a leader: LeaderWait from when there was
+// patience returns until when a write waits for a leader: LeaderWait from when there was
 // one last, so that a node that is cut off does not fill up with waiting writes; and early
 // enough to tell the caller that nothing was done.
-func (s *Service) leaderPatience(ctx context.Context) time.Time {
+func (l *leaderWatch) patience(ctx context.Context) time.Time {
 	now := time.Now()
-	until := now.Add(s.limits.LeaderWait)
-	if lost := s.leaderLost.Load(); lost != nil && lost.Add(s.limits.LeaderWait).Before(until) {
-		until = lost.Add(s.limits.LeaderWait)
+	until := now.Add(l.wait)
+	if lost := l.lost.Load(); lost != nil && lost.Add(l.wait).Before(until) {
+		until = lost.Add(l.wait)
 	}
 	if deadline, ok := ctx.Deadline(); ok {
 		if most := now.Add(deadline.Sub(now) * 3 / 4); most.Before(until) {
@@ -102,24 +114,24 @@ func (s *Service) leaderPatience(ctx context.Context) time.Time {
 	return until
 }
 
-// watchLeader keeps leaderLost until the service stops.
-func (s *Service) watchLeader() {
+// watch keeps lost up to date until the service stops.
+func (l *leaderWatch) watch() {
 	for {
-		changed := s.node.LeaderChanged()
-		s.noteLeader()
+		changed := l.node.LeaderChanged()
+		l.note()
 		select {
 		case <-changed:
-		case <-s.stopping:
+		case <-l.stopping:
 			return
 		}
 	}
 }
 
-func (s *Service) noteLeader() {
-	if _, known := s.node.Leader(); known || s.node.IsLeader() {
-		s.leaderLost.Store(nil)
+func (l *leaderWatch) note() {
+	if _, known := l.node.Leader(); known || l.node.IsLeader() {
+		l.lost.Store(nil)
 		return
 	}
 	now := time.Now()
-	s.leaderLost.CompareAndSwap(nil, &now)
+	l.lost.CompareAndSwap(nil, &now)
 }

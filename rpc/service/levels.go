@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -13,27 +14,35 @@ import (
 // raised to it within that time.
 const needLevelWait = time.Second
 
-// needLevel refuses what a member could not understand. The node that gets the call asks, so
+// levelGate holds calls back that need a higher feature level.
+type levelGate struct {
+	node  Node
+	store Store
+	// missed is when a call last waited in vain for a level.
+	missed atomic.Pointer[time.Time]
+}
+
+// need refuses what a member could not understand. The node that gets the call asks, so
 // that no call is forwarded to a leader that does not understand it. While an upgrade is
 // incomplete, one call in a while waits, and the others are refused at once.
-func (s *Service) needLevel(ctx context.Context, level uint32) error {
-	if s.store.Level() >= level {
+func (l *levelGate) need(ctx context.Context, level uint32) error {
+	if l.store.Level() >= level {
 		return nil
 	}
 	now := time.Now()
-	if missed := s.levelMissed.Load(); missed == nil || now.Sub(*missed) > needLevelWait {
-		for deadline := now.Add(needLevelWait); s.store.Level() < level && time.Now().Before(deadline); {
+	if missed := l.missed.Load(); missed == nil || now.Sub(*missed) > needLevelWait {
+		for deadline := now.Add(needLevelWait); l.store.Level() < level && time.Now().Before(deadline); {
 			if !pause.For(ctx, needLevelWait/50) {
 				return ctx.Err()
 			}
 		}
-		if s.store.Level() < level {
+		if l.store.Level() < level {
 			missed := time.Now()
-			s.levelMissed.Store(&missed)
+			l.missed.Store(&missed)
 		}
 	}
-	if present := s.store.Level(); present < level {
-		if err := s.node.Ready(); err != nil {
+	if present := l.store.Level(); present < level {
+		if err := l.node.Ready(); err != nil {
 			return err // the node may not have applied yet that the level was raised
 		}
 		return fmt.Errorf("%w: the call needs feature level %d, and the cluster has %d; "+

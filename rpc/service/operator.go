@@ -73,7 +73,7 @@ func (s *Service) PromoteMember(ctx context.Context, id string) ([]cluster.Membe
 func (s *Service) changeMembers(
 	ctx context.Context, action, detail string, change func(context.Context) error,
 ) ([]cluster.Member, error) {
-	return onLeader(ctx, s, func(ctx context.Context) ([]cluster.Member, error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) ([]cluster.Member, error) {
 		if err := s.recorded(ctx, action, detail, func() error { return change(ctx) }); err != nil {
 			return nil, err
 		}
@@ -92,7 +92,7 @@ func (s *Service) TransferLeadership(ctx context.Context, id string) (leader str
 	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbMember)); err != nil {
 		return "", err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (leader string, err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (leader string, err error) {
 		err = s.recorded(ctx, "leader.transfer", "to "+cmp.Or(id, "any voter"), func() (err error) {
 			leader, err = s.node.TransferLeadership(ctx, id)
 			return err
@@ -115,7 +115,7 @@ func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
 	if err := s.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return ClockReset{}, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (r ClockReset, err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (r ClockReset, err error) {
 		err = s.recorded(ctx, "clock.reset", "the cluster clock", func() (err error) {
 			r.Moved, err = s.node.ResetClock(ctx)
 			return err

@@ -30,10 +30,10 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err != nil {
 		return set, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelParticipants); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelParticipants); err != nil {
 		return set, err
 	}
-	set.Written, err = onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.SetParticipantsResult], err error) {
+	set.Written, err = onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetParticipantsResult], err error) {
 		count, err := s.store.CountRecipients(c.Timeline)
 		if err != nil {
 			return w, err
@@ -44,7 +44,7 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 			return w, err
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
-		if w, err = propose[fsm.SetParticipantsResult](ctx, s, c.Encode()); err == nil {
+		if w, err = propose[fsm.SetParticipantsResult](ctx, s.proposer, c.Encode()); err == nil {
 			err = s.guard.counted(ctx, w.Result.Err)
 		}
 		return w, err

@@ -26,10 +26,10 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
 		level = fsm.LevelTidy
 	}
-	if err := s.needLevel(ctx, level); err != nil {
+	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
 		w, err := proposeAct[fsm.SetPolicyResult](ctx, s, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
 			describePolicy(&p))
 		if err == nil {

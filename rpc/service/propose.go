@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"tidemark"
 	"tidemark/internal/raftlog"
 )
@@ -18,19 +20,27 @@ type Written[T any] struct {
 	Position tidemark.Position
 }
 
+// proposer takes commands through admission to the log, and traces their steps.
+type proposer struct {
+	node      raftlog.Proposer
+	admission *admission
+	// tracer may be nil.
+	tracer trace.Tracer
+}
+
 // propose has the cluster apply a command, and returns its result. The caller has asked before
 // whether the cluster understands the command.
-func propose[T any](ctx context.Context, s *Service, command []byte) (w Written[T], err error) {
-	if err := s.admission.enterProposer(ctx, 1); err != nil {
+func propose[T any](ctx context.Context, pr *proposer, command []byte) (w Written[T], err error) {
+	if err := pr.admission.enterProposer(ctx, 1); err != nil {
 		return w, err
 	}
-	defer s.admission.proposals.release(ctx, 1)
+	defer pr.admission.proposals.release(ctx, 1)
 	start := time.Now()
-	proposal, err := s.node.Propose(ctx, command)
+	proposal, err := pr.node.Propose(ctx, command)
 	if err != nil {
 		return w, err
 	}
-	s.traceSteps(ctx, start, &proposal)
+	pr.traceSteps(ctx, start, &proposal)
 	w.Position = proposal.Position
 	w.Result, err = resultOf[T](proposal)
 	return w, err

@@ -21,10 +21,10 @@ func (s *Service) SetRecipients(
 	if err := s.guard.authorize(ctx, setsRecipients(command)); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelFanOut); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.SetRecipientsResult], err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetRecipientsResult], err error) {
 		count, err := s.store.CountRecipients(command.Timeline)
 		if err != nil {
 			return w, err
@@ -35,7 +35,7 @@ func (s *Service) SetRecipients(
 			return w, err
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
-		if w, err = propose[fsm.SetRecipientsResult](ctx, s, command.Encode()); err == nil {
+		if w, err = propose[fsm.SetRecipientsResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = w.Result.Err
 		}
 		return w, err

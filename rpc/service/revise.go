@@ -18,10 +18,10 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if err := s.guard.authorize(ctx, revises(command)); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelRevisions); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelRevisions); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
 		if err := s.guard.authorizeTarget(ctx, command); err != nil {
 			return w, err
 		}
@@ -39,7 +39,7 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 			return w, err
 		}
 		defer s.admission.leaveInboxes(ctx, weight)
-		if w, err = propose[fsm.ReviseResult](ctx, s, command.Encode()); err == nil {
+		if w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, w.Result.Err))
 		}
 		return w, err

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"go.opentelemetry.io/otel/trace"
 
@@ -76,11 +75,7 @@ type Service struct {
 	meter     Meter
 	logger    *slog.Logger
 
-	// leaderLost is since when no leader is known, nil if one is.
-	leaderLost atomic.Pointer[time.Time]
-	// levelMissed is when a call last waited in vain for a feature level.
-	levelMissed atomic.Pointer[time.Time]
-	backups     backups
+	backups backups
 	// acts wait for the audit trail, and acting counts those that will.
 	acts     chan queuedAct
 	acting   atomic.Int64
@@ -91,6 +86,9 @@ type Service struct {
 	faults    *faults
 	gate      *readGate
 	guard     *guard
+	leader    *leaderWatch
+	levels    *levelGate
+	proposer  *proposer
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -118,8 +116,8 @@ func New(o Options) (*Service, error) {
 		s.node = savingNode{o.Node, o.Full}
 	}
 	s.makeParts()
-	s.noteLeader()
-	go s.watchLeader()
+	s.leader.note()
+	go s.leader.watch()
 	if o.Tails != nil {
 		go o.Tails.run(s.stopping)
 	}
@@ -138,6 +136,9 @@ func (s *Service) makeParts() {
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
 	s.guard = &guard{auth: o.Auth, store: s.store, gate: s.gate}
+	s.leader = &leaderWatch{nodeID: s.nodeID, node: s.node, wait: s.limits.LeaderWait, stopping: s.stopping}
+	s.levels = &levelGate{node: s.node, store: s.store}
+	s.proposer = &proposer{node: s.node, admission: s.admission, tracer: o.Tracer}
 }
 
 // Limits returns the limits in force.

@@ -192,6 +192,6 @@ func (s *Service) admitOnLeader(ctx context.Context, allowed rule) error {
 	if err := s.guard.authorize(ctx, allowed); err != nil {
 		return err
 	}
-	_, err := onLeader(ctx, s, func(context.Context) (struct{}, error) { return struct{}{}, nil })
+	_, err := onLeader(ctx, s.leader, func(context.Context) (struct{}, error) { return struct{}{}, nil })
 	return err
 }

@@ -15,8 +15,8 @@ import (
 // and a call that is not traced pays nothing there.
 
 // traceSteps adds the steps of a proposal that was made at a time to the span of ctx, if that is recorded.
-func (s *Service) traceSteps(ctx context.Context, proposed time.Time, p *raftlog.Proposal) {
-	if s.options.Tracer == nil || p.Applied == 0 || !trace.SpanFromContext(ctx).IsRecording() {
+func (pr *proposer) traceSteps(ctx context.Context, proposed time.Time, p *raftlog.Proposal) {
+	if pr.tracer == nil || p.Applied == 0 || !trace.SpanFromContext(ctx).IsRecording() {
 		return
 	}
 	index := trace.WithAttributes(attribute.Int64("tidemark.log_index", int64(p.Position.Index)))
@@ -25,7 +25,7 @@ func (s *Service) traceSteps(ctx context.Context, proposed time.Time, p *raftlog
 		name string
 		end  tidemark.Time
 	}{{"queue", p.Sent}, {"replication", p.Committed}, {"apply", p.Applied}} {
-		_, span := s.options.Tracer.Start(ctx, step.name, trace.WithTimestamp(start), index)
+		_, span := pr.tracer.Start(ctx, step.name, trace.WithTimestamp(start), index)
 		start = time.Unix(0, int64(step.end))
 		span.End(trace.WithTimestamp(start))
 	}
@@ -34,7 +34,7 @@ func (s *Service) traceSteps(ctx context.Context, proposed time.Time, p *raftlog
 // traceGroup makes a trace of its own for a group of appends, linked to that of its stream. A stream can last for
 // days, and carries the appends of many callers.
 func (a *appendStream) traceGroup(group *appendGroup, p *raftlog.Proposal) {
-	tracer := a.service.options.Tracer
+	tracer := a.service.proposer.tracer
 	if tracer == nil || p.Applied == 0 {
 		return
 	}
@@ -42,7 +42,7 @@ func (a *appendStream) traceGroup(group *appendGroup, p *raftlog.Proposal) {
 	if span.IsRecording() {
 		span.AddLink(trace.LinkFromContext(a.ctx))
 		span.SetAttributes(attribute.Int("tidemark.appends", len(p.Results)))
-		a.service.traceSteps(ctx, group.proposed, p)
+		a.service.proposer.traceSteps(ctx, group.proposed, p)
 	}
 	span.End()
 }

@@ -60,14 +60,14 @@ func proposeAct[T any](ctx context.Context, s *Service, command []byte, action, 
 	caller := authn.CallerOf(ctx)
 	// Anonymous callers go on working during an upgrade, while the cluster cannot keep a trail yet.
 	if caller == nil || caller.Method == authn.Anonymous && s.store.Level() < fsm.LevelAccess {
-		return propose[T](ctx, s, command)
+		return propose[T](ctx, s.proposer, command)
 	}
-	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelAccess); err != nil {
 		return Written[T]{}, err
 	}
 	act := s.newAct(&caller.Credential, action, detail)
 	act.Command = command
-	return propose[T](ctx, s, act.Encode())
+	return propose[T](ctx, s.proposer, act.Encode())
 }
 
 // recorded does an act that is not a command, and records its outcome. It does not record one that another node
@@ -166,11 +166,11 @@ func (s *Service) recordHere(ctx context.Context, act *fsm.Act) error {
 	if s.store == nil {
 		return tidemark.ErrDiskFull
 	}
-	if err := s.needLevel(ctx, fsm.LevelAccess); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelAccess); err != nil {
 		return err
 	}
-	_, err := onLeader(ctx, s, func(ctx context.Context) (Written[fsm.ActResult], error) {
-		w, err := propose[fsm.ActResult](ctx, s, act.Encode())
+	_, err := onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ActResult], error) {
+		w, err := propose[fsm.ActResult](ctx, s.proposer, act.Encode())
 		if err == nil && w.Result.Err != nil { // no retry would help, and the acts after it must go on
 			s.logger.Error("an act is not in the audit trail", "action", act.Action, "error", w.Result.Err)
 		}

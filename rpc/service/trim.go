@@ -39,10 +39,10 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	if err := s.guard.authorize(ctx, writes(tidemark.VerbTrim, r.Timeline)); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, level); err != nil {
+	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
 		_, leave, err := s.enterTrim(ctx, r.Timeline)
 		if err != nil {
 			return w, err
@@ -87,10 +87,10 @@ func (s *Service) DeleteTimeline(
 	if err := s.guard.authorize(ctx, deletes(command.Timeline)); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelTrims); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (w Written[fsm.DeleteTimelineResult], err error) {
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.DeleteTimelineResult], err error) {
 		before, leave, err := s.enterTrim(ctx, command.Timeline)
 		if err != nil {
 			return w, err
@@ -147,11 +147,11 @@ func (s *Service) UpdateTimeline(
 	if err := s.guard.authorize(ctx, writes(tidemark.VerbRecipients, command.Timeline)); err != nil {
 		return w, err
 	}
-	if err := s.needLevel(ctx, fsm.LevelTrims); err != nil {
+	if err := s.levels.need(ctx, fsm.LevelTrims); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s, func(ctx context.Context) (Written[fsm.UpdateTimelineResult], error) {
-		w, err := propose[fsm.UpdateTimelineResult](ctx, s, command.Encode())
+	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.UpdateTimelineResult], error) {
+		w, err := propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode())
 		if err == nil {
 			err = w.Result.Err
 		}
