@@ -52,7 +52,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 		command.FirstAdmin = tidemark.Principal(caller.Name)
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (changed AccessChanged, err error) {
-		w, err := proposeAct[fsm.ChangeAccessResult](ctx, s, command.Encode(), c.Action.String(), c.String())
+		w, err := proposeAct[fsm.ChangeAccessResult](ctx, s.trail, command.Encode(), c.Action.String(), c.String())
 		if err == nil {
 			err = w.Result.Err
 		}

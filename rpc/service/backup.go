@@ -62,13 +62,13 @@ func (s *Service) backUp(ctx context.Context, after *tidemark.Position, stale bo
 	if after != nil {
 		detail = fmt.Sprintf("incremental, after index %d", after.Index)
 	}
-	return s.recordedWith(ctx, "backup", &detail, func() error {
+	return s.trail.recordedWith(ctx, "backup", &detail, func() error {
 		if !stale {
 			if err := s.awaitUpToDate(ctx); err != nil {
 				return err
 			}
 		}
-		s.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
+		s.trail.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
 		sent, err := s.runBackup(ctx, after, func(chunk []byte) error {
 			if err := s.guard.authorize(ctx, allowed); err != nil {
 				return err

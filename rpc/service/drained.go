@@ -69,9 +69,9 @@ func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int,
 	s.drainage.mu.Lock()
 	defer s.drainage.mu.Unlock()
 	if r.Resume {
-		return 0, s.recorded(ctx, "member.resume", s.nodeID, func() error { s.setDrained(false); return nil })
+		return 0, s.trail.recorded(ctx, "member.resume", s.nodeID, func() error { s.setDrained(false); return nil })
 	}
-	err = s.recorded(ctx, "member.drain", s.nodeID, func() error {
+	err = s.trail.recorded(ctx, "member.drain", s.nodeID, func() error {
 		if s.drainage.drained.Load() {
 			return nil
 		}

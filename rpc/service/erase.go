@@ -29,7 +29,7 @@ func (s *Service) MarkErasure(ctx context.Context, begins bool) (index uint64, e
 			return err
 		}
 		if begins {
-			err = s.recorded(ctx, "erase", "all removed text", mark)
+			err = s.trail.recorded(ctx, "erase", "all removed text", mark)
 		} else {
 			err = mark()
 		}

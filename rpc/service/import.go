@@ -37,7 +37,7 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
-		w, err := proposeAct[fsm.ImportResult](ctx, s, encoded, "import",
+		w, err := proposeAct[fsm.ImportResult](ctx, s.trail, encoded, "import",
 			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))
 		if err == nil {
 			err = w.Result.Err

@@ -53,7 +53,7 @@ func (s *Service) RemoveMember(ctx context.Context, id string) ([]cluster.Member
 		return nil, err
 	}
 	return s.changeMembers(ctx, "member.remove", id, func(ctx context.Context) error {
-		s.record(ctx, "member.remove", id, outcomeBegun) // a leader that has removed itself can record nothing
+		s.trail.record(ctx, "member.remove", id, outcomeBegun) // a leader that has removed itself can record nothing
 		return s.node.RemoveMember(ctx, id)
 	})
 }
@@ -74,7 +74,7 @@ func (s *Service) changeMembers(
 	ctx context.Context, action, detail string, change func(context.Context) error,
 ) ([]cluster.Member, error) {
 	return onLeader(ctx, s.leader, func(ctx context.Context) ([]cluster.Member, error) {
-		if err := s.recorded(ctx, action, detail, func() error { return change(ctx) }); err != nil {
+		if err := s.trail.recorded(ctx, action, detail, func() error { return change(ctx) }); err != nil {
 			return nil, err
 		}
 		return s.node.Status(ctx).Members, nil
@@ -93,7 +93,7 @@ func (s *Service) TransferLeadership(ctx context.Context, id string) (leader str
 		return "", err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (leader string, err error) {
-		err = s.recorded(ctx, "leader.transfer", "to "+cmp.Or(id, "any voter"), func() (err error) {
+		err = s.trail.recorded(ctx, "leader.transfer", "to "+cmp.Or(id, "any voter"), func() (err error) {
 			leader, err = s.node.TransferLeadership(ctx, id)
 			return err
 		})
@@ -116,7 +116,7 @@ func (s *Service) ResetClock(ctx context.Context) (ClockReset, error) {
 		return ClockReset{}, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (r ClockReset, err error) {
-		err = s.recorded(ctx, "clock.reset", "the cluster clock", func() (err error) {
+		err = s.trail.recorded(ctx, "clock.reset", "the cluster clock", func() (err error) {
 			r.Moved, err = s.node.ResetClock(ctx)
 			return err
 		})

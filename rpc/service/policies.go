@@ -30,7 +30,7 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
-		w, err := proposeAct[fsm.SetPolicyResult](ctx, s, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
+		w, err := proposeAct[fsm.SetPolicyResult](ctx, s.trail, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
 			describePolicy(&p))
 		if err == nil {
 			err = w.Result.Err

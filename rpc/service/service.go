@@ -6,14 +6,12 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 
 	"go.opentelemetry.io/otel/trace"
 
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 )
@@ -76,10 +74,6 @@ type Service struct {
 	logger    *slog.Logger
 
 	backups backups
-	// acts wait for the audit trail, and acting counts those that will.
-	acts     chan queuedAct
-	acting   atomic.Int64
-	failures ratelog.Lines[string]
 
 	followers followers
 	drainage  drainage
@@ -89,6 +83,7 @@ type Service struct {
 	leader    *leaderWatch
 	levels    *levelGate
 	proposer  *proposer
+	trail     *auditTrail
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -122,9 +117,9 @@ func New(o Options) (*Service, error) {
 		go o.Tails.run(s.stopping)
 	}
 	if o.Auth != nil {
-		s.acts = make(chan queuedAct, maxQueuedActs)
-		go s.keepTrail()
-		go s.recordWithdrawnKeys()
+		s.trail.acts = make(chan queuedAct, maxQueuedActs)
+		go s.trail.keep()
+		go s.trail.recordWithdrawnKeys()
 	}
 	return s, nil
 }
@@ -139,6 +134,10 @@ func (s *Service) makeParts() {
 	s.leader = &leaderWatch{nodeID: s.nodeID, node: s.node, wait: s.limits.LeaderWait, stopping: s.stopping}
 	s.levels = &levelGate{node: s.node, store: s.store}
 	s.proposer = &proposer{node: s.node, admission: s.admission, tracer: o.Tracer}
+	s.trail = &auditTrail{
+		nodeID: s.nodeID, auth: o.Auth, recordAt: o.RecordAt, store: s.store,
+		leader: s.leader, levels: s.levels, proposer: s.proposer, logger: s.logger, stopping: s.stopping,
+	}
 }
 
 // Limits returns the limits in force.

@@ -134,7 +134,7 @@ func (s *Service) CloseSession(ctx context.Context, user tidemark.Principal, dev
 	if err := s.admitOnLeader(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
 		return err
 	}
-	return s.recorded(ctx, "session.close", string(user)+"#"+device, func() error {
+	return s.trail.recorded(ctx, "session.close", string(user)+"#"+device, func() error {
 		evict()
 		return nil
 	})

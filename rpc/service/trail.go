@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -14,6 +16,7 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/overload/ratelog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // A node with authentication records administrative acts in tidemark.AuditTrail. An act that is a command is
@@ -46,101 +49,120 @@ type queuedAct struct {
 	recorded chan struct{}
 }
 
-func (s *Service) newAct(by *authn.Credential, action, detail string) fsm.Act {
+// auditTrail records acts.
+type auditTrail struct {
+	nodeID string
+	// auth and recordAt are those of Options, and may be nil.
+	auth     *authn.Authenticator
+	recordAt func(context.Context, cluster.Leader, *fsm.Act) error
+	store    Store
+	leader   *leaderWatch
+	levels   *levelGate
+	proposer *proposer
+	logger   *slog.Logger
+	stopping <-chan struct{}
+
+	// acts wait for a leader, and acting counts those that will.
+	acts     chan queuedAct
+	acting   atomic.Int64
+	failures ratelog.Lines[string]
+}
+
+func (t *auditTrail) newAct(by *authn.Credential, action, detail string) fsm.Act {
 	return fsm.Act{
 		ID: tidemark.MessageID(uuid.NewString()), Who: by.Who(), How: by.Method.String(), From: actText(by.From),
-		Node: s.nodeID, Action: action, Detail: actText(detail),
+		Node: t.nodeID, Action: action, Detail: actText(detail),
 	}
 }
 
 func actText(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxActText)], "?") }
 
 // proposeAct is propose for a command that belongs in the audit trail.
-func proposeAct[T any](ctx context.Context, s *Service, command []byte, action, detail string) (Written[T], error) {
+func proposeAct[T any](ctx context.Context, t *auditTrail, command []byte, action, detail string) (Written[T], error) {
 	caller := authn.CallerOf(ctx)
 	// Anonymous callers go on working during an upgrade, while the cluster cannot keep a trail yet.
-	if caller == nil || caller.Method == authn.Anonymous && s.store.Level() < fsm.LevelAccess {
-		return propose[T](ctx, s.proposer, command)
+	if caller == nil || caller.Method == authn.Anonymous && t.store.Level() < fsm.LevelAccess {
+		return propose[T](ctx, t.proposer, command)
 	}
-	if err := s.levels.need(ctx, fsm.LevelAccess); err != nil {
+	if err := t.levels.need(ctx, fsm.LevelAccess); err != nil {
 		return Written[T]{}, err
 	}
-	act := s.newAct(&caller.Credential, action, detail)
+	act := t.newAct(&caller.Credential, action, detail)
 	act.Command = command
-	return propose[T](ctx, s.proposer, act.Encode())
+	return propose[T](ctx, t.proposer, act.Encode())
 }
 
 // recorded does an act that is not a command, and records its outcome. It does not record one that another node
 // will do, nor the refusals that a joining node gets until it has caught up.
 //
 // The act may record that it has begun. It is refused unless the queue has room for both records.
-func (s *Service) recorded(ctx context.Context, action, detail string, do func() error) error {
-	return s.recordedWith(ctx, action, &detail, do)
+func (t *auditTrail) recorded(ctx context.Context, action, detail string, do func() error) error {
+	return t.recordedWith(ctx, action, &detail, do)
 }
 
 // recordedWith is recorded for an act that adds its result to the detail.
-func (s *Service) recordedWith(ctx context.Context, action string, detail *string, do func() error) error {
-	defer s.acting.Add(-1)
-	if acting := int(s.acting.Add(1)); s.options.Auth != nil && 2*acting+len(s.acts) > maxQueuedActs/2 {
+func (t *auditTrail) recordedWith(ctx context.Context, action string, detail *string, do func() error) error {
+	defer t.acting.Add(-1)
+	if acting := int(t.acting.Add(1)); t.auth != nil && 2*acting+len(t.acts) > maxQueuedActs/2 {
 		return fmt.Errorf("%w: too many acts wait for the audit trail", tidemark.ErrOverloaded)
 	}
 	err := do()
 	switch {
 	case err == nil:
-		s.record(ctx, action, *detail, fsm.Done)
+		t.record(ctx, action, *detail, fsm.Done)
 	case errors.Is(err, tidemark.ErrOutcomeUnknown):
-		s.record(ctx, action, *detail, outcomeUnknown)
+		t.record(ctx, action, *detail, outcomeUnknown)
 	case errors.Is(err, tidemark.ErrNotLeader), errors.Is(err, tidemark.ErrMemberNotReady):
 	case IsFinal(err):
-		s.record(ctx, action, *detail, fsm.Refused)
+		t.record(ctx, action, *detail, fsm.Refused)
 	default:
-		s.record(ctx, action, *detail, outcomeFailed)
+		t.record(ctx, action, *detail, outcomeFailed)
 	}
 	return err
 }
 
 // record queues an act of the caller, and waits a moment for it.
-func (s *Service) record(ctx context.Context, action, detail, outcome string) {
+func (t *auditTrail) record(ctx context.Context, action, detail, outcome string) {
 	caller := authn.CallerOf(ctx)
 	if caller == nil {
 		return
 	}
-	act := s.newAct(&caller.Credential, action, detail)
+	act := t.newAct(&caller.Credential, action, detail)
 	act.Outcome = outcome
-	s.logger.Info("administrative act", "action", action, "detail", act.Detail, "outcome", outcome, "who", act.Who,
+	t.logger.Info("administrative act", "action", action, "detail", act.Detail, "outcome", outcome, "who", act.Who,
 		"from", act.From)
 	select {
-	case <-s.enqueue(act):
+	case <-t.enqueue(act):
 	case <-ctx.Done():
 	case <-time.After(recordWait):
 	}
 }
 
-func (s *Service) enqueue(act fsm.Act) (recorded <-chan struct{}) {
+func (t *auditTrail) enqueue(act fsm.Act) (recorded <-chan struct{}) {
 	queued := queuedAct{act, make(chan struct{})}
 	select {
-	case s.acts <- queued:
+	case t.acts <- queued:
 	default:
-		s.logger.Error("an act is not in the audit trail: too many wait for a leader", "action", act.Action)
+		t.logger.Error("an act is not in the audit trail: too many wait for a leader", "action", act.Action)
 		close(queued.recorded)
 	}
 	return queued.recorded
 }
 
-// keepTrail records the queued acts, in order, until the service stops.
-func (s *Service) keepTrail() {
+// keep records the queued acts, in order, until the service stops.
+func (t *auditTrail) keep() {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer cancel()
-		s.reportRefusals()
+		t.reportRefusals()
 	}()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case queued := <-s.acts:
-			for err := s.recordAnywhere(ctx, &queued.Act); err != nil; err = s.recordAnywhere(ctx, &queued.Act) {
-				s.failures.Warn(s.logger, "trail", "an act waits for the audit trail", "action", queued.Action, "error",
+		case queued := <-t.acts:
+			for err := t.recordAnywhere(ctx, &queued.Act); err != nil; err = t.recordAnywhere(ctx, &queued.Act) {
+				t.failures.Warn(t.logger, "trail", "an act waits for the audit trail", "action", queued.Action, "error",
 					err)
 				if !pause.For(ctx, recordPause) {
 					return
@@ -152,27 +174,27 @@ func (s *Service) keepTrail() {
 }
 
 // recordAnywhere has the leader record an act. Its id makes it safe to repeat.
-func (s *Service) recordAnywhere(ctx context.Context, act *fsm.Act) error {
-	ctx, cancel := context.WithTimeout(ctx, s.limits.LeaderWait)
+func (t *auditTrail) recordAnywhere(ctx context.Context, act *fsm.Act) error {
+	ctx, cancel := context.WithTimeout(ctx, t.leader.wait)
 	defer cancel()
-	err := s.recordHere(ctx, act)
-	if elsewhere, ok := err.(*NotLeaderError); ok && s.options.RecordAt != nil {
-		return s.options.RecordAt(ctx, elsewhere.Leader, act)
+	err := t.recordHere(ctx, act)
+	if elsewhere, ok := err.(*NotLeaderError); ok && t.recordAt != nil {
+		return t.recordAt(ctx, elsewhere.Leader, act)
 	}
 	return err
 }
 
-func (s *Service) recordHere(ctx context.Context, act *fsm.Act) error {
-	if s.store == nil {
+func (t *auditTrail) recordHere(ctx context.Context, act *fsm.Act) error {
+	if t.store == nil {
 		return tidemark.ErrDiskFull
 	}
-	if err := s.levels.need(ctx, fsm.LevelAccess); err != nil {
+	if err := t.levels.need(ctx, fsm.LevelAccess); err != nil {
 		return err
 	}
-	_, err := onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ActResult], error) {
-		w, err := propose[fsm.ActResult](ctx, s.proposer, act.Encode())
+	_, err := onLeader(ctx, t.leader, func(ctx context.Context) (Written[fsm.ActResult], error) {
+		w, err := propose[fsm.ActResult](ctx, t.proposer, act.Encode())
 		if err == nil && w.Result.Err != nil { // no retry would help, and the acts after it must go on
-			s.logger.Error("an act is not in the audit trail", "action", act.Action, "error", w.Result.Err)
+			t.logger.Error("an act is not in the audit trail", "action", act.Action, "error", w.Result.Err)
 		}
 		return w, err
 	})
@@ -186,7 +208,7 @@ func (s *Service) Record(ctx context.Context, act *fsm.Act) (struct{}, error) {
 		return struct{}{}, fmt.Errorf("%w: only members record acts", tidemark.ErrPermissionDenied)
 	}
 	act.Node, act.Command = caller.Name, nil
-	return struct{}{}, s.recordHere(ctx, act)
+	return struct{}{}, s.trail.recordHere(ctx, act)
 }
 
 // refusalsLook is how soon the first refusal of its kind is reported.
@@ -194,30 +216,30 @@ const refusalsLook = time.Second
 
 // reportRefusals reports those who were turned away until the service stops: for each reason at most one line in
 // the log and one record a minute, with their number.
-func (s *Service) reportRefusals() {
+func (t *auditTrail) reportRefusals() {
 	reported := make(map[authn.Reason]time.Time)
 	for look := time.Tick(refusalsLook); ; {
 		select {
-		case <-s.stopping:
+		case <-t.stopping:
 			return
 		case <-look:
 		}
 		for _, reason := range authn.Reasons {
 			// Refusals never fill the queue: strangers must not crowd the acts of admins out.
-			if time.Since(reported[reason]) < ratelog.Interval || len(s.acts) > maxQueuedActs/4 {
+			if time.Since(reported[reason]) < ratelog.Interval || len(t.acts) > maxQueuedActs/4 {
 				continue
 			}
-			tally := s.options.Auth.Refusals.Unreported(reason)
+			tally := t.auth.Refusals.Unreported(reason)
 			if tally.Count == 0 {
 				continue
 			}
 			reported[reason] = time.Now()
-			s.logger.Warn("refused callers", "reason", reason, "count", tally.Count, "last_from", tally.From,
+			t.logger.Warn("refused callers", "reason", reason, "count", tally.Count, "last_from", tally.From,
 				"last_error", actText(tally.Cause.Error()))
-			act := s.newAct(&authn.Credential{From: tally.From}, "refused."+string(reason),
+			act := t.newAct(&authn.Credential{From: tally.From}, "refused."+string(reason),
 				fmt.Sprintf("%d times; last: %v", tally.Count, tally.Cause))
 			act.Outcome = fsm.Refused
-			s.enqueue(act)
+			t.enqueue(act)
 		}
 	}
 }

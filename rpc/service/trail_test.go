@@ -13,19 +13,19 @@ import (
 // While no leader takes records, acts are refused before one of them would be done without a record.
 func TestNoActWithoutRoomForItsRecord(t *testing.T) {
 	t.Parallel()
-	s := &Service{
-		options: Options{Auth: authn.New(authn.Options{})}, logger: slog.New(slog.DiscardHandler),
+	trail := &auditTrail{
+		auth: authn.New(authn.Options{}), logger: slog.New(slog.DiscardHandler),
 		acts: make(chan queuedAct, maxQueuedActs),
 	}
 	ctx, cancel := context.WithCancel(authn.WithCaller(t.Context(), &authn.Caller{}))
 	cancel() // nobody waits for a record
 	done, refused := 0, 0
 	for range 2 * maxQueuedActs {
-		if errors.Is(s.recorded(ctx, "backup", "", func() error { done++; return nil }), tidemark.ErrOverloaded) {
+		if errors.Is(trail.recorded(ctx, "backup", "", func() error { done++; return nil }), tidemark.ErrOverloaded) {
 			refused++
 		}
 	}
-	if done == 0 || done != len(s.acts) || done+refused != 2*maxQueuedActs {
-		t.Errorf("%d acts were done and %d refused; %d records wait", done, refused, len(s.acts))
+	if done == 0 || done != len(trail.acts) || done+refused != 2*maxQueuedActs {
+		t.Errorf("%d acts were done and %d refused; %d records wait", done, refused, len(trail.acts))
 	}
 }

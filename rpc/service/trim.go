@@ -55,7 +55,7 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 			}
 		}
 		detail := fmt.Sprintf("%s before SeqId %d", r.Timeline, command.First)
-		if w, err = proposeAct[fsm.TrimResult](ctx, s, command.Encode(), "trim", detail); err == nil {
+		if w, err = proposeAct[fsm.TrimResult](ctx, s.trail, command.Encode(), "trim", detail); err == nil {
 			err = w.Result.Err
 		}
 		if err == nil {
@@ -96,7 +96,7 @@ func (s *Service) DeleteTimeline(
 			return w, err
 		}
 		defer leave()
-		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s, command.Encode(), "delete", string(command.Timeline))
+		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s.trail, command.Encode(), "delete", string(command.Timeline))
 		if err != nil || w.Result.Left {
 			s.options.Housekeeper.ReferencesLeft() // or may have been left, if the outcome is unknown
 		}

@@ -12,22 +12,22 @@ const keyWithdrawnAct = "issuer-key.withdrawn"
 
 // recordWithdrawnKeys records in the audit trail when this node stops accepting a key for tokens, until the service
 // stops. Each node does so, because each reads the keys by itself.
-func (s *Service) recordWithdrawnKeys() {
+func (t *auditTrail) recordWithdrawnKeys() {
 	var recorded uint64
 	for look := time.Tick(recheckInterval); ; {
 		select {
-		case <-s.stopping:
+		case <-t.stopping:
 			return
 		case <-look:
 		}
-		withdrawals := s.options.Auth.Withdrawals()
-		if withdrawals == recorded || len(s.acts) > maxQueuedActs/2 {
+		withdrawals := t.auth.Withdrawals()
+		if withdrawals == recorded || len(t.acts) > maxQueuedActs/2 {
 			continue
 		}
 		recorded = withdrawals
-		act := s.newAct(&authn.Credential{Method: authn.Member, Name: s.nodeID}, keyWithdrawnAct,
+		act := t.newAct(&authn.Credential{Method: authn.Member, Name: t.nodeID}, keyWithdrawnAct,
 			"the node no longer accepts the tokens of a signing key or secret")
 		act.Outcome = fsm.Done
-		s.enqueue(act)
+		t.enqueue(act)
 	}
 }
