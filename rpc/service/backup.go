@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -21,8 +22,21 @@ import (
 // any limit on what it receives.
 const backupChunk = 256 << 10
 
-// backups is the state of a node's backups.
+// backups sends the backups of a node.
 type backups struct {
+	nodeID string
+	node   Node
+	store  Store
+	// openSnapshot is that of Options, and may be nil.
+	openSnapshot func() (raftlog.SnapshotReader, error)
+	limits       *Limits
+	gate         *readGate
+	guard        *guard
+	trail        *auditTrail
+	faults       *faults
+	meter        Meter
+	logger       *slog.Logger
+
 	// running is held while one runs.
 	running sync.Mutex
 	// restorePoint is nil before the first.
@@ -36,12 +50,12 @@ type backups struct {
 // The backup has every write that was acknowledged before the call. The error wraps
 // tidemark.ErrNoLeader or ErrNotCaughtUp if the node cannot confirm that within Limits.LeaderWait.
 func (s *Service) Backup(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backUp(ctx, after, false, send)
+	return s.backups.backUp(ctx, after, false, send)
 }
 
 // BackupStale is Backup without a leader. It sends what this node has applied, however old that is.
 func (s *Service) BackupStale(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backUp(ctx, after, true, send)
+	return s.backups.backUp(ctx, after, true, send)
 }
 
 // RestorePoint returns when the last Backup began that this node has delivered since its start, or the zero time.
@@ -52,25 +66,25 @@ func (s *Service) RestorePoint() time.Time {
 	return time.Time{}
 }
 
-func (s *Service) backUp(ctx context.Context, after *tidemark.Position, stale bool, send func([]byte) error) error {
+func (b *backups) backUp(ctx context.Context, after *tidemark.Position, stale bool, send func([]byte) error) error {
 	began := time.Now()
 	allowed := onCluster(tidemark.VerbBackup)
-	if err := s.guard.authorize(ctx, allowed); err != nil {
+	if err := b.guard.authorize(ctx, allowed); err != nil {
 		return err
 	}
 	detail := "full"
 	if after != nil {
 		detail = fmt.Sprintf("incremental, after index %d", after.Index)
 	}
-	return s.trail.recordedWith(ctx, "backup", &detail, func() error {
+	return b.trail.recordedWith(ctx, "backup", &detail, func() error {
 		if !stale {
-			if err := s.awaitUpToDate(ctx); err != nil {
+			if err := b.awaitUpToDate(ctx); err != nil {
 				return err
 			}
 		}
-		s.trail.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
-		sent, err := s.runBackup(ctx, after, func(chunk []byte) error {
-			if err := s.guard.authorize(ctx, allowed); err != nil {
+		b.trail.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
+		sent, err := b.run(ctx, after, func(chunk []byte) error {
+			if err := b.guard.authorize(ctx, allowed); err != nil {
 				return err
 			}
 			return send(chunk)
@@ -85,7 +99,7 @@ func (s *Service) backUp(ctx context.Context, after *tidemark.Position, stale bo
 			return nil
 		}
 		detail += "complete as of " + began.UTC().Format(time.RFC3339)
-		s.backups.restorePoint.Store(&began)
+		b.restorePoint.Store(&began)
 		return nil
 	})
 }
@@ -95,19 +109,19 @@ const leaderRetry = 100 * time.Millisecond
 
 // awaitUpToDate is awaitReadIndex for a call without a deadline. It outlasts an election, and gives up soon enough for
 // the client to ask another node.
-func (s *Service) awaitUpToDate(ctx context.Context) error {
-	waiting, cancel := context.WithTimeout(ctx, s.limits.LeaderWait)
+func (b *backups) awaitUpToDate(ctx context.Context) error {
+	waiting, cancel := context.WithTimeout(ctx, b.limits.LeaderWait)
 	defer cancel()
-	err := s.gate.awaitReadIndex(waiting)
+	err := b.gate.awaitReadIndex(waiting)
 	for errors.Is(err, tidemark.ErrNoLeader) && pause.For(waiting, leaderRetry) {
-		err = s.gate.awaitReadIndex(waiting)
+		err = b.gate.awaitReadIndex(waiting)
 	}
 	switch {
 	case err == nil || ctx.Err() != nil:
 		return ctx.Err()
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %s could not confirm within %v that it has every acknowledged write",
-			tidemark.ErrNotCaughtUp, s.nodeID, s.limits.LeaderWait)
+			tidemark.ErrNotCaughtUp, b.nodeID, b.limits.LeaderWait)
 	}
 	return err
 }
@@ -119,20 +133,20 @@ type sentBackup struct {
 	bytes int64
 }
 
-func (s *Service) runBackup(
+func (b *backups) run(
 	ctx context.Context, after *tidemark.Position, send func(chunk []byte) error,
 ) (sentBackup, error) {
-	open, err := s.backupSource(ctx, after)
+	open, err := b.source(ctx, after)
 	if err != nil {
 		return sentBackup{}, err
 	}
-	members := s.node.Status(ctx).Members
-	isMember := slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == s.nodeID })
-	if s.store.Applied().Index == 0 || len(members) > 0 && !isMember {
+	members := b.node.Status(ctx).Members
+	isMember := slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == b.nodeID })
+	if b.store.Applied().Index == 0 || len(members) > 0 && !isMember {
 		return sentBackup{}, fmt.Errorf("%w: this node is no member of a cluster, "+
 			"and what it holds may be old, or nothing", tidemark.ErrNoLeader)
 	}
-	if !s.backups.running.TryLock() {
+	if !b.running.TryLock() {
 		return sentBackup{}, fmt.Errorf("%w: a backup is running already", tidemark.ErrOverloaded)
 	}
 	var work progress.Work
@@ -141,31 +155,31 @@ func (s *Service) runBackup(
 	go func() {
 		var err error
 		defer func() {
-			s.backups.running.Unlock()
+			b.running.Unlock()
 			ended <- err
 		}()
-		defer s.faults.recovered("Backup", func(fault error) { err = fault })
+		defer b.faults.recovered("Backup", func(fault error) { err = fault })
 		sent, err = sendBackup(open, send, &work)
 	}()
-	if err := s.awaitBackup(&work, ended); err != nil {
+	if err := b.await(&work, ended); err != nil {
 		return sentBackup{}, err
 	}
 	return sent, nil
 }
 
-// backupSource returns what opens the stream of a full backup, or of an increment if there is an after.
-func (s *Service) backupSource(ctx context.Context, after *tidemark.Position) (func() (io.ReadCloser, error), error) {
+// source returns what opens the stream of a full backup, or of an increment if there is an after.
+func (b *backups) source(ctx context.Context, after *tidemark.Position) (func() (io.ReadCloser, error), error) {
 	if after != nil {
 		return func() (io.ReadCloser, error) {
-			ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
+			ctx, cancel := context.WithTimeout(ctx, b.limits.CallTimeout)
 			defer cancel()
-			return s.node.OpenIncrement(ctx, *after)
+			return b.node.OpenIncrement(ctx, *after)
 		}, nil
 	}
-	if s.options.OpenSnapshot == nil {
+	if b.openSnapshot == nil {
 		return nil, errors.New("service: Options.OpenSnapshot is required for a backup")
 	}
-	return func() (io.ReadCloser, error) { return s.options.OpenSnapshot() }, nil
+	return func() (io.ReadCloser, error) { return b.openSnapshot() }, nil
 }
 
 // sendBackup streams what open returns. Each piece that is read or sent is a step of work.
@@ -206,14 +220,14 @@ func sendBackup(
 	}
 }
 
-// backupLooks is how often awaitBackup looks in the time of BackupPatience.
+// backupLooks is how often await looks in the time of BackupPatience.
 const backupLooks = 10
 
-// awaitBackup waits for the end of a backup, and ends it when it makes no progress: the copy that it
+// await waits for the end of a backup, and ends it when it makes no progress: the copy that it
 // reads from takes disk space, and no other backup may run. The call returns then, which makes a
 // send that waits for the client fail.
-func (s *Service) awaitBackup(work *progress.Work, ended <-chan error) error {
-	patience := s.limits.BackupPatience
+func (b *backups) await(work *progress.Work, ended <-chan error) error {
+	patience := b.limits.BackupPatience
 	watch := progress.NewWatch(progress.Meter{Name: "backup", Read: work.Read})
 	look := time.NewTicker(patience / backupLooks)
 	defer look.Stop()
@@ -225,8 +239,8 @@ func (s *Service) awaitBackup(work *progress.Work, ended <-chan error) error {
 			watch.Look(func(_ string, looks int) { stood = looks })
 		}
 	}
-	s.meter.BackupStalled()
-	s.logger.Warn("ended a backup that made no progress: its client does not read it, or a disk hangs", "for", patience)
+	b.meter.BackupStalled()
+	b.logger.Warn("ended a backup that made no progress: its client does not read it, or a disk hangs", "for", patience)
 	return fmt.Errorf("%w: the backup made no progress for %v: its client does not read it, or the node's disk hangs",
 		tidemark.ErrOverloaded, patience)
 }

@@ -73,8 +73,6 @@ type Service struct {
 	meter     Meter
 	logger    *slog.Logger
 
-	backups backups
-
 	followers followers
 	drainage  drainage
 	faults    *faults
@@ -84,6 +82,7 @@ type Service struct {
 	levels    *levelGate
 	proposer  *proposer
 	trail     *auditTrail
+	backups   *backups
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -137,6 +136,10 @@ func (s *Service) makeParts() {
 	s.trail = &auditTrail{
 		nodeID: s.nodeID, auth: o.Auth, recordAt: o.RecordAt, store: s.store,
 		leader: s.leader, levels: s.levels, proposer: s.proposer, logger: s.logger, stopping: s.stopping,
+	}
+	s.backups = &backups{
+		nodeID: s.nodeID, node: s.node, store: s.store, openSnapshot: o.OpenSnapshot, limits: &s.limits,
+		gate: s.gate, guard: s.guard, trail: s.trail, faults: s.faults, meter: s.meter, logger: s.logger,
 	}
 }
 
