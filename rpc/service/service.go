@@ -74,7 +74,6 @@ type Service struct {
 	logger    *slog.Logger
 
 	followers followers
-	drainage  drainage
 	faults    *faults
 	gate      *readGate
 	guard     *guard
@@ -83,6 +82,7 @@ type Service struct {
 	proposer  *proposer
 	trail     *auditTrail
 	backups   *backups
+	drainage  *drainage
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -141,6 +141,9 @@ func (s *Service) makeParts() {
 		nodeID: s.nodeID, node: s.node, store: s.store, openSnapshot: o.OpenSnapshot, limits: &s.limits,
 		gate: s.gate, guard: s.guard, trail: s.trail, faults: s.faults, meter: s.meter, logger: s.logger,
 	}
+	s.drainage = &drainage{
+		nodeID: s.nodeID, node: s.node, followers: &s.followers, logger: s.logger, stopping: s.stopping,
+	}
 }
 
 // Limits returns the limits in force.
@@ -188,7 +191,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 	if s.isStopping() {
 		return nil, nil, tidemark.ErrStopping
 	}
-	if err := s.turnAway(c); err != nil {
+	if err := s.drainage.turnAway(c); err != nil {
 		return nil, nil, err
 	}
 	if err := s.admission.enterCall(ctx, c.Bytes); err != nil {
@@ -221,7 +224,7 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 	if s.isStopping() {
 		return nil, tidemark.ErrStopping
 	}
-	if err := s.turnAway(c); err != nil {
+	if err := s.drainage.turnAway(c); err != nil {
 		return nil, err
 	}
 	if err := s.admission.enterStream(ctx); err != nil {

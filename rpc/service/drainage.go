@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,8 +25,14 @@ type drainedError struct{}
 func (drainedError) Error() string { return "this node is drained; use another one" }
 func (drainedError) Unwrap() error { return tidemark.ErrStopping }
 
-// drainage is the state of a drain that an operator has asked for.
+// drainage keeps clients and leadership away from a node that an operator has drained.
 type drainage struct {
+	nodeID    string
+	node      Node
+	followers *followers
+	logger    *slog.Logger
+	stopping  <-chan struct{}
+
 	drained atomic.Bool
 	// mu lets one step run at a time, so that none of a drain follows its undoing.
 	mu sync.Mutex
@@ -35,19 +42,21 @@ type drainage struct {
 
 // Drained returns an error that wraps tidemark.ErrStopping while an operator has drained this node. A leader serves
 // even so: no other node can take its writes.
-func (s *Service) Drained() error {
-	if s.drainage.drained.Load() && !s.node.IsLeader() {
+func (s *Service) Drained() error { return s.drainage.refuseClients() }
+
+func (d *drainage) refuseClients() error {
+	if d.drained.Load() && !d.node.IsLeader() {
 		return drainedError{}
 	}
 	return nil
 }
 
 // turnAway refuses the call of an application at a drained node.
-func (s *Service) turnAway(c Call) error {
+func (d *drainage) turnAway(c Call) error {
 	if c.Operating {
 		return nil
 	}
-	return s.Drained()
+	return d.refuseClients()
 }
 
 // DrainRequest asks the node with an id to drain, or to resume.
@@ -69,17 +78,17 @@ func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int,
 	s.drainage.mu.Lock()
 	defer s.drainage.mu.Unlock()
 	if r.Resume {
-		return 0, s.trail.recorded(ctx, "member.resume", s.nodeID, func() error { s.setDrained(false); return nil })
+		return 0, s.trail.recorded(ctx, "member.resume", s.nodeID, func() error { s.drainage.set(false); return nil })
 	}
 	err = s.trail.recorded(ctx, "member.drain", s.nodeID, func() error {
 		if s.drainage.drained.Load() {
 			return nil
 		}
-		if err := s.yield(ctx); err != nil {
+		if err := s.drainage.yield(ctx); err != nil {
 			return err
 		}
-		s.setDrained(true)
-		s.drainage.watch.Do(func() { go s.stayDrained() })
+		s.drainage.set(true)
+		s.drainage.watch.Do(func() { go s.drainage.stayDrained() })
 		return nil
 	})
 	if err != nil || s.node.IsLeader() {
@@ -88,22 +97,22 @@ func (s *Service) DrainMember(ctx context.Context, r DrainRequest) (streams int,
 	return s.followers.sendAway(ctx, drainTime, drainedError{}), nil
 }
 
-func (s *Service) setDrained(drained bool) {
-	s.drainage.drained.Store(drained)
-	s.node.SetDrained(drained)
-	s.logger.Info("an operator has changed whether this node serves clients", "drained", drained)
+func (d *drainage) set(drained bool) {
+	d.drained.Store(drained)
+	d.node.SetDrained(drained)
+	d.logger.Info("an operator has changed whether this node serves clients", "drained", drained)
 }
 
 // yield hands leadership over if this node leads. It fails unless this node could be stopped: the other voters that
 // answer and follow the log must be a majority. Those that are drained do not count, because they are about to be
 // stopped too.
-func (s *Service) yield(ctx context.Context) error {
+func (d *drainage) yield(ctx context.Context) error {
 	voters, others := 0, 0
-	for _, m := range s.node.Status(ctx).Members {
+	for _, m := range d.node.Status(ctx).Members {
 		if m.Voter {
 			voters++
 		}
-		if m.Voter && m.ID != s.nodeID && m.Reachable && !m.Stalled && !m.Drained {
+		if m.Voter && m.ID != d.nodeID && m.Reachable && !m.Stalled && !m.Drained {
 			others++
 		}
 	}
@@ -111,25 +120,25 @@ func (s *Service) yield(ctx context.Context) error {
 		return fmt.Errorf("%w: %d other voters answer, follow the log and are not drained, and a majority is %d",
 			tidemark.ErrMemberNotReady, others, voters/2+1)
 	}
-	if !s.node.IsLeader() {
+	if !d.node.IsLeader() {
 		return nil
 	}
-	_, err := s.node.TransferLeadership(ctx, "")
+	_, err := d.node.TransferLeadership(ctx, "")
 	return err
 }
 
 // stayDrained runs until the service stops. A drained node can win an election, and takes streams while it leads.
-func (s *Service) stayDrained() {
+func (d *drainage) stayDrained() {
 	ctx, end := context.WithCancel(context.Background())
 	go func() {
-		<-s.stopping
+		<-d.stopping
 		end()
 	}()
 	for pause.For(ctx, drainedLook) {
-		s.drainage.mu.Lock()
-		if s.drainage.drained.Load() && (!s.node.IsLeader() || s.yield(ctx) == nil) {
-			s.followers.sendAway(ctx, drainTime, drainedError{})
+		d.mu.Lock()
+		if d.drained.Load() && (!d.node.IsLeader() || d.yield(ctx) == nil) {
+			d.followers.sendAway(ctx, drainTime, drainedError{})
 		}
-		s.drainage.mu.Unlock()
+		d.mu.Unlock()
 	}
 }
