@@ -59,7 +59,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 		if err != nil {
 			return changed, err
 		}
-		changed = AccessChanged{s.confirm(ctx, w.Position.Index), w.Position}
+		changed = AccessChanged{confirm(ctx, s.node, w.Position.Index), w.Position}
 		if c.Action == tidemark.RevokePrincipal && level < fsm.LevelParticipants { // a device gets no new token
 			awaitNextSecond(ctx, s.options.Auth.Rules().NotBefore(c.Principal))
 		}
@@ -104,11 +104,11 @@ const (
 )
 
 // confirm waits until the members that answer have applied an index, and returns those that have not.
-func (s *Service) confirm(ctx context.Context, index uint64) (unconfirmed []string) {
+func confirm(ctx context.Context, node Operator, index uint64) (unconfirmed []string) {
 	for deadline := time.Now().Add(confirmWait); ; {
 		waiting := false
 		unconfirmed = nil
-		for _, m := range s.node.Status(ctx).Members {
+		for _, m := range node.Status(ctx).Members {
 			if !m.Reachable || m.AppliedIndex < index {
 				unconfirmed, waiting = append(unconfirmed, m.ID), waiting || m.Reachable
 			}

@@ -7,15 +7,28 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/raftlog"
 )
+
+// appender has the steps that single appends, batches and streams share.
+type appender struct {
+	node      raftlog.Proposer
+	store     Store
+	admission *admission
+	guard     *guard
+	levels    *levelGate
+	proposer  *proposer
+	faults    *faults
+	meter     Meter
+}
 
 // Append appends one message. It does not keep the payload after it has returned.
 func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.AppendResult], error) {
-	if err := s.prepareAppend(ctx, a); err != nil {
+	if err := s.appender.prepare(ctx, a); err != nil {
 		return Written[fsm.AppendResult]{}, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.AppendResult], err error) {
-		inboxes, err := s.admitFanOut(ctx, a)
+		inboxes, err := s.appender.admitFanOut(ctx, a)
 		if err != nil {
 			return w, err
 		}
@@ -31,22 +44,22 @@ func (s *Service) Append(ctx context.Context, a *fsm.Append) (Written[fsm.Append
 		}
 		s.proposer.traceSteps(ctx, start, &proposal)
 		w.Position = proposal.Position
-		w.Result, err = s.appended(ctx, proposal.Result(), time.Since(start))
+		w.Result, err = s.appender.appended(ctx, proposal.Result(), time.Since(start))
 		return w, err
 	})
 }
 
-func (s *Service) prepareAppend(ctx context.Context, a *fsm.Append) error {
+func (ap *appender) prepare(ctx context.Context, a *fsm.Append) error {
 	if err := validateAppend(a); err != nil {
 		return err
 	}
-	if err := s.guard.authorize(ctx, appends(a)); err != nil {
+	if err := ap.guard.authorize(ctx, appends(a)); err != nil {
 		return err
 	}
 	if !needsFanOut(a) {
 		return nil
 	}
-	return s.levels.need(ctx, fsm.LevelFanOut)
+	return ap.levels.need(ctx, fsm.LevelFanOut)
 }
 
 // validateAppend reports the first broken rule. Field names are built only then, because this
@@ -73,26 +86,26 @@ func validateAppend(a *fsm.Append) error {
 func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
 // appended returns the result of an append, which has an outcome that long after it was proposed.
-func (s *Service) appended(ctx context.Context, given any, took time.Duration) (fsm.AppendResult, error) {
+func (ap *appender) appended(ctx context.Context, given any, took time.Duration) (fsm.AppendResult, error) {
 	result, err := resultAs[fsm.AppendResult](given)
 	if err == nil {
-		err = s.guard.counted(ctx, result.Err)
+		err = ap.guard.counted(ctx, result.Err)
 	}
 	if err != nil {
 		return result, err
 	}
-	s.meter.Appended(result.Duplicate, took)
+	ap.meter.Appended(result.Duplicate, took)
 	return result, nil
 }
 
 // admitFanOut refuses appends that a member could not understand, or that deliver to too many
 // inboxes in one call, and waits for room among the deliveries in flight. The caller releases
 // what it returns when the appends have their outcome.
-func (s *Service) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inboxes int64, err error) {
+func (ap *appender) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inboxes int64, err error) {
 	if !slices.ContainsFunc(appends, needsFanOut) {
 		return 0, nil
 	}
-	if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
+	if err := ap.levels.need(ctx, fsm.LevelFanOut); err != nil {
 		return 0, err
 	}
 	for _, a := range appends {
@@ -100,9 +113,9 @@ func (s *Service) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inbo
 		if !a.FanOut.Recipients {
 			continue
 		}
-		count, err := s.store.CountRecipients(a.Draft.Timeline)
+		count, err := ap.store.CountRecipients(a.Draft.Timeline)
 		if err != nil {
-			s.faults.checkCorrupt(err) // a stream may hand the error on late, or not at all
+			ap.faults.checkCorrupt(err) // a stream may hand the error on late, or not at all
 			return 0, err
 		}
 		inboxes += int64(count)
@@ -111,7 +124,7 @@ func (s *Service) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inbo
 		return 0, tidemark.Invalid("fan_out", "of all items reaches %d inboxes; limit is %d inboxes in one call",
 			inboxes, maxInboxesInFlight)
 	}
-	if err := s.admission.enterInboxes(ctx, inboxes); err != nil {
+	if err := ap.admission.enterInboxes(ctx, inboxes); err != nil {
 		return 0, err
 	}
 	return inboxes, nil

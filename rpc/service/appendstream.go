@@ -166,7 +166,7 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 	if !a.propose(false) {
 		return false
 	}
-	inboxes, err := a.service.admitFanOut(a.ctx, received.Append)
+	inboxes, err := a.service.appender.admitFanOut(a.ctx, received.Append)
 	switch {
 	case err != nil && !IsFinal(err):
 		return a.end(err)
@@ -325,7 +325,7 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 		case len(refused) > 0 && refused[0].at == i:
 			err, refused = refused[0].err, refused[1:]
 		case failure == nil:
-			w.Result, err = a.service.appended(a.ctx, results[0], took)
+			w.Result, err = a.service.appender.appended(a.ctx, results[0], took)
 			results = results[1:]
 		}
 		if err != nil && !IsFinal(err) {

@@ -62,15 +62,15 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
-		inboxes, err := s.admitFanOut(ctx, valid...)
+		inboxes, err := s.appender.admitFanOut(ctx, valid...)
 		if err != nil {
 			return BatchResult{}, err
 		}
 		defer s.admission.leaveInboxes(ctx, inboxes)
 		if b.Atomic {
-			return s.appendAtomic(ctx, command)
+			return s.appender.appendAtomic(ctx, command)
 		}
-		return s.appendEach(ctx, b.Items, errs)
+		return s.appender.appendEach(ctx, b.Items, errs)
 	})
 }
 
@@ -112,9 +112,9 @@ func (b *Batch) validate() (errs []error, err error) {
 
 // appendAtomic answers with a result for each item, errors too: the caller sees which item was at
 // fault, and the others say that another one was.
-func (s *Service) appendAtomic(ctx context.Context, command []byte) (result BatchResult, err error) {
+func (ap *appender) appendAtomic(ctx context.Context, command []byte) (result BatchResult, err error) {
 	start := time.Now()
-	w, err := propose[fsm.AppendBatchResult](ctx, s.proposer, command)
+	w, err := propose[fsm.AppendBatchResult](ctx, ap.proposer, command)
 	if err != nil {
 		return result, err
 	}
@@ -123,26 +123,26 @@ func (s *Service) appendAtomic(ctx context.Context, command []byte) (result Batc
 	}
 	for i := range result.Results {
 		one := &result.Results[i]
-		one.Err = s.guard.counted(ctx, one.Err)
+		one.Err = ap.guard.counted(ctx, one.Err)
 		if one.Err == nil && w.Result.Err != nil {
 			one.Err = tidemark.ErrBatchAborted
 		}
 		if one.Err == nil {
 			result.Positions[i] = w.Position
-			s.meter.Appended(one.Duplicate, time.Since(start))
+			ap.meter.Appended(one.Duplicate, time.Since(start))
 		}
 	}
 	return result, nil
 }
 
 // appendEach proposes the items in order, as separate commands, and waits for all of them.
-func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []error) (result BatchResult, err error) {
-	if err := s.admission.enterProposer(ctx, int64(len(items))); err != nil {
+func (ap *appender) appendEach(ctx context.Context, items []fsm.Append, invalid []error) (result BatchResult, err error) {
+	if err := ap.admission.enterProposer(ctx, int64(len(items))); err != nil {
 		return result, err
 	}
-	defer s.admission.proposals.release(ctx, int64(len(items)))
+	defer ap.admission.proposals.release(ctx, int64(len(items)))
 	start := time.Now()
-	pipeline, pending := s.node.NewPipeline(), make([]raftlog.Pending, len(items))
+	pipeline, pending := ap.node.NewPipeline(), make([]raftlog.Pending, len(items))
 	for i := range items {
 		if invalid[i] == nil {
 			pending[i] = pipeline.ProposeAsync(items[i].Encode())
@@ -159,11 +159,11 @@ func (s *Service) appendEach(ctx context.Context, items []fsm.Append, invalid []
 			var proposal raftlog.Proposal
 			if proposal, err = pending[i].Wait(ctx); err == nil {
 				if proposal.Position != result.Position { // once for each entry
-					s.proposer.traceSteps(ctx, start, &proposal)
+					ap.proposer.traceSteps(ctx, start, &proposal)
 				}
 				result.Position = result.Position.Later(proposal.Position)
 				w.Position = proposal.Position
-				w.Result, err = s.appended(ctx, proposal.Result(), time.Since(start))
+				w.Result, err = ap.appended(ctx, proposal.Result(), time.Since(start))
 			}
 		}
 		result.Results[i], result.Positions[i] = w.Result, w.Position

@@ -38,20 +38,34 @@ func (s *Service) Ack(ctx context.Context, a Ack) (Acked, error) {
 	if err != nil {
 		return Acked{}, err
 	}
-	return s.ack(ctx, a, failed)
+	return s.acker.ack(ctx, a, failed)
 }
 
 // PartialAcks reports whether all members know acknowledgements that may fail in part. Before that,
 // such an acknowledgement does everything or nothing.
-func (s *Service) PartialAcks() bool { return s.store.Level() >= fsm.LevelPartialAcks }
+func (s *Service) PartialAcks() bool { return s.acker.mayFailInPart() }
+
+// acker moves cursors, for Ack and for reads that carry an acknowledgement.
+type acker struct {
+	store    Store
+	guard    *guard
+	leader   *leaderWatch
+	levels   *levelGate
+	proposer *proposer
+	// remote and onAck are those of Options, and may be nil.
+	remote Remote
+	onAck  func(context.Context, *Ack, *Acked)
+}
+
+func (k *acker) mayFailInPart() bool { return k.store.Level() >= fsm.LevelPartialAcks }
 
 // ack moves cursors by items that are valid. failed are the others.
-func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError) (Acked, error) {
-	a.Partial = a.Partial && s.PartialAcks()
+func (k *acker) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError) (Acked, error) {
+	a.Partial = a.Partial && k.mayFailInPart()
 	if len(failed) > 0 && !a.Partial {
 		return Acked{}, failed[0].Err
 	}
-	denied, err := s.guard.authorizeAcks(ctx, &a)
+	denied, err := k.guard.authorizeAcks(ctx, &a)
 	if err != nil {
 		return Acked{}, err
 	}
@@ -64,14 +78,14 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 		needsLevel = needsLevel || a.Items[i].Floor != nil
 	}
 	if needsLevel {
-		if err := s.levels.need(ctx, fsm.LevelCursorFloors); err != nil {
+		if err := k.levels.need(ctx, fsm.LevelCursorFloors); err != nil {
 			return Acked{}, err
 		}
 	}
-	return onLeader(ctx, s.leader, func(ctx context.Context) (Acked, error) {
-		w, err := propose[fsm.AckResult](ctx, s.proposer, a.Encode())
+	return onLeader(ctx, k.leader, func(ctx context.Context) (Acked, error) {
+		w, err := propose[fsm.AckResult](ctx, k.proposer, a.Encode())
 		if err == nil {
-			err = s.guard.counted(ctx, w.Result.Err)
+			err = k.guard.counted(ctx, w.Result.Err)
 		}
 		if err != nil {
 			return Acked{}, err
@@ -80,8 +94,8 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 			Cursors: w.Result.Cursors, Heads: w.Result.Heads, Failed: append(failed, w.Result.Failed...),
 			Position: w.Position,
 		}
-		if s.options.OnAck != nil {
-			s.options.OnAck(ctx, &a, &acked)
+		if k.onAck != nil {
+			k.onAck(ctx, &a, &acked)
 		}
 		return acked, nil
 	})
@@ -89,14 +103,14 @@ func (s *Service) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineErr
 
 // ackAnywhere is ack for a read that carries an acknowledgement: if another node leads, it is done
 // there, and the read goes on here.
-func (s *Service) ackAnywhere(ctx context.Context, a Ack, failed ...*tidemark.TimelineError) (Acked, error) {
-	a.Partial = a.Partial && s.PartialAcks() // an older leader does not know it
-	acked, err := s.ack(ctx, a, failed)
+func (k *acker) ackAnywhere(ctx context.Context, a Ack, failed ...*tidemark.TimelineError) (Acked, error) {
+	a.Partial = a.Partial && k.mayFailInPart() // an older leader does not know it
+	acked, err := k.ack(ctx, a, failed)
 	elsewhere, ok := err.(*NotLeaderError)
-	if !ok || s.options.Remote == nil {
+	if !ok || k.remote == nil {
 		return acked, err
 	}
-	if acked, err = s.options.Remote.Ack(ctx, elsewhere.Leader, a); err != nil {
+	if acked, err = k.remote.Ack(ctx, elsewhere.Leader, a); err != nil {
 		return Acked{}, err
 	}
 	acked.Failed = append(failed, acked.Failed...)

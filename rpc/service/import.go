@@ -14,7 +14,7 @@ import (
 // Import puts messages of an older history into a timeline. The times in it must not be in the
 // future of the cluster clock.
 func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.ImportResult], err error) {
-	if err := s.validateImport(c); err != nil {
+	if err := validateImport(c, s.node); err != nil {
 		return w, err
 	}
 	if err := s.guard.authorize(ctx, writes(tidemark.VerbImport, c.Timeline)); err != nil {
@@ -48,16 +48,16 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		if revised {
 			s.options.Housekeeper.RevisionsImported()
 		}
-		s.countMessages(&w.Result.Head)
+		s.trimmer.countMessages(&w.Result.Head)
 		return w, nil
 	})
 }
 
-func (s *Service) validateImport(c *fsm.Import) error {
+func validateImport(c *fsm.Import, clock Clock) error {
 	if err := c.Timeline.Validate("timeline"); err != nil {
 		return err
 	}
-	latest := tidemark.Time(s.node.Now().Add(tidemark.MaxClockSkew).UnixNano())
+	latest := tidemark.Time(clock.Now().Add(tidemark.MaxClockSkew).UnixNano())
 	if len(c.Items) == 0 {
 		return validateTrimmed(c, latest)
 	}

@@ -147,7 +147,7 @@ func (s *Service) ListParticipants(ctx context.Context, r *ListParticipantsReque
 		return list, err
 	}
 	if r.User != "" {
-		list.ParticipantPage, err = s.participations(ctx, p, r.User, after, r.PageSize)
+		list.ParticipantPage, err = s.pager.participations(ctx, p, r.User, after, r.PageSize)
 	} else {
 		sight := s.guard.sight(p, rosterVerbs)
 		list.ParticipantPage, err = sight.Participants(r.Timeline, tidemark.Principal(after), r.PageSize)
@@ -169,11 +169,11 @@ func (s *Service) ListParticipants(ctx context.Context, r *ListParticipantsReque
 
 // participations returns up to limit records of a user that the caller may see. The page ends with one of them, so its
 // token tells nothing of the others.
-func (s *Service) participations(
+func (pg *pager) participations(
 	ctx context.Context, p *access.Permissions, user tidemark.Principal, after tidemark.TimelineID, limit int,
 ) (page query.ParticipantPage, err error) {
 	for more := true; more && ctx.Err() == nil; {
-		part, err := s.store.Participations(user, "", after, max(limit+1, tidemark.DefaultListItems))
+		part, err := pg.store.Participations(user, "", after, max(limit+1, tidemark.DefaultListItems))
 		if err != nil {
 			return page, err
 		}

@@ -46,7 +46,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 		return page, err
 	}
 	if r.Ack == nil {
-		return s.readPage(ctx, r)
+		return s.pager.readPage(ctx, r)
 	}
 	if _, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline); err != nil {
 		return page, err
@@ -56,10 +56,10 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	}
 	item := *r.Ack
 	item.Timeline = r.Timeline
-	if _, err := s.ackAnywhere(ctx, Ack{Reader: r.Reader, Items: []fsm.AckItem{item}}); err != nil {
+	if _, err := s.acker.ackAnywhere(ctx, Ack{Reader: r.Reader, Items: []fsm.AckItem{item}}); err != nil {
 		return page, err
 	}
-	if page, err = s.readPage(kept(ctx), r); err != nil {
+	if page, err = s.pager.readPage(kept(ctx), r); err != nil {
 		return page, afterAck(err)
 	}
 	return page, nil
@@ -86,13 +86,21 @@ func (r *ReadRequest) validate() error {
 	return Within("ack", validateMarks(r.Ack, false))
 }
 
+// pager reads pages, as far as the caller may see them.
+type pager struct {
+	store     Store
+	admission *admission
+	gate      *readGate
+	guard     *guard
+}
+
 // readPage reads one page at its consistency.
-func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err error) {
-	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
+func (pg *pager) readPage(ctx context.Context, r *ReadRequest) (page Page, err error) {
+	p, age, err := pg.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
-	release, err := s.admission.waitPage(ctx, int64(r.MaxBytes))
+	release, err := pg.admission.waitPage(ctx, int64(r.MaxBytes))
 	if err != nil {
 		return page, err
 	}
@@ -112,9 +120,9 @@ func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err 
 			release()
 		}
 	}
-	sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
+	sight := pg.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
 	if page.Page, err = sight.Read(r.Range); err != nil {
-		return page, s.guard.refusal(ctx, err)
+		return page, pg.guard.refusal(ctx, err)
 	}
 	if r.WithoutContent {
 		page.Head, page.PreviousDigest = outlineOf(&page.Head), tidemark.Digest{}
@@ -122,7 +130,7 @@ func (s *Service) readPage(ctx context.Context, r *ReadRequest) (page Page, err 
 			page.Messages[i] = envelopeOf(&page.Messages[i])
 		}
 	}
-	page.Shown = s.gate.shown(&r.Consistency, page.Page.Applied, age)
+	page.Shown = pg.gate.shown(&r.Consistency, page.Page.Applied, age)
 	done = true
 	return page, nil
 }

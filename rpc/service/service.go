@@ -83,6 +83,10 @@ type Service struct {
 	trail     *auditTrail
 	backups   *backups
 	drainage  *drainage
+	appender  *appender
+	acker     *acker
+	pager     *pager
+	trimmer   *trimmer
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -144,6 +148,16 @@ func (s *Service) makeParts() {
 	s.drainage = &drainage{
 		nodeID: s.nodeID, node: s.node, followers: &s.followers, logger: s.logger, stopping: s.stopping,
 	}
+	s.appender = &appender{
+		node: s.node, store: s.store, admission: s.admission,
+		guard: s.guard, levels: s.levels, proposer: s.proposer, faults: s.faults, meter: s.meter,
+	}
+	s.acker = &acker{
+		store: s.store, guard: s.guard, leader: s.leader, levels: s.levels, proposer: s.proposer,
+		remote: o.Remote, onAck: o.OnAck,
+	}
+	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
+	s.trimmer = &trimmer{clock: s.node, store: s.store, admission: s.admission, faults: s.faults}
 }
 
 // Limits returns the limits in force.

@@ -48,7 +48,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 		return page, err
 	}
 	if len(r.Acks.Items)+len(failed) == 0 {
-		return s.readSync(ctx, r)
+		return s.pager.readSync(ctx, r)
 	}
 	timelines := make([]tidemark.TimelineID, len(r.Positions))
 	for i := range r.Positions {
@@ -64,13 +64,13 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	if failed, err = failDiverged(sight, r, failed); err != nil {
 		return page, err
 	}
-	acked, err := s.ackAnywhere(ctx, r.Acks, failed...)
+	acked, err := s.acker.ackAnywhere(ctx, r.Acks, failed...)
 	if err != nil {
 		return page, err
 	}
 	named := fittingFailures(acked.Failed, &r.MaxBytes)
 	r.Consistency.Position = r.Consistency.Position.Later(acked.Position) // a session shows its own acknowledgements
-	if page, err = s.readSync(kept(ctx), r); err != nil {
+	if page, err = s.pager.readSync(kept(ctx), r); err != nil {
 		return page, afterAck(err)
 	}
 	page.FailedAcks, page.FailedAckCount = named, len(acked.Failed)
@@ -142,8 +142,8 @@ func divergedAt(sight query.Sight, timeline tidemark.TimelineID, read []query.Po
 const syncPositionBytes = 1 << 10
 
 // readSync reads what is new.
-func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, err error) {
-	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
+func (pg *pager) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, err error) {
+	p, age, err := pg.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
@@ -151,7 +151,7 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 	if ofReader {
 		positions = tidemark.MaxSyncPositions
 	}
-	release, err := s.admission.waitPage(ctx, int64(r.MaxBytes)+int64(positions)*syncPositionBytes)
+	release, err := pg.admission.waitPage(ctx, int64(r.MaxBytes)+int64(positions)*syncPositionBytes)
 	if err != nil {
 		return page, err
 	}
@@ -164,14 +164,14 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 		}
 	}()
 	if ofReader {
-		if page.NextPageToken, err = s.takePositions(ctx, r, p); err != nil {
+		if page.NextPageToken, err = pg.takePositions(ctx, r, p); err != nil {
 			return page, err
 		}
 	}
 	r.Turn = rand.Uint64()
 	r.SkipHidden = ofReader
-	if page.SyncPage, err = s.guard.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
-		return page, s.guard.refusal(ctx, err)
+	if page.SyncPage, err = pg.guard.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
+		return page, pg.guard.refusal(ctx, err)
 	}
 	for i := range page.Timelines {
 		t := &page.Timelines[i]
@@ -179,22 +179,22 @@ func (s *Service) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, 
 			t.Diverged = nil // this node may lag behind
 		}
 	}
-	page.History = s.store.Applied().History
-	page.Shown = s.gate.shown(&r.Consistency, page.SyncPage.Applied, age)
+	page.History = pg.store.Applied().History
+	page.Shown = pg.gate.shown(&r.Consistency, page.SyncPage.Applied, age)
 	done = true
 	return page, nil
 }
 
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
-func (s *Service) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
-	read := cursorsOf(s.guard.sight(p, tidemark.VerbRead), r.Reader, r.after)
+func (pg *pager) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
+	read := cursorsOf(pg.guard.sight(p, tidemark.VerbRead), r.Reader, r.after)
 	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, read)
 	if err != nil {
 		return "", err
 	}
 	if n := len(page.Heads); page.More && n > 0 {
-		next = s.gate.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
+		next = pg.gate.pageToken(r.name(), binary.BigEndian.AppendUint64(nil, page.Heads[n-1].Number))
 	}
 	r.Positions = make([]query.SyncPosition, len(page.Cursors))
 	for i := range page.Cursors {

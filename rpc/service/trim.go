@@ -43,14 +43,14 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
-		_, leave, err := s.enterTrim(ctx, r.Timeline)
+		_, leave, err := s.trimmer.enter(ctx, r.Timeline)
 		if err != nil {
 			return w, err
 		}
 		defer leave()
 		command := fsm.Trim{Timeline: r.Timeline, First: r.First}
 		if r.KeepMessages != nil {
-			if command.First, err = s.firstOfNewest(r.Timeline, *r.KeepMessages); err != nil {
+			if command.First, err = s.trimmer.firstOfNewest(r.Timeline, *r.KeepMessages); err != nil {
 				return w, err
 			}
 		}
@@ -59,20 +59,28 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 			err = w.Result.Err
 		}
 		if err == nil {
-			s.countMessages(&w.Result.Head)
+			s.trimmer.countMessages(&w.Result.Head)
 		}
 		return w, err
 	})
 }
 
+// trimmer reads what a command that removes messages needs before and after it is applied.
+type trimmer struct {
+	clock     Clock
+	store     Store
+	admission *admission
+	faults    *faults
+}
+
 // firstOfNewest returns the first entry that stays if the newest keep messages do.
-func (s *Service) firstOfNewest(timeline tidemark.TimelineID, keep uint64) (tidemark.SeqID, error) {
+func (t *trimmer) firstOfNewest(timeline tidemark.TimelineID, keep uint64) (tidemark.SeqID, error) {
 	if keep == 0 {
-		head, _, err := s.store.GetHead(timeline)
+		head, _, err := t.store.GetHead(timeline)
 		return head.Last + 1, err
 	}
-	point, err := s.store.TrimPoint(timeline, &tidemark.Policy{MaxMessages: keep},
-		tidemark.Time(s.node.Now().UnixNano()))
+	point, err := t.store.TrimPoint(timeline, &tidemark.Policy{MaxMessages: keep},
+		tidemark.Time(t.clock.Now().UnixNano()))
 	return point.First, err
 }
 
@@ -91,7 +99,7 @@ func (s *Service) DeleteTimeline(
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.DeleteTimelineResult], err error) {
-		before, leave, err := s.enterTrim(ctx, command.Timeline)
+		before, leave, err := s.trimmer.enter(ctx, command.Timeline)
 		if err != nil {
 			return w, err
 		}
@@ -108,33 +116,33 @@ func (s *Service) DeleteTimeline(
 	})
 }
 
-// enterTrim waits for room among the deliveries in flight for a command that removes messages of a
+// enter waits for room among the deliveries in flight for a command that removes messages of a
 // timeline: it meets the references to them, up to as many as the largest fan-out makes. It
 // returns the head, if there is one.
-func (s *Service) enterTrim(
+func (t *trimmer) enter(
 	ctx context.Context, timeline tidemark.TimelineID,
 ) (head tidemark.Head, leave func(), err error) {
-	if head, _, err = s.store.GetHead(timeline); err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
+	if head, _, err = t.store.GetHead(timeline); err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
 		return head, nil, err
 	}
-	delivered, err := s.store.CountDeliveries(timeline, head.First)
+	delivered, err := t.store.CountDeliveries(timeline, head.First)
 	if err != nil {
 		return head, nil, err
 	}
 	weight := int64(min(max(delivered, 1)*raftlog.MaxTrimMessages, tidemark.MaxRecipients))
-	if err := s.admission.enterInboxes(ctx, weight); err != nil {
+	if err := t.admission.enterInboxes(ctx, weight); err != nil {
 		return head, nil, err
 	}
-	return head, func() { s.admission.leaveInboxes(ctx, weight) }, nil
+	return head, func() { t.admission.leaveInboxes(ctx, weight) }, nil
 }
 
 // countMessages counts the messages of a head that a command left, as they are now.
-func (s *Service) countMessages(h *tidemark.Head) {
-	now, _, err := s.store.GetHead(h.Timeline)
+func (t *trimmer) countMessages(h *tidemark.Head) {
+	now, _, err := t.store.GetHead(h.Timeline)
 	if err == nil {
 		h.NonMessages = min(now.NonMessages, h.Entries())
 	}
-	s.faults.checkCorrupt(err)
+	t.faults.checkCorrupt(err)
 }
 
 // UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order.
@@ -156,7 +164,7 @@ func (s *Service) UpdateTimeline(
 			err = w.Result.Err
 		}
 		if err == nil {
-			s.countMessages(&w.Result.Head)
+			s.trimmer.countMessages(&w.Result.Head)
 		}
 		return w, err
 	})
