@@ -12,6 +12,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
+	"tidemark/rpc/service/internal/check"
 )
 
 // AppendClient is the client's end of a stream of appends. One goroutine calls Receive, and another
@@ -110,20 +111,12 @@ func (a *appendStream) receive() {
 		case err == io.EOF:
 			return
 		case err != nil:
-			a.end(goneAway(a.ctx, err))
+			a.end(check.GoneAway(a.ctx, err))
 			return
 		case !a.take(received):
 			return
 		}
 	}
-}
-
-// goneAway explains why nothing can be received: mostly because the client is gone.
-func goneAway(ctx context.Context, err error) error {
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return err
 }
 
 // take waits for room for a request, adds the append to the next group, and proposes the group when

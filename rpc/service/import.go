@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
+	"tidemark/rpc/service/internal/check"
 )
 
 // Import puts messages of an older history into a timeline. The times in it must not be in the
@@ -64,7 +65,7 @@ func validateImport(c *fsm.Import, clock Clock) error {
 	if err := AtMost("items", len(c.Items), tidemark.MaxBatchMessages, "messages"); err != nil {
 		return err
 	}
-	if err := validateSeq("seq_id", c.First); err != nil {
+	if err := check.SeqID("seq_id", c.First); err != nil {
 		return Within("items[0]", err)
 	}
 	if last := uint64(tidemark.MaxImportSeqID) - uint64(len(c.Items)); uint64(c.First) > last {
@@ -85,7 +86,7 @@ func validateImport(c *fsm.Import, clock Clock) error {
 func validateTrimmed(c *fsm.Import, latest tidemark.Time) error {
 	switch last := c.First - 1; {
 	case c.First == 1:
-		return validateSeq("trimmed.seq_id", 0)
+		return check.SeqID("trimmed.seq_id", 0)
 	case last >= tidemark.MaxImportSeqID:
 		return tidemark.Invalid("trimmed.seq_id", "is %d; limit is %d", last, tidemark.MaxImportSeqID-1)
 	case c.Previous == (tidemark.Digest{}):

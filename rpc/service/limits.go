@@ -6,6 +6,7 @@ import (
 	"tidemark"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 // Limits bound what one node holds in flight. A zero field takes its value from DefaultLimits.
@@ -147,10 +148,7 @@ func inboxBytes(e *tidemark.InboxEntry) int { return 24 + len(e.Inbox) }
 // AtMost refuses a list with more items than the limit. Doors call it before they convert the items of a
 // request, which take more memory than their encoding.
 func AtMost(field string, n, limit int, unit string) error {
-	if n > limit {
-		return tidemark.Invalid(field, "has %d %s; limit is %d %s", n, unit, limit, unit)
-	}
-	return nil
+	return check.AtMost(field, n, limit, unit)
 }
 
 // setLimit sets 0 to the default, and refuses more than the most.

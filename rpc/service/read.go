@@ -6,6 +6,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 // ReadRequest asks for one page of a timeline.
@@ -159,7 +160,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	if r.ID != "" {
 		err = r.ID.Validate("message_id")
 	} else {
-		err = validateSeq("seq_id", r.SeqID)
+		err = check.SeqID("seq_id", r.SeqID)
 	}
 	if err != nil {
 		return m, err
@@ -182,12 +183,4 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	}
 	m.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return m, nil
-}
-
-// validateSeq refuses 0, which no message has.
-func validateSeq(field string, seq tidemark.SeqID) error {
-	if seq == 0 {
-		return tidemark.Invalid(field, "must be at least 1, the SeqId of the first message")
-	}
-	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 // SyncRequest asks for what is new in many timelines.
@@ -254,7 +255,7 @@ func (r *SyncRequest) validatePositions() error {
 		if at.FromCursor && r.Reader == "" {
 			return tidemark.Invalid("reader", "must be given with from_cursor")
 		}
-		if err := validateDigests(at.Digests, at.After); err != nil {
+		if err := check.Digests(at.Digests, at.After); err != nil {
 			return Within(fmt.Sprintf("have[%d]", i), err)
 		}
 		if digests += len(at.Digests); digests > tidemark.MaxSyncDigests {
@@ -276,34 +277,5 @@ func (r *SyncRequest) continuePage() error {
 		return errNoPageToken
 	}
 	r.after = binary.BigEndian.Uint64(after)
-	return nil
-}
-
-// validateDigests validates what a reader says that it has of a timeline up to after.
-func validateDigests(points []query.Point, after tidemark.SeqID) error {
-	if err := AtMost("digests", len(points), tidemark.MaxKnownDigests, "items"); err != nil {
-		return err
-	}
-	if err := validatePoints("digests", points); err != nil {
-		return err
-	}
-	if n := len(points); n > 0 && points[n-1].SeqID > after {
-		return tidemark.Invalid(fmt.Sprintf("digests[%d].seq_id", n-1), "is %d; limit is after_seq_id, which is %d",
-			points[n-1].SeqID, after)
-	}
-	return nil
-}
-
-// validatePoints refuses points that do not rise.
-func validatePoints(field string, points []query.Point) error {
-	for i := range points {
-		if err := validateSeq("seq_id", points[i].SeqID); err != nil {
-			return Within(fmt.Sprintf("%s[%d]", field, i), err)
-		}
-		if i > 0 && points[i].SeqID <= points[i-1].SeqID {
-			return tidemark.Invalid(fmt.Sprintf("%s[%d].seq_id", field, i), "is %d, not more than that before it",
-				points[i].SeqID)
-		}
-	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 const (
@@ -240,7 +241,7 @@ func (t *tailStream) receive() {
 			t.received <- nil
 			return
 		case err != nil:
-			t.received <- goneAway(t.ctx, err)
+			t.received <- check.GoneAway(t.ctx, err)
 			return
 		}
 		if err := t.take(&request); err != nil {
@@ -373,7 +374,7 @@ func (asked *TailSubscription) validate() error {
 	if asked.After == math.MaxUint64 {
 		return tidemark.Invalid("after_seq_id", "must be at most %d", uint64(math.MaxUint64-1))
 	}
-	return validateDigests(asked.Digests, asked.After)
+	return check.Digests(asked.Digests, asked.After)
 }
 
 // canSubscribe is called with mu held.

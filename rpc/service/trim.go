@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
+	"tidemark/rpc/service/internal/check"
 )
 
 // TrimRequest asks to remove the oldest entries of a timeline: those before First, or all but the
@@ -27,7 +28,7 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	level := fsm.LevelTrims
 	switch {
 	case r.KeepMessages == nil:
-		err = validateSeq("first_seq_id", r.First)
+		err = check.SeqID("first_seq_id", r.First)
 	case r.First != 0:
 		err = tidemark.Invalid("keep_messages", "does not go with first_seq_id")
 	default:

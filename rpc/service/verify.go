@@ -5,6 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 // VerifyRequest asks whether a timeline has the digests that somebody knows.
@@ -30,7 +31,7 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 	if n := len(r.Points); n == 0 || n > tidemark.MaxVerifyPoints {
 		return v, tidemark.Invalid("points", "has %d items; limit is 1 to %d items", n, tidemark.MaxVerifyPoints)
 	}
-	if err := validatePoints("points", r.Points); err != nil {
+	if err := check.Points("points", r.Points); err != nil {
 		return v, err
 	}
 	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, reads(r.Timeline))
