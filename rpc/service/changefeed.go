@@ -11,6 +11,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/tail"
 )
 
 // ChangesRequest asks for the change feed from a position on.
@@ -60,7 +61,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 		return orCause(ctx, err)
 	}
 	f := changesStream{service: s, send: send, withoutContent: r.WithoutContent, next: query.ChangesQuery{
-		From: r.From, Prefix: r.Prefix, MaxChanges: tailResponseEvents, MaxBytes: tailResponseBytes,
+		From: r.From, Prefix: r.Prefix, MaxChanges: tail.ResponseEvents, MaxBytes: tail.ResponseBytes,
 	}}
 	f.withParticipants = r.WithParticipants
 	return orCause(ctx, f.run(ctx))

@@ -11,11 +11,3 @@ func plantedSessionForgets() bool { return planted.Is(planted.SessionForgets) }
 // plantedBackupCutShort ends a backup after its first part as if it were complete. The check "backup"
 // finds it.
 func plantedBackupCutShort() bool { return planted.Is(planted.BackupCutShort) }
-
-// plantedTailSkip leaves a message out when a tail continues after another one. The check
-// "tail-continuity" finds it.
-func plantedTailSkip(s *subscription) {
-	if planted.Is(planted.TailSkip) && s.position > 0 {
-		s.position, s.begun = s.position+1, true
-	}
-}

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/rpc/service/internal/tail"
 )
 
 // Options are what a Service is made of. Node and NodeID are required.
@@ -87,6 +88,7 @@ type Service struct {
 	acker     *acker
 	pager     *pager
 	trimmer   *trimmer
+	tails     *tail.Server
 
 	stopOnce sync.Once
 	stopping chan struct{}
@@ -117,7 +119,7 @@ func New(o Options) (*Service, error) {
 	s.leader.note()
 	go s.leader.watch()
 	if o.Tails != nil {
-		go o.Tails.run(s.stopping)
+		go s.tails.Run(s.stopping)
 	}
 	if o.Auth != nil {
 		s.trail.acts = make(chan queuedAct, maxQueuedActs)
@@ -158,6 +160,10 @@ func (s *Service) makeParts() {
 	}
 	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
 	s.trimmer = &trimmer{clock: s.node, store: s.store, admission: s.admission, faults: s.faults}
+	s.tails = &tail.Server{
+		Tails: o.Tails, Node: s.node, Store: s.store, Guard: tailGuard{s.guard}, Admission: tailAdmission{s.admission},
+		Heartbeat: s.limits.TailHeartbeat, MaxSubscriptions: s.limits.MaxTailSubscriptions, Recovered: o.Recovered,
+	}
 }
 
 // Limits returns the limits in force.

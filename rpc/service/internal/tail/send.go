@@ -1,4 +1,4 @@
-package service
+package tail
 
 import (
 	"errors"
@@ -8,23 +8,23 @@ import (
 	"tidemark/internal/query"
 )
 
-// tailBatch is a response in the making, with the number of its events.
-type tailBatch struct {
+// batch is a response in the making, with the number of its events.
+type batch struct {
 	TailResponse
 	count int
 }
 
-func (b *tailBatch) add(event TailEvent) {
+func (b *batch) add(event TailEvent) {
 	b.AddEvent(event)
 	b.count++
 }
 
 // gather makes the next response of what there is; without events if there is nothing, or no credit
 // for it.
-func (t *tailStream) gather() (*tailBatch, error) {
-	response := &tailBatch{TailResponse: t.client.NewResponse()}
+func (t *tailStream) gather() (*batch, error) {
+	response := &batch{TailResponse: t.client.NewResponse()}
 	size := 0
-	for size < tailResponseBytes && response.count < tailResponseEvents {
+	for size < ResponseBytes && response.count < ResponseEvents {
 		s, credit := t.next(response)
 		if s == nil || t.ctx.Err() != nil {
 			break
@@ -41,11 +41,11 @@ func (t *tailStream) gather() (*tailBatch, error) {
 // next moves the answers to requests into the response, and takes the next subscription out of the
 // queue, with how much may be sent of it; nil if there is none. The answers come first, so nothing
 // follows the one that ends a subscription.
-func (t *tailStream) next(response *tailBatch) (*subscription, uint64) {
+func (t *tailStream) next(response *batch) (*subscription, uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.notes) > 0 {
-		n := min(len(t.notes), tailResponseEvents-response.count)
+		n := min(len(t.notes), ResponseEvents-response.count)
 		for _, note := range t.notes[:n] {
 			response.add(note)
 		}
@@ -73,8 +73,8 @@ func (t *tailStream) next(response *tailBatch) (*subscription, uint64) {
 
 // advance sends what one turn of a subscription has, and queues it again if there is more. It
 // returns about how many bytes that is.
-func (t *tailStream) advance(s *subscription, credit uint64, response *tailBatch) (size int, err error) {
-	limit := int(min(uint64(tailPageMessages), credit))
+func (t *tailStream) advance(s *subscription, credit uint64, response *batch) (size int, err error) {
+	limit := int(min(uint64(pageMessages), credit))
 	if s.notifyOnly || s.fromNewest || credit == 0 {
 		limit = 1 // one message shows the head, and is not sent
 	}
@@ -120,7 +120,7 @@ func (t *tailStream) advance(s *subscription, credit uint64, response *tailBatch
 
 // skipRemoved moves a subscription past entries that were trimmed or deleted, and reports that. A deletion is
 // reported once even if the client has all its entries.
-func (s *subscription) skipRemoved(head *tidemark.Head, response *tailBatch) {
+func (s *subscription) skipRemoved(head *tidemark.Head, response *batch) {
 	deleted := head.Deleted && s.position <= head.Last
 	if head.First > s.position+1 || deleted && !s.deleted {
 		response.add(TailEvent{Tag: s.tag, Kind: TailTrimmed, SeqID: head.First})
@@ -131,7 +131,7 @@ func (s *subscription) skipRemoved(head *tidemark.Head, response *tailBatch) {
 }
 
 // emit adds the page, or the notice of it, and moves the subscription.
-func (t *tailStream) emit(s *subscription, page *query.Page, response *tailBatch) (size int, err error) {
+func (t *tailStream) emit(s *subscription, page *query.Page, response *batch) (size int, err error) {
 	t.seen = max(t.seen, page.Applied)
 	if s.notifyOnly {
 		t.spend(1)
@@ -152,14 +152,14 @@ func (t *tailStream) emit(s *subscription, page *query.Page, response *tailBatch
 func (t *tailStream) readPage(
 	sight query.Sight, s *subscription, limit int, memory *query.PageMemory,
 ) (query.Page, error) {
-	release, err := t.service.admission.waitStreamPage(t.ctx, tailPageBytes)
+	release, err := t.server.Admission.WaitPage(t.ctx, pageBytes)
 	if err != nil {
 		return query.Page{}, err
 	}
 	defer release()
 	page, err := sight.Read(query.Range{
 		Timeline: s.topic.timeline, Start: query.StartSeq, Seq: s.position + 1, Direction: query.Forward,
-		Limit: limit, MaxBytes: tailPageBytes, Memory: memory,
+		Limit: limit, MaxBytes: pageBytes, Memory: memory,
 	})
 	if errors.Is(err, tidemark.ErrTimelineNotFound) {
 		page = query.Page{}
@@ -177,7 +177,7 @@ func (t *tailStream) absentHead(s *subscription) (tidemark.Head, error) {
 		return empty, nil
 	}
 	// Only a sync sees deleted heads. It reports the last SeqID to a reader that is ahead of it.
-	answer, err := t.service.store.ReadSync(query.SyncQuery{
+	answer, err := t.server.Store.ReadSync(query.SyncQuery{
 		Positions: []query.SyncPosition{{Timeline: s.topic.timeline, After: math.MaxUint64 - 1}},
 	})
 	if err != nil || len(answer.Timelines) == 0 {

@@ -1,4 +1,4 @@
-package service
+package tail
 
 import (
 	"slices"
@@ -17,7 +17,7 @@ var trails = [...]tidemark.TimelineID{tidemark.AuditTrail, tidemark.RemovalTrail
 // It returns about how many bytes it has added. If a trail has more than one page to send, it reports false and
 // queues s again.
 func (t *tailStream) sendTrailBefore(
-	s *subscription, page *query.Page, response *tailBatch,
+	s *subscription, page *query.Page, response *batch,
 ) (size int, sent bool, err error) {
 	t.mu.Lock()
 	followed := t.trails

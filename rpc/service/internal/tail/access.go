@@ -1,16 +1,17 @@
-package service
+package tail
 
 import (
 	"errors"
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
 )
 
 // reauthorize ends the subscriptions that the caller may no longer have, if its permissions have changed. That
 // is for idle ones: each turn of a subscription asks by itself. An error ends the stream.
 func (t *tailStream) reauthorize() error {
-	p, err := t.service.guard.permissions(t.ctx)
+	p, err := t.server.Guard.Permissions(t.ctx)
 	if err != nil || p == t.permissions {
 		return err
 	}
@@ -20,7 +21,7 @@ func (t *tailStream) reauthorize() error {
 	t.mu.Lock()
 	for _, s := range t.subscriptions {
 		switch id := s.topic.timeline; {
-		case !mayHave(p, id).Has(tidemark.VerbTail):
+		case !t.server.Guard.MayFollow(p, id):
 			denied = append(denied, s)
 		case before != nil && before.On(id).Has(tidemark.VerbTail) && !p.On(id).Has(tidemark.VerbTail):
 			limited = append(limited, s)
@@ -44,16 +45,16 @@ func (t *tailStream) reauthorize() error {
 func (t *tailStream) readAllowed(
 	s *subscription, limit int, memory *query.PageMemory,
 ) (query.Page, query.Sight, error) {
-	before, err := t.service.guard.permissions(t.ctx)
+	before, err := t.server.Guard.Permissions(t.ctx)
 	if err != nil {
 		return query.Page{}, nil, err
 	}
-	sight := t.service.guard.sight(before, tidemark.VerbTail)
+	sight := t.server.Guard.Sight(before)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
 		// This node may not have applied the join yet.
 		if (s.begun || !t.waitsForNode(s)) && t.end(s) {
-			t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: t.service.guard.counted(t.ctx, err)})
+			t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: t.server.Guard.Counted(t.ctx, err)})
 		}
 		return page, nil, nil
 	}
@@ -64,7 +65,7 @@ func (t *tailStream) readAllowed(
 	if allowed, err := t.stillAllowed(s); !allowed {
 		return page, nil, err
 	}
-	after, err := t.service.guard.permissions(t.ctx)
+	after, err := t.server.Guard.Permissions(t.ctx)
 	if err != nil {
 		return page, nil, err
 	}
@@ -78,11 +79,11 @@ func (t *tailStream) readAllowed(
 
 // stillAllowed ends a subscription that the caller may not have. An error ends the stream.
 func (t *tailStream) stillAllowed(s *subscription) (bool, error) {
-	err := t.service.guard.authorize(t.ctx, follows(s.topic.timeline))
+	err := t.server.Guard.Authorize(t.ctx, s.topic.timeline)
 	switch {
 	case err == nil:
 		return true, nil
-	case !IsFinal(err):
+	case !check.IsFinal(err):
 		return false, err
 	case t.end(s):
 		t.note(TailEvent{Tag: s.tag, Kind: TailFailed, Err: err})

@@ -1,4 +1,4 @@
-package service
+package tail
 
 import (
 	"errors"
@@ -14,7 +14,7 @@ import (
 // timeline does not have, it would take later ones, under SeqIds that it believes to have, for
 // nothing new: such a subscription ends. One that only has more than this node waits until the node
 // has caught up with the cluster. page is the one after its position.
-func (t *tailStream) begins(sight query.Sight, s *subscription, page *query.Page, response *tailBatch) (bool, error) {
+func (t *tailStream) begins(sight query.Sight, s *subscription, page *query.Page, response *batch) (bool, error) {
 	n := len(s.known)
 	if s.begun || s.position <= page.Head.Last &&
 		(n == 0 || s.known[n-1] == query.Point{SeqID: s.position, Digest: page.PreviousDigest}) {
@@ -70,9 +70,9 @@ func (t *tailStream) catchUp() {
 		t.mu.Lock()
 		waiting := t.ahead
 		t.mu.Unlock()
-		index, err := t.service.node.ReadIndex(t.ctx)
+		index, err := t.server.Node.ReadIndex(t.ctx)
 		if err == nil {
-			err = t.service.node.WaitApplied(t.ctx, index)
+			err = t.server.Node.WaitApplied(t.ctx, index)
 		}
 		if err != nil {
 			if !pause.For(t.ctx, catchUpPause) {

@@ -1,0 +1,85 @@
+package tail
+
+import (
+	"time"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// TailClient is the client's end of a Tail. Receive is called by one goroutine, and the other
+// methods by another.
+type TailClient interface {
+	// Receive returns the next request. io.EOF says that the client has sent everything.
+	Receive() (TailRequest, error)
+	// NewResponse returns an empty response.
+	NewResponse() TailResponse
+	// Send sends a response, which the service does not use afterwards.
+	Send(TailResponse, TailStatus) error
+}
+
+// TailResponse is a response in the making. Its events reach the client in the order of the calls.
+type TailResponse interface {
+	AddEvent(TailEvent)
+	// AddPage adds an event with messages. The memory of the page is used again afterwards.
+	AddPage(tag uint64, page *query.Page) error
+}
+
+// TailStatus is what each response says of the node.
+type TailStatus struct {
+	History      tidemark.History
+	AppliedIndex uint64
+	// Position is where a session read shows everything that the stream has shown; zero before that.
+	Position  tidemark.Position
+	Staleness time.Duration
+}
+
+// TailRequest changes what a Tail follows.
+type TailRequest struct {
+	Subscribe   []TailSubscription
+	Unsubscribe []uint64
+	// Credit is how many more messages may be sent. The stream is metered if the first request
+	// gives credit.
+	Credit uint64
+}
+
+// TailSubscription asks for the entries of one timeline.
+type TailSubscription struct {
+	// Tag names the subscription in events.
+	Tag      uint64
+	Timeline tidemark.TimelineID
+	// After is the last SeqId that the client has. Newest begins after the last entry instead.
+	After  tidemark.SeqID
+	Newest bool
+	// Digests are some that the client has of entries up to After, in rising order.
+	Digests  []query.Point
+	Priority Priority
+	// NotifyOnly sends the last SeqId in place of messages.
+	NotifyOnly bool
+	// Err is why the door could not read the subscription; nil if it could.
+	Err error
+}
+
+// TailEventKind says what happened to a subscription.
+type TailEventKind uint8
+
+const (
+	// TailTrimmed says that entries before SeqID are gone: trimmed before they were sent, or deleted.
+	TailTrimmed TailEventKind = iota
+	// TailNotice says that the timeline has entries up to SeqID, which are not sent.
+	TailNotice
+	// TailCaughtUp says that the client has everything up to SeqID, the last entry.
+	TailCaughtUp
+	// TailUnsubscribed is the last event of a subscription that the client ended.
+	TailUnsubscribed
+	// TailFailed says why a request failed, or why the subscription ended.
+	TailFailed
+)
+
+// TailEvent is an event without messages.
+type TailEvent struct {
+	Tag   uint64
+	Kind  TailEventKind
+	SeqID tidemark.SeqID
+	Err   error
+}

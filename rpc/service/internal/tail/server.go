@@ -1,0 +1,85 @@
+// Package tail serves subscriptions to timelines. A subscription is a position, from which its stream reads the
+// store when the timeline has changed. rpc/service/DESIGN.md gives the reasons.
+//
+// The exported names that begin with Tail are also those of package service.
+package tail
+
+import (
+	"context"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
+)
+
+// Server serves the tails of one node. Its methods are safe for concurrent use.
+type Server struct {
+	Tails     *Tails
+	Node      Node
+	Store     Store
+	Guard     Guard
+	Admission Admission
+	// Heartbeat is the time between two responses of an idle stream.
+	Heartbeat time.Duration
+	// MaxSubscriptions bounds those of all streams together.
+	MaxSubscriptions int64
+	// Recovered turns the panic of a stream's receiver into the stream's error; nil lets the process end by it.
+	Recovered func(method string, fault any) error
+}
+
+// Node says how far this node has followed the log.
+type Node interface {
+	// ReadIndex returns an index that covers every write acknowledged before the call.
+	ReadIndex(ctx context.Context) (uint64, error)
+	// WaitApplied returns when this node has applied index, or the error of ctx.
+	WaitApplied(ctx context.Context, index uint64) error
+	// Staleness returns how old the node's data may be.
+	Staleness() time.Duration
+}
+
+// Store is what a tail reads whoever its caller is. It reads messages through Guard.Sight.
+type Store interface {
+	Applied() raftlog.Applied
+	ReadSync(query.SyncQuery) (query.SyncPage, error)
+}
+
+// Guard decides what the caller of a context may follow.
+type Guard interface {
+	// Permissions returns what the caller may do now. The pointer changes when they do.
+	Permissions(ctx context.Context) (*access.Permissions, error)
+	// MayFollow reports whether the permissions allow a tail of the timeline, if only to a participant.
+	MayFollow(p *access.Permissions, id tidemark.TimelineID) bool
+	// Authorize returns why the caller may not follow the timeline now, or nil. It counts a refusal.
+	Authorize(ctx context.Context, id tidemark.TimelineID) error
+	// Sight returns the store as a tail with the permissions sees it.
+	Sight(p *access.Permissions) query.Sight
+	// Counted counts a refusal by a sight, and returns it.
+	Counted(ctx context.Context, err error) error
+	// Rechecks returns a channel that tells an idle stream to ask again; nil if permissions never change.
+	Rechecks() <-chan time.Time
+}
+
+// Admission bounds the memory of the node.
+type Admission interface {
+	// WaitPage waits for room to read a page of at most size bytes, and returns what releases it.
+	WaitPage(ctx context.Context, size int64) (release func(), err error)
+	// RefuseSubscription counts a subscription beyond the most, and returns its error.
+	RefuseSubscription(most int64) error
+}
+
+// Run wakes the subscriptions whose timelines change, until stop is closed. Call it once.
+func (s *Server) Run(stop <-chan struct{}) { s.Tails.run(stop) }
+
+// Serve sends the client new entries of the timelines that it subscribes to, until ctx ends, or the client
+// has sent everything and follows nothing.
+func (s *Server) Serve(ctx context.Context, client TailClient) error {
+	t := &tailStream{
+		server: s, client: client, ctx: ctx, first: true,
+		wake: make(chan struct{}, 1), room: make(chan struct{}, 1), received: make(chan error, 1),
+		subscriptions: make(map[uint64]*subscription),
+	}
+	defer t.close()
+	return t.run()
+}
