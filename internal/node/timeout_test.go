@@ -19,7 +19,8 @@ func TestMetricsBesideOneThatHangs(t *testing.T) {
 		<-release
 		return 1
 	})
-	guardedRegisterer{registry}.MustRegister(hangs, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "well", Help: "w"}, func() float64 { return 1 }))
+	well := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "well", Help: "w"}, func() float64 { return 1 })
+	Guarded(registry).MustRegister(hangs, well)
 	names := func() (all []string) {
 		t.Helper()
 		families, err := registry.Gather()
@@ -42,7 +43,7 @@ func TestMetricsBesideOneThatHangs(t *testing.T) {
 	close(release)
 	for len(names()) != 2 { // it takes a moment until the call that hung is over
 	}
-	if !(guardedRegisterer{registry}).Unregister(hangs) {
+	if !Guarded(registry).Unregister(hangs) {
 		t.Error("it cannot be unregistered")
 	}
 }

@@ -135,7 +135,8 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		err = Within("append", validateAppend(received.Append))
 	}
 	if err == nil {
-		if err = Within("append", a.service.guard.authorize(a.ctx, appends(received.Append))); err != nil && !IsFinal(err) {
+		err = Within("append", a.service.guard.authorize(a.ctx, appends(received.Append)))
+		if err != nil && !IsFinal(err) {
 			return a.endAfter(err)
 		}
 	}

@@ -136,7 +136,9 @@ func (ap *appender) appendAtomic(ctx context.Context, command []byte) (result Ba
 }
 
 // appendEach proposes the items in order, as separate commands, and waits for all of them.
-func (ap *appender) appendEach(ctx context.Context, items []fsm.Append, invalid []error) (result BatchResult, err error) {
+func (ap *appender) appendEach(
+	ctx context.Context, items []fsm.Append, invalid []error,
+) (result BatchResult, err error) {
 	if err := ap.admission.enterProposer(ctx, int64(len(items))); err != nil {
 		return result, err
 	}

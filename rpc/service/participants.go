@@ -33,7 +33,9 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err := s.levels.need(ctx, fsm.LevelParticipants); err != nil {
 		return set, err
 	}
-	set.Written, err = onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetParticipantsResult], err error) {
+	set.Written, err = onLeader(ctx, s.leader, func(
+		ctx context.Context,
+	) (w Written[fsm.SetParticipantsResult], err error) {
 		count, err := s.store.CountRecipients(c.Timeline)
 		if err != nil {
 			return w, err

@@ -74,6 +74,7 @@ type Service struct {
 	meter     Meter
 	logger    *slog.Logger
 
+	// The parts own all state. See makeParts.
 	followers followers
 	faults    *faults
 	gate      *readGate

@@ -105,7 +105,8 @@ func (s *Service) DeleteTimeline(
 			return w, err
 		}
 		defer leave()
-		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s.trail, command.Encode(), "delete", string(command.Timeline))
+		detail := string(command.Timeline)
+		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s.trail, command.Encode(), "delete", detail)
 		if err != nil || w.Result.Left {
 			s.options.Housekeeper.ReferencesLeft() // or may have been left, if the outcome is unknown
 		}

@@ -39,7 +39,8 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 		return v, err
 	}
 	var applied uint64
-	if v.Comparison, v.Head, applied, err = s.guard.sight(p, tidemark.VerbRead).Compare(r.Timeline, r.Points); err != nil {
+	sight := s.guard.sight(p, tidemark.VerbRead)
+	if v.Comparison, v.Head, applied, err = sight.Compare(r.Timeline, r.Points); err != nil {
 		return v, s.guard.refusal(ctx, err)
 	}
 	v.Shown = s.gate.shown(&r.Consistency, applied, age)
