@@ -342,7 +342,7 @@ func (c *client) readPage(r query.Range, op history.Operation) (query.Page, bool
 	c.chooseLevel(&op)
 	begun := c.process.Begin(op)
 	var page service.Page
-	err := c.visit(node, func(ctx context.Context, p *process) (err error) {
+	err := c.visit(node, func(ctx context.Context, p *instance) (err error) {
 		page, err = p.service.Read(ctx, &service.ReadRequest{Range: r, Consistency: c.consistencyOf(begun)})
 		page.Release()
 		return err

@@ -156,7 +156,7 @@ func (c *clockedCluster) append() {
 }
 
 // look finds what a node has trimmed too early.
-func (c *clockedCluster) look(p *process) {
+func (c *clockedCluster) look(p *instance) {
 	c.t.Helper()
 	first, changes := c.firsts(p)
 	for i, m := range c.sent {
@@ -167,7 +167,7 @@ func (c *clockedCluster) look(p *process) {
 }
 
 // firsts are the first message and the first log entry with changes that a node has kept.
-func (c *clockedCluster) firsts(p *process) (message tidemark.SeqID, changes uint64) {
+func (c *clockedCluster) firsts(p *instance) (message tidemark.SeqID, changes uint64) {
 	c.t.Helper()
 	head, err := p.store.Head(agedTimeline)
 	if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) && !errors.Is(err, tidemark.ErrStopping) {

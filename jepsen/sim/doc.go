@@ -1,9 +1,9 @@
-// Package sim runs a cluster of the server's own floors in one process and in virtual time: the
-// service behind the doors (rpc/service), housekeeping, raftnode with hashicorp/raft and its Raft
-// port, fsm, and pebblestore on a file system that forgets what was not synced. Clients use it,
-// nemeses injure it, and the checkers of real runs judge the history.
+// Package sim runs a cluster of nodes in one process and in virtual time. Package internal/node opens
+// and closes each, as in the binary: the service (rpc/service), housekeeping, raftnode with
+// hashicorp/raft and its Raft port, fsm, and pebblestore on a file system that forgets what was not
+// synced. Clients use the cluster, nemeses injure it, and the checkers of real runs judge the history.
 //
-// It is the one part of jepsen that imports server packages. It has no gRPC and no SDK: door.go
+// It is the one part of jepsen that imports server packages. It runs no gRPC API and no SDK: door.go
 // passes a write on to the leader that the service names, and client.go tries again as the SDK does.
 //
 // # What is real and what is not

@@ -4,51 +4,67 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"net"
 	"time"
 
 	"tidemark"
-	"tidemark/housekeeping"
+	"tidemark/internal/node"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
+	"tidemark/rpc"
 	"tidemark/rpc/service"
 )
 
 // retentionInterval is the time between two rounds of housekeeping.
 const retentionInterval = 3 * time.Second
 
-// serve starts what a server has above the Raft node: the service behind its doors, and housekeeping.
-func (p *process) serve(node service.Node, tails *service.Tails, logger *slog.Logger) (err error) {
-	options := &p.node.cluster.options
-	if options.Bug == BugNoReadIndex {
-		node = unaskedNode{node}
-	}
-	keeper := housekeeping.New(housekeeping.Options{
-		Node: node, Store: p.store, Interval: retentionInterval, ChangesMaxAge: options.MaxAge, Logger: logger,
-		OnCorrupt: p.corrupt,
-	})
-	p.service, err = service.New(service.Options{
-		NodeID: p.node.ID, Node: node, Store: p.store, Tails: tails, Remote: p, Housekeeper: keeper, Logger: logger,
-		OnCorrupt: p.corrupt,
-	})
-	if err == nil {
-		untilStopped, stop := context.WithCancel(context.Background())
-		ended := keeper.Start(untilStopped)
-		p.stopKeeper = func() {
-			stop()
-			<-ended
-		}
-	}
-	return err
+// door is a node.API without a transport: clients call its service.
+type door struct {
+	service  *service.Service
+	handOver func(context.Context) error
 }
 
-// corrupt is fatal for a goroutine that is not the server's own.
-func (p *process) corrupt(err error) {
-	if !p.isDead() {
-		p.node.cluster.ended(p, err)
-		p.die(false)
+// newDoor completes the instance that was begun last or, without parts, makes one that stands aside.
+func (p *process) newDoor(parts *node.Parts, o rpc.Options) (_ node.API, err error) {
+	i := p.last
+	if parts == nil {
+		i = &instance{process: p, aside: true}
+		if before := p.last; before != nil {
+			i.store = before.store
+			i.machine = before.machine
+		}
+		p.last = i
+	} else {
+		i.raft = parts.Raft
 	}
+	if p.node.cluster.options.Bug == BugNoReadIndex {
+		o.Node = unaskedNode{o.Node}
+	}
+	o.Remote = i
+	o.OnCorrupt = p.exit // the goroutine of a client must go on
+	i.service, err = service.New(o.Options)
+	return door{i.service, o.HandOver}, err
 }
+
+func (d door) Service() *service.Service { return d.service }
+
+func (d door) Serve(net.Listener) error {
+	<-d.service.Stopping()
+	return nil
+}
+
+func (d door) Shutdown(ctx context.Context) error {
+	d.service.Stop()
+	if d.handOver == nil {
+		return nil
+	}
+	return d.handOver(ctx)
+}
+
+// noPort is the client port of a door, which accepts no connection.
+type noPort struct{ net.Listener }
+
+func (noPort) Close() error { return nil }
 
 // unaskedNode is for BugNoReadIndex: a read may show what the node holds.
 type unaskedNode struct{ service.Node }
@@ -60,9 +76,9 @@ const callBytes = 512
 
 // visit has a node serve a call, as a door does. What a node had not answered when it died has an unknown
 // outcome.
-func (c *client) visit(n *Node, do func(context.Context, *process) error) error {
+func (c *client) visit(n *Node, do func(context.Context, *instance) error) error {
 	c.transit()
-	p := n.running()
+	p := n.answering()
 	if p == nil {
 		return errDown
 	}
@@ -83,7 +99,7 @@ func (c *client) visit(n *Node, do func(context.Context, *process) error) error 
 // onLeader has a node do a write or, if the node names the leader, has the leader do it: what a door does
 // with the connection between members.
 func onLeader[T any](
-	ctx context.Context, p *process, do func(context.Context, *service.Service) (T, error),
+	ctx context.Context, p *instance, do func(context.Context, *service.Service) (T, error),
 ) (result T, err error) {
 	result, err = do(ctx, p.service)
 	elsewhere, ok := err.(*service.NotLeaderError)
@@ -94,7 +110,7 @@ func onLeader[T any](
 }
 
 func forwardTo[T any](
-	ctx context.Context, p *process, leader cluster.Leader, do func(context.Context, *service.Service) (T, error),
+	ctx context.Context, p *instance, leader cluster.Leader, do func(context.Context, *service.Service) (T, error),
 ) (result T, err error) {
 	network := p.node.cluster.Network
 	q := p.node.cluster.node(leader.ID).running()
@@ -109,7 +125,7 @@ func forwardTo[T any](
 }
 
 // Ack implements service.Remote.
-func (p *process) Ack(ctx context.Context, leader cluster.Leader, ack service.Ack) (service.Acked, error) {
+func (p *instance) Ack(ctx context.Context, leader cluster.Leader, ack service.Ack) (service.Acked, error) {
 	return forwardTo(ctx, p, leader,
 		func(ctx context.Context, s *service.Service) (service.Acked, error) { return s.Ack(ctx, ack) })
 }
@@ -121,7 +137,7 @@ func attempt[T any](
 ) (result T, unknown bool, err error) {
 	begun := time.Now()
 	for attempt := 0; ; attempt++ {
-		err = c.visit(c.anyNode(), func(ctx context.Context, p *process) (err error) {
+		err = c.visit(c.anyNode(), func(ctx context.Context, p *instance) (err error) {
 			result, err = onLeader(ctx, p,
 				func(ctx context.Context, s *service.Service) (T, error) { return do(ctx, s, attempt) })
 			return err

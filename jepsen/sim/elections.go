@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"time"
 
 	"tidemark/raftnode"
@@ -14,7 +15,7 @@ const CheckFalseElection = "false-election"
 const calmTime = 4 * time.Second
 
 // leads returns the term that a process leads, and since when; 0 if it does not.
-func (p *process) leads() (term uint64, since time.Time) {
+func (p *instance) leads() (term uint64, since time.Time) {
 	known, ok := p.raft.Leader()
 	if !ok || known.ID != p.node.ID || !p.raft.IsLeader() {
 		return 0, since
@@ -31,8 +32,8 @@ type leadership struct {
 	since time.Time
 }
 
-// watchLeadership notes each leadership until the process ends.
-func (p *process) watchLeadership() {
+// watchLeadership notes each leadership until ctx ends.
+func (p *instance) watchLeadership(ctx context.Context) {
 	for {
 		changed := p.raft.LeaderChanged()
 		if term, _ := p.leads(); term > 0 {
@@ -42,9 +43,7 @@ func (p *process) watchLeadership() {
 		}
 		select {
 		case <-changed:
-		case <-p.ctx.Done():
-			return
-		case <-p.stopped:
+		case <-ctx.Done():
 			return
 		}
 	}

@@ -47,7 +47,7 @@ type estate struct {
 func (n *Node) halt(do func() error) error {
 	n.booting <- struct{}{}
 	defer func() { <-n.booting }()
-	if p := n.running(); p != nil {
+	if p := n.alive(); p != nil {
 		p.die(false)
 	}
 	return do()

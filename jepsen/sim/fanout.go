@@ -70,7 +70,7 @@ func (c *client) fanOut() {
 // setRecipients reports whether the group has its set, which says that the feature level was raised.
 func (c *client) setRecipients(group int) bool {
 	raised := false
-	err := c.visit(c.anyNode(), func(_ context.Context, p *process) error {
+	err := c.visit(c.anyNode(), func(_ context.Context, p *instance) error {
 		raised = p.machine.Level() == fsm.Level
 		return nil
 	})

@@ -46,9 +46,14 @@ func (c *client) readChanges() {
 	}
 	node := c.anyNode()
 	var changes []query.Change
-	err := c.visit(node, func(ctx context.Context, p *process) error {
+	err := c.visit(node, func(ctx context.Context, p *instance) error {
+		end, err := p.service.BeginStream(ctx, service.Call{})
+		if err != nil {
+			return err
+		}
+		defer end(nil)
 		request := &service.ChangesRequest{From: c.feed.position}
-		err := p.service.Changes(ctx, request, func(response *service.Changes) error {
+		err = p.service.Changes(ctx, request, func(response *service.Changes) error {
 			changes = response.Changes
 			return errEnough
 		})
@@ -103,7 +108,7 @@ func (f *feed) take(node string, changes []query.Change) {
 }
 
 // finishFeed has a client get the rest of the change feed from a node that holds all.
-func (r *run) finishFeed(f *feed, p *process) {
+func (r *run) finishFeed(f *feed, p *instance) {
 	for {
 		page, err := p.store.Changes(query.ChangesQuery{From: f.position, MaxChanges: changesLimit, MaxBytes: 1 << 20})
 		if errors.Is(err, tidemark.ErrUpgradeIncomplete) {

@@ -28,16 +28,16 @@ const (
 const installLimit = time.Minute
 
 // mishap is what happens to a process at an installPoint. In each case its answer is lost.
-type mishap func(p *process)
+type mishap func(p *instance)
 
 var mishaps = []mishap{
-	func(p *process) { p.node.cluster.Network.Reset(p.node.ID) },
-	func(p *process) { p.die(false) },
-	func(p *process) { p.die(true) },
+	func(p *instance) { p.node.cluster.Network.Reset(p.node.ID) },
+	func(p *instance) { p.die(false) },
+	func(p *instance) { p.die(true) },
 }
 
 // reach lets the mishap happen that waits for a point, if any.
-func (p *process) reach(point installPoint) {
+func (p *instance) reach(point installPoint) {
 	if p.isDead() {
 		return
 	}
@@ -52,7 +52,7 @@ func (p *process) reach(point installPoint) {
 
 type mishapMachine struct {
 	raftnode.StateMachine
-	p *process
+	p *instance
 }
 
 func (m mishapMachine) InstallSnapshot(w raftlog.SnapshotWriter) error {
@@ -69,14 +69,14 @@ func (m mishapMachine) InstallSnapshot(w raftlog.SnapshotWriter) error {
 
 type mishapLogs struct {
 	raftnode.Logs
-	p *process
+	p *instance
 }
 
 func (l mishapLogs) Log() raft.LogStore { return mishapLog{l.Logs.Log(), l.p} }
 
 type mishapLog struct {
 	raft.LogStore
-	p *process
+	p *instance
 }
 
 func (l mishapLog) StoreLogs(logs []*raft.Log) error {

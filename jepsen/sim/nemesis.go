@@ -232,7 +232,7 @@ func (n *nemesis) flap() (string, func()) {
 // another moment.
 func (n *nemesis) kill(nodes []*Node, power bool) (string, func()) {
 	for _, node := range nodes {
-		if p := node.running(); p != nil {
+		if p := node.alive(); p != nil {
 			p.die(power)
 		}
 	}

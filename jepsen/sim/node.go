@@ -1,37 +1,21 @@
 package sim
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"syscall"
-	"time"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
-	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/testbed/crashfs"
-	"tidemark/pebblestore"
 	"tidemark/raftnode"
-	"tidemark/raftnode/logstore"
-	"tidemark/rpc/service"
 )
 
 // segmentBytes are sizes of segments of a log, all so small that a run fills many of them.
 var segmentBytes = []int{4 << 10, 16 << 10, 64 << 10}
-
-// storeDir is where a node keeps its store in its file system.
-const storeDir = "store"
 
 // Node is a machine: what lies on its disks, its clock, and the process that runs
 // on it now, if any.
@@ -62,267 +46,64 @@ type Node struct {
 	mishaps  [installPoints]atomic.Pointer[mishap]
 }
 
-// process is one run of the server's floors.
-type process struct {
-	node    *Node
-	name    string
-	dir     *raftnode.Directory
-	store   *pebblestore.Store
-	machine *fsm.Machine
-	raft    *raftnode.Node
-	logs    raftnode.Logs
-	service *service.Service
-	// link is the path by which this process alone reaches the directory.
-	link string
-	// stopKeeper ends housekeeping.
-	stopKeeper func()
-	metrics    *prometheus.Registry
-	// began is when it was ready, and led its last leadership, if any.
-	began time.Time
-	led   atomic.Pointer[leadership]
-
-	// ctx ends at the instant of the process's end. What the floors still do then,
-	// nobody sees: the network and the disks are no longer theirs.
-	ctx    context.Context
-	cancel context.CancelFunc
-	once   sync.Once
-
-	// stopped is closed when Raft has stopped, with stopErr.
-	stopping atomic.Bool
-	stopped  chan struct{}
-	stopErr  error
-}
-
-// running is the process, or nil.
-func (n *Node) running() *process {
+// alive is the process, or nil.
+func (n *Node) alive() *process {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.process
 }
 
-func (p *process) isDead() bool { return p.ctx.Err() != nil }
-
-// start starts a process on what lies on the disks, if none runs.
-func (n *Node) start() (err error) {
-	n.booting <- struct{}{}
-	defer func() { <-n.booting }()
-	if n.running() != nil {
-		return nil
-	}
-	n.mu.Lock()
-	n.starts++
-	p := &process{node: n, name: fmt.Sprintf("%s.%d", n.ID, n.starts), stopped: make(chan struct{})}
-	p.ctx, p.cancel = context.WithCancel(context.Background())
-	files, log := n.files, n.log
-	n.mu.Unlock()
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("start %s: %w", p.name, err)
-			p.die(false)
-		}
-	}()
-	logger := n.cluster.options.Logger.With("process", p.name)
-	if p.dir, err = p.claim(); err != nil {
-		return err
-	}
-	o := pebblestore.DefaultOptions()
-	o.FS, o.Logger = errorfs.Wrap(files, errorfs.InjectorFunc(n.faults.storeOperation)), logger
-	o.BlockCacheBytes, o.MemtableBytes, o.FilterBytes = 1<<20, 64<<10, 16<<10
-	if n.cluster.options.outages {
-		o.MemtableBytes = 16 << 20
-	}
-	o.Fatal = func(message string) { p.fatal(errors.New(message)) }
-	o.OnBackgroundError = func(err error) {
-		if !p.isDead() {
-			n.cluster.noteFailure(fmt.Errorf("%s: background work: %w", p.name, err))
-		}
-	}
-	if p.store, err = pebblestore.Open(storeDir, o); err != nil {
-		return err
-	}
-	tails := service.NewTails()
-	p.machine = fsm.New(p.store, fsm.Options{Logger: logger, Fatal: p.fatal, Changed: tails.Changed})
-	cfg := n.config(p, logger)
-	cfg.OpenLogs = func(o logstore.Options) (_ raftnode.Logs, err error) {
-		p.logs, err = log.open(o)
-		return mishapLogs{p.logs, p}, err
-	}
-	cfg.Listener, cfg.DialContext = n.cluster.Network.Boot(n.ID)
-	raft, err := raftnode.Open(cfg)
-	if err != nil {
-		return err
-	}
-	if err := p.serve(raft, tails, logger); err != nil {
-		return errors.Join(err, raft.Shutdown(p.ctx))
-	}
-	n.mu.Lock()
-	p.raft, p.began = raft, time.Now()
-	dead := p.isDead()
-	if !dead {
-		n.process = p
-	}
-	n.mu.Unlock()
-	go p.watchLeadership()
-	if dead { // it ended itself meanwhile, and was reaped without Raft
-		n.cluster.reaping.Go(p.reap)
+// answering is what clients reach, or nil. It may stand aside.
+func (n *Node) answering() *instance {
+	if p := n.alive(); p != nil {
+		return p.current.Load()
 	}
 	return nil
 }
 
-// answered returns the error of do, or errEnded if that ended the process and its goroutine. Raft's own
-// goroutine for snapshots must not end so: whoever asked for the snapshot would wait for ever, and with him the bubble.
-func answered(do func() error) error {
-	done := make(chan error, 1)
-	go func() {
-		defer close(done)
-		done <- do()
-	}()
-	if err, ok := <-done; ok {
-		return err
+// running is what takes part in the cluster, or nil.
+func (n *Node) running() *instance {
+	if i := n.answering(); i != nil && !i.aside {
+		return i
 	}
-	return errEnded
+	return nil
 }
 
-var errEnded = errors.New("the process has ended")
-
-// answeringMachine is a state machine whose Sync returns.
-type answeringMachine struct{ *fsm.Machine }
-
-func (m answeringMachine) Sync() error { return answered(m.Machine.Sync) }
-
-// config is what the server uses, but for what would only cost wall time.
-func (n *Node) config(p *process, logger *slog.Logger) raftnode.Config {
-	options := &n.cluster.options
-	cfg := raftnode.DefaultConfig()
-	cfg.NodeID, cfg.DataDir, cfg.Directory, cfg.LogStore = n.ID, p.link, p.dir, logstore.WAL
-	cfg.RaftListen, cfg.RaftAdvertise = n.address, n.address
-	cfg.ClientAddress, cfg.Version = n.ID, "sim"
-	cfg.InitialCluster = n.cluster.initial
-	cfg.Machine = mishapMachine{answeringMachine{p.machine}, p}
-	cfg.AppendEntry, cfg.TimeOf, cfg.Noop = fsm.AppendEntry, fsm.TimeOf, fsm.Noop{}.Encode()
-	cfg.Levels = raftnode.Levels{
-		Supported: fsm.Level, InForce: p.machine.Level,
-		Raise: func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },
-		Name: func(id tidemark.ClusterID) []byte {
-			return fsm.NameCluster{ID: id}.Encode()
-		}, NamedFrom: fsm.LevelClusterNames,
+// start starts a process on what lies on the disks, if none is alive. It returns when the process answers clients.
+func (n *Node) start() error {
+	n.booting <- struct{}{}
+	defer func() { <-n.booting }()
+	if n.alive() != nil {
+		return nil
 	}
-	cfg.Clock, cfg.Elapsed = n.clock.wall, n.clock.elapsed
-	cfg.CommitTimeout, cfg.ProbeInterval = 150*time.Millisecond, 2*time.Second
-	cfg.SnapshotInterval, cfg.TrailingTime = options.SnapshotInterval, options.TrailingTime
-	p.metrics = prometheus.NewRegistry()
-	cfg.Metrics = raftnode.NewMetrics(p.metrics)
-	cfg.OnCampaign = n.cluster.campaigned
-	cfg.Logger, cfg.Fatal = logger, p.fatal
-	return cfg
-}
-
-// fatal is what the floors call when they must not go on.
-func (p *process) fatal(err error) {
+	p, err := n.launch()
+	if err != nil {
+		return fmt.Errorf("start %s: %w", p.name, err)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	if !p.isDead() {
-		p.node.cluster.ended(p, err)
-		p.die(false)
+		n.process = p
 	}
-	runtime.Goexit()
-}
-
-// claim opens the node's directory through a link, which die removes. The small files there are real ones. A dead
-// process could otherwise write an old age over that of its successor, whom the peers would then call rolled back.
-func (p *process) claim() (*raftnode.Directory, error) {
-	n := p.node
-	if err := os.MkdirAll(n.dir, 0o750); err != nil {
-		return nil, err
-	}
-	p.link = filepath.Join(filepath.Dir(n.dir), p.name)
-	if err := os.Symlink(filepath.Base(n.dir), p.link); err != nil {
-		return nil, err
-	}
-	return raftnode.Claim(p.link, n.ID, logstore.WAL)
-}
-
-// die ends the process as SIGKILL does, or a loss of power. First nobody hears from
-// it any more; then the disks are what it left; so whatever somebody has heard is
-// on them.
-func (p *process) die(power bool) {
-	p.once.Do(func() {
-		n := p.node
-		n.cluster.Network.Down(n.ID, power)
-		p.cancel()
-		unsynced := 100
-		n.mu.Lock()
-		if power {
-			unsynced = []int{0, 30, 80, 100}[n.rng.IntN(4)]
-		}
-		n.files = n.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: n.rng})
-		n.log = n.log.crash(power)
-		n.process = nil
-		n.mu.Unlock()
-		_ = os.Remove(p.link) // there is none if the start failed before it
-		if p.dir != nil {
-			// What fails here shows when the next process claims the directory.
-			_ = p.dir.Close()
-		}
-		n.cluster.reaping.Go(p.reap)
-	})
-}
-
-// reap ends the goroutines of a dead process. Those that wait for a disk that hangs would outlive the patience of
-// a Shutdown, and keep the run from ending.
-func (p *process) reap() {
-	p.node.faults.awaitAnswer()
-	p.node.mu.Lock()
-	raft := p.raft
-	p.node.mu.Unlock()
-	if raft != nil {
-		if err := p.shutdown(); err != nil {
-			p.node.cluster.options.Logger.Debug("reaped", "process", p.name, "error", err)
-		}
-	}
-	if p.store != nil {
-		if err := p.store.Close(); err != nil {
-			p.node.cluster.options.Logger.Debug("reaped", "process", p.name, "error", err)
-		}
-	}
-}
-
-// shutdown stops Raft. A process can die while it is stopped, and who comes second
-// waits at a channel: the mutex in Shutdown's sync.Once would hold up virtual time.
-func (p *process) shutdown() error {
-	if p.stopping.CompareAndSwap(false, true) {
-		p.service.Stop()
-		p.stopKeeper()
-		p.stopErr = p.raft.Shutdown(context.Background())
-		close(p.stopped)
-	}
-	<-p.stopped
-	return p.stopErr
+	return nil
 }
 
 // stop shuts the process down in good order.
 func (n *Node) stop() error {
-	p := n.running()
+	p := n.alive()
 	if p == nil {
 		return nil
 	}
-	err := p.shutdown()
+	p.stop(nil)
+	<-p.ended
 	if p.isDead() {
 		return nil
 	}
-	if err != nil {
-		return fmt.Errorf("stop %s: %w", p.name, err)
+	p.die(false)
+	if p.err != nil {
+		return fmt.Errorf("stop %s: %w", p.name, p.err)
 	}
-	if err := p.store.Close(); err != nil {
-		return fmt.Errorf("stop %s: %w", p.name, err)
-	}
-	p.once.Do(func() {
-		n.cluster.Network.Down(n.ID, false)
-		p.cancel()
-		n.mu.Lock()
-		n.process = nil
-		n.mu.Unlock()
-		err = p.dir.Close()
-	})
-	return err
+	return nil
 }
 
 // Cluster is some nodes and the network between them.

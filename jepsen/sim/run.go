@@ -15,6 +15,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
 )
 
@@ -339,7 +340,7 @@ func (r *run) readBack() {
 // finalLimit is how many messages one page of a final read holds.
 const finalLimit = 500
 
-func (r *run) readTimeline(process *history.Process, p *process, kind history.Kind, timeline tidemark.TimelineID) {
+func (r *run) readTimeline(process *history.Process, p *instance, kind history.Kind, timeline tidemark.TimelineID) {
 	for next := tidemark.SeqID(1); next > 0; {
 		op := process.Begin(history.Operation{
 			Kind: kind, Node: p.node.ID, Level: history.Local, Timeline: string(timeline),
@@ -369,7 +370,7 @@ func (r *run) readTimeline(process *history.Process, p *process, kind history.Ki
 	}
 }
 
-func (r *run) readCursors(process *history.Process, p *process, timeline tidemark.TimelineID) {
+func (r *run) readCursors(process *history.Process, p *instance, timeline tidemark.TimelineID) {
 	op := process.Begin(history.Operation{
 		Kind: history.KindFinalCursors, Node: p.node.ID, Level: history.Local, Timeline: string(timeline),
 	})

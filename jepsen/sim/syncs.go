@@ -80,7 +80,7 @@ func (s *syncer) sync() {
 		})
 	}
 	var page service.SyncPage
-	err := s.visit(node, func(ctx context.Context, p *process) (err error) {
+	err := s.visit(node, func(ctx context.Context, p *instance) (err error) {
 		page, err = p.service.Sync(ctx, &request)
 		page.Release()
 		return err

@@ -71,14 +71,14 @@ func (t *tailer) work(stop <-chan struct{}) {
 }
 
 // through follows through a node until ctx ends or enough says so.
-func (t *tailer) through(ctx context.Context, p *process, enough func() bool) {
+func (t *tailer) through(ctx context.Context, p *instance, enough func() bool) {
 	stream := &tailStream{tailer: t, ctx: ctx, process: p, enough: enough, asked: make(chan struct{}, 1)}
 	// It ends with the node, with ctx, or because it is enough: none of that is a finding.
 	_ = p.service.Tail(ctx, stream)
 }
 
 // finish gets what the node holds, and records what is missing.
-func (t *tailer) finish(p *process) {
+func (t *tailer) finish(p *instance) {
 	heads := make([]tidemark.SeqID, len(t.timelines))
 	for i, timeline := range t.timelines {
 		if head, err := p.store.Head(timeline); err == nil {
@@ -112,7 +112,7 @@ func (t *tailer) finish(p *process) {
 type tailStream struct {
 	*tailer
 	ctx     context.Context
-	process *process
+	process *instance
 	enough  func() bool
 	asked   chan struct{}
 }

@@ -141,7 +141,7 @@ func (n *Node) firstIndex() uint64 {
 
 // snapshotUntilInstall asks for one snapshot after the other, as an operator or a full disk does, until the process has
 // installed one or stop is called. By itself, a node that applies nothing takes none beside an install.
-func (p *process) snapshotUntilInstall() (stop func()) {
+func (p *instance) snapshotUntilInstall() (stop func()) {
 	ctx, cancel := context.WithCancel(p.ctx)
 	before, done := p.installed(), make(chan struct{})
 	go func() {
@@ -219,10 +219,10 @@ func (c *Cluster) transferred(snapshots int, took time.Duration) {
 }
 
 // installed is how many snapshots of a leader the process has installed.
-func (p *process) installed() int { return int(p.metric("tidemark_raft_snapshots_installed_total")) }
+func (p *instance) installed() int { return int(p.metric("tidemark_raft_snapshots_installed_total")) }
 
 // metric is the value of a counter or a gauge.
-func (p *process) metric(name string) float64 {
+func (p *instance) metric(name string) float64 {
 	families, err := p.metrics.Gather()
 	if err != nil {
 		p.node.cluster.noteFailure(fmt.Errorf("%s: gather metrics: %w", p.name, err))

@@ -42,7 +42,7 @@ func (c *client) listCursors(op history.Operation) {
 	c.chooseLevel(&op)
 	begun := c.process.Begin(op)
 	var list service.CursorList
-	err := c.visit(node, func(ctx context.Context, p *process) (err error) {
+	err := c.visit(node, func(ctx context.Context, p *instance) (err error) {
 		list, err = p.service.ListCursors(ctx, &service.ListCursorsRequest{
 			Reader: tidemark.ReaderID(op.Reader), Listing: service.Listing{
 				PageSize: pageLimit, Consistency: c.consistencyOf(begun),
@@ -69,7 +69,7 @@ func showUnread(op *history.Operation, page *query.CursorPage) {
 }
 
 // readUnread records what a node counts in the end.
-func (r *run) readUnread(process *history.Process, p *process, reader tidemark.ReaderID) {
+func (r *run) readUnread(process *history.Process, p *instance, reader tidemark.ReaderID) {
 	op := process.Begin(history.Operation{
 		Kind: history.KindFinalCursors, Node: p.node.ID, Level: history.Local, Reader: string(reader),
 	})

@@ -1,0 +1,274 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"tidemark/fsm"
+	"tidemark/housekeeping"
+	"tidemark/internal/node"
+	"tidemark/internal/testbed/crashfs"
+	"tidemark/pebblestore"
+	"tidemark/raftnode"
+	"tidemark/raftnode/logstore"
+	"tidemark/rpc/service"
+)
+
+// process is one run of package node on a machine.
+type process struct {
+	node *Node
+	name string
+	// link is the path by which this process alone reaches the directory. The small files there are real ones. A
+	// dead process could otherwise write an old age over that of its successor, whom the peers would then call
+	// rolled back.
+	link string
+
+	// ctx ends at the instant of the process's end. What its goroutines still do then,
+	// nobody sees: the network and the disks are no longer theirs.
+	ctx    context.Context
+	cancel context.CancelFunc
+	once   sync.Once
+	// mu keeps a process that dies from taking the directory or the network once more. It guards dir while the
+	// process lives.
+	mu  sync.Mutex
+	dir *raftnode.Directory
+
+	// stop ends the node's Run, and ended is closed when that has returned err.
+	stop  context.CancelCauseFunc
+	ended chan struct{}
+	err   error
+	// last is what was opened last. It belongs to Run until that has ended.
+	last *instance
+	// current is nil until the process answers clients.
+	current atomic.Pointer[instance]
+}
+
+// instance is one opening of the node's parts. A process opens them anew after it has stood aside.
+type instance struct {
+	*process
+	store   *pebblestore.Store
+	machine *fsm.Machine
+	raft    *raftnode.Node
+	logs    raftnode.Logs
+	service *service.Service
+	metrics *prometheus.Registry
+	// aside says that it waits for disk space. It then has only a service, and the state of the instance before.
+	aside bool
+	// began is when it was ready, and led its last leadership, if any.
+	began time.Time
+	led   atomic.Pointer[leadership]
+}
+
+func (p *process) isDead() bool { return p.ctx.Err() != nil }
+
+// launch runs a new process until it answers clients or has ended.
+func (n *Node) launch() (*process, error) {
+	n.mu.Lock()
+	n.starts++
+	p := &process{node: n, name: fmt.Sprintf("%s.%d", n.ID, n.starts), ended: make(chan struct{})}
+	files, log := n.files, n.log
+	n.mu.Unlock()
+	p.link = filepath.Join(filepath.Dir(n.dir), p.name)
+	if err := errors.Join(os.MkdirAll(n.dir, 0o750), os.Symlink(filepath.Base(n.dir), p.link)); err != nil {
+		return p, err
+	}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
+	var untilStopped context.Context
+	untilStopped, p.stop = context.WithCancelCause(context.Background())
+	started := make(chan struct{})
+	cfg := p.config(files, log)
+	cfg.Started = func(*node.Parts) {
+		p.last.began = time.Now()
+		if p.current.Swap(p.last) == nil {
+			close(started)
+		}
+	}
+	go func() {
+		defer close(p.ended)
+		p.err = node.New(cfg).Run(untilStopped)
+		if p.current.Load() != nil && untilStopped.Err() == nil {
+			p.exit(p.err)
+		}
+	}()
+	select {
+	case <-started:
+	case <-p.ended:
+	}
+	if p.current.Load() != nil {
+		return p, nil
+	}
+	p.die(false)
+	return p, p.err
+}
+
+// config is what differs from a node of the binary: the disks, the network, the clocks and the transport, and what
+// would only cost wall time.
+func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
+	n, options := p.node, &p.node.cluster.options
+	cfg := node.DefaultConfig()
+	p.configureRaft(&cfg.Raft)
+	cfg.StoreDir = "store"
+	cfg.Store.FS = errorfs.Wrap(files, errorfs.InjectorFunc(n.faults.storeOperation))
+	cfg.Store.BlockCacheBytes = 1 << 20
+	cfg.Store.FilterBytes = 16 << 10
+	cfg.Store.MemtableBytes = 64 << 10
+	if options.outages {
+		cfg.Store.MemtableBytes = 16 << 20
+	}
+	cfg.Store.OnBackgroundError = func(err error) {
+		if !p.isDead() {
+			n.cluster.noteFailure(fmt.Errorf("%s: background work: %w", p.name, err))
+		}
+	}
+	cfg.DiskReserve = 0
+	cfg.ShutdownTimeout = 2 * time.Minute // slow disks and links must not make a stop fail
+	cfg.Logger = options.Logger.With("process", p.name)
+	cfg.Fatal = p.fatal
+	cfg.Listen = func() (net.Listener, error) { return noPort{}, nil }
+	cfg.Claim = p.claim
+	cfg.BeforeRaft = func(parts *node.Parts, raft *raftnode.Config) error { return p.attach(parts, raft, log) }
+	cfg.BeforeHousekeeping = func(o *housekeeping.Options) {
+		o.Interval = retentionInterval
+		o.ChangesMaxAge = options.MaxAge
+		o.OnCorrupt = p.exit
+	}
+	cfg.NewAPI = p.newDoor
+	cfg.Work = func(ctx context.Context, _ *node.Parts) { p.current.Load().watchLeadership(ctx) }
+	return cfg
+}
+
+func (p *process) configureRaft(cfg *raftnode.Config) {
+	n := p.node
+	cfg.NodeID = n.ID
+	cfg.DataDir = p.link
+	cfg.RaftListen = n.address
+	cfg.ClientAddress = n.ID
+	cfg.Version = "sim"
+	cfg.InitialCluster = n.cluster.initial
+	cfg.Clock = n.clock.wall
+	cfg.Elapsed = n.clock.elapsed
+	cfg.CommitTimeout = 150 * time.Millisecond
+	cfg.ProbeInterval = 2 * time.Second
+	cfg.SnapshotInterval = n.cluster.options.SnapshotInterval
+	cfg.TrailingTime = n.cluster.options.TrailingTime
+	cfg.OnCampaign = n.cluster.campaigned
+}
+
+// claim locks the directory, which die gives up.
+func (p *process) claim() (_ *raftnode.Directory, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isDead() {
+		return nil, errEnded
+	}
+	p.dir, err = raftnode.Claim(p.link, p.node.ID, logstore.WAL)
+	return p.dir, err
+}
+
+// attach begins an instance, and gives its Raft the machine's log and network.
+func (p *process) attach(parts *node.Parts, cfg *raftnode.Config, log logMedium) error {
+	i := &instance{process: p, store: parts.Store, machine: parts.Machine, metrics: parts.Metrics}
+	p.last = i
+	cfg.Machine = mishapMachine{answeringMachine{i.machine}, i}
+	cfg.OpenLogs = func(o logstore.Options) (_ raftnode.Logs, err error) {
+		i.logs, err = log.open(o)
+		return mishapLogs{i.logs, i}, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isDead() {
+		return errEnded
+	}
+	cfg.Listener, cfg.DialContext = p.node.cluster.Network.Boot(p.node.ID)
+	return nil
+}
+
+// answered returns the error of do, or errEnded if that ended the process and its goroutine. Raft's own
+// goroutine for snapshots must not end so: whoever asked for the snapshot would wait for ever, and with him the bubble.
+func answered(do func() error) error {
+	done := make(chan error, 1)
+	go func() {
+		defer close(done)
+		done <- do()
+	}()
+	if err, ok := <-done; ok {
+		return err
+	}
+	return errEnded
+}
+
+var errEnded = errors.New("the process has ended")
+
+// answeringMachine is a state machine whose Sync returns.
+type answeringMachine struct{ *fsm.Machine }
+
+func (m answeringMachine) Sync() error { return answered(m.Machine.Sync) }
+
+// exit ends the process as by itself. The calling goroutine goes on.
+func (p *process) exit(err error) {
+	if !p.isDead() {
+		p.node.cluster.ended(p, err)
+		p.die(false)
+	}
+}
+
+// fatal is what the parts call when they must not go on.
+func (p *process) fatal(err error) {
+	p.exit(err)
+	runtime.Goexit()
+}
+
+// die ends the process as SIGKILL does, or a loss of power. First nobody hears from
+// it any more; then the disks are what it left; so whatever somebody has heard is
+// on them.
+func (p *process) die(power bool) {
+	p.once.Do(func() {
+		n := p.node
+		p.mu.Lock()
+		n.cluster.Network.Down(n.ID, power)
+		p.cancel()
+		p.mu.Unlock()
+		unsynced := 100
+		n.mu.Lock()
+		if power {
+			unsynced = []int{0, 30, 80, 100}[n.rng.IntN(4)]
+		}
+		n.files = n.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: n.rng})
+		n.log = n.log.crash(power)
+		n.process = nil
+		n.mu.Unlock()
+		_ = os.Remove(p.link) // the next process has another name
+		if p.dir != nil {
+			// What fails here shows when the next process claims the directory.
+			_ = p.dir.Close()
+		}
+		n.cluster.reaping.Go(p.reap)
+	})
+}
+
+// reap ends the goroutines of a dead process. Those that wait for a disk that hangs would outlive the patience of
+// a shutdown, and keep the run from ending.
+func (p *process) reap() {
+	p.node.faults.awaitAnswer()
+	p.stop(node.ErrAbort)
+	<-p.ended
+	err := p.err
+	if p.last != nil && p.last.store != nil { // a node without disk space leaves it open
+		err = errors.Join(err, p.last.store.Close())
+	}
+	if err != nil {
+		p.node.cluster.options.Logger.Debug("reaped", "process", p.name, "error", err)
+	}
+}
