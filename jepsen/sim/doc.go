@@ -26,6 +26,8 @@
 //     sectors of the rest; processes end amid a write; syncs fail. Its own calls take no
 //     virtual time, because it holds locks meanwhile: the time of an fsync passes before or
 //     after them. bbolt's files are always as they were written, since it syncs each commit.
+//   - Free disk space is a number, which a nemesis and the ballast change (fulldisk.go). The node's own
+//     policy reacts to it. A write while it is 0 ends the process; store and log never see ENOSPC.
 //   - Each machine has a wall clock that may be stepped, and clocks that may stand still
 //     while it is suspended (clocks.go). Timers go by the true time.
 //   - Links have a delay, and with Options.Transfers a rate, so that a snapshot takes minutes.
@@ -69,6 +71,7 @@
 //	go test ./jepsen/sim -run TestTrap -sim.trials 1000 -v               # the library's traps, red and green
 //	go test ./jepsen/sim -run TestTransfers -sim.transfers 10                # followers that fall behind the log
 //	go test ./jepsen/sim -run TestInstalls -sim.installs 20              # lost answers and crashes around installs
+//	go test ./jepsen/sim -run FullDisk -sim.fulldisks 20                 # disks that fill up
 //	go test ./jepsen/sim -run 'Clock|Leap|Suspended'                        # what wrong clocks do
 //	go test ./jepsen/sim -run TestPlantedBugs -sim.bugs -v               # what the simulation finds
 package sim

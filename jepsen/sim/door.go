@@ -34,6 +34,7 @@ func (p *process) newDoor(parts *node.Parts, o rpc.Options) (_ node.API, err err
 			i.machine = before.machine
 		}
 		p.last = i
+		p.node.cluster.asides.Add(1)
 	} else {
 		i.raft = parts.Raft
 	}

@@ -76,6 +76,7 @@ var (
 			node := n.leaderOrSome()[0]
 			return node.ID, node.faults.hang()
 		}},
+		fullDiskFault,
 		{"clock-step", func(n *nemesis) (string, func()) {
 			node := n.some(1)[0]
 			node.clock.set(time.Duration(n.rng.Int64N(int64(2*mostClockStep))) - mostClockStep)

@@ -24,6 +24,7 @@ type Node struct {
 	address string
 	cluster *Cluster
 	faults  *diskFaults
+	space   diskSpace
 	clock   machineClock
 	// dir holds the files NODE, LOCK and PEERS, which a crash does not touch.
 	dir string
@@ -126,6 +127,8 @@ type Cluster struct {
 	mishaps int
 	// campaigns counts the elections that nodes began at once, by cause.
 	campaigns map[string]int
+	// asides counts the times that a node began to wait for disk space.
+	asides atomic.Int64
 	// due are nodes whose process ended itself.
 	due []*Node
 }
@@ -154,6 +157,7 @@ func newCluster(options Options, dir string, rng *rand.Rand) *Cluster {
 			rng:   rand.New(rand.NewPCG(rng.Uint64(), 4)),
 			files: newFiles(rng), booting: make(chan struct{}, 1),
 		}
+		n.space.leave(roomyDisk)
 		logRNG := rand.New(rand.NewPCG(rng.Uint64(), 5))
 		if n.log = newLogDisk(logRNG, n.faults); options.LogStore {
 			n.log = newLogFiles(logRNG, n.faults, n.dir, segments[rng.IntN(len(segments))])
@@ -165,15 +169,15 @@ func newCluster(options Options, dir string, rng *rand.Rand) *Cluster {
 	return c
 }
 
-// ended notes that a process ended itself. Three reasons are in order: Raft remembers
-// what is no longer there, the disk hangs, and a sync fails; and of an outsider, that the others say so.
+// ended notes that a process ended itself. Four reasons are in order: Raft remembers what is no longer
+// there, the disk hangs, a sync fails, and no byte is free; and of an outsider, that the others say so.
 func (c *Cluster) ended(p *process, err error) {
 	c.options.Logger.Info("process ended itself", "process", p.name, "error", err)
 	c.mu.Lock()
 	c.due = append(c.due, p.node)
 	refused := errors.Is(err, tidemark.ErrRolledBack) || errors.Is(err, tidemark.ErrDataLost)
 	if refused && p.node.outsider.Load() || errors.Is(err, raftnode.ErrRestart) || errors.Is(err, errHangs) ||
-		errors.Is(err, syscall.EIO) {
+		errors.Is(err, syscall.EIO) || errors.Is(err, errNoSpace) {
 		c.restarts++
 		err = nil
 	}

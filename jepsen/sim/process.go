@@ -49,6 +49,8 @@ type process struct {
 	stop  context.CancelCauseFunc
 	ended chan struct{}
 	err   error
+	// outOfSpace says that it has written to a disk without a free byte.
+	outOfSpace atomic.Bool
 	// last is what was opened last. It belongs to Run until that has ended.
 	last *instance
 	// current is nil until the process answers clients.
@@ -110,6 +112,9 @@ func (n *Node) launch() (*process, error) {
 		return p, nil
 	}
 	p.die(false)
+	if p.outOfSpace.Load() { // it has ended itself, and is started again
+		return p, nil
+	}
 	return p, p.err
 }
 
@@ -120,7 +125,7 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 	cfg := node.DefaultConfig()
 	p.configureRaft(&cfg.Raft)
 	cfg.StoreDir = "store"
-	cfg.Store.FS = errorfs.Wrap(files, errorfs.InjectorFunc(n.faults.storeOperation))
+	cfg.Store.FS = errorfs.Wrap(files, errorfs.InjectorFunc(p.storeOperation))
 	cfg.Store.BlockCacheBytes = 1 << 20
 	cfg.Store.FilterBytes = 16 << 10
 	cfg.Store.MemtableBytes = 64 << 10
@@ -132,7 +137,7 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 			n.cluster.noteFailure(fmt.Errorf("%s: background work: %w", p.name, err))
 		}
 	}
-	cfg.DiskReserve = 0
+	cfg.Volume = volume{&n.space, p}
 	cfg.ShutdownTimeout = 2 * time.Minute // slow disks and links must not make a stop fail
 	cfg.Logger = options.Logger.With("process", p.name)
 	cfg.Fatal = p.fatal
@@ -184,7 +189,7 @@ func (p *process) attach(parts *node.Parts, cfg *raftnode.Config, log logMedium)
 	cfg.Machine = mishapMachine{answeringMachine{i.machine}, i}
 	cfg.OpenLogs = func(o logstore.Options) (_ raftnode.Logs, err error) {
 		i.logs, err = log.open(o)
-		return mishapLogs{i.logs, i}, err
+		return mishapLogs{spaceLogs{i.logs, p}, i}, err
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -15,7 +15,6 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
 )
 
@@ -59,6 +58,8 @@ type Options struct {
 	Installs bool
 	// outages has all nodes lose power at once, and nothing else. Their memtables are too large to fill in a run.
 	outages bool
+	// fullDisks has disks fill up and processes end, and nothing else.
+	fullDisks bool
 	// Identity has nodes lose their disks, or come back with older ones, beside everything else.
 	Identity bool
 	// MaxAge is how old messages and changes get before they are trimmed. The default, a day, is more than a run
@@ -80,6 +81,8 @@ type Result struct {
 	ReadBack bool
 	// SelfEnded counts the processes that ended themselves for a reason that is in order.
 	SelfEnded int
+	// Asides counts the times that a node began to wait for disk space.
+	Asides int
 	// Virtual is how long it took, in virtual time.
 	Virtual time.Duration
 	// Starts counts the processes, and Terms is the last term.
@@ -151,6 +154,7 @@ func Run(o Options, dir string) *Result {
 	cluster.mu.Lock()
 	defer cluster.mu.Unlock()
 	result.Failures, result.SelfEnded, result.Transfers = cluster.failures, cluster.restarts, cluster.transfers
+	result.Asides = int(cluster.asides.Load())
 	result.InstallMishaps = cluster.mishaps
 	result.Campaigns = maps.Clone(cluster.campaigns)
 	return result
@@ -211,6 +215,9 @@ func (r *run) work() {
 	}
 	if r.cluster.options.outages {
 		nemeses = [][]fault{{outageFault}}
+	}
+	if r.cluster.options.fullDisks {
+		nemeses = [][]fault{{fullDiskFault}, processFaults}
 	}
 	for _, faults := range nemeses {
 		n := r.nemesis()

@@ -48,7 +48,7 @@ type totals struct {
 	operations, acknowledged, faults      int
 	fannedOut, counts                     int
 	tailed, synced, trimmed               int
-	starts, selfEnded                     int
+	starts, selfEnded, asides             int
 	calls, lost, late, doubled, overtaken int64
 	packets, delayed                      int64
 	campaigns                             map[string]int
@@ -86,6 +86,7 @@ func (s *totals) add(r *Result, acknowledged int, failed bool) {
 	s.faults += len(r.History.Faults)
 	s.starts += r.Starts
 	s.selfEnded += r.SelfEnded
+	s.asides += r.Asides
 	w := r.Traffic
 	s.packets, s.delayed = s.packets+w.Packets.Load(), s.delayed+w.Delayed.Load()
 	s.calls, s.lost, s.late = s.calls+w.Calls.Load(), s.lost+w.Lost.Load(), s.late+w.Late.Load()
@@ -98,6 +99,7 @@ func (s *totals) summarize() {
 		*first, *first+uint64(s.seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
 	summary.add(fmt.Sprintf("seeds: %d operations judged, %d appends acknowledged, %d faults, %d processes started, %d of which ended themselves as they must",
 		s.operations, s.acknowledged, s.faults, s.starts, s.selfEnded))
+	summary.add(fmt.Sprintf("seeds: %d times a node waited for disk space", s.asides))
 	summary.add(fmt.Sprintf("seeds: elections begun at once, by cause: %v", s.campaigns))
 	summary.add(fmt.Sprintf("seeds: %d fan-outs acknowledged, %d unread counts judged", s.fannedOut, s.counts))
 	summary.add(fmt.Sprintf("seeds: %d messages tailed, %d syncs with an acknowledgement, %d timelines trimmed by a policy", s.tailed, s.synced, s.trimmed))
