@@ -10,6 +10,6 @@
 // The door passes the request on to that node, marked by Forwarded, so that it cannot loop.
 //
 // The package knows the Raft node and the store by interfaces that it declares itself
-// (node.go, store.go). It must never import gRPC, protobuf, raftnode, pebblestore or
-// another door.
+// (node.go, store.go). DESIGN.md lists the parts of a Service. The package must never
+// import gRPC, protobuf, raftnode, pebblestore or another door.
 package service
