@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 )
 
 // refusal is an error with a reason that only gateways have. docs/errors.md lists these.
@@ -47,9 +47,10 @@ func checkUnavailable() *refusal {
 
 func (r *refusal) Error() string { return r.text }
 
-// GRPCStatus is what rpc.StatusOf sends to the device.
+// GRPCStatus is what reasons.StatusOf sends to the device.
 func (r *refusal) GRPCStatus() *status.Status {
-	details := []protoadapt.MessageV1{&errdetails.ErrorInfo{Reason: r.reason, Domain: rpc.Domain, Metadata: r.metadata}}
+	info := &errdetails.ErrorInfo{Reason: r.reason, Domain: reasons.Domain, Metadata: r.metadata}
+	details := []protoadapt.MessageV1{info}
 	if r.retry > 0 {
 		details = append(details, &errdetails.RetryInfo{RetryDelay: durationpb.New(r.retry)})
 	}

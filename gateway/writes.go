@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -102,7 +102,7 @@ func reportWithheld(reply proto.Message, writes []*write) {
 }
 
 func itemError(err error) *pb.Error {
-	told := rpc.StatusOf(err, nil)
+	told := reasons.StatusOf(err, nil)
 	item := &pb.Error{Code: int32(told.Code()), Message: told.Message()}
 	for _, detail := range told.Details() {
 		if info, ok := detail.(*errdetails.ErrorInfo); ok {
