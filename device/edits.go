@@ -11,7 +11,7 @@ import (
 const conflict = "REVISION_CONFLICT"
 
 // shown returns a message that is stored or the preview, or nil.
-func (r *Replica) shown(t *timeline, seq uint64) *pb.Message {
+func (r *ledger) shown(t *timeline, seq uint64) *pb.Message {
 	if m := r.get(t, seq); m != nil || t.Newest.GetSeqId() != seq {
 		return m
 	}
@@ -19,7 +19,7 @@ func (r *Replica) shown(t *timeline, seq uint64) *pb.Message {
 }
 
 // prepareEdit keeps a silent message silent, and adds the condition unless Config.OverwritingEdits.
-func (r *Replica) prepareEdit(op *Operation) {
+func (r *postbox) prepareEdit(op *Operation) {
 	m := r.shown(r.timelines[op.Timeline], op.Target)
 	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
 		op.Attributes = withSilence(op.Attributes)
@@ -38,7 +38,7 @@ func withSilence(attributes map[string]string) map[string]string {
 
 // knownRevision returns that of an operation's target, with the device's own edits that have yet to come back. It is
 // nil if the device does not have the message.
-func (r *Replica) knownRevision(op *Operation) *uint64 {
+func (r *postbox) knownRevision(op *Operation) *uint64 {
 	m := r.shown(r.timelines[op.Timeline], op.Target)
 	if m == nil {
 		return nil
@@ -58,7 +58,7 @@ func (op *Operation) isConditionalLike(other *Operation) bool {
 
 // rebase has the operations that wait behind an applied one expect its revision: a device does not conflict with
 // itself. If the first one conflicts instead, so do they.
-func (r *Replica) rebase(applied *Operation) {
+func (r *postbox) rebase(applied *Operation) {
 	for _, op := range r.outbox {
 		if applied.isConditionalLike(op) && op.ExpectedRevision != nil && op.Order > applied.Order &&
 			op.State == Queued && *op.ExpectedRevision == *applied.ExpectedRevision {

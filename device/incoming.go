@@ -22,7 +22,7 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	case *pb.GatewayFrame_Head:
 		if t := r.known(news.Head.GetTimeline()); t != nil && !r.plantedHoleForgotten() {
 			t.Announced = max(t.Announced, news.Head.GetSeqId())
-			r.link.listed = r.link.listed && t.ID != r.Inbox() // receipts were left out too
+			r.link.listed = r.link.listed && t.ID != r.inbox() // receipts were left out too
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		if t := r.known(news.CaughtUp.GetTimeline()); t != nil {
@@ -44,7 +44,7 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 }
 
 // known is change for a timeline that a frame names.
-func (r *Replica) known(id string) *timeline {
+func (r *ledger) known(id string) *timeline {
 	t := r.change(id)
 	if t == nil && id != broadcast { // every session gets those
 		r.stats.Strangers++
@@ -61,7 +61,7 @@ func (r *Replica) caughtUp(t *timeline, last uint64) {
 		}
 		r.drain(t)
 	}
-	if t.Announced = max(t.Announced, last); t.ID == r.Inbox() {
+	if t.Announced = max(t.Announced, last); t.ID == r.inbox() {
 		r.link.live = true
 	}
 }
@@ -106,7 +106,7 @@ func (r *Replica) drain(t *timeline) {
 }
 
 // unpark forgets the parked messages up to a SeqId.
-func (r *Replica) unpark(t *timeline, upTo uint64) {
+func (r *ledger) unpark(t *timeline, upTo uint64) {
 	r.parked -= len(t.parked)
 	maps.DeleteFunc(t.parked, func(seq uint64, _ parkedMessage) bool { return seq <= upTo })
 	r.parked += len(t.parked)
@@ -140,7 +140,7 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 	}
 }
 
-func (r *Replica) damaged(t *timeline, seq uint64) {
+func (r *ledger) damaged(t *timeline, seq uint64) {
 	r.stats.Differences++
 	r.emit(Event{Kind: Damaged, Timeline: t.ID, To: seq})
 	t.Doubt = max(t.Doubt, Suspected)
@@ -218,7 +218,7 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 	r.drop(t, gone)
 	t.Floor, t.wanted, t.uncounted, t.overtaken = floor, t.wanted.Without(gone), true, true
 	if t.Complete < gone.Last {
-		if t.ID == r.Inbox() && !t.FromNow {
+		if t.ID == r.inbox() && !t.FromNow {
 			r.setMissed(true)
 		}
 		t.Complete, t.Announced, t.Digest = gone.Last, max(t.Announced, gone.Last), nil
@@ -229,7 +229,7 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 
 // fill stores older messages that a pull has brought, as far as their digests fit those of their neighbours.
 // previous is the digest before the first, or empty.
-func (r *Replica) fill(t *timeline, messages []*pb.Message, previous []byte) {
+func (r *ledger) fill(t *timeline, messages []*pb.Message, previous []byte) {
 	var filled Intervals
 	for i, m := range messages {
 		seq := m.GetSeqId()
@@ -255,7 +255,7 @@ func (r *Replica) fill(t *timeline, messages []*pb.Message, previous []byte) {
 	}
 }
 
-func (r *Replica) fitsBetween(t *timeline, m *pb.Message, previous []byte) bool {
+func (r *ledger) fitsBetween(t *timeline, m *pb.Message, previous []byte) bool {
 	if before := r.get(t, m.GetSeqId()-1); before != nil {
 		previous = before.GetDigest()
 	}
@@ -265,7 +265,7 @@ func (r *Replica) fitsBetween(t *timeline, m *pb.Message, previous []byte) bool 
 }
 
 // takeHistory compares the history of an answer with the one that the store belongs to.
-func (r *Replica) takeHistory(h *pb.History) {
+func (r *postbox) takeHistory(h *pb.History) {
 	history := h.GetClusterId() + "/" + strconv.Itoa(int(h.GetEpoch()))
 	if history == r.account.History {
 		return

@@ -17,7 +17,7 @@ func (r *Replica) Connected(now time.Time) (Output, error) {
 	return r.step(now, func() {
 		r.disconnect()
 		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}, previews: maxPreviews}
-		r.addFeed(r.Inbox(), true)
+		r.addFeed(r.inbox(), true)
 		if !r.config.WithoutPushes {
 			r.addFeed(r.deviceInbox(), false)
 			r.addFeed(broadcast, true)
@@ -30,7 +30,7 @@ func (r *Replica) Connected(now time.Time) (Output, error) {
 	})
 }
 
-func (r *Replica) addFeed(id string, fromNow bool) {
+func (r *ledger) addFeed(id string, fromNow bool) {
 	if r.timelines[id] == nil {
 		r.create(id, 0).FromNow = fromNow
 	}
@@ -65,7 +65,7 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 	if err := tidemark.TimelineID(id).Validate("timeline"); err != nil {
 		return Output{}, err
 	}
-	if priority > OnScreen || id == r.Inbox() {
+	if priority > OnScreen || id == r.inbox() {
 		return Output{}, tidemark.Invalid("priority", "must be 0 to %d, and not be given for the inbox", OnScreen)
 	}
 	return r.step(now, func() {

@@ -15,7 +15,7 @@ const hiddenDevice = "tidemark.hidden"
 // hiding is the acknowledgement of that reader. It takes turns with those of the read marks.
 const hiding = "hide"
 
-func (r *Replica) hiddenReader() string { return r.config.User + "#" + hiddenDevice }
+func (r *ledger) hiddenReader() string { return r.config.User + "#" + hiddenDevice }
 
 // MarkUnread moves the user's read mark back to before a message, on all devices, in one step.
 func (r *Replica) MarkUnread(now time.Time, id string, seq uint64) (Output, error) {
@@ -89,7 +89,7 @@ func (r *Replica) askHidden(timelines []*timeline) {
 	})
 }
 
-func (r *Replica) takeHidden(id string, floor uint64) {
+func (r *ledger) takeHidden(id string, floor uint64) {
 	if t := r.timelines[id]; t != nil && floor > t.HiddenAt {
 		r.change(id).HiddenAt = floor
 	}

@@ -30,7 +30,7 @@ func (r *Replica) Outbox() []Operation {
 	return all
 }
 
-func (r *Replica) operation(timeline, id string) *Operation {
+func (r *postbox) operation(timeline, id string) *Operation {
 	for _, op := range r.outbox {
 		if op.Timeline == timeline && op.ID == id {
 			return op
@@ -106,7 +106,7 @@ func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
 	})
 }
 
-func (r *Replica) enqueue(given Operation) {
+func (r *postbox) enqueue(given Operation) {
 	op := &Operation{
 		Kind: given.Kind, ID: given.ID, Timeline: given.Timeline, Target: given.Target, Type: given.Type,
 		Payload: given.Payload, Attributes: given.Attributes, ClientTime: given.ClientTime,
@@ -122,7 +122,7 @@ func (r *Replica) enqueue(given Operation) {
 	r.setState(op, Queued)
 }
 
-func (r *Replica) setState(op *Operation, state State) {
+func (r *postbox) setState(op *Operation, state State) {
 	if op.State = state; state == Sent {
 		r.rebase(op)
 	}
@@ -130,7 +130,7 @@ func (r *Replica) setState(op *Operation, state State) {
 	r.emit(Event{Kind: Outbox, Timeline: op.Timeline, Operation: new(*op)})
 }
 
-func (r *Replica) requeue(op *Operation) {
+func (r *postbox) requeue(op *Operation) {
 	if op.Maybe {
 		r.setState(op, Unknown)
 	} else {
@@ -139,7 +139,7 @@ func (r *Replica) requeue(op *Operation) {
 }
 
 // end stops the sending of an operation. It is Rejected only if it was certainly not applied.
-func (r *Replica) end(op *Operation, reason string) {
+func (r *postbox) end(op *Operation, reason string) {
 	if op.Reason = reason; op.Maybe {
 		r.setState(op, Unknown)
 	} else {
@@ -147,7 +147,7 @@ func (r *Replica) end(op *Operation, reason string) {
 	}
 }
 
-func (r *Replica) remove(op *Operation) {
+func (r *postbox) remove(op *Operation) {
 	r.outbox = slices.DeleteFunc(r.outbox, func(other *Operation) bool { return other == op })
 	r.deleteKey(outboxKey(op.Order))
 	r.emit(Event{Kind: Removed, Timeline: op.Timeline, Operation: new(*op)})
@@ -155,7 +155,7 @@ func (r *Replica) remove(op *Operation) {
 
 // echo takes the operation out that an entry stands for, in the transaction that stores the entry. If the entry may
 // merely have the same id, the cluster's answer decides.
-func (r *Replica) echo(t *timeline, m *pb.Message) {
+func (r *postbox) echo(t *timeline, m *pb.Message) {
 	op := r.operation(t.ID, m.GetMessageId())
 	if op != nil && op.State != Sent && (op.Maybe || op.State == Sending) && m.GetSender() == r.reader() &&
 		op.Target == m.GetRevises().GetSeqId() && (op.Kind != Append || op.saysTheSame(m)) && !r.plantedDoubleEcho() {
@@ -182,7 +182,7 @@ func (op *Operation) clientTime() *timestamppb.Timestamp {
 }
 
 // forgetSent removes the operations that the timeline has come past.
-func (r *Replica) forgetSent(t *timeline) {
+func (r *postbox) forgetSent(t *timeline) {
 	for _, op := range slices.Clone(r.outbox) {
 		if op.Timeline == t.ID && op.State == Sent && op.SeqID <= t.Complete {
 			r.remove(op)
@@ -191,7 +191,7 @@ func (r *Replica) forgetSent(t *timeline) {
 }
 
 // resendSent follows a change of the history, which may lack what was acknowledged.
-func (r *Replica) resendSent() {
+func (r *postbox) resendSent() {
 	for _, op := range r.outbox {
 		if op.State == Sent {
 			op.SeqID, op.Maybe = 0, true
@@ -203,7 +203,7 @@ func (r *Replica) resendSent() {
 // rewindOutbox ends the operations about messages after equal, whose SeqIds are now those of others, and queues the
 // lost messages before all that waits in their timeline: the cluster had acknowledged them, and takes nothing twice.
 // With a reason, they wait for Retry.
-func (r *Replica) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message, reason string) {
+func (r *postbox) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message, reason string) {
 	var later []*Operation
 	for _, op := range slices.Clone(r.outbox) {
 		switch {
@@ -254,7 +254,7 @@ func (op *Operation) waits() bool {
 }
 
 // expire applies the policy of attempts and time.
-func (r *Replica) expire() {
+func (r *postbox) expire() {
 	for _, op := range r.outbox {
 		until := time.UnixMilli(op.SinceMillis).Add(r.config.MaxAge)
 		switch aged := r.config.MaxAge > 0; {
@@ -298,7 +298,7 @@ func (r *Replica) sendOutbox() {
 	}
 }
 
-func (r *Replica) requestOf(op *Operation) *pb.DeviceFrame {
+func (r *ledger) requestOf(op *Operation) *pb.DeviceFrame {
 	if op.Kind == Leave {
 		request := &pb.SetParticipantsRequest{Timeline: op.Timeline, Remove: []string{r.config.User}}
 		return &pb.DeviceFrame{Request: &pb.DeviceFrame_SetParticipants{SetParticipants: request}}

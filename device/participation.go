@@ -19,8 +19,8 @@ const maxJoinRace = 100
 
 // isParticipation reports whether the cluster has written an entry to tell of a participation. A push may have the
 // same type, but has a source.
-func (r *Replica) isParticipation(m *pb.Message) bool {
-	return m.GetType() == tidemark.ParticipationType && m.GetTimeline() == r.Inbox() && m.GetSource() == nil &&
+func (r *ledger) isParticipation(m *pb.Message) bool {
+	return m.GetType() == tidemark.ParticipationType && m.GetTimeline() == r.inbox() && m.GetSource() == nil &&
 		m.GetSender() == ""
 }
 
@@ -117,7 +117,7 @@ func (r *Replica) depart(t *timeline) {
 }
 
 // settleLeft gives up what only the cluster could bring.
-func (r *Replica) settleLeft(t *timeline) {
+func (r *postbox) settleLeft(t *timeline) {
 	r.unpark(t, everything.Last)
 	t.Announced = t.Complete
 	t.wanted = nil
@@ -183,7 +183,7 @@ func (r *Replica) ended(t *timeline, p *pb.Problem) {
 		t.resubscribed = true
 	default:
 		t.unfollowable = r.failedFor(t, p)
-		r.link.live = r.link.live || t.unfollowable && t.ID == r.Inbox()
+		r.link.live = r.link.live || t.unfollowable && t.ID == r.inbox()
 	}
 }
 

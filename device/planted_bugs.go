@@ -2,9 +2,9 @@ package device
 
 import "tidemark/internal/planted"
 
-func (r *Replica) plantedDoubleEcho() bool     { return planted.Is(planted.DeviceDoubleEcho) }
-func (r *Replica) plantedHoleForgotten() bool  { return planted.Is(planted.DeviceHoleForgotten) }
-func (r *Replica) plantedUnreadRedacted() bool { return planted.Is(planted.DeviceUnreadRedacted) }
+func (r *ledger) plantedDoubleEcho() bool     { return planted.Is(planted.DeviceDoubleEcho) }
+func (r *ledger) plantedHoleForgotten() bool  { return planted.Is(planted.DeviceHoleForgotten) }
+func (r *ledger) plantedUnreadRedacted() bool { return planted.Is(planted.DeviceUnreadRedacted) }
 
 // plantedAckBeforeStore returns what a step whose transaction has failed still sends.
 func (r *Replica) plantedAckBeforeStore() Output {

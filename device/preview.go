@@ -15,7 +15,7 @@ import (
 // they do not fit: the next request then has a quarter as many.
 const maxPreviews = 64
 
-func (r *Replica) readPreviews() error {
+func (r *ledger) readPreviews() error {
 	return r.store.Scan(previewPrefix, previewPrefix+lastKey, func(key string, value []byte) error {
 		m := &pb.Message{}
 		if err := proto.Unmarshal(value, m); err != nil {
@@ -28,7 +28,7 @@ func (r *Replica) readPreviews() error {
 	})
 }
 
-func (r *Replica) storePreview(t touch) {
+func (r *ledger) storePreview(t touch) {
 	switch {
 	case t.Newest == t.before.Newest:
 	case t.Newest == nil:
@@ -42,7 +42,7 @@ func (r *Replica) storePreview(t touch) {
 func isAloud(m *pb.Message) bool { return m.GetRevises() == nil && !m.GetSilent() }
 
 // offerPreview makes a message the preview if it is newer, or a newer revision.
-func (r *Replica) offerPreview(t *timeline, m *pb.Message) {
+func (r *ledger) offerPreview(t *timeline, m *pb.Message) {
 	seq, had := m.GetSeqId(), t.Newest.GetSeqId()
 	switch {
 	case !isAloud(m) || r.isFeed(t.ID) || seq < had:

@@ -60,6 +60,23 @@ type Output struct {
 // Replica is the protocol of one device. It is not safe for concurrent use. After an error of its store all steps
 // fail: open it again.
 type Replica struct {
+	postbox
+	// pending are the timelines that may need a request.
+	pending map[string]*timeline
+	// link is nil while there is no connection.
+	link *link
+}
+
+// postbox is a ledger with what the user has sent. It knows no connection.
+type postbox struct {
+	ledger
+	// outbox is by Order.
+	outbox []*Operation
+}
+
+// ledger is what a device has stored, and what the present step changes of that. It knows neither the outbox nor a
+// connection.
+type ledger struct {
 	config  Config
 	store   Store
 	account account
@@ -67,13 +84,7 @@ type Replica struct {
 	failed  error
 
 	timelines map[string]*timeline
-	// pending are the timelines that may need a request.
-	pending map[string]*timeline
-	parked  int
-	// outbox is by Order.
-	outbox []*Operation
-	// link is nil while there is no connection.
-	link *link
+	parked    int
 
 	// These belong to one step. written has the messages that the store gets, by timeline and SeqId.
 	now     time.Time
@@ -107,7 +118,8 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 		}
 	}
 	c.Conversations = cmp.Or(c.Conversations, "conv/")
-	r = &Replica{config: c, store: store, timelines: map[string]*timeline{}, pending: map[string]*timeline{}}
+	r = &Replica{pending: map[string]*timeline{}}
+	r.ledger = ledger{config: c, store: store, timelines: map[string]*timeline{}}
 	if r.account, err = openAccount(store, r.reader(), c.Migrations); err != nil {
 		return nil, err
 	}
@@ -133,22 +145,24 @@ func OpenReplica(store Store, c Config) (r *Replica, err error) {
 }
 
 // reader is the name under which the device sends, and acknowledges what it has stored. Read marks are the user's.
-func (r *Replica) reader() string { return r.config.User + "#" + r.config.Device }
+func (r *ledger) reader() string { return r.config.User + "#" + r.config.Device }
 
 // Inbox returns the id of the user's inbox.
-func (r *Replica) Inbox() string { return "inbox/" + r.config.User }
+func (r *Replica) Inbox() string { return r.inbox() }
+
+func (r *ledger) inbox() string { return "inbox/" + r.config.User }
 
 // broadcast is the timeline of the pushes to everybody.
 const broadcast = "broadcast"
 
-func (r *Replica) deviceInbox() string { return r.Inbox() + "/" + r.config.Device }
+func (r *ledger) deviceInbox() string { return r.inbox() + "/" + r.config.Device }
 
 // isFeed reports whether the device follows a timeline by itself. Such a one has no count and is in no list.
-func (r *Replica) isFeed(id string) bool {
-	return id == r.Inbox() || !r.config.WithoutPushes && (id == broadcast || id == r.deviceInbox())
+func (r *ledger) isFeed(id string) bool {
+	return id == r.inbox() || !r.config.WithoutPushes && (id == broadcast || id == r.deviceInbox())
 }
 
-func (r *Replica) isConversation(id string) bool {
+func (r *ledger) isConversation(id string) bool {
 	return strings.HasPrefix(id, r.config.Conversations)
 }
 
@@ -246,7 +260,7 @@ func (r *Replica) settle(t touch) {
 }
 
 // change returns a timeline that the step may change, or nil if the device does not know it.
-func (r *Replica) change(id string) *timeline {
+func (r *ledger) change(id string) *timeline {
 	t := r.timelines[id]
 	if _, touched := r.touched[id]; t != nil && !touched {
 		r.touched[id] = touch{timeline: t, before: t.Timeline}
@@ -255,32 +269,32 @@ func (r *Replica) change(id string) *timeline {
 }
 
 // create adds a timeline whose stream of messages begins after a SeqId.
-func (r *Replica) create(id string, after uint64) *timeline {
+func (r *ledger) create(id string, after uint64) *timeline {
 	t := &timeline{Timeline: Timeline{ID: id, Floor: 1}, unseen: true}
 	t.Complete, t.Announced, t.Delivered, t.Counted, t.Consumed = after, after, after, after, after
-	if t.Stale = id != r.Inbox(); after == 0 {
+	if t.Stale = id != r.inbox(); after == 0 {
 		t.Digest = initialDigest(id)
 	}
 	r.timelines[id], r.touched[id] = t, touch{t, t.Timeline, true}
 	return t
 }
 
-func (r *Replica) deleteKey(key string) {
+func (r *ledger) deleteKey(key string) {
 	delete(r.batch.Puts, key)
 	r.batch.Deletes = append(r.batch.Deletes, [2]string{key, key})
 }
 
-func (r *Replica) emit(e Event) { r.out.Events = append(r.out.Events, e) }
+func (r *ledger) emit(e Event) { r.out.Events = append(r.out.Events, e) }
 
 // wakeAt has Tick called at a time, or earlier.
-func (r *Replica) wakeAt(at time.Time) {
+func (r *ledger) wakeAt(at time.Time) {
 	if r.out.Wake.IsZero() || at.Before(r.out.Wake) {
 		r.out.Wake = at
 	}
 }
 
 // read returns the stored entries of an interval, with those of this step.
-func (r *Replica) read(t *timeline, within Interval) (messages []*pb.Message) {
+func (r *ledger) read(t *timeline, within Interval) (messages []*pb.Message) {
 	stored := maps.Clone(r.written[t.ID])
 	if stored == nil {
 		stored = map[uint64]*pb.Message{}
@@ -310,7 +324,7 @@ func (r *Replica) read(t *timeline, within Interval) (messages []*pb.Message) {
 }
 
 // get returns a stored entry, or nil.
-func (r *Replica) get(t *timeline, seq uint64) *pb.Message {
+func (r *ledger) get(t *timeline, seq uint64) *pb.Message {
 	if m := r.written[t.ID][seq]; m != nil || !t.Intervals.Has(seq) {
 		return m
 	}
@@ -322,7 +336,7 @@ func (r *Replica) get(t *timeline, seq uint64) *pb.Message {
 
 // put stores an entry. Of a revision entry, and of an inbox entry for a conversation, it keeps no content: a redaction
 // would not reach that copy.
-func (r *Replica) put(t *timeline, m *pb.Message) {
+func (r *ledger) put(t *timeline, m *pb.Message) {
 	if m.GetSource() == nil && m.GetRevises() != nil || r.refersToConversation(m) {
 		m = withContent(m, nil)
 	}
@@ -334,7 +348,7 @@ func (r *Replica) put(t *timeline, m *pb.Message) {
 	t.Intervals = t.Intervals.With(Interval{m.GetSeqId(), m.GetSeqId()})
 }
 
-func (r *Replica) refersToConversation(m *pb.Message) bool {
+func (r *ledger) refersToConversation(m *pb.Message) bool {
 	return m.GetSource() != nil && r.isConversation(m.GetSource().GetTimeline())
 }
 
@@ -342,7 +356,7 @@ func (r *Replica) refersToConversation(m *pb.Message) bool {
 var everything = Interval{1, math.MaxUint64 - 1}
 
 // drop removes stored entries.
-func (r *Replica) drop(t *timeline, gone Interval) {
+func (r *ledger) drop(t *timeline, gone Interval) {
 	if rest := t.Intervals.Without(gone); !slices.Equal(rest, t.Intervals) {
 		t.Intervals = rest
 		r.batch.Deletes = append(r.batch.Deletes, [2]string{messageKey(t.ID, gone.First), messageKey(t.ID, gone.Last)})

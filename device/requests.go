@@ -154,7 +154,7 @@ func (r *Replica) findNeeds() (n needs) {
 }
 
 func (r *Replica) hasWholeInbox() bool {
-	inbox := r.timelines[r.Inbox()]
+	inbox := r.timelines[r.inbox()]
 	return r.link.live && (inbox.Announced <= inbox.Complete || inbox.refused)
 }
 
@@ -167,7 +167,7 @@ func (r *Replica) request() {
 	}
 	if !l.greeted {
 		if !l.busy[counting] {
-			r.askCursors([]*timeline{r.timelines[r.Inbox()]})
+			r.askCursors([]*timeline{r.timelines[r.inbox()]})
 		}
 		return
 	}

@@ -18,7 +18,7 @@ import (
 //
 // The salt is a hash of the account's random key, the timeline and the id. An app that submits an operation again
 // under its id therefore sends the same content, also when the outbox no longer has the first one.
-func (r *Replica) addSalt(op *Operation) map[string]string {
+func (r *ledger) addSalt(op *Operation) map[string]string {
 	if _, given := op.Attributes[tidemark.SaltAttribute]; given || op.Kind == Recall || op.Kind == Leave {
 		return op.Attributes
 	}

@@ -1,17 +1,17 @@
 package device
 
 // isFarBehind reports whether a timeline that ends at a SeqId is not caught up with, by Config.MaxBehind.
-func (r *Replica) isFarBehind(t *timeline, last uint64) bool {
+func (r *ledger) isFarBehind(t *timeline, last uint64) bool {
 	return r.maySkip(t) && !t.frozen() && last > t.Complete && last-t.Complete > r.config.MaxBehind
 }
 
-func (r *Replica) maySkip(t *timeline) bool {
-	return r.config.MaxBehind > 0 && (r.isConversation(t.ID) || t.ID == r.Inbox())
+func (r *ledger) maySkip(t *timeline) bool {
+	return r.config.MaxBehind > 0 && (r.isConversation(t.ID) || t.ID == r.inbox())
 }
 
 // mustProbe reports whether a subscription has to wait for the cursor. It would otherwise bring what is below the
 // user's floor, or all that a skip spares.
-func (r *Replica) mustProbe(t *timeline) bool {
+func (r *ledger) mustProbe(t *timeline) bool {
 	return t.Priority > Background && !t.subscribed && !t.probed && !r.isFeed(t.ID) &&
 		(t.Complete == 0 || t.JoinedMillis != 0 || r.maySkip(t))
 }
@@ -19,7 +19,7 @@ func (r *Replica) mustProbe(t *timeline) bool {
 // skip has the stream of messages go on at the end of the timeline.
 func (r *Replica) skip(t *timeline) {
 	r.emit(Event{Kind: Skipped, Timeline: t.ID, From: t.Complete + 1, To: t.Announced})
-	if t.ID == r.Inbox() {
+	if t.ID == r.inbox() {
 		r.setMissed(true)
 	} else {
 		r.drop(t, everything) // what is skipped may have edited or recalled any of it

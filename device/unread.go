@@ -8,13 +8,13 @@ import (
 // The device counts what is unread as docs/concepts.md defines it. A new message adds one. Anything else has it
 // count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
 
-func (r *Replica) isUnread(t *timeline, m *pb.Message) bool {
+func (r *ledger) isUnread(t *timeline, m *pb.Message) bool {
 	return m.GetSeqId() > t.Read && isAloud(m) && !m.GetRevision().GetRedacted() &&
 		!m.GetSource().GetGone() && tidemark.UserOf(m.GetSender()) != r.config.User
 }
 
 // count counts the entry at Complete.
-func (r *Replica) count(t *timeline, m *pb.Message) {
+func (r *ledger) count(t *timeline, m *pb.Message) {
 	switch seq := m.GetSeqId(); {
 	case seq <= t.Counted || r.isFeed(t.ID):
 	case seq != t.Counted+1 || m.GetRevises().GetRedacted() && !r.plantedUnreadRedacted():
@@ -27,7 +27,7 @@ func (r *Replica) count(t *timeline, m *pb.Message) {
 }
 
 // countStored counts from the store, if that has all that may be unread up to a SeqId.
-func (r *Replica) countStored(t *timeline, upTo uint64) (unread uint64, ok bool) {
+func (r *ledger) countStored(t *timeline, upTo uint64) (unread uint64, ok bool) {
 	candidates := Interval{max(t.Read+1, t.Floor), upTo}
 	if !t.Intervals.Covers(candidates) {
 		return 0, false
@@ -40,7 +40,7 @@ func (r *Replica) countStored(t *timeline, upTo uint64) (unread uint64, ok bool)
 	return unread, true
 }
 
-func (r *Replica) recount(t *timeline) {
+func (r *ledger) recount(t *timeline) {
 	if !t.uncounted || r.isFeed(t.ID) {
 		return
 	}

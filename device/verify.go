@@ -82,7 +82,7 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 		}
 		t.Read, t.ReadAcked, t.Delivered = min(t.Read, t.Complete), 0, 0
 		t.Floor, t.subscribed, t.unackable = min(t.Floor, max(1, first)), false, false
-		t.Counted, t.uncounted, t.Stale = t.Complete, true, t.ID != r.Inbox()
+		t.Counted, t.uncounted, t.Stale = t.Complete, true, t.ID != r.inbox()
 	}
 	if t.Announced == had {
 		r.unpark(t, everything.Last)
@@ -93,8 +93,8 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 }
 
 // refetchRevised drops the messages whose content is that of a revision after a SeqId, which the cluster may not have.
-func (r *Replica) refetchRevised(t *timeline, equal uint64) {
-	if t.ID == r.Inbox() {
+func (r *ledger) refetchRevised(t *timeline, equal uint64) {
+	if t.ID == r.inbox() {
 		return
 	}
 	for _, m := range r.read(t, everything) {
@@ -106,7 +106,7 @@ func (r *Replica) refetchRevised(t *timeline, equal uint64) {
 }
 
 // vanished handles a timeline that the cluster does not have.
-func (r *Replica) vanished(t *timeline, had uint64) {
+func (r *postbox) vanished(t *timeline, had uint64) {
 	if t.Complete > 0 {
 		r.emit(Event{Kind: Deleted, Timeline: t.ID, From: t.Complete})
 	}
@@ -128,14 +128,14 @@ func (r *Replica) vanished(t *timeline, had uint64) {
 }
 
 // ownMessages returns what this device has appended from a SeqId on, as far as that is still what it says.
-func (r *Replica) ownMessages(t *timeline, from uint64) []*pb.Message {
+func (r *ledger) ownMessages(t *timeline, from uint64) []*pb.Message {
 	return slices.DeleteFunc(r.read(t, Interval{from, everything.Last}), func(m *pb.Message) bool {
 		return m.GetSource() != nil || m.GetRevises() != nil || m.GetRevision() != nil || m.GetSender() != r.reader()
 	})
 }
 
 // rewind drops what is stored after equal, and has the stream of messages go on after to.
-func (r *Replica) rewind(t *timeline, equal, to uint64) {
+func (r *ledger) rewind(t *timeline, equal, to uint64) {
 	r.drop(t, Interval{equal + 1, everything.Last})
 	r.refetchRevised(t, equal)
 	t.dropPreview()
@@ -154,5 +154,5 @@ func (r *Replica) rewind(t *timeline, equal, to uint64) {
 	t.Read, t.ReadAcked = min(t.Read, to), min(t.ReadAcked, to)
 	t.Delivered, t.Consumed, t.Floor = min(t.Delivered, to), min(t.Consumed, to), min(t.Floor, to+1)
 	t.wanted = t.wanted.Without(Interval{to + 1, everything.Last})
-	t.uncounted, t.Stale, t.subscribed, t.unackable = true, t.ID != r.Inbox(), false, false
+	t.uncounted, t.Stale, t.subscribed, t.unackable = true, t.ID != r.inbox(), false, false
 }

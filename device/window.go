@@ -34,7 +34,7 @@ func (r *Replica) window(id string, last uint64, count int) (w Window, wanted In
 
 // readBack returns the stored entries that end at last and have count messages, and how many of those they lack. Each
 // read goes at least as far again as the entries that did not count, so a long run of edits takes few.
-func (r *Replica) readBack(t *timeline, last, count uint64) (entries []*pb.Message, lacks uint64) {
+func (r *ledger) readBack(t *timeline, last, count uint64) (entries []*pb.Message, lacks uint64) {
 	stored, ok := t.Intervals.Find(last)
 	for lacks = count; ok && lacks > 0 && last >= stored.First && r.failed == nil; {
 		n := min(max(lacks, uint64(len(entries))-(count-lacks)), last+1-stored.First)
