@@ -20,7 +20,8 @@ var destructiveAdvice = regexp.MustCompile("(?i)(empty|wipe|delete|erase) (its|t
 func TestNoMessageAdvisesToDestroyData(t *testing.T) {
 	t.Chdir(root)
 	dirs := []string{
-		"cmd", "client", "fsm", "gateway", "housekeeping", "internal/api", "pebblestore", "raftnode", "rpc",
+		"cmd", "client", "fsm", "gateway", "housekeeping", "pebblestore", "raftnode", "rpc",
+		"internal/api", "internal/exchange", "internal/hooks", "internal/node",
 	}
 	for _, dir := range dirs {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {

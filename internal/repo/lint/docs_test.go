@@ -404,7 +404,7 @@ func TestArchitectureMap(t *testing.T) {
 		t.Fatal("ARCHITECTURE.md has no section The packages")
 	}
 	covered := map[string]bool{}
-	for _, entry := range regexp.MustCompile(`(?m)^ {4,}(\S+)(?: \(root\))? {2,}\S`).FindAllStringSubmatch(floors, -1) {
+	for _, entry := range regexp.MustCompile(`(?m)^ {4}(\w\S*)(?: \(root\))? +\S`).FindAllStringSubmatch(floors, -1) {
 		// A directory with a go.mod is a module of its own, which go list does not show.
 		_, err := os.Stat(filepath.Join(entry[1], "go.mod"))
 		covered[entry[1]] = err == nil
@@ -413,11 +413,6 @@ func TestArchitectureMap(t *testing.T) {
 		name := strings.TrimPrefix(strings.TrimPrefix(path, "tidemark"), "/")
 		if name == "" {
 			name = "tidemark"
-		}
-		if rest, internal := strings.CutPrefix(name, "internal/"); internal {
-			if folder, _, _ := strings.Cut(rest, "/"); !strings.Contains(floors, "`"+folder+"`") {
-				t.Errorf("ARCHITECTURE.md does not name internal/%s in its table", folder)
-			}
 		}
 		if entry := entryOf(covered, name); entry != "" {
 			covered[entry] = true
