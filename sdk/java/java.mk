@@ -1,0 +1,40 @@
+# The targets of the Java SDK for sdk/sdk.mk.
+
+JAVA_BUILD := $(SDK_BUILD)/java
+# The JVM's optimizing compiler only slows down runs as short as these.
+MAVEN := env MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' mvn --batch-mode --no-transfer-progress \
+	-Dmaven.repo.local=$(SDK_BUILD)/m2
+JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml rpc/tidemarkv1/timeline.proto \
+	docs/errors.md docs/format.md
+
+.PHONY: sdk-java-check sdk-java-package sdk-java-driver sdk-java-bug
+
+# Maven is slow to start, so one run lints, compiles, tests and installs.
+$(JAVA_BUILD)/classpath: $(JAVA_INPUTS)
+	$(MAVEN) -f sdk/java/pom.xml -Dtidemark.target=$(JAVA_BUILD) -Dmdep.outputFile=$@ \
+		checkstyle:check install dependency:build-classpath
+	@touch $@
+
+sdk-java-check: $(JAVA_BUILD)/classpath
+
+sdk-java-package: $(JAVA_BUILD)/classpath
+	sdk/java/run-readme $(MAVEN)
+
+# java_driver writes the script $(1), with the classes $(2) in front of all others.
+define java_driver
+	@mkdir -p $(dir $(1))
+	@printf '#!/bin/sh\nexec java -cp %s tidemark.driver.Driver\n' \
+		"$(2)$(JAVA_BUILD)/classes:$(JAVA_BUILD)/test-classes:$$(cat $(JAVA_BUILD)/classpath)" > $(1)
+	@chmod +x $(1)
+endef
+
+sdk-java-driver: $(JAVA_BUILD)/classpath
+	$(call java_driver,$(SDK_BUILD)/drivers/java,)
+
+sdk-java-bug: $(JAVA_BUILD)/classpath
+	rm -rf $(SDK_BUILD)/java-bug
+	cp -R sdk/java/src/main/java/tidemark/client $(SDK_BUILD)/java-bug
+	patch -d $(SDK_BUILD)/java-bug < sdk/java/new-id.patch
+	javac -proc:none -encoding UTF-8 -d $(SDK_BUILD)/java-bug/classes \
+		-cp "$(JAVA_BUILD)/classes:$$(cat $(JAVA_BUILD)/classpath)" $(SDK_BUILD)/java-bug/*.java
+	$(call java_driver,$(SDK_BUILD)/bugs/java,$(SDK_BUILD)/java-bug/classes:)

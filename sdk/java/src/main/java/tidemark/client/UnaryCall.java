@@ -1,0 +1,188 @@
+package tidemark.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import tidemark.api.AckRequest;
+import tidemark.api.AppendBatchRequest;
+import tidemark.api.AppendBatchResponse;
+import tidemark.api.AppendBatchResult;
+import tidemark.api.ReadRequest;
+import tidemark.api.SetParticipantsRequest;
+import tidemark.api.SetRecipientsRequest;
+import tidemark.api.SyncRequest;
+
+/** One call with all its attempts. */
+final class UnaryCall<Q extends Message, R extends Message> {
+  private static final Metadata.Key<byte[]> IF_HISTORY_OF =
+      Metadata.Key.of("tidemark-if-history-of-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private static final Set<String> READS = Set.of("Get", "GetTimeline", "Verify", "Explain", "FindUser", "ListCursors",
+      "ListRecipients", "ListParticipants", "ListPolicies", "ListTimelines");
+  private static final Set<String> IDEMPOTENT_WRITES =
+      Set.of("Append", "AppendBatch", "Revise", "DeleteCursors", "UpdateTimeline", "Trim", "SetPolicy", "Import");
+
+  /** What a second attempt may do. */
+  private enum Effect {
+    READ,
+    IDEMPOTENT,
+    /** It could fail because the first one has succeeded, or undo what others have done since. */
+    ONCE
+  }
+
+  private final Nodes nodes;
+  private final Positions positions;
+  private final MethodDescriptor<Q, R> method;
+  private final Q request;
+  private final Effect effect;
+  private final Backoff backoff = new Backoff();
+
+  private int timeouts;
+  /** Whether an attempt may have been applied. */
+  private boolean maybe;
+  /** Whether the current attempt has got a connection. */
+  private volatile boolean sent;
+
+  UnaryCall(Nodes nodes, Positions positions, MethodDescriptor<Q, R> method, Q request) {
+    this.nodes = nodes;
+    this.positions = positions;
+    this.method = method;
+    this.request = request;
+    this.effect = effectOf(method.getBareMethodName(), request);
+  }
+
+  private static Effect effectOf(String method, Message request) {
+    if (request instanceof ReadRequest read) {
+      return read.hasAck() ? Effect.IDEMPOTENT : Effect.READ;
+    } else if (request instanceof SyncRequest sync) {
+      return sync.getAcksCount() > 0 ? Effect.IDEMPOTENT : Effect.READ;
+    } else if (request instanceof AckRequest ack) {
+      return ack.getRewind() ? Effect.ONCE : Effect.IDEMPOTENT;
+    } else if (request instanceof SetRecipientsRequest set) {
+      return set.hasExpectedVersion() ? Effect.ONCE : Effect.IDEMPOTENT;
+    } else if (request instanceof SetParticipantsRequest set) {
+      return set.hasExpectedVersion() && !set.hasMessage() ? Effect.ONCE : Effect.IDEMPOTENT;
+    } else if (READS.contains(method)) {
+      return Effect.READ;
+    }
+    return IDEMPOTENT_WRITES.contains(method) ? Effect.IDEMPOTENT : Effect.ONCE;
+  }
+
+  /** Retries until there is a reply, a retry is useless or unsafe, or the time is over. history may be empty. */
+  R run(Duration timeout, ByteString history) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Q filled = positions.fill(request);
+    while (true) {
+      checkWanted();
+      long left = deadline - System.nanoTime();
+      if (left <= 0) {
+        throw end(backoff.timedOut());
+      }
+      Nodes.Node node = nodes.current();
+      try {
+        return attempt(node, filled, history, Math.min(left, nodes.patience(timeouts)));
+      } catch (TidemarkException failure) {
+        if (failure.reason() == Reason.HISTORY_CHANGED && filled != request) {
+          positions.startAgain(failure);
+        }
+        maybe |= effect != Effect.READ && sent && failure.reason().verdict() == Reason.Verdict.UNKNOWN;
+        if (failure.isFinal()) {
+          throw end(failure);
+        }
+        checkWanted();
+        nodes.failed(node);
+        if (maybe && effect == Effect.ONCE) {
+          throw end(failure);
+        }
+        sleep(Math.min(backoff.next(failure), deadline - System.nanoTime()));
+      }
+    }
+  }
+
+  private R attempt(Nodes.Node node, Q filled, ByteString history, long nanos) {
+    sent = false;
+    Metadata headers = nodes.headers();
+    if (!history.isEmpty()) {
+      headers.put(IF_HISTORY_OF, history.toByteArray());
+    }
+    var channel = ClientInterceptors.intercept(node.connected(), MetadataUtils.newAttachHeadersInterceptor(headers));
+    var options = CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS).withStreamTracerFactory(tracer());
+    R reply;
+    try {
+      reply = ClientCalls.blockingUnaryCall(channel, method, options, filled);
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        timeouts++;
+      }
+      throw Failures.of(node.address(), e.getStatus(), e.getTrailers());
+    }
+    var position = reply.getDescriptorForType().findFieldByName("position");
+    if (position != null && reply.getField(position) instanceof ByteString token) {
+      positions.observe(token);
+    }
+    if (request instanceof AppendBatchRequest batch && batch.getAtomic()) {
+      checkAtomic((AppendBatchResponse) reply);
+    }
+    return reply;
+  }
+
+  /** An atomic batch fails as a whole, for the reason of the item that has aborted it. */
+  private static void checkAtomic(AppendBatchResponse reply) {
+    TidemarkException failure = null;
+    for (AppendBatchResult result : reply.getResultsList()) {
+      if (result.hasError() && (failure == null || failure.reason() == Reason.BATCH_ABORTED)) {
+        failure = Failures.of(result.getError());
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private ClientStreamTracer.Factory tracer() {
+    return new ClientStreamTracer.Factory() {
+      @Override
+      public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        return new ClientStreamTracer() {
+          @Override
+          public void streamCreated(io.grpc.Attributes transport, Metadata sentHeaders) {
+            sent = true;
+          }
+        };
+      }
+    };
+  }
+
+  private void checkWanted() {
+    if (nodes.isClosed()) {
+      throw end(Failures.closed());
+    }
+    if (Thread.currentThread().isInterrupted() || Context.current().isCancelled()) {
+      throw end(new TidemarkException(Reason.CANCELLED, "the thread was interrupted, or its gRPC context has ended"));
+    }
+  }
+
+  private void sleep(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException e) {
+      throw end(Failures.interrupted());
+    }
+  }
+
+  private TidemarkException end(TidemarkException failure) {
+    return Failures.ofWrite(request, failure, maybe);
+  }
+}
