@@ -19,7 +19,7 @@ var (
 // BenchmarkAppends compares each SDK with the plain unary stubs of its language, and with the Go SDK. All have 256
 // appends of 256 bytes in flight. The loads take turns, and a ratio is the median of those of the rounds.
 func BenchmarkAppends(b *testing.B) {
-	s := newStage(b)
+	s := newStage(b, selectedDrivers(b))
 	s.start()
 	s.open(nil)
 	for _, d := range s.drivers {

@@ -29,7 +29,7 @@ func (s *stage) failOver(victim *localcluster.Node, signIn func(*driver, *Reques
 		}
 	}
 	withhold()
-	wait := s.begin(func(d *driver) error { return d.send(300, true) })
+	sent := s.begin(func(d *driver) error { return d.send(300, true) })
 	for timeline, n := range acknowledged {
 		if err := s.awaitMore(timeline, n); err != nil {
 			s.tb.Error(err)
@@ -37,7 +37,7 @@ func (s *stage) failOver(victim *localcluster.Node, signIn func(*driver, *Reques
 	}
 	strike()
 	s.setFronts(passed, victim)
-	wait()
+	sent()
 	s.each(s.goOn)
 }
 

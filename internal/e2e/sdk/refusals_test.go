@@ -24,6 +24,7 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/wait"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -33,6 +34,11 @@ func TestOverload(t *testing.T) {
 		must(t, s.Secure())
 		s.start("--principal-share", "1")
 		s.open(s.withKey)
+		// The first call of a driver connects and loads code, which may take longer than a short append has.
+		s.each(func(d *driver) error {
+			_, err := d.call(Request{Op: Read, Timeline: d.timeline()})
+			return refused("a read", err, "TIMELINE_NOT_FOUND")
+		})
 		hogging, release := context.WithCancel(t.Context())
 		defer release()
 		s.each(func(d *driver) error { return s.hog(hogging, d) })
@@ -42,15 +48,15 @@ func TestOverload(t *testing.T) {
 		s.each(appendIsRefused)
 
 		waiting := s.refusals()
-		wait := s.begin(func(d *driver) error { return d.send(300, true) })
+		sent := s.begin(func(d *driver) error { return d.send(300, true) })
 		const streamsOfDriver = 3
 		streams := streamsOfDriver * len(s.drivers)
-		must(t, eventually(func() error {
+		wait.UntilNil(t, patience, func() error {
 			if s.refusals() < waiting+2*streams {
 				return errors.New("the drivers do not retry")
 			}
 			return nil
-		}))
+		})
 		// A node asks for at least this pause.
 		const retryAfter = 100 * time.Millisecond
 		refusals := s.refusals() - before
@@ -58,7 +64,7 @@ func TestOverload(t *testing.T) {
 			t.Errorf("the nodes refused %d streams; drivers that obey them cause at most %d", refusals, most)
 		}
 		release()
-		wait()
+		sent()
 		s.each(s.goOn)
 	})
 }
@@ -66,7 +72,7 @@ func TestOverload(t *testing.T) {
 // appendIsRefused expects a definite error from an append that the nodes refuse until its time is over.
 func appendIsRefused(d *driver) (err error) {
 	// The time may end before the first refusal, or just while an attempt is in flight.
-	for range 4 {
+	for range 8 {
 		_, err = d.appendOne(Request{Timeline: d.prefix() + "refused"}, 2*time.Second)
 		if err = refused("an append under overload", err, "OVERLOADED"); err == nil {
 			break

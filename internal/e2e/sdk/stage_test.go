@@ -20,6 +20,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/localcluster"
 	"tidemark/internal/testbed/testbin"
+	"tidemark/internal/testbed/wait"
 )
 
 // patience bounds every wait, only against hangs.
@@ -54,7 +55,7 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// eventually returns nil as soon as the condition does, or else its last error.
+// eventually is wait.UntilNil for the step of one driver: it returns the error, so that the others can go on.
 func eventually(condition func() error) error {
 	deadline := time.Now().Add(patience)
 	for {
@@ -78,12 +79,16 @@ type stage struct {
 	drivers []*driver
 }
 
-// newStage starts the drivers, and describes the cluster.
-func newStage(tb testing.TB) *stage {
+func selectedDrivers(tb testing.TB) []string {
 	paths := strings.Fields(os.Getenv("TEST_SDK_DRIVERS"))
 	if len(paths) == 0 {
 		tb.Fatal("TEST_SDK_DRIVERS names no driver; run make test-sdks")
 	}
+	return paths
+}
+
+// newStage starts the drivers, and describes the cluster.
+func newStage(tb testing.TB, paths []string) *stage {
 	s := &stage{tb: tb, dir: tb.TempDir(), fronts: map[*localcluster.Node]*proxy{}}
 	for _, path := range paths {
 		s.drivers = append(s.drivers, startDriver(tb, path, s.dir))
@@ -106,7 +111,7 @@ func scenario(t *testing.T, play func(*stage)) {
 // failoverScenario runs play on a stage with fronts, and then reports on each driver in a subtest.
 func failoverScenario(t *testing.T, play func(*stage)) {
 	t.Parallel()
-	s := newStage(t)
+	s := newStage(t, selectedDrivers(t))
 	for _, node := range s.Nodes {
 		s.fronts[node] = startProxy(t, node.Listen, false)
 		node.Args = append(node.Args, "--advertise", s.fronts[node].address)
@@ -157,10 +162,10 @@ func (s *stage) start(flags ...string) {
 			tidemark.VerbRecipients | tidemark.VerbChanges,
 	}
 	// A new cluster refuses grants until it has raised its feature level.
-	must(s.tb, eventually(func() error {
+	wait.UntilNil(s.tb, patience, func() error {
 		_, err := admin.Access().Grant(s.context(), grant)
 		return err
-	}))
+	})
 }
 
 // open has each driver make its client. signIn adds the credentials to the request, or is nil.
@@ -197,7 +202,7 @@ func (s *stage) withKey(d *driver, request *Request) error {
 }
 
 // begin runs a step for all drivers that have not failed, at the same time. It returns what waits for them.
-func (s *stage) begin(step func(*driver) error) (wait func()) {
+func (s *stage) begin(step func(*driver) error) (await func()) {
 	var group sync.WaitGroup
 	for _, d := range s.drivers {
 		if d.err == nil {
@@ -212,7 +217,7 @@ func (s *stage) each(step func(*driver) error) { s.begin(step)() }
 
 // leader waits for a node that says that it leads.
 func (s *stage) leader() (leader *localcluster.Node) {
-	must(s.tb, eventually(func() error {
+	wait.UntilNil(s.tb, patience, func() error {
 		for _, node := range s.Nodes {
 			status, err := s.admin.Cluster().At(node.Listen).Status(s.context())
 			if err == nil && status.GetLeaderId() == node.ID {
@@ -221,7 +226,7 @@ func (s *stage) leader() (leader *localcluster.Node) {
 			}
 		}
 		return errors.New("no node leads")
-	}))
+	})
 	return leader
 }
 

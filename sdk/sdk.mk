@@ -1,0 +1,43 @@
+# The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need a JDK 17
+# with Maven, Python and Node. What else they need, they install below build/sdk.
+
+SDK_BUILD := $(CURDIR)/build/sdk
+
+# SDKS selects languages, as in make test-sdks SDKS=java.
+SDKS ?= go java python node
+PACKAGED_SDKS = $(filter-out go,$(SDKS))
+
+include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
+
+.PHONY: test-sdks sdk-scenarios sdk-bugs bench-sdks sdk-go-driver sdk-go-bug
+
+# Python has a second driver, for asyncio.
+sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
+SDK_BINARY = TEST_TIDEMARK_BINARY=$(abspath $(BIN))
+SDK_TEST = $(SDK_BINARY) go test -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
+
+##@ SDKs
+
+test-sdks: build $(PACKAGED_SDKS:%=sdk-%-check) ## lint, test and install the SDKs, and run the scenarios on them; SDKS="go java python node"
+	$(if $(PACKAGED_SDKS),$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) $(PACKAGED_SDKS:%=sdk-%-package))
+	@$(MAKE) --no-print-directory sdk-scenarios
+
+# A scenario mostly waits for timeouts, so more of them run at a time than there are cores.
+sdk-scenarios: build $(SDKS:%=sdk-%-driver) ## only run the scenarios; TESTFLAGS="-run LeaderPaused"
+	$(call sdk_drivers,drivers) $(SDK_TEST) -parallel 3 $(TESTFLAGS)
+
+sdk-bugs: build $(SDKS:%=sdk-%-bug) ## run the scenarios on copies of the SDKs whose retry makes a new id: they catch each
+	$(call sdk_drivers,bugs) $(SDK_TEST) -planted
+
+bench-sdks: build $(SDKS:%=sdk-%-driver) ## compare the appends of each SDK with plain unary stubs, and Java with Go
+	$(call sdk_drivers,drivers) $(SDK_TEST) -run '^$$' -bench Appends -benchtime 1x $(BENCHFLAGS)
+
+sdk-go-driver:
+	go build -o $(SDK_BUILD)/drivers/go ./internal/e2e/sdk/godriver
+
+# The name of the patched copy does not end in .go, or the go command would take its directory for a package.
+sdk-go-bug:
+	mkdir -p $(SDK_BUILD)/go-bug
+	patch -o $(SDK_BUILD)/go-bug/stream.patched client/stream.go internal/e2e/sdk/godriver/new-id.patch
+	echo '{"Replace": {"client/stream.go": "$(SDK_BUILD)/go-bug/stream.patched"}}' > $(SDK_BUILD)/go-bug/overlay.json
+	go build -overlay $(SDK_BUILD)/go-bug/overlay.json -o $(SDK_BUILD)/bugs/go ./internal/e2e/sdk/godriver
