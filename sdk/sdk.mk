@@ -1,5 +1,5 @@
 # The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need a JDK 17
-# with Maven, Python and Node. What else they need, they install below build/sdk.
+# with Maven, Python and Node. They install all else that they need inside the checkout.
 
 SDK_BUILD := $(CURDIR)/build/sdk
 
@@ -15,6 +15,8 @@ include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
 SDK_BINARY = TEST_TIDEMARK_BINARY=$(abspath $(BIN))
 SDK_TEST = $(SDK_BINARY) go test -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
+# The JVM's optimizing compiler only slows down runs that are short. The benchmark needs it.
+QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
 
 ##@ SDKs
 
@@ -24,10 +26,10 @@ test-sdks: build $(PACKAGED_SDKS:%=sdk-%-check) ## lint, test and install the SD
 
 # A scenario mostly waits for timeouts, so more of them run at a time than there are cores.
 sdk-scenarios: build $(SDKS:%=sdk-%-driver) ## only run the scenarios; TESTFLAGS="-run LeaderPaused"
-	$(call sdk_drivers,drivers) $(SDK_TEST) -parallel 3 $(TESTFLAGS)
+	$(QUICK_JVM) $(call sdk_drivers,drivers) $(SDK_TEST) -parallel 3 $(TESTFLAGS)
 
 sdk-bugs: build $(SDKS:%=sdk-%-bug) ## run the scenarios on copies of the SDKs whose retry makes a new id: they catch each
-	$(call sdk_drivers,bugs) $(SDK_TEST) -planted
+	$(QUICK_JVM) $(call sdk_drivers,bugs) $(SDK_TEST) -planted
 
 bench-sdks: build $(SDKS:%=sdk-%-driver) ## compare the appends of each SDK with plain unary stubs, and Java with Go
 	$(call sdk_drivers,drivers) $(SDK_TEST) -run '^$$' -bench Appends -benchtime 1x $(BENCHFLAGS)

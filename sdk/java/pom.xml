@@ -143,7 +143,7 @@
         <version>3.5.4</version>
         <configuration>
           <failIfNoTests>true</failIfNoTests>
-          <argLine>-XX:TieredStopAtLevel=1 -Djunit.jupiter.execution.timeout.default=2m</argLine>
+          <argLine>-Djunit.jupiter.execution.timeout.default=2m</argLine>
           <systemPropertyVariables>
             <tidemark.root>${tidemark.root}</tidemark.root>
           </systemPropertyVariables>

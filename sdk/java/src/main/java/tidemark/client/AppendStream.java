@@ -114,17 +114,21 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   private AppendStreamRequest take(long patience) throws InterruptedException {
     synchronized (queue) {
       while (!ended) {
+        // A call is not ready without a connection, so what stays in the queue then is certainly not sent.
+        boolean ready = call.isReady();
+        boolean idle = ready && queue.owed.isEmpty();
+        if (idle) {
+          progress = System.nanoTime();
+        }
         long left = progress + patience - System.nanoTime();
         if (queue.isClosed() || draining && queue.owed.isEmpty()) {
           end(null, false);
-        } else if (queue.owed.isEmpty() && queue.unsent.isEmpty() && call.isReady()) {
+        } else if (idle && queue.unsent.isEmpty()) {
           queue.wait();
-          progress = System.nanoTime();
         } else if (left <= 0) {
           silent = true;
           end(new TidemarkException(Reason.UNREACHABLE, node.address() + " has sent no answer"), false);
-        } else if (!draining && !queue.unsent.isEmpty() && call.isReady()) {
-          // A call is not ready without a connection, so what stays in the queue is certainly not sent.
+        } else if (ready && !draining && !queue.unsent.isEmpty()) {
           return nextRequest();
         } else {
           TimeUnit.NANOSECONDS.timedWait(queue, left);
