@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 )
 
 const (
@@ -14,6 +15,9 @@ const (
 	roundInterval = 50 * time.Millisecond
 	// maxContentAge bounds how long messages wait in the buffers of the feed. They may be redacted meanwhile.
 	maxContentAge = time.Second
+	// drainedAfter is a wait for the feed which shows that its buffers are empty. Opening it anew would gain nothing
+	// then, and slow down a node that is the bottleneck already.
+	drainedAfter = 10 * time.Millisecond
 )
 
 // sendChanges is a round of StreamChanges. It sends what the feed has, or waits for the next changes and sends those.
@@ -21,7 +25,7 @@ const (
 // Each round opens the feed anew. Only then does "caught up" prove a moment on this machine's own clock.
 func (s *stream) sendChanges(ctx context.Context) error {
 	began := time.Now()
-	defer func() { sleep(ctx, roundInterval-time.Since(began)) }()
+	defer func() { pause.For(ctx, roundInterval-time.Since(began)) }()
 	feed, err := s.openFeed()
 	if err != nil {
 		return err
@@ -29,11 +33,12 @@ func (s *stream) sendChanges(ctx context.Context) error {
 	defer feed.Close()
 	var outdated time.Time
 	for waited := false; ; {
+		asked := time.Now()
 		batch, err := s.next(ctx, feed)
 		if err != nil {
 			return err
 		}
-		if outdated.IsZero() {
+		if outdated.IsZero() || time.Since(asked) > drainedAfter {
 			outdated = time.Now().Add(maxContentAge)
 		}
 		if done, err := s.sendBatch(ctx, &batch, outdated); err != nil || !done {

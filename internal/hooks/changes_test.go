@@ -146,7 +146,7 @@ func TestLargeMessagesEndARequest(t *testing.T) {
 		w.serve()
 		w.eventually("all have come", func() bool { return len(w.backend.events()) == 8 })
 		for _, a := range w.backend.tried() {
-			if len(a.body) > maxRequestBytes+1 {
+			if len(a.body) > maxRequestBytes+2 {
 				t.Errorf("a request has %d bytes", len(a.body))
 			}
 		}

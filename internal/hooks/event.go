@@ -23,36 +23,30 @@ const (
 	TypeGap          = "gap"
 )
 
-// Request is the body of a request to the endpoint.
-type Request struct {
-	Hook   string  `json:"hook"`
-	Events []Event `json:"events"`
-}
-
 // Event is one event. docs/hooks.md says which fields each type has.
 type Event struct {
 	// ID is the same on each attempt.
 	ID       string              `json:"id"`
 	Type     string              `json:"type"`
 	Timeline tidemark.TimelineID `json:"timeline,omitempty"`
-	SeqID    tidemark.SeqID      `json:"seq_id,omitempty,string"`
+	SeqID    tidemark.SeqID      `json:"seq_id,omitzero,string"`
 
-	Revises    tidemark.SeqID `json:"revises_seq_id,omitempty,string"`
-	Superseded bool           `json:"superseded,omitempty"`
+	Revises    tidemark.SeqID `json:"revises_seq_id,omitzero,string"`
+	Superseded bool           `json:"superseded,omitzero"`
 
 	User       string              `json:"user,omitempty"`
 	Device     string              `json:"device,omitempty"`
 	Role       string              `json:"role,omitempty"`
-	Removed    bool                `json:"removed,omitempty"`
-	FirstSeqID tidemark.SeqID      `json:"first_seq_id,omitempty,string"`
+	Removed    bool                `json:"removed,omitzero"`
+	FirstSeqID tidemark.SeqID      `json:"first_seq_id,omitzero,string"`
 	Inbox      tidemark.TimelineID `json:"inbox,omitempty"`
-	InboxSeqID tidemark.SeqID      `json:"inbox_seq_id,omitempty,string"`
+	InboxSeqID tidemark.SeqID      `json:"inbox_seq_id,omitzero,string"`
 
 	Message *Message `json:"message,omitempty"`
-	Gone    bool     `json:"gone,omitempty"`
+	Gone    bool     `json:"gone,omitzero"`
 
-	Unread  *uint64 `json:"unread,omitempty"`
-	Badge   *uint64 `json:"badge,omitempty"`
+	Unread  *uint64 `json:"unread,omitzero"`
+	Badge   *uint64 `json:"badge,omitzero"`
 	Devices *int    `json:"devices,omitempty"`
 
 	Reason string `json:"reason,omitempty"`
@@ -75,9 +69,9 @@ type Message struct {
 	Attributes map[string]string `json:"attributes,omitempty"`
 	ClientTime time.Time         `json:"client_time,omitzero"`
 	ServerTime time.Time         `json:"server_time"`
-	Silent     bool              `json:"silent,omitempty"`
-	Revision   uint64            `json:"revision,omitempty"`
-	Redacted   bool              `json:"redacted,omitempty"`
+	Silent     bool              `json:"silent,omitzero"`
+	Revision   uint64            `json:"revision,omitzero"`
+	Redacted   bool              `json:"redacted,omitzero"`
 }
 
 // setMessage puts a message into the event. nil stands for one that is gone.

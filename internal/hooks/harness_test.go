@@ -3,6 +3,7 @@ package hooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -21,6 +22,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
 )
 
@@ -73,11 +75,12 @@ func newWorld(t *testing.T, nodes int, o rpctest.Options) *world {
 
 func (w *world) eventually(what string, holds func() bool) {
 	w.t.Helper()
-	for limit := time.Now().Add(patience); !holds(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(limit) {
-			w.t.Fatalf("waited in vain until %s; the endpoint has %q", what, w.backend.summaries())
+	wait.UntilNil(w.t, patience, func() error { // it asks less often than Until
+		if !holds() {
+			return errors.New(what)
 		}
-	}
+		return nil
+	})
 }
 
 // running is a server that runs until stop is called, or the test ends.
@@ -146,7 +149,12 @@ func (w *world) status() Hook { return must(List(w.ctx, w.Client, w.options.Name
 // expect fails unless the endpoint takes exactly these events next, and then none for longer than any delay.
 func (w *world) expect(want ...string) {
 	w.t.Helper()
-	w.eventually(fmt.Sprintf("it has %q", want), func() bool { return len(w.backend.summaries()) >= len(want) })
+	wait.UntilNil(w.t, patience, func() error {
+		if got := w.backend.summaries(); len(got) < len(want) {
+			return fmt.Errorf("the endpoint has %q; want %q", got, want)
+		}
+		return nil
+	})
 	time.Sleep(w.options.UndeliveredAfter + 3*time.Second)
 	if got := w.backend.summaries(); !slices.Equal(got, want) {
 		w.t.Fatalf("the endpoint has\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

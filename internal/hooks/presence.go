@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -58,7 +59,7 @@ func (p *presence) sendChanged(ctx context.Context) error {
 		events = events[n:]
 	}
 	p.succeeded()
-	sleep(ctx, rest)
+	pause.For(ctx, rest)
 	return nil
 }
 

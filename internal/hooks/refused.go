@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 )
 
 // resendInterval is how often the active server counts the refused events, and looks for those to send again.
@@ -61,7 +62,7 @@ func (s *stream) resend(ctx context.Context) error {
 	s.changeState(func(state *State) { state.Refused = int(page.Timeline.Count) })
 	if len(page.Messages) == 0 || uint64(page.Messages[0].SeqID) > s.resendThrough.Load() {
 		s.succeeded()
-		sleep(ctx, resendInterval)
+		pause.For(ctx, resendInterval)
 		return nil
 	}
 	kept := &page.Messages[0]

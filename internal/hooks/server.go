@@ -13,11 +13,16 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/overload/ratelog"
 )
 
-// reportsPerLease is how often in a lease the active server reports, and the others look.
-const reportsPerLease = 10
+const (
+	// reportsPerLease is how often in a lease the active server reports, and the others look.
+	reportsPerLease = 10
+	// readAhead is two pages of the change feed. What a node sends ahead is dropped when the feed is opened anew.
+	readAhead = 512 << 10
+)
 
 // Server is one server of a hook. It is active, or stands by.
 type Server struct {
@@ -43,7 +48,9 @@ func New(o Options) (s *Server, err error) {
 	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name)}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	own := []client.Option{
-		client.WithLogger(o.Logger), client.WithDialOptions(grpc.WithChainUnaryInterceptor(explainFully)),
+		client.WithLogger(o.Logger),
+		client.WithDialOptions(
+			grpc.WithChainUnaryInterceptor(explainFully), grpc.WithStaticStreamWindowSize(readAhead)),
 	}
 	if s.cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
 		return nil, err
@@ -69,7 +76,7 @@ func (s *Server) setReady(err error) { s.unready.Store(&err) }
 // cluster refuses the server at its first contact.
 func (s *Server) Run(ctx context.Context) error {
 	var watch standby
-	for admitted := false; ctx.Err() == nil; sleep(ctx, s.options.Lease/reportsPerLease) {
+	for admitted := false; ctx.Err() == nil; pause.For(ctx, s.options.Lease/reportsPerLease) {
 		var err error
 		if !admitted {
 			err = s.signIn(ctx)

@@ -3,15 +3,14 @@ package hooks
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"sync"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 )
 
 // The names of the streams. Only the first two follow the change feed.
@@ -22,11 +21,7 @@ const (
 	streamResend      = "resend"
 )
 
-const (
-	// maxRequestBytes ends a request before --batch does. Proxies often take 1 MiB. One event may be larger.
-	maxRequestBytes = 512 << 10
-	firstBackoff    = 250 * time.Millisecond
-)
+const firstBackoff = 250 * time.Millisecond
 
 // stream sends events in order, one request at a time. One goroutine runs it, and others may ask how far it is.
 type stream struct {
@@ -55,15 +50,7 @@ func (s *stream) run(ctx context.Context, round func(context.Context) error) {
 		s.noteError(s.name, err)
 		s.backoff = min(max(2*s.backoff, firstBackoff), s.options.MaxBackoff)
 		asked, _ := s.endpoint.pause()
-		sleep(ctx, max(asked, s.backoff/2+rand.N(s.backoff/2)))
-	}
-}
-
-// sleep waits until the time has passed or ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
+		pause.For(ctx, max(asked, s.backoff/2+rand.N(s.backoff/2)))
 	}
 }
 
@@ -176,38 +163,4 @@ func (s *stream) sendAll(ctx context.Context, events []Event) error {
 		events = events[n:]
 	}
 	return nil
-}
-
-// encode returns a Request with the first n events, at least one.
-func encode(hook string, events []Event) (body []byte, n int, err error) {
-	var b bytes.Buffer
-	fmt.Fprintf(&b, `{"hook":%q,"events":[`, hook)
-	encoder := json.NewEncoder(&b)
-	encoder.SetEscapeHTML(false)
-	for ; n < len(events); n++ {
-		before := b.Len()
-		if err := encoder.Encode(&events[n]); err != nil {
-			return nil, 0, err
-		}
-		if n > 0 && b.Len() > maxRequestBytes {
-			b.Truncate(before)
-			break
-		}
-		b.Bytes()[b.Len()-1] = ',' // in place of the encoder's line break
-	}
-	b.Truncate(b.Len() - 1)
-	b.WriteString("]}")
-	return b.Bytes(), n, nil
-}
-
-// requestID is the same for the same events, so a receiver that deduplicates requests loses nothing.
-func requestID(events []Event) string {
-	var ids []byte
-	for i := range events {
-		ids = append(append(ids, events[i].ID...), ' ')
-		if again := events[i].refusedAs; again > 0 {
-			ids = fmt.Appendln(ids, again)
-		}
-	}
-	return "msg_" + idOf(string(ids))
 }

@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 )
 
 const (
@@ -115,11 +116,8 @@ func (t *term) lead(ctx context.Context) error {
 		running.Go(func() { s.run(leading, s.round()) })
 	}
 	var err error
-	for err == nil {
-		sleep(ctx, t.options.Lease/reportsPerLease)
-		if err = ctx.Err(); err == nil {
-			err = t.report(ctx, false)
-		}
+	for err == nil && pause.For(ctx, t.options.Lease/reportsPerLease) {
+		err = t.report(ctx, false)
 	}
 	end()
 	running.Wait()
