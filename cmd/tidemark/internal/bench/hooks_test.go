@@ -22,6 +22,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/hooks/signature"
@@ -32,6 +34,7 @@ import (
 
 var (
 	hookRound   = flag.Duration("round", 10*time.Second, "how long each load of BenchmarkHooks lasts")
+	hookPrefix  = flag.String("prefix", "", "--prefix of the hooks of BenchmarkHooks, such as conv/")
 	hookBacklog = flag.Int("backlog", 1_000_000, "how many events BenchmarkHooks appends while the endpoint is down")
 )
 
@@ -91,7 +94,7 @@ func (h *hookBench) startHook(args ...string) hookServer {
 	h.events.Store(0)
 	s := hookServer{admin: addresses[0]}
 	cmd := exec.Command(h.binary, "hooks", "serve", "--name", fmt.Sprint("bench", h.started), "--url", h.endpoint.URL,
-		"--secret-file", secret, "--hooks-admin-listen", s.admin, "--max-backoff", "1s", "--prefix", "conv/",
+		"--secret-file", secret, "--hooks-admin-listen", s.admin, "--max-backoff", "1s", "--prefix", *hookPrefix,
 		"--endpoints", strings.Join(h.Endpoints(), ","), "--ca", h.Certificates.Files().CA,
 		"--token-file", h.Certificates.KeyFile())
 	cmd.Args = append(cmd.Args, args...)
@@ -140,8 +143,9 @@ func (h *hookBench) appendWhile(appended *atomic.Int64, more func() bool) {
 	})
 }
 
-// round returns the appends and the events of a second, after a second of warming up, and all appends.
-func (h *hookBench) round() (appends, events float64, total int64) {
+// round returns the appends and the events of a second, after a second of warming up, and all appends. It
+// makes at most limit appends a second.
+func (h *hookBench) round(limit rate.Limit) (appends, events float64, total int64) {
 	var appended atomic.Int64
 	var ended atomic.Bool
 	go func() {
@@ -152,30 +156,41 @@ func (h *hookBench) round() (appends, events float64, total int64) {
 		appends = float64(appended.Load()-appendsBefore) / time.Since(began).Seconds()
 		events = float64(h.events.Load()-eventsBefore) / time.Since(began).Seconds()
 	}()
-	h.appendWhile(&appended, func() bool { return !ended.Load() })
+	pace := rate.NewLimiter(limit, 1)
+	h.appendWhile(&appended, func() bool { return pace.Wait(h.b.Context()) == nil && !ended.Load() })
 	return appends, events, appended.Load()
 }
 
+// roundWithHook returns the appends of a second, and the events for each of them.
+func (h *hookBench) roundWithHook(limit rate.Limit) (appends, keepingUp float64) {
+	s := h.startHook()
+	appends, events, total := h.round(limit)
+	late := h.await("the last event", func() bool { return h.events.Load() >= total })
+	cpu := h.metric(s, "process_cpu_seconds_total") / float64(total) * 1e6
+	h.b.Logf("events/s ÷ appends/s: %.0f ÷ %.0f = %.3f; the last event came %v after the load; %.1f µs of the "+
+		"server's CPU an event", events, appends, events/appends, late.Round(time.Millisecond), cpu)
+	h.check(s.Stop(h.b.Context()))
+	return appends, events / appends
+}
+
 func (h *hookBench) load() {
-	var keepingUp []float64
+	var keepingUp, full []float64
 	without := func() float64 {
-		appends, _, _ := h.round()
+		appends, _, _ := h.round(rate.Inf)
+		full = append(full, appends)
 		return appends
 	}
 	with := func() float64 {
-		s := h.startHook()
-		appends, events, total := h.round()
-		late := h.await("the last event", func() bool { return h.events.Load() >= total })
-		h.b.Logf("events/s ÷ appends/s: %.0f ÷ %.0f = %.3f; the last event came within %v of the load's end",
-			events, appends, events/appends, late.Round(time.Millisecond))
-		keepingUp = append(keepingUp, events/appends)
-		h.check(s.Stop(h.b.Context()))
+		appends, ratio := h.roundWithHook(rate.Inf)
+		keepingUp = append(keepingUp, ratio)
 		return appends
 	}
-	without() // it warms up
+	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+	h.round(rate.Inf) // it warms up
 	h.b.ReportMetric(medianRatio(h.b, "appends/s with ÷ without", 5, with, without), "with/without")
-	slices.Sort(keepingUp)
-	h.b.ReportMetric(keepingUp[len(keepingUp)/2], "events/appends")
+	h.b.ReportMetric(median(keepingUp), "events/appends")
+	_, atHalf := h.roundWithHook(rate.Limit(median(full) / 2))
+	h.b.ReportMetric(atHalf, "events/appends-at-half")
 }
 
 func (h *hookBench) outage() {
