@@ -14,7 +14,6 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/hooks"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
 )
@@ -31,7 +30,8 @@ const stopTimeout = 30 * time.Second
 
 type devFlags struct {
 	nodes, gateways, basePort int
-	dataDir, hooks            string
+	dataDir                   string
+	hooks, beforeAppend       string
 	secure, chat, search      bool
 	origins                   []string
 	// tokens are the arguments of the nodes that say which JSON Web Tokens they accept.
@@ -55,7 +55,7 @@ search server then serve without TLS, so that a browser needs no certificate.
 With --search, a search server answers queries at port --base-port + 7, and operators at + 9.
 
 With --hooks, a hook server posts all events to that address, and serves operators at port
---base-port + 4. Its secret is in the file hooks.secret of --data-dir.`
+--base-port + 4. Its secret, and that of --before-append, is in the file hooks.secret of --data-dir.`
 
 func (a *app) devCommand() *cobra.Command {
 	var f devFlags
@@ -90,8 +90,8 @@ func (a *app) devCommand() *cobra.Command {
 			case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
 				return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
 			}
-			if _, err := hooks.ParseURL(f.hooks); err != nil && a.onCommandLine("hooks") {
-				return exit.Usagef("--hooks %v", err)
+			if err := a.checkHooks(f); err != nil {
+				return err
 			}
 			return a.runDev(cmd.Context(), f)
 		},
@@ -105,6 +105,7 @@ func (a *app) devCommand() *cobra.Command {
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
 	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts all events to this `address`")
+	flags.StringVar(&f.beforeAppend, "before-append", "", "have the gateways ask this `address` before a device writes")
 	flags.StringSliceVar(&f.origins, "origins", nil,
 		"other sites whose pages may call the gateways and the search server, `http://HOST:PORT`,…")
 	flags.AddFlagSet(tokens)
@@ -148,6 +149,9 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 	if err := os.WriteFile(made, []byte(flags), 0o644); err != nil {
 		return err
 	}
+	if err := f.makeHooksSecret(); err != nil {
+		return err
+	}
 	if err := a.startGateways(starting, cluster, f); err != nil {
 		return err
 	}
@@ -189,6 +193,9 @@ func (a *app) addNodeArgs(cluster *localcluster.Cluster, f devFlags) {
 func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
 	args := []string{"--log-level", a.global.logLevel, "--log-format", a.global.logFormat}
 	args = append(args, f.doorArgs("device")...)
+	if f.beforeAppend != "" {
+		args = append(args, "--before-append", f.beforeAppend, "--before-append-secret-file", f.hooksSecretFile())
+	}
 	for _, origins := range f.pageOrigins() {
 		args = append(args, "--origins", origins)
 	}
@@ -239,7 +246,7 @@ func (a *app) printDev(
 	}); err != nil {
 		return err
 	}
-	if hookServer != nil {
+	if f.signs() {
 		exports += "\n\nThe secret that signs the hooks is in " + f.hooksSecretFile()
 	}
 	if f.chat {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/hooks"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/child"
@@ -23,18 +24,36 @@ const hooksAdminOffset = 4
 func (f devFlags) hooksAdmin() string      { return fmt.Sprint("127.0.0.1:", f.basePort+hooksAdminOffset) }
 func (f devFlags) hooksSecretFile() string { return filepath.Join(f.dataDir, "hooks.secret") }
 
+// signs reports whether a server posts to the developer's backend.
+func (f devFlags) signs() bool { return f.hooks != "" || f.beforeAppend != "" }
+
+// checkHooks refuses wrong addresses before any process starts.
+func (a *app) checkHooks(f devFlags) error {
+	for flag, address := range map[string]string{"hooks": f.hooks, "before-append": f.beforeAppend} {
+		if _, err := hooks.ParseURL(address); err != nil && (address != "" || a.onCommandLine(flag)) {
+			return exit.Usagef("--%s %v", flag, err)
+		}
+	}
+	if f.gateways == 0 && a.onCommandLine("before-append") {
+		return exit.Usagef("--before-append needs --gateways or --chat: only a gateway asks before an append")
+	}
+	return nil
+}
+
+// makeHooksSecret keeps the secret in the data directory, so that the backend's setting outlasts a restart.
+func (f devFlags) makeHooksSecret() error {
+	if _, err := os.Stat(f.hooksSecretFile()); !f.signs() || !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return os.WriteFile(f.hooksSecretFile(), []byte(signature.NewSecret()+"\n"), 0o600)
+}
+
 // startHooks starts a hook server with all events, and waits until it can miss none. It returns nil without --hooks.
 func (a *app) startHooks(
 	ctx context.Context, binary string, cluster *localcluster.Cluster, f devFlags,
 ) (*child.Process, error) {
 	if f.hooks == "" {
 		return nil, nil
-	}
-	// The secret stays in the data directory, so that the backend's setting outlasts a restart.
-	if _, err := os.Stat(f.hooksSecretFile()); errors.Is(err, fs.ErrNotExist) {
-		if err := os.WriteFile(f.hooksSecretFile(), []byte(signature.NewSecret()+"\n"), 0o600); err != nil {
-			return nil, err
-		}
 	}
 	// A backend in a container is not on loopback, and one that restarts often should not wait for a long backoff.
 	cmd := exec.Command(binary, "hooks", "serve", "--name", "dev", "--url", f.hooks, "--insecure",

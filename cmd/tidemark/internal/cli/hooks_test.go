@@ -46,18 +46,19 @@ func TestHooksRefuseWrongSettings(t *testing.T) {
 	serve := "hooks serve --name h --url http://127.0.0.1:1 --hooks-admin-listen " + freeAddresses(t, 1)[0] +
 		" --endpoints " + s.endpoint + " --secret-file " + s.file(signature.NewSecret())
 	for line, want := range map[string]string{
-		serve + " --name=":                            "--name must be 1 to 64",
-		serve + " --name a/b":                         "--name must be 1 to 64",
-		serve + " --url ftp://al:hunter2@example.com": "--url must be an address",
-		serve + " --url http://192.0.2.1/hooks":       "confirm with --insecure",
-		serve + " --url-ca ca.crt":                    "--url-ca needs a --url with https",
-		serve + " --events message,typing":            `--events has "typing"`,
-		serve + " --events=":                          "--events must have",
-		serve + " --prefix hooks/h":                   "--prefix must not begin",
-		serve + " --secret-file=":                     "--secret-file must be given",
-		serve + " --secret-file " + s.file("hunter2"): "--secret-file: ",
-		"hooks status a/b":                            "the name of a hook must be",
-		"dev --data-dir=unused --hooks localhost:80":  "--hooks must be an address",
+		serve + " --name=":                                         "--name must be 1 to 64",
+		serve + " --name a/b":                                      "--name must be 1 to 64",
+		serve + " --url ftp://al:hunter2@example.com":              "--url must be an address",
+		serve + " --url http://192.0.2.1/hooks":                    "confirm with --insecure",
+		serve + " --url-ca ca.crt":                                 "--url-ca needs a --url with https",
+		serve + " --events message,typing":                         `--events has "typing"`,
+		serve + " --events=":                                       "--events must have",
+		serve + " --prefix hooks/h":                                "--prefix must not begin",
+		serve + " --secret-file=":                                  "--secret-file must be given",
+		serve + " --secret-file " + s.file("hunter2"):              "--secret-file: ",
+		"hooks status a/b --endpoints " + s.endpoint:               "the name of a hook must be",
+		"dev --data-dir=unused --before-append http://127.0.0.1:1": "needs --gateways",
+		"dev --data-dir=unused --hooks localhost:80":               "--hooks must be an address",
 	} {
 		got := runLine(ended, line)
 		if got.status != exit.Usage || !strings.Contains(got.err, want) || strings.Contains(got.err, "hunter2") {
