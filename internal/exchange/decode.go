@@ -147,6 +147,8 @@ func expected(field reflect.Type) string {
 		return expected(field.Elem())
 	case field.Kind() == reflect.Bool:
 		return "true or false"
+	case field.Kind() == reflect.Int, field.Kind() == reflect.Int64:
+		return "a whole number without a point"
 	case field.Kind() == reflect.Map, field.Kind() == reflect.Struct:
 		return "an object"
 	case field.Kind() == reflect.Slice && field != reflect.TypeFor[[]byte]():

@@ -2,7 +2,7 @@
 // docs/format.md describes it. Every message survives an export and an import unchanged. The
 // package rejects what it could not preserve.
 //
-// It imports only the root package, textfile and wholefile.
+// The packages below it read the files of other systems: start with staging.
 package exchange
 
 import (
@@ -131,15 +131,15 @@ func timePointer(t tidemark.Time) *time.Time {
 // Draft returns the message that the record asks to append. It returns a *tidemark.InvalidError for
 // a record that a cluster would reject.
 func (r *Record) Draft() (tidemark.Draft, error) {
-	draft, err := r.draft()
+	draft, err := r.UncheckedDraft()
 	if err != nil {
 		return draft, err
 	}
 	return draft, draft.Validate("")
 }
 
-// draft is Draft without the validation, for records that may lack required fields.
-func (r *Record) draft() (tidemark.Draft, error) {
+// UncheckedDraft is Draft without the validation, for records that may lack required fields.
+func (r *Record) UncheckedDraft() (tidemark.Draft, error) {
 	draft := tidemark.Draft{
 		Timeline:   tidemark.TimelineID(r.Timeline),
 		ID:         tidemark.MessageID(r.MessageID),
@@ -175,7 +175,7 @@ func (r *Record) Message() (m tidemark.Message, err error) {
 		return m, tidemark.Invalid("seq_id", "and server_time must be there: it is no export")
 	}
 	m.SeqID = tidemark.SeqID(r.SeqID)
-	if m.Draft, err = r.draft(); err != nil {
+	if m.Draft, err = r.UncheckedDraft(); err != nil {
 		return m, err
 	}
 	if compacted := r.Revises != nil && r.Revises.Compacted; !r.Trimmed && !compacted {

@@ -1,18 +1,13 @@
 package exchange
 
 import (
-	"bufio"
-	"bytes"
-	"compress/gzip"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"sync/atomic"
 
 	"tidemark"
-	"tidemark/internal/files/textfile"
+	"tidemark/internal/exchange/timetext"
 )
 
 // LineError adds the line number of the input to an error.
@@ -32,12 +27,15 @@ type Reader struct {
 	// Participants, if not nil, is called for each record of participants, which Next leaves out. Next returns its
 	// error.
 	Participants func(r *Record, line int) error
+	// Times, if not nil, makes the reader accept what other programs write: null, numbers as ids, and the times
+	// that Times reads.
+	Times *timetext.Parser
 
 	file     io.Closer
 	counter  *countingReader
-	lines    *bufio.Reader
-	line     int
+	values   *Values
 	size     int64
+	begun    bool
 	exported bool // that of Exported
 	dated    bool // that of Dated
 	omitted  Omitted
@@ -51,8 +49,8 @@ type Omitted struct {
 	Edited int
 }
 
-// omits counts the record and reports whether Next leaves it out.
-func (o *Omitted) omits(r *Record) bool {
+// Omits counts the record and reports whether Next leaves it out.
+func (o *Omitted) Omits(r *Record) bool {
 	switch {
 	case r.OfInbox():
 		o.InboxEntries++
@@ -72,8 +70,7 @@ func (o *Omitted) omits(r *Record) bool {
 // Stdin is the file name that stands for standard input and standard output.
 const Stdin = "-"
 
-// Open opens the file, or standard input if the name is "-". It decompresses a file whose name ends
-// in .gz.
+// Open opens the file, or standard input if the name is "-".
 func Open(name string) (*Reader, error) {
 	if name == Stdin {
 		return NewReader(os.Stdin), nil
@@ -87,21 +84,13 @@ func Open(name string) (*Reader, error) {
 	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
 		reader.size = info.Size()
 	}
-	if strings.HasSuffix(name, ".gz") {
-		unpacked, err := gzip.NewReader(reader.counter)
-		if err != nil {
-			file.Close()
-			return nil, fmt.Errorf("%s: its name ends in .gz, but it does not begin like a gzip file: %w", name, err)
-		}
-		reader.lines = bufio.NewReaderSize(textfile.NewReader(unpacked), 64<<10)
-	}
 	return reader, nil
 }
 
-// NewReader returns a Reader of uncompressed lines from source, in any encoding of package textfile.
+// NewReader returns a Reader of source, in any form that Text and Values read.
 func NewReader(source io.Reader) *Reader {
 	counter := &countingReader{source: source}
-	return &Reader{counter: counter, lines: bufio.NewReaderSize(textfile.NewReader(counter), 64<<10)}
+	return &Reader{counter: counter, values: NewValues(Text(counter))}
 }
 
 // Next returns the next draft and its line number. It skips empty lines and the records that
@@ -109,7 +98,7 @@ func NewReader(source io.Reader) *Reader {
 // which Next may be called again. Any other error comes from the file and is final.
 func (r *Reader) Next() (tidemark.Draft, int, error) {
 	record, line, err := r.NextRecord()
-	for err == nil && r.omitted.omits(&record) {
+	for err == nil && r.omitted.Omits(&record) {
 		if r.Skipped != nil {
 			r.Skipped()
 		}
@@ -130,65 +119,26 @@ func (r *Reader) Next() (tidemark.Draft, int, error) {
 	return draft, line, nil
 }
 
-var errLateMark = errors.New("begins with a byte order mark, as when files are concatenated; " +
-	"import them one by one, or remove the mark")
-
 // NextRecord is like Next, but returns the whole record without validating it, and skips only empty
 // lines.
-func (r *Reader) NextRecord() (Record, int, error) {
-	for {
-		line, err := r.readLine()
-		if err != nil {
-			return Record{}, r.line, err
-		}
-		if bytes.HasPrefix(line, []byte("\ufeff")) {
-			return Record{}, r.line, &LineError{r.line, errLateMark}
-		}
-		if len(bytes.TrimSpace(line)) == 0 {
-			continue
-		}
-		record, err := Decode(line)
-		if err != nil {
-			if bytes.Contains(line, []byte("}\r{")) {
-				err = fmt.Errorf("%w; the lines end in CR alone: save the file with LF or CRLF", err)
-			}
-			return Record{}, r.line, &LineError{r.line, err}
-		}
-		r.exported = r.exported || record.SeqID > 0
-		r.dated = r.dated || record.SeqID == 0 && record.ServerTime != nil
-		return record, r.line, nil
+func (r *Reader) NextRecord() (record Record, line int, err error) {
+	value, line, err := r.values.Next()
+	if err != nil {
+		return record, line, err
 	}
-}
-
-// readLine returns a copy of the next line without its line feed. It reads a line that is too long
-// to its end without keeping it.
-func (r *Reader) readLine() ([]byte, error) {
-	var line []byte
-	tooLong := false
-	r.line++
-	for {
-		piece, err := r.lines.ReadSlice('\n')
-		if len(line)+len(piece) > MaxLineBytes {
-			line, tooLong = nil, true
-		}
-		if !tooLong {
-			line = append(line, piece...)
-		}
-		switch {
-		case errors.Is(err, bufio.ErrBufferFull):
-			continue
-		case tooLong && (err == nil || errors.Is(err, io.EOF)):
-			return nil, &LineError{r.line,
-				fmt.Errorf("is longer than %d bytes, and cannot hold a message", MaxLineBytes)}
-		case errors.Is(err, io.EOF) && len(line) > 0:
-			return line, nil
-		case errors.Is(err, io.EOF):
-			return nil, io.EOF
-		case err != nil:
-			return nil, fmt.Errorf("read line %d: %w", r.line, err)
-		}
-		return bytes.TrimSuffix(line, []byte("\n")), nil
+	if r.Times == nil {
+		record, err = Decode(value)
+	} else {
+		record, err = decodeTolerantly(value, *r.Times)
 	}
+	first := !r.begun
+	r.begun = true
+	if err != nil {
+		return Record{}, line, &LineError{line, withHint(err, value, first)}
+	}
+	r.exported = r.exported || record.SeqID > 0
+	r.dated = r.dated || record.SeqID == 0 && record.ServerTime != nil
+	return record, line, nil
 }
 
 // Exported reports whether any line read so far has a SeqID, as the lines of an export do.

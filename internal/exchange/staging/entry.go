@@ -1,0 +1,185 @@
+package staging
+
+import (
+	"encoding/binary"
+	"fmt"
+	"strings"
+
+	"tidemark"
+)
+
+// Place is a line of a file.
+type Place struct {
+	File string
+	// Line counts from 1.
+	Line int
+}
+
+// Error says what is wrong at a place.
+type Error struct {
+	Place
+	Err error
+}
+
+func (e *Error) Error() string { return fmt.Sprintf("%s: line %d: %v", e.File, e.Line, e.Err) }
+func (e *Error) Unwrap() error { return e.Err }
+
+// Kind says what an Entry is. The entries of a timeline are ordered by it.
+type Kind byte
+
+const (
+	// earliest has the earliest time of a timeline's messages, or NoTime. It exists only between two passes.
+	earliest Kind = iota + 1
+	// Settings has Name, FanOut or PrivateReadMarks.
+	Settings
+	// Message has Draft and Time.
+	Message
+	// Member has Join.
+	Member
+)
+
+// Attributes that the readers of all sources give to messages.
+const (
+	// ReplyTo is the id of the message that this one answers.
+	ReplyTo = "reply_to"
+	// SenderName is how the source shows the sender. It may differ between two exports of the same message.
+	SenderName = "sender_name"
+)
+
+// Entry is one thing to import.
+type Entry struct {
+	Place
+	Kind Kind
+	// Draft has the timeline of every kind of entry.
+	tidemark.Draft
+	// InPrefix says that the timeline is empty on purpose: the prefix is all of its id.
+	InPrefix bool
+	// Time is when the message was sent, or NoTime. Sort replaces NoTime and sets Undated.
+	Time    tidemark.Time
+	Undated bool
+	// MadeID says that the source has no ids, and the reader has made this one of the content. The second message
+	// with it in one file is another message, and gets a suffix.
+	MadeID bool
+
+	Join tidemark.Join
+
+	Name                     string
+	FanOut, PrivateReadMarks *bool
+
+	// ordinal counts the entries in the order of the input. file is the index of File.
+	ordinal, file uint64
+}
+
+// appendEntry encodes an entry as numbers and texts, each of which begins with an uvarint.
+func appendEntry(b []byte, e *Entry) []byte {
+	for _, n := range [...]uint64{
+		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
+		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
+		uint64(e.Join.Role), uint64(e.Join.First), uint64(len(e.Attributes)),
+	} {
+		b = binary.AppendUvarint(b, n)
+	}
+	for _, text := range [...]string{string(e.Timeline), string(e.ID), e.Sender, e.Type, string(e.Join.User), e.Name} {
+		b = appendText(b, text)
+	}
+	for _, attribute := range e.Attributes {
+		b = appendText(appendText(b, attribute.Key), attribute.Value)
+	}
+	return append(b, e.Payload...)
+}
+
+func appendText(b []byte, text string) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
+}
+
+const (
+	flagUnset = iota
+	flagFalse
+	flagTrue
+)
+
+func fromFlag(flag *bool) uint64 {
+	switch {
+	case flag == nil:
+		return flagUnset
+	case *flag:
+		return flagTrue
+	}
+	return flagFalse
+}
+
+// decoder reads what appendEntry has written in this process.
+type decoder []byte
+
+func (d *decoder) number() uint64 {
+	n, size := binary.Uvarint(*d)
+	*d = (*d)[size:]
+	return n
+}
+
+func (d *decoder) flag() *bool {
+	if n := d.number(); n != flagUnset {
+		return new(n == flagTrue)
+	}
+	return nil
+}
+
+func (d *decoder) text() string {
+	size := d.number()
+	text := string((*d)[:size])
+	*d = (*d)[size:]
+	return text
+}
+
+// decode returns an entry that shares no memory with the record.
+func (s *Stage) decode(record []byte) (e Entry) {
+	d := decoder(record)
+	e.Kind = Kind(d.number())
+	e.ordinal = d.number()
+	e.file = d.number()
+	e.Place = Place{s.files[e.file], int(d.number())}
+	e.Time = tidemark.Time(d.number())
+	e.ClientTime = tidemark.Time(d.number())
+	e.Undated = d.number() == flagTrue
+	e.MadeID = d.number() == flagTrue
+	e.FanOut = d.flag()
+	e.PrivateReadMarks = d.flag()
+	e.Join.Role = tidemark.ParticipantRole(d.number())
+	e.Join.First = tidemark.SeqID(d.number())
+	attributes := d.number()
+	e.Timeline = tidemark.TimelineID(d.text())
+	e.ID = tidemark.MessageID(d.text())
+	e.Sender = d.text()
+	e.Type = d.text()
+	e.Join.User = tidemark.Principal(d.text())
+	e.Name = d.text()
+	for range attributes {
+		e.Attributes = append(e.Attributes, tidemark.Attribute{Key: d.text(), Value: d.text()})
+	}
+	e.Payload = append(e.Payload, d...)
+	return e
+}
+
+// Content returns a hash of what a message says. It leaves out the times and SenderName.
+func Content(d tidemark.Draft) tidemark.ContentHash {
+	var kept tidemark.Attributes
+	for _, attribute := range d.Attributes {
+		if attribute.Key != SenderName {
+			kept = append(kept, attribute)
+		}
+	}
+	d.Attributes = kept
+	d.ClientTime = tidemark.NoTime
+	return d.Hash(tidemark.HashPayload(d.Payload))
+}
+
+// numberOf returns the value of an id that is a whole number.
+func numberOf(id tidemark.MessageID) (n uint64, ok bool) {
+	if len(id) > 19 || strings.Trim(string(id), "0123456789") != "" {
+		return 0, false
+	}
+	for _, digit := range id {
+		n = 10*n + uint64(digit-'0')
+	}
+	return n, true
+}

@@ -1,0 +1,74 @@
+package staging
+
+import (
+	"errors"
+	"io"
+
+	"tidemark"
+	"tidemark/internal/exchange"
+	"tidemark/internal/exchange/timetext"
+)
+
+// ReadRecords adds a file in Tidemark's own format. The time of a message is its server_time, or else its client_time.
+func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
+	lines := exchange.NewReader(in)
+	lines.Times = &times
+	var omitted exchange.Omitted
+	for {
+		record, line, err := lines.NextRecord()
+		at := Place{in.Name, line}
+		broken, isBroken := errors.AsType[*exchange.LineError](err)
+		switch {
+		case errors.Is(err, io.EOF):
+			s.LeftOut.Add("entries of inboxes", omitted.InboxEntries)
+			s.LeftOut.Add("revision entries", omitted.RevisionEntries)
+			s.LeftOut.Add("redacted messages", omitted.Redacted)
+			s.Remarks.Add("edited messages taken as they are now", omitted.Edited)
+			return nil
+		case isBroken:
+			err = s.Reject(at, broken.Err)
+		case err != nil:
+		case record.OfParticipants():
+			err = s.addParticipants(at, &record)
+		case !omitted.Omits(&record):
+			err = s.addMessage(at, &record)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func (s *Stage) addMessage(at Place, r *exchange.Record) error {
+	draft, err := r.UncheckedDraft()
+	sent := draft.ClientTime
+	if err == nil && r.ServerTime != nil {
+		sent, err = tidemark.TimeOf("server_time", *r.ServerTime)
+	}
+	if err != nil {
+		return s.Reject(at, err)
+	}
+	return s.Add(Entry{Place: at, Kind: Message, Draft: draft, Time: sent})
+}
+
+func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
+	change, err := r.Change()
+	if err != nil {
+		return s.Reject(at, err)
+	}
+	of := tidemark.Draft{Timeline: tidemark.TimelineID(r.Timeline)}
+	if r.Conversation != nil {
+		err = s.Add(Entry{
+			Place: at, Kind: Settings, Draft: of, FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
+		})
+	}
+	if err != nil || r.Participant == nil {
+		return err
+	}
+	join := change.Add[0]
+	if join.First > 1 {
+		join.First = 0
+		s.Remarks.Add("participants who see only what follows the import, because the SeqIds are new", 1)
+	}
+	return s.Add(Entry{Place: at, Kind: Member, Draft: of, Join: join})
+}
