@@ -14,7 +14,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
 )
@@ -34,9 +33,12 @@ type importDocument struct {
 	// Inboxes are the inboxes that were left out as a whole.
 	Inboxes []tidemark.TimelineID `json:"inboxes,omitempty"`
 	// Failed says why timelines are missing or incomplete.
-	Failed         []string `json:"failed,omitempty"`
-	ElapsedSeconds float64  `json:"elapsed_seconds"`
-	Rate           float64  `json:"messages_per_second"`
+	Failed []string `json:"failed,omitempty"`
+	// LeftOut and Remarks are those of a staging.Stage.
+	LeftOut        map[string]int `json:"left_out,omitempty"`
+	Remarks        map[string]int `json:"remarks,omitempty"`
+	ElapsedSeconds float64        `json:"elapsed_seconds"`
+	Rate           float64        `json:"messages_per_second"`
 }
 
 func importDocumentOf(s transfer.Summary) importDocument {
@@ -57,49 +59,56 @@ func importDocumentOf(s transfer.Summary) importDocument {
 // progress.
 const maxInFlight = 1 << 16
 
-func (a *app) importCommand() *cobra.Command {
-	var run transfer.Import
-	var history bool
-	cmd := &cobra.Command{
-		Use:   "import FILE",
-		Short: "Import messages from a file",
-		Long: `Append the messages of a file, one JSON object per line (see docs/format.md). Within each
-timeline the lines keep their order. A file name that ends in .gz means gzip; "-" is standard input.
-It is safe to repeat an import: messages that exist already count as duplicates.
+const importHelp = `Import messages from files: JSON Lines as export writes them (see docs/format.md), or with
+--from the tables and exports of other systems (see docs/moving-in.md). Gzip is recognized by its
+content, and "-" is standard input. It is safe to repeat an import: messages that exist already count
+as duplicates.
 
-The import stops at the first line that is invalid or rejected, and names it. The lines before it
-are imported. When the cluster rejects a line, later lines may be in flight already. They are
-imported too, and the error counts them; --in-flight 1 rules that out. The import also stops if no
-message is acknowledged for --timeout.
+With --keep-times, messages keep their dates. The command sorts and numbers each timeline, in
+temporary files if need be, and marks the history as read for the participants. A history cannot go
+before messages that a timeline has already. With --keep-times, --from, --map or --prefix, the
+command checks all lines before it imports any, and counts what it leaves out.
 
 With --history, messages keep the SeqIds, server times, edits and redactions of an export. Each
 timeline must be new, or hold the same messages so far; the import compares digests. It leaves out
 inboxes. A timeline that cannot be imported does not stop the others. At the end the command lists
 everything that it left out or could not import.
 
-Without --history, messages get new SeqIds and server times. Edited messages are imported in their
-current form, and redacted ones are left out.`,
+Without either, messages are appended in the order of their lines, and get new SeqIds and server
+times. Edited messages are imported in their current form, and redacted ones are left out.
+
+An import of JSON Lines alone stops at the first line that is invalid or rejected, and names it. The
+lines before it are imported. When the cluster rejects a line, later lines may be in flight already.
+They are imported too, and the error counts them; --in-flight 1 rules that out. Every import stops if
+no message is acknowledged for --timeout.`
+
+func (a *app) importCommand() *cobra.Command {
+	var f importFlags
+	cmd := &cobra.Command{
+		Use:   "import FILE...",
+		Short: "Import messages from files",
+		Long:  importHelp,
 		Example: `  tidemark import messages.jsonl.gz
+  tidemark import --from csv messages.csv --map timeline=room_id,body=text --keep-times --dry-run
+  tidemark import --from slack export.zip --keep-times
   tidemark export | tidemark import --history - --endpoints 10.1.0.1:7400`,
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if run.InFlight < 1 || run.InFlight > maxInFlight {
-				return exit.Usagef("--in-flight must be 1 to %d; it is %d", maxInFlight, run.InFlight)
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, names []string) error {
+			if err := f.check(cmd.Flags(), names); err != nil {
+				return err
 			}
-			if !history {
-				return a.runImport(cmd.Context(), args[0], a.appendAll(&run))
+			switch {
+			case f.history && f.dryRun:
+				return a.checkHistory(cmd.Context(), names, &f)
+			case f.history:
+				return a.runImport(cmd.Context(), names, &f, importHistory(f.run.SkipInvalid))
+			case f.staged():
+				return a.runMove(cmd.Context(), names, &f)
 			}
-			if cmd.Flags().Changed("in-flight") {
-				return exit.Usagef("--history goes without --in-flight")
-			}
-			return a.runImport(cmd.Context(), args[0], importHistory(run.SkipInvalid))
+			return a.runImport(cmd.Context(), names, &f, a.appendAll(&f.run))
 		},
 	}
-	cmd.Flags().BoolVar(&history, "history", false, "keep the SeqIds and server times of an export")
-	cmd.Flags().BoolVar(&run.SkipInvalid, "skip-invalid", false,
-		"report lines that are invalid or rejected, and continue")
-	cmd.Flags().IntVar(&run.InFlight, "in-flight", transfer.DefaultInFlight,
-		"maximum number of messages that are sent but not acknowledged, 1 to 65536")
+	f.define(cmd.Flags())
 	return cmd
 }
 
@@ -122,7 +131,7 @@ func (a *app) appendAll(run *transfer.Import) importFunc {
 		}
 		run.Redated = func() {
 			a.warnf("the lines have a server_time, which is not kept: the messages get the time of the import; " +
-				"to keep it, write it as client_time, or add seq_id and use --history")
+				"--keep-times keeps it")
 		}
 		return run.Run(ctx, c, lines)
 	}
@@ -137,23 +146,73 @@ func importHistory(skipInvalid bool) importFunc {
 	}
 }
 
-// runImport imports a file with run.
-func (a *app) runImport(ctx context.Context, name string, run importFunc) error {
-	lines := exchange.NewReader(a.In)
-	if name != exchange.Stdin {
-		var err error
-		if lines, err = exchange.Open(name); err != nil {
-			return err
-		}
+// runImport imports the files with run, one after the other.
+func (a *app) runImport(ctx context.Context, names []string, f *importFlags, run importFunc) error {
+	if _, err := sizeOf(names); err != nil {
+		return err
 	}
-	defer lines.Close()
 	c, err := a.client()
 	if err != nil {
 		return err
 	}
 	defer c.Close()
+	var total transfer.Summary
+	for _, name := range names {
+		summary, err := a.importFile(ctx, c, name, f, run)
+		if total.Add(summary); err != nil {
+			return interrupted(ctx, err, total.Messages)
+		}
+	}
+	err = a.printOne(importDocumentOf(total), func(t *table) { t.row("imported " + total.String()) })
+	if err != nil {
+		return err
+	}
+	return incomplete(names, total)
+}
+
+// interrupted adds to the error of an import how far it has come.
+func interrupted(ctx context.Context, err error, messages int) error {
+	if ctx.Err() != nil && !errors.Is(err, ctx.Err()) {
+		err = errors.Join(ctx.Err(), err)
+	}
+	return fmt.Errorf("%w (%d messages were acknowledged; repeating the import appends none twice)", err, messages)
+}
+
+// incomplete returns an error if the import has skipped something.
+func incomplete(names []string, s transfer.Summary) error {
+	name := names[0]
+	if len(names) > 1 {
+		name = counted(len(names), "file")
+	}
+	if len(s.Failed) > 0 {
+		return fmt.Errorf("%s: %s not imported, or only up to the named line", name,
+			countedWere(len(s.Failed), "timeline"))
+	}
+	if s.Rejected > 0 {
+		return fmt.Errorf("%s: %s skipped", name, countedWere(s.Rejected, "line"))
+	}
+	return nil
+}
+
+func (a *app) openLines(name string, f *importFlags) (lines *exchange.Reader, err error) {
+	if name == exchange.Stdin {
+		lines = exchange.NewReader(a.In)
+	} else if lines, err = exchange.Open(name); err != nil {
+		return nil, err
+	}
+	lines.Times = &f.table.Times
+	return lines, nil
+}
+
+func (a *app) importFile(
+	ctx context.Context, c *client.Client, name string, f *importFlags, run importFunc,
+) (summary transfer.Summary, err error) {
+	lines, err := a.openLines(name, f)
+	if err != nil {
+		return summary, err
+	}
+	defer lines.Close()
 	bar := a.progress("import", lines.Size(), lines.BytesRead)
-	var summary transfer.Summary
 	err = a.watch(ctx, func(ctx context.Context, progress func()) error {
 		imported := func(n int) {
 			bar.add(int64(n))
@@ -174,24 +233,9 @@ func (a *app) runImport(ctx context.Context, name string, run importFunc) error 
 		fmt.Fprintln(a.Err, printable(err.Error()))
 	}
 	if err != nil {
-		if ctx.Err() != nil && !errors.Is(err, ctx.Err()) {
-			err = errors.Join(ctx.Err(), err)
-		}
-		return fmt.Errorf("%s: %w (%d messages were acknowledged; repeating the import appends none twice)",
-			name, err, summary.Messages)
+		return summary, fmt.Errorf("%s: %w", name, err)
 	}
-	err = a.printOne(importDocumentOf(summary), func(t *table) { t.row("imported " + summary.String()) })
-	if err != nil {
-		return err
-	}
-	if len(summary.Failed) > 0 {
-		return fmt.Errorf("%s: %s not imported, or only up to the named line", name,
-			countedWere(len(summary.Failed), "timeline"))
-	}
-	if summary.Rejected > 0 {
-		return fmt.Errorf("%s: %s skipped", name, countedWere(summary.Rejected, "line"))
-	}
-	return nil
+	return summary, nil
 }
 
 // countedWere returns "1 line was" or "2 lines were".

@@ -69,6 +69,22 @@ func (s *Summary) fail(timeline tidemark.TimelineID, err error) {
 	s.failing, s.Failed = timeline, append(s.Failed, fmt.Errorf("timeline %q: %w", timeline, err))
 }
 
+// Add adds the result of another file.
+func (s *Summary) Add(other Summary) {
+	s.Messages += other.Messages
+	s.Duplicates += other.Duplicates
+	s.Rejected += other.Rejected
+	s.Participants += other.Participants
+	s.Narrowed += other.Narrowed
+	s.InboxEntries += other.InboxEntries
+	s.RevisionEntries += other.RevisionEntries
+	s.Redacted += other.Redacted
+	s.Edited += other.Edited
+	s.Inboxes = append(s.Inboxes, other.Inboxes...)
+	s.Failed = append(s.Failed, other.Failed...)
+	s.Elapsed += other.Elapsed
+}
+
 // Rate is in messages a second.
 func (s Summary) Rate() float64 { return rate(s.Messages, s.Elapsed) }
 

@@ -1,0 +1,152 @@
+package transfer
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange/sorter"
+	"tidemark/internal/exchange/staging"
+)
+
+// moveCalls is how many timelines a Move imports at once. Each has one call in flight.
+const moveCalls = 16
+
+// Move imports the history in a stage.
+type Move struct {
+	// KeepTimes makes the times of the messages their server times, and marks them as read. The stage must be
+	// ordered by time. Otherwise the messages are appended like new ones.
+	KeepTimes bool
+	// Progress is called after each call to the cluster, with the number of messages that it has dealt with.
+	Progress func(messages int)
+	// Rejected is called for each message that the cluster does not take. The calls do not overlap.
+	Rejected func(*staging.Error)
+}
+
+// mover is one run of a Move.
+type mover struct {
+	*Move
+	c *client.Client
+
+	// mu guards the rest, of stage only the counts.
+	mu      sync.Mutex
+	stage   *staging.Stage
+	summary Summary
+	// marks has the SeqID up to which a user has read a timeline, by user and timeline.
+	marks sorter.Sorter
+}
+
+// Run imports a sorted stage, and adds to its counts. A message or timeline that the cluster refuses does not stop the
+// others. Run can be repeated, also with a stage that overlaps the first: it skips what the cluster has.
+func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) (Summary, error) {
+	begin := time.Now()
+	run := &mover{Move: m, c: c, stage: stage}
+	err := run.timelines(ctx)
+	if err == nil {
+		err = run.markRead(ctx)
+	}
+	run.summary.Elapsed = time.Since(begin)
+	return run.summary, errors.Join(err, run.marks.Close())
+}
+
+// timelines hands each timeline to a goroutine, in batches of one kind that fit into one call.
+func (m *mover) timelines(ctx context.Context) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(moveCalls)
+	var batches chan []*staging.Entry
+	var batch []*staging.Entry
+	size := 0
+	send := func(last bool) {
+		select {
+		case batches <- batch:
+		case <-ctx.Done():
+		}
+		if last {
+			close(batches)
+			batches = nil
+		}
+		batch, size = nil, 0
+	}
+	err := m.stage.Each(ctx, func(e *staging.Entry) error {
+		cost := e.Size() + 8*len(e.Attributes) + 256
+		if len(batch) > 0 && (e.Timeline != batch[0].Timeline || e.Kind != batch[0].Kind ||
+			len(batch) == historyMessages || size+cost > historyBytes) {
+			send(e.Timeline != batch[0].Timeline)
+		}
+		if batches == nil {
+			own := make(chan []*staging.Entry, 1)
+			batches = own
+			group.Go(func() error { return (&movedTimeline{mover: m, id: e.Timeline}).run(ctx, own) })
+		}
+		batch = append(batch, e)
+		size += cost
+		return ctx.Err()
+	})
+	if batches != nil {
+		send(true)
+	}
+	if failed := group.Wait(); failed != nil {
+		return failed
+	}
+	return err
+}
+
+// count changes the summary or the counts of the stage.
+func (m *mover) count(change func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	change()
+}
+
+// noteRead remembers a read mark for markRead.
+func (m *mover) noteRead(user tidemark.Principal, timeline tidemark.TimelineID, seq tidemark.SeqID) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.marks.Add([]byte(string(user)+"\x00"+string(timeline)), binary.BigEndian.AppendUint64(nil, uint64(seq)))
+}
+
+// markRead sets the read marks by user, because one call takes one reader and many timelines.
+func (m *mover) markRead(ctx context.Context) error {
+	if err := m.marks.Sort(ctx); err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(moveCalls)
+	var reader tidemark.ReaderID
+	var items []client.AckItem
+	send := func(reader tidemark.ReaderID, items []client.AckItem) {
+		group.Go(func() error {
+			if _, err := m.c.Ack(ctx, reader, items...); err != nil {
+				return fmt.Errorf("mark the history as read by %s: %w", reader, err)
+			}
+			m.Progress(0)
+			return nil
+		})
+	}
+	err := m.marks.Each(ctx, func(key, value []byte) error {
+		user, timeline, _ := bytes.Cut(key, []byte{0})
+		if len(items) > 0 && (string(user) != string(reader) || len(items) == tidemark.MaxAckItems) {
+			send(reader, items)
+			items = nil
+		}
+		reader = tidemark.ReaderID(user)
+		seq := tidemark.SeqID(binary.BigEndian.Uint64(value))
+		items = append(items, client.AckItem{Timeline: tidemark.TimelineID(timeline), Read: seq})
+		return ctx.Err()
+	})
+	if len(items) > 0 {
+		send(reader, items)
+	}
+	if failed := group.Wait(); failed != nil {
+		return failed
+	}
+	return err
+}

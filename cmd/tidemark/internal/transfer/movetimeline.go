@@ -1,0 +1,202 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange/staging"
+)
+
+// movedTimeline imports the entries of one timeline.
+type movedTimeline struct {
+	*mover
+	id tidemark.TimelineID
+	// found is the timeline as it was before the import, and zero if it did not exist.
+	found client.Timeline
+	// last and lastTime are those of the timeline's last entry.
+	last     tidemark.SeqID
+	lastTime time.Time
+	// ours is the highest SeqID of a message that the stage has too. rejected counts its other messages.
+	ours     tidemark.SeqID
+	rejected int
+
+	// name and change wait until the messages have shown that the timeline is the right one.
+	name   string
+	change tidemark.ParticipantChange
+	// members counts those of the stage, and fanOutGiven says that the stage has that setting.
+	members     int
+	fanOutGiven bool
+}
+
+// errTaken ends the import of a timeline that has nothing in common with the stage.
+var errTaken = errors.New("it has other messages, and a history cannot go before them; " +
+	"import under another --prefix, or without --keep-times")
+
+// run returns only the errors that end the whole import.
+func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry) error {
+	err := t.importAll(ctx, batches)
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("timeline %q: %w", t.id, err)
+	if !refused(err) && !errors.Is(err, errTaken) {
+		return err
+	}
+	t.count(func() { t.summary.Failed = append(t.summary.Failed, err) })
+	for range batches {
+		t.Progress(0)
+	}
+	return nil
+}
+
+func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging.Entry) (err error) {
+	if t.found, err = t.c.Timeline(ctx, t.id); err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return err
+	}
+	t.last = t.found.Last
+	t.lastTime = t.found.LastTime
+	for batch := range batches {
+		if err := t.importBatch(ctx, batch); err != nil {
+			return err
+		}
+	}
+	if t.taken() {
+		return errTaken
+	}
+	if t.name != "" && t.found.Attributes["name"] == "" {
+		if _, err := t.c.UpdateTimeline(ctx, t.id, map[string]string{"name": t.name}); err != nil {
+			return err
+		}
+	}
+	if t.change.FanOut != nil || t.change.PrivateReadMarks != nil {
+		if err := t.addMembers(ctx, nil); err != nil {
+			return err
+		}
+	}
+	return t.noteMarks(ctx)
+}
+
+// taken reports that the timeline seems to be another conversation. The participants of the stage must not see it.
+func (t *movedTimeline) taken() bool { return t.KeepTimes && t.rejected > 0 && t.ours == 0 }
+
+func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
+	switch batch[0].Kind {
+	case staging.Settings:
+		for _, e := range batch {
+			t.takeSettings(e)
+		}
+		return nil
+	case staging.Member:
+		if t.taken() {
+			return errTaken
+		}
+		return t.addMembers(ctx, batch)
+	}
+	defer t.Progress(len(batch))
+	if t.KeepTimes {
+		return t.continueHistory(ctx, batch)
+	}
+	return t.appendAll(ctx, batch)
+}
+
+func (t *movedTimeline) takeSettings(e *staging.Entry) {
+	if e.Name != "" {
+		t.name = e.Name
+	}
+	if e.FanOut != nil {
+		t.change.FanOut = e.FanOut
+		t.fanOutGiven = true
+	}
+	if e.PrivateReadMarks != nil {
+		t.change.PrivateReadMarks = e.PrivateReadMarks
+	}
+}
+
+func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) error {
+	drafts := make([]client.Draft, len(batch))
+	for i, e := range batch {
+		drafts[i] = clientDraft(&e.Draft)
+	}
+	results, err := t.c.AppendBatch(ctx, drafts)
+	if results == nil {
+		return err
+	}
+	for i, result := range results {
+		switch {
+		case result.Err == nil:
+			t.accept(result.SeqID, result.Duplicate)
+		case refused(result.Err):
+			t.reject(batch[i], result.Err)
+		default:
+			return result.Err
+		}
+	}
+	return nil
+}
+
+func (t *movedTimeline) accept(seq tidemark.SeqID, duplicate bool) {
+	t.ours = max(t.ours, seq)
+	t.count(func() {
+		t.summary.Messages++
+		if duplicate {
+			t.summary.Duplicates++
+		}
+	})
+}
+
+func (t *movedTimeline) reject(e *staging.Entry, err error) {
+	t.rejected++
+	t.count(func() {
+		t.summary.Rejected++
+		t.Rejected(&staging.Error{Place: e.Place, Err: err})
+	})
+}
+
+// addMembers also sends the settings that wait.
+func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) error {
+	change := t.change
+	t.change = tidemark.ParticipantChange{}
+	for _, e := range batch {
+		change.Add = append(change.Add, e.Join)
+	}
+	if t.members += len(batch); t.members > tidemark.MaxRecipients && !t.fanOutGiven {
+		change.FanOut = new(false)
+		t.fanOutGiven = true
+		t.count(func() { t.stage.Remarks.Add("conversations with too many participants for fan-out", 1) })
+	}
+	if _, err := t.c.SetParticipants(ctx, t.id, change); err != nil {
+		return err
+	}
+	t.count(func() { t.summary.Participants += len(batch) })
+	t.Progress(0)
+	return nil
+}
+
+// noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
+// joined after the last message: the history may have come with an earlier import.
+func (t *movedTimeline) noteMarks(ctx context.Context) error {
+	appended := !t.KeepTimes && t.ours > 0
+	if appended || t.last == 0 || t.members == 0 && t.found.Participants == 0 {
+		return nil
+	}
+	for p, err := range t.c.Participants(ctx, t.id) {
+		if err != nil {
+			return err
+		}
+		read := t.ours
+		if t.members > 0 && p.JoinedTime.Go().After(t.lastTime) {
+			read = t.last
+		}
+		if read >= max(p.First, 1) {
+			if err := t.noteRead(p.User, t.id, read); err != nil {
+				return err
+			}
+		}
+		t.Progress(0)
+	}
+	return nil
+}
