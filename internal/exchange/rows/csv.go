@@ -65,6 +65,9 @@ func ReadCSV(stage *staging.Stage, in *staging.Input, o *Options) error {
 		switch {
 		case errors.Is(err, io.EOF):
 			m.countUnused(stage, rows)
+			if s.inferred {
+				stage.Remarks.Add("files read as --quoting text, because they double their backslashes", 1)
+			}
 			return nil
 		case err != nil:
 		case r.err != nil:

@@ -45,7 +45,9 @@ type row struct {
 	asks *answer
 	// doubled, nulls and letters report a quote written as two, a \N, and an escape such as \n.
 	doubled, nulls, letters bool
-	text                    []byte
+	// backslashes counts those that are written as two.
+	backslashes int
+	text        []byte
 }
 
 var (
@@ -170,7 +172,9 @@ func (d *dialect) unescape(c byte, r *row) byte {
 		return meanings[i]
 	case c == '0':
 		return 0
-	case c != '\\' && c != d.separator && c != '\n' && c != '\r' && (c != d.quote || d.quotes == no):
+	case c == '\\':
+		r.backslashes++
+	case c != d.separator && c != '\n' && c != '\r' && (c != d.quote || d.quotes == no):
 		r.err = fmt.Errorf("%q is no escape; if backslashes are text in this file, give --quoting csv",
 			[]byte{'\\', c})
 	}

@@ -22,7 +22,9 @@ type scanner struct {
 	columns int
 	// nulls reports a \N in an earlier row.
 	nulls bool
-	row   row
+	// inferred reports that manyBackslashes has decided.
+	inferred bool
+	row      row
 }
 
 // fill reads as much as the window can hold.
@@ -90,11 +92,14 @@ var (
 		`PostgreSQL's CSV), text (PostgreSQL's COPY, mysql --batch) or mysql (INTO OUTFILE with ENCLOSED BY)`)
 )
 
+// manyBackslashes written as two, and no backslash that begins no escape, are not what people type.
+const manyBackslashes = 8
+
 // trial is how the window reads in one dialect.
 type trial struct {
 	dialect
-	broken         int
-	doubled, nulls bool
+	broken, backslashes int
+	doubled, nulls      bool
 }
 
 // decide answers whether the file has quotes, or else whether it has escapes. It tries each dialect on the window,
@@ -117,6 +122,11 @@ func (s *scanner) decide(ofQuotes bool) error {
 	}
 	trials = prefer(trials, func(t trial) bool { return t.doubled && t.escapes == no })
 	trials = prefer(trials, func(t trial) bool { return t.escapes == yes && (s.nulls || t.nulls) })
+	if s.separator == '\t' {
+		n := len(trials)
+		trials = prefer(trials, func(t trial) bool { return t.backslashes >= manyBackslashes && t.quotes == no })
+		s.inferred = s.inferred || len(trials) < n && s.escapes == unknown
+	}
 	if s.escapes == yes {
 		trials = prefer(trials, func(t trial) bool { return t.quotes == no })
 	}
@@ -158,6 +168,7 @@ func (s *scanner) try(d dialect) trial {
 		if r.err != nil || !r.empty() && width(r.fields, s.columns) != s.columns || r.letters && d.quotes == yes {
 			t.broken++
 		}
+		t.backslashes += r.backslashes
 		t.doubled = t.doubled || r.doubled
 		t.nulls = t.nulls || r.nulls
 	}

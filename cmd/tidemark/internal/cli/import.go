@@ -85,7 +85,7 @@ no message is acknowledged for --timeout.`
 func (a *app) importCommand() *cobra.Command {
 	var f importFlags
 	cmd := &cobra.Command{
-		Use:   "import FILE...",
+		Use:   "import FILE…",
 		Short: "Import messages from files",
 		Long:  importHelp,
 		Example: `  tidemark import messages.jsonl.gz
