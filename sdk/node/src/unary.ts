@@ -93,7 +93,8 @@ export async function call<M extends Method>(
       if (!(failure instanceof Failure)) throw failure;
       if (failure.verdict === "final") {
         if (maybeApplied && !failure.settles()) throw unknown(failure.error);
-        const position = request.consistency?.session?.position;
+        // With ifHistoryOf, it may be that position which is of another history.
+        const position = settings.ifHistoryOf ? undefined : request.consistency?.session?.position;
         if (failure.error instanceof HistoryChangedError && position?.length) session.refused(position);
         throw failure.error;
       }

@@ -86,6 +86,14 @@ test("a session read fails once in a new history", async (t) => {
   assert.deepEqual(asked, [position(9), position(3, 2)]);
 });
 
+test("a refused binding leaves the session alone", async (t) => {
+  const { client } = await start(t, [refuse("HISTORY_CHANGED")]);
+  client.observe(position(9));
+  const options = { consistency: "session", ifHistoryOf: position(1, 2) };
+  await assert.rejects(client.get("conv/1", 1, options), tidemark.HistoryChangedError);
+  assert.deepEqual(client.position, position(9));
+});
+
 test("a session never goes back", () => {
   const session = new Session();
   for (const seen of [position(256, 1, 2), position(255, 1, 2), position(999, 1, 1)]) session.observe(seen);

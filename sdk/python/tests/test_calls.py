@@ -98,6 +98,14 @@ def test_a_session_read_fails_once_in_a_new_history(fake, client):
     assert [r.consistency.session.position for r in fake.requests[2:]] == [position(9), position(3, cluster=2)]
 
 
+def test_a_refused_binding_leaves_the_session_alone(fake, client):
+    fake.script(refuse("HISTORY_CHANGED"))
+    client.observe(position(9))
+    with pytest.raises(tidemark.HistoryChangedError):
+        client.get("conv/1", 1, consistency="session", if_history_of=position(1, cluster=2))
+    assert client.position == position(9)
+
+
 def test_a_session_never_goes_back():
     session = Session()
     for seen in position(256, epoch=2), position(255, epoch=2), position(999, epoch=1), b"":

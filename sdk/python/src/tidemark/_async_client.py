@@ -11,7 +11,7 @@ from . import _follow
 from ._append import Appended, AppendOptions, encode, names, new_message_id, to_bytes
 from ._failure import invalid
 from ._follow import After, TailEvent
-from ._nodes import Metadata, Nodes, Tls, Token
+from ._nodes import Nodes, Tls, Token
 from ._pipeline import Pending, Pipeline
 from ._session import Consistency, Session, at_least
 from ._stream import AsyncStream
@@ -85,7 +85,7 @@ class AsyncClient:
         """The newest position in any reply. `observe` carries it to another client."""
         return self._session.position
 
-    async def observe(self, position: bytes) -> None:
+    def observe(self, position: bytes) -> None:
         """Makes the session reads of this client show at least everything up to the position."""
         self._session.adopt(position)
 
@@ -114,7 +114,7 @@ class AsyncClient:
     async def call(self, request: Message, reply_type: type[R], **options: Unpack[CallOptions]) -> R:
         """Calls any unary method of TimelineService, with the retries that are safe for it.
 
-        reply = await client.call(pb.SyncRequest(reader="bob"), pb.SyncResponse)
+        For example: `call(pb.SyncRequest(reader="bob"), pb.SyncResponse)`.
         """
         if reply_type.DESCRIPTOR.name != (name := f"{method_of(request)}Response"):
             raise invalid("reply_type", f"must be {name}")
@@ -129,9 +129,7 @@ class AsyncClient:
         if hasattr(request, "consistency") and not request.HasField("consistency"):
             wanted = options.get("consistency")
             request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
-        bound = options.get("if_history_of")
-        metadata: Metadata = (("tidemark-if-history-of-bin", bound),) if bound else ()
-        call = Call(self._nodes, self._session, request, metadata)
+        call = Call(self._nodes, self._session, request, options.get("if_history_of"))
         return await call.run(self._time(options.get("timeout")), self._stall_timeout)
 
     async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:

@@ -167,6 +167,14 @@ class Client:
         """The newest position in any reply. `observe` carries it to another client."""
         return self._client.position
 
+    def observe(self, position: bytes) -> None:
+        """Makes the session reads of this client show at least everything up to the position."""
+
+        async def on_the_loop() -> None:
+            self._client.observe(position)
+
+        _background.run(on_the_loop)
+
     def append(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
     ) -> Appended:
@@ -208,7 +216,6 @@ class Client:
             self._client._appends.submit(pending)
 
     close = _blocking(AsyncClient.close)
-    observe = _blocking(AsyncClient.observe)
     get = _blocking(AsyncClient.get)
     edit = _blocking(AsyncClient.edit)
     redact = _blocking(AsyncClient.redact)

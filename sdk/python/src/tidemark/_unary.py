@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 
 from . import errors
 from ._failure import Failure, Verdict, from_rpc, invalid, timed_out, unknown
-from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
+from ._nodes import Backoff, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
 
@@ -60,11 +60,11 @@ def method_of(request: Message) -> str:
 class Call:
     """One call across its attempts."""
 
-    def __init__(self, nodes: Nodes, session: Session, request: Message, metadata: Metadata = ()) -> None:
+    def __init__(self, nodes: Nodes, session: Session, request: Message, if_history_of: bytes | None) -> None:
         self._nodes = nodes
         self._session = session
         self._request = request
-        self._metadata = metadata
+        self._if_history_of = if_history_of
         self._method = method_of(request)
         self._writes = _writes(self._method, request)
         self._repeatable = _is_repeatable(request)
@@ -106,7 +106,9 @@ class Call:
         deadline = time.monotonic() + patience
         sent = False
         try:
-            metadata = await self._nodes.prepare(node, patience) + self._metadata
+            metadata = await self._nodes.prepare(node, patience)
+            if self._if_history_of:
+                metadata += (("tidemark-if-history-of-bin", self._if_history_of),)
             sent = True
             reply = await getattr(node.stub, self._method)(
                 self._request, metadata=metadata, timeout=deadline - time.monotonic()
@@ -126,9 +128,10 @@ class Call:
         if failure.verdict is Verdict.FINAL:
             if self._maybe_applied and not failure.settles():
                 raise self._unknown(failure.error) from None
-            consistency = getattr(self._request, "consistency", None)
-            if isinstance(failure.error, errors.HistoryChangedError) and consistency and consistency.session.position:
-                self._session.refused(consistency.session.position)
+            position = getattr(self._request, "consistency", pb.Consistency()).session.position
+            # With if_history_of, it may be that position which is of another history.
+            if isinstance(failure.error, errors.HistoryChangedError) and position and not self._if_history_of:
+                self._session.refused(position)
             raise failure.error from failure.__cause__
         node.blame(failure)
         self._timeouts += failure.silent
