@@ -77,6 +77,9 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 	}
 	defer g.Close()
 	go collectAhead(g.Failed())
+	if signer := cfg.BeforeAppend.Signer; signer != nil {
+		go startup.WatchSecrets(g.Failed(), signer, logger)
+	}
 	ports.Callers = g.Listener(ports.Callers)
 	disconnect := ports.Serve(g, gatewayAdmin(g, ports))
 	defer disconnect()
