@@ -25,6 +25,7 @@ type request struct {
 	Conversation tidemark.TimelineID `json:"conversation"`
 	Members      []string            `json:"members"`
 	SeqID        tidemark.SeqID      `json:"seq_id"`
+	Subscription *subscription       `json:"subscription"`
 	group
 }
 

@@ -20,7 +20,7 @@ func TestBackend(t *testing.T) {
 	for name, test := range map[string]func(site){
 		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
 		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
-		"bad input": testBadInput,
+		"bad input": testBadInput, "subscriptions": testSubscriptions,
 	} {
 		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })
 	}

@@ -66,6 +66,16 @@ export class Backend {
     return this.#call("remove", { conversation, user });
   }
 
+  /** Returns the key of the push server, or "" if there is none. */
+  pushKey(): Promise<string> {
+    return this.#call("push-key", {});
+  }
+
+  /** Has notifications of this device go to a subscription, or without one to none. */
+  subscribe(subscription?: PushSubscription): Promise<string> {
+    return this.#call("subscription", { subscription });
+  }
+
   async #call<T>(path: string, body: object): Promise<T> {
     return call(path, body, await this.token());
   }

@@ -1,6 +1,7 @@
 import * as backend from "./backend.js";
 import { find, onSubmit, submit } from "./dom.js";
 import { Pane } from "./pane.js";
+import { onNotificationClick } from "./push.js";
 import { nextDevice, observeSeats, putSeat, seats } from "./roster.js";
 
 const gateways = await backend.gateways();
@@ -54,6 +55,8 @@ observeSeats(() => {
   }
   showForm(false);
 });
+
+onNotificationClick((device, conversation) => panes.get(device)?.show(conversation));
 
 // What has arrived in a hidden tab is read when the user comes back.
 document.addEventListener("visibilitychange", () => panes.forEach((pane) => pane.changed()));

@@ -4,6 +4,7 @@ import { Backend, signIn } from "./backend.js";
 import { showCreate, showMembers } from "./dialogs.js";
 import { copyOf, find, h, setText } from "./dom.js";
 import { nameOf } from "./names.js";
+import { Notifications } from "./push.js";
 import { isCut, putSeat, removeSeat, setCut, type Seat } from "./roster.js";
 import { Sidebar } from "./sidebar.js";
 import { Thread } from "./thread.js";
@@ -17,6 +18,7 @@ export class Pane {
   readonly element = copyOf("device");
   /** It is missing until the store is open, and if that fails. */
   #parts?: { account: Account; sidebar: Sidebar; thread: Thread };
+  #notifications?: Notifications;
   #cut = false;
   #frame = 0;
 
@@ -29,8 +31,9 @@ export class Pane {
     this.#open(webSocket(gateways)).catch((error) => setText(this.#find(".trouble"), error.message));
   }
 
-  /** Follows the switch of the network, which any tab may have moved. */
+  /** Follows the switches of the network and of notifications, which any tab may have moved. */
   followSwitch(): void {
+    this.#find(".notify").ariaPressed = String(!!this.#notifications?.on);
     const cut = isCut(this.seat.device);
     this.#find<HTMLInputElement>(".network").checked = !cut;
     if (!this.#parts || cut === this.#cut) return;
@@ -46,6 +49,13 @@ export class Pane {
       this.#render();
     });
   };
+
+  /** Opens a conversation, now or as soon as the store is open. */
+  show(conversation: string): void {
+    sessionStorage.setItem(this.seat.device, conversation);
+    this.#parts?.thread.open(conversation, 0);
+    this.element.scrollIntoView();
+  }
 
   /** Takes the pane off the page. */
   close(): void {
@@ -86,7 +96,22 @@ export class Pane {
       sidebar.focus(id);
     };
     account.open(sessionStorage.getItem(name) ?? "");
+    void this.#offerNotifications(new Notifications(name, backend));
     this.followSwitch();
+  }
+
+  async #offerNotifications(notifications: Notifications): Promise<void> {
+    this.#notifications = notifications;
+    // The chat works without them, so a backend that does not answer only leaves the button out.
+    if (!(await notifications.arePossible().catch(() => false))) return;
+    const [button, trouble] = [this.#find(".notify"), this.#find(".trouble")];
+    const report = (error: Error) => setText(trouble, error.message);
+    button.hidden = false;
+    button.onclick = () => {
+      setText(trouble, "");
+      (notifications.on ? notifications.turnOff() : notifications.turnOn()).catch(report);
+    };
+    await notifications.renew().catch(report);
   }
 
   #take(event: Event): void {
@@ -126,6 +151,7 @@ export class Pane {
     const unsent = account?.outbox.length;
     if (unsent && !confirm(`Sign out, and lose what this device has not sent (${unsent})?`)) return;
     const { user, device, credentials } = this.seat;
+    if (this.#notifications?.on) await this.#notifications.turnOff().catch(console.warn);
     await account?.device.logout().catch(() => {}); // a store that has failed is deleted all the same
     indexedDB.deleteDatabase(`tidemark/${credentials?.principal ?? user}#${device}`);
     removeSeat(device);

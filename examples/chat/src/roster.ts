@@ -9,6 +9,8 @@ export interface Seat {
   credentials?: Credentials;
   /** Its network is switched off. */
   cut?: boolean;
+  /** It gets notifications while no page is open. */
+  push?: boolean;
 }
 
 const key = "chat.devices";

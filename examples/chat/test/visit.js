@@ -12,12 +12,14 @@ export const phone = { width: 390, height: 760 };
 /** These exist while the tests of a file run. */
 export let cluster, browser;
 
-/** Gives the tests of a file a browser, and a cluster with some flags. */
+/** Gives the tests of a file a browser, and a cluster with some flags. The result settles when both run. */
 export function useChat(...flags) {
-  before(() => Promise.all([
+  const started = Promise.all([
     startCluster(...flags).then((c) => (cluster = c)), startBrowser().then((b) => (browser = b)),
-  ]));
+  ]);
+  before(() => started);
   after(() => Promise.all([browser?.close(), cluster?.stop()]));
+  return started;
 }
 
 /** Opens the chat in a new profile. An exception of a page, or a breach of its security policy, fails the test. */

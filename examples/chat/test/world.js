@@ -18,7 +18,7 @@ export const inRepository = (path) => fileURLToPath(new URL("../../../" + path, 
 const binary = process.env.TEST_TIDEMARK_BINARY ?? inRepository("bin/tidemark");
 
 /** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
-async function ownPorts() {
+export async function ownPorts() {
   for (;;) {
     const first = 20000 + 100 * Math.floor(Math.random() * 120);
     try {
@@ -50,7 +50,7 @@ export async function startCluster(...flags) {
   /** Runs a command as the admin. */
   const run = (...command) => promisify(execFile)(binary, command, { env });
   return {
-    url, gateways, run,
+    url, gateways, nodes, dir, run,
     async leader() {
       const { stdout } = await run("status", "-o", "json");
       return nodes.find((node) => node.name === /"leader_id": ?"(\w+)"/.exec(stdout)[1]);
@@ -69,5 +69,7 @@ export function startBrowser() {
   const paths = process.env.PATH.split(delimiter).flatMap((dir) => names.map((name) => join(dir, name)));
   const executablePath = process.env.CHROMIUM ?? paths.find(existsSync);
   if (!executablePath) throw new Error("found no Chromium: install it, or set CHROMIUM to its path");
-  return chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+  // No name beyond this machine resolves, so the browser reaches no real push service.
+  const offline = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
+  return chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic", offline] });
 }

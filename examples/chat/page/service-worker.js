@@ -1,0 +1,53 @@
+// Shows what examples/push sends. Each conversation of a user has at most one notification.
+
+/** @import { Notice } from "../../push/src/notice.js" */
+
+const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
+
+/** Notices are shown one after the other, because each looks at what the one before has left. */
+let shown = Promise.resolve();
+
+worker.addEventListener("install", () => worker.skipWaiting());
+worker.addEventListener("activate", (event) => event.waitUntil(worker.clients.claim()));
+
+worker.addEventListener("push", (event) => {
+  const next = () => show(event.data?.json());
+  event.waitUntil((shown = shown.then(next, next)));
+});
+
+worker.addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  event.waitUntil(openChat(event.notification.data));
+});
+
+/**
+ * Calls showNotification for every notice: a browser may end the subscription of a site that does not.
+ * @param {Notice} notice
+ * @returns {Promise<void>}
+ */
+async function show(notice) {
+  const { tag } = notice;
+  const [before] = await worker.registration.getNotifications({ tag });
+  /** @type {Notice | undefined} */
+  const old = before?.data;
+  // A notice can come twice, or after a later one.
+  const isNews = !old || notice.seq > old.seq || (notice.seq === old.seq && !!notice.withdrawn);
+  const data = isNews ? notice : old;
+  const silent = !isNews || !!notice.withdrawn;
+  const options = { tag, data, body: data.body, icon: "icon.svg", silent, renotify: !silent };
+  await worker.registration.showNotification(data.title, options);
+  if (data.withdrawn && data.unread === 0) {
+    for (const done of await worker.registration.getNotifications({ tag })) done.close();
+  }
+  if (isNews) await worker.navigator.setAppBadge?.(notice.badge).catch(() => {}); // only an installed app has a badge
+}
+
+/**
+ * @param {Notice} notice
+ * @returns {Promise<unknown>}
+ */
+async function openChat({ device, conversation }) {
+  const url = `${worker.registration.scope}#${new URLSearchParams({ device, conversation })}`;
+  const [page] = await worker.clients.matchAll({ type: "window" });
+  return page ? (await page.focus()).navigate(url) : worker.clients.openWindow(url);
+}
