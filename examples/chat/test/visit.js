@@ -14,11 +14,13 @@ export let cluster, browser;
 
 /** Gives the tests of a file a browser, and a cluster with some flags. The result settles when both run. */
 export function useChat(...flags) {
-  const started = Promise.all([
-    startCluster(...flags).then((c) => (cluster = c)), startBrowser().then((b) => (browser = b)),
-  ]);
+  const starts = [startCluster(...flags).then((c) => (cluster = c)), startBrowser().then((b) => (browser = b))];
+  const started = Promise.all(starts);
   before(() => started);
-  after(() => Promise.all([browser?.close(), cluster?.stop()]));
+  after(async () => {
+    await Promise.allSettled(starts); // if one has failed, the other would outlive the tests
+    await Promise.all([browser?.close(), cluster?.stop()]);
+  });
   return started;
 }
 
