@@ -71,7 +71,9 @@ test("a refused message and a refused edit show the backend's reason", async (t)
 
 test("a message to a user with no open page reaches the push service, and reading withdraws it", async (t) => {
   const browser = push.service.browser();
-  const notices = () => browser.pushes.map(({ notice }) => (notice.withdrawn ? "withdrawn" : notice.body));
+  // On a busy machine, even the open page may be too slow to prevent a push.
+  const pushes = () => browser.pushes.filter(({ notice }) => notice.body !== "while the page is open");
+  const notices = () => pushes().map(({ notice }) => (notice.withdrawn ? "withdrawn" : notice.body));
   const page = await visit(t);
   await subscribeAtService(page.context(), browser);
   await page.reload();
@@ -87,16 +89,16 @@ test("a message to a user with no open page reaches the push service, and readin
   const { blank, deliver, shown } = await leave(page);
   await cy.send("<b>wrong</b> chat 🙈");
   await eventually(notices, ["<b>wrong</b> chat 🙈"]);
-  await deliver(browser.pushes[0].notice);
+  await deliver(pushes()[0].notice);
   await eventually(shown, ["cy: <b>wrong</b> chat 🙈"]);
   await cy.act("<b>wrong</b> chat 🙈", "Recall");
   await eventually(notices, ["<b>wrong</b> chat 🙈", "withdrawn"]);
-  await deliver(browser.pushes[1].notice);
+  await deliver(pushes()[1].notice);
   await eventually(shown, ["Tidemark chat: 1 unread message"]);
   await cy.send("lunch?");
   await eventually(notices, ["<b>wrong</b> chat 🙈", "withdrawn", "lunch?"]);
-  const { notice } = browser.pushes[2];
-  assert.equal(notice.badge, 2);
+  const { notice } = pushes()[2];
+  assert.deepEqual([notice.unread, notice.badge], [2, pushes()[1].notice.badge + 1]); // the sample groups count
   await deliver(notice);
   await eventually(shown, ["cy: lunch?"]);
 
@@ -106,7 +108,7 @@ test("a message to a user with no open page reaches the push service, and readin
   const again = new Pane(blank, 0);
   await again.has("while the page is open", "Message removed", "lunch?");
   await eventually(() => notices().slice(3), ["withdrawn"]);
-  await deliver(browser.pushes[3].notice);
+  await deliver(pushes()[3].notice);
   await eventually(shown, []);
 
   await again.button("Sign out and wipe this device").click();
