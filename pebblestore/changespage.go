@@ -9,11 +9,10 @@ import (
 	"tidemark/pebblestore/engine"
 )
 
-// These limit the entries and runs that one page reads, and the entries that one look at the retention reads. They
+// These limit the entries that one page reads, and the entries that one look at the retention reads. They
 // bound how long an iterator lives, and its memory.
 const (
 	maxChangeRecords     = 4096
-	maxChangeRuns        = 1 << 16
 	maxChangeTrimRecords = 1 << 18
 )
 
@@ -22,8 +21,9 @@ const (
 // an *tidemark.InvalidError. The page after the last applied change is empty. A message that no longer exists is
 // listed without its content. ErrUpgradeIncomplete means that there is no feed.
 //
-// It reads up to 4,096 log entries, so a page can be empty although there are more changes. The cost is a step for
-// each entry, and a lookup for each timeline and for each run of messages.
+// It looks at about MaxChanges changes, whatever their prefix, in up to 4,096 log entries. So a page can be empty
+// although there are more changes. The cost is a step for each entry, and a lookup for each timeline and for each run
+// of messages.
 func (s *Store) Changes(q query.ChangesQuery) (query.ChangesPage, error) {
 	page, err := s.Feed(q)
 	return page.ChangesPage, err
@@ -57,7 +57,7 @@ func (s *Store) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	if err != nil {
 		return page, err
 	}
-	r := changeReader{view: v, query: &q, page: &page, timelines: make(map[uint64]changedTimeline)}
+	r := changeReader{view: v, query: &q, page: &page, timelines: map[uint64]changedTimeline{}, ids: &s.feedIDs}
 	for i := range listed.runs {
 		run := &listed.runs[i]
 		if full, err := r.read(run); err != nil || full {
@@ -101,8 +101,7 @@ func (v *view) changesFrom(
 		if !ok || index > applied {
 			return false, damaged(key, "key is malformed, or of an entry that was not applied")
 		}
-		if records == maxChangeRecords || len(listed.runs) >= maxChangeRuns || q.Prefix == "" &&
-			changes >= uint64(q.MaxChanges) {
+		if records == maxChangeRecords || changes >= uint64(q.MaxChanges) {
 			listed.next = index
 			return false, nil
 		}
@@ -168,6 +167,7 @@ type changeReader struct {
 	query     *query.ChangesQuery
 	page      *query.FeedPage
 	timelines map[uint64]changedTimeline
+	ids       *feedIDs
 	size      int
 }
 
@@ -175,7 +175,7 @@ func (r *changeReader) timeline(number uint64) (t changedTimeline, err error) {
 	if t, known := r.timelines[number]; known {
 		return t, nil
 	}
-	if t.id, err = r.view.timelineID(number); err != nil {
+	if t.id, err = r.ids.find(r.view, r.page.Next.Feed, number); err != nil {
 		return t, err
 	}
 	if strings.HasPrefix(string(t.id), r.query.Prefix) {
@@ -216,12 +216,7 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 		}
 		cost := changeBytes + len(t.id) + len(run.User)
 		if run.Kind == tidemark.ChangeAppended && change.Seq >= t.first {
-			if v.key = appendMessageKey(v.key[:0], run.Timeline, change.Seq); positioned {
-				positioned = v.toNext(change.Seq)
-			} else {
-				positioned = v.iter.SeekGE(v.key, engine.SameSeries)
-			}
-			record, err := v.recordHere(positioned, run.Timeline, change.Seq)
+			record, err := r.record(run, change.Seq, &positioned)
 			if err != nil {
 				return false, err
 			}
@@ -243,6 +238,25 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 		}
 	}
 	return false, nil
+}
+
+// record returns that of a message of a run. positioned says that the iterator stands on the message before it.
+func (r *changeReader) record(run *listedRun, seq tidemark.SeqID, positioned *bool) ([]byte, error) {
+	v := r.view
+	v.key = appendMessageKey(v.key[:0], run.Timeline, seq)
+	switch {
+	case run.Count == 1: // a seek would also ask the disk for a message that is still in memory
+		record, err := v.recordOf(run.Timeline, seq)
+		if err == nil && record == nil {
+			err = damaged(v.key, "record is missing")
+		}
+		return record, err
+	case *positioned:
+		*positioned = v.toNext(seq)
+	default:
+		*positioned = v.iter.SeekGE(v.key, engine.SameSeries)
+	}
+	return v.recordHere(*positioned, run.Timeline, seq)
 }
 
 // ChangesEnd returns the position after all applied changes, or ErrUpgradeIncomplete.

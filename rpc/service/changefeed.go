@@ -178,8 +178,9 @@ func (f *changesStream) respond(page *query.FeedPage) error {
 		return nil
 	}
 	response := &Changes{
-		ChangesPage: page.ChangesPage, Imported: page.Imported, CaughtUp: caughtUp, Staleness: f.service.node.Staleness(),
-		History: f.service.store.Applied().History, Exceptions: f.exceptions,
+		ChangesPage: page.ChangesPage, Imported: page.Imported, CaughtUp: caughtUp,
+		Staleness: f.service.node.Staleness(),
+		History:   f.service.store.Applied().History, Exceptions: f.exceptions,
 	}
 	if err := f.send(response); err != nil {
 		return errors.Join(context.Canceled, err)
