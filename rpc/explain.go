@@ -14,7 +14,9 @@ func (s *Server) Explain(ctx context.Context, req *tidemarkv1.ExplainRequest) (*
 	return read(ctx, s, req, parseExplain, (*service.Service).Explain,
 		func(e service.Explanation) *tidemarkv1.ExplainResponse {
 			reply := toExplainResponse(e)
-			reply.PushedTo = s.pushesOf(ctx, &e, e.Room)
+			if !req.GetWithoutReplicas() {
+				reply.PushedTo = s.pushesOf(ctx, &e, e.Room)
+			}
 			return reply
 		})
 }
@@ -24,6 +26,7 @@ func parseExplain(req *tidemarkv1.ExplainRequest) (*service.ExplainRequest, erro
 		Timeline: tidemark.TimelineID(req.GetTimeline()), SeqID: tidemark.SeqID(req.GetSeqId()),
 		ID:       tidemark.MessageID(req.GetMessageId()),
 		MaxItems: int(req.GetMaxItems()), MaxBytes: int(req.GetMaxBytes()), WithoutContent: req.GetWithoutContent(),
+		WithoutReplicas: req.GetWithoutReplicas(),
 	}, nil
 }
 

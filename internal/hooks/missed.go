@@ -147,8 +147,8 @@ func addMark(marks map[string]tidemark.SeqID, c *client.Cursor) {
 	}
 }
 
-// explainFully has Explain list the inboxes of the largest conversation, and leave out the content. The SDK has no
-// options for either.
+// explainFully has Explain list the inboxes of the largest conversation, and leave out the content and the replicas.
+// The SDK has no options for these.
 func explainFully(
 	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	options ...grpc.CallOption,
@@ -157,6 +157,7 @@ func explainFully(
 		r.MaxItems = tidemark.MaxRecipients
 		r.MaxBytes = tidemark.MaxPageBytes
 		r.WithoutContent = true
+		r.WithoutReplicas = true
 	}
 	return invoke(ctx, method, request, reply, conn, options...)
 }

@@ -20,6 +20,8 @@ type ExplainRequest struct {
 	MaxItems, MaxBytes int
 	// WithoutContent is as in ReadRequest.
 	WithoutContent bool
+	// WithoutReplicas asks no other member.
+	WithoutReplicas bool
 }
 
 // Explanation is the answer to an ExplainRequest.
@@ -60,7 +62,9 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 		e.Message, e.Head = envelopeOf(&e.Message), outlineOf(&e.Head)
 	}
 	e.Shown = s.gate.shown(&Consistency{}, e.Applied, 0)
-	e.Replicas = replicas(s.node.Status(ctx).Members, e.Index, e.Applied)
+	if !r.WithoutReplicas {
+		e.Replicas = replicas(s.node.Status(ctx).Members, e.Index, e.Applied)
+	}
 	e.shorten(r.MaxBytes)
 	return e, nil
 }

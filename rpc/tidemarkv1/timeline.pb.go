@@ -6505,8 +6505,10 @@ type ExplainRequest struct {
 	MaxBytes uint32 `protobuf:"varint,5,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// As in ReadRequest.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Leaves out replicas and pushed_to, for which the node asks other servers and may wait.
+	WithoutReplicas bool `protobuf:"varint,7,opt,name=without_replicas,json=withoutReplicas,proto3" json:"without_replicas,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ExplainRequest) Reset() {
@@ -6577,6 +6579,13 @@ func (x *ExplainRequest) GetMaxBytes() uint32 {
 func (x *ExplainRequest) GetWithoutContent() bool {
 	if x != nil {
 		return x.WithoutContent
+	}
+	return false
+}
+
+func (x *ExplainRequest) GetWithoutReplicas() bool {
+	if x != nil {
+		return x.WithoutReplicas
 	}
 	return false
 }
@@ -9045,7 +9054,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"g\n" +
 	"\x16UpdateTimelineResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\"\xc5\x01\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\xf0\x01\n" +
 	"\x0eExplainRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x1d\n" +
@@ -9053,7 +9062,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x1b\n" +
 	"\tmax_items\x18\x04 \x01(\rR\bmaxItems\x12\x1b\n" +
 	"\tmax_bytes\x18\x05 \x01(\rR\bmaxBytes\x12'\n" +
-	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\"\x90\x04\n" +
+	"\x0fwithout_content\x18\x06 \x01(\bR\x0ewithoutContent\x12)\n" +
+	"\x10without_replicas\x18\a \x01(\bR\x0fwithoutReplicas\"\x90\x04\n" +
 	"\x0fExplainResponse\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\amessage\x12\x1b\n" +
 	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1f\n" +
