@@ -15,7 +15,7 @@ import (
 	"tidemark/internal/exchange"
 )
 
-func (a *app) appendCommand() *cobra.Command {
+func appendCommand(a *app) *cobra.Command {
 	var draft client.Draft
 	var id, clientTime string
 	var attributes []string

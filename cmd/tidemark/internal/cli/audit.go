@@ -13,7 +13,7 @@ import (
 // errNodesDiffer sets the exit status if nodes differ.
 var errNodesDiffer = errors.New("the nodes do not hold the same")
 
-func (a *app) auditCommand() *cobra.Command {
+func auditCommand(a *app) *cobra.Command {
 	var cfg audit.Config
 	var state bool
 	cmd := &cobra.Command{
@@ -31,7 +31,7 @@ the indexes of message ids, senders and redactions, and the change feed. Every m
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if state {
-				return a.auditState(cmd.Context())
+				return auditState(cmd.Context(), a)
 			}
 			credentials, unread := a.global.credentials.read()
 			if unread != nil {
@@ -84,7 +84,7 @@ type auditDifferenceDocument struct {
 	Records []string `json:"records"`
 }
 
-func (a *app) auditState(ctx context.Context) error {
+func auditState(ctx context.Context, a *app) error {
 	c, err := a.client()
 	if err != nil {
 		return err

@@ -85,7 +85,7 @@ type backupFlags struct {
 	orFull, allowStale bool
 }
 
-func (a *app) backupCommand() *cobra.Command {
+func backupCommand(a *app) *cobra.Command {
 	var flags backupFlags
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
@@ -121,24 +121,24 @@ the backup goes to standard output and the summary to standard error. Check the 
 		"write a full backup if the log no longer reaches back to --after")
 	cmd.Flags().BoolVar(&flags.allowStale, "allow-stale", false,
 		"if no node can confirm that it is up to date, back up what one of them holds")
-	cmd.AddCommand(a.backupVerifyCommand())
+	cmd.AddCommand(backupVerifyCommand(a))
 	return cmd
 }
 
 func (a *app) backup(ctx context.Context, name string, flags backupFlags) error {
 	begin := time.Now()
-	after, err := a.endOfBackup(flags.after)
+	after, err := endOfBackup(a, flags.after)
 	if err != nil {
 		return err
 	}
 	if name != exchange.Stdin && sameFile(name, flags.after) {
 		return exit.Usagef("FILE would overwrite the backup that --after names; choose another name")
 	}
-	target, summary, err := a.backupTarget(name)
+	target, summary, err := backupTarget(a, name)
 	if err != nil {
 		return err
 	}
-	made, stale, err := a.bestBackup(ctx, target, &tidemarkv1.BackupRequest{After: after}, flags)
+	made, stale, err := bestBackup(ctx, a, target, &tidemarkv1.BackupRequest{After: after}, flags)
 	if err != nil {
 		return errors.Join(err, target.Abort())
 	}
@@ -155,15 +155,15 @@ func (a *app) backup(ctx context.Context, name string, flags backupFlags) error 
 }
 
 // endOfBackup returns nil if the name is empty.
-func (a *app) endOfBackup(name string) (*tidemarkv1.LogPlace, error) {
+func endOfBackup(a *app, name string) (*tidemarkv1.LogPlace, error) {
 	if name == "" {
 		return nil, nil
 	}
-	earlier, err := a.openBackup(name)
+	earlier, err := openBackup(a, name)
 	if err != nil {
 		return nil, err
 	}
-	a.drainStdin(name)
+	drainStdin(a, name)
 	return &tidemarkv1.LogPlace{
 		ClusterId: earlier.History.Cluster.String(), Epoch: earlier.History.Epoch, Index: earlier.To,
 	}, earlier.Close()
@@ -183,7 +183,7 @@ func (streamWriter) Commit() error { return nil }
 func (streamWriter) Abort() error  { return nil }
 
 // backupTarget returns where the backup goes, and the app that prints the summary.
-func (a *app) backupTarget(name string) (target backupWriter, summary *app, err error) {
+func backupTarget(a *app, name string) (target backupWriter, summary *app, err error) {
 	if name != exchange.Stdin {
 		file, err := wholefile.Create(name, 0o600)
 		if err != nil {
@@ -206,11 +206,11 @@ func (a *app) backupTarget(name string) (target backupWriter, summary *app, err 
 }
 
 // bestBackup writes the backup of a request, or else one that the flags allow in its place.
-func (a *app) bestBackup(
-	ctx context.Context, w io.Writer, request *tidemarkv1.BackupRequest, flags backupFlags,
+func bestBackup(
+	ctx context.Context, a *app, w io.Writer, request *tidemarkv1.BackupRequest, flags backupFlags,
 ) (made backup.File, stale bool, err error) {
 	for {
-		made, err = a.tryBackup(ctx, w, request)
+		made, err = tryBackup(ctx, a, w, request)
 		unconfirmed := errors.Is(err, tidemark.ErrNoLeader) || errors.Is(err, tidemark.ErrNotCaughtUp)
 		switch {
 		case err == nil || made.Bytes > 0 || ctx.Err() != nil:
@@ -229,8 +229,8 @@ func (a *app) bestBackup(
 }
 
 // tryBackup asks the nodes in turn. Each has --timeout to begin.
-func (a *app) tryBackup(
-	ctx context.Context, w io.Writer, request *tidemarkv1.BackupRequest,
+func tryBackup(
+	ctx context.Context, a *app, w io.Writer, request *tidemarkv1.BackupRequest,
 ) (made backup.File, err error) {
 	err = a.watch(ctx, func(ctx context.Context, progress func()) error {
 		c, err := a.client(client.WithObserver(func(client.Attempt) { progress() }))

@@ -16,7 +16,7 @@ import (
 // standardInput is the name of the backup "-" in messages.
 const standardInput = "standard input"
 
-func (a *app) backupVerifyCommand() *cobra.Command {
+func backupVerifyCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "verify FILE…",
 		Short: "Verify backups without restoring them",
@@ -36,7 +36,7 @@ backup are verified, which cover every byte, but not those inside the tables of 
 			documents := []backupDocument{}
 			var failed error
 			for _, name := range args {
-				file, err := a.verifyBackup(name)
+				file, err := verifyBackup(a, name)
 				if err != nil {
 					failed = errors.Join(failed, err)
 					continue
@@ -59,7 +59,7 @@ func checkStdinOnce(names []string) error {
 	return nil
 }
 
-func (a *app) verifyBackup(name string) (backup.File, error) {
+func verifyBackup(a *app, name string) (backup.File, error) {
 	if name == exchange.Stdin {
 		return backup.VerifyStream(standardInput, a.In)
 	}
@@ -67,7 +67,7 @@ func (a *app) verifyBackup(name string) (backup.File, error) {
 }
 
 // openBackup reads the header of a backup. The caller must close the result.
-func (a *app) openBackup(name string) (backup.File, error) {
+func openBackup(a *app, name string) (backup.File, error) {
 	if name == exchange.Stdin {
 		return backup.OpenStream(standardInput, io.NopCloser(a.In))
 	}
@@ -76,7 +76,7 @@ func (a *app) openBackup(name string) (backup.File, error) {
 
 // drainStdin reads the rest of standard input if it is one of names. Otherwise the command that writes it would die of
 // SIGPIPE, and fail a script with "set -o pipefail".
-func (a *app) drainStdin(names ...string) {
+func drainStdin(a *app, names ...string) {
 	if !slices.Contains(names, exchange.Stdin) {
 		return
 	}

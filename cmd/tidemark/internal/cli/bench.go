@@ -27,7 +27,7 @@ const httpOffset = 2
 // maxLocalNodes is the limit of "tidemark dev" too.
 const maxLocalNodes = 99
 
-func (a *app) benchCommand() *cobra.Command {
+func benchCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Generate load on a cluster, and measure it",
@@ -45,9 +45,9 @@ the number of calls in each second.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		a.benchAppendCommand(), a.benchReadCommand(), a.benchSyncCommand(), a.benchTailCommand(),
-		a.benchFanOutCommand(), a.benchAckCommand(), a.benchMixedCommand(), a.benchDevicesCommand(),
-		a.benchSearchCommand(),
+		benchAppendCommand(a), benchReadCommand(a), benchSyncCommand(a), benchTailCommand(a),
+		benchFanOutCommand(a), benchAckCommand(a), benchMixedCommand(a), benchDevicesCommand(a),
+		benchSearchCommand(a),
 	)
 	return cmd
 }
@@ -84,7 +84,7 @@ func defaultPlan(warmup, duration time.Duration) measure.Plan {
 }
 
 // completePlan adds the settings that are not flags of the benchmark itself.
-func (a *app) completePlan(plan *measure.Plan, target measure.Target) {
+func completePlan(a *app, plan *measure.Plan, target measure.Target) {
 	plan.Target, plan.Timeout, plan.Progress = target, a.global.timeout, a.benchProgress
 }
 
@@ -96,7 +96,7 @@ func runBench[R bench.Report, T any](
 	run func(context.Context, measure.Target) (R, error), runs func(R) []T,
 ) error {
 	origin := measure.Origin{Version: a.version, Command: commandLine(cmd), Started: time.Now()}
-	return a.withTarget(cmd, flags, func(ctx context.Context, target measure.Target) error {
+	return withTarget(a, cmd, flags, func(ctx context.Context, target measure.Target) error {
 		report, err := run(ctx, target)
 		if err != nil {
 			return err
@@ -133,7 +133,7 @@ func commandLine(cmd *cobra.Command) string {
 }
 
 // withTarget calls run with the cluster at --endpoints, or with a local one that it starts and stops.
-func (a *app) withTarget(cmd *cobra.Command, of *benchFlags, run func(context.Context, measure.Target) error) error {
+func withTarget(a *app, cmd *cobra.Command, of *benchFlags, run func(context.Context, measure.Target) error) error {
 	ctx := cmd.Context()
 	prefix := cmp.Or(of.prefix, "bench/"+uuid.NewString())
 	switch {

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchAckCommand() *cobra.Command {
+func benchAckCommand(a *app) *cobra.Command {
 	cfg := bench.AckConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
 	var flags benchFlags
 	cmd := &cobra.Command{
@@ -24,7 +24,7 @@ open loops.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.AckReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Ack(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.AckReport) []bench.AckMeasure { return r.Runs })

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchAppendCommand() *cobra.Command {
+func benchAppendCommand(a *app) *cobra.Command {
 	cfg := bench.AppendConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
 	var flags benchFlags
 	cmd := &cobra.Command{
@@ -31,7 +31,7 @@ func (a *app) benchAppendCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.AppendReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Append(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.AppendReport) []bench.AppendMeasure { return r.Runs })

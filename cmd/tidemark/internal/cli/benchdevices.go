@@ -11,7 +11,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchDevicesCommand() *cobra.Command {
+func benchDevicesCommand(a *app) *cobra.Command {
 	var cfg bench.DevicesConfig
 	var flags benchFlags
 	cmd := &cobra.Command{

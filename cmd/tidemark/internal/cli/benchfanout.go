@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchFanOutCommand() *cobra.Command {
+func benchFanOutCommand(a *app) *cobra.Command {
 	cfg := bench.FanOutConfig{Plan: defaultPlan(time.Second, 10*time.Second)}
 	cfg.Callers = 16
 	var flags benchFlags
@@ -25,7 +25,7 @@ and open loops.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.FanOutReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.FanOut(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.FanOutReport) []bench.FanOutOfSet { return r.Sets })

@@ -13,7 +13,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchMixedCommand() *cobra.Command {
+func benchMixedCommand(a *app) *cobra.Command {
 	cfg := bench.MixedConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
 	var flags benchFlags
 	var mix map[string]int
@@ -40,7 +40,7 @@ closed and open loops.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.MixedReport, error) {
 				cfg.Mix = mix
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Mixed(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.MixedReport) []bench.MixedMeasure { return r.Runs })

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchReadCommand() *cobra.Command {
+func benchReadCommand(a *app) *cobra.Command {
 	cfg := bench.ReadConfig{Plan: defaultPlan(time.Second, 5*time.Second)}
 	var flags benchFlags
 	cmd := &cobra.Command{
@@ -24,7 +24,7 @@ on the leader and on a follower. "tidemark bench --help" explains closed and ope
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.ReadReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Read(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.ReadReport) []bench.ReadMeasure { return r.Runs })

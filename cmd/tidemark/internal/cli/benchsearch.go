@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchSearchCommand() *cobra.Command {
+func benchSearchCommand(a *app) *cobra.Command {
 	cfg := bench.SearchConfig{Plan: defaultPlan(time.Second, 30*time.Second)}
 	var flags benchFlags
 	cmd := &cobra.Command{
@@ -26,7 +26,7 @@ The words of the queries come from random places of the export, so many are freq
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg.Chat = args[0]
 			run := func(ctx context.Context, target measure.Target) (*bench.SearchReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Search(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.SearchReport) []bench.SearchRun { return r.Runs })

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchSyncCommand() *cobra.Command {
+func benchSyncCommand(a *app) *cobra.Command {
 	cfg := bench.SyncConfig{Plan: defaultPlan(time.Second, 5*time.Second)}
 	cfg.Callers = 16
 	var flags benchFlags
@@ -26,7 +26,7 @@ measured on the leader and on a follower. An answer without all news is a failur
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			run := func(ctx context.Context, target measure.Target) (*bench.SyncReport, error) {
-				a.completePlan(&cfg.Plan, target)
+				completePlan(a, &cfg.Plan, target)
 				return bench.Sync(ctx, cfg)
 			}
 			return runBench(a, cmd, &flags, run, func(r *bench.SyncReport) []bench.SyncMeasure { return r.Runs })

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-func (a *app) benchTailCommand() *cobra.Command {
+func benchTailCommand(a *app) *cobra.Command {
 	var cfg bench.TailConfig
 	var flags benchFlags
 	cmd := &cobra.Command{

@@ -13,7 +13,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
-func (a *app) canCommand() *cobra.Command {
+func canCommand(a *app) *cobra.Command {
 	var principal string
 	cmd := &cobra.Command{
 		Use: "can VERBS [TIMELINE]", Short: "Check whether the grants allow something", Args: cobra.RangeArgs(1, 2),
@@ -29,9 +29,9 @@ If the answer depends on who is a participant, a second line says how.`,
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				d, err := c.Access().Decide(ctx, tidemark.Principal(principal), timeline)
 				if err != nil {
-					return a.explainPlaintext(err)
+					return explainPlaintext(a, err)
 				}
-				return a.printDecision(&d, wanted, cmp.Or(principal, "the caller"), timeline)
+				return printDecision(a, &d, wanted, cmp.Or(principal, "the caller"), timeline)
 			})
 		},
 	}
@@ -40,7 +40,7 @@ If the answer depends on who is a participant, a second line says how.`,
 }
 
 // printDecision returns an error unless the decision allows the verbs.
-func (a *app) printDecision(d *client.Decision, wanted tidemark.Verbs, who string, id tidemark.TimelineID) error {
+func printDecision(a *app, d *client.Decision, wanted tidemark.Verbs, who string, id tidemark.TimelineID) error {
 	verbs := d.Allowed()
 	answer, refusal := "yes", error(nil)
 	if !verbs.Has(wanted) {

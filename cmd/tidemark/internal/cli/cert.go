@@ -12,7 +12,7 @@ import (
 
 const year = 365 * 24 * time.Hour
 
-func (a *app) certCommand() *cobra.Command {
+func certCommand(a *app) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "cert",
@@ -27,11 +27,12 @@ can become a node or an admin.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.PersistentFlags().StringVar(&dir, "dir", "certs", "`directory` of the authority, and of what it issues")
-	cmd.AddCommand(a.certCACommand(&dir), a.certNodeCommand(&dir), a.certClientCommand(&dir), a.certRevokeCommand(&dir))
+	cmd.AddCommand(certCACommand(a, &dir), certNodeCommand(a, &dir), certClientCommand(a, &dir),
+		certRevokeCommand(a, &dir))
 	return cmd
 }
 
-func (a *app) certCACommand(dir *string) *cobra.Command {
+func certCACommand(a *app, dir *string) *cobra.Command {
 	var cluster string
 	var lifetime time.Duration
 	cmd := &cobra.Command{
@@ -45,7 +46,7 @@ func (a *app) certCACommand(dir *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printIssued(authority.Files())
+			return printIssued(a, authority.Files())
 		},
 	}
 	cmd.Flags().StringVar(&cluster, "cluster", "",
@@ -54,9 +55,9 @@ func (a *app) certCACommand(dir *string) *cobra.Command {
 	return cmd
 }
 
-func (a *app) certNodeCommand(dir *string) *cobra.Command {
+func certNodeCommand(a *app, dir *string) *cobra.Command {
 	var hosts []string
-	cmd := a.issueCommand(dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
 		if len(hosts) == 0 {
 			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which clients reach the node")
 		}
@@ -69,8 +70,8 @@ func (a *app) certNodeCommand(dir *string) *cobra.Command {
 	return cmd
 }
 
-func (a *app) certClientCommand(dir *string) *cobra.Command {
-	cmd := a.issueCommand(dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+func certClientCommand(a *app, dir *string) *cobra.Command {
+	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
 		return ca.IssueClient(tidemark.Principal(name), lifetime)
 	})
 	cmd.Use, cmd.Short = "client PRINCIPAL", "Issue the certificate of a principal"
@@ -79,8 +80,8 @@ allow. In a cluster without an admin, the certificate of "admin" is that of the 
 	return takesPrincipal(cmd)
 }
 
-func (a *app) issueCommand(
-	dir *string, issue func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error),
+func issueCommand(
+	a *app, dir *string, issue func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error),
 ) *cobra.Command {
 	var lifetime time.Duration
 	cmd := &cobra.Command{
@@ -94,14 +95,14 @@ func (a *app) issueCommand(
 			if err != nil {
 				return err
 			}
-			return a.printIssued(files)
+			return printIssued(a, files)
 		},
 	}
 	cmd.Flags().DurationVar(&lifetime, "lifetime", year, "how long the certificate is valid")
 	return cmd
 }
 
-func (a *app) printIssued(files pki.Files) error {
+func printIssued(a *app, files pki.Files) error {
 	issued, err := pki.ReadCertificates(files.Cert)
 	if err != nil {
 		return err
@@ -118,7 +119,7 @@ func (a *app) printIssued(files pki.Files) error {
 	})
 }
 
-func (a *app) certRevokeCommand(dir *string) *cobra.Command {
+func certRevokeCommand(a *app, dir *string) *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke FILE", Short: "Add a certificate to the revocation list", Args: cobra.ExactArgs(1),
 		Long: `Add the certificate in FILE to ca.crl. Then copy ca.crl to the --tls-crl of every node. The nodes

@@ -23,7 +23,7 @@ type feedFlags struct {
 	limit        int
 }
 
-func (a *app) changesCommand() *cobra.Command {
+func changesCommand(a *app) *cobra.Command {
 	var f feedFlags
 	cmd := &cobra.Command{
 		Use:   "changes",

@@ -23,7 +23,7 @@ import (
 )
 
 // printMessage prints a message of the API. JSON has the field names of the .proto file.
-func (a *app) printMessage(message proto.Message, asTable func(*table)) error {
+func printMessage(a *app, message proto.Message, asTable func(*table)) error {
 	document, err := jsonOf(message)
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func jsonOf(message proto.Message) (json.RawMessage, error) {
 	return protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(message)
 }
 
-func (a *app) statusCommand() *cobra.Command {
+func statusCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
 		Short: "Show the status of each node",
@@ -74,7 +74,7 @@ func (a *app) status(ctx context.Context, c *client.Client) error {
 	}
 	group.Wait()
 	replies := slices.DeleteFunc(answers, func(r *tidemarkv1.StatusResponse) bool { return r == nil })
-	return errors.Join(append(failed, sameCluster(replies), a.printStatus(replies))...)
+	return errors.Join(append(failed, sameCluster(replies), printStatus(a, replies))...)
 }
 
 // sameCluster returns an error if the nodes belong to different clusters.
@@ -89,7 +89,7 @@ func sameCluster(replies []*tidemarkv1.StatusResponse) error {
 	return nil
 }
 
-func (a *app) printStatus(replies []*tidemarkv1.StatusResponse) error {
+func printStatus(a *app, replies []*tidemarkv1.StatusResponse) error {
 	documents := make([]json.RawMessage, len(replies))
 	for i, reply := range replies {
 		var err error
@@ -223,7 +223,7 @@ func durationText(d time.Duration) string {
 	return text
 }
 
-func (a *app) clockCommand() *cobra.Command {
+func clockCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "clock", Short: "Reset the cluster clock", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	var yes bool
@@ -244,7 +244,7 @@ you trust. "tidemark status" shows how far each is from the cluster clock.`,
 				if err != nil {
 					return err
 				}
-				return a.printMessage(reply, func(t *table) {
+				return printMessage(a, reply, func(t *table) {
 					t.row("MOVED", "CLUSTER TIME", "RETENTION BY AGE")
 					t.row(durationText(reply.GetMoved().AsDuration()), reply.GetClusterTime().AsTime(),
 						cmp.Or(reply.GetRetentionHeldReason(), "goes on"))
@@ -267,12 +267,12 @@ func (a *app) members(
 			if err != nil {
 				return err
 			}
-			return a.printMembers(list)
+			return printMembers(a, list)
 		})
 	}
 }
 
-func (a *app) memberCommand() *cobra.Command {
+func memberCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "member", Short: "List and change members", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	cmd.AddCommand(
@@ -330,7 +330,7 @@ nodes. It keeps its vote, and follows the log. "tidemark member resume" or a res
 	return cmd
 }
 
-func (a *app) printMembers(members []*tidemarkv1.Member) error {
+func printMembers(a *app, members []*tidemarkv1.Member) error {
 	whole, err := jsonOf(&tidemarkv1.AddMemberResponse{Members: members})
 	if err != nil {
 		return err
@@ -344,7 +344,7 @@ func (a *app) printMembers(members []*tidemarkv1.Member) error {
 	return printList(a, whole, documents, func(t *table) { memberRows(t, members) })
 }
 
-func (a *app) leaderCommand() *cobra.Command {
+func leaderCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "leader", Short: "Transfer leadership", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	cmd.AddCommand(&cobra.Command{
@@ -362,14 +362,14 @@ func (a *app) leaderCommand() *cobra.Command {
 					return err
 				}
 				reply := &tidemarkv1.TransferLeadershipResponse{LeaderId: leader}
-				return a.printMessage(reply, func(t *table) { t.row("leader", leader) })
+				return printMessage(a, reply, func(t *table) { t.row("leader", leader) })
 			})
 		},
 	})
 	return cmd
 }
 
-func (a *app) snapshotCommand() *cobra.Command {
+func snapshotCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "snapshot",
 		Short: "Take a snapshot of a node now",
@@ -382,7 +382,7 @@ does it. Nodes also do it by themselves when their log is to be cut.`,
 				if err != nil {
 					return err
 				}
-				return a.printMessage(&tidemarkv1.TakeSnapshotResponse{Index: index, Term: term}, func(t *table) {
+				return printMessage(a, &tidemarkv1.TakeSnapshotResponse{Index: index, Term: term}, func(t *table) {
 					t.row("INDEX", "TERM")
 					t.row(index, term)
 				})

@@ -15,7 +15,7 @@ import (
 	"tidemark/internal/auth/signin"
 )
 
-func (a *app) consoleCommand() *cobra.Command {
+func consoleCommand(a *app) *cobra.Command {
 	var options console.Options
 	var nodes []string
 	var port uint16

@@ -14,7 +14,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
-func (a *app) ackCommand() *cobra.Command {
+func ackCommand(a *app) *cobra.Command {
 	var reader string
 	var delivered, read, floor uint64
 	var rewind bool
@@ -84,7 +84,7 @@ func (a *app) rewind(ctx context.Context, reader tidemark.ReaderID, timelines []
 	})
 }
 
-func (a *app) leaveCommand() *cobra.Command {
+func leaveCommand(a *app) *cobra.Command {
 	var reader string
 	cmd := &cobra.Command{
 		Use:   "leave TIMELINE… --reader R",
@@ -119,7 +119,7 @@ waits for this one. It is no error if the reader has no cursor.`,
 	return cmd
 }
 
-func (a *app) cursorsCommand() *cobra.Command {
+func cursorsCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	var timeline, reader string
 	var readAtLeast uint64
@@ -154,7 +154,7 @@ func (a *app) cursorsCommand() *cobra.Command {
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
-					return a.countCursors(ctx, c, tidemark.TimelineID(timeline), options)
+					return countCursors(ctx, a, c, tidemark.TimelineID(timeline), options)
 				}
 				if len(args) > 0 {
 					return a.printPartial(c.CursorsIn(ctx, tidemark.ReaderID(reader), timelineIDs(args), chosen))
@@ -170,7 +170,7 @@ func (a *app) cursorsCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.printCursors(cursors)
+				return printCursors(a, cursors)
 			})
 		},
 	}
@@ -195,8 +195,8 @@ func timelineOrReader(cmd *cobra.Command, args []string) error {
 	return cmd.Flags().Set("timeline", args[0])
 }
 
-func (a *app) countCursors(
-	ctx context.Context, c *client.Client, timeline tidemark.TimelineID, options []client.ListOption,
+func countCursors(
+	ctx context.Context, a *app, c *client.Client, timeline tidemark.TimelineID, options []client.ListOption,
 ) error {
 	n, err := c.CountCursors(ctx, timeline, options...)
 	if err != nil {
@@ -216,10 +216,10 @@ func (a *app) printPartial(cursors []client.Cursor, err error) error {
 		}
 		return err
 	}
-	return errors.Join(a.printCursors(cursors), err)
+	return errors.Join(printCursors(a, cursors), err)
 }
 
-func (a *app) printCursors(cursors []client.Cursor) error {
+func printCursors(a *app, cursors []client.Cursor) error {
 	documents := make([]cursorDocument, len(cursors))
 	for i, cursor := range cursors {
 		documents[i] = cursorDocumentOf(cursor)

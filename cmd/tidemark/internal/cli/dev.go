@@ -57,7 +57,7 @@ With --search, a search server answers queries at port --base-port + 7, and oper
 With --hooks, a hook server posts all events to that address, and serves operators at port
 --base-port + 4. Its secret, and that of --before-append, is in the file hooks.secret of --data-dir.`
 
-func (a *app) devCommand() *cobra.Command {
+func devCommand(a *app) *cobra.Command {
 	var f devFlags
 	tokens, accepted := devTokenFlags()
 	cmd := &cobra.Command{
@@ -83,17 +83,17 @@ func (a *app) devCommand() *cobra.Command {
 				return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
 			case f.dataDir == "":
 				return exit.Usagef("--data-dir must be given")
-			case f.chat && a.typedAny(tokens):
+			case f.chat && typedAny(a, tokens):
 				return exit.Usagef("the --jwt flags do not go with --chat, which issues its own tokens")
-			case !f.secure && a.typedAny(tokens):
+			case !f.secure && typedAny(a, tokens):
 				return exit.Usagef("the --jwt flags need --secure: without it, nobody signs in")
 			case f.gateways == 0 && !f.search && a.onCommandLine("origins"):
 				return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
 			}
-			if err := a.checkHooks(f); err != nil {
+			if err := checkHooks(a, f); err != nil {
 				return err
 			}
-			return a.runDev(cmd.Context(), f)
+			return runDev(cmd.Context(), a, f)
 		},
 	}
 	flags := cmd.Flags()
@@ -116,7 +116,7 @@ func (a *app) devCommand() *cobra.Command {
 // members know each other by their number and ports.
 const madeWithName = "made-with"
 
-func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
+func runDev(ctx context.Context, a *app, f devFlags) (err error) {
 	made := filepath.Join(f.dataDir, madeWithName)
 	flags := fmt.Sprintf("--nodes %d --base-port %d", f.nodes, f.basePort)
 	if with, err := os.ReadFile(made); err == nil && string(with) != flags {
@@ -136,7 +136,7 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 			return err
 		}
 	}
-	a.addNodeArgs(cluster, f)
+	addNodeArgs(a, cluster, f)
 	defer func() { err = errors.Join(err, stopWithin(cluster.Stop)) }()
 	starting, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -152,13 +152,13 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 	if err := f.makeHooksSecret(); err != nil {
 		return err
 	}
-	if err := a.startGateways(starting, cluster, f); err != nil {
+	if err := startGateways(starting, a, cluster, f); err != nil {
 		return err
 	}
-	if err := a.startSearch(starting, cluster, f); err != nil {
+	if err := startSearch(starting, a, cluster, f); err != nil {
 		return err
 	}
-	hookServer, err := a.startHooks(starting, binary, cluster, f)
+	hookServer, err := startHooks(starting, a, binary, cluster, f)
 	if err != nil {
 		return err
 	}
@@ -172,13 +172,13 @@ func (a *app) runDev(ctx context.Context, f devFlags) (err error) {
 		}
 		defer stop()
 	}
-	if err := a.printDev(starting, cluster, hookServer, f); err != nil {
+	if err := printDev(starting, a, cluster, hookServer, f); err != nil {
 		return err
 	}
-	return a.watchNodes(ctx, cluster)
+	return watchNodes(ctx, a, cluster)
 }
 
-func (a *app) addNodeArgs(cluster *localcluster.Cluster, f devFlags) {
+func addNodeArgs(a *app, cluster *localcluster.Cluster, f devFlags) {
 	for _, node := range cluster.Nodes {
 		// All nodes share one disk with each other and with other programs.
 		node.Args = append(node.Args, "--disk-reserve", "64MiB",
@@ -190,7 +190,7 @@ func (a *app) addNodeArgs(cluster *localcluster.Cluster, f devFlags) {
 	}
 }
 
-func (a *app) startGateways(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
+func startGateways(ctx context.Context, a *app, cluster *localcluster.Cluster, f devFlags) error {
 	args := []string{"--log-level", a.global.logLevel, "--log-format", a.global.logFormat}
 	args = append(args, f.doorArgs("device")...)
 	if f.beforeAppend != "" {
@@ -218,8 +218,8 @@ func (f devFlags) pageOrigins() []string {
 }
 
 // printDev prints the nodes, and the environment with which other commands reach them.
-func (a *app) printDev(
-	ctx context.Context, cluster *localcluster.Cluster, hookServer *child.Process, f devFlags,
+func printDev(
+	ctx context.Context, a *app, cluster *localcluster.Cluster, hookServer *child.Process, f devFlags,
 ) error {
 	scheme, exports := f.scheme(), "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
 	if certificates := cluster.Certificates; certificates != nil {
@@ -258,7 +258,7 @@ func (a *app) printDev(
 
 // watchNodes returns when ctx ends, or when all nodes have ended. It reports a node that ends by
 // itself, and does not restart it, so that its state can be examined.
-func (a *app) watchNodes(ctx context.Context, cluster *localcluster.Cluster) error {
+func watchNodes(ctx context.Context, a *app, cluster *localcluster.Cluster) error {
 	ended := make(chan *localcluster.Node, len(cluster.Nodes))
 	for _, node := range cluster.Nodes {
 		go func() {

@@ -28,7 +28,7 @@ func (f devFlags) hooksSecretFile() string { return filepath.Join(f.dataDir, "ho
 func (f devFlags) signs() bool { return f.hooks != "" || f.beforeAppend != "" }
 
 // checkHooks refuses wrong addresses before any process starts.
-func (a *app) checkHooks(f devFlags) error {
+func checkHooks(a *app, f devFlags) error {
 	for flag, address := range map[string]string{"hooks": f.hooks, "before-append": f.beforeAppend} {
 		if _, err := hooks.ParseURL(address); err != nil && (address != "" || a.onCommandLine(flag)) {
 			return exit.Usagef("--%s %v", flag, err)
@@ -49,8 +49,8 @@ func (f devFlags) makeHooksSecret() error {
 }
 
 // startHooks starts a hook server with all events, and waits until it can miss none. It returns nil without --hooks.
-func (a *app) startHooks(
-	ctx context.Context, binary string, cluster *localcluster.Cluster, f devFlags,
+func startHooks(
+	ctx context.Context, a *app, binary string, cluster *localcluster.Cluster, f devFlags,
 ) (*child.Process, error) {
 	if f.hooks == "" {
 		return nil, nil

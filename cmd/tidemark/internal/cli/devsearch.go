@@ -29,7 +29,7 @@ func (f devFlags) searchURL() string {
 }
 
 // startSearch lets the pages of the developer, the chat and the nodes call the search server.
-func (a *app) startSearch(ctx context.Context, cluster *localcluster.Cluster, f devFlags) error {
+func startSearch(ctx context.Context, a *app, cluster *localcluster.Cluster, f devFlags) error {
 	if !f.search {
 		return nil
 	}

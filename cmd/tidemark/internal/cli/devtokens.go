@@ -35,7 +35,7 @@ func changedArgs(flags *pflag.FlagSet) (args []string) {
 }
 
 // typedAny reports whether one of some flags is on the command line, and not only in settings for other commands.
-func (a *app) typedAny(flags *pflag.FlagSet) (typed bool) {
+func typedAny(a *app, flags *pflag.FlagSet) (typed bool) {
 	flags.VisitAll(func(flag *pflag.Flag) { typed = typed || a.onCommandLine(flag.Name) })
 	return typed
 }

@@ -20,7 +20,7 @@ import (
 	"tidemark/internal/files/wholefile"
 )
 
-func (a *app) diagnoseCommand() *cobra.Command {
+func diagnoseCommand(a *app) *cobra.Command {
 	var httpAddresses []string
 	cmd := &cobra.Command{
 		Use: "diagnose FILE", Short: "Write an archive for a bug report", Args: cobra.ExactArgs(1),

@@ -13,7 +13,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-func (a *app) eraseCommand() *cobra.Command {
+func eraseCommand(a *app) *cobra.Command {
 	var urls []string
 	cmd := &cobra.Command{
 		Use:   "erase",
@@ -65,7 +65,7 @@ func (a *app) erase(ctx context.Context, urls []string) error {
 		defer conn.Close()
 		servers[i] = pb.NewSearchServiceClient(conn)
 	}
-	nodes, err := a.eraseNodes(ctx)
+	nodes, err := eraseNodes(ctx, a)
 	if len(nodes) == 0 {
 		return err
 	}
@@ -91,7 +91,7 @@ func (a *app) erase(ctx context.Context, urls []string) error {
 }
 
 // eraseNodes returns no documents if the erasure could not begin.
-func (a *app) eraseNodes(ctx context.Context) ([]erasedDocument, error) {
+func eraseNodes(ctx context.Context, a *app) ([]erasedDocument, error) {
 	c, err := a.client()
 	if err != nil {
 		return nil, err

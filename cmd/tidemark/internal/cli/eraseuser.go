@@ -11,7 +11,7 @@ import (
 	"tidemark/client"
 )
 
-func (a *app) eraseUserCommand() *cobra.Command {
+func eraseUserCommand(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "erase-user USER",
@@ -31,14 +31,14 @@ sender of its redacted messages, and in grants and the audit trail.`,
 					return err
 				}
 			}
-			return a.eraseUser(cmd.Context(), tidemark.Principal(args[0]))
+			return eraseUser(cmd.Context(), a, tidemark.Principal(args[0]))
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return takesPrincipal(cmd)
 }
 
-func (a *app) eraseUser(ctx context.Context, user tidemark.Principal) error {
+func eraseUser(ctx context.Context, a *app, user tidemark.Principal) error {
 	c, err := a.client()
 	if err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/exchange"
 )
 
-func (a *app) explainCommand() *cobra.Command {
+func explainCommand(a *app) *cobra.Command {
 	var seq uint64
 	var id string
 	cmd := &cobra.Command{
@@ -32,7 +32,7 @@ which cursors are past it, and which nodes have applied it.`,
 				if err != nil {
 					return err
 				}
-				return a.printExplanation(&e)
+				return printExplanation(a, &e)
 			})
 		},
 	}
@@ -80,7 +80,7 @@ type replicaDocument struct {
 	HasMessage    bool   `json:"has_message"`
 }
 
-func (a *app) printExplanation(e *client.Explanation) error {
+func printExplanation(a *app, e *client.Explanation) error {
 	record, err := recordOf(&e.Message)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 )
 
-func (a *app) gatewayCommand() *cobra.Command {
+func gatewayCommand(a *app) *cobra.Command {
 	cfg := server.DefaultGatewayConfig()
 	cmd := &cobra.Command{
 		Use:   "gateway",
@@ -68,7 +68,7 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
 	addGuardFlags(cmd, &cfg)
-	cmd.AddCommand(a.drainCommand())
+	cmd.AddCommand(drainCommand(a))
 	return cmd
 }
 
@@ -96,7 +96,7 @@ func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
 
 const adminListenUsage = "`HOST:PORT` at which the gateway serves health checks, metrics and drain"
 
-func (a *app) drainCommand() *cobra.Command {
+func drainCommand(a *app) *cobra.Command {
 	cfg := server.DefaultGatewayConfig()
 	cmd := &cobra.Command{
 		Use:   "drain",

@@ -64,7 +64,7 @@ func (f *grantFlags) parse(args []string) (g tidemark.Grant, err error) {
 	return g, nil
 }
 
-func (a *app) grantCommand() *cobra.Command {
+func grantCommand(a *app) *cobra.Command {
 	var flags grantFlags
 	cmd := &cobra.Command{
 		Use: "grant SUBJECT VERBS [SCOPE]", Short: "Allow or deny verbs to a principal or a role",
@@ -81,7 +81,7 @@ func (a *app) grantCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.changeAccess(cmd, "granted: "+g.String(),
+			return changeAccess(a, cmd, "granted: "+g.String(),
 				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) { return c.Grant(ctx, g) })
 		},
 	}
@@ -89,7 +89,7 @@ func (a *app) grantCommand() *cobra.Command {
 	return takesPrincipal(cmd)
 }
 
-func (a *app) revokeCommand() *cobra.Command {
+func revokeCommand(a *app) *cobra.Command {
 	var flags grantFlags
 	var credentials bool
 	var device string
@@ -108,13 +108,13 @@ out for good. All three reach open streams.
 				if credentials || len(args) > 1 || flags != (grantFlags{}) {
 					return exit.Usagef("--device goes with a principal alone")
 				}
-				return a.signOut(cmd, tidemark.Principal(args[0]), device)
+				return signOut(a, cmd, tidemark.Principal(args[0]), device)
 			}
 			if credentials && (len(args) > 1 || flags != grantFlags{}) {
 				return exit.Usagef("--credentials goes with a principal alone")
 			}
 			if credentials {
-				return a.changeAccess(cmd, "revoked: all credentials of "+args[0],
+				return changeAccess(a, cmd, "revoked: all credentials of "+args[0],
 					func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 						return c.RevokePrincipal(ctx, tidemark.Principal(args[0]))
 					})
@@ -123,7 +123,7 @@ out for good. All three reach open streams.
 			if err != nil {
 				return err
 			}
-			return a.changeAccess(cmd, "revoked: "+g.String(),
+			return changeAccess(a, cmd, "revoked: "+g.String(),
 				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) { return c.Revoke(ctx, g) })
 		},
 	}
@@ -133,10 +133,10 @@ out for good. All three reach open streams.
 	return takesPrincipal(cmd)
 }
 
-func (a *app) signOut(cmd *cobra.Command, user tidemark.Principal, device string) error {
+func signOut(a *app, cmd *cobra.Command, user tidemark.Principal, device string) error {
 	done := fmt.Sprintf("signed out: device %s of %s; tokens without its name in the claim of --jwt-device-claim "+
 		"still work under another device's name", device, user)
-	return a.changeAccess(cmd, done,
+	return changeAccess(a, cmd, done,
 		func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 			return c.SignOut(ctx, user, device)
 		})
@@ -144,13 +144,13 @@ func (a *app) signOut(cmd *cobra.Command, user tidemark.Principal, device string
 
 // changeAccess makes one change, and says that it is done. Of a new key it prints the key alone, so that a shell
 // can write it into a file.
-func (a *app) changeAccess(
-	cmd *cobra.Command, done string, change func(context.Context, *client.Access) (client.AccessChanged, error),
+func changeAccess(
+	a *app, cmd *cobra.Command, done string, change func(context.Context, *client.Access) (client.AccessChanged, error),
 ) error {
 	return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		changed, err := change(ctx, c.Access())
 		if err != nil && changed.Key == "" {
-			return a.explainPlaintext(err)
+			return explainPlaintext(a, err)
 		}
 		if len(changed.Unconfirmed) > 0 {
 			fmt.Fprintf(a.Err, "not confirmed by %s: a node goes by its old rules until it has caught up\n",
@@ -166,7 +166,7 @@ func (a *app) changeAccess(
 
 // explainPlaintext replaces the refusal of a call that was made without TLS. Its usual advice, to sign in, cannot work
 // on a node without certificates.
-func (a *app) explainPlaintext(err error) error {
+func explainPlaintext(a *app, err error) error {
 	if len(a.global.credentials.given()) > 0 || os.Getenv(tokenVariable) != "" ||
 		!errors.Is(err, tidemark.ErrUnauthenticated) {
 		return err
@@ -189,15 +189,16 @@ func takesPrincipal(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func (a *app) grantsCommand() *cobra.Command {
+func grantsCommand(a *app) *cobra.Command {
 	var revoked bool
 	cmd := &cobra.Command{
 		Use: "grants [SUBJECT]", Short: "List grants", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if revoked {
-				return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_REVOCATIONS, args, "PRINCIPAL", "NOT BEFORE")
+				return listAccess(a, cmd, tidemarkv1.AccessKind_ACCESS_KIND_REVOCATIONS, args,
+					"PRINCIPAL", "NOT BEFORE")
 			}
-			return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_GRANTS, args, "SUBJECT", "EFFECT", "VERBS",
+			return listAccess(a, cmd, tidemarkv1.AccessKind_ACCESS_KIND_GRANTS, args, "SUBJECT", "EFFECT", "VERBS",
 				"SCOPE")
 		},
 	}
@@ -206,12 +207,12 @@ func (a *app) grantsCommand() *cobra.Command {
 }
 
 // listAccess prints the records of a kind: all, or those of the owner in args.
-func (a *app) listAccess(cmd *cobra.Command, kind tidemarkv1.AccessKind, args []string, heads ...any) error {
+func listAccess(a *app, cmd *cobra.Command, kind tidemarkv1.AccessKind, args []string, heads ...any) error {
 	return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		documents, rows := []json.RawMessage{}, [][]any{heads}
 		for record, err := range c.Access().Records(ctx, kind, strings.Join(args, "")) {
 			if err != nil {
-				return a.explainPlaintext(err)
+				return explainPlaintext(a, err)
 			}
 			message, row := accessRow(record)
 			document, err := jsonOf(message)
@@ -262,7 +263,7 @@ func optionalTime(t *timestamppb.Timestamp) time.Time {
 	return t.AsTime()
 }
 
-func (a *app) roleCommand() *cobra.Command {
+func roleCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "role", Short: "Assign roles to principals", Args: cobra.NoArgs,
 		Long: `A principal has the grants of its roles. A role exists by being named: grant to role:NAME.`,
@@ -271,7 +272,7 @@ func (a *app) roleCommand() *cobra.Command {
 	type change func(*client.Access, context.Context, tidemark.Principal, tidemark.Role) (client.AccessChanged, error)
 	run := func(done string, do change) func(*cobra.Command, []string) error {
 		return func(cmd *cobra.Command, args []string) error {
-			return a.changeAccess(cmd, fmt.Sprintf(done, args[0], args[1]),
+			return changeAccess(a, cmd, fmt.Sprintf(done, args[0], args[1]),
 				func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 					return do(c, ctx, tidemark.Principal(args[0]), tidemark.Role(args[1]))
 				})
@@ -289,14 +290,14 @@ func (a *app) roleCommand() *cobra.Command {
 		&cobra.Command{
 			Use: "list [PRINCIPAL]", Short: "List who has which role", Args: cobra.MaximumNArgs(1),
 			RunE: func(cmd *cobra.Command, args []string) error {
-				return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_ROLE_ASSIGNMENTS, args, "PRINCIPAL", "ROLE")
+				return listAccess(a, cmd, tidemarkv1.AccessKind_ACCESS_KIND_ROLE_ASSIGNMENTS, args, "PRINCIPAL", "ROLE")
 			},
 		},
 	)
 	return takesPrincipal(cmd)
 }
 
-func (a *app) whoAmICommand() *cobra.Command {
+func whoAmICommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "whoami", Short: "Show who the cluster takes you for", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -309,7 +310,7 @@ func (a *app) whoAmICommand() *cobra.Command {
 				if len(me.GetVerbs()) == len(tidemark.AllVerbs.Names()) {
 					verbs = "all"
 				}
-				return a.printMessage(me, func(t *table) {
+				return printMessage(a, me, func(t *table) {
 					t.row("PRINCIPAL", "SIGNED IN BY", "EXPIRES", "ROLES", "VERBS EVERYWHERE")
 					t.row(me.GetPrincipal(), strings.TrimSpace(me.GetMethod()+" "+me.GetKey()),
 						optionalTime(me.GetExpiresAt()),

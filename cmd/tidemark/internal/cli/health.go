@@ -14,7 +14,7 @@ import (
 	"tidemark/cmd/tidemark/internal/server"
 )
 
-func (a *app) healthCommand() *cobra.Command {
+func healthCommand(a *app) *cobra.Command {
 	address, live := server.DefaultConfig().HTTPListen, false
 	cmd := &cobra.Command{
 		Use:   "health",

@@ -15,14 +15,14 @@ import (
 	"tidemark/internal/hooks"
 )
 
-func (a *app) hooksCommand() *cobra.Command {
+func hooksCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "hooks", Short: "Post the events of a cluster to your backend", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
-	cmd.AddCommand(a.hooksServeCommand(), a.hooksStatusCommand(), a.hooksResendCommand())
+	cmd.AddCommand(hooksServeCommand(a), hooksStatusCommand(a), hooksResendCommand(a))
 	return cmd
 }
 
-func (a *app) hooksServeCommand() *cobra.Command {
+func hooksServeCommand(a *app) *cobra.Command {
 	cfg := server.DefaultHooksConfig()
 	cmd := &cobra.Command{
 		Use:   "serve",
@@ -85,7 +85,7 @@ func checkHookName(name string) error {
 	return nil
 }
 
-func (a *app) hooksStatusCommand() *cobra.Command {
+func hooksStatusCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the lag and the last error of each hook",
@@ -127,7 +127,7 @@ func hookRows(t *table, all []hooks.Hook) {
 	}
 }
 
-func (a *app) hooksResendCommand() *cobra.Command {
+func hooksResendCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "resend NAME",
 		Short: "Send the events again that an endpoint has refused",

@@ -82,7 +82,7 @@ lines before it are imported. When the cluster rejects a line, later lines may b
 They are imported too, and the error counts them; --in-flight 1 rules that out. Every import stops if
 no message is acknowledged for --timeout.`
 
-func (a *app) importCommand() *cobra.Command {
+func importCommand(a *app) *cobra.Command {
 	var f importFlags
 	cmd := &cobra.Command{
 		Use:   "import FILE…",
@@ -99,13 +99,13 @@ func (a *app) importCommand() *cobra.Command {
 			}
 			switch {
 			case f.history && f.dryRun:
-				return a.checkHistory(cmd.Context(), names, &f)
+				return checkHistory(cmd.Context(), a, names, &f)
 			case f.history:
-				return a.runImport(cmd.Context(), names, &f, importHistory(f.run.SkipInvalid))
+				return runImport(cmd.Context(), a, names, &f, importHistory(f.run.SkipInvalid))
 			case f.staged():
-				return a.runMove(cmd.Context(), names, &f)
+				return runMove(cmd.Context(), a, names, &f)
 			}
-			return a.runImport(cmd.Context(), names, &f, a.appendAll(&f.run))
+			return runImport(cmd.Context(), a, names, &f, appendAll(a, &f.run))
 		},
 	}
 	f.define(cmd.Flags())
@@ -118,7 +118,7 @@ type importFunc func(ctx context.Context, c *client.Client, lines *exchange.Read
 	imported func(messages int), rejected func(*exchange.LineError)) (transfer.Summary, error)
 
 // appendAll appends the messages, with new SeqIds.
-func (a *app) appendAll(run *transfer.Import) importFunc {
+func appendAll(a *app, run *transfer.Import) importFunc {
 	return func(ctx context.Context, c *client.Client, lines *exchange.Reader,
 		imported func(int), rejected func(*exchange.LineError)) (transfer.Summary, error) {
 		run.Acknowledged = func(*client.AppendResult) error {
@@ -147,7 +147,7 @@ func importHistory(skipInvalid bool) importFunc {
 }
 
 // runImport imports the files with run, one after the other.
-func (a *app) runImport(ctx context.Context, names []string, f *importFlags, run importFunc) error {
+func runImport(ctx context.Context, a *app, names []string, f *importFlags, run importFunc) error {
 	if _, err := sizeOf(names); err != nil {
 		return err
 	}
@@ -158,7 +158,7 @@ func (a *app) runImport(ctx context.Context, names []string, f *importFlags, run
 	defer c.Close()
 	var total transfer.Summary
 	for _, name := range names {
-		summary, err := a.importFile(ctx, c, name, f, run)
+		summary, err := importFile(ctx, a, c, name, f, run)
 		if total.Add(summary); err != nil {
 			return interrupted(ctx, err, total.Messages)
 		}
@@ -194,7 +194,7 @@ func incomplete(names []string, s transfer.Summary) error {
 	return nil
 }
 
-func (a *app) openLines(name string, f *importFlags) (lines *exchange.Reader, err error) {
+func openLines(a *app, name string, f *importFlags) (lines *exchange.Reader, err error) {
 	if name == exchange.Stdin {
 		lines = exchange.NewReader(a.In)
 	} else if lines, err = exchange.Open(name); err != nil {
@@ -204,10 +204,10 @@ func (a *app) openLines(name string, f *importFlags) (lines *exchange.Reader, er
 	return lines, nil
 }
 
-func (a *app) importFile(
-	ctx context.Context, c *client.Client, name string, f *importFlags, run importFunc,
+func importFile(
+	ctx context.Context, a *app, c *client.Client, name string, f *importFlags, run importFunc,
 ) (summary transfer.Summary, err error) {
-	lines, err := a.openLines(name, f)
+	lines, err := openLines(a, name, f)
 	if err != nil {
 		return summary, err
 	}
@@ -228,7 +228,7 @@ func (a *app) importFile(
 		return err
 	})
 	bar.close()
-	a.nameInboxes(summary.Inboxes)
+	nameInboxes(a, summary.Inboxes)
 	for _, err := range summary.Failed {
 		fmt.Fprintln(a.Err, printable(err.Error()))
 	}
@@ -250,7 +250,7 @@ func countedWere(n int, noun string) string {
 const maxNamed = 20
 
 // nameInboxes prints to standard error which inboxes were left out.
-func (a *app) nameInboxes(inboxes []tidemark.TimelineID) {
+func nameInboxes(a *app, inboxes []tidemark.TimelineID) {
 	if len(inboxes) == 0 {
 		return
 	}
@@ -288,7 +288,7 @@ func exportDocumentOf(s transfer.Exported) exportDocument {
 	return d
 }
 
-func (a *app) exportCommand() *cobra.Command {
+func exportCommand(a *app) *cobra.Command {
 	var run transfer.Export
 	cmd := &cobra.Command{
 		Use:   "export [FILE]",
@@ -309,7 +309,7 @@ An export has the participants, but no cursors, recipient sets, attributes of ti
 			if len(args) > 0 {
 				name = args[0]
 			}
-			return a.runExport(cmd.Context(), &run, name)
+			return runExport(cmd.Context(), a, &run, name)
 		},
 	}
 	cmd.Flags().StringVar(&run.Prefix, "prefix", "", prefixUsage)
@@ -322,7 +322,7 @@ var otherFormats = []string{
 	".zip", ".tar", ".tgz", ".zst", ".bz2", ".xz", ".gz",
 }
 
-func (a *app) createExport(name string) (*exchange.Writer, error) {
+func createExport(a *app, name string) (*exchange.Writer, error) {
 	w, err := exchange.Create(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot write the file %q: its directory does not exist; "+
@@ -344,7 +344,7 @@ func isTimeline(ctx context.Context, c *client.Client, name string) bool {
 	return err == nil
 }
 
-func (a *app) runExport(ctx context.Context, run *transfer.Export, name string) error {
+func runExport(ctx context.Context, a *app, run *transfer.Export, name string) error {
 	c, err := a.client()
 	if err != nil {
 		return err
@@ -352,7 +352,7 @@ func (a *app) runExport(ctx context.Context, run *transfer.Export, name string) 
 	defer c.Close()
 	w := exchange.NewWriter(a.Out)
 	if name != exchange.Stdin {
-		if w, err = a.createExport(name); err != nil {
+		if w, err = createExport(a, name); err != nil {
 			return err
 		}
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // runMove reads and sorts all files, and then imports them unless it is a dry run.
-func (a *app) runMove(ctx context.Context, names []string, f *importFlags) error {
+func runMove(ctx context.Context, a *app, names []string, f *importFlags) error {
 	begin := time.Now()
 	var c *client.Client
 	if !f.dryRun {
@@ -27,7 +27,7 @@ func (a *app) runMove(ctx context.Context, names []string, f *importFlags) error
 		}
 		defer c.Close()
 	}
-	stage, err := a.stageFiles(ctx, names, f)
+	stage, err := stageFiles(ctx, a, names, f)
 	if err != nil {
 		return fmt.Errorf("%w (nothing was imported)", err)
 	}
@@ -36,7 +36,7 @@ func (a *app) runMove(ctx context.Context, names []string, f *importFlags) error
 		a.warnf("without --keep-times the messages are appended like new ones: dated today, unread, and seen by hooks")
 	}
 	if f.dryRun {
-		return a.printDryRun(&stage.Totals)
+		return printDryRun(a, &stage.Totals)
 	}
 	bar := a.progress("import", int64(stage.Messages), nil)
 	var summary transfer.Summary
@@ -76,7 +76,7 @@ func skipped(bad *staging.Error) string {
 }
 
 // stageFiles returns a sorted stage, which the caller must close.
-func (a *app) stageFiles(ctx context.Context, names []string, f *importFlags) (*staging.Stage, error) {
+func stageFiles(ctx context.Context, a *app, names []string, f *importFlags) (*staging.Stage, error) {
 	size, err := sizeOf(names)
 	if err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ type dryRunDocument struct {
 	Remarks map[string]int   `json:"remarks,omitempty"`
 }
 
-func (a *app) printDryRun(totals *staging.Totals) error {
+func printDryRun(a *app, totals *staging.Totals) error {
 	d := dryRunDocument{
 		Messages: totals.Messages, Timelines: totals.Timelines, Participants: totals.Members, BadLines: totals.Bad,
 		FirstTime: totals.First.Go(), LastTime: totals.Last.Go(), LeftOut: totals.LeftOut, Remarks: totals.Remarks,
@@ -177,10 +177,10 @@ func (a *app) printDryRun(totals *staging.Totals) error {
 }
 
 // checkHistory is the dry run of --history.
-func (a *app) checkHistory(ctx context.Context, names []string, f *importFlags) error {
+func checkHistory(ctx context.Context, a *app, names []string, f *importFlags) error {
 	totals := staging.Totals{First: tidemark.NoTime, Last: tidemark.NoTime}
 	for _, name := range names {
-		lines, err := a.openLines(name, f)
+		lines, err := openLines(a, name, f)
 		if err != nil {
 			return err
 		}
@@ -195,5 +195,5 @@ func (a *app) checkHistory(ctx context.Context, names []string, f *importFlags) 
 		}
 		totals.Messages += messages
 	}
-	return a.printDryRun(&totals)
+	return printDryRun(a, &totals)
 }

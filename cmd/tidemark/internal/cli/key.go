@@ -12,7 +12,7 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
-func (a *app) keyCommand() *cobra.Command {
+func keyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "key", Short: "Manage API keys", Args: cobra.NoArgs,
 		Long: `An API key signs its holder in as a principal. The key is made on this machine and printed once. The
@@ -20,11 +20,11 @@ cluster keeps only its SHA-256.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		a.keyCreateCommand(), a.keyRotateCommand(),
+		keyCreateCommand(a), keyRotateCommand(a),
 		&cobra.Command{
 			Use: "revoke NAME", Short: "Remove a key, and end its streams", Args: cobra.ExactArgs(1),
 			RunE: func(cmd *cobra.Command, args []string) error {
-				return a.changeAccess(cmd, "revoked: key "+args[0],
+				return changeAccess(a, cmd, "revoked: key "+args[0],
 					func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 						return c.RevokeKey(ctx, args[0])
 					})
@@ -33,7 +33,7 @@ cluster keeps only its SHA-256.`,
 		&cobra.Command{
 			Use: "list", Short: "List the keys", Args: cobra.NoArgs,
 			RunE: func(cmd *cobra.Command, _ []string) error {
-				return a.listAccess(cmd, tidemarkv1.AccessKind_ACCESS_KIND_KEYS, nil,
+				return listAccess(a, cmd, tidemarkv1.AccessKind_ACCESS_KIND_KEYS, nil,
 					"NAME", "PRINCIPAL", "ISSUED", "EXPIRES", "PREVIOUS SECRET UNTIL")
 			},
 		},
@@ -43,7 +43,7 @@ cluster keeps only its SHA-256.`,
 
 const lifetimeUsage = "how long the key is valid, such as 2160h; 0 for ever"
 
-func (a *app) keyCreateCommand() *cobra.Command {
+func keyCreateCommand(a *app) *cobra.Command {
 	var principal string
 	var lifetime time.Duration
 	cmd := &cobra.Command{
@@ -53,7 +53,7 @@ func (a *app) keyCreateCommand() *cobra.Command {
 			if principal == "" {
 				return exit.Usagef("--principal must be given: who the key signs in as")
 			}
-			return a.changeAccess(cmd, "", func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
+			return changeAccess(a, cmd, "", func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 				return c.CreateKey(ctx, args[0], tidemark.Principal(principal), lifetime)
 			})
 		},
@@ -63,12 +63,12 @@ func (a *app) keyCreateCommand() *cobra.Command {
 	return cmd
 }
 
-func (a *app) keyRotateCommand() *cobra.Command {
+func keyRotateCommand(a *app) *cobra.Command {
 	var lifetime, overlap time.Duration
 	cmd := &cobra.Command{
 		Use: "rotate NAME", Short: "Give a key a new secret, and print it", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.changeAccess(cmd, "", func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
+			return changeAccess(a, cmd, "", func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 				return c.RotateKey(ctx, args[0], lifetime, overlap)
 			})
 		},

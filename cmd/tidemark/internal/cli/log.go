@@ -18,7 +18,7 @@ type entryDocument struct {
 	SHA256 string `json:"sha256"`
 }
 
-func (a *app) logCommand() *cobra.Command {
+func logCommand(a *app) *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{
 		Use:   "log",
@@ -36,7 +36,7 @@ data and the extensions.`,
 			if dataDir == "" {
 				return exit.Usagef("--data-dir must be given")
 			}
-			return a.printLog(dataDir)
+			return printLog(a, dataDir)
 		},
 	}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
@@ -44,7 +44,7 @@ data and the extensions.`,
 }
 
 // printLog prints JSON lines while it reads the log. The other formats need all entries first.
-func (a *app) printLog(dataDir string) error {
+func printLog(a *app, dataDir string) error {
 	documents := []entryDocument{}
 	err := server.ReadLog(dataDir, func(e raftnode.LogEntry) error {
 		d := entryDocument{e.Index, e.Term, e.Type, e.Bytes, hex.EncodeToString(e.Hash[:])}

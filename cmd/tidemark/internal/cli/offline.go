@@ -23,7 +23,7 @@ type findingDocument struct {
 	Error  string `json:"error,omitempty"`
 }
 
-func (a *app) checkCommand() *cobra.Command {
+func checkCommand(a *app) *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{
 		Use:   "check",
@@ -88,7 +88,7 @@ func (a *app) check(dataDir string) error {
 	return err
 }
 
-func (a *app) rebuildCommand() *cobra.Command {
+func rebuildCommand(a *app) *cobra.Command {
 	var dataDir, nodeID string
 	cmd := &cobra.Command{
 		Use:   "rebuild",

@@ -35,7 +35,7 @@ func printed(t *testing.T, format string, f func(*app) error) string {
 func TestCursorsAreShown(t *testing.T) {
 	t.Parallel()
 	print := func(a *app) error {
-		return a.printCursors([]client.Cursor{
+		return printCursors(a, []client.Cursor{
 			{Timeline: "conv/1", Reader: "bob", Delivered: 3, Read: 2, Floor: 2, Last: 5, UpdatedTime: at, Unread: 1, UnreadKnown: true},
 			{Timeline: "conv/\x1b[2J", Reader: "eve", Last: 5},
 		})
@@ -78,7 +78,7 @@ conv/\x1b[2J  eve     0          0     0      5             -
 func TestTimelinesAreShown(t *testing.T) {
 	t.Parallel()
 	print := func(a *app) error {
-		return a.printTimelines([]client.Timeline{{
+		return printTimelines(a, []client.Timeline{{
 			ID: "conv/1", First: 1, Last: 2, Count: 2, Bytes: 1536, CreatedTime: at, LastTime: at, Digest: tidemark.Digest{0: 0xab},
 		}})
 	}
@@ -93,7 +93,7 @@ conv/1    1      2     2      1.5 KiB  2026-01-02T03:04:05.678Z  ab0000000000000
 			t.Errorf("%s:\n%s\nwant\n%s", format, got, want)
 		}
 	}
-	none := func(a *app) error { return a.printTimelines(nil) }
+	none := func(a *app) error { return printTimelines(a, nil) }
 	if got := printed(t, outputJSON, none); got != "[]\n" {
 		t.Errorf("no timelines: %s", got)
 	}
@@ -199,7 +199,7 @@ func TestRunTellsErrors(t *testing.T) {
 func TestMembersAreShown(t *testing.T) {
 	t.Parallel()
 	members := []*tidemarkv1.Member{{NodeId: "n1"}, {NodeId: "n2"}}
-	print := func(a *app) error { return a.printMembers(members) }
+	print := func(a *app) error { return printMembers(a, members) }
 	if lines := strings.Split(printed(t, outputJSONLines, print), "\n"); len(lines) != 3 || !strings.HasPrefix(lines[1], `{"node_id":"n2"`) {
 		t.Errorf("not one member a line: %q", lines)
 	}
@@ -242,7 +242,7 @@ func TestStatusShowsTheMembersThatTheLeaderKnows(t *testing.T) {
 	}
 	for range replies {
 		replies = append(replies[1:], replies[0])
-		if text := printed(t, outputTable, func(a *app) error { return a.printStatus(replies) }); !strings.Contains(text, "leader:1") {
+		if text := printed(t, outputTable, func(a *app) error { return printStatus(a, replies) }); !strings.Contains(text, "leader:1") {
 			t.Errorf("the members are not those of the leader:\n%s", text)
 		}
 	}
@@ -344,7 +344,7 @@ func TestWrongClocksAreShown(t *testing.T) {
 		return &tidemarkv1.Member{NodeId: id, ClockOffset: durationpb.New(offset), ClockError: durationpb.New(within)}
 	}
 	got := printed(t, outputTable, func(a *app) error {
-		return a.printStatus([]*tidemarkv1.StatusResponse{{NodeId: "n1", RetentionHeldReason: "they differ", Members: []*tidemarkv1.Member{
+		return printStatus(a, []*tidemarkv1.StatusResponse{{NodeId: "n1", RetentionHeldReason: "they differ", Members: []*tidemarkv1.Member{
 			member("n1", 500*time.Millisecond, 0), member("n2", -501*time.Millisecond, 200*time.Microsecond), member("n3", 240*time.Hour+time.Millisecond, time.Millisecond),
 		}}})
 	})

@@ -22,7 +22,7 @@ type participantFlags struct {
 	expected                   uint64
 }
 
-func (a *app) participantsCommand() *cobra.Command {
+func participantsCommand(a *app) *cobra.Command {
 	var f participantFlags
 	cmd := &cobra.Command{
 		Use:        "participants [TIMELINE]",
@@ -77,7 +77,7 @@ func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []strin
 	case given("user") && f.user == "":
 		return exit.Usagef("--user must not be empty")
 	case !changes:
-		return a.listParticipants(cmd.Context(), f, args)
+		return listParticipants(cmd.Context(), a, f, args)
 	}
 	change, err := f.change(given)
 	if err != nil {
@@ -90,7 +90,7 @@ func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []strin
 		}
 		options = append(options, client.Announce(notice.Silently()))
 	}
-	return a.setParticipants(cmd.Context(), tidemark.TimelineID(args[0]), change, options)
+	return setParticipants(cmd.Context(), a, tidemark.TimelineID(args[0]), change, options)
 }
 
 // change returns what the flags ask for. given reports whether a flag was given.
@@ -127,8 +127,9 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	return change, nil
 }
 
-func (a *app) setParticipants(
-	ctx context.Context, id tidemark.TimelineID, change tidemark.ParticipantChange, options []client.ParticipantsOption,
+func setParticipants(
+	ctx context.Context, a *app, id tidemark.TimelineID, change tidemark.ParticipantChange,
+	options []client.ParticipantsOption,
 ) error {
 	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
 		set, err := c.SetParticipants(ctx, id, change, options...)
@@ -164,7 +165,7 @@ func participantDocumentOf(p *tidemark.Participant) participantDocument {
 }
 
 // listParticipants lists those of the timeline in args, or the participations of --user: all, or that in the timeline.
-func (a *app) listParticipants(ctx context.Context, f *participantFlags, args []string) error {
+func listParticipants(ctx context.Context, a *app, f *participantFlags, args []string) error {
 	consistency, err := f.consistency.value()
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
-func (a *app) policyCommand() *cobra.Command {
+func policyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "policy",
 		Short: "Manage retention policies",
@@ -26,11 +26,11 @@ If several prefixes match a timeline, only the policy with the longest one appli
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(a.policySetCommand(), a.policyListCommand(), a.policyRemoveCommand())
+	cmd.AddCommand(policySetCommand(a), policyListCommand(a), policyRemoveCommand(a))
 	return cmd
 }
 
-func (a *app) policySetCommand() *cobra.Command {
+func policySetCommand(a *app) *cobra.Command {
 	var p tidemark.Policy
 	var readers []string
 	var dryRun bool
@@ -52,13 +52,13 @@ The command replaces the whole policy of that prefix: conditions that you leave 
 					"--acked-by-all, --acked-by, --cursor-max-idle or --compact-revisions-after")
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				if err := a.refuseWildcard(ctx, c, p.Prefix); err != nil {
+				if err := refuseWildcard(ctx, a, c, p.Prefix); err != nil {
 					return err
 				}
 				if dryRun {
-					return a.tryPolicy(ctx, c, p)
+					return tryPolicy(ctx, a, c, p)
 				}
-				return a.setPolicy(ctx, c, p)
+				return setPolicy(ctx, a, c, p)
 			})
 		},
 	}
@@ -81,7 +81,7 @@ The command replaces the whole policy of that prefix: conditions that you leave 
 
 // refuseWildcard rejects a prefix such as conv/*, unless timelines have that very character in their ids. Such a
 // policy would never trim anything.
-func (a *app) refuseWildcard(ctx context.Context, c *client.Client, prefix string) error {
+func refuseWildcard(ctx context.Context, a *app, c *client.Client, prefix string) error {
 	if !strings.Contains(prefix, "*") {
 		return nil
 	}
@@ -96,11 +96,11 @@ func (a *app) refuseWildcard(ctx context.Context, c *client.Client, prefix strin
 	return err
 }
 
-func (a *app) setPolicy(ctx context.Context, c *client.Client, p tidemark.Policy) error {
+func setPolicy(ctx context.Context, a *app, c *client.Client, p tidemark.Policy) error {
 	if err := c.SetPolicy(ctx, p); err != nil {
 		return err
 	}
-	if err := a.printPolicies([]tidemark.Policy{p}); err != nil || a.global.output != outputTable {
+	if err := printPolicies(a, []tidemark.Policy{p}); err != nil || a.global.output != outputTable {
 		return err
 	}
 	count, err := c.CountTimelines(ctx, p.Prefix)
@@ -112,7 +112,7 @@ func (a *app) setPolicy(ctx context.Context, c *client.Client, p tidemark.Policy
 }
 
 // removePolicy succeeds if the prefix has no policy, so that it can be repeated.
-func (a *app) removePolicy(ctx context.Context, c *client.Client, prefix string) error {
+func removePolicy(ctx context.Context, a *app, c *client.Client, prefix string) error {
 	policies, err := c.Policies(ctx)
 	if err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
@@ -123,7 +123,7 @@ func (a *app) removePolicy(ctx context.Context, c *client.Client, prefix string)
 	return c.SetPolicy(ctx, tidemark.Policy{Prefix: prefix})
 }
 
-func (a *app) tryPolicy(ctx context.Context, c *client.Client, p tidemark.Policy) error {
+func tryPolicy(ctx context.Context, a *app, c *client.Client, p tidemark.Policy) error {
 	trial, err := c.TryPolicy(ctx, p)
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (a *app) tryPolicy(ctx context.Context, c *client.Client, p tidemark.Policy
 	})
 }
 
-func (a *app) policyListCommand() *cobra.Command {
+func policyListCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -160,7 +160,7 @@ func (a *app) policyListCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.printPolicies(policies)
+				return printPolicies(a, policies)
 			})
 		},
 	}
@@ -168,14 +168,14 @@ func (a *app) policyListCommand() *cobra.Command {
 	return cmd
 }
 
-func (a *app) policyRemoveCommand() *cobra.Command {
+func policyRemoveCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "remove PREFIX",
 		Short: "Remove the retention policy of a prefix",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				return a.removePolicy(ctx, c, args[0])
+				return removePolicy(ctx, a, c, args[0])
 			})
 		},
 	}
@@ -194,7 +194,7 @@ type policyDocument struct {
 	CompactRevisionsAfter string `json:"compact_revisions_after,omitempty"`
 }
 
-func (a *app) printPolicies(policies []tidemark.Policy) error {
+func printPolicies(a *app, policies []tidemark.Policy) error {
 	documents := make([]policyDocument, len(policies))
 	for i, p := range policies {
 		documents[i] = policyDocument{

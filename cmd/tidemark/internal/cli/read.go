@@ -27,7 +27,7 @@ type readFlags struct {
 	delivered, read uint64
 }
 
-func (a *app) readCommand() *cobra.Command {
+func readCommand(a *app) *cobra.Command {
 	var f readFlags
 	cmd := &cobra.Command{
 		Use:   "read TIMELINE",
@@ -45,9 +45,9 @@ SeqId, even if it was read backward.`,
 				return err
 			}
 			if f.all {
-				return a.readAll(cmd.Context(), tidemark.TimelineID(args[0]), options)
+				return readAll(cmd.Context(), a, tidemark.TimelineID(args[0]), options)
 			}
-			return a.readPage(cmd.Context(), tidemark.TimelineID(args[0]), options, f.readsBackward(cmd))
+			return readPage(cmd.Context(), a, tidemark.TimelineID(args[0]), options, f.readsBackward(cmd))
 		},
 	}
 	f.consistencyFlags.register(cmd)
@@ -133,8 +133,8 @@ func nextPage(messages []client.Message, backward bool) string {
 	return fmt.Sprintf("--from %d", messages[len(messages)-1].SeqID+1)
 }
 
-func (a *app) readPage(
-	ctx context.Context, timeline tidemark.TimelineID, options []client.ReadOption, backward bool,
+func readPage(
+	ctx context.Context, a *app, timeline tidemark.TimelineID, options []client.ReadOption, backward bool,
 ) error {
 	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
 		page, err := c.Read(ctx, timeline, options...)
@@ -168,7 +168,7 @@ func (a *app) readPage(
 
 // readAll streams a timeline. It may take any time, but a message must arrive at least once in
 // --timeout.
-func (a *app) readAll(ctx context.Context, timeline tidemark.TimelineID, options []client.ReadOption) error {
+func readAll(ctx context.Context, a *app, timeline tidemark.TimelineID, options []client.ReadOption) error {
 	c, err := a.client()
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func (a *app) readAll(ctx context.Context, timeline tidemark.TimelineID, options
 	return out.close()
 }
 
-func (a *app) getCommand() *cobra.Command {
+func getCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	var seq uint64
 	var id string

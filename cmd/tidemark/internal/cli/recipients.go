@@ -10,7 +10,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
-func (a *app) recipientsCommand() *cobra.Command {
+func recipientsCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	var add, remove []string
 	var replace bool
@@ -31,7 +31,7 @@ func (a *app) recipientsCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.listRecipients(cmd.Context(), timeline, chosen)
+				return listRecipients(cmd.Context(), a, timeline, chosen)
 			}
 			change := tidemark.RecipientChange{Replace: replace, Add: timelineIDs(add), Remove: timelineIDs(remove)}
 			if cmd.Flags().Changed("expected-version") {
@@ -41,7 +41,7 @@ func (a *app) recipientsCommand() *cobra.Command {
 				version := uint64(expected)
 				change.ExpectedVersion = &version
 			}
-			return a.setRecipients(cmd.Context(), timeline, change)
+			return setRecipients(cmd.Context(), a, timeline, change)
 		},
 	}
 	consistency.register(cmd)
@@ -67,7 +67,7 @@ type recipientDocument struct {
 	Inbox    string `json:"inbox"`
 }
 
-func (a *app) listRecipients(ctx context.Context, timeline tidemark.TimelineID, consistency client.Consistency) error {
+func listRecipients(ctx context.Context, a *app, timeline tidemark.TimelineID, consistency client.Consistency) error {
 	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
 		inboxes, err := collect(c.Recipients(ctx, timeline, consistency))
 		if err != nil {
@@ -86,7 +86,7 @@ func (a *app) listRecipients(ctx context.Context, timeline tidemark.TimelineID, 
 	})
 }
 
-func (a *app) setRecipients(ctx context.Context, timeline tidemark.TimelineID, change tidemark.RecipientChange) error {
+func setRecipients(ctx context.Context, a *app, timeline tidemark.TimelineID, change tidemark.RecipientChange) error {
 	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
 		set, err := c.SetRecipients(ctx, timeline, change)
 		if err != nil {

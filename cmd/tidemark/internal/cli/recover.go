@@ -12,7 +12,7 @@ import (
 	"tidemark/raftnode"
 )
 
-func (a *app) recoverCommand() *cobra.Command {
+func recoverCommand(a *app) *cobra.Command {
 	var dataDir, peersFile string
 	var addresses []string
 	cmd := &cobra.Command{

@@ -14,7 +14,7 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
-func (a *app) restoreCommand() *cobra.Command {
+func restoreCommand(a *app) *cobra.Command {
 	cfg := server.DefaultConfig()
 	var members []string
 	var toIndex uint64
@@ -85,7 +85,7 @@ func (a *app) restore(cfg server.Config, names []string, until backup.Until) err
 	}
 	files := make([]backup.File, len(names))
 	for i, name := range names {
-		if files[i], err = a.openBackup(name); err != nil {
+		if files[i], err = openBackup(a, name); err != nil {
 			return err
 		}
 		defer files[i].Close()
@@ -94,7 +94,7 @@ func (a *app) restore(cfg server.Config, names []string, until backup.Until) err
 	if err != nil {
 		return err
 	}
-	a.drainStdin(names...)
+	drainStdin(a, names...)
 	history := restored.Parent.History
 	parent := &tidemarkv1.LogPlace{
 		ClusterId: history.Cluster.String(), Epoch: history.Epoch, Index: restored.Parent.Index,

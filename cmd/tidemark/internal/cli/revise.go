@@ -42,7 +42,7 @@ func (f *reviseFlags) options(cmd *cobra.Command) ([]client.ReviseOption, error)
 	return options, nil
 }
 
-func (a *app) reviseCommand() *cobra.Command {
+func reviseCommand(a *app) *cobra.Command {
 	var flags reviseFlags
 	var content client.Content
 	var attributes []string
@@ -82,7 +82,7 @@ the timeline, and of each inbox that the message was delivered to.`,
 	return withSeqFlag(cmd)
 }
 
-func (a *app) redactCommand() *cobra.Command {
+func redactCommand(a *app) *cobra.Command {
 	var flags reviseFlags
 	cmd := &cobra.Command{
 		Use:   "redact TIMELINE SEQ-ID",

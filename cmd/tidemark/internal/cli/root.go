@@ -25,7 +25,7 @@ type Streams struct {
 	Out, Err io.Writer
 }
 
-// app holds what all commands share.
+// app holds what all commands share. A command is a function that takes it.
 type app struct {
 	Streams
 	version string
@@ -141,19 +141,19 @@ func (a *app) root() *cobra.Command {
 			root.AddCommand(command)
 		}
 	}
-	add(groupRun, a.serveCommand(), a.gatewayCommand(), a.hooksCommand(), a.devCommand())
-	add(groupUse, a.appendCommand(), a.reviseCommand(), a.redactCommand(), a.readCommand(), a.tailCommand(),
-		a.changesCommand(), a.syncCommand(), a.getCommand(), a.explainCommand(), a.ackCommand(), a.leaveCommand(),
-		a.cursorsCommand(), a.participantsCommand(), a.recipientsCommand(), a.timelinesCommand(), a.updateCommand(),
-		a.trimCommand(), a.deleteCommand(), a.eraseUserCommand(), a.policyCommand(), a.verifyCommand(),
-		a.importCommand(), a.exportCommand(), a.searchCommand())
-	add(groupOperate, a.statusCommand(), a.memberCommand(), a.leaderCommand(), a.clockCommand(), a.snapshotCommand(),
-		a.backupCommand(), a.eraseCommand(), a.auditCommand(), a.healthCommand(), a.diagnoseCommand(),
-		a.benchCommand(), a.consoleCommand(), a.sessionCommand())
-	add(groupSecure, a.certCommand(), a.keyCommand(), a.grantCommand(), a.revokeCommand(), a.grantsCommand(),
-		a.roleCommand(), a.whoAmICommand(), a.canCommand())
-	add(groupOffline, a.checkCommand(), a.logCommand(), a.restoreCommand(), a.recoverCommand(), a.rebuildCommand())
-	root.AddCommand(a.versionCommand())
+	add(groupRun, serveCommand(a), gatewayCommand(a), hooksCommand(a), devCommand(a))
+	add(groupUse, appendCommand(a), reviseCommand(a), redactCommand(a), readCommand(a), tailCommand(a),
+		changesCommand(a), syncCommand(a), getCommand(a), explainCommand(a), ackCommand(a), leaveCommand(a),
+		cursorsCommand(a), participantsCommand(a), recipientsCommand(a), timelinesCommand(a), updateCommand(a),
+		trimCommand(a), deleteCommand(a), eraseUserCommand(a), policyCommand(a), verifyCommand(a),
+		importCommand(a), exportCommand(a), searchCommand(a))
+	add(groupOperate, statusCommand(a), memberCommand(a), leaderCommand(a), clockCommand(a), snapshotCommand(a),
+		backupCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
+		benchCommand(a), consoleCommand(a), sessionCommand(a))
+	add(groupSecure, certCommand(a), keyCommand(a), grantCommand(a), revokeCommand(a), grantsCommand(a),
+		roleCommand(a), whoAmICommand(a), canCommand(a))
+	add(groupOffline, checkCommand(a), logCommand(a), restoreCommand(a), recoverCommand(a), rebuildCommand(a))
+	root.AddCommand(versionCommand(a))
 	a.wrapArgs(root)
 	wrapValues(root)
 	return root
@@ -262,7 +262,7 @@ func (a *app) call(ctx context.Context, f func(context.Context, *client.Client) 
 	return f(ctx, c)
 }
 
-func (a *app) versionCommand() *cobra.Command {
+func versionCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version of this binary",

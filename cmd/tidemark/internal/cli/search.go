@@ -26,7 +26,7 @@ type searchFlags struct {
 	since, until, order string
 }
 
-func (a *app) searchCommand() *cobra.Command {
+func searchCommand(a *app) *cobra.Command {
 	var f searchFlags
 	cmd := &cobra.Command{
 		Use:   "search [QUERY]",
@@ -61,7 +61,7 @@ Put -- before a query that begins with a minus, or with the word serve or rebuil
 	flags.Uint32Var(&r.PageSize, "page-size", 20, "most hits to print, up to 100")
 	flags.StringVar(&r.PageToken, "page-token", "", "continue after the page that printed this `token`")
 	complete(cmd, "order", "newest", "score")
-	cmd.AddCommand(a.searchServeCommand(), a.searchRebuildCommand())
+	cmd.AddCommand(searchServeCommand(a), searchRebuildCommand(a))
 	return cmd
 }
 
@@ -108,7 +108,7 @@ func (a *app) search(ctx context.Context, f *searchFlags) error {
 		}
 	}
 	answer := search.Merge(&f.request, answers...)
-	return a.printMessage(answer, func(t *table) { searchRows(t, answer) })
+	return printMessage(a, answer, func(t *table) { searchRows(t, answer) })
 }
 
 // dialSearch checks the URL of a search server. It connects with the first call.

@@ -11,7 +11,7 @@ import (
 	"tidemark/search"
 )
 
-func (a *app) searchServeCommand() *cobra.Command {
+func searchServeCommand(a *app) *cobra.Command {
 	cfg := server.DefaultSearchConfig()
 	cmd := &cobra.Command{
 		Use:   "serve",
@@ -29,7 +29,7 @@ token file again when they change, and on SIGHUP.`,
 			if err := refuseZeroDeadline(cmd, cfg.EraseWithin); err != nil {
 				return err
 			}
-			if err := a.completeIndex(&cfg.Options); err != nil {
+			if err := completeIndex(a, &cfg.Options); err != nil {
 				return startup.CredentialsError(err)
 			}
 			return server.RunSearch(cmd.Context(), cfg)
@@ -56,7 +56,7 @@ token file again when they change, and on SIGHUP.`,
 	return cmd
 }
 
-func (a *app) searchRebuildCommand() *cobra.Command {
+func searchRebuildCommand(a *app) *cobra.Command {
 	options := search.DefaultOptions()
 	cmd := &cobra.Command{
 		Use:   "rebuild",
@@ -65,7 +65,7 @@ func (a *app) searchRebuildCommand() *cobra.Command {
 --endpoints. Give the same --prefix as to "tidemark search serve".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := a.completeIndex(&options); err != nil {
+			if err := completeIndex(a, &options); err != nil {
 				return err
 			}
 			documents, err := search.Rebuild(cmd.Context(), options)
@@ -88,7 +88,7 @@ func registerIndex(flags *pflag.FlagSet, o *search.Options) {
 }
 
 // completeIndex adds what the global flags say.
-func (a *app) completeIndex(o *search.Options) (err error) {
+func completeIndex(a *app, o *search.Options) (err error) {
 	o.Endpoints, o.StartTimeout = a.global.endpoints, a.global.timeout
 	if o.Credentials, err = a.global.credentials.read(); err == nil {
 		o.Logger, err = a.logger()

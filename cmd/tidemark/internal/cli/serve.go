@@ -14,7 +14,7 @@ import (
 	"tidemark/internal/auth/authn"
 )
 
-func (a *app) serveCommand() *cobra.Command {
+func serveCommand(a *app) *cobra.Command {
 	cfg := server.DefaultConfig()
 	var members []string
 	cmd := &cobra.Command{

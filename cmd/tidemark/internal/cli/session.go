@@ -9,7 +9,7 @@ import (
 	"tidemark/client"
 )
 
-func (a *app) sessionCommand() *cobra.Command {
+func sessionCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "session", Short: "Close the session of a device", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	cmd.AddCommand(&cobra.Command{
@@ -26,7 +26,7 @@ some seconds. To keep it out, revoke its credentials.`,
 				if !reply.GetFound() {
 					return fmt.Errorf("the leader knows no session of %s#%s", args[0], args[1])
 				}
-				return a.printMessage(reply, func(t *table) { t.row("closed", args[0]+"#"+args[1]) })
+				return printMessage(a, reply, func(t *table) { t.row("closed", args[0]+"#"+args[1]) })
 			})
 		},
 	})

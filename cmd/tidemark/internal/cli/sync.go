@@ -24,7 +24,7 @@ type syncFlags struct {
 	limit, maxBytes int
 }
 
-func (a *app) syncCommand() *cobra.Command {
+func syncCommand(a *app) *cobra.Command {
 	var f syncFlags
 	cmd := &cobra.Command{
 		Use:   "sync [TIMELINE[=SEQID[@DIGEST]]…]",

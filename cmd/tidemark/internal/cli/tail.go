@@ -22,7 +22,7 @@ type tailFlags struct {
 	limit      int
 }
 
-func (a *app) tailCommand() *cobra.Command {
+func tailCommand(a *app) *cobra.Command {
 	var f tailFlags
 	cmd := &cobra.Command{
 		Use:        "tail TIMELINE…",
@@ -79,7 +79,7 @@ func (a *app) tail(ctx context.Context, f *tailFlags, after client.Digest, timel
 	defer c.Close()
 	var ends map[tidemark.TimelineID]tidemark.SeqID
 	if f.untilQuiet && !f.newest {
-		if ends, err = a.lastSeqIDs(ctx, c, timelines, progress); err != nil {
+		if ends, err = lastSeqIDs(ctx, a, c, timelines, progress); err != nil {
 			return err
 		}
 	}
@@ -124,8 +124,8 @@ func (a *app) tail(ctx context.Context, f *tailFlags, after client.Digest, timel
 
 // lastSeqIDs asks the cluster where the timelines end. A tail knows only where they end on its node, which may be cut
 // off. A timeline is missing from the result if the caller may tail it but not read it.
-func (a *app) lastSeqIDs(
-	ctx context.Context, c *client.Client, timelines []string, progress func(),
+func lastSeqIDs(
+	ctx context.Context, a *app, c *client.Client, timelines []string, progress func(),
 ) (map[tidemark.TimelineID]tidemark.SeqID, error) {
 	ends := make(map[tidemark.TimelineID]tidemark.SeqID, len(timelines))
 	for _, name := range timelines {

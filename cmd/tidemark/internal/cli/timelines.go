@@ -13,7 +13,7 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
-func (a *app) timelinesCommand() *cobra.Command {
+func timelinesCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	var prefix string
 	var count bool
@@ -43,10 +43,10 @@ func (a *app) timelinesCommand() *cobra.Command {
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
-					return a.countTimelines(ctx, c, prefix, chosen)
+					return countTimelines(ctx, a, c, prefix, chosen)
 				}
 				if len(args) > 0 {
-					return a.namedTimelines(ctx, c, args, chosen)
+					return namedTimelines(ctx, a, c, args, chosen)
 				}
 				var timelines []client.Timeline
 				if order == tidemarkv1.TimelineOrder_TIMELINE_ORDER_UNSPECIFIED {
@@ -57,7 +57,7 @@ func (a *app) timelinesCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.printTimelines(timelines)
+				return printTimelines(a, timelines)
 			})
 		},
 	}
@@ -99,8 +99,8 @@ func (f *sortFlags) order(cmd *cobra.Command, excluded bool) (tidemarkv1.Timelin
 }
 
 // namedTimelines prints the timelines that exist, and returns the errors of the others.
-func (a *app) namedTimelines(
-	ctx context.Context, c *client.Client, names []string, consistency client.Consistency,
+func namedTimelines(
+	ctx context.Context, a *app, c *client.Client, names []string, consistency client.Consistency,
 ) error {
 	var timelines []client.Timeline
 	var failed []error
@@ -113,13 +113,13 @@ func (a *app) namedTimelines(
 		timelines = append(timelines, timeline)
 	}
 	if len(timelines) > 0 {
-		failed = append(failed, a.printTimelines(timelines))
+		failed = append(failed, printTimelines(a, timelines))
 	}
 	return errors.Join(failed...)
 }
 
-func (a *app) countTimelines(
-	ctx context.Context, c *client.Client, prefix string, consistency client.Consistency,
+func countTimelines(
+	ctx context.Context, a *app, c *client.Client, prefix string, consistency client.Consistency,
 ) error {
 	n, err := c.CountTimelines(ctx, prefix, consistency)
 	if err != nil {
@@ -130,7 +130,7 @@ func (a *app) countTimelines(
 	}{n}, func(t *table) { t.row(n) })
 }
 
-func (a *app) printTimelines(timelines []client.Timeline) error {
+func printTimelines(a *app, timelines []client.Timeline) error {
 	documents := make([]timelineDocument, len(timelines))
 	for i, timeline := range timelines {
 		documents[i] = timelineDocumentOf(timeline)

@@ -18,7 +18,7 @@ type trimRequest struct {
 	first, keep uint64
 }
 
-func (a *app) trimCommand() *cobra.Command {
+func trimCommand(a *app) *cobra.Command {
 	var r trimRequest
 	var yes bool
 	cmd := &cobra.Command{
@@ -39,7 +39,7 @@ command asks first. --yes skips the question.`,
 				return err
 			}
 			if a.interactive && !yes && (r.byFirst || r.keep == 0) {
-				if err := a.confirmTrim(cmd.Context(), &r); err != nil {
+				if err := confirmTrim(cmd.Context(), a, &r); err != nil {
 					return err
 				}
 			}
@@ -62,7 +62,7 @@ command asks first. --yes skips the question.`,
 
 // confirmTrim asks if the trim would leave no message. It then limits the request to the messages that the
 // question has counted, so that those appended meanwhile stay.
-func (a *app) confirmTrim(ctx context.Context, r *trimRequest) error {
+func confirmTrim(ctx context.Context, a *app, r *trimRequest) error {
 	var head client.Timeline
 	var spares bool
 	err := a.call(ctx, func(ctx context.Context, c *client.Client) (err error) {

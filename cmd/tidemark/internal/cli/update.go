@@ -10,7 +10,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 )
 
-func (a *app) updateCommand() *cobra.Command {
+func updateCommand(a *app) *cobra.Command {
 	var set, remove []string
 	cmd := &cobra.Command{
 		Use:     "update TIMELINE --set KEY=VALUE… | --remove KEY…",
@@ -36,7 +36,7 @@ func (a *app) updateCommand() *cobra.Command {
 	return cmd
 }
 
-func (a *app) deleteCommand() *cobra.Command {
+func deleteCommand(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:        "delete TIMELINE --yes",
@@ -66,6 +66,6 @@ func (a *app) change(ctx context.Context, change func(context.Context, *client.C
 		if err != nil {
 			return err
 		}
-		return a.printTimelines([]client.Timeline{timeline})
+		return printTimelines(a, []client.Timeline{timeline})
 	})
 }

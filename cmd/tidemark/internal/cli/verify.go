@@ -15,7 +15,7 @@ import (
 // errTimelineDiffers sets the exit status if a timeline is not the same on all nodes.
 var errTimelineDiffers = errors.New("the timeline differs from what was read")
 
-func (a *app) verifyCommand() *cobra.Command {
+func verifyCommand(a *app) *cobra.Command {
 	var consistency consistencyFlags
 	cmd := &cobra.Command{
 		Use:   "verify TIMELINE",
@@ -61,7 +61,7 @@ func (a *app) verify(ctx context.Context, timeline tidemark.TimelineID, consiste
 		return exit.Usagef("%s never had a message: nothing to verify", timeline)
 	}
 	for _, endpoint := range a.global.endpoints {
-		verified, err := a.verifyAt(ctx, endpoint, timeline, points, c.Position())
+		verified, err := verifyAt(ctx, a, endpoint, timeline, points, c.Position())
 		if err != nil {
 			return fmt.Errorf("%s: %w", endpoint, err)
 		}
@@ -145,8 +145,8 @@ func everySecond(points []client.Digest) []client.Digest {
 
 // verifyAt asks one node, which must have applied position. A node of another cluster, as after an
 // import, answers with its current state.
-func (a *app) verifyAt(
-	ctx context.Context, endpoint string, timeline tidemark.TimelineID, points []client.Digest,
+func verifyAt(
+	ctx context.Context, a *app, endpoint string, timeline tidemark.TimelineID, points []client.Digest,
 	position tidemark.Position,
 ) (client.Verified, error) {
 	c, err := a.clientOf([]string{endpoint}, client.WithoutDiscovery())
