@@ -137,3 +137,16 @@ func testInspectWaitsForItsLevel(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestExplainWithoutReplicas(t *testing.T) { bubble.Run(t, testExplainWithoutReplicas) }
+func testExplainWithoutReplicas(t *testing.T) {
+	c := startSecure(t)
+	c.append("conv/1", "bob")
+	api := pb.NewTimelineServiceClient(c.Leader().Dial(c.Certificates.AsAdmin))
+	for without, want := range map[bool]int{false: 3, true: 0} {
+		e := must(api.Explain(within(t), &pb.ExplainRequest{Timeline: "conv/1", SeqId: 1, WithoutReplicas: without}))(t)
+		if len(e.GetReplicas()) != want || e.GetMessage().GetSeqId() != 1 {
+			t.Errorf("without_replicas is %v: got %v", without, e)
+		}
+	}
+}
