@@ -197,7 +197,8 @@ func (d *driver) changes(r sdk.Request) error {
 		}
 		for _, change := range batch.Changes {
 			if change.Message != nil {
-				d.write(sdk.Line{Stream: r.Stream, Message: messageOf(change.Message), Position: change.Position.Token()})
+				message := messageOf(change.Message)
+				d.write(sdk.Line{Stream: r.Stream, Message: message, Position: change.Position.Token()})
 			}
 		}
 	}

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -105,6 +106,7 @@ final class FakeCluster implements AfterEachCallback {
         }));
     try {
       return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+          .permitKeepAliveTime(5, TimeUnit.SECONDS) // as a node does; gRPC's default would end the client's streams
           .addService(timelines.build()).addService(health.build()).build().start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
