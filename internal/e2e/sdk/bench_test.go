@@ -13,7 +13,7 @@ import (
 var (
 	rounds = flag.Int("rounds", 3, "how often BenchmarkAppends measures each rate")
 	round  = flag.Duration("round", 3*time.Second, "how long BenchmarkAppends measures one rate")
-	warmUp = flag.Duration("warm-up", 8*time.Second, "how long BenchmarkAppends runs each load first, for JIT compilers")
+	warmUp = flag.Duration("warm-up", 8*time.Second, "how long each load runs first, for JIT compilers")
 )
 
 // BenchmarkAppends compares each SDK with the plain unary stubs of its language, and with the Go SDK. All have 256
