@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/planted"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
 )
@@ -100,6 +101,7 @@ const (
 // unseen are the checkers whose anomalies no operation of the history shows.
 var unseen = []string{
 	logMismatch, "snapshots-for-ever", "identity", "standstill", logUnread, unexpectedExit, participation.Leak,
+	hooked.Lost,
 }
 
 // look finds the anomaly of an expected checker that clients could have seen first. One

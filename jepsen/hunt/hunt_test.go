@@ -11,13 +11,14 @@ import (
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
 )
 
 // Every bug is searched for, by nemeses and checkers that exist, and there is a control.
 func TestSearchesAreComplete(t *testing.T) {
-	names := []string{logUnread, unexpectedExit, participation.Leak}
+	names := []string{logUnread, unexpectedExit, participation.Leak, hooked.Lost}
 	for _, c := range checker.All() {
 		names = append(names, c.Name())
 	}
@@ -36,7 +37,7 @@ func TestSearchesAreComplete(t *testing.T) {
 			}
 		}
 	}
-	for _, bug := range append(planted.All(), "") {
+	for _, bug := range slices.Concat(planted.All(), planted.OfHooks(), []planted.Bug{""}) {
 		if !searched[bug] {
 			t.Errorf("nobody looks for %q", bug)
 		}

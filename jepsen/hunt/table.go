@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark/internal/planted"
+	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
 )
@@ -187,6 +188,10 @@ var Searches = []Search{
 		Bug: planted.RemovalUnheard, Mix: []string{"none"}, Checkers: []string{participation.Leak},
 		Duration: 20 * time.Second, Adjust: withParticipants,
 	},
+	{
+		Bug: planted.HooksPositionEarly, Mix: []string{"transfer"}, Checkers: []string{hooked.Lost},
+		Duration: 20 * time.Second, Adjust: withHooks,
+	},
 
 	{
 		Bug: planted.IncrementOneShort, Mix: []string{"kill", "partition"}, Checkers: lost,
@@ -256,6 +261,14 @@ func withParticipants(o *run.Options) {
 	o.Secure = true
 	o.Gateways = 2
 	o.Participants = 8
+	o.Workloads = []string{"stream"}
+	o.Rate = 20
+}
+
+// withHooks has two servers of one hook post to a receiver, which all fail often, beside little other load.
+func withHooks(o *run.Options) {
+	hasty(o)
+	o.Hooks = 2
 	o.Workloads = []string{"stream"}
 	o.Rate = 20
 }

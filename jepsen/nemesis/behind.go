@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
@@ -92,7 +93,8 @@ func (a absence) inject(ctx context.Context, w *World) (Harm, error) {
 	if err := takeSnapshot(ctx, w, leader); err != nil {
 		return harm, err
 	}
-	if err := a.leave(w, victim); err != nil || !wait(ctx, between(w, 3500*time.Millisecond, 4500*time.Millisecond)) {
+	if err := a.leave(w, victim); err != nil ||
+		!pause.For(ctx, between(w, 3500*time.Millisecond, 4500*time.Millisecond)) {
 		return harm, err
 	}
 	if err := a.hinder(w, leader, victim, &harm); err != nil {
@@ -175,9 +177,9 @@ func storeSize(n host.Node) (total int64, err error) {
 // swapped, and a snapshot without anything new is refused.
 func (a absence) meanwhile(ctx context.Context, w *World, leader, victim host.Node) (done func()) {
 	var group sync.WaitGroup
-	again := func(pause time.Duration, do func()) {
+	again := func(every time.Duration, do func()) {
 		group.Go(func() {
-			for wait(ctx, pause) {
+			for pause.For(ctx, every) {
 				do()
 			}
 		})

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -105,7 +106,7 @@ func pollUntil(ctx context.Context, poll, patience time.Duration, condition func
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for !condition() {
-		if !wait(ctx, poll) {
+		if !pause.For(ctx, poll) {
 			return false
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -112,7 +113,7 @@ func strobeClocks(ctx context.Context, w *World) (Harm, error) {
 			if err := setClocks(nodes, off); err != nil {
 				return harm, err
 			}
-			if !wait(ctx, between(w, 60*time.Millisecond, 300*time.Millisecond)) {
+			if !pause.For(ctx, between(w, 60*time.Millisecond, 300*time.Millisecond)) {
 				return harm, nil
 			}
 		}

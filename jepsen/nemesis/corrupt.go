@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/host"
 )
@@ -138,7 +139,7 @@ func harmFile(
 			return "", err
 		}
 		older := between(w, 500*time.Millisecond, 2500*time.Millisecond).Round(time.Millisecond)
-		wait(ctx, older)
+		pause.For(ctx, older)
 		if err := n.Kill(); err != nil {
 			return "", err
 		}

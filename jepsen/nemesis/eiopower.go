@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/host"
 )
@@ -61,7 +62,7 @@ func failThenPower(ctx context.Context, w *World) (Harm, error) {
 	if err := victim.WaitReady(ready); err != nil {
 		return harm, fmt.Errorf("after a failed fsync: %w", err)
 	}
-	if !wait(ctx, writing(w)) {
+	if !pause.For(ctx, writing(w)) {
 		return harm, nil
 	}
 	loss, err := losePower(w, victim, control)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 )
@@ -127,7 +128,7 @@ func takeBack(ctx context.Context, w *World) (Harm, error) {
 		return harm, err
 	}
 	older := writing(w)
-	wait(ctx, older)
+	pause.For(ctx, older)
 	harm.Detail = fmt.Sprintf("rolled back by %v", older.Round(time.Millisecond))
 	if err := errors.Join(victim.Kill(), putBack([]host.Node{victim}), victim.Start()); err != nil {
 		return harm, err

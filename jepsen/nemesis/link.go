@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -145,13 +146,13 @@ func flapping(ctx context.Context, w *World) (Harm, error) {
 		if err := w.Cluster.Partition(alone(w, victim)...); err != nil {
 			return harm, err
 		}
-		if !wait(ctx, between(w, 100*time.Millisecond, 1500*time.Millisecond)) {
+		if !pause.For(ctx, between(w, 100*time.Millisecond, 1500*time.Millisecond)) {
 			break
 		}
 		if err := w.Cluster.Heal(); err != nil {
 			return harm, err
 		}
-		if !wait(ctx, between(w, 100*time.Millisecond, 1500*time.Millisecond)) {
+		if !pause.For(ctx, between(w, 100*time.Millisecond, 1500*time.Millisecond)) {
 			break
 		}
 	}
@@ -207,14 +208,4 @@ func narrow(_ context.Context, w *World) (Harm, error) {
 // between is a time that is chosen at random.
 func between(w *World, low, high time.Duration) time.Duration {
 	return low + time.Duration(w.Rand.Int64N(int64(high-low)+1))
-}
-
-// wait waits, and reports whether ctx goes on.
-func wait(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -91,7 +92,7 @@ func growShrink(ctx context.Context, w *World) (Harm, error) {
 			return harm, err
 		}
 	}
-	wait(ctx, writing(w))
+	pause.For(ctx, writing(w))
 	harm.Detail = "joined; removed:"
 	for _, victim := range shuffled(w.Cluster.Nodes(), w.Rand)[:2] {
 		if err := expel(ctx, w, victim); err != nil {
@@ -156,7 +157,7 @@ func askUntilDone(ctx context.Context, ask func(context.Context) error) error {
 		if err == nil {
 			return nil
 		}
-		if !wait(ctx, 200*time.Millisecond) {
+		if !pause.For(ctx, 200*time.Millisecond) {
 			return err
 		}
 	}

@@ -25,6 +25,8 @@ const (
 	Leaders   Lane = "leaders"
 	Clocks    Lane = "clocks"
 	Gateways  Lane = "gateways"
+	Hooks     Lane = "hooks"
+	Receivers Lane = "receivers"
 )
 
 // World is what a nemesis works on. It is used by one goroutine at a time.

@@ -18,7 +18,7 @@ func processes() []named {
 			named{name: "kill-" + c.who, lane: Processes, what: "SIGKILL of " + c.who + "; started again when healed",
 				inject: func(ctx context.Context, w *World) (Harm, error) { return kill(ctx, w, c) }},
 			named{name: "pause-" + c.who, lane: Processes, what: "SIGSTOP of " + c.who + "; SIGCONT when healed",
-				inject: func(ctx context.Context, w *World) (Harm, error) { return pause(ctx, w, c) }},
+				inject: func(ctx context.Context, w *World) (Harm, error) { return suspend(ctx, w, c) }},
 		)
 	}
 	return append(all, named{
@@ -40,7 +40,7 @@ func kill(ctx context.Context, w *World, c chooser) (Harm, error) {
 	return harm, w.Cluster.Kill(ids(nodes)...)
 }
 
-func pause(ctx context.Context, w *World, c chooser) (Harm, error) {
+func suspend(ctx context.Context, w *World, c chooser) (Harm, error) {
 	nodes, err := c.pick(ctx, w)
 	if err != nil {
 		return Harm{}, err

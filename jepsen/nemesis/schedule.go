@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 )
@@ -69,7 +70,7 @@ func (s *Schedule) runLane(ctx context.Context, lane Lane, number uint64) error 
 	var errs []error
 	for round := 0; s.Rounds == 0 || round < s.Rounds; round++ {
 		for _, i := range w.Rand.Perm(len(nemeses)) {
-			if !wait(ctx, around(w, s.Calm)) {
+			if !pause.For(ctx, around(w, s.Calm)) {
 				return errors.Join(errs...)
 			}
 			hold := around(w, s.Hold)
@@ -98,7 +99,7 @@ func (s *Schedule) once(ctx context.Context, w *World, n Nemesis, hold time.Dura
 	}
 	s.Begun(fault)
 	if err == nil && harm.Heal != nil {
-		wait(ctx, hold)
+		pause.For(ctx, hold)
 	}
 	var failed error
 	if harm.Heal != nil {

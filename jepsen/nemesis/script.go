@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -68,7 +69,7 @@ func partKill(ctx context.Context, w *World) (Harm, error) {
 		Heal:   func() error { return errors.Join(w.Cluster.Heal(), startAll([]host.Node{r.victim})) },
 	}
 	rest := append(ids(r.others), r.victim.ID())
-	if err := w.Cluster.Partition(ids(r.minority), rest); err != nil || !wait(ctx, writing(w)) {
+	if err := w.Cluster.Partition(ids(r.minority), rest); err != nil || !pause.For(ctx, writing(w)) {
 		return harm, err
 	}
 	if harm.Detail, err = r.crash(w); err != nil {
@@ -80,7 +81,7 @@ func partKill(ctx context.Context, w *World) (Harm, error) {
 	if err := r.victim.Start(); err != nil {
 		return harm, err
 	}
-	wait(ctx, writing(w)+2*time.Second)
+	pause.For(ctx, writing(w)+2*time.Second)
 	return harm, nil
 }
 
@@ -93,7 +94,7 @@ func pauseKill(ctx context.Context, w *World) (Harm, error) {
 		Target: fmt.Sprintf("minority %s, victim %s", names(r.minority), r.victim.ID()),
 		Heal:   func() error { return startAll(w.Cluster.Nodes()) },
 	}
-	if err := pauseAll(r.minority); err != nil || !wait(ctx, writing(w)) {
+	if err := pauseAll(r.minority); err != nil || !pause.For(ctx, writing(w)) {
 		return harm, err
 	}
 	if harm.Detail, err = r.crash(w); err != nil {
@@ -105,7 +106,7 @@ func pauseKill(ctx context.Context, w *World) (Harm, error) {
 	if err := startAll(append(r.minority, r.victim)); err != nil {
 		return harm, err
 	}
-	wait(ctx, writing(w)+2*time.Second)
+	pause.For(ctx, writing(w)+2*time.Second)
 	return harm, nil
 }
 

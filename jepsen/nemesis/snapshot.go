@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -35,7 +36,7 @@ func install(ctx context.Context, w *World) (Harm, error) {
 		Target: string(victim.ID()), Detail: "away",
 		Heal: func() error { return startAll([]host.Node{victim}) },
 	}
-	if err := victim.Kill(); err != nil || !wait(ctx, between(w, 4*time.Second, 6*time.Second)) {
+	if err := victim.Kill(); err != nil || !pause.For(ctx, between(w, 4*time.Second, 6*time.Second)) {
 		return harm, err
 	}
 	asking, cancel := context.WithTimeout(ctx, operatorTimeout)
@@ -55,7 +56,7 @@ func install(ctx context.Context, w *World) (Harm, error) {
 			return harm, nil // the log was enough, also after a snapshot that came before
 		}
 		harm.Detail = fmt.Sprintf("away, then killed %d times when it was sent a snapshot", i+1)
-		if !wait(ctx, between(w, 0, 600*time.Millisecond)) {
+		if !pause.For(ctx, between(w, 0, 600*time.Millisecond)) {
 			return harm, nil
 		}
 		if err := victim.Kill(); err != nil {

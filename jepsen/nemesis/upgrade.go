@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -33,7 +34,7 @@ func rollingUpgrade(ctx context.Context, w *World) (Harm, error) {
 		if err := restart(ctx, n, n.Upgrade); err != nil {
 			return harm, err
 		}
-		if !wait(ctx, between(w, 2*time.Second, 4*time.Second)) {
+		if !pause.For(ctx, between(w, 2*time.Second, 4*time.Second)) {
 			break
 		}
 	}

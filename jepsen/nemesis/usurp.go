@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 )
 
@@ -68,11 +69,11 @@ func usurp(ctx context.Context, w *World) (Harm, error) {
 		return harm, err
 	}
 	w.Clients.Hush()
-	if !wait(ctx, time.Second) {
+	if !pause.For(ctx, time.Second) {
 		return harm, nil
 	}
 	if elected, err := elect(ctx, w, leader, next, others, stats.Term); err != nil || !elected ||
-		!wait(ctx, heartbeatsOnly) {
+		!pause.For(ctx, heartbeatsOnly) {
 		return harm, err
 	}
 	harm.Detail = "it stepped down, or heard nothing in time"
@@ -96,7 +97,7 @@ func elect(ctx context.Context, w *World, leader, next host.Node, others []host.
 	if err := w.Cluster.Partition(append(ids(others), leader.ID()), apart); err != nil {
 		return false, err
 	}
-	if err := next.Pause(); err != nil || !wait(ctx, restartedAfter) {
+	if err := next.Pause(); err != nil || !pause.For(ctx, restartedAfter) {
 		return false, err
 	}
 	if err := w.Cluster.Partition([]host.NodeID{leader.ID()}, apart); err != nil {
@@ -113,7 +114,7 @@ func elect(ctx context.Context, w *World, leader, next host.Node, others []host.
 			return false, nil
 		}
 	}
-	if !wait(ctx, deafFor-time.Since(begun)) {
+	if !pause.For(ctx, deafFor-time.Since(begun)) {
 		return false, nil
 	}
 	if err := next.Resume(); err != nil {

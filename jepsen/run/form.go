@@ -83,7 +83,10 @@ func (r *run) form(ctx context.Context) error {
 	if err := r.startGateways(); err != nil {
 		return err
 	}
-	return r.awaitFeed(forming)
+	if err := r.awaitFeed(forming); err != nil {
+		return err
+	}
+	return r.startHooks()
 }
 
 // awaitFeed waits until the cluster keeps a change feed, which it does once all members have said that they know it.
@@ -264,6 +267,7 @@ func (r *run) leave() error {
 		errs = append(errs, c.Close())
 	}
 	r.stopGateways()
+	r.stopHooks()
 	if r.host != nil {
 		r.troubles.exits(r)
 		errs = append(errs, r.host.Close())

@@ -11,6 +11,8 @@ import (
 
 	"tidemark/jepsen/failover"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/host"
+	"tidemark/jepsen/nemesis"
 )
 
 // Options say what a run is.
@@ -63,6 +65,10 @@ type Options struct {
 	Devices int
 	// Participants is how many users join and leave conversations while they chat through the gateways.
 	Participants int
+	// Hooks is how many servers of one hook run. They bring a receiver, a workload and nemeses.
+	Hooks int
+	// Harness is the program of cmd/jepsen, which runs as that receiver.
+	Harness string
 	// Secure turns mutual TLS on, and has the clients sign in with an API key.
 	Secure bool
 	// Porcupine bounds the time of the second opinion; 0 does without.
@@ -117,6 +123,10 @@ func (o *Options) validate() error {
 		return errors.New("--devices must not be negative, needs --gateways, and does not go with --secure")
 	case o.Participants < 0 || o.Participants > 0 && (o.Gateways == 0 || !o.Secure):
 		return errors.New("--participants must not be negative, and needs --gateways and --secure")
+	case o.Hooks < 0 || o.Hooks > 0 && (o.Harness == "" || o.Trials > 0 || o.Spikes || o.Soak):
+		return errors.New("--hooks must not be negative, and goes only with a run or a suite")
+	case o.Hooks > 0 && (o.OldBinary != "" || nemesis.Want(o.Mix, host.FeatureClock)):
+		return errors.New("--hooks goes with no older version and no faults of clocks, which decide what is due")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

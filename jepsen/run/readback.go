@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/workload"
@@ -93,7 +94,7 @@ func untilDone(ctx context.Context, do func() error) (err error) {
 		if err = do(); err == nil || ctx.Err() != nil {
 			return err
 		}
-		sleep(ctx, oneAtATimeInterval)
+		pause.For(ctx, oneAtATimeInterval)
 	}
 	return err
 }

@@ -87,6 +87,9 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	if result.Pass && r.partyCounts != "" {
 		result.Reason += "; participants: " + r.partyCounts
 	}
+	if result.Pass && r.hookCounts != "" {
+		result.Reason += "; hooks: " + r.hookCounts
+	}
 	result.Setting, result.Machine = r.host.Describe(), r.machine
 	page := result.Page(h)
 	page.Parameters = r.parameters()

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/nemesis"
@@ -27,6 +28,9 @@ type run struct {
 	gateways []*host.Gateway
 	operator *client.Client
 	machine  string
+
+	hookServers []*host.Server
+	receiver    *host.Server
 
 	// mu guards what follows.
 	mu      sync.Mutex
@@ -47,6 +51,8 @@ type run struct {
 	troubles troubles
 	// partyCounts says what the participants have done. It is set when the clients end.
 	partyCounts string
+	// hookCounts says the same of the hook.
+	hookCounts string
 }
 
 // Run does a run, and judges it. An error says that there is no verdict: the
@@ -116,6 +122,9 @@ func (r *run) live(ctx context.Context) error {
 	if err := r.startParty(ctx, &clients); err != nil {
 		return err
 	}
+	if err := r.startHookedChat(ctx, &clients); err != nil {
+		return err
+	}
 	clients.Go(func() { workload.Run(ctx, r.env, workloads) })
 
 	if err := r.harm(ctx); err != nil {
@@ -125,7 +134,7 @@ func (r *run) live(ctx context.Context) error {
 	}
 	r.watch.enter(Healing)
 	r.healAll(ctx)
-	sleep(ctx, r.Tail)
+	pause.For(ctx, r.Tail)
 	r.recorder.Amend(func(meta *history.Meta) { meta.LoadEnded = r.recorder.Now() })
 	close(stop)
 	clients.Wait()
@@ -236,12 +245,5 @@ func (r *run) revive(ctx context.Context, n host.Node) error {
 		if err == nil || attempt > 0 || n.Running() || ctx.Err() != nil {
 			return err
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 )
 
@@ -38,7 +39,7 @@ type chore struct {
 func (r *run) soak(ctx context.Context) {
 	measure := min(fullLoadTime, r.Duration/6)
 	before := r.env.Tally.Loaded.Load()
-	sleep(ctx, measure)
+	pause.For(ctx, measure)
 	full := float64(r.env.Tally.Loaded.Load()-before) / measure.Seconds()
 	r.env.LoadRate.Store(max(1, int64(full/2)))
 	r.Logger.Info("soak", "full_rate", int(full), "rate", r.env.LoadRate.Load())
@@ -52,7 +53,7 @@ func (r *run) soak(ctx context.Context) {
 	begun, restarts := time.Now(), 0
 	for {
 		for _, next := range chores {
-			if sleep(ctx, min(choreCalm, r.Duration/20)); ctx.Err() != nil {
+			if pause.For(ctx, min(choreCalm, r.Duration/20)); ctx.Err() != nil {
 				return
 			}
 			r.chore(ctx, next)

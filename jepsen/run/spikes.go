@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
@@ -43,7 +44,7 @@ func (r *run) spike(ctx context.Context) error {
 
 func (r *run) spikesOf(ctx context.Context, name string, calm time.Duration, random *rand.Rand) error {
 	for {
-		sleep(ctx, calm/2+time.Duration(random.Int64N(int64(calm))))
+		pause.For(ctx, calm/2+time.Duration(random.Int64N(int64(calm))))
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -92,7 +93,7 @@ func (r *run) spikeOnce(ctx context.Context, name string, nodes []host.Node) err
 		fault.Target += string(n.ID()) + " "
 	}
 	r.faultBegun(fault)
-	sleep(ctx, stall+stall/4)
+	pause.For(ctx, stall+stall/4)
 	fault.To = r.recorder.Now()
 	r.faultEnded(fault)
 	return nil

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/nemesis"
 )
@@ -52,7 +53,7 @@ func (r *run) trial(ctx context.Context, w *nemesis.World, n nemesis.Nemesis) er
 	if err := r.settle(ctx); err != nil {
 		return err
 	}
-	sleep(ctx, time.Duration(w.Rand.Int64N(int64(phaseTime))))
+	pause.For(ctx, time.Duration(w.Rand.Int64N(int64(phaseTime))))
 	fault := history.Fault{Name: n.Name(), To: history.NeverHealed}
 	var harm nemesis.Harm
 	var err error
@@ -72,7 +73,7 @@ func (r *run) trial(ctx context.Context, w *nemesis.World, n nemesis.Nemesis) er
 	fault.Target, fault.Detail, fault.Whole = harm.Target, harm.Detail, nemesis.Whole(harm.Whole)
 	r.faultBegun(fault)
 	if r.awaitSuccessor(ctx, harm.Target) {
-		sleep(ctx, holdTime)
+		pause.For(ctx, holdTime)
 	}
 	healed := harm.Heal()
 	fault.To = r.recorder.Now()
@@ -134,7 +135,7 @@ func (r *run) awaitFlow(ctx context.Context) bool {
 // await asks until the answer is yes, or ctx ends.
 func (r *run) await(ctx context.Context, yes func() bool) bool {
 	for !yes() {
-		if sleep(ctx, askInterval); ctx.Err() != nil {
+		if pause.For(ctx, askInterval); ctx.Err() != nil {
 			return false
 		}
 	}

@@ -50,6 +50,9 @@ without a bug must pass.`,
 			if err != nil {
 				return err
 			}
+			if options.Harness, err = os.Executable(); err != nil {
+				return err
+			}
 			return search(cmd.Context(), searches, options, attempts)
 		},
 	}
@@ -65,9 +68,10 @@ without a bug must pass.`,
 
 // searchesFor are the searches for the bugs, or all if none is named.
 func searchesFor(bugs []string) ([]hunt.Search, error) {
+	known := slices.Concat(planted.All(), planted.OfHooks())
 	for _, bug := range bugs {
-		if !slices.Contains(planted.All(), planted.Bug(bug)) {
-			return nil, fmt.Errorf("there is no bug %q; there are %v", bug, planted.All())
+		if !slices.Contains(known, planted.Bug(bug)) {
+			return nil, fmt.Errorf("there is no bug %q; there are %v", bug, known)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(hunt.Searches), func(s hunt.Search) bool {

@@ -14,6 +14,7 @@ import (
 
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/report"
@@ -38,6 +39,12 @@ func judgeCommand() *cobra.Command {
 			var found []checker.Anomaly
 			if record, err := participation.Load(filepath.Join(args[0], participation.File)); err == nil {
 				found = participation.Check(record)
+			} else if !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
+			if record, err := hooked.Load(filepath.Join(args[0], hooked.File)); err == nil {
+				ofHooks, _ := hooked.Check(record)
+				found = append(found, ofHooks...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}

@@ -38,7 +38,7 @@ Exit status: 0 the run passed, 1 it failed, 2 there is no verdict.`,
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.AddCommand(runCommand(), suiteCommand(), failoverCommand(), spikesCommand(), soakCommand(), bugsCommand(),
-		judgeCommand(), listCommand())
+		judgeCommand(), listCommand(), receiverCommand())
 	err := root.ExecuteContext(ctx)
 	stop()
 	switch {

@@ -67,6 +67,7 @@ func flagsOf(flags *pflag.FlagSet, o *run.Options) {
 	flags.IntVar(&o.Devices, "devices", 0, "how many devices with a store of their own chat through the gateways")
 	flags.IntVar(&o.Participants, "participants", 0,
 		"how many users join and leave conversations while they chat through the gateways; needs --secure")
+	flags.IntVar(&o.Hooks, "hooks", 0, "how many servers of one hook run, with a receiver, a workload and nemeses")
 	flags.IntVar(&o.Hot, "hot", o.Hot, "timelines to which most is appended")
 	flags.IntVar(&o.Cold, "cold", o.Cold, "other timelines")
 	flags.DurationVar(&o.Calm, "calm", o.Calm, "mean time between two faults")
@@ -95,7 +96,8 @@ func prepare(ctx context.Context, options *run.Options) error {
 		return err
 	}
 	options.Version = version(ctx, options.Binary)
-	return nil
+	options.Harness, err = os.Executable()
+	return err
 }
 
 // perform does a run that was prepared, and shows how far it is.
