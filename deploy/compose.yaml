@@ -1,9 +1,11 @@
-# Three nodes, Prometheus and Grafana on one machine, for trying Tidemark out:
+# Three nodes, a gateway, a search server, Prometheus and Grafana on one machine, for trying Tidemark out:
 #
 #     docker compose -f deploy/compose.yaml up
 #
-# The nodes are at 127.0.0.1:7400, :7410 and :7420, and the dashboard is at http://127.0.0.1:3000. Nobody signs in,
-# so all ports are published on loopback only.
+# The nodes are at 127.0.0.1:7400, :7410 and :7420, the gateway is at :7405, search at :7407, and the dashboard at
+# http://127.0.0.1:3000. Nobody signs in, so all ports are published on loopback only.
+#
+# The profile "hooks" also posts events to your backend: see docs/installing.md#with-compose.
 name: tidemark
 
 x-node: &node
@@ -22,6 +24,17 @@ x-settings: &settings
   TIDEMARK_RAFT_LISTEN: ":7401"
   TIDEMARK_HTTP_LISTEN: ":7402"
   TIDEMARK_INITIAL_CLUSTER: n1=n1:7401,n2=n2:7401,n3=n3:7401
+
+x-server: &server
+  <<: *node
+  depends_on:
+    n1: {condition: service_healthy}
+    n2: {condition: service_healthy}
+    n3: {condition: service_healthy}
+
+x-cluster: &cluster
+  TIDEMARK_INSECURE: "true"
+  TIDEMARK_ENDPOINTS: n1:7400,n2:7400,n3:7400
 
 services:
   n1:
@@ -51,6 +64,39 @@ services:
       TIDEMARK_ADVERTISE: 127.0.0.1:7420
     ports: ["127.0.0.1:7420:7400"]
     volumes: ["n3:/var/lib/tidemark"]
+  gateway:
+    <<: *server
+    command: [gateway, "--device-listen=:7405", "--admin-listen=:7406"]
+    environment:
+      <<: *cluster
+      TIDEMARK_ORIGINS: ${ORIGINS:-}
+    healthcheck: {test: [CMD, tidemark, health, "--http-listen=127.0.0.1:7406"]}
+    ports: ["127.0.0.1:7405:7405"]
+  search:
+    <<: *server
+    command:
+      [search, serve, --index-dir=/var/lib/tidemark/index, "--search-listen=:7407", "--search-admin-listen=:7409"]
+    environment:
+      <<: *cluster
+      TIDEMARK_ORIGINS: ${ORIGINS:-}
+    healthcheck: {test: [CMD, tidemark, health, "--http-listen=127.0.0.1:7409"]}
+    ports: ["127.0.0.1:7407:7407"]
+    volumes: ["search:/var/lib/tidemark"]
+  hooks:
+    <<: *server
+    profiles: [hooks]
+    command:
+      - hooks
+      - serve
+      - --name=backend
+      - --url=${HOOKS_URL:-http://host.docker.internal:8080/tidemark}
+      - --secret-file=/run/secrets/hooks
+      - --events=message,revision,deleted,participants,undelivered
+      - --hooks-admin-listen=:7404
+    environment: *cluster
+    healthcheck: {test: [CMD, tidemark, health, "--http-listen=127.0.0.1:7404"]}
+    extra_hosts: ["host.docker.internal:host-gateway"]
+    secrets: [hooks]
   prometheus:
     image: prom/prometheus:v3.5.0
     ports: ["127.0.0.1:9090:9090"]
@@ -71,3 +117,7 @@ volumes:
   n1:
   n2:
   n3:
+  search:
+
+secrets:
+  hooks: {file: hooks.secret}

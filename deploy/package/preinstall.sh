@@ -1,6 +1,8 @@
 #!/bin/sh
-# The user must exist before the package's directories can belong to it.
+# The users must exist before the package's directories can belong to them.
 set -e
-getent group tidemark >/dev/null || groupadd --system tidemark
-getent passwd tidemark >/dev/null ||
-	useradd --system --gid tidemark --home-dir /var/lib/tidemark --no-create-home --shell /usr/sbin/nologin tidemark
+for user in tidemark tidemark-gateway tidemark-search tidemark-hooks; do
+	getent group "$user" >/dev/null || groupadd --system "$user"
+	getent passwd "$user" >/dev/null ||
+		useradd --system --gid "$user" --home-dir "/var/lib/$user" --no-create-home --shell /usr/sbin/nologin "$user"
+done

@@ -7,3 +7,13 @@ scrape_configs:
   - job_name: tidemark
     static_configs:
       - targets: ["n1:7402", "n2:7402", "n3:7402"]
+  - job_name: tidemark-gateway
+    static_configs:
+      - targets: ["gateway:7406"]
+  - job_name: tidemark-search
+    static_configs:
+      - targets: ["search:7409"]
+  # By DNS, so that there is no target without the profile.
+  - job_name: tidemark-hooks
+    dns_sd_configs:
+      - {names: [hooks], type: A, port: 7404}

@@ -260,6 +260,10 @@ func TestDebIsInstalledUpgradedAndRemoved(t *testing.T) {
 	})
 	system.run("/bin/grep", "-q", "log-level: warn", "/etc/tidemark/tidemark.yaml")
 	system.run("/bin/zgrep", "-q", "initial-cluster", "/usr/share/man/man1/tidemark-serve.1.gz")
+	for _, server := range servers {
+		system.run("/usr/sbin/chroot", "--userspec="+server.user+":"+server.user, "/", "/bin/cat",
+			"/etc/"+server.user+"/"+server.settings, "/usr/lib/systemd/system/"+server.unit)
+	}
 	system.run("/bin/bash", "-n", "/usr/share/bash-completion/completions/tidemark")
 	if _, err := exec.LookPath("systemd-analyze"); err == nil {
 		analyze := exec.Command("systemd-analyze", "security", "--offline=true", "--threshold=20", system.root+unit)

@@ -28,6 +28,13 @@ var distributions = map[string]distribution{
 	"rpm": {"shadow-utils", "/usr/share/zsh/site-functions"},
 }
 
+// servers are those in front of the cluster. Each has a user, and a directory for its settings and keys.
+var servers = []struct{ user, unit, settings string }{
+	{"tidemark-gateway", "tidemark-gateway.service", "gateway.yaml"},
+	{"tidemark-search", "tidemark-search.service", "search.env"},
+	{"tidemark-hooks", "tidemark-hooks@.service", "backend.env"},
+}
+
 // writePackage writes a deb or an rpm of a binary into a directory, and returns its path.
 func (r *release) writePackage(dir, format, binary string, p platform) (string, error) {
 	packager, err := nfpm.Get(format)
@@ -78,6 +85,12 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 	add(files.TypeConfigNoReplace, r.packaged("tidemark.yaml"), "/etc/tidemark/tidemark.yaml", "root", "root", 0o644)
 	add(files.TypeDir, "", "/var/lib/tidemark", "tidemark", "tidemark", 0o750)
 	file(r.packaged("tidemark.service"), "/usr/lib/systemd/system/tidemark.service")
+	for _, server := range servers {
+		dir := "/etc/" + server.user
+		add(files.TypeDir, "", dir, "root", server.user, 0o750)
+		add(files.TypeConfigNoReplace, r.packaged(server.settings), dir+"/"+server.settings, "root", "root", 0o644)
+		file(r.packaged(server.unit), "/usr/lib/systemd/system/"+server.unit)
+	}
 	documents, err := r.documents(binary)
 	if err != nil {
 		return nil, err

@@ -4,3 +4,7 @@ formed: true
 replicas: 5
 storage: {className: fast}
 serviceMonitor: {enabled: true, certSecretName: chat-metrics, labels: {release: prometheus}}
+# As after `helm upgrade --reuse-values` from a chart that did not have them.
+gateway: null
+search: null
+hooks: null

@@ -98,3 +98,75 @@ serviceMonitor:
   labels: {}
   # Required unless insecure: a secret with tls.crt and tls.key of a client. Its principal needs no grant.
   certSecretName: ""
+
+# Gateways hold the connections of devices. docs/installing.md#on-kubernetes says how to make their keys.
+gateway:
+  enabled: false
+  replicas: 2
+  # Required unless insecure: a secret whose key `token` is the API key of the gateways.
+  tokenSecretName: ""
+  # Required unless plaintext or insecure: a secret with tls.crt and tls.key, for the name that devices dial.
+  certSecretName: ""
+  # Serves devices without TLS, for an ingress or a load balancer that encrypts.
+  plaintext: false
+  # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com]}.
+  flags: {}
+  service:
+    type: ClusterIP
+    port: 7405
+    annotations: {}
+  # Peers of a NetworkPolicy that reach the port for devices. Empty is anybody.
+  callers: []
+  resources:
+    requests:
+      cpu: 500m
+      memory: 512Mi
+  # More than preStopSeconds, flags.drain-time and 5 seconds together.
+  terminationGracePeriodSeconds: 60
+  nodeSelector: {}
+  tolerations: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Search servers. Each has the whole index on a volume of its own. The values mean the same as those of gateway.
+search:
+  enabled: false
+  replicas: 1
+  tokenSecretName: ""
+  certSecretName: ""
+  plaintext: false
+  # More flags of `tidemark search serve`, such as {prefix: conv/}.
+  flags: {}
+  service:
+    type: ClusterIP
+    port: 7407
+    annotations: {}
+  callers: []
+  storage:
+    size: 50Gi
+    className: ""
+  resources:
+    requests:
+      cpu: 500m
+      memory: 1Gi
+  terminationGracePeriodSeconds: 60
+  nodeSelector: {}
+  tolerations: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Hooks, by name. The cluster keeps a hook's position under that name, so a renamed hook is a new one.
+hooks: {}
+#  backend:
+#    # Required: where the events are posted, and a secret whose key `secret` signs them.
+#    url: https://api.example.com/tidemark
+#    secretName: chat-hook-backend
+#    # Required unless insecure: a secret whose key `token` is the API key of the hook's servers.
+#    tokenSecretName: chat-hooks
+#    # One server works, and the others stand by.
+#    replicas: 2
+#    # More flags of `tidemark hooks serve`. A url with http:// needs {insecure: true}.
+#    flags: {prefix: conv/}
+#    # Also resources, terminationGracePeriodSeconds, nodeSelector, tolerations and the three extras, as for gateway.

@@ -1,0 +1,15 @@
+{{- /* `helm upgrade --reuse-values` brings no values that the installed chart did not have. */}}
+{{- if (.Values.gateway).enabled }}
+{{- $server := dict "root" . "role" "gateway" "key" "gateway" "values" .Values.gateway
+  "name" (printf "%s-gateway" (include "tidemark.name" .))
+  "args" (list "gateway" "--admin-listen=:7406") "portFlags" "device" "port" 7405 "admin" 7406 }}
+apiVersion: apps/v1
+kind: Deployment
+{{ include "tidemark.server.metadata" $server }}
+spec:
+  # One at a time, and only when its devices have somewhere to go.
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  {{- include "tidemark.server.pods" $server | nindent 2 }}
+{{- include "tidemark.server.objects" $server }}
+{{- end }}
