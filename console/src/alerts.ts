@@ -3,6 +3,7 @@
 
 import type { Member } from "./api.js";
 import { bestStatus, spanOf, type Node, type Sample } from "./cluster.js";
+import type { Hook } from "./hooks.js";
 import { increase, p99, value, values, type Span } from "./metrics.js";
 
 /** Check returns who an alert is about. */
@@ -29,7 +30,9 @@ const unreachable: Check = (history) => now(history)
 const members = (test: (member: Member) => boolean): Check => (history) =>
   (bestStatus(now(history))?.members ?? []).filter(test).map((member) => member.node_id);
 
-const rules: [name: string, severity: "critical" | "warning", summary: string, Check][] = [
+type Rule<Test> = [name: string, severity: "critical" | "warning", summary: string, Test];
+
+const rules: Rule<Check>[] = [
   ["TidemarkNodeDown", "critical", "A node does not answer.", nodes((_, node) => !node.status)],
   ["TidemarkMemberUnreachable", "critical", "A member is not reached by another one.", unreachable],
   ["TidemarkNoLeader", "critical", "The cluster has no leader, and takes no writes.",
@@ -71,10 +74,35 @@ const rules: [name: string, severity: "critical" | "warning", summary: string, C
     (_, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 ? ["cluster"] : [])],
 ];
 
-/** These need Prometheus: its own state, or the verdicts of jobs. No node learns how a comparison has ended. */
-export const unjudged = ["TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld"];
+const hourSeconds = 3600;
+
+const hookRules: Rule<(hook: Hook) => boolean>[] = [
+  ["TidemarkHookStopped", "critical", "No server works for a hook.",
+    (hook) => hook.status === "stopped" || hook.status === "silent"],
+  ["TidemarkHookLags", "critical", "A hook is more than five minutes behind.", (hook) => hook.lag > 300],
+  ["TidemarkHookGap", "critical", "A hook has missed changes, and its backend must catch up by itself.",
+    (hook) => hook.gapAge < hourSeconds],
+  ["TidemarkHookFails", "warning", "A hook cannot deliver its events.", (hook) => hook.status === "failing"],
+  ["TidemarkHookRefused", "warning", "The endpoint of a hook has refused events for good.", (hook) => hook.refused > 0],
+];
+
+/**
+ * These need Prometheus: its own state, the verdicts of jobs, or the metrics of other servers than nodes. No node
+ * learns how a comparison has ended.
+ */
+export const unjudged = [
+  "TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld", "TidemarkServerDown", "TidemarkNoGateway",
+  "TidemarkGatewayDetached", "TidemarkGatewayRefuses", "TidemarkBeforeAppendFails", "TidemarkArrivalDrops",
+];
+
+/** Returns the alerts that would fire for some hooks. */
+export const hookAlerts = (...hooks: Hook[]) => hookRules
+  .map(([name, severity, summary, test]) => ({ name, severity, summary, about: hooks.filter(test).map((h) => h.name) }))
+  .filter((alert) => alert.about.length);
 
 /** Returns the alerts that would fire, the critical ones first. */
-export const firing = (...seen: Parameters<Check>) => rules
+export const firing = (hooks: Hook[], ...seen: Parameters<Check>) => rules
   .map(([name, severity, summary, check]) => ({ name, severity, summary, about: [...new Set(check(...seen))] }))
-  .filter((alert) => alert.about.length);
+  .filter((alert) => alert.about.length)
+  .concat(hookAlerts(...hooks))
+  .sort((a, b) => a.severity.localeCompare(b.severity));

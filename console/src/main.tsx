@@ -12,6 +12,7 @@ import { Access } from "./pages/access.js";
 import { Backups } from "./pages/backups.js";
 import { Changes } from "./pages/changes.js";
 import { Devices } from "./pages/devices.js";
+import { Hooks } from "./pages/hooks.js";
 import { Members } from "./pages/members.js";
 import { Message } from "./pages/message.js";
 import { Overview } from "./pages/overview.js";
@@ -36,6 +37,7 @@ const pages = new Map<string, [string, FunctionComponent<{ params: Params }>, st
   ["message", ["Message", Message]],
   ["search", ["Search", Search]],
   ["devices", ["Devices", Devices]],
+  ["hooks", ["Hooks", Hooks]],
   ["changes", ["Changes", Changes]],
   ["policies", ["Policies", Policies]],
   ["access", ["Keys and grants", Access]],

@@ -55,6 +55,7 @@ const pages = [
   ["message?timeline=conv/7&seq=2", /Replicas 3 of 3.*Inboxes 2.*Stored by 1 of 2 alice#phone Read by 1 of 2/, 0],
   ["search?query=secret", /1 hit\. .*conv\/7 #1/, 0],
   ["devices", /g1 answers 1 0.*g2 answers 0 0.*g1 pushed.*alice phone g1/, 1 / 3],
+  ["hooks", /No hook that you may see has run/, 1 / 3],
   ["changes", /No change yet/, 1 / 3],
   ["policies", /conv\/ Trims what is beyond the newest 1,000/, 0],
   ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],

@@ -215,3 +215,121 @@ groups:
             {{ if gt $value 0.0 }}The newest backup restores up to {{ $value | humanizeTimestamp }}.{{ else }}No
             restore point is known.{{ end }}
           runbook: docs/runbooks.md#tidemarkbackuptooold
+
+  # Scrape the gateways, the search servers and the hook servers of a cluster as three more jobs.
+  - name: tidemark-servers
+    rules:
+      # Of the inbox entries that were due at a device, the share that one has stored within --undelivered-after. It
+      # counts users who are offline too, whom no gateway sees.
+      - record: hook:tidemark_arrival:ratio_rate30m
+        expr: |-
+          sum by (namespace, job, hook) (rate(tidemark_hooks_inbox_stored_total[30m]))
+          / (sum by (namespace, job, hook) (rate(tidemark_hooks_inbox_due_total[30m])) > 0)
+
+      - alert: TidemarkServerDown
+        expr: |-
+          up == 0 and on (namespace, job) count by (namespace, job) (
+            last_over_time(tidemark_gateway_connections[1d])
+            or last_over_time(tidemark_search_documents[1d])
+            or last_over_time(tidemark_hooks_active[1d])
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway, search server or hook server does not answer.
+          runbook: docs/runbooks.md#tidemarkserverdown
+
+      - alert: TidemarkNoGateway
+        expr: |-
+          count by (namespace, job) (last_over_time(tidemark_gateway_connections[1d]))
+          unless count by (namespace, job) (tidemark_gateway_connections)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No gateway answers, so no device can connect.
+          runbook: docs/runbooks.md#tidemarknogateway
+
+      - alert: TidemarkGatewayDetached
+        expr: tidemark_gateway_attached == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway is not attached to the leader.
+          runbook: docs/runbooks.md#tidemarkgatewaydetached
+
+      - alert: TidemarkGatewayRefuses
+        expr: |-
+          sum by (namespace, job, instance, limit) (rate(tidemark_gateway_refused_total{limit!="draining"}[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway refuses devices because it is at a limit.
+          runbook: docs/runbooks.md#tidemarkgatewayrefuses
+
+      - alert: TidemarkBeforeAppendFails
+        expr: |-
+          sum by (namespace, job) (rate(tidemark_gateway_before_append_total{outcome=~"failed|unchecked"}[5m]))
+          / sum by (namespace, job) (rate(tidemark_gateway_before_append_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The backend that checks appends does not answer.
+          runbook: docs/runbooks.md#tidemarkbeforeappendfails
+
+      # It looks back as far as the change feed does by default.
+      - alert: TidemarkHookStopped
+        expr: |-
+          count by (namespace, job, hook) (last_over_time(tidemark_hooks_active[7d]))
+          unless max by (namespace, job, hook) (tidemark_hooks_active) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No server works for a hook.
+          runbook: docs/runbooks.md#tidemarkhookstopped
+
+      - alert: TidemarkHookFails
+        expr: max by (namespace, job, hook) (tidemark_hooks_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A hook cannot deliver its events.
+          runbook: docs/runbooks.md#tidemarkhookfails
+
+      - alert: TidemarkHookLags
+        expr: max by (namespace, job, hook) (tidemark_hooks_lag_seconds) > 300
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A hook is more than five minutes behind.
+          runbook: docs/runbooks.md#tidemarkhooklags
+
+      - alert: TidemarkHookRefused
+        expr: max by (namespace, job, hook) (tidemark_hooks_refused_events) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The endpoint of a hook has refused events for good.
+          runbook: docs/runbooks.md#tidemarkhookrefused
+
+      # A server usually finds a gap when it starts, before its first scrape. The part after "or" is for that.
+      - alert: TidemarkHookGap
+        expr: |-
+          sum by (namespace, job, hook) (
+            increase(tidemark_hooks_gaps_total[1h]) > 0
+            or (tidemark_hooks_gaps_total > 0 unless last_over_time(tidemark_hooks_gaps_total[1h] offset 1h))
+          )
+        labels: {severity: critical}
+        annotations:
+          summary: A hook has missed changes, and its backend must catch up by itself.
+          runbook: docs/runbooks.md#tidemarkhookgap
+
+      # How many users are online depends on the messenger and the hour, so no fixed rate is right.
+      - alert: TidemarkArrivalDrops
+        expr: |-
+          hook:tidemark_arrival:ratio_rate30m < 0.5 * hook:tidemark_arrival:ratio_rate30m offset 1d
+          and sum by (namespace, job, hook) (increase(tidemark_hooks_inbox_due_total[30m])) > 100
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Devices store less than half the share of messages that they did a day ago.
+          runbook: docs/runbooks.md#tidemarkarrivaldrops

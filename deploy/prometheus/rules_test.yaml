@@ -474,3 +474,246 @@ tests:
       - expr: round(100 * job:tidemark_rpc_append_seconds:p99_5m)
         eval_time: 25m
         exp_samples: [{labels: '{job="tidemark"}', value: 99}]
+
+  - name: TidemarkServerDown fires
+    input_series:
+      - {series: 'up{job="gateway", instance="g1"}', values: '1 0x29'}
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g1"}', values: '0 stale'}
+      - {series: 'up{job="search", instance="s1"}', values: '1 0x29'}
+      - {series: 'tidemark_search_documents{job="search", instance="s1"}', values: '0 stale'}
+      - {series: 'up{job="hooks", instance="h1"}', values: '1 0x29'}
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h1", hook="backend"}', values: '0 stale'}
+    alert_rule_test:
+      - alertname: TidemarkServerDown
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: gateway, instance: g1, severity: warning}
+            exp_annotations:
+              summary: A gateway, search server or hook server does not answer.
+              runbook: docs/runbooks.md#tidemarkserverdown
+          - exp_labels: {job: search, instance: s1, severity: warning}
+            exp_annotations:
+              summary: A gateway, search server or hook server does not answer.
+              runbook: docs/runbooks.md#tidemarkserverdown
+          - exp_labels: {job: hooks, instance: h1, severity: warning}
+            exp_annotations:
+              summary: A gateway, search server or hook server does not answer.
+              runbook: docs/runbooks.md#tidemarkserverdown
+  - name: TidemarkServerDown is quiet
+    input_series:
+      - {series: 'up{job="gateway", instance="g1"}', values: '1x22 0x7'}
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g1"}', values: '0x22 stale'}
+      - {series: 'up{job="other", instance="x"}', values: '0x30'}
+    alert_rule_test: [{alertname: TidemarkServerDown, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkNoGateway fires
+    input_series:
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g1"}', values: '0 stale'}
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g2"}', values: '0x10 stale'}
+    alert_rule_test:
+      - alertname: TidemarkNoGateway
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: gateway, severity: critical}
+            exp_annotations:
+              summary: No gateway answers, so no device can connect.
+              runbook: docs/runbooks.md#tidemarknogateway
+  - name: TidemarkNoGateway is quiet
+    input_series:
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g1"}', values: '0 stale'}
+      - {series: 'tidemark_gateway_connections{job="gateway", instance="g2"}', values: '0x30'}
+    alert_rule_test: [{alertname: TidemarkNoGateway, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkGatewayDetached fires
+    input_series:
+      - {series: 'tidemark_gateway_attached{job="gateway", instance="g1"}', values: '1 0x29'}
+    alert_rule_test:
+      - alertname: TidemarkGatewayDetached
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: gateway, instance: g1, severity: warning}
+            exp_annotations:
+              summary: A gateway is not attached to the leader.
+              runbook: docs/runbooks.md#tidemarkgatewaydetached
+  - name: TidemarkGatewayDetached is quiet
+    input_series:
+      - {series: 'tidemark_gateway_attached{job="gateway", instance="g1"}', values: '1x22 0x7'}
+    alert_rule_test: [{alertname: TidemarkGatewayDetached, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkGatewayRefuses fires
+    input_series:
+      - {series: 'tidemark_gateway_refused_total{job="gateway", instance="g1", limit="connections"}', values: '0+60x30'}
+    alert_rule_test:
+      - alertname: TidemarkGatewayRefuses
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: gateway, instance: g1, limit: connections, severity: warning}
+            exp_annotations:
+              summary: A gateway refuses devices because it is at a limit.
+              runbook: docs/runbooks.md#tidemarkgatewayrefuses
+  - name: TidemarkGatewayRefuses is quiet
+    input_series:
+      - {series: 'tidemark_gateway_refused_total{job="gateway", instance="g1", limit="draining"}', values: '0+60x30'}
+      - {series: 'tidemark_gateway_refused_total{job="gateway", instance="g1", limit="rate"}', values: '0x18 600x11'}
+    alert_rule_test: [{alertname: TidemarkGatewayRefuses, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkBeforeAppendFails fires
+    input_series:
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g1", outcome="allowed"}'
+        values: '0+92x30'
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g1", outcome="failed"}'
+        values: '0+4x30'
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g2", outcome="unchecked"}'
+        values: '0+4x30'
+    alert_rule_test:
+      - alertname: TidemarkBeforeAppendFails
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: gateway, severity: critical}
+            exp_annotations:
+              summary: The backend that checks appends does not answer.
+              runbook: docs/runbooks.md#tidemarkbeforeappendfails
+  - name: TidemarkBeforeAppendFails is quiet
+    input_series:
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g1", outcome="allowed"}'
+        values: '0+48x30'
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g1", outcome="refused"}'
+        values: '0+50x30'
+      - series: 'tidemark_gateway_before_append_total{job="gateway", instance="g1", outcome="failed"}'
+        values: '0+2x30'
+    alert_rule_test: [{alertname: TidemarkBeforeAppendFails, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkHookStopped fires
+    input_series:
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h1", hook="backend"}', values: '1 stale'}
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h2", hook="backend"}', values: '0x30'}
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h3", hook="gone"}', values: '1 stale'}
+    alert_rule_test:
+      - alertname: TidemarkHookStopped
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: critical}
+            exp_annotations:
+              summary: No server works for a hook.
+              runbook: docs/runbooks.md#tidemarkhookstopped
+          - exp_labels: {job: hooks, hook: gone, severity: critical}
+            exp_annotations:
+              summary: No server works for a hook.
+              runbook: docs/runbooks.md#tidemarkhookstopped
+  - name: TidemarkHookStopped is quiet
+    input_series:
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h1", hook="backend"}', values: '1 stale'}
+      - {series: 'tidemark_hooks_active{job="hooks", instance="h2", hook="backend"}', values: '0 0 1x28'}
+    alert_rule_test: [{alertname: TidemarkHookStopped, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkHookFails fires
+    input_series:
+      - {series: 'tidemark_hooks_failing{job="hooks", instance="h1", hook="backend"}', values: '0 1x29'}
+      - {series: 'tidemark_hooks_failing{job="hooks", instance="h2", hook="backend"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: TidemarkHookFails
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: warning}
+            exp_annotations:
+              summary: A hook cannot deliver its events.
+              runbook: docs/runbooks.md#tidemarkhookfails
+  - name: TidemarkHookFails is quiet
+    input_series:
+      - {series: 'tidemark_hooks_failing{job="hooks", instance="h1", hook="backend"}', values: '0 1x20 0 1x8'}
+    alert_rule_test: [{alertname: TidemarkHookFails, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkHookLags fires
+    input_series:
+      - series: 'tidemark_hooks_lag_seconds{job="hooks", instance="h1", hook="backend", stream="changes"}'
+        values: '0x30'
+      - series: 'tidemark_hooks_lag_seconds{job="hooks", instance="h1", hook="backend", stream="undelivered"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: TidemarkHookLags
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: critical}
+            exp_annotations:
+              summary: A hook is more than five minutes behind.
+              runbook: docs/runbooks.md#tidemarkhooklags
+  - name: TidemarkHookLags is quiet
+    input_series:
+      - series: 'tidemark_hooks_lag_seconds{job="hooks", instance="h1", hook="backend", stream="changes"}'
+        values: '290x30'
+    alert_rule_test: [{alertname: TidemarkHookLags, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkHookRefused fires
+    input_series:
+      - {series: 'tidemark_hooks_refused_events{job="hooks", instance="h1", hook="backend"}', values: '0 2x29'}
+      - {series: 'tidemark_hooks_refused_events{job="hooks", instance="h2", hook="backend"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: TidemarkHookRefused
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: warning}
+            exp_annotations:
+              summary: The endpoint of a hook has refused events for good.
+              runbook: docs/runbooks.md#tidemarkhookrefused
+  - name: TidemarkHookRefused is quiet
+    input_series:
+      - {series: 'tidemark_hooks_refused_events{job="hooks", instance="h1", hook="backend"}', values: '2x20 0x9'}
+    alert_rule_test: [{alertname: TidemarkHookRefused, eval_time: 25m, exp_alerts: []}]
+
+  - name: TidemarkHookGap fires
+    input_series:
+      - {series: 'tidemark_hooks_gaps_total{job="hooks", instance="h1", hook="backend"}', values: '0x70 1x19'}
+      - {series: 'tidemark_hooks_gaps_total{job="hooks", instance="h2", hook="new"}', values: '_x70 1x19'}
+    alert_rule_test:
+      - alertname: TidemarkHookGap
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: critical}
+            exp_annotations:
+              summary: A hook has missed changes, and its backend must catch up by itself.
+              runbook: docs/runbooks.md#tidemarkhookgap
+          - exp_labels: {job: hooks, hook: new, severity: critical}
+            exp_annotations:
+              summary: A hook has missed changes, and its backend must catch up by itself.
+              runbook: docs/runbooks.md#tidemarkhookgap
+  - name: TidemarkHookGap is quiet
+    input_series:
+      - {series: 'tidemark_hooks_gaps_total{job="hooks", instance="h1", hook="backend"}', values: '0x10 1x79'}
+      - {series: 'tidemark_hooks_gaps_total{job="hooks", instance="h2", hook="backend"}', values: '_x70 0x19'}
+    alert_rule_test: [{alertname: TidemarkHookGap, eval_time: 80m, exp_alerts: []}]
+
+  - name: TidemarkArrivalDrops fires
+    input_series:
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h1", hook="backend"}', values: '0+100x1510'}
+      - series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h1", hook="backend"}'
+        values: '0+80x1440 115230+30x69'
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h2", hook="few"}', values: '0+1x1510'}
+      - series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h2", hook="few"}'
+        values: '0+1x1440 1440x69'
+    alert_rule_test:
+      - alertname: TidemarkArrivalDrops
+        eval_time: 1500m
+        exp_alerts:
+          - exp_labels: {job: hooks, hook: backend, severity: warning}
+            exp_annotations:
+              summary: Devices store less than half the share of messages that they did a day ago.
+              runbook: docs/runbooks.md#tidemarkarrivaldrops
+  - name: TidemarkArrivalDrops is quiet
+    input_series:
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h1", hook="backend"}', values: '0+100x1510'}
+      - series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h1", hook="backend"}'
+        values: '0+20x1440 28815+15x69'
+    alert_rule_test: [{alertname: TidemarkArrivalDrops, eval_time: 1500m, exp_alerts: []}]
+
+  - name: the arrival rate is that of all servers of a hook, and there is none while nothing is due
+    input_series:
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h1", hook="backend"}', values: '0+30x40'}
+      - {series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h1", hook="backend"}', values: '0+30x40'}
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h2", hook="backend"}', values: '0+90x40'}
+      - {series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h2", hook="backend"}', values: '0+60x40'}
+      - {series: 'tidemark_hooks_inbox_due_total{job="hooks", instance="h3", hook="idle"}', values: '0x40'}
+      - {series: 'tidemark_hooks_inbox_stored_total{job="hooks", instance="h3", hook="idle"}', values: '0x40'}
+    promql_expr_test:
+      - expr: round(100 * hook:tidemark_arrival:ratio_rate30m)
+        eval_time: 35m
+        exp_samples: [{labels: '{job="hooks", hook="backend"}', value: 75}]

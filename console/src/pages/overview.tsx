@@ -5,6 +5,7 @@ import type { Member, StatusResponse } from "../api.js";
 import { settings } from "../client.js";
 import { askNodes, bestStatus, historyMillis, spanOf, type Node, type Sample } from "../cluster.js";
 import { bytes, count, duration, plural, rounded } from "../format.js";
+import { listHooks } from "../hooks.js";
 import { liveMillis, useLoad } from "../load.js";
 import { increase, p99, sum, value, type Span } from "../metrics.js";
 import { href } from "../route.js";
@@ -133,12 +134,13 @@ function Members({ nodes }: { nodes: Node[] }) {
 export function Overview() {
   const audits = useVerb("audit");
   const trail = useLoad(async (signal) => (audits ? coverageOfTrail(signal) : {}), [], historyMillis).data;
+  const hooks = useLoad(listHooks, [], 5 * liveMillis).data?.hooks ?? [];
   return (
     <Show of={useLoad(sample, [], liveMillis)}>
       {(history) => {
         const { nodes } = history.at(-1)!;
         const coverage = coverageOf(nodes, trail);
-        const [status, alerts] = [bestStatus(nodes), firing(history, ageOf(coverage, nodes))];
+        const [status, alerts] = [bestStatus(nodes), firing(hooks, history, ageOf(coverage, nodes))];
         const restorePoint = <RestorePoint of={coverage} nodes={nodes} />;
         return (
           <>
