@@ -1,4 +1,4 @@
-# The Node.js SDK. sdk/sdk.mk includes this file, and defines SDK_BUILD. It needs Node.js 20.19 or later.
+# The Node.js SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Node.js 20.19 or later.
 
 NODE_SDK := $(CURDIR)/sdk/node
 NODE_TOOLS := sdk/node/node_modules/.installed
@@ -6,8 +6,8 @@ NODE_BUILT := sdk/node/dist/index.js
 
 .PHONY: test-node sdk-node-check sdk-node-package sdk-node-driver sdk-node-bug
 
-test-node: sdk-node-check ## check the Node.js SDK, and run its package against a cluster; needs Node
-	go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
+test-node: build sdk-node-check ## check the Node.js SDK, and run its package against a cluster; needs Node
+	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
 
 # A dependency of ESLint brings Go source, which ./... would take for a package of this module.
 $(NODE_TOOLS): sdk/node/package-lock.json

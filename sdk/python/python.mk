@@ -1,4 +1,4 @@
-# The Python SDK. sdk/sdk.mk includes this file, and defines SDK_BUILD. It needs Python 3.11 or later.
+# The Python SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Python 3.11 or later.
 
 PYTHON ?= python3
 PYTHON_SDK := $(CURDIR)/sdk/python
@@ -6,8 +6,8 @@ PYTHON_TOOLS := sdk/python/.venv/installed
 
 .PHONY: test-python fix-python sdk-python-check sdk-python-package sdk-python-driver sdk-python-bug
 
-test-python: sdk-python-check ## check the Python SDK, and run its package against a cluster; needs Python
-	go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
+test-python: build sdk-python-check ## check the Python SDK, and run its package against a cluster; needs Python
+	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
 
 fix-python: $(PYTHON_TOOLS) ## format the Python SDK, and generate its code from timeline.proto
 	cd sdk/python && scripts/generate.sh src && .venv/bin/ruff format --quiet

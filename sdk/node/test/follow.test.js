@@ -75,6 +75,13 @@ test("the feed resumes at the position of the last batch", async (t) => {
   assert.deepEqual(calls[1].request, pb.ChangesRequest.fromPartial({ position: Buffer.from("2"), prefix: "conv/" }));
 });
 
+test("bad arguments are refused, not retried", async (t) => {
+  const { client } = await start(t, []);
+  for (const stream of [client.follow(7), client.follow("a", { after: -1 }), client.changes({ prefix: 7 })]) {
+    await assert.rejects(stream.next(), tidemark.InvalidArgumentError);
+  }
+});
+
 for (const by of ["break", "signal", "close"]) {
   test(`the stream at the node ends by ${by}`, async (t) => {
     const caller = new AbortController();

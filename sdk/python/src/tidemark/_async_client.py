@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack
+from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, get_args
 
 from google.protobuf.message import Message
 
@@ -312,6 +312,8 @@ class AsyncClient:
         request = pb.SetParticipantsRequest(
             timeline=timeline, remove=names("remove", remove), expected_version=expected_version, message=message
         )
+        if role not in (None, *get_args(Role)):
+            raise invalid("role", f'must be "reader", "writer" or "moderator", not {role!r}')
         role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
         for user in names("add", add):
             join = (
