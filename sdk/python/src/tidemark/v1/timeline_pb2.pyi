@@ -1109,20 +1109,22 @@ class UpdateTimelineResponse(_message.Message):
     def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class ExplainRequest(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "max_items", "max_bytes", "without_content")
+    __slots__ = ("timeline", "seq_id", "message_id", "max_items", "max_bytes", "without_content", "without_replicas")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     MAX_ITEMS_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_REPLICAS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
     max_items: int
     max_bytes: int
     without_content: bool
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., max_items: _Optional[int] = ..., max_bytes: _Optional[int] = ..., without_content: _Optional[bool] = ...) -> None: ...
+    without_replicas: bool
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., max_items: _Optional[int] = ..., max_bytes: _Optional[int] = ..., without_content: _Optional[bool] = ..., without_replicas: _Optional[bool] = ...) -> None: ...
 
 class ExplainResponse(_message.Message):
     __slots__ = ("message", "log_index", "inbox_count", "inboxes", "cursor_count", "delivered_count", "read_count", "cursors", "replicas", "position", "applied_index", "truncated", "pushed_to")
