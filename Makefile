@@ -35,7 +35,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants bench-participants
+	fix-chart jepsen-participants bench-participants bench-hooks
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,7 +60,8 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 
 # Models and crash searches are left out: they run in one goroutine, and ten times slower with the detector.
 CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... ./housekeeping ./pebblestore/engine \
-	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load
+	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
+	./internal/hooks/... ./internal/node
 test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
 	$(TEST) -race -timeout 30m $(TESTFLAGS) $(CONCURRENT)
 
@@ -122,7 +123,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 ./cmd/age
-	$(MAKE) sim sim-bugs device-model device-bugs jepsen-bugs fuzz test-packages jepsen-soak
+	$(MAKE) sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -240,6 +241,10 @@ bench-participants: build ## measure 10 million participations, and joins beside
 	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench 'Participations|Churn' -benchtime 1x \
 		-timeout 4h ./cmd/tidemark/internal/bench -store $(abspath build/participations) $(BENCHFLAGS)
 
+bench-hooks: build ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
+	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench Hooks -benchtime 1x \
+		-timeout 1h ./cmd/tidemark/internal/bench $(BENCHFLAGS)
+
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
 
@@ -276,7 +281,7 @@ verify-tidy: ## fail if go mod tidy would change a module
 fix-tidy: ## run go mod tidy in all modules
 	@for module in $(MODULES); do go mod tidy -C $$module || exit 1; done
 
-TAGS := e2e,long
+TAGS := e2e,long,sdk
 verify-vet: ## run go vet, also on the build with planted bugs
 	go vet -tags $(TAGS) ./...
 	go vet -tags plantedbugs ./internal/planted
@@ -311,4 +316,4 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include internal/repo/compat/gates.mk
+include internal/repo/compat/gates.mk sdk/sdk.mk

@@ -1,6 +1,8 @@
 version: v2
 modules:
   - path: .
+    # The builds of the SDKs leave .proto files there.
+    excludes: [build, sdk]
 lint:
   use:
     - STANDARD

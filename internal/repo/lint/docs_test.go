@@ -265,7 +265,12 @@ func TestQuotedMessages(t *testing.T) {
 // Commands, flags and targets of make that a page names exist.
 func TestNamedCommandsExist(t *testing.T) {
 	t.Chdir(root)
-	code, makefile := sources(t), textOf(t, "Makefile")+textOf(t, "internal/repo/compat/gates.mk")
+	code, makefile := sources(t), textOf(t, "Makefile")
+	for _, path := range repositoryFiles(t) {
+		if filepath.Ext(path) == ".mk" {
+			makefile += textOf(t, path)
+		}
+	}
 	target := regexp.MustCompile("(?m)(?:^    |^|[`$] ?)make ([a-z][a-z0-9-]*)(?:`|$|  | [A-Z]+=)")
 	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
 	command := regexp.MustCompile("(?m)(?:^ +|[`$] ?)(?:bin/)?tidemark ([a-z]+)")
