@@ -480,6 +480,7 @@ export interface ExplainRequest {
   max_items: number;
   max_bytes: number;
   without_content: boolean;
+  without_replicas: boolean;
 }
 
 export interface ExplainResponse {
