@@ -95,7 +95,9 @@ func isHeading(f field, name string) bool {
 func (s *scanner) begin(o *Options) (header []string, err error) {
 	s.quote = '"'
 	s.end = '\n'
-	if i := bytes.IndexAny(s.window, "\r\n"); i >= 0 && bytes.IndexByte(s.window[i:min(i+3, len(s.window))], '\n') < 0 {
+	i := bytes.IndexAny(s.window, "\r\n")
+	s.bareEnd = i >= 0 && s.window[i] == '\n'
+	if i >= 0 && bytes.IndexByte(s.window[i:min(i+3, len(s.window))], '\n') < 0 {
 		s.end = '\r'
 	} else if i < 0 && !s.atEOF {
 		return nil, fmt.Errorf("line 1: is longer than %d bytes, and cannot hold a message", len(s.buffer))
@@ -153,6 +155,7 @@ func (s *scanner) findHeader(o *Options) (header []string) {
 		}
 	}
 	best.end = s.end
+	best.bareEnd = s.bareEnd
 	s.dialect = best
 	s.skip(size)
 	return header

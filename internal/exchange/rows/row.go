@@ -24,6 +24,8 @@ type dialect struct {
 	quotes, escapes answer
 	// end is the last byte of a line.
 	end byte
+	// bareEnd says that the first line has no carriage return before its line feed.
+	bareEnd bool
 	// padded says that the spaces around a field are no part of it, because the header has some.
 	padded bool
 }
@@ -117,8 +119,8 @@ func (d *dialect) endsField(b []byte, i int) bool {
 	if i == len(b) || b[i] == d.separator || b[i] == d.end {
 		return true
 	}
-	// Programs that convert line ends twice write two carriage returns.
-	return b[i] == '\r' &&
+	// MySQL does not escape a carriage return. Programs that convert line ends twice write two of them.
+	return b[i] == '\r' && (!d.bareEnd || d.escapes != yes) &&
 		(i+1 == len(b) || b[i+1] == '\n' || bytes.HasPrefix(b[i+1:], []byte("\r\n")))
 }
 

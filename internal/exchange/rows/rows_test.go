@@ -83,6 +83,7 @@ func TestCausesAreNamed(t *testing.T) {
 		header + "1,7,C:\\new,T\n":      `"C:\\new"`,
 
 		tabs + "1\t7\t" + strings.Repeat(`\\`, 8) + "\tT\n":          "1 files read as --quoting text",
+		"id\troom\tts\tsender\tbody\n1\t7\tT\t\\N\ta\\\\\r\n":        `"a\\\r"`,
 		header + "1,7," + strings.Repeat("x", 256<<10+1) + ",T\n":    "bad line 2: payload has 262145 bytes",
 		header + "1,7," + strings.Repeat("x", exchange.MaxLineBytes): "error: line 2: is longer than 4194304 bytes",
 	} {

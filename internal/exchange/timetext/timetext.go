@@ -66,7 +66,18 @@ var (
 // IsRounded reports whether the text is a number such as 1.23457E+17, which is what a spreadsheet leaves of a long one.
 func IsRounded(text string) bool { return len(text) > 4 && text[1] < '0' && rounded.MatchString(text) }
 
+// utcLayouts are the usual forms, by their ends. Package time reads them much faster than the expressions do.
+var utcLayouts = [][2]string{{"Z", "2006-01-02T15:04:05Z"}, {"+00", "2006-01-02 15:04:05+00"}}
+
 func (p Parser) parse(text string) (time.Time, error) {
+	for _, form := range utcLayouts {
+		// Package time would drop the digits after the nanoseconds.
+		if strings.HasSuffix(text, form[0]) && len(text) < len(form[1])+len(".123456789") {
+			if at, err := time.Parse(form[1], text); err == nil {
+				return at, nil
+			}
+		}
+	}
 	if parts := number.FindStringSubmatch(text); parts != nil {
 		return unixTime(parts[1], parts[2])
 	}

@@ -6,12 +6,13 @@ import (
 	"time"
 )
 
+const usual = "2024-03-05T10:15:30Z"
+
 func TestParse(t *testing.T) {
 	berlin, err := ParseZone("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
-	const usual = "2024-03-05T10:15:30Z"
 	for p, cases := range map[Parser]map[string]string{
 		{}: {
 			usual:                                     usual,
@@ -66,14 +67,20 @@ func TestParse(t *testing.T) {
 		{time.UTC, MonthFirst}: {"3/5/24 10:15:30": usual},
 	} {
 		for text, want := range cases {
-			at, err := p.Parse(text)
-			right := err == nil && at.Format(time.RFC3339Nano) == want
-			if !strings.HasPrefix(want, "20") {
-				right = err != nil && strings.Contains(err.Error(), want)
-			}
-			if !right {
-				t.Errorf("%q: got %v, %v; want %s", text, at, err, want)
-			}
+			check(t, p, text, want)
 		}
+	}
+}
+
+// check wants a time if want is one, and otherwise a part of the error.
+func check(t *testing.T, p Parser, text, want string) {
+	t.Helper()
+	at, err := p.Parse(text)
+	right := err == nil && at.Format(time.RFC3339Nano) == want
+	if !strings.HasPrefix(want, "20") {
+		right = err != nil && strings.Contains(err.Error(), want)
+	}
+	if !right {
+		t.Errorf("%q: got %v, %v; want %s", text, at, err, want)
 	}
 }
