@@ -167,14 +167,14 @@ func TestMovingInFromPostgres(t *testing.T) {
 }
 
 // BenchmarkMovingIn imports a table, and one with ten times its rows and rooms, each into a new node. It reports the
-// ratios of their times and of the command's peak memory.
+// ratios of the whole time, and of the command's CPU time and peak memory.
 func BenchmarkMovingIn(b *testing.B) {
-	rows := must(strconv.Atoi(cmp.Or(os.Getenv("TIDEMARK_ROWS"), "200000")))
+	rows := must(strconv.Atoi(cmp.Or(os.Getenv("TIDEMARK_ROWS"), "100000")))
 	for b.Loop() {
-		smallTime, smallMemory := moveIn(b, rows)
-		largeTime, largeMemory := moveIn(b, 10*rows)
-		b.ReportMetric(largeTime.Seconds()/smallTime.Seconds(), "time-ratio")
-		b.ReportMetric(float64(largeMemory)/float64(smallMemory), "memory-ratio")
+		small := moveIn(b, rows)
+		for what, cost := range moveIn(b, 10*rows) {
+			b.ReportMetric(cost/small[what], what+"-ratio")
+		}
 	}
 }
 
@@ -195,8 +195,8 @@ func writeTable(b *testing.B, rows int) string {
 	return file.Name()
 }
 
-// moveIn returns the time of an import, and its peak memory in KiB.
-func moveIn(b *testing.B, rows int) (time.Duration, int64) {
+// moveIn returns the costs of an import, in seconds and MiB.
+func moveIn(b *testing.B, rows int) map[string]float64 {
 	table := writeTable(b, rows)
 	cluster := must(localcluster.New(program, b.TempDir(), 1, 0))
 	defer func() {
@@ -215,7 +215,12 @@ func moveIn(b *testing.B, rows int) (time.Duration, int64) {
 	if err != nil || !strings.HasPrefix(string(out), fmt.Sprintf("imported %d messages, 0 of them", rows)) {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	memory := int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
-	b.Logf("%d rows: %v, %d MiB", rows, elapsed.Round(10*time.Millisecond), memory>>10)
-	return elapsed, memory
+	state := cmd.ProcessState
+	costs := map[string]float64{
+		"time":   elapsed.Seconds(),
+		"cpu":    (state.UserTime() + state.SystemTime()).Seconds(),
+		"memory": float64(state.SysUsage().(*syscall.Rusage).Maxrss) / 1024,
+	}
+	b.Logf("%d rows: %.1f s, %.1f s of CPU, %.0f MiB", rows, costs["time"], costs["cpu"], costs["memory"])
+	return costs
 }
