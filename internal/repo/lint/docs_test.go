@@ -271,6 +271,7 @@ func TestNamedCommandsExist(t *testing.T) {
 			makefile += textOf(t, path)
 		}
 	}
+	code += textOf(t, "examples/push/src/main.js") // docs/push.md has its flags
 	target := regexp.MustCompile("(?m)(?:^    |^|[`$] ?)make ([a-z][a-z0-9-]*)(?:`|$|  | [A-Z]+=)")
 	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
 	command := regexp.MustCompile("(?m)(?:^ +|[`$] ?)(?:bin/)?tidemark ([a-z]+)")

@@ -25,7 +25,7 @@ const (
 // lower them when you shorten something.
 const (
 	longTestFunctions = 18
-	longTestLines     = 1251
+	longTestLines     = 1245
 )
 
 // Functions, files and lines stay short.
