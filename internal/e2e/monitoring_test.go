@@ -7,7 +7,10 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -44,7 +47,7 @@ func TestMonitoringNamesRealMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	exported += string(ofSearch)
+	exported += string(ofSearch) + c.metricsOfGateway() + c.metricsOfHooks()
 	used := readRoot(t, "deploy/prometheus/rules.yaml") + readRoot(t, "deploy/grafana/dashboard.json") +
 		readRoot(t, "docs/runbooks.md")
 	names := regexp.MustCompile(`[^:\w]((?:tidemark|process|go)_\w+)`).FindAllStringSubmatch(used, -1)
@@ -63,6 +66,37 @@ func TestMonitoringNamesRealMetrics(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// metricsWith waits until an admin port exports a metric, and returns all that it exports.
+func (c *testCluster) metricsWith(admin, name string) (page string) {
+	eventually(c.t, patience, func() error {
+		_, body, err := localcluster.Get(c.t.Context(), http.DefaultClient, admin, "/metrics")
+		if page = string(body); !strings.Contains(page, "\n"+name) {
+			return fmt.Errorf("%s does not export %s (%v)", admin, name, err)
+		}
+		return nil
+	})
+	return page
+}
+
+// metricsOfGateway returns those of a gateway that has had a session.
+func (c *testCluster) metricsOfGateway() string {
+	g := c.startGateway()
+	must(c.credentials.HTTPClient(nil).Get("http://" + g.Listen + "/v1/events?timeline=conv/1")).Body.Close()
+	return c.metricsWith(g.AdminListen, "tidemark_gateway_closed_total")
+}
+
+func (c *testCluster) metricsOfHooks() string {
+	admin, secret := must(localcluster.FreeAddresses(1))[0], filepath.Join(c.t.TempDir(), "secret")
+	backend := httptest.NewServer(http.NotFoundHandler())
+	c.t.Cleanup(backend.Close)
+	writeFile(c.t, secret, []byte("whsec_"+strings.Repeat("A", 32)))
+	background(c.t, exec.Command(program, slices.Concat([]string{
+		"hooks", "serve", "--name", "backend", "--url", backend.URL, "--secret-file", secret,
+		"--hooks-admin-listen", admin, "--endpoints", strings.Join(c.Endpoints(), ","),
+	}, c.flags)...))
+	return c.metricsWith(admin, "tidemark_hooks_active")
 }
 
 func TestEveryAlertHasARunbookAndATest(t *testing.T) {
