@@ -35,7 +35,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants bench-participants bench-hooks
+	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -210,6 +210,10 @@ jepsen-soak: ## do an operator's chores for SOAK (45m) at half load: memory and 
 jepsen-participants: ## let users join and leave while they chat through gateways, under faults, for PARTY (10m)
 	go run ./jepsen/cmd/jepsen run --secure --gateways 3 --participants 12 --workload stream --rate 20 \
 		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(PARTY) --out build/jepsen/participants
+
+jepsen-hooks: ## post events to a failing receiver, under faults of nodes and hook servers, for DURATION
+	go run ./jepsen/cmd/jepsen run --secure --hooks 2 --workload stream --rate 10 \
+		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(DURATION) --out build/jepsen/hooks
 
 jepsen-bugs: ## run servers with planted bugs: the checkers find each of them
 	go run ./jepsen/cmd/jepsen bugs --out build/jepsen/bugs
