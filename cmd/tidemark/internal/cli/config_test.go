@@ -192,11 +192,12 @@ func TestByteSize(t *testing.T) {
 	}
 }
 
-// Names may contain commas. Only lists of addresses are split at them.
+// Names may contain commas. Only lists of addresses, choices and columns are split at them.
 func TestNamesAreNotDivided(t *testing.T) {
 	lists := map[string]bool{"endpoints": true, "initial-cluster": true, "join": true, "address": true,
 		"jwt-algorithms": true, "http": true, "http-origins": true, "origins": true, "search-url": true, "nodes": true,
-		"elsewhere": true, "oidc-scopes": true, "oidc-origins": true}
+		"elsewhere": true, "oidc-scopes": true, "oidc-origins": true,
+		"events": true, "columns": true, "map": true}
 	var check func(cmd *cobra.Command)
 	check = func(cmd *cobra.Command) {
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) {

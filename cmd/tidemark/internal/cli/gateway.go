@@ -90,8 +90,8 @@ func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
 		"most appends and edits of one user in a second; 0 for no limit")
 	flags.IntVar(&cfg.AppendBurst, "append-burst", cfg.AppendBurst,
 		"most appends and edits of one user at once, with --append-rate")
-	flags.StringSliceVar(&cfg.UncheckedUsers, "unchecked-users", nil,
-		"principals that are exempt from --before-append and --append-rate, `NAME`,…")
+	flags.StringArrayVar(&cfg.UncheckedUsers, "unchecked-user", nil,
+		"`principal` that is exempt from --before-append and --append-rate; repeat it for more")
 }
 
 const adminListenUsage = "`HOST:PORT` at which the gateway serves health checks, metrics and drain"
