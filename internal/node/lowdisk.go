@@ -127,7 +127,9 @@ func (n *Node) makeRoom(ctx context.Context, p *Parts) {
 			return
 		case <-tick.C:
 		}
-		if !n.short.Load() {
+		// Freeing space begins with a flush, which a disk without any would answer by ending the process. watchDisk
+		// deletes the ballast or steps aside first.
+		if !n.short.Load() || n.disk.lacks(n.disk.least()) {
 			continue
 		}
 		if p.Raft.IsLeader() && n.fullCluster() == nil {
