@@ -69,7 +69,7 @@ var floors = []floor{
 		{"tidemark/rpc", "what nodes say to each other is in raftnode/peer"},
 		{pebblePath, "a Raft node does not know how state is stored"},
 	}},
-	{"tidemark/rpc/service", []ban{
+	{"tidemark/rpc/service/...", []ban{
 		{"tidemark/raftnode", "the door's logic knows the node by its interface Node, so the simulation and every door can run it"},
 		{"tidemark/rpc/tidemarkv1", "words in, words out: a door translates its protocol"},
 		{raftPath, "the door's logic knows the node by its interface Node"},
@@ -110,7 +110,7 @@ var direct = []floor{
 	{"tidemark/search", []ban{
 		{"tidemark/internal/auth/access", "a search server interprets no grant; ask the nodes with the caller's token"},
 	}},
-	{"tidemark/rpc/service", []ban{
+	{"tidemark/rpc/service/...", []ban{
 		{"tidemark/pebblestore", "the service reads through its own interface Store"},
 		{protobufPath, "words in, words out: a door translates its protocol"},
 		{pebblePath, "the service reads through its own interface Store"},
