@@ -35,7 +35,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks
+	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -123,7 +123,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 ./cmd/age
-	$(MAKE) sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages jepsen-soak
+	$(MAKE) sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -141,6 +141,11 @@ fuzz: ## run each fuzz test for 20 seconds
 
 test-chat: build ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
 	TIDEMARK_CHAT=$(abspath $(CHAT)) $(E2E) -v -timeout 15m -run 'TestChat$$' ./internal/e2e
+
+POSTGRES ?= $(lastword $(wildcard /usr/lib/postgresql/*/bin))
+test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its programs, TIDEMARK_CHAT=a larger chat
+	test -x "$(POSTGRES)/initdb"
+	TIDEMARK_POSTGRES=$(POSTGRES) $(E2E) -v -run 'TestMovingInFromPostgres$$' ./internal/e2e
 
 test-search: build ## index DATA=file.jsonl.gz (default: the sample) while the leader and the search server are killed, and check the index
 	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) $(E2E) -v -timeout 20m -run TestSearchFailover ./internal/e2e
@@ -248,6 +253,9 @@ bench-participants: build ## measure 10 million participations, and joins beside
 bench-hooks: build ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
 	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench Hooks -benchtime 1x \
 		-timeout 1h ./cmd/tidemark/internal/bench $(BENCHFLAGS)
+
+bench-import: build ## import a table, and one ten times as large; TIDEMARK_ROWS=100000
+	$(E2E) -run '^$$' -bench MovingIn -benchtime 1x ./internal/e2e
 
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
