@@ -32,7 +32,7 @@ async function subscribeAtService(context, { subscription }) {
   }, subscription);
 }
 
-/** Closes the chat's page. The result hands notices to its service worker, and lists what that shows. */
+/** Closes the chat's page. `deliver` hands a notice to its service worker, and returns what that shows then. */
 async function leave(page) {
   const context = page.context();
   const blank = await context.newPage();
@@ -42,12 +42,17 @@ async function leave(page) {
   await devtools.send("ServiceWorker.enable");
   const target = { origin: cluster.url, registrationId: await registered };
   await page.close();
-  return {
-    blank,
-    deliver: (notice) => devtools.send("ServiceWorker.deliverPushMessage", { ...target, data: JSON.stringify(notice) }),
-    shown: () => context.serviceWorkers()[0].evaluate(async () =>
-      (await self.registration.getNotifications()).map(({ title, body }) => `${title}: ${body}`)),
-  };
+  const [worker] = context.serviceWorkers();
+  // It does not poll: Chromium's getNotifications may discard a notification that is about to be shown.
+  async function deliver(notice) {
+    await worker.evaluate('self.handled = new Promise((done) => addEventListener("push", () => done(shown))), 0');
+    await devtools.send("ServiceWorker.deliverPushMessage", { ...target, data: JSON.stringify(notice) });
+    return worker.evaluate(async () => {
+      await self.handled;
+      return (await self.registration.getNotifications()).map(({ title, body }) => `${title}: ${body}`);
+    });
+  }
+  return { blank, deliver };
 }
 
 test("a refused message and a refused edit show the backend's reason", async (t) => {
@@ -86,21 +91,19 @@ test("a message to a user with no open page reaches the push service, and readin
   await cy.send("while the page is open");
   await cy.shows(".state", "Delivered");
 
-  const { blank, deliver, shown } = await leave(page);
+  const { blank, deliver } = await leave(page);
   await cy.send("<b>wrong</b> chat 🙈");
   await eventually(notices, ["<b>wrong</b> chat 🙈"]);
-  await deliver(pushes()[0].notice);
-  await eventually(shown, ["cy: <b>wrong</b> chat 🙈"]);
+  assert.deepEqual(await deliver(pushes()[0].notice), ["cy: <b>wrong</b> chat 🙈"]);
   await cy.act("<b>wrong</b> chat 🙈", "Recall");
   await eventually(notices, ["<b>wrong</b> chat 🙈", "withdrawn"]);
-  await deliver(pushes()[1].notice);
-  await eventually(shown, ["Tidemark chat: 1 unread message"]);
+  assert.deepEqual(await deliver(pushes()[1].notice), ["Tidemark chat: 1 unread message"]);
   await cy.send("lunch?");
   await eventually(notices, ["<b>wrong</b> chat 🙈", "withdrawn", "lunch?"]);
   const { notice } = pushes()[2];
   assert.deepEqual([notice.unread, notice.badge], [2, pushes()[1].notice.badge + 1]); // the sample groups count
-  await deliver(notice);
-  await eventually(shown, ["cy: lunch?"]);
+  assert.deepEqual(await deliver(notice), ["cy: lunch?"]);
+  assert.deepEqual(await deliver(pushes()[0].notice), ["cy: lunch?"]); // an older one comes late
 
   // This is the address that a click on the notification opens.
   const { device, conversation } = notice;
@@ -108,8 +111,7 @@ test("a message to a user with no open page reaches the push service, and readin
   const again = new Pane(blank, 0);
   await again.has("while the page is open", "Message removed", "lunch?");
   await eventually(() => notices().slice(3), ["withdrawn"]);
-  await deliver(pushes()[3].notice);
-  await eventually(shown, []);
+  assert.deepEqual(await deliver(pushes()[3].notice), []);
 
   await again.button("Sign out and wipe this device").click();
   await blank.getByLabel("Name").waitFor();
