@@ -92,12 +92,14 @@ clean: ## remove build results, and the data of make run
 CHAT_NPM := npm --prefix examples/chat run --silent
 BUNDLE_CONSOLE := $(TOOL) esbuild console/src/main.tsx --bundle --minify --line-limit=120 --format=esm --target=es2022 \
 	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
-test-web: build sdk/typescript/node_modules examples/chat/node_modules console/node_modules ## test the TypeScript device layer, and the chat and the console in a browser; needs Node and Chromium
+test-web: build sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
 	$(CHAT_NPM) check
 	@$(CHAT_NPM) bundle | cmp -s - examples/chat/page/chat.js || { echo "the chat's bundle is stale; run make fix-chat"; exit 1; }
 	$(CHAT_NPM) test
+	npm --prefix examples/push run --silent check
+	npm --prefix examples/push run --silent test
 	npm --prefix console run --silent check
 	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
 	npm --prefix console run --silent test

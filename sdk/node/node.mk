@@ -9,10 +9,8 @@ NODE_BUILT := sdk/node/dist/index.js
 test-node: build sdk-node-check ## check the Node.js SDK, and run its package against a cluster; needs Node
 	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
 
-# A dependency of ESLint brings Go source, which ./... would take for a package of this module.
 $(NODE_TOOLS): sdk/node/package-lock.json
 	cd sdk/node && npm ci --no-audit --no-fund --ignore-scripts --loglevel error
-	rm -rf sdk/node/node_modules/flatted/golang
 	touch $@
 
 # This generates the protocol's code, which is not committed, and checks the types.

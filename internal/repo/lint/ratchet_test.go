@@ -36,7 +36,8 @@ func TestSourceStaysShort(t *testing.T) {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (path == "build" || path != "." && strings.HasPrefix(entry.Name(), ".")):
+		case entry.IsDir() && (path == "build" || path != "." && strings.HasPrefix(entry.Name(), ".")),
+			entry.Name() == "node_modules":
 			return filepath.SkipDir
 		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, ".pb.go"):
 			return nil
