@@ -51,7 +51,7 @@ type fixture struct {
 }
 
 func fixtureArchive(t *testing.T, release Commit, logStore string) string {
-	return inTree(t, "internal", "compat", "testdata", release.Short(), logStore+".tar.gz")
+	return inTree(t, "internal", "repo", "compat", "testdata", release.Short(), logStore+".tar.gz")
 }
 
 func openFixture(t *testing.T, release Commit, logStore string) *fixture {

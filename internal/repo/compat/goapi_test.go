@@ -29,10 +29,10 @@ func TestGoAPI(t *testing.T) {
 	for _, module := range modules {
 		found = append(found, tool.compareModule(Baseline(), module)...)
 	}
-	found = slices.DeleteFunc(found, func(d string) bool { return onlyMoved(d, moves) })
 	for _, m := range moves {
-		found = append(found, tool.compareMoved(m)...)
+		found = append(found, tool.compareMoved(m, moves)...)
 	}
+	found = slices.DeleteFunc(found, func(d string) bool { return onlyMoved(d, moves) })
 	wantExactly(t, Baseline(), found, accepted, "go-accepted.txt")
 
 	for _, release := range Releases[:len(Releases)-1] {
@@ -101,6 +101,11 @@ type move struct {
 	types    []string
 }
 
+// whole reports whether an internal package has moved, and not some types out of a package.
+func (m move) whole() bool {
+	return strings.HasPrefix(m.from, "tidemark/internal/") && path.Base(m.from) == path.Base(m.to)
+}
+
 func readMoves(t *testing.T) (moves []move) {
 	for _, line := range entries(t, "go-moved.txt") {
 		words := strings.Fields(line)
@@ -110,11 +115,11 @@ func readMoves(t *testing.T) (moves []move) {
 }
 
 // compareMoved compares the definitions of moved types, which compareModule does not.
-func (a apidiff) compareMoved(m move) (found []string) {
+func (a apidiff) compareMoved(m move, all []move) (found []string) {
 	a.t.Helper()
 	about := regexp.MustCompile(`^(\(\*)?(` + strings.Join(m.types, "|") + `)\b`)
 	for _, difference := range a.compare(Baseline(), ".", m.from, m.to, "-allow-internal") {
-		if about.MatchString(difference) {
+		if about.MatchString(difference) && !becameNeighbour(difference, m, all) {
 			found = append(found, m.from+"."+difference)
 		}
 	}
@@ -123,10 +128,25 @@ func (a apidiff) compareMoved(m move) (found []string) {
 
 var changedType = regexp.MustCompile(`^\S+: changed from (.+) to (.+)$`)
 
+// becameNeighbour reports whether the only difference is that a type is now in the same package as the one that uses
+// it. apidiff names it without a package then.
+func becameNeighbour(difference string, m move, all []move) bool {
+	types := changedType.FindStringSubmatch(difference)
+	return types != nil && slices.ContainsFunc(all, func(other move) bool {
+		return other.whole() && other.to == m.to && types[1] == other.from+"."+types[2]
+	})
+}
+
 // onlyMoved reports whether two types differ in nothing but the packages of moved types.
 func onlyMoved(difference string, moves []move) bool {
 	mentions := false
 	for _, m := range moves {
+		if m.whole() {
+			name, change, _ := strings.Cut(difference, ": ")
+			mentions = mentions || strings.Contains(change, m.from+".")
+			difference = name + ": " + strings.ReplaceAll(change, m.from+".", m.to+".")
+			continue
+		}
 		packages := regexp.QuoteMeta(m.from+".") + "|" + regexp.QuoteMeta(m.to+".")
 		moved := regexp.MustCompile(`(` + packages + `|\b)(` + strings.Join(m.types, "|") + `)\b`)
 		name, change, _ := strings.Cut(difference, ": ")
@@ -159,8 +179,8 @@ func acceptedDifferences(t *testing.T) (accepted []string) {
 		switch {
 		case strings.TrimSpace(reason) == "":
 			t.Errorf("testdata/go-accepted.txt gives no reason for %q", line)
-		case !rose(difference) && !addedMethod.MatchString(difference):
-			t.Errorf("testdata/go-accepted.txt: %q is neither a number that rose nor an added method", difference)
+		case !rose(difference) && !addedMethod.MatchString(difference) && !removedExperiment.MatchString(difference):
+			t.Errorf("testdata/go-accepted.txt: %q is of no kind that can be accepted", difference)
 		default:
 			accepted = append(accepted, difference)
 		}
@@ -169,6 +189,8 @@ func acceptedDifferences(t *testing.T) (accepted []string) {
 }
 
 var (
+	// These are main packages, which nobody can import.
+	removedExperiment = regexp.MustCompile(`^package tidemark/bench/cmd/\w+: removed$`)
 	// An addition is incompatible only if it is a method of an interface.
 	addedMethod  = regexp.MustCompile(`^\S+\.\w+\.\w+: added$`)
 	changedValue = regexp.MustCompile(`^\S+\.(?:Max\w+|\w*Level|\w*Version): value changed from (\d+) to (\d+)$`)
