@@ -51,7 +51,8 @@ func TestFatalEntries(t *testing.T) {
 			"index 9, term 4, command 2 of 2: data has a newer format: append has the unknown field 15 of wire type 0;"},
 		{"damaged command",
 			commandsOf(9, 4, good, raw("0a05")), tidemark.ErrCorrupt,
-			"index 9, term 4, command 2 of 2: data is corrupt: command cannot be decoded: a field is cut off or has an invalid number or length;"},
+			"index 9, term 4, command 2 of 2: data is corrupt: command cannot be decoded: " +
+				"a field is cut off or has an invalid number or length;"},
 		{"term goes back",
 			commandsOf(9, 1, good), tidemark.ErrCorrupt,
 			"index 9, term 1: data is corrupt: its term is less than 2, that of the entry 8 before it;"},
