@@ -71,6 +71,9 @@ var (
 	ErrAccessRecordNotFound = errors.New("no such grant, role assignment or key")
 	// ErrKeyExists is returned when another API key has the name or the hash.
 	ErrKeyExists = errors.New("key exists already")
+	// ErrArchiveDamaged is returned when an object of the archive is lost, or differs from what was
+	// written. The node's own data is intact.
+	ErrArchiveDamaged = errors.New("object of the archive is lost or damaged")
 )
 
 // Temporary: nothing was changed, and the same call may succeed later or on another node.
@@ -93,6 +96,9 @@ var (
 	// ErrCredentialsEnded is returned when the credentials of a call or stream expired or were
 	// revoked after it began. Another one, with current credentials, may succeed.
 	ErrCredentialsEnded = errors.New("credentials are no longer valid")
+	// ErrArchiveUnavailable is returned when a call needs archived messages, and the object store is
+	// down, slow, or refuses the node's credentials.
+	ErrArchiveUnavailable = errors.New("archive is unavailable")
 )
 
 // ErrOutcomeUnknown is returned when a write may or may not take effect, now or later. A retry with

@@ -7,9 +7,9 @@ import (
 // Policy says which messages may be trimmed from the timelines whose ids start with Prefix. A
 // message may be trimmed if every given condition allows it; a policy without a condition trims
 // nothing. Conditions count messages, not entries: see docs/concepts.md. Other entries between
-// two messages are trimmed together with the older message. A policy can also remove cursors and
-// compact revision entries. If several policies match a timeline, only the one with the longest
-// prefix applies.
+// two messages are trimmed together with the older message. A policy can also remove cursors,
+// compact revision entries, and move old entries to the archive. If several policies match a
+// timeline, only the one with the longest prefix applies.
 type Policy struct {
 	// Prefix matches every timeline but the audit trail if it is empty.
 	Prefix string
@@ -32,7 +32,14 @@ type Policy struct {
 	// CompactRevisionsAfter compacts superseded revision entries once they are this old. 0 compacts
 	// none.
 	CompactRevisionsAfter time.Duration
+	// ArchiveAfter moves entries to the archive once they are this old. 0 moves none.
+	ArchiveAfter time.Duration
+	// KeepHot is how many of the newest messages stay out of the archive; 0 is DefaultKeepHot.
+	KeepHot uint64
 }
+
+// DefaultKeepHot is about what a device shows when it opens a conversation.
+const DefaultKeepHot = 20
 
 // CursorLifeInterval is the least time between two updates of a cursor's time by a reader that only
 // repeats what it acknowledged before. It keeps such acknowledgements from writing every time.
@@ -45,7 +52,7 @@ func (p *Policy) Trims() bool {
 
 // Empty reports whether the policy has no effect.
 func (p *Policy) Empty() bool {
-	return !p.Trims() && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0
+	return !p.Trims() && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0 && p.ArchiveAfter == 0
 }
 
 // Validate returns an *InvalidError that names the API field unless the policy is valid.
@@ -62,10 +69,14 @@ func (p *Policy) Validate() error {
 		{"max_age", p.MaxAge},
 		{"cursor_max_idle", p.CursorMaxIdle},
 		{"compact_revisions_after", p.CompactRevisionsAfter},
+		{"archive_after", p.ArchiveAfter},
 	} {
 		if given.duration < 0 || given.duration%time.Millisecond != 0 {
 			return Invalid(given.field, "must be whole milliseconds, and not negative; it is %v", given.duration)
 		}
+	}
+	if p.KeepHot > 0 && p.ArchiveAfter == 0 {
+		return Invalid("keep_hot", "needs archive_after")
 	}
 	if len(p.AckedBy) > MaxPolicyReaders {
 		return Invalid("acked_by", "has %d readers; limit is %d readers", len(p.AckedBy), MaxPolicyReaders)
