@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"google.golang.org/grpc/codes"
 
@@ -26,6 +27,8 @@ type Changes struct {
 	// batches is closed at the end of the feed. err is set before that.
 	batches chan ChangeBatch
 	err     error
+	// stalled is why the feed stands still, while a node cannot reach the archive.
+	stalled atomic.Pointer[failure]
 
 	options changesOptions
 	// position is that after the last batch in batches, or where the feed starts; zero if that is
@@ -136,11 +139,13 @@ func (c *Client) Changes(opts ...ChangesOption) (*Changes, error) {
 }
 
 // Next waits for the next batch. While the client can reach no node, it waits until ctx ends; the
-// feed stays open then, and Next can be called again.
+// feed stays open then, and Next can be called again. It also waits while the next change needs the
+// archive and that is unavailable; the error of ctx then comes with [tidemark.ErrArchiveUnavailable].
 //
 // Any other error ends the feed. It wraps [ErrClosed] after Close, [tidemark.ErrChangesTrimmed] if
 // the cluster no longer retains the next change, [tidemark.ErrHistoryChanged] if the position is of
 // another history, [tidemark.ErrUpgradeIncomplete] if the cluster does not keep a change feed yet,
+// [tidemark.ErrArchiveDamaged] if the message of the next change is in a lost or damaged object,
 // and [tidemark.ErrNewerFormat] for a kind of change that this version of the SDK does not know.
 func (f *Changes) Next(ctx context.Context) (ChangeBatch, error) {
 	select {
@@ -150,6 +155,9 @@ func (f *Changes) Next(ctx context.Context) (ChangeBatch, error) {
 		}
 		return batch, nil
 	case <-ctx.Done():
+		if stalled := f.stalled.Load(); stalled != nil {
+			return ChangeBatch{}, fmt.Errorf("Changes: %w; last attempt: %w", ctx.Err(), stalled.err)
+		}
 		return ChangeBatch{}, ctx.Err()
 	}
 }
@@ -176,6 +184,11 @@ func (f *Changes) run() {
 
 // refused ends the feed after a failure that every node would repeat.
 func (f *Changes) refused(_ *endpoint, failed *failure) bool {
+	if errors.Is(failed.err, tidemark.ErrArchiveUnavailable) {
+		f.stalled.Store(failed)
+	} else {
+		f.stalled.Store(nil)
+	}
 	if failed.verdict != final || failed.code == codes.Unimplemented {
 		return false
 	}
@@ -239,6 +252,7 @@ func (f *Changes) take(node *endpoint, response *changesReply) *failure {
 		return unfit(node, fmt.Errorf("%w: %s after %s", errChangesOrder, batch.Position, last))
 	}
 	if batch.Position != f.position || batch.CaughtUp {
+		f.stalled.Store(nil)
 		select {
 		case f.batches <- batch:
 		case <-f.ctx.Done():

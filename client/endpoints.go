@@ -269,7 +269,7 @@ func (e *endpoints) succeeded(node *endpoint) {
 // have given.
 func (e *endpoints) failed(node *endpoint, f *failure) {
 	if f.verdict == final || errors.Is(f.err, tidemark.ErrOverloaded) ||
-		errors.Is(f.err, tidemark.ErrCredentialsEnded) {
+		errors.Is(f.err, tidemark.ErrCredentialsEnded) || f.isOfArchive() {
 		return
 	}
 	e.mu.Lock()

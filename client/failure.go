@@ -58,6 +58,7 @@ var reasons = map[string]struct {
 	"PERMISSION_DENIED":   {tidemark.ErrPermissionDenied, final},
 	"LAST_ADMIN":          {tidemark.ErrLastAdmin, final},
 	"KEY_EXISTS":          {tidemark.ErrKeyExists, final},
+	"ARCHIVE_DAMAGED":     {tidemark.ErrArchiveDamaged, final},
 
 	"ACCESS_RECORD_NOT_FOUND": {tidemark.ErrAccessRecordNotFound, final},
 
@@ -78,6 +79,8 @@ var reasons = map[string]struct {
 	"DISK_FULL":         {tidemark.ErrDiskFull, notApplied},
 	"OUTCOME_UNKNOWN":   {tidemark.ErrOutcomeUnknown, unknown},
 	"INTERNAL":          {nil, unknown},
+
+	"ARCHIVE_UNAVAILABLE": {tidemark.ErrArchiveUnavailable, notApplied},
 }
 
 // failure is a failed attempt and what follows from it.
@@ -93,6 +96,13 @@ type failure struct {
 	retryAfter time.Duration
 	// leaderID and leader are the id and the client address of the leader, if the node named one.
 	leaderID, leader string
+	// timeline is the timeline that the error is about, if the node named one.
+	timeline tidemark.TimelineID
+}
+
+// isOfArchive reports whether the cause is the object store, which all nodes share.
+func (f *failure) isOfArchive() bool {
+	return errors.Is(f.err, tidemark.ErrArchiveUnavailable) || errors.Is(f.err, tidemark.ErrArchiveDamaged)
 }
 
 // statusError is a gRPC status from a node. It wraps the error of package tidemark that the status
@@ -150,6 +160,7 @@ func understand(endpoint string, err error) *failure {
 	}
 	metadata := info.GetMetadata()
 	f.leaderID, f.leader = metadata["leader_id"], metadata["leader_address"]
+	f.timeline = tidemark.TimelineID(metadata["timeline"])
 	verdict, meaning := meaningOf(st.Code(), info.GetReason(), st.Message(), metadata)
 	if violation != nil && meaning == tidemark.ErrInvalid {
 		meaning = &tidemark.InvalidError{Field: violation.GetField(), Rule: violation.GetDescription()}

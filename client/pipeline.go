@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,8 @@ import (
 //
 // So no stream carries an append before an older one of the same timeline that has no outcome yet.
 // A node applies a stream in order, and recognizes a message from an earlier stream by its id. The
-// timeline therefore has the messages in the order of submission.
+// timeline therefore has the messages in the order of submission. A stream skips all appends of a
+// held timeline, and they return to the tail together; see hold.
 //
 // An append leaves the queue when it has an outcome or when its caller gives up. In the second case
 // it is not sent again, because later appends must not wait for one that nobody waits for. The
@@ -51,6 +53,8 @@ type pipeline struct {
 	allowance int
 	// last is why the last stream failed, or nil if it ended as intended.
 	last *failure
+	// held has the timelines whose appends are not sent for now, and why.
+	held map[tidemark.TimelineID]*failure
 }
 
 func newPipeline(c *Client) *pipeline {
@@ -59,6 +63,7 @@ func newPipeline(c *Client) *pipeline {
 		wake:      make(chan struct{}, 1),
 		ended:     make(chan struct{}),
 		allowance: c.options.inFlightMessages,
+		held:      make(map[tidemark.TimelineID]*failure),
 	}
 }
 
@@ -142,6 +147,11 @@ func (p *pipeline) weight(pending *Pending) int {
 func (p *pipeline) enqueue(pending *Pending) {
 	p.messages++
 	p.bytes += p.weight(pending)
+	p.link(pending)
+}
+
+// link makes the append the tail of the queue. The caller holds mu.
+func (p *pipeline) link(pending *Pending) {
 	pending.prev = p.tail
 	if p.tail != nil {
 		p.tail.next = pending
@@ -172,6 +182,14 @@ func (p *pipeline) settle(pending *Pending, err error) bool {
 	}
 	pending.ended = true
 	pending.err = err
+	p.unlink(pending)
+	p.messages--
+	p.bytes -= p.weight(pending)
+	return true
+}
+
+// unlink takes the append out of the queue. The caller holds mu.
+func (p *pipeline) unlink(pending *Pending) {
 	if p.unsent == pending {
 		p.unsent = pending.next
 	}
@@ -186,9 +204,6 @@ func (p *pipeline) settle(pending *Pending, err error) bool {
 		p.tail = pending.prev
 	}
 	pending.prev, pending.next = nil, nil
-	p.messages--
-	p.bytes -= p.weight(pending)
-	return true
 }
 
 // announce wakes everyone who waits for the outcome. The caller must not hold mu.
@@ -202,7 +217,7 @@ func (pending *Pending) announce() {
 // abandon ends an append whose caller gives up because of cause.
 func (p *pipeline) abandon(pending *Pending, cause error) {
 	p.mu.Lock()
-	settled := p.settle(pending, pending.givenUp(cause, p.last))
+	settled := p.settle(pending, pending.givenUp(cause, cmp.Or(p.held[pending.draft.Timeline], p.last)))
 	p.admit()
 	if settled && p.closing && p.head == nil {
 		p.signal()
@@ -291,7 +306,7 @@ func (p *pipeline) run() {
 			p.failAll(func(pending *Pending) error { return pending.refused(f) })
 			continue
 		}
-		if errors.Is(f.err, errSuperseded) {
+		if errors.Is(f.err, errSuperseded) || p.hold(f) {
 			continue
 		}
 		if errors.Is(f.err, tidemark.ErrOverloaded) {

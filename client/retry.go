@@ -80,7 +80,7 @@ func do[T any](
 			return result, err
 		}
 		asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
-		if !overloaded && call.node == nil && c.nodes.hasOther(node) {
+		if !overloaded && !r.awaitsArchive() && call.node == nil && c.nodes.hasOther(node) {
 			// The pause is for this node. Another one may answer at once.
 			asked = 0
 		}
@@ -137,6 +137,9 @@ type retrier struct {
 	corrupt map[*endpoint]bool
 }
 
+// awaitsArchive reports whether the last node that answered could not reach the archive, which all nodes share.
+func (r *retrier) awaitsArchive() bool { return errors.Is(r.last, tidemark.ErrArchiveUnavailable) }
+
 func (r *retrier) choose() *endpoint {
 	switch {
 	case r.call.node != nil:
@@ -186,6 +189,11 @@ func once[T any](
 	timeout := attemptCtx.Err() != nil || f.code == codes.DeadlineExceeded
 	if timeout {
 		r.timeouts++
+		// The node probably waits for the archive again.
+		if r.awaitsArchive() && f.verdict == unknown {
+			f.err = r.last
+			return result, f
+		}
 	}
 	// Neither a short deadline nor a caller that gives up is the fault of the node.
 	if !givenUp(ctx) && r.call.node == nil && !r.call.blameless && (!timeout || time.Since(begin) >= minBlame) {

@@ -191,6 +191,10 @@ func (s *stream) take(batch *batchToSend) bool {
 	}
 	for size := 0; p.unsent != nil && s.owed.count < p.allowance && len(batch.commands) < frameAppends; {
 		pending := p.unsent
+		if p.isHeld(pending) {
+			p.unsent = pending.next
+			continue
+		}
 		if size += len(pending.command); size > frameBytes && len(batch.commands) > 0 {
 			break
 		}
@@ -389,7 +393,7 @@ type watched struct {
 	answered int
 	// idle counts consecutive checks without an answer while the node owed some.
 	idle int
-	// oldest is the first append in the queue, and looks is for how many checks it has been.
+	// oldest is the first append in the queue that is not held, and looks is for how many checks it has been.
 	oldest *Pending
 	looks  int
 }
@@ -407,7 +411,7 @@ func (s *stream) look(w *watched) (progress bool, err error) {
 	default:
 		w.idle++
 	}
-	if oldest := s.p.head; oldest != nil && oldest == w.oldest && oldest != s.p.unsent {
+	if oldest := s.p.oldest(); oldest != nil && oldest == w.oldest && oldest != s.p.unsent {
 		w.looks++
 	} else {
 		w.oldest, w.looks = oldest, 0
