@@ -42,6 +42,14 @@ type reason struct {
 var reasons = []reason{
 	{err: tidemark.ErrOutcomeUnknown, name: "OUTCOME_UNKNOWN", code: codes.Unavailable, opaque: true},
 
+	// These explain whatever else they wrap, such as a timeout or a bad checksum. Damage is not DATA_LOSS: clients
+	// that do not know the reason would retry that, and avoid the node.
+	{err: tidemark.ErrArchiveDamaged, name: "ARCHIVE_DAMAGED", code: codes.FailedPrecondition},
+	{
+		err: tidemark.ErrArchiveUnavailable, name: "ARCHIVE_UNAVAILABLE", code: codes.Unavailable,
+		retryAfter: time.Second,
+	},
+
 	{err: tidemark.ErrInvalid, name: "INVALID_ARGUMENT", code: codes.InvalidArgument},
 	{err: tidemark.ErrMessageIDConflict, name: "MESSAGE_ID_CONFLICT", code: codes.AlreadyExists},
 	{err: tidemark.ErrSequenceConflict, name: "SEQUENCE_CONFLICT", code: codes.Aborted},

@@ -154,6 +154,28 @@ func TestUnknownOutcomeWins(t *testing.T) {
 	}
 }
 
+// The archive's errors keep their reason, text and timeline, whatever cause they wrap.
+func TestArchiveErrorsExplainTheirCause(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		err, cause error
+		code       codes.Code
+		reason     string
+	}{
+		{tidemark.ErrArchiveDamaged, tidemark.ErrCorrupt, codes.FailedPrecondition, "ARCHIVE_DAMAGED"},
+		{tidemark.ErrArchiveDamaged, tidemark.ErrInvalid, codes.FailedPrecondition, "ARCHIVE_DAMAGED"},
+		{tidemark.ErrArchiveUnavailable, context.DeadlineExceeded, codes.Unavailable, "ARCHIVE_UNAVAILABLE"},
+	} {
+		told := toStatus(&tidemark.TimelineError{
+			Timeline: "conv/1", Err: fmt.Errorf("%w: messages 1 to 9: %w", test.err, test.cause),
+		})
+		info, _ := wantReason(t, told.Err(), test.code, test.reason)
+		if info.Metadata["timeline"] != "conv/1" || !strings.Contains(told.Message(), "messages 1 to 9") {
+			t.Errorf("a client is told %q with %v", told.Message(), info.Metadata)
+		}
+	}
+}
+
 func TestErrorDetails(t *testing.T) {
 	t.Parallel()
 	info, details := wantReason(t, toStatus(fmt.Errorf("x: %w", tidemark.Invalid("payload", "has %d bytes", 9))).Err(),

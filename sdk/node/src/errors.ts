@@ -48,6 +48,16 @@ export class DiskFullError extends UnavailableError {
   override reason = "DISK_FULL";
 }
 
+/** The call needs archived messages, and the node cannot reach the object store. */
+export class ArchiveUnavailableError extends UnavailableError {
+  override reason = "ARCHIVE_UNAVAILABLE";
+}
+
+/** The call needs archived messages whose object is lost or damaged. They are not trimmed. */
+export class ArchiveDamagedError extends TidemarkError {
+  override reason = "ARCHIVE_DAMAGED";
+}
+
 /** The time ran out, and no node gave another reason. */
 export class DeadlineExceededError extends UnavailableError {
   override reason = "DEADLINE_EXCEEDED";

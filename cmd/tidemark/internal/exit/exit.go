@@ -60,6 +60,8 @@ func Status(err error) int {
 		return Usage
 	case errors.Is(err, tidemark.ErrOutcomeUnknown):
 		return Unknown
+	case isOfArchive(err):
+		return Failed
 	case errors.Is(err, tidemark.ErrDiskFull), errors.Is(err, syscall.ENOSPC):
 		return DiskFull
 	case standstill || errors.Is(err, raftnode.ErrRestart):
@@ -69,6 +71,11 @@ func Status(err error) int {
 		return Broken
 	}
 	return Failed
+}
+
+// isOfArchive reports whether the object store is the cause. What else the error wraps is then not about a node.
+func isOfArchive(err error) bool {
+	return isAny(err, tidemark.ErrArchiveUnavailable, tidemark.ErrArchiveDamaged)
 }
 
 func isAny(err error, targets ...error) bool {
@@ -90,6 +97,12 @@ var nextSteps = []struct {
 	{tidemark.ErrOutcomeUnknown,
 		"The write may or may not have been done. It is safe to repeat an append with the same --message-id: " +
 			"it is never done twice. After another command, look at its effect before you repeat it."},
+	{tidemark.ErrArchiveDamaged,
+		"Do not rebuild a node: its data is intact. `tidemark archive verify` lists the objects that are lost or " +
+			"damaged. Put them back from a copy of the bucket, then run the command again."},
+	{tidemark.ErrArchiveUnavailable,
+		"Check the object store and the nodes' credentials for it; see `tidemark archive status` and the nodes' " +
+			"logs. Then run the command again."},
 	{raftnode.ErrRestart, "Start the node again; nothing is wrong with its data."},
 	{raftnode.ErrRestoring, "Run `tidemark restore` again; it starts over."},
 	{backup.ErrDamaged, "Use another copy of the file, or the backups before it."},
@@ -142,7 +155,8 @@ func NextStep(err error) string {
 		return "Start the node again. " +
 			"Send the file standstill.txt in its data directory to the developers: it has the stacks."
 	}
-	if next := connectionStep(err.Error()); next != "" && !errors.Is(err, tidemark.ErrOutcomeUnknown) {
+	explained := errors.Is(err, tidemark.ErrOutcomeUnknown) || isOfArchive(err)
+	if next := connectionStep(err.Error()); next != "" && !explained {
 		return next
 	}
 	for _, step := range nextSteps {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -35,6 +36,17 @@ func TestStatus(t *testing.T) {
 	} {
 		if got := Status(test.err); got != test.want {
 			t.Errorf("Status(%v) = %d, want %d", test.err, got, test.want)
+		}
+	}
+}
+
+func TestTheArchiveIsNotTakenForANode(t *testing.T) {
+	for want, err := range map[string]error{
+		"archive verify": fmt.Errorf("%w: %w", tidemark.ErrArchiveDamaged, tidemark.ErrCorrupt),
+		"archive status": fmt.Errorf("%w: %w: tls: bad", context.DeadlineExceeded, tidemark.ErrArchiveUnavailable),
+	} {
+		if Status(err) != Failed || !strings.Contains(NextStep(err), want) {
+			t.Errorf("%v has the status %d and the next step %q", err, Status(err), NextStep(err))
 		}
 	}
 }

@@ -9,6 +9,8 @@ from ._session import Consistency
 from ._stream import AsyncStream
 from ._webhook import WebhookVerifier
 from .errors import (
+    ArchiveDamagedError,
+    ArchiveUnavailableError,
     ChangesTrimmedError,
     ClosedError,
     DeadlineExceededError,
@@ -39,6 +41,8 @@ __all__ = [
     "After",
     "AppendOptions",
     "Appended",
+    "ArchiveDamagedError",
+    "ArchiveUnavailableError",
     "AsyncClient",
     "AsyncStream",
     "CallOptions",

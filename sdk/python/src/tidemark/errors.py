@@ -54,6 +54,18 @@ class DiskFullError(UnavailableError):
     reason = "DISK_FULL"
 
 
+class ArchiveUnavailableError(UnavailableError):
+    """The call needs archived messages, and the node cannot reach the object store."""
+
+    reason = "ARCHIVE_UNAVAILABLE"
+
+
+class ArchiveDamagedError(TidemarkError):
+    """The call needs archived messages whose object is lost or damaged. They are not trimmed."""
+
+    reason = "ARCHIVE_DAMAGED"
+
+
 class DeadlineExceededError(UnavailableError):
     """The time ran out, and no node gave another reason."""
 
