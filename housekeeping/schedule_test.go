@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -79,8 +80,15 @@ func appendTo(timeline string, id any, fanOut ...tidemark.TimelineID) []byte {
 type unscheduled struct{ Store }
 
 // A keeper with a schedule leaves the same state after each round as one that looks at every timeline.
+//
+// It needs a bubble, where work takes no time. A keeper that has worked for workBeforeRest applies its trims at once,
+// and an inbox that it looks at afterwards has fewer messages, so the two would come to different ends.
 func TestScheduleMissesNothing(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testScheduleMissesNothing)
+}
+
+func testScheduleMissesNothing(t *testing.T) {
 	policies := []tidemark.Policy{
 		{Prefix: "age/", MaxAge: 5 * time.Hour, KeepAtLeast: 2},
 		{Prefix: "age/1", MaxAge: 9 * time.Hour, AckedByAll: true, CursorMaxIdle: 3 * time.Hour},
