@@ -132,16 +132,16 @@ func (d *delivery) leave(v *version) {
 
 // written counts the messages of a frame that was written. Only a live one has a latency.
 func (v *version) written(f *frame) {
-	messages := f.content.GetMessages().GetMessages()
-	if len(messages) == 0 {
+	p := f.page
+	if p == nil {
 		return
 	}
 	at := stagePushed
-	if messages[0].GetTimeline() == broadcastTimeline {
+	if p.timeline == broadcastTimeline {
 		at = stageBroadcast
 	}
-	if v.messages[at].Add(float64(len(messages))); f.live {
-		v.seconds[at].Observe(secondsSince(f.appended))
+	if v.messages[at].Add(float64(p.last - p.first + 1)); p.live {
+		v.seconds[at].Observe(secondsSince(p.appended))
 	}
 }
 
@@ -162,18 +162,17 @@ type confirmation struct {
 }
 
 func (p *progress) queued(f *frame) {
-	messages := f.content.GetMessages().GetMessages()
-	if len(messages) == 0 {
+	if f.page == nil {
 		return
 	}
-	first := tidemark.SeqID(messages[0].GetSeqId())
+	first := f.page.first
 	if first != p.last+1 {
 		p.after = first - 1
 	}
-	p.last = first + tidemark.SeqID(len(messages)-1)
+	p.last = f.page.last
 	for _, c := range [...]*confirmation{&p.delivered, &p.read} {
 		if c.sample == 0 {
-			c.sample, c.appended = first, f.appended
+			c.sample, c.appended = first, f.page.appended
 		}
 	}
 }

@@ -229,7 +229,11 @@ func (c *stream) after(timeline string, seq uint64, digest []byte) []byte {
 }
 
 func (c *stream) add(f *frame) error {
-	switch content := f.content.GetContent().(type) {
+	decoded, err := f.decoded()
+	if err != nil {
+		return err
+	}
+	switch content := decoded.GetContent().(type) {
 	case *pb.GatewayFrame_Messages:
 		parts, err := f.encoded(asEvents)
 		for i, data := range parts {

@@ -7,8 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/client"
-	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -16,15 +14,12 @@ import (
 // frame is something to send. Many sessions may share one: each encoding is made once, by the first that needs it.
 // It must not be changed.
 type frame struct {
-	// content is nil for a control frame of a WebSocket, whose encodings are given.
+	// A frame of messages has a page in place of content. A control frame of a WebSocket has neither, and its
+	// encodings are given.
 	content *pb.GatewayFrame
+	page    *page
 	// size is about the memory that the frame holds.
 	size int
-	// appended is the server time of the first message. live says that it is no backlog.
-	appended tidemark.Time
-	live     bool
-	// oldest is the lowest SeqId whose content the frame may show, or 0 if it has no messages.
-	oldest tidemark.SeqID
 
 	encodings [encodings]struct {
 		once  sync.Once
@@ -59,9 +54,10 @@ func newFrame(content *pb.GatewayFrame) *frame {
 
 // followed returns the timeline whose subscription the frame belongs to, or "". The end of one does not count.
 func (f *frame) followed() string {
+	if f.page != nil {
+		return string(f.page.timeline)
+	}
 	switch content := f.content.GetContent().(type) {
-	case *pb.GatewayFrame_Messages:
-		return content.Messages.GetMessages()[0].GetTimeline()
 	case *pb.GatewayFrame_Signal:
 		return content.Signal.GetTimelines()[0]
 	case *pb.GatewayFrame_CaughtUp:
@@ -106,22 +102,55 @@ func (f *frame) encoded(as encoding) ([][]byte, error) {
 	return e.parts, e.err
 }
 
-func (f *frame) encode(as encoding) (parts [][]byte, err error) {
-	if as == asEvents {
-		for _, message := range f.content.GetMessages().GetMessages() {
-			data, err := web.ToJSON(message)
-			if err != nil {
-				return nil, err
-			}
-			parts = append(parts, data)
+// decoded returns the content of any frame.
+func (f *frame) decoded() (*pb.GatewayFrame, error) {
+	if f.page != nil {
+		return f.page.decoded()
+	}
+	return f.content, nil
+}
+
+// payload returns the frame as JSON, or else as protobuf.
+func (f *frame) payload(text bool) ([]byte, error) {
+	if f.page != nil && !text {
+		return f.page.protobuf, nil
+	}
+	content, err := f.decoded()
+	switch {
+	case err != nil:
+		return nil, err
+	case text:
+		return web.ToJSON(content)
+	}
+	return proto.Marshal(content)
+}
+
+func (f *frame) events() (parts [][]byte, err error) {
+	content, err := f.decoded()
+	if err != nil {
+		return nil, err
+	}
+	for _, message := range content.GetMessages().GetMessages() {
+		data, err := web.ToJSON(message)
+		if err != nil {
+			return nil, err
 		}
-		return parts, nil
+		parts = append(parts, data)
 	}
-	code, marshal := ws.OpBinary, proto.Marshal
-	if as.isText() {
-		code, marshal = ws.OpText, web.ToJSON
+	return parts, nil
+}
+
+func (f *frame) encode(as encoding) ([][]byte, error) {
+	code := ws.OpBinary
+	switch {
+	case as == asEvents:
+		return f.events()
+	case as == asProtobuf && f.page != nil:
+		return [][]byte{f.page.compiled}, nil
+	case as.isText():
+		code = ws.OpText
 	}
-	payload, err := marshal(f.content)
+	payload, err := f.payload(as.isText())
 	if err != nil {
 		return nil, err
 	}
@@ -131,18 +160,6 @@ func (f *frame) encode(as encoding) (parts [][]byte, err error) {
 	deflated := ws.NewFrame(code, true, deflate(payload))
 	deflated.Header.Rsv = ws.Rsv(true, false, false)
 	return compile(deflated)
-}
-
-// messagesFrame returns messages as the API has them. previous is the digest before them, or zero if it is not known.
-func messagesFrame(messages []client.Message, previous tidemark.Digest) (*frame, error) {
-	page, err := relay.Messages(messages, previous)
-	if err != nil {
-		return nil, err
-	}
-	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
-	f.appended = tidemark.Time(messages[0].ServerTime.UnixNano())
-	f.oldest = oldestShown(messages)
-	return f, nil
 }
 
 // signalFrame names only one of the signal's timelines: the others are not for its devices to know.

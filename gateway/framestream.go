@@ -140,7 +140,7 @@ func (c *frameStream) write(frames []*frame) (int, error) {
 		return 0, errStreamEnds
 	}
 	for _, f := range frames {
-		if f.content.GetContent() == nil {
+		if f.page == nil && f.content.GetContent() == nil {
 			c.out.Heartbeat()
 			continue
 		}

@@ -104,7 +104,11 @@ func testFrameStreamHasTheLimitsOfASocket(t *testing.T) {
 	w.append(tidemark.TimelineID(last), 1, 1)
 	// While the presence of so many waits for the device, it is told only the head.
 	f := d.until(func(f *pb.GatewayFrame) bool { return f.GetMessages() != nil || f.GetHead() != nil })
-	if got := newFrame(f).followed(); got != last {
+	got := f.GetHead().GetTimeline()
+	if messages := f.GetMessages().GetMessages(); len(messages) > 0 {
+		got = messages[0].GetTimeline()
+	}
+	if got != last {
 		t.Errorf("got news of %s, want some of %s", got, last)
 	}
 	w.awaitDevices("alice", 1)

@@ -241,16 +241,15 @@ func (s *shard) dispatch(event *client.TailEvent) {
 	case f == nil: // it has ended, and the event was on its way
 		return
 	case len(event.Messages) > 0:
-		var news *frame
-		if news, err = messagesFrame(event.Messages, f.at.digest); err == nil {
-			news.live = f.live
+		var shown excerpt
+		if shown, err = f.excerpt(event.Messages); err == nil {
 			f.trimmed = false
 			last := &event.Messages[len(event.Messages)-1]
-			s.publish(f, news, place{last.SeqID, last.Digest})
+			s.publish(f, shown.frame(), &shown, place{last.SeqID, last.Digest})
 		}
 	case event.Trimmed != 0:
 		f.trimmed = true
-		s.publish(f, trimmedFrame(id, event.Trimmed), place{seq: event.Trimmed - 1})
+		s.publish(f, trimmedFrame(id, event.Trimmed), &excerpt{}, place{seq: event.Trimmed - 1})
 	case event.CaughtUp && !f.live:
 		f.live, f.at.seq = true, event.Last
 		f.members[0].session.caughtUp(f.members[0], event.Last)
@@ -268,11 +267,11 @@ func (s *shard) dispatch(event *client.TailEvent) {
 	}
 }
 
-// publish offers a frame to the members of a feed, and moves the feed past it.
-func (s *shard) publish(f *feed, news *frame, after place) {
+// publish offers a frame to the members of a feed, and moves the feed past it. shown has the frame's messages.
+func (s *shard) publish(f *feed, news *frame, shown *excerpt, after place) {
 	if !f.live {
 		// A device that catches up sets the pace. The cluster is asked again when it has read what it has.
-		if sub := f.members[0]; !sub.offerBacklog(news) {
+		if sub := f.members[0]; !sub.offerBacklog(news, shown) {
 			sub.from, sub.newest = f.at, false
 			s.detach(sub)
 		}
@@ -280,11 +279,11 @@ func (s *shard) publish(f *feed, news *frame, after place) {
 		return
 	}
 	for _, sub := range f.members {
-		if !news.showsBefore(sub.first) {
+		if !shown.showsBefore(sub.first) {
 			sub.session.offerLive(sub, news, after.seq)
 			continue
 		}
-		for _, own := range news.narrowed(sub.first) {
+		for _, own := range shown.narrowed(sub.first) {
 			sub.session.offerLive(sub, own, after.seq)
 		}
 	}
@@ -298,11 +297,11 @@ func (s *shard) publish(f *feed, news *frame, after place) {
 
 // offerBacklog is session.offerBacklog for what the user may see of a frame. If a device does not take all of that,
 // it may get the news of a trim twice.
-func (sub *subscription) offerBacklog(news *frame) bool {
-	if !news.showsBefore(sub.first) {
+func (sub *subscription) offerBacklog(news *frame, shown *excerpt) bool {
+	if !shown.showsBefore(sub.first) {
 		return sub.session.offerBacklog(sub, news)
 	}
-	for _, own := range news.narrowed(sub.first) {
+	for _, own := range shown.narrowed(sub.first) {
 		if !sub.session.offerBacklog(sub, own) {
 			return false
 		}

@@ -18,7 +18,7 @@ type notebook struct {
 
 func (n *notebook) write(frames []*frame) (int, error) {
 	for _, f := range frames {
-		for _, m := range f.content.GetMessages().GetMessages() {
+		for _, m := range must(f.decoded()).GetMessages().GetMessages() {
 			n.seqs = append(n.seqs, m.GetSeqId())
 		}
 	}

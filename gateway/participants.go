@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tidemark"
 	"tidemark/client"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // The hub follows each timeline with the gateway's own rights, and shares what it gets. This file keeps from a
@@ -98,32 +96,31 @@ func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
 	}
 }
 
-// narrowed returns the frames that a participant gets for a frame of messages. To the participant the timeline is
-// trimmed before first, as it is in the answers of a node.
-func (f *frame) narrowed(first tidemark.SeqID) (frames []*frame) {
-	page := proto.CloneOf(f.content.GetMessages())
-	id := tidemark.TimelineID(page.GetMessages()[0].GetTimeline())
-	for len(page.Messages) > 0 && tidemark.SeqID(page.Messages[0].GetSeqId()) < first {
-		page.PreviousDigest = page.Messages[0].GetDigest()
-		page.Messages = page.Messages[1:]
-		frames = []*frame{trimmedFrame(id, first)}
+// narrowed returns the frames that a participant gets for the messages. To the participant the timeline is trimmed
+// before first, as it is in the answers of a node.
+func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
+	own := *e
+	for len(own.messages) > 0 && own.messages[0].SeqID < first {
+		own.previous = own.messages[0].Digest
+		own.messages = own.messages[1:]
+		frames = []*frame{trimmedFrame(e.timeline, first)}
 	}
-	if len(page.Messages) == 0 {
+	if len(own.messages) == 0 {
 		return frames
 	}
-	for _, m := range page.Messages {
-		if r := m.GetRevises(); m.GetSource() == nil && r.GetSeqId() != 0 && tidemark.SeqID(r.GetSeqId()) < first {
+	own.messages = slices.Clone(own.messages)
+	for i := range own.messages {
+		m := &own.messages[i]
+		if m.Source == nil && m.Revises != nil && m.Revises.SeqID != 0 && m.Revises.SeqID < first {
 			m.Type = ""
 			m.Payload = nil
 			m.Attributes = nil
-			r.Gone = true
-			r.Superseded = false
+			m.Revises = new(*m.Revises) // the other members get the original
+			m.Revises.Gone = true
+			m.Revises.Superseded = false
 		}
 	}
-	own := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Messages{Messages: page}})
-	own.appended = f.appended
-	own.live = f.live
-	return append(frames, own)
+	return append(frames, own.frame())
 }
 
 // oldestShown returns the lowest SeqId whose content messages may show.
@@ -139,8 +136,8 @@ func oldestShown(messages []client.Message) tidemark.SeqID {
 	return oldest
 }
 
-// showsBefore reports whether the frame has something of a message before a SeqId.
-func (f *frame) showsBefore(first tidemark.SeqID) bool { return f.oldest != 0 && f.oldest < first }
+// showsBefore reports whether the excerpt has something of a message before a SeqId.
+func (e *excerpt) showsBefore(first tidemark.SeqID) bool { return e.oldest != 0 && e.oldest < first }
 
 // may is cluster.may for what the gateway goes on serving. It serves no participant whose removal it would miss.
 func (g *Gateway) may(

@@ -226,7 +226,7 @@ func (s *session) messageLimit() int {
 // readMessage returns the next message, and answers the control frames on the way. It takes
 // memory as bytes arrive, not as they are announced.
 func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
-	var message bytes.Buffer
+	var message []byte
 	state, deflated := ws.StateServerSide, false
 	for range maxFragments {
 		header, compressed, err := c.readHeader(state)
@@ -235,18 +235,18 @@ func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
 		case err != nil:
 		case header.OpCode.IsControl():
 			err = c.control(s, header)
-		case header.Length > int64(limit-message.Len()):
+		case header.Length > int64(limit-len(message)):
 			err = tooBig(limit)
 		default:
-			before := message.Len()
-			_, err = io.CopyN(&message, c, header.Length)
-			ws.Cipher(message.Bytes()[before:], header.Mask, 0)
+			before := len(message)
+			message, err = c.readMore(message, int(header.Length))
+			ws.Cipher(message[before:], header.Mask, 0)
 			text = text || header.OpCode == ws.OpText
 			if header.Fin && deflated && err == nil {
-				inflated, err := inflate(message.Bytes(), limit)
+				inflated, err := inflate(message, limit)
 				return text, inflated, err
 			} else if header.Fin {
-				return text, message.Bytes(), err
+				return text, message, err
 			}
 			state = state.Set(ws.StateFragmented)
 		}
@@ -256,6 +256,17 @@ func (c *socket) readMessage(s *session) (text bool, _ []byte, _ error) {
 	}
 	return false, nil, violation{ws.StatusPolicyViolation,
 		tidemark.Invalid("frame", "must come within %d fragments and control frames", maxFragments)}
+}
+
+// readMore appends n bytes to a message, in steps that at most double it.
+func (c *socket) readMore(message []byte, n int) (_ []byte, err error) {
+	const firstStep = 512
+	for end := len(message) + n; len(message) < end && err == nil; {
+		from := len(message)
+		message = append(message, make([]byte, min(end-from, max(from, firstStep)))...)
+		_, err = io.ReadFull(c, message[from:])
+	}
+	return message, err
 }
 
 func (c *socket) readHeader(state ws.State) (header ws.Header, compressed bool, err error) {
