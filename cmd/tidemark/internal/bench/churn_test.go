@@ -87,7 +87,13 @@ func (c *churn) round(changing bool) float64 {
 		return err
 	})
 	if changing {
-		run(churnChanges, c.change)
+		run(churnChanges, func(ctx context.Context, caller int) error {
+			// Both loads keep the same beat, so each change would begin in the very moment of an append.
+			if err := load.SleepUntil(ctx, time.Now().Add(rand.N(time.Second/churnChanges))); err != nil {
+				return err
+			}
+			return c.change(ctx, caller)
+		})
 	}
 	c.check(loads.Wait())
 	var arrivals []Arrival
