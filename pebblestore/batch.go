@@ -20,7 +20,7 @@ import (
 // except the names that Timelines returns.
 //
 // A batch ends by Commit or Discard; until then no other one may begin. The first error of a write is
-// returned by Commit.
+// returned by Commit. A read that needs the content of a run returns a *query.ArchivedError, and the batch goes on.
 type Batch struct {
 	stage
 
@@ -33,6 +33,8 @@ type Batch struct {
 	nextNumber uint64
 	// cursorFound says whether the cursor that was looked for last exists.
 	cursorFound bool
+	// now is the time of the garbage that the batch makes.
+	now tidemark.Time
 }
 
 // stage is the lower half of a batch: the records and heads that wait for the commit, and the memory that the next
@@ -193,20 +195,19 @@ func (b *Batch) Message(number uint64, seq tidemark.SeqID) (tidemark.Message, er
 
 // Digest returns the digest of an entry that the timeline has.
 func (b *Batch) Digest(number uint64, seq tidemark.SeqID) (tidemark.Digest, error) {
-	record, err := b.record(number, seq)
-	if err != nil {
-		return tidemark.Digest{}, err
+	if b.err != nil {
+		return tidemark.Digest{}, b.err
 	}
-	return messageDigest(b.view.key, record)
+	return b.view.digestOf(number, seq)
 }
 
-// ServerTime returns the server time of an entry that the timeline has.
+// ServerTime returns the server time of an entry that the timeline has. Of an archived one it returns that of the
+// last entry of its run.
 func (b *Batch) ServerTime(number uint64, seq tidemark.SeqID) (tidemark.Time, error) {
-	record, err := b.record(number, seq)
-	if err != nil {
-		return 0, err
+	if b.err != nil {
+		return 0, b.err
 	}
-	return messageServerTime(b.view.key, record)
+	return b.view.timeOf(number, seq, atLatest)
 }
 
 // IsReference reports whether a message of the timeline is an entry of an inbox, whose content belongs

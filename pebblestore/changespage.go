@@ -30,7 +30,7 @@ func (s *Store) Changes(q query.ChangesQuery) (query.ChangesPage, error) {
 }
 
 // Feed is Changes, and also says which messages were imported.
-func (s *Store) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
+func (s sight) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	v, err := s.view()
 	if err != nil {
 		return page, err
@@ -47,7 +47,7 @@ func (s *Store) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	}
 	switch {
 	case page.Next.Feed != f.id:
-		return page, &tidemark.HistoryError{Present: s.Applied().History}
+		return page, &tidemark.HistoryError{Present: s.store.Applied().History}
 	case page.Next.Index < f.first:
 		return page, &tidemark.ChangesTrimmedError{First: tidemark.ChangePosition{Feed: f.id, Index: f.first}}
 	case page.Next.Index > page.Applied:
@@ -57,11 +57,13 @@ func (s *Store) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	if err != nil {
 		return page, err
 	}
-	r := changeReader{view: v, query: &q, page: &page, timelines: map[uint64]changedTimeline{}, ids: &s.feedIDs}
+	r := changeReader{view: v, query: &q, page: &page, timelines: map[uint64]changedTimeline{}, ids: &s.store.feedIDs}
 	for i := range listed.runs {
 		run := &listed.runs[i]
 		if full, err := r.read(run); err != nil || full {
-			page.More = true
+			if page.More = true; len(page.Changes) > 0 && v.shortens(err) {
+				return page, nil
+			}
 			return page, err
 		}
 		page.Next = run.behind

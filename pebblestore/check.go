@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
 
@@ -42,6 +43,7 @@ type CheckReport struct {
 //     reference refers to a message;
 //   - each message with a sender has its entry in the index of senders, which counts the
 //     messages of each user without a gap, and has no others;
+//   - a run continues the chain in place of its entries, and its object is not garbage; objects are not read;
 //   - the summary of a head agrees with these two indexes;
 //   - each message that was revised has its revision entry, which says what it has become;
 //     delivery lists name references to their message, the index of redactions counts
@@ -85,6 +87,9 @@ type checker struct {
 	summary summary
 	// participants counts those of all timelines so far.
 	participants uint64
+	// archived counts the entries in the runs of the timeline, and archive has the sums of all timelines so far.
+	archived uint64
+	archive  query.ArchiveState
 }
 
 func (c *checker) run(s *Store) (err error) {
@@ -113,7 +118,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations,
+		c.checkAccess, c.checkParticipations, c.checkGarbage,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -158,7 +163,8 @@ func (c *checker) checkSingles() (err error) {
 // table.
 func (c *checker) checkStrays(table byte) error {
 	switch {
-	case table >= tableEnd, table == tableLevel, table == tableFeed, table == tableSettled, table <= tableNextNumber:
+	case table >= tableEnd, table == tableLevel, table == tableFeed, table == tableSettled, table == tableArchive,
+		table <= tableNextNumber:
 	default:
 		return nil
 	}

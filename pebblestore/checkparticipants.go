@@ -25,6 +25,7 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 		}
 		if p.First > h.First {
 			switch previous, err := c.look.digestBefore(h, p.First); {
+			case isArchived(err):
 			case err != nil:
 				return err
 			case previous != p.previous:

@@ -15,11 +15,11 @@ func (c *checker) checkRevision(h *tidemark.Head, m *tidemark.Message) error {
 		return nil
 	}
 	key := appendMessageKey(nil, h.Number, at)
-	record, found, err := c.look.find(key)
+	record, err := c.look.recordOf(h.Number, at)
 	if err != nil {
 		return err
 	}
-	if !found {
+	if record == nil {
 		return damaged(key, "message %d says that its revision %d is there", m.SeqID, m.Revision.Number)
 	}
 	entry, err := decodeMessage(h.Timeline, key, record)
@@ -67,11 +67,14 @@ func (c *checker) checkDeliveries(h *tidemark.Head) error {
 			return err
 		}
 		source, err := c.look.message(h.Timeline, h.Number, seq)
-		if err != nil {
+		if isArchived(err) && source.SeqID == 0 {
+			return damaged(key, "its message is archived")
+		}
+		if unlessArchived(err) != nil {
 			return err
 		}
 		for _, delivery := range list {
-			if err := c.checkDelivery(key, delivery, h.Number, &source); err != nil {
+			if err := c.checkDelivery(key, delivery, h.Number, &source); unlessArchived(err) != nil {
 				return err
 			}
 		}
@@ -183,7 +186,7 @@ func (c *checker) checkMarks(h *tidemark.Head, table byte) error {
 		if user == everyone {
 			want[string(value)]++
 		}
-		if err := c.checkMark(h, key, user, tidemark.SeqID(at), value); err != nil {
+		if err := c.checkMark(h, key, user, tidemark.SeqID(at), value); unlessArchived(err) != nil {
 			return err
 		}
 	}
@@ -212,12 +215,9 @@ func (c *checker) checkMark(h *tidemark.Head, key []byte, user string, seq tidem
 		return damaged(key, "there is no such message")
 	}
 	at := appendMessageKey(nil, h.Number, seq)
-	record, found, err := c.look.find(at)
+	record, err := c.look.record(h.Number, seq)
 	if err != nil {
 		return err
-	}
-	if !found {
-		return damaged(at, "record is missing")
 	}
 	stored, r, err := decodeRecord(h.Timeline, at, record)
 	if err != nil {

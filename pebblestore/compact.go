@@ -35,6 +35,16 @@ func compactedEntry(record []byte, before uint64) []byte {
 
 // recordOf returns the record of an entry, or nil if there is none, and leaves its key in v.key.
 func (v *rows) recordOf(number uint64, seq tidemark.SeqID) ([]byte, error) {
+	if !v.isOpen(number, seq) {
+		if record, err := v.storedRecord(number, seq); record != nil || err != nil {
+			return record, err
+		}
+	}
+	return v.archivedRecord(number, seq)
+}
+
+// storedRecord is recordOf without the runs.
+func (v *rows) storedRecord(number uint64, seq tidemark.SeqID) ([]byte, error) {
 	v.key = appendMessageKey(v.key[:0], number, seq)
 	record, found, err := v.find(v.key)
 	if err != nil || found {
@@ -73,6 +83,9 @@ func (v *rows) recordAt(positioned bool, number uint64, seq tidemark.SeqID) ([]b
 
 // toNext moves the iterator from the record of the entry before seq to the record of seq.
 func (v *rows) toNext(seq tidemark.SeqID) bool {
+	if v.astray != 0 {
+		return v.resume(seq)
+	}
 	if _, last, ok := splitMessageKey(v.iter.Key()); ok && last >= seq {
 		return true
 	}
@@ -81,6 +94,9 @@ func (v *rows) toNext(seq tidemark.SeqID) bool {
 
 // toPrevious moves the iterator from the record of the entry after seq to the record of seq.
 func (v *rows) toPrevious(seq tidemark.SeqID) bool {
+	if v.astray != 0 {
+		return v.resume(seq)
+	}
 	_, last, _ := splitMessageKey(v.iter.Key())
 	if record, err := v.iter.Value(); err == nil && uint64(last-seq) < compactedRun(record) {
 		return true
@@ -91,11 +107,18 @@ func (v *rows) toPrevious(seq tidemark.SeqID) bool {
 // Tidy cleans up after other commands in the entries of a timeline from first to last, which exist. It marks
 // references whose message is gone. If compact is set, it also compacts superseded revision entries, and
 // references to them. h is the head as the batch leaves it. Tidy may change it, and the caller puts it.
+// It leaves alone what is archived, and what only the archive could show to be superseded.
 func (b *Batch) Tidy(h *tidemark.Head, first, last tidemark.SeqID, compact bool) error {
 	var run []ended
 	var target revisedMessage
 	for seq := first; seq <= last; seq++ {
 		record, err := b.record(h.Number, seq)
+		if isArchived(err) {
+			err, run = b.compact(h, run), run[:0]
+			if err == nil {
+				continue
+			}
+		}
 		if err != nil {
 			return err
 		}
@@ -109,7 +132,9 @@ func (b *Batch) Tidy(h *tidemark.Head, first, last tidemark.SeqID, compact bool)
 		case r.number > 0 && !r.revision:
 			err = b.tidyReference(h.Number, seq, &r)
 		case compact:
-			superseded, err = b.isSuperseded(h, &m, &r, &target)
+			if superseded, err = b.isSuperseded(h, &m, &r, &target); isArchived(err) {
+				superseded, err = false, nil
+			}
 		}
 		if err != nil {
 			return err
@@ -207,6 +232,10 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 	if err != nil {
 		return err
 	}
+	row, err := b.headRow(h.Timeline)
+	if err != nil {
+		return err
+	}
 	before := make([]tidemark.Digest, len(run)-1)
 	for i := range before {
 		before[i] = run[i].m.Digest
@@ -214,7 +243,9 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 	for i := range run {
 		m := &run[i].m
 		h.Bytes -= run[i].size
-		b.forgetID(h.Number, m.ID)
+		if err := b.forgetID(h.Number, m.ID, m.SeqID, row.summary.shadowed); err != nil {
+			return err
+		}
 		list, err := b.Deliveries(h.Number, m.SeqID)
 		if err != nil {
 			return err

@@ -82,15 +82,26 @@ func (b *Batch) PutDeliveries(number uint64, seq tidemark.SeqID, list []Delivery
 	}
 }
 
-// Deliveries returns the delivery list of a message as this batch leaves it; nil if it has none.
+// Deliveries returns the delivery list of a message as this batch leaves it; nil if it has none, or is archived.
 func (b *Batch) Deliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error) {
 	if b.err != nil {
 		return nil, b.err
 	}
-	return b.view.deliveries(number, seq)
+	return b.view.storedDeliveries(number, seq)
 }
 
-func (v *view) deliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error) {
+func (v *rows) deliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error) {
+	if list, err := v.storedDeliveries(number, seq); list != nil || err != nil {
+		return list, err
+	}
+	r, err := v.archived(number, seq)
+	if r == nil || r.Last != seq || len(r.Deliveries) == 0 {
+		return nil, err
+	}
+	return decodeDeliveries(appendDeliveryKey(nil, number, seq), r.Deliveries)
+}
+
+func (v *rows) storedDeliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error) {
 	v.key = appendDeliveryKey(v.key[:0], number, seq)
 	record, found, err := v.find(v.key)
 	if err != nil || !found {
@@ -100,7 +111,7 @@ func (v *view) deliveries(number uint64, seq tidemark.SeqID) ([]Delivery, error)
 }
 
 // CountDeliveries returns how many inboxes a message was delivered to; 0 if there is no such
-// message, or if it was not fanned out.
+// message, or if it was not fanned out or is archived.
 func (s *Store) CountDeliveries(id tidemark.TimelineID, seq tidemark.SeqID) (int, error) {
 	v, err := s.view()
 	if err != nil {
@@ -111,12 +122,12 @@ func (s *Store) CountDeliveries(id tidemark.TimelineID, seq tidemark.SeqID) (int
 	if err != nil || !found {
 		return 0, err
 	}
-	list, err := v.deliveries(h.Number, seq)
+	list, err := v.storedDeliveries(h.Number, seq)
 	return len(list), err
 }
 
 // ListedInboxes returns the inboxes that an edit of a message reaches although the recipient set does not have them.
-func (s *Store) ListedInboxes(id tidemark.TimelineID, seq tidemark.SeqID) (inboxes []tidemark.TimelineID, err error) {
+func (s sight) ListedInboxes(id tidemark.TimelineID, seq tidemark.SeqID) (inboxes []tidemark.TimelineID, err error) {
 	v, err := s.view()
 	if err != nil {
 		return nil, err

@@ -63,6 +63,11 @@ func (v *view) diverged(h *tidemark.Head, at *query.SyncPosition) (*tidemark.Div
 		return nil, nil // of most timelines there is no news, and nothing more to look up
 	}
 	c, err := v.compare(h, at.Digests)
+	if isArchived(err) { // a digest covers all before it, so the newest one mostly spares the archive
+		if newest, failed := v.compare(h, at.Digests[len(at.Digests)-1:]); failed != nil || newest.DiffersAt == 0 {
+			c, err = newest, failed
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -43,6 +43,12 @@
 //	0x16  number u64  user                participant record
 //	0x17  length u8  user  timeline id    the same record again: the timelines of a user
 //	0x18  number u64                      conversation record, of a timeline that has or had participants
+//	0x19  number u64  last seq u64        run: entries that an object of the archive has
+//	0x1a  number u64                      count uvarint of the entries in the timeline's runs
+//	0x1b                                  state of the archive
+//	0x1c  object name                     time i64, since when the object is garbage
+//	0x1d  cluster id 16 bytes  epoch u32  time i64  object name
+//	                                      nothing: the garbage of an owner, by age
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -79,8 +85,10 @@
 //
 // Version 3 has a summary (summary.go). After the digest come:
 //
-//	flags u8                  bit 0: it is deleted; bit 3: the senders below are all
+//	flags u8                  bit 0: it is deleted; bit 3: the senders below are all; bit 5: dedupe entries
+//	                          may have 0x00 and a seq u64 after the id
 //	trimmed digest 16 bytes   only with bit 1
+//	until i64                 only with bit 4: the latest of its runs
 //	ceiling text              only with bit 2; at most 20 bytes, and the last one is not 0
 //	up to two senders:        length u8  user of up to 15 bytes  ordinal uvarint; of a
 //	                          longer user 0xff and the first 15 bytes of its SHA-256
@@ -166,7 +174,27 @@
 //	max messages uvarint  max bytes uvarint  keep at least uvarint
 //	readers: count uvarint, then for each: text
 //	cursor max idle uvarint  compact revisions after uvarint, both in nanoseconds
-//	                    only in version 2, where one of them is not 0
+//	                    from version 2, where one of them is not 0
+//	archive after uvarint, in nanoseconds  keep hot uvarint      only in version 3
+//
+// Run:
+//
+//	version u8  referenced u8  cluster id 16 bytes  epoch u32  generation uvarint
+//	first seq uvarint  size uvarint  stored uvarint  bytes uvarint  sent uvarint  random u64
+//	first time i64  last time i64  until i64  previous digest 16 bytes  digest 16 bytes  SHA-256
+//	users text          for each: user text, seq uvarint of its last entry in the index of senders, or 0
+//	ids text            for each: the first 6 bytes of its SHA-256
+//
+// Content of a run, which its object has:
+//
+//	version u8  timeline id text  first seq uvarint  previous digest 16 bytes
+//	until the end: entries uvarint  message record text  request text  delivery list text
+//	                    request is the hash in the dedupe entry of a revision entry, and else empty
+//
+// State of the archive:
+//
+//	version u8  begun i64  generation, swept, runs, entries, stored, garbage: uvarint each
+//	until the end: cluster id 16 bytes  epoch u32  adopted i64  swept u8
 //
 // Attributes of a timeline:
 //

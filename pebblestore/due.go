@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // NextDue returns the number of a timeline, and the first time after now at which the policy may ask for something
@@ -13,7 +14,7 @@ import (
 func (s *Store) NextDue(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time,
 ) (number uint64, due tidemark.Time, ok bool, err error) {
-	if p.MaxAge == 0 && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0 {
+	if p.MaxAge == 0 && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0 && p.ArchiveAfter == 0 {
 		return 0, 0, false, nil
 	}
 	v, err := s.view()
@@ -61,15 +62,16 @@ func (s *dueSearch) note(due tidemark.Time) {
 }
 
 func (s *dueSearch) timeOf(seq tidemark.SeqID) (tidemark.Time, error) {
-	record, err := s.view.record(s.head.Number, seq)
-	if err != nil {
-		return 0, err
-	}
-	return messageServerTime(s.view.key, record)
+	return s.view.timeOf(s.head.Number, seq, atLatest)
 }
 
 func (s *dueSearch) entry(seq tidemark.SeqID, age time.Duration) error {
-	t, err := s.timeOf(seq)
+	t, err := s.view.timeOf(s.head.Number, seq, func(run *query.Run) (tidemark.Time, bool) {
+		if seq == run.First {
+			return run.FirstTime, true
+		}
+		return atLatest(run)
+	})
 	s.note(later(t, age))
 	return err
 }
@@ -103,7 +105,7 @@ func (s *dueSearch) cursors(idle, grace time.Duration) error {
 
 // revisions notes when the next revision entry is old enough to be compacted.
 func (s *dueSearch) revisions(age time.Duration) error {
-	young, err := s.view.firstAt(s.head, func(t tidemark.Time) bool { return later(t, age) >= s.now })
+	young, err := s.view.searchTimes(s.head, func(t tidemark.Time) bool { return later(t, age) >= s.now }, atLatest)
 	if err != nil {
 		return err
 	}

@@ -230,11 +230,7 @@ func (v *view) lastMessageTime(h *tidemark.Head) (tidemark.Time, error) {
 		return h.LastTime, err
 	}
 	seq = max(seq, h.First)
-	record, err := v.record(h.Number, seq)
-	if err != nil {
-		return 0, err
-	}
-	return messageServerTime(v.key, record)
+	return v.timeOf(h.Number, seq, func(run *query.Run) (tidemark.Time, bool) { return run.FirstTime, seq == run.First })
 }
 
 // timelinesOf returns up to limit numbers, from a given one on, of timelines in which the reader has a cursor.

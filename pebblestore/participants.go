@@ -196,9 +196,13 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 	record := participantRecord{Participant: *p, previous: h.Digest}
 	if b.err == nil && p.Role != 0 && p.First <= h.Last {
 		var err error
-		if record.previous, err = b.view.digestBefore(h, p.First); err != nil {
-			b.fail(err)
+		if record.previous, err = b.view.digestBefore(h, p.First); isArchived(err) {
+			// The caller has asked for the digest before a new first entry, so this one is not new.
+			var before participantRecord
+			before, err = b.view.participantRecord(h, p.User)
+			record.previous = before.previous
 		}
+		b.fail(err)
 	}
 	if b.err != nil {
 		return

@@ -17,6 +17,8 @@ const (
 	flagAckedByAll byte = 1 << 0
 	// policyVersion is the version of a policy that removes cursors or compacts revision entries.
 	policyVersion = 2
+	// archivingVersion is that of a policy that archives.
+	archivingVersion = 3
 )
 
 func appendPolicy(b []byte, p *tidemark.Policy) []byte {
@@ -28,6 +30,9 @@ func appendPolicy(b []byte, p *tidemark.Policy) []byte {
 	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
 		version = policyVersion
 	}
+	if p.ArchiveAfter > 0 {
+		version = archivingVersion
+	}
 	b = append(b, version, flags)
 	b = binary.AppendUvarint(b, uint64(p.MaxAge))
 	b = binary.AppendUvarint(b, p.MaxMessages)
@@ -37,16 +42,19 @@ func appendPolicy(b []byte, p *tidemark.Policy) []byte {
 	for _, reader := range p.AckedBy {
 		b = appendText(b, reader)
 	}
-	if version == policyVersion {
+	if version >= policyVersion {
 		b = binary.AppendUvarint(b, uint64(p.CursorMaxIdle))
 		b = binary.AppendUvarint(b, uint64(p.CompactRevisionsAfter))
+	}
+	if version == archivingVersion {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(p.ArchiveAfter)), p.KeepHot)
 	}
 	return b
 }
 
 func decodePolicy(key, record []byte) (tidemark.Policy, error) {
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(policyVersion, key)
+	version, err := d.versionUpTo(archivingVersion, key)
 	if err != nil {
 		return tidemark.Policy{}, err
 	}
@@ -59,8 +67,11 @@ func decodePolicy(key, record []byte) (tidemark.Policy, error) {
 	for i := uint64(0); i < readers && !d.bad; i++ {
 		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(d.text()))
 	}
-	if version == policyVersion {
+	if version >= policyVersion {
 		p.CursorMaxIdle, p.CompactRevisionsAfter = time.Duration(d.uvarint()), time.Duration(d.uvarint())
+	}
+	if version == archivingVersion {
+		p.ArchiveAfter, p.KeepHot = time.Duration(d.uvarint()), d.uvarint()
 	}
 	d.bad = d.bad || flags&^flagAckedByAll != 0
 	return p, d.finish(key)
@@ -113,7 +124,7 @@ func (s *Store) Policies() (policies []tidemark.Policy, applied uint64, err erro
 // TrimPoint returns what the policy removes from a timeline at the time now of the cluster clock. For a limit in
 // bytes it reads at most tidemark.MaxTrimMessages entries, so there may be more to trim afterwards. It returns
 // ErrTimelineNotFound if the timeline no longer exists.
-func (s *Store) TrimPoint(
+func (s sight) TrimPoint(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time,
 ) (point query.TrimPoint, err error) {
 	v, err := s.view()
@@ -199,6 +210,9 @@ func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy) (tidemark.SeqID, er
 // beyondBytes returns the first message, at most first, without which the timeline would be smaller than the limit.
 func (v *view) beyondBytes(h *tidemark.Head, first tidemark.SeqID, bytes uint64) (tidemark.SeqID, error) {
 	left := h.Bytes
+	if left < bytes {
+		return h.First, nil
+	}
 	for seq := h.First; seq < min(first, h.First+raftlog.MaxTrimMessages); seq++ {
 		record, err := v.record(h.Number, seq)
 		if err != nil {
@@ -231,7 +245,7 @@ func (s *Store) IdleCursors(
 	if err != nil || !found {
 		return nil, err
 	}
-	young, err := v.firstAt(&h, func(t tidemark.Time) bool { return t >= before })
+	young, err := v.firstSince(&h, before)
 	if err != nil || young == h.First {
 		return nil, err
 	}

@@ -19,6 +19,9 @@ func (s sight) Previews(page *query.CursorPage, maxBytes int) ([]query.Preview, 
 	previews := make([]query.Preview, 0, len(page.Cursors))
 	for i := range page.Cursors {
 		p, err := v.preview(&page.Cursors[i], page.Heads[i].Last)
+		if err != nil && i > 0 && v.shortens(err) {
+			break
+		}
 		if err != nil {
 			return nil, err
 		}

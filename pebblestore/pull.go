@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -23,11 +24,11 @@ func (s sight) ReadSync(p query.SyncQuery) (page query.SyncPage, err error) {
 	}
 	defer v.close()
 	page.Applied = v.index
-	news, err := v.news(&p)
+	serving := pulling{view: v, pull: &p, left: p.MaxBytes}
+	news, err := serving.news()
 	if err != nil {
 		return page, err
 	}
-	serving := pulling{view: v, pull: &p, left: p.MaxBytes}
 	for _, class := range classesOf(news, p.Turn) {
 		if serving.full {
 			serving.more = true
@@ -37,22 +38,26 @@ func (s sight) ReadSync(p query.SyncQuery) (page query.SyncPage, err error) {
 			return page, err
 		}
 	}
-	page.Timelines, page.More = serving.served, serving.more
+	if serving.archived != nil && serving.messages == 0 {
+		return page, serving.archived // or the reader would ask again at once, for ever
+	}
+	page.Timelines, page.More = serving.served, serving.more || serving.archived != nil
 	return page, nil
 }
 
 // news returns the timelines that do not end at the reader's position, or whose messages differ from those that the
 // reader has.
-func (v *view) news(p *query.SyncQuery) ([]query.SyncTimeline, error) {
+func (p *pulling) news() ([]query.SyncTimeline, error) {
+	v, q := p.view, p.pull
 	var news []query.SyncTimeline
-	for i := range p.Positions {
-		at := &p.Positions[i]
+	for i := range q.Positions {
+		at := &q.Positions[i]
 		head, found, err := v.anyHead(at.Timeline)
 		if err != nil {
 			return nil, err
 		}
 		switch err := v.narrow(at.Timeline, &head, found && !head.Deleted); {
-		case p.SkipHidden && errors.Is(err, errNoParticipant):
+		case q.SkipHidden && errors.Is(err, errNoParticipant):
 			continue
 		case err != nil:
 			return nil, err
@@ -60,6 +65,9 @@ func (v *view) news(p *query.SyncQuery) ([]query.SyncTimeline, error) {
 			head = emptyHead(at.Timeline)
 		}
 		diverged, err := v.diverged(&head, at)
+		if p.passes(err) {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -70,8 +78,8 @@ func (v *view) news(p *query.SyncQuery) ([]query.SyncTimeline, error) {
 			continue
 		}
 		pulled := query.SyncTimeline{Head: head, Diverged: diverged, After: at.After, Class: at.Class}
-		if found && p.Reader != "" {
-			if pulled.Cursor, err = v.cursorOrNone(&head, p.Reader); err != nil {
+		if found && q.Reader != "" {
+			if pulled.Cursor, err = v.cursorOrNone(&head, q.Reader); err != nil {
 				return nil, err
 			}
 		}
@@ -81,7 +89,7 @@ func (v *view) news(p *query.SyncQuery) ([]query.SyncTimeline, error) {
 		if pulled.After == head.Last && diverged == nil {
 			continue
 		}
-		if found && p.Reader != "" {
+		if found && q.Reader != "" {
 			if pulled.Unread, err = v.unread(&head, &pulled.Cursor); err != nil {
 				return nil, err
 			}
@@ -149,7 +157,21 @@ type pulling struct {
 	messages int
 	// more reports that news was left out, and full that the byte budget was the reason.
 	more, full bool
+	// archived is the first error for which a timeline was passed over or cut short.
+	archived error
 }
+
+// passes reports whether the answer goes on without the run that an error asks for.
+func (p *pulling) passes(err error) bool {
+	if err == nil || !p.view.shortens(err) {
+		return false
+	}
+	p.archived = cmp.Or(p.archived, err)
+	return true
+}
+
+// never is the cost of a message that no budget has room for.
+const never = math.MaxInt
 
 // share serves the timelines of one class in rounds. In each round, every timeline that has more messages gets an
 // equal part of the remaining budget.
@@ -210,12 +232,21 @@ func (p *pulling) round(first int) error {
 
 // wants reports whether a timeline has more that it may get.
 func (p *pulling) wants(i int) bool {
-	return p.served[i].More && len(p.served[i].Messages) < p.pull.MaxMessages
+	return p.served[i].More && len(p.served[i].Messages) < p.pull.MaxMessages && p.refused[i] != never
 }
 
 // extend adds messages of at most part bytes to a timeline. A timeline without messages gets at least one, if the
 // message fits into the remaining budget or if nothing was served yet.
 func (p *pulling) extend(i, part int) error {
+	err := p.read(i, part)
+	if p.passes(err) {
+		p.served[i].More, p.refused[i] = true, never
+		return nil
+	}
+	return err
+}
+
+func (p *pulling) read(i, part int) (err error) {
 	v, t := p.view, &p.served[i]
 	h := &t.Head
 	if t.Diverged != nil || t.After >= h.Last {
@@ -238,16 +269,16 @@ func (p *pulling) extend(i, part int) error {
 	v.key = appendMessageKey(v.key[:0], h.Number, seq)
 	ok := v.iter.SeekGE(v.key, engine.SameSeries)
 	for ; seq <= h.Last && len(t.Messages) < p.pull.MaxMessages; ok = v.toNext(seq) {
-		record, err := v.recordHere(ok, h.Number, seq)
-		if err != nil {
-			return err
-		}
 		if seq < next {
-			if t.PreviousDigest, err = messageDigest(v.key, record); err != nil {
+			if t.PreviousDigest, err = v.digestHere(ok, h.Number, seq); err != nil {
 				return err
 			}
 			seq++
 			continue
+		}
+		record, err := v.recordHere(ok, h.Number, seq)
+		if err != nil {
+			return err
 		}
 		fits := func(cost int) bool {
 			return cost <= part || len(t.Messages) == 0 && (cost <= p.left || p.messages == 0)

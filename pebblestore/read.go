@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"sort"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -83,7 +82,10 @@ func (s sight) GetByID(
 // seqOf returns the SeqID of the message with an id, or ErrMessageNotFound.
 func (v *view) seqOf(h *tidemark.Head, message tidemark.MessageID) (tidemark.SeqID, error) {
 	e, found, err := v.dedupe(h.Number, message)
-	if err == nil && (!found || e.SeqID < h.First) {
+	if err == nil && !found {
+		e.SeqID, err = v.archivedSeqOf(h.Number, message, h.First)
+	}
+	if err == nil && e.SeqID < h.First {
 		err = fmt.Errorf("%w: %q holds no message id %q", tidemark.ErrMessageNotFound, h.Timeline, message)
 	}
 	return e.SeqID, err
@@ -176,30 +178,8 @@ func (v *view) start(h *tidemark.Head, r *query.Range) (tidemark.SeqID, query.Di
 	return 0, 0, tidemark.Invalid("start", "is %d, which is unknown", r.Start)
 }
 
-// firstAt returns the first message whose server time satisfies pass, or Last+1. If a time satisfies pass, all
-// later ones must too.
-func (v *view) firstAt(h *tidemark.Head, pass func(tidemark.Time) bool) (tidemark.SeqID, error) {
-	var failed error
-	offset := sort.Search(int(h.Entries()), func(i int) bool {
-		if failed != nil {
-			return true
-		}
-		record, err := v.record(h.Number, h.First+tidemark.SeqID(i))
-		if err != nil {
-			failed = err
-			return true
-		}
-		t, err := messageServerTime(v.key, record)
-		if err != nil {
-			failed = err
-		}
-		return pass(t)
-	})
-	return h.First + tidemark.SeqID(offset), failed
-}
-
 // readForward fills the page from first on, which is at least h.First.
-func (v *view) readForward(page *query.Page, first tidemark.SeqID, r *query.Range) error {
+func (v *view) readForward(page *query.Page, first tidemark.SeqID, r *query.Range) (err error) {
 	h := &page.Head
 	if first > h.Last {
 		page.PreviousDigest = h.Digest
@@ -218,15 +198,11 @@ func (v *view) readForward(page *query.Page, first tidemark.SeqID, r *query.Rang
 	size := 0
 	v.key = appendMessageKey(v.key[:0], h.Number, seq)
 	for ok := v.iter.SeekGE(v.key, engine.SameSeries); len(page.Messages) < count; ok = v.toNext(seq) {
-		record, err := v.recordHere(ok, h.Number, seq)
-		if err != nil {
-			return err
-		}
 		if seq < first {
-			if page.PreviousDigest, err = messageDigest(v.key, record); err != nil {
+			if page.PreviousDigest, err = v.digestHere(ok, h.Number, seq); err != nil {
 				return err
 			}
-		} else if full, err := v.addMessage(page, v.key, record, r.MaxBytes, &size); err != nil || full {
+		} else if full, err := v.addMessage(page, ok, seq, r.MaxBytes, &size); err != nil || full {
 			page.More = true
 			return err
 		}
@@ -250,18 +226,15 @@ func (v *view) readBackward(page *query.Page, last, lowest tidemark.SeqID, r *qu
 	seq, size, full := last, 0, false
 	v.key = appendMessageKey(v.key[:0], h.Number, last+1)
 	ok := v.iter.SeekLT(v.key, engine.SameSeries)
-	if v.key = appendMessageKey(v.key[:0], h.Number, last); ok && !bytes.Equal(v.iter.Key(), v.key) {
+	if v.key = appendMessageKey(v.key[:0], h.Number, last); !ok || !bytes.Equal(v.iter.Key(), v.key) {
 		ok = v.iter.SeekGE(v.key, engine.SameSeries) // it was compacted into a record that has the key of a later one
 	}
 	for ; len(page.Messages) < count && !full; ok = v.toPrevious(seq) {
-		record, err := v.recordHere(ok, h.Number, seq)
-		if err != nil {
-			return err
-		}
-		if full, err = v.addMessage(page, v.key, record, r.MaxBytes, &size); err != nil {
+		if full, err = v.addMessage(page, ok, seq, r.MaxBytes, &size); err != nil {
 			return err
 		}
 		if full {
+			ok = ok && v.astray == 0
 			break
 		}
 		seq--
@@ -273,11 +246,7 @@ func (v *view) readBackward(page *query.Page, last, lowest tidemark.SeqID, r *qu
 		page.PreviousDigest = h.FirstDigest()
 		return nil
 	}
-	record, err := v.recordHere(ok, h.Number, seq)
-	if err != nil {
-		return err
-	}
-	page.PreviousDigest, err = messageDigest(v.key, record)
+	page.PreviousDigest, err = v.digestHere(ok, h.Number, seq)
 	return err
 }
 
@@ -286,26 +255,35 @@ func (v *view) digestBefore(h *tidemark.Head, seq tidemark.SeqID) (tidemark.Dige
 	if seq <= h.First {
 		return h.FirstDigest(), nil
 	}
-	record, err := v.record(h.Number, seq-1)
-	if err != nil {
-		return tidemark.Digest{}, err
-	}
-	return messageDigest(v.key, record)
+	return v.digestOf(h.Number, seq-1)
 }
 
-// recordHere returns the record at the iterator's position. The message must be there: a timeline has all entries
-// from First to Last, or the store is damaged.
+// recordHere returns the record at the iterator's position, or that which a run has instead. It must be there: a
+// timeline has all entries from First to Last, or the store is damaged.
 func (v *view) recordHere(positioned bool, number uint64, seq tidemark.SeqID) ([]byte, error) {
 	record, err := v.recordAt(positioned, number, seq)
-	if err == nil && record == nil {
+	if v.astray = 0; err != nil || record != nil {
+		return record, err
+	}
+	v.astray = number
+	if record, err = v.archivedRecord(number, seq); err == nil && record == nil {
 		err = damaged(v.key, "record is missing")
 	}
 	return record, err
 }
 
-// addMessage appends the record's message to the page, or reports that it is full.
-func (v *view) addMessage(page *query.Page, key, record []byte, maxBytes int, size *int) (full bool, err error) {
-	m, err := v.decode(page.Head.Timeline, key, record)
+// addMessage appends the message at the iterator's position to the page, or reports that the page ends before it.
+func (v *view) addMessage(
+	page *query.Page, positioned bool, seq tidemark.SeqID, maxBytes int, size *int,
+) (full bool, err error) {
+	var m tidemark.Message
+	record, err := v.recordHere(positioned, page.Head.Number, seq)
+	if err == nil {
+		m, err = v.decode(page.Head.Timeline, v.key, record)
+	}
+	if err != nil && len(page.Messages) > 0 && v.shortens(err) {
+		return true, nil
+	}
 	if err != nil {
 		return false, err
 	}

@@ -23,7 +23,8 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 		return m, err
 	}
 	if v.sources == nil {
-		v.sources = &sources{view: view{rows: rows{iter: v.iter.Clone()}}, ids: map[uint64]tidemark.TimelineID{}}
+		v.sources = &sources{ids: map[uint64]tidemark.TimelineID{}}
+		v.sources.view.rows = rows{iter: v.iter.Clone(), held: v.held}
 	}
 	number, _, _ := splitMessageKey(key)
 	switch {
@@ -91,7 +92,8 @@ func (s *sources) withheld(m *tidemark.Message, number, inbox uint64) (bool, err
 		return false, err
 	}
 	// Edits of a message from before there were delivery lists are delivered to nobody, and shown to all.
-	return s.view.has(appendDeliveryKey(nil, number, m.SeqID))
+	list, err = s.view.deliveries(number, m.SeqID)
+	return len(list) > 0, err
 }
 
 // revised gives a revision entry of the timeline with the number the content of the
@@ -99,11 +101,14 @@ func (s *sources) withheld(m *tidemark.Message, number, inbox uint64) (bool, err
 func (s *sources) revised(m *tidemark.Message, number uint64) error {
 	r := m.Revises
 	key := appendMessageKey(nil, number, r.SeqID)
-	record, found, err := s.view.find(key)
+	record, err := s.view.recordOf(number, r.SeqID)
+	if isArchived(err) && (r.Redacted || r.Superseded) {
+		return nil // the entry shows nothing of the message
+	}
 	if err != nil {
 		return err
 	}
-	if !found {
+	if record == nil {
 		r.Gone, r.Superseded = true, false
 		return s.trimmed(m.Timeline, r.SeqID, key)
 	}

@@ -8,19 +8,20 @@ import (
 	"tidemark/internal/query"
 )
 
-// sight implements query.Sight. A Store has one without a viewer.
+// sight implements query.Reads. A Store has one without a viewer.
 type sight struct {
 	store  *Store
 	viewer *query.Viewer
+	held   query.Held
 }
 
 // SeenBy returns the store as a viewer sees it.
-func (s *Store) SeenBy(viewer query.Viewer) query.Sight { return sight{s, &viewer} }
+func (s *Store) SeenBy(viewer query.Viewer) query.Sight { return sight{store: s, viewer: &viewer} }
 
 func (s sight) view() (*view, error) {
 	v, err := s.store.view()
 	if err == nil {
-		v.viewer = s.viewer
+		v.viewer, v.held = s.viewer, s.held
 	}
 	return v, err
 }

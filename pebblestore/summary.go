@@ -24,6 +24,10 @@ type summary struct {
 	hasCeiling bool
 	// allSenders says that no other user has ever sent a message.
 	allSenders bool
+	// archived says that the timeline has or had runs, and until is the latest of their times of that name.
+	// shadowed says that a thaw has brought back a message whose id was taken; see appendShadow.
+	archived, shadowed bool
+	until              tidemark.Time
 	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
 	senders [2]recentSender
 }
@@ -98,6 +102,8 @@ func (s *summary) sent(user string, ordinal uint64) {
 const (
 	flagCeiling    byte = 1 << 2
 	flagAllSenders byte = 1 << 3
+	flagArchived   byte = 1 << 4
+	flagShadowed   byte = 1 << 5
 )
 
 func (s *summary) flags() (flags byte) {
@@ -107,10 +113,19 @@ func (s *summary) flags() (flags byte) {
 	if s.allSenders {
 		flags |= flagAllSenders
 	}
+	if s.archived {
+		flags |= flagArchived
+	}
+	if s.shadowed {
+		flags |= flagShadowed
+	}
 	return flags
 }
 
 func (s *summary) append(b []byte) []byte {
+	if s.archived {
+		b = appendTime(b, s.until)
+	}
 	if s.hasCeiling {
 		b = appendText(b, bytes.TrimRight(s.ceiling[:], "\x00"))
 	}
@@ -127,6 +142,10 @@ func (s *summary) append(b []byte) []byte {
 func (d *decoder) summary(flags byte) (s summary) {
 	s.hasCeiling = flags&flagCeiling != 0
 	s.allSenders = flags&flagAllSenders != 0
+	s.shadowed = flags&flagShadowed != 0
+	if s.archived = flags&flagArchived != 0; s.archived {
+		s.until = d.time()
+	}
 	if s.hasCeiling {
 		ceiling := d.text()
 		s.ceiling = prefixOf(ceiling)

@@ -34,6 +34,11 @@ const (
 	tableParticipant
 	tableParticipation
 	tableConversation
+	tableRun
+	tableArchived
+	tableArchive
+	tableGarbage
+	tableGarbageQueue
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -106,6 +111,13 @@ func tables() [tableEnd]table {
 		},
 		tableParticipation: {describe: describeParticipationKey},
 		tableConversation:  {numbered: true, describe: numbered("conversation")},
+		tableRun: {
+			Table: filtered, numbered: true, describe: sequenced("run up to entry %d"), check: (*checker).checkRuns,
+		},
+		tableArchived:     {numbered: true, describe: numbered("count of archived entries"), check: (*checker).checkArchived},
+		tableArchive:      {describe: always("state of the archive")},
+		tableGarbage:      {describe: named("garbage %q")},
+		tableGarbageQueue: {describe: describeGarbageQueueKey},
 	}
 }
 

@@ -47,7 +47,7 @@ func (s *Store) Unmarked(id tidemark.TimelineID, from tidemark.SeqID) (first, la
 // isInbox reports whether a timeline has references. It reads only the first and the last entry.
 func (v *view) isInbox(h *tidemark.Head) (bool, error) {
 	for _, seq := range []tidemark.SeqID{h.First, h.Last} {
-		record, err := v.record(h.Number, seq)
+		record, _, err := v.recordOrRun(h.Number, seq)
 		if err != nil || isReference(record) {
 			return err == nil, err
 		}
@@ -57,8 +57,8 @@ func (v *view) isInbox(h *tidemark.Head) (bool, error) {
 
 // isUnmarked reports whether an entry refers to a message that is gone, and is not marked as such.
 func (v *view) isUnmarked(h *tidemark.Head, seq tidemark.SeqID, sources map[uint64]tidemark.SeqID) (bool, error) {
-	record, err := v.record(h.Number, seq)
-	if err != nil {
+	record, _, err := v.recordOrRun(h.Number, seq)
+	if err != nil || record == nil {
 		return false, err
 	}
 	_, r, err := decodeRecord(h.Timeline, v.key, record)
@@ -101,7 +101,7 @@ func (s *Store) Superseded(
 		return 0, 0, err
 	}
 	if from == 0 {
-		if from, err = v.firstAt(&h, func(t tidemark.Time) bool { return t >= since }); err != nil {
+		if from, err = v.firstSince(&h, since); err != nil {
 			return 0, 0, err
 		}
 	}
@@ -112,6 +112,9 @@ func (s *Store) Superseded(
 		}
 		for _, seq := range entries {
 			m, err := v.message(id, h.Number, seq)
+			if from = seq + 1; isArchived(err) {
+				continue
+			}
 			if err != nil || m.ServerTime >= before || first > 0 && seq-first >= tidyEntries {
 				return first, last, err
 			}
@@ -122,7 +125,6 @@ func (s *Store) Superseded(
 					first = seq
 				}
 			}
-			from = seq + 1
 		}
 	}
 	return first, last, nil

@@ -13,7 +13,7 @@ const maxTraceSteps, maxTraceMessages = 4096, 1000
 
 // Traces returns the next step of a search through all timelines for what they have of a user. No index has a
 // user's messages across timelines: it would cost each append a key, for a call that is rare.
-func (s *Store) Traces(user tidemark.Principal, from query.TracePosition) (page query.TracePage, err error) {
+func (s sight) Traces(user tidemark.Principal, from query.TracePosition) (page query.TracePage, err error) {
 	v, err := s.view()
 	if err != nil {
 		return page, err
@@ -25,9 +25,11 @@ func (s *Store) Traces(user tidemark.Principal, from query.TracePosition) (page 
 	}
 	t := tracer{view: v, user: user, at: from, steps: maxTraceSteps, messages: maxTraceMessages}
 	t.at.Number = max(t.at.Number, 1)
-	for t.at.Number < next && !t.full() {
+	for start := t.at; t.at.Number < next && !t.full(); {
 		trace, err := t.timeline()
-		if err != nil {
+		if err != nil && t.at != start && v.shortens(err) {
+			t.steps = 0
+		} else if err != nil {
 			return page, err
 		}
 		if len(trace.Sent) > 0 || len(trace.Readers) > 0 || trace.Recipient {
@@ -106,7 +108,14 @@ func (t *tracer) sent(h *tidemark.Head, trace *query.Trace) error {
 		return err
 	}
 	for _, seq := range seqs {
-		record, err := t.view.record(h.Number, seq)
+		t.at.Seq = seq
+		record, run, err := t.view.recordOrRun(h.Number, seq)
+		if err == nil && record == nil {
+			if !run.hasUser(string(t.user)) {
+				continue // the silent messages are those of others
+			}
+			record, err = t.view.archivedRecord(h.Number, seq)
+		}
 		if err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 // Trim deletes the entries of a timeline before first, with their dedupe entries, their entries in the
 // index of senders, and what is known of their redactions and deliveries. h is the head as the batch
 // leaves it, and first is at most Last+1. Trim changes h, and the caller puts it. It reads each entry
-// that it deletes.
+// that it deletes, but drops runs unread. If it cannot, it writes nothing and returns a *query.ArchivedError.
 //
 // It marks references to the messages as gone, in the inboxes that still have them. It stops after the
 // message with which it has met references of them, and returns how many it met. If references is 0, it
@@ -24,38 +24,13 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if first <= h.First || first > h.Last+1 {
 		return 0, fmt.Errorf("trim %q to %d, which holds %d to %d", h.Timeline, first, h.First, h.Last)
 	}
-	senders := make(map[string]tidemark.SeqID) // the last message of each user that is deleted
-	from, size, own := h.First, h.Bytes, uint64(0)
-	for seq := h.First; seq < first; seq++ {
-		record, err := b.record(h.Number, seq)
-		if err != nil {
-			return 0, err
-		}
-		m, r, err := decodeRecord(h.Timeline, appendMessageKey(b.key[:0], h.Number, seq), record)
-		if err != nil {
-			return 0, err
-		}
-		if r.number == 0 {
-			h.Bytes -= countedSize(record, &m)
-			own++
-			b.forgetID(h.Number, m.ID)
-			if references > 0 {
-				n, err := b.markGone(h.Number, &m)
-				if err != nil {
-					return 0, err
-				}
-				if met += n; met >= references {
-					first = seq + 1
-				}
-			}
-		}
-		if user, counted := sentBy(&m, r); counted {
-			senders[user] = seq
-		}
-		h.TrimmedDigest = m.Digest
+	from, size := h.First, h.Bytes
+	t := trimming{batch: b, head: h, references: references, senders: make(map[string]tidemark.SeqID)}
+	if first, err = t.pass(first); err != nil {
+		return 0, err
 	}
-	for _, user := range slices.Sorted(maps.Keys(senders)) {
-		if err := b.trimSent(h.Number, user, senders[user]); err != nil {
+	for _, user := range slices.Sorted(maps.Keys(t.senders)) {
+		if err := b.trimSent(h.Number, user, t.senders[user]); err != nil {
 			return 0, err
 		}
 	}
@@ -64,14 +39,82 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	}
 	b.changed(tidemark.ChangeTrimmed, h.Number, first)
 	b.engine.Free(messageRange(h.Number, from, first))
-	if own > 0 { // references have no text, and ordinary compactions free their space
-		b.engine.PurgeRange(messageRange(h.Number, from, first), size-h.Bytes+own*entryOverhead)
+	if t.own > 0 { // references have no text, and ordinary compactions free their space
+		b.engine.PurgeRange(messageRange(h.Number, from, first), size-h.Bytes+t.own*entryOverhead)
 	}
-	if 2*own >= h.Entries() { // the ids lie among all others of the timeline, which a purge has to read
+	if 2*t.own >= h.Entries() { // the ids lie among all others of the timeline, which a purge has to read
 		b.engine.PurgeRange(tableRange(tableDedupe, h.Number), 0)
 	}
 	h.First = first
-	return met, nil
+	return t.met, nil
+}
+
+// trimming is the pass of a Trim over its entries.
+type trimming struct {
+	batch *Batch
+	head  *tidemark.Head
+	// met counts towards the limit references.
+	references, met int
+	// senders has the last message of each user that is deleted, and own counts the entries that are no references.
+	senders  map[string]tidemark.SeqID
+	own      uint64
+	shadowed bool
+}
+
+// pass takes the entries before first out of the head, and returns before which one it has stopped.
+func (t *trimming) pass(first tidemark.SeqID) (seq tidemark.SeqID, err error) {
+	row, err := t.batch.headRow(t.head.Timeline)
+	var runs map[tidemark.SeqID]*runRecord
+	if row != nil && row.summary.archived {
+		t.shadowed = row.summary.shadowed
+		runs, err = t.batch.view.runsToTrim(t.head.Number, first)
+	}
+	for seq = t.head.First; seq < first && err == nil && (t.references == 0 || t.met < t.references); seq++ {
+		if run := runs[seq]; run != nil {
+			seq, err = run.Object.Last, t.run(run)
+		} else {
+			err = t.entry(seq)
+		}
+	}
+	return seq, err
+}
+
+func (t *trimming) run(run *runRecord) error {
+	t.head.Bytes -= run.bytes
+	t.head.TrimmedDigest = run.Digest
+	t.own += run.Entries()
+	for user, last := range run.eachUser {
+		if last > 0 {
+			t.senders[user] = last
+		}
+	}
+	return t.batch.Archive().drop(&run.Run)
+}
+
+func (t *trimming) entry(seq tidemark.SeqID) error {
+	b, h := t.batch, t.head
+	record, err := b.record(h.Number, seq)
+	if err != nil {
+		return err
+	}
+	m, r, err := decodeRecord(h.Timeline, appendMessageKey(b.key[:0], h.Number, seq), record)
+	if err != nil {
+		return err
+	}
+	if user, counted := sentBy(&m, r); counted {
+		t.senders[user] = seq
+	}
+	if h.TrimmedDigest = m.Digest; r.number != 0 {
+		return nil
+	}
+	h.Bytes -= countedSize(record, &m)
+	t.own++
+	if err := b.forgetID(h.Number, m.ID, seq, t.shadowed); err != nil || t.references == 0 {
+		return err
+	}
+	met, err := b.markGone(h.Number, &m)
+	t.met += met
+	return err
 }
 
 // entryOverhead is about what the keys and records of an entry take on the disk beside its content.
@@ -94,10 +137,15 @@ func (b *stage) trimIndexes(number uint64, from, to tidemark.SeqID) error {
 }
 
 // forgetID deletes the dedupe entry of a message. A compacted entry has none.
-func (b *stage) forgetID(number uint64, id tidemark.MessageID) {
-	if id != "" {
-		b.engine.Delete(appendDedupeKey(b.key[:0], number, id))
+func (b *stage) forgetID(number uint64, id tidemark.MessageID, seq tidemark.SeqID, shadowed bool) error {
+	if id == "" {
+		return nil
 	}
+	key, err := b.view.dedupeKeyOf(number, id, seq, shadowed)
+	if err == nil {
+		b.engine.Delete(key)
+	}
+	return err
 }
 
 // markGone marks the references to a message that is being deleted as gone, in the inboxes that still
@@ -183,6 +231,10 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 		}
 		left = !all
 	}
+	runs, referenced, err := b.Archive().dropAll(h.Number)
+	if err != nil {
+		return 0, false, err
+	}
 	if err := b.deleteConversation(h); err != nil {
 		return 0, false, err
 	}
@@ -210,7 +262,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.cursor = b.cursor[:0]
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
 	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
-	return deleteWrites + len(readers), left, nil
+	return deleteWrites + len(readers) + 4*runs, left || referenced, nil
 }
 
 // deleteWrites is about what a deletion costs without its cursors: range deletions cost more than other

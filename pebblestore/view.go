@@ -35,6 +35,11 @@ type rows struct {
 	// piece is memory for copies of records. ahead is how many more records of about one size to expect.
 	piece []byte
 	ahead int
+	// held has the contents of runs, or is nil. content is the one that was used last.
+	held    query.Held
+	content *query.RunContent
+	// astray is the number of the timeline in whose walk the iterator was left for a run, or 0.
+	astray uint64
 }
 
 // view returns a view of the last commit.

@@ -51,72 +51,79 @@ func (w *walker) ended() error {
 	return w.err(keyNextNumber)
 }
 
-// checkMessages walks the messages of a timeline, and recomputes the chain.
+// checkMessages walks the messages and the runs of a timeline, and recomputes the chain.
 func (c *checker) checkMessages(h *tidemark.Head) error {
 	w := c.walkers[tableMessage]
-	digest, last, size := h.FirstDigest(), h.CreatedTime, uint64(0)
-	seq := h.First
-	c.sent, c.own = 0, 0
-	for ; w.at(h.Number); seq++ {
-		record, err := w.recordAt(true, h.Number, seq)
-		if err != nil {
+	at := chain{next: h.First, digest: h.FirstDigest(), last: h.CreatedTime}
+	c.sent, c.own, c.archived = 0, 0, 0
+	for ; w.at(h.Number); w.ok = w.toNext(at.next) {
+		if err := c.passRuns(h, &at); err != nil {
 			return err
 		}
-		if record == nil || seq > h.Last {
-			return damaged(w.iter.Key(), "message %d of %q (to %d) is missing", seq, h.Timeline, h.Last)
-		}
-		key := appendMessageKey(nil, h.Number, seq)
-		stored, r, err := decodeRecord(h.Timeline, key, record)
-		if err != nil {
+		if err := c.checkMessage(h, &at); err != nil {
 			return err
 		}
-		compacted := stored.Revises != nil && stored.Revises.Compacted
-		size += countedSize(record, &stored)
-		m, err := w.decode(h.Timeline, key, record)
-		if err != nil {
-			return err
-		}
-		digest = m.ChainDigest(digest)
-		switch {
-		case m.Digest != digest:
-			return damaged(key, "its digest is %s; its content and the digest before make %s", m.Digest, digest)
-		case m.ServerTime < last:
-			return damaged(key, "its server time is before that of the message before")
-		}
-		user, counted := sentBy(&stored, r)
-		if sender := CountedUser(&m); m.Source != nil && !m.Source.Gone && !r.revision && sender != user {
-			return damaged(key, "it says that %q has sent it; its source was sent by %q", user, sender)
-		}
-		if compacted {
-			c.sent++ // countSenders knows how many have one entry
-		} else if counted {
-			err = c.checkSender(h, seq, user)
-		}
-		if err != nil {
-			return err
-		}
-		last = m.ServerTime
-		if m.Source == nil && !compacted {
-			c.own++
-			err := c.checkDedupe(h, &stored)
-			if err == nil && stored.Revision != nil {
-				err = c.checkRevision(h, &stored)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		w.ok = w.toNext(seq + 1)
 	}
 	if err := w.ended(); err != nil {
 		return err
 	}
-	if err := checkHead(h, seq, digest, size, last); err != nil {
+	if err := checkHead(h, at.next, at.digest, at.size, at.last); err != nil {
 		return err
 	}
 	c.report.Messages += h.Entries()
-	c.report.Bytes += size
+	c.report.Bytes += at.size
 	return nil
+}
+
+// checkMessage checks the next entry, where the walker of messages stands, and moves the chain past it.
+func (c *checker) checkMessage(h *tidemark.Head, at *chain) error {
+	w, seq := c.walkers[tableMessage], at.next
+	record, err := w.recordAt(true, h.Number, seq)
+	if err != nil {
+		return err
+	}
+	if record == nil || seq > h.Last {
+		return damaged(w.iter.Key(), "message %d of %q (to %d) is missing", seq, h.Timeline, h.Last)
+	}
+	key := appendMessageKey(nil, h.Number, seq)
+	stored, r, err := decodeRecord(h.Timeline, key, record)
+	if err != nil {
+		return err
+	}
+	size := countedSize(record, &stored)
+	m, err := w.decode(h.Timeline, key, record)
+	if unlessArchived(err) != nil {
+		return err
+	}
+	resolved, digest := err == nil, m.ChainDigest(at.digest)
+	switch {
+	case m.Digest != digest:
+		return damaged(key, "its digest is %s; its content and the digest before make %s", m.Digest, digest)
+	case m.ServerTime < at.last:
+		return damaged(key, "its server time is before that of the message before")
+	}
+	*at = chain{next: seq + 1, digest: digest, last: m.ServerTime, size: at.size + size}
+	user, counted := sentBy(&stored, r)
+	if sender := CountedUser(&m); resolved && m.Source != nil && !m.Source.Gone && !r.revision && sender != user {
+		return damaged(key, "it says that %q has sent it; its source was sent by %q", user, sender)
+	}
+	if stored.Revises != nil && stored.Revises.Compacted {
+		c.sent++ // countSenders knows how many have one entry
+		return nil
+	}
+	if counted {
+		if err := c.checkSender(h, seq, user); err != nil {
+			return err
+		}
+	}
+	if m.Source != nil {
+		return nil
+	}
+	c.own++
+	if err := c.checkDedupe(h, &stored); err != nil || stored.Revision == nil {
+		return err
+	}
+	return unlessArchived(c.checkRevision(h, &stored))
 }
 
 // checkHead compares a head with what its messages say, the next of which would be seq.
@@ -136,7 +143,11 @@ func checkHead(h *tidemark.Head, seq tidemark.SeqID, digest tidemark.Digest, siz
 // checkDedupe looks for the entry of a message, with the hash of what was appended. That of
 // a revision entry has the hash of a request that is not kept.
 func (c *checker) checkDedupe(h *tidemark.Head, m *tidemark.Message) error {
-	e, found, err := c.look.dedupe(h.Number, m.ID)
+	key, err := c.look.dedupeKeyOf(h.Number, m.ID, m.SeqID, c.summary.shadowed)
+	if err != nil {
+		return err
+	}
+	e, found, err := c.look.dedupe(h.Number, tidemark.MessageID(key[numberPrefixBytes:]))
 	if err != nil {
 		return err
 	}
@@ -237,7 +248,7 @@ func (c *checker) countDedupe(h *tidemark.Head) error {
 	count := uint64(0)
 	for ; w.at(h.Number); w.next() {
 		count++
-		if key := w.iter.Key(); c.summary.excludes(tidemark.MessageID(key[numberPrefixBytes:])) {
+		if key := w.iter.Key(); c.summary.excludes(idOfDedupeKey(key)) {
 			return damaged(key, "the head of %q says that it has no such id", h.Timeline)
 		}
 	}
