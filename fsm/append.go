@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
+	"tidemark/pebblestore"
 )
 
 // verdict is the outcome of an append, decided before anything is written.
@@ -45,7 +46,7 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	known, planned := before[a.Draft.ID]
 	found := planned
 	if !found && exists && !plantedNoDedupe() {
-		if known, found, err = t.batch.Lookup(head.Number, a.Draft.ID); err != nil {
+		if known, found, err = t.lookup(head, &a.Draft); err != nil {
 			return v, err
 		}
 	}
@@ -72,6 +73,20 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 		v.err = &tidemark.SequenceConflictError{Expected: *a.Expected, Last: head.Last, First: head.First}
 	}
 	return v, err
+}
+
+// lookup finds the id of a draft. An archived message is found only by a retry: one that follows it soon, or has its
+// client time.
+func (t *transition) lookup(head *tidemark.Head, d *tidemark.Draft) (pebblestore.DedupeEntry, bool, error) {
+	known, found, err := t.batch.Lookup(head.Number, d.ID)
+	if err != nil || found {
+		return known, found, err
+	}
+	written := t.time
+	if d.ClientTime != tidemark.NoTime {
+		written = min(written, d.ClientTime)
+	}
+	return known, false, t.batch.Archive().CheckID(head, d.ID, head.First, written)
 }
 
 // conflict returns the error for a draft whose message id belongs to the message at seq. err is an

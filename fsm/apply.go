@@ -1,10 +1,12 @@
 package fsm
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -155,6 +157,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 		batch: r.batch, time: decoded.leaderTime, index: e.Index, applied: &r.applied,
 		planted: &r.machine.planted,
 	}
+	r.batch.Archive().SetTime(t.time)
 	r.plantedDeliverLate(&t, e)
 	for i := range decoded.commands {
 		at := i % len(scratch.group)
@@ -162,7 +165,11 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 			r.decodeGroup(e, decoded.commands, i)
 		}
 		if results[i], err = t.apply(&scratch.group[at]); err != nil {
-			r.cannotApply(e, i, err)
+			archived, ok := errors.AsType[*query.ArchivedError](err)
+			if !ok {
+				r.cannotApply(e, i, err)
+			}
+			results[i] = ArchivedResult{archived.Run}
 		}
 	}
 	if !r.applied.History.Cluster.IsZero() {
@@ -196,7 +203,8 @@ func (r *run) cannotApply(e *raftlog.Entry, i int, err error) {
 	r.machine.stop(cannotApply(e, fmt.Sprintf("command %d of %d", i+1, len(r.machine.scratch.commands)), err))
 }
 
-// apply returns the command's result, or an error that stops the machine.
+// apply returns the command's result, or an error that stops the machine. A command may also return a
+// *query.ArchivedError, but only before its first write.
 func (t *transition) apply(c *command) (any, error) {
 	switch c.kind {
 	case kindAppend:
@@ -239,6 +247,12 @@ func (t *transition) apply(c *command) (any, error) {
 		return t.act(c.act)
 	case kindParticipants:
 		return boxed(t.setParticipants(c.participants))
+	case kindArchive:
+		return boxed(t.archiving().archive(c.archive))
+	case kindThaw:
+		return boxed(t.archiving().thaw(c.thaw))
+	case kindTendArchive:
+		return boxed(t.archiving().tend(c.tendArchive))
 	default:
 		return nil, fmt.Errorf("%w: command has the unknown kind %d", tidemark.ErrNewerFormat, c.kind)
 	}

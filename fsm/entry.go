@@ -139,7 +139,8 @@ func Grows(command []byte) bool {
 	kind, _, _ := protowire.ConsumeTag(command)
 	switch kind {
 	case kindAck, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
-		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess:
+		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess,
+		kindArchive, kindTendArchive:
 		return false
 	case kindAct:
 		return actGrows(command)

@@ -34,6 +34,9 @@ const (
 	kindAct           = 19
 	kindSettle        = 20
 	kindParticipants  = 21
+	kindArchive       = 22
+	kindThaw          = 23
+	kindTendArchive   = 24
 )
 
 // kindNames has the name of each kind, for errors.
@@ -58,6 +61,9 @@ var kindNames = [...]string{
 	kindAct:           "act",
 	kindSettle:        "settle",
 	kindParticipants:  "set_participants",
+	kindArchive:       "archive",
+	kindThaw:          "thaw",
+	kindTendArchive:   "tend_archive",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -88,7 +94,10 @@ func (c ChangeAccess) Encode() []byte {
 func (s SetParticipants) Encode() []byte {
 	return encode(&command{kind: kindParticipants, participants: &s})
 }
-func (a Act) Encode() []byte { return encode(&command{kind: kindAct, act: &a}) }
+func (a Act) Encode() []byte         { return encode(&command{kind: kindAct, act: &a}) }
+func (a Archive) Encode() []byte     { return encode(&command{kind: kindArchive, archive: &a}) }
+func (t Thaw) Encode() []byte        { return encode(&command{kind: kindThaw, thaw: &t}) }
+func (t TendArchive) Encode() []byte { return encode(&command{kind: kindTendArchive, tendArchive: &t}) }
 
 // command is one command. Only the field that kind names is set. Decoded texts and payloads share
 // memory with the encoded command. Whoever keeps one for long must copy it, or it keeps the whole
@@ -115,6 +124,9 @@ type command struct {
 	changeAccess *ChangeAccess
 	act          *Act
 	participants *SetParticipants
+	archive      *Archive
+	thaw         *Thaw
+	tendArchive  *TendArchive
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -157,6 +169,12 @@ func (cmd *command) fields(c *coder.Coder) {
 		allocated(&cmd.act).fields(c)
 	case kindParticipants:
 		allocated(&cmd.participants).fields(c)
+	case kindArchive:
+		allocated(&cmd.archive).fields(c)
+	case kindThaw:
+		allocated(&cmd.thaw).fields(c)
+	case kindTendArchive:
+		allocated(&cmd.tendArchive).fields(c)
 	}
 }
 
@@ -261,6 +279,8 @@ func (s *SetPolicy) fields(c *coder.Coder) {
 	coder.Number(c, 7, &p.KeepAtLeast)
 	coder.Number(c, 8, &p.CursorMaxIdle)
 	coder.Number(c, 9, &p.CompactRevisionsAfter)
+	coder.Number(c, 10, &p.ArchiveAfter)
+	coder.Number(c, 11, &p.KeepHot)
 }
 
 func (i *Import) fields(c *coder.Coder) {
@@ -378,4 +398,26 @@ func (a *Act) fields(c *coder.Coder) {
 	coder.Text(c, 7, &a.Detail)
 	coder.Text(c, 8, &a.Outcome)
 	coder.Payload(c, 9, &a.Command)
+}
+
+func (a *Archive) fields(c *coder.Coder) {
+	coder.Text(c, 1, &a.Object)
+	coder.Number(c, 2, &a.First)
+	coder.Hash(c, 3, a.Hash[:])
+	coder.Number(c, 4, &a.Stored)
+	coder.Flag(c, 5, &a.Referenced)
+}
+
+func (t *Thaw) fields(c *coder.Coder) {
+	coder.Text(c, 1, &t.Object)
+	coder.Payload(c, 2, &t.Content)
+}
+
+func (t *TendArchive) fields(c *coder.Coder) {
+	coder.Flag(c, 1, &t.Begin)
+	coder.Text(c, 2, &t.Adopt)
+	coder.Texts(c, 3, &t.Orphans)
+	coder.Number(c, 4, &t.Swept)
+	coder.Text(c, 5, &t.SweptOwner)
+	coder.Texts(c, 6, &t.Collected)
 }

@@ -125,7 +125,7 @@ func (t *transition) judgeImport(
 		if held, err := t.holds(item, at, &message, head); held || err != nil {
 			return held, err
 		}
-		known, found, err := t.batch.Lookup(head.Number, item.Draft.ID)
+		known, found, err := t.lookup(head, &item.Draft)
 		if err != nil {
 			return false, err
 		}

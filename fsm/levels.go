@@ -59,7 +59,10 @@ const (
 	LevelSilent uint32 = 13
 	// LevelPresentRecipients delivers a revision to those who are recipients when it is applied.
 	LevelPresentRecipients uint32 = 13
+
+	// LevelArchive adds runs, their commands, and policies that archive.
+	LevelArchive uint32 = 14
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 13
+const Level uint32 = 14

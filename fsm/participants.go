@@ -144,6 +144,12 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 		if join.First != 0 {
 			after.First = min(after.First, join.First)
 		}
+		if after.First != before.First && after.First > stored.First && after.First < next {
+			// The record gets this digest. If it is archived, the command must say so before it writes.
+			if _, err := t.batch.Digest(stored.Number, after.First-1); err != nil {
+				return err
+			}
+		}
 		if after != before {
 			p.edits = append(p.edits, participantEdit{before, after})
 		}

@@ -26,6 +26,9 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	request := tidemark.RevisionRequestHash(c.SeqID, c.Redact, &c.Draft)
 	known, found, err := t.batch.Lookup(head.Number, c.Draft.ID)
+	if err == nil && !found { // the entry of a revision follows its message
+		err = t.batch.Archive().CheckID(head, c.Draft.ID, c.SeqID, tidemark.NoTime)
+	}
 	if err != nil {
 		return ReviseResult{}, err
 	}

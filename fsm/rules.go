@@ -56,6 +56,9 @@ const (
 	rule13Participants       = 1_000_000
 	rule13ParticipantChanges = 1000
 	rule13Removals           = 10_000
+
+	// Since feature level 14. The limits of a run are in package pebblestore.
+	rule14Objects = 1000
 )
 
 // nameRules bound the names in a command, in bytes.

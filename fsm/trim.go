@@ -20,7 +20,13 @@ func (t *transition) trim(c *Trim) (TrimResult, error) {
 		return TrimResult{Err: err}, nil
 	}
 	before := head.First
-	if first := min(c.First, before+rule4TrimMessages); first > before {
+	first := c.First
+	if furthest := before + rule4TrimMessages; first > furthest {
+		if first, err = t.batch.Archive().TrimStep(head, furthest); err != nil {
+			return TrimResult{}, err
+		}
+	}
+	if first > before {
 		references, err := t.batch.Trim(head, first, t.goneReferences())
 		if err != nil {
 			return TrimResult{}, err

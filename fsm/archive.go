@@ -1,0 +1,180 @@
+package fsm
+
+import (
+	"errors"
+
+	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/pebblestore"
+)
+
+// Apply never reads the archive. The commands below bring all that it needs, and any other command that would need
+// an archived entry has an ArchivedResult.
+
+// ArchivedResult takes the place of the result of a command that needs the content of a run. The command has changed
+// nothing. It can be proposed again after a Thaw.
+type ArchivedResult struct{ Run query.Run }
+
+// Archive replaces some entries of a timeline by a run, whose object has been written and read back. It needs
+// LevelArchive. Its result is an ArchiveResult.
+type Archive struct {
+	// Object is the name of the object, which says which timeline it is of, and the last entry.
+	Object string
+	First  tidemark.SeqID
+	// Hash is the SHA-256 of the run's content. Each replica computes it from its own records.
+	Hash [32]byte
+	// Stored is the size of the object.
+	Stored uint64
+	// Referenced says that inboxes still refer to some of the entries.
+	Referenced bool
+}
+
+// Thaw puts the entries of a run back, and makes its object garbage. It needs LevelArchive. Its result is an
+// ArchiveResult.
+type Thaw struct {
+	Object  string
+	Content []byte
+}
+
+// TendArchive keeps track of the objects that no run has. Its fields take effect in their order. It needs
+// LevelArchive. Its result is an ArchiveResult.
+type TendArchive struct {
+	// Begin begins a new generation, and makes the cluster an owner. No object from before can become a run.
+	Begin bool
+	// Adopt names an owner, by the prefix of its objects, whose garbage this cluster collects from now on.
+	Adopt string
+	// Orphans become garbage, but for those that a run has or may still get, and those that other clusters own.
+	Orphans []string
+	// Swept is the first generation that may still have orphans, or 0. SweptOwner is an adopted owner that has none.
+	Swept      uint64
+	SweptOwner string
+	// Collected is garbage that was deleted.
+	Collected []string
+}
+
+// ArchiveResult is the outcome of an Archive, a Thaw or a TendArchive.
+type ArchiveResult struct {
+	// Stale says that nothing changed: the entries, the run or the generation are no longer those of the command.
+	Stale bool
+	// Err is nil, or wraps tidemark.ErrInvalid; then nothing changed.
+	Err error
+}
+
+// archiving applies the commands of the archive.
+type archiving struct {
+	*transition
+	store pebblestore.ArchiveBatch
+}
+
+func (t *transition) archiving() archiving { return archiving{t, t.batch.Archive()} }
+
+func parseObjects(field string, names ...string) ([]query.Object, error) {
+	if len(names) > rule14Objects {
+		return nil, tidemark.Invalid(field, "has %d objects; limit is %d", len(names), rule14Objects)
+	}
+	objects := make([]query.Object, len(names))
+	for i, name := range names {
+		var ok bool
+		if objects[i], ok = query.ParseObject(name); !ok {
+			return nil, tidemark.Invalid(field, "is not the name of an object")
+		}
+	}
+	return objects, nil
+}
+
+// archive applies one Archive.
+func (a archiving) archive(c *Archive) (ArchiveResult, error) {
+	objects, err := parseObjects("object", c.Object)
+	if err != nil {
+		return ArchiveResult{Err: err}, nil
+	}
+	run := query.Run{Object: objects[0], First: c.First, Hash: c.Hash, Stored: c.Stored}
+	state, err := a.store.State()
+	if err != nil || !a.mayBecomeRun(&state, run.Object) {
+		return ArchiveResult{Stale: true}, err
+	}
+	// A command that is proposed twice must not bring back an object that has become garbage in between.
+	done, err := a.store.IsOrphan(run.Object)
+	if done && err == nil {
+		done, err = a.store.PutRun(&run, c.Referenced)
+		a.delivered += rule4TrimMessages
+	}
+	return ArchiveResult{Stale: !done}, err
+}
+
+func (a archiving) mayBecomeRun(state *query.ArchiveState, o query.Object) bool {
+	return o.Owner == a.applied.History && o.Generation == state.Generation && state.Owner(o.Owner) != nil
+}
+
+// thaw applies one Thaw.
+func (a archiving) thaw(c *Thaw) (ArchiveResult, error) {
+	objects, err := parseObjects("object", c.Object)
+	if err != nil {
+		return ArchiveResult{Err: err}, nil
+	}
+	done, err := a.store.Thaw(objects[0], c.Content)
+	if errors.Is(err, pebblestore.ErrOtherContent) {
+		return ArchiveResult{Err: tidemark.Invalid("content", "is not that of the run")}, nil
+	}
+	return ArchiveResult{Stale: !done}, err
+}
+
+// tend applies one TendArchive.
+func (a archiving) tend(c *TendArchive) (ArchiveResult, error) {
+	state, err := a.store.State()
+	if err != nil {
+		return ArchiveResult{}, err
+	}
+	orphans, badOrphans := parseObjects("orphans", c.Orphans...)
+	collected, badCollected := parseObjects("collected", c.Collected...)
+	if err := errors.Join(badOrphans, badCollected, a.changeState(&state, c)); err != nil {
+		return ArchiveResult{Err: err}, nil
+	}
+	a.store.SetState(&state)
+	for _, o := range orphans {
+		owner := state.Owner(o.Owner)
+		closed := o.Owner == a.applied.History && o.Generation < state.Generation
+		if err == nil && (closed || owner != nil && owner.Adopted != 0) {
+			err = a.store.Discard(o)
+		}
+	}
+	for i := 0; i < len(collected) && err == nil; i++ {
+		err = a.store.Forget(collected[i])
+	}
+	a.delivered += len(orphans) + len(collected)
+	return ArchiveResult{}, err
+}
+
+// changeState returns a business error.
+func (a archiving) changeState(state *query.ArchiveState, c *TendArchive) error {
+	own := a.applied.History
+	if own.Cluster.IsZero() {
+		return tidemark.Invalid("cluster", "has no name yet")
+	}
+	if c.Begin {
+		state.Generation++
+		state.Begun = a.time
+		if state.Owner(own) == nil {
+			state.Owners = append(state.Owners, query.ArchiveOwner{History: own})
+			state.Swept = state.Generation
+		}
+	}
+	former := func(name string) *query.ArchiveOwner {
+		if history, ok := query.ParseOwner(name); ok && history != own {
+			return state.Owner(history)
+		}
+		return nil
+	}
+	if c.Adopt != "" {
+		owner := former(c.Adopt)
+		if owner == nil {
+			return tidemark.Invalid("owner", "is no cluster that this one was restored or recovered from")
+		}
+		owner.Adopted, owner.Swept = a.time, false
+	}
+	state.Swept = max(state.Swept, min(c.Swept, state.Generation))
+	if owner := former(c.SweptOwner); owner != nil {
+		owner.Swept = true
+	}
+	return nil
+}
