@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -65,6 +67,8 @@ type Options struct {
 	// number of log entries that it goes back; 0 for no bound.
 	ChangesMaxAge     time.Duration
 	ChangesMaxEntries uint64
+	// Archive takes the entries that policies archive; nil leaves them in the store. It needs a *pebblestore.Store.
+	Archive *archive.Archive
 	// Asked counts everything that clients have asked the node for so far; nil if there are none.
 	Asked func() uint64
 	// OnCorrupt is called when a round meets damaged data: a node that cannot trust a file of its store
@@ -83,6 +87,7 @@ type Keeper struct {
 	// has looked at.
 	revisionsImported atomic.Bool
 	trims             trims
+	mover             *mover
 }
 
 // New returns a Keeper that does nothing until Start.
@@ -100,7 +105,7 @@ func New(o Options) *Keeper {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	k := &Keeper{Options: o}
-	k.trims.keeper = k
+	k.trims.keeper, k.mover = k, newMover(k)
 	return k
 }
 
@@ -130,16 +135,22 @@ func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		var moving sync.WaitGroup
+		if k.Archive != nil {
+			moving.Go(func() { k.mover.run(ctx) })
+		}
 		k.run(ctx)
+		moving.Wait()
 	}()
 	return done
 }
 
 func (k *Keeper) run(ctx context.Context) {
 	var last memory
-	for pause.For(ctx, k.Interval) {
+	for ; pause.For(ctx, k.Interval); k.mover.signal() {
 		if !k.Node.IsLeader() || k.Store.Level() < fsm.LevelPolicies {
 			last = memory{held: last.held}
+			k.mover.forget()
 			if store, ok := k.Store.(scheduler); ok {
 				store.TakeTouched(nil)
 			}

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
@@ -55,6 +56,8 @@ type retention struct {
 	last, begun time.Time
 	// passedOver says that the policies or the clocks have changed during the round.
 	passedOver bool
+	// archiveFails says that the rest of the round does not wait for the archive.
+	archiveFails bool
 }
 
 // resume adds what was written to a schedule, and reports whether that has all timelines then.
@@ -89,7 +92,7 @@ func (r *retention) visitAll(ctx context.Context) (err error) {
 	}()
 	for i := range r.policies {
 		if err := query.EachTimeline(r.Store, r.policies[i].Prefix, func(id tidemark.TimelineID) error {
-			if longest(r.policies, id) != &r.policies[i] {
+			if query.PolicyOf(r.policies, id) != &r.policies[i] {
 				return ctx.Err() // it has its turn with its own policy
 			}
 			return r.visit(ctx, id)
@@ -142,32 +145,29 @@ func (r *retention) visit(ctx context.Context, id tidemark.TimelineID) error {
 	if err := r.removeIdle(ctx, id); err != nil {
 		return err
 	}
-	if err := r.trimTimeline(ctx, id); err != nil {
+	err := r.trimTimeline(ctx, id)
+	postponed := archive.IsError(err)
+	if r.archiveFails = r.archiveFails || errors.Is(err, tidemark.ErrArchiveUnavailable); err != nil && !postponed {
 		return err
 	}
 	if err := r.compactRevisions(ctx, id, r.last, r.begun); err != nil {
 		return err
 	}
-	policy := longest(r.policies, id)
+	policy := query.PolicyOf(r.policies, id)
 	if policy == nil || r.schedule == nil || r.begun.IsZero() {
 		return nil
 	}
 	number, due, ok, err := r.store.NextDue(id, policy, timeOf(r.begun))
+	if postponed {
+		due, ok = timeOf(r.begun), true
+	}
 	if ok {
 		r.schedule.add(number, due)
 	}
-	return err
-}
-
-// longest returns the policy that holds for the timeline: the one with the longest prefix, or nil.
-func longest(policies []tidemark.Policy, id tidemark.TimelineID) (longest *tidemark.Policy) {
-	for i := range policies {
-		p := &policies[i]
-		if id.SelectedBy(p.Prefix) && (longest == nil || len(p.Prefix) > len(longest.Prefix)) {
-			longest = p
-		}
+	if number != 0 && policy.ArchiveAfter > 0 && r.Archive != nil {
+		r.mover.offer(number)
 	}
-	return longest
+	return err
 }
 
 // policyOf returns the policy that holds for a timeline now, empty if there is none. A round takes
@@ -175,7 +175,7 @@ func longest(policies []tidemark.Policy, id tidemark.TimelineID) (longest *tidem
 func (r *retention) policyOf(id tidemark.TimelineID) (policy tidemark.Policy, err error) {
 	policies, _, err := r.Store.Policies()
 	r.passedOver = r.passedOver || !reflect.DeepEqual(policies, r.policies)
-	if holds := longest(policies, id); holds != nil {
+	if holds := query.PolicyOf(policies, id); holds != nil {
 		policy = *holds
 	}
 	return policy, err
@@ -196,21 +196,38 @@ func (r *retention) trimTimeline(ctx context.Context, id tidemark.TimelineID) er
 			r.passedOver = true
 			return nil // the clocks do not say what is old
 		}
-		point, err := r.Store.TrimPoint(id, &policy, timeOf(now))
+		trim, entries, err := r.nextTrim(ctx, id, &policy, timeOf(now))
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil
 		}
-		first, head := plantedTrimOneTooFar(&point), &point.Head
-		if err != nil || first <= head.First {
+		if err != nil || entries == 0 {
 			return err
 		}
-		first = min(first, head.First+raftlog.MaxTrimMessages)
-		err = r.trims.add(ctx, fsm.Trim{Timeline: id, First: first}, uint64(first-head.First))
-		if err != nil || first < head.First+raftlog.MaxTrimMessages {
+		if err := r.trims.add(ctx, trim, entries); err != nil || entries < raftlog.MaxTrimMessages {
 			return err
 		}
 	}
 	return ctx.Err()
+}
+
+// nextTrim returns the next command for a timeline, and how many entries the policy lets go in all.
+func (r *retention) nextTrim(
+	ctx context.Context, id tidemark.TimelineID, policy *tidemark.Policy, now tidemark.Time,
+) (trim fsm.Trim, entries uint64, err error) {
+	trimPoint := r.Store.TrimPoint
+	if r.Archive != nil && !r.archiveFails {
+		trimPoint = r.Archive.Reads(ctx, nil).TrimPoint
+	}
+	point, err := trimPoint(id, policy, now)
+	first, head := plantedTrimOneTooFar(&point), &point.Head
+	if err != nil || first <= head.First {
+		return trim, 0, err
+	}
+	trim = fsm.Trim{Timeline: id, First: min(first, head.First+raftlog.MaxTrimMessages)}
+	if r.Archive != nil {
+		trim.First, err = r.Archive.TrimStep(ctx, id, first, !r.archiveFails)
+	}
+	return trim, uint64(first - head.First), err
 }
 
 // removeIdle removes the cursors of a timeline that have had no sign of life for longer than the

@@ -82,7 +82,8 @@ func (t *trims) propose(ctx context.Context) (failed error) {
 	for i, p := range pending {
 		proposal, err := p.Wait(ctx)
 		result, ok := proposal.Result().(fsm.TrimResult)
-		if err == nil && !ok {
+		// A run that was archived since the trim was chosen brings the timeline back in the next round.
+		if _, archived := proposal.Result().(fsm.ArchivedResult); err == nil && !ok && !archived {
 			err = fmt.Errorf("a trim has the result %T", proposal.Result())
 		}
 		if err == nil && !errors.Is(result.Err, tidemark.ErrTimelineNotFound) {

@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
 
@@ -105,10 +106,10 @@ func TestTrimsGoTogether(t *testing.T) {
 }
 
 func TestAPolicyForAllSparesTheAuditTrail(t *testing.T) {
-	if got := longest([]tidemark.Policy{{Prefix: ""}}, tidemark.AuditTrail); got != nil {
+	if got := query.PolicyOf([]tidemark.Policy{{Prefix: ""}}, tidemark.AuditTrail); got != nil {
 		t.Errorf("got %+v", got)
 	}
-	if got := longest([]tidemark.Policy{{Prefix: ""}, {Prefix: "_audit/"}}, tidemark.AuditTrail); got == nil {
+	if got := query.PolicyOf([]tidemark.Policy{{Prefix: ""}, {Prefix: "_audit/"}}, tidemark.AuditTrail); got == nil {
 		t.Error("a policy that names the trail does not hold")
 	}
 }
@@ -116,11 +117,11 @@ func TestAPolicyForAllSparesTheAuditTrail(t *testing.T) {
 func TestTheLongestPrefixHolds(t *testing.T) {
 	policies := []tidemark.Policy{{Prefix: ""}, {Prefix: "group/"}, {Prefix: "group/big/"}}
 	for id, want := range map[tidemark.TimelineID]string{"a": "", "group/1": "group/", "group/big/1": "group/big/"} {
-		if got := longest(policies, id); got == nil || got.Prefix != want {
+		if got := query.PolicyOf(policies, id); got == nil || got.Prefix != want {
 			t.Errorf("%s: got %+v, want prefix %q", id, got, want)
 		}
 	}
-	if got := longest(policies[1:], "a"); got != nil {
+	if got := query.PolicyOf(policies[1:], "a"); got != nil {
 		t.Errorf("got %+v for a timeline without a policy", got)
 	}
 }

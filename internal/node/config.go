@@ -8,6 +8,7 @@ import (
 
 	"tidemark/fsm"
 	"tidemark/housekeeping"
+	"tidemark/internal/archive"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"
@@ -24,6 +25,8 @@ type Config struct {
 	Store pebblestore.Options
 	// StoreDir is the store's directory in Store.FS; empty for StoreDir(Raft.DataDir).
 	StoreDir string
+	// Archive says where old entries go.
+	Archive archive.Config
 	// DiskReserve is the free disk space, in bytes, below which the node steps aside; 0 disables that.
 	DiskReserve uint64
 	// Volume is the disk that the node watches; nil for VolumeOf(Raft.DataDir).

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/housekeeping"
+	"tidemark/internal/archive"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"
@@ -28,6 +29,7 @@ type Parts struct {
 	Store     *pebblestore.Store
 	Machine   *fsm.Machine
 	Raft      *raftnode.Node
+	Archive   *archive.Archive
 	API       API
 
 	listener net.Listener
@@ -68,6 +70,7 @@ func (n *Node) open() (p *Parts, err error) {
 	if p.Raft, err = raftnode.Open(raft); err != nil {
 		return p, err
 	}
+	p.Archive = archive.New(n.cfg.Archive, p.Store, p.Raft, n.logger.With("floor", "archive"))
 	keeper := housekeeping.New(n.housekeepingOptions(p))
 	untilStopped, stop := context.WithCancel(context.Background())
 	p.eraser = &eraser{store: p.Store, node: p.Raft, ctx: untilStopped}
@@ -135,7 +138,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 
 func (n *Node) housekeepingOptions(p *Parts) housekeeping.Options {
 	options := housekeeping.Options{
-		Node: p.Raft, Store: p.Store,
+		Node: p.Raft, Store: p.Store, Archive: p.Archive,
 		Asked:     func() uint64 { return p.API.Service().Asked() },
 		OnCorrupt: n.cfg.Fatal,
 		Logger:    n.logger.With("floor", "housekeeping"),
@@ -164,6 +167,7 @@ func (n *Node) apiOptions(p *Parts, keeper *housekeeping.Keeper) rpc.Options {
 	options.Node = p.Raft
 	options.Full = n.refusesGrowth
 	options.Store = p.Store
+	options.Archive = p.Archive
 	options.Tails = p.tails
 	options.OpenSnapshot = n.disk.withRoom(n.cfg.flushBytes(), p.Machine.OpenSnapshot)
 	options.Housekeeper = keeper
@@ -231,6 +235,7 @@ func (n *Node) closeParts(ctx context.Context, p *Parts, abort bool) error {
 		n.logger.Warn("cut off calls in progress", "error", err)
 		err = nil
 	}
+	p.Archive.Close()
 	err = errors.Join(err, p.Raft.Shutdown(ctx))
 	if p == n.kept {
 		// The log also holds what is in memory. Flush it only if there is space, because a store

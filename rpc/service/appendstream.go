@@ -312,14 +312,19 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 	a.traceGroup(group, &proposal)
 	took := time.Since(group.proposed)
 	refused, results := group.refused, proposal.Results
-	w := Written[fsm.AppendResult]{Position: proposal.Position}
+	var w Written[fsm.AppendResult]
 	for i := range group.count {
 		err := failure
 		switch {
 		case len(refused) > 0 && refused[0].at == i:
 			err, refused = refused[0].err, refused[1:]
 		case failure == nil:
-			w.Result, err = a.service.appender.appended(a.ctx, results[0], took)
+			w.Position = proposal.Position
+			if _, archived := results[0].(fsm.ArchivedResult); archived {
+				w, err = a.retryArchived(group.commands[len(group.commands)-len(results)])
+			} else {
+				w.Result, err = a.service.appender.appended(a.ctx, results[0], took)
+			}
 			results = results[1:]
 		}
 		if err != nil && !IsFinal(err) {
@@ -330,6 +335,26 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 		}
 	}
 	return group.end
+}
+
+// retryArchived proposes an append again whose id is in the archive. It is a duplicate or a conflict, so its place
+// among the others does not matter.
+func (a *appendStream) retryArchived(command []byte) (w Written[fsm.AppendResult], err error) {
+	if err := a.flush(); err != nil {
+		return w, err
+	}
+	ctx, cancel := context.WithTimeout(a.ctx, a.service.limits.CallTimeout)
+	defer cancel()
+	start := time.Now()
+	proposal, err := a.service.node.Propose(ctx, command)
+	if err != nil && !IsFinal(err) {
+		// The stream ends here, and the appends behind this one may have been applied.
+		return w, errors.Join(tidemark.ErrOutcomeUnknown, err)
+	}
+	if w.Position = proposal.Position; err == nil {
+		w.Result, err = a.service.appender.appended(ctx, proposal.Result(), time.Since(start))
+	}
+	return w, err
 }
 
 // unheard is the error of a reply that did not reach the client: its append may be applied.

@@ -19,6 +19,7 @@ const recheckInterval = 500 * time.Millisecond
 
 // guard applies the rules of rules.go to the caller of a context.
 type guard struct {
+	history wholeHistory
 	// auth is nil if everybody may do everything.
 	auth  *authn.Authenticator
 	store Store
@@ -74,14 +75,19 @@ func (g *guard) counted(ctx context.Context, err error) error {
 
 // sight returns the store for a call that needs one of the verbs. Where the permissions lack them, it shows only what
 // the caller may see as a participant. Pass its errors through refusal.
-func (g *guard) sight(p *access.Permissions, verbs tidemark.Verbs) query.Sight {
+func (g *guard) sight(ctx context.Context, p *access.Permissions, verbs tidemark.Verbs) query.Sight {
+	return g.history.sight(ctx, viewerOf(p, verbs))
+}
+
+// viewerOf returns nil for permissions that do not depend on participation.
+func viewerOf(p *access.Permissions, verbs tidemark.Verbs) *query.Viewer {
 	if !p.MayParticipate() {
-		return g.store
+		return nil
 	}
-	return g.store.SeenBy(query.Viewer{
+	return &query.Viewer{
 		User:    p.Principal(),
 		Limited: func(id tidemark.TimelineID) bool { return p.On(id)&verbs == 0 },
-	})
+	}
 }
 
 // awaitAllowed is await for a read that needs a permission. It asks again after the wait, so the read obeys
@@ -159,7 +165,7 @@ func (g *guard) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 	if _, err := g.gate.await(ctx, &Consistency{}); err != nil {
 		return err
 	}
-	target, _, err := g.store.Get(id, c.SeqID)
+	target, _, err := g.history.reads(ctx).Get(id, c.SeqID)
 	gone := errors.Is(err, tidemark.ErrTimelineNotFound) || errors.Is(err, tidemark.ErrMessageNotFound)
 	switch {
 	case c.Participant && (gone || err == nil && !p.Principal().Owns(target.Sender)):
@@ -178,7 +184,7 @@ func (g *guard) authorizeTarget(ctx context.Context, c *fsm.Revise) error {
 	if c.Redact {
 		return nil
 	}
-	listed, err := g.store.ListedInboxes(id, c.SeqID)
+	listed, err := g.history.reads(ctx).ListedInboxes(id, c.SeqID)
 	if err != nil {
 		return err
 	}
@@ -203,9 +209,9 @@ func (g *guard) authorizeBeforeAck(
 		return nil, err
 	}
 	if err := g.refusal(ctx, allowed(p)); err != nil || !p.MayParticipate() {
-		return g.store, err
+		return g.history.reads(ctx), err
 	}
-	sight := g.sight(p, tidemark.VerbRead)
+	sight := g.sight(ctx, p, tidemark.VerbRead)
 	return sight, g.certainly(ctx, c, func() error { return sight.Sees(timelines) })
 }
 

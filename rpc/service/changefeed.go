@@ -139,7 +139,7 @@ func (f *changesStream) read(ctx context.Context) (query.FeedPage, error) {
 		return query.FeedPage{}, err
 	}
 	defer release()
-	page, err := f.service.store.Feed(f.next)
+	page, err := f.service.guard.history.reads(ctx).Feed(f.next)
 	if err != nil {
 		return page, err
 	}

@@ -48,7 +48,7 @@ func (s *Service) FindUser(ctx context.Context, r FindUserRequest) (found FoundU
 	if _, _, err := s.guard.awaitAllowed(ctx, c, onCluster(tidemark.VerbAdmin)); err != nil {
 		return found, err
 	}
-	if found.TracePage, err = s.store.Traces(r.User, from); err != nil {
+	if found.TracePage, err = s.guard.history.reads(ctx).Traces(r.User, from); err != nil {
 		return found, err
 	}
 	if found.More {

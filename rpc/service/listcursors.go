@@ -52,7 +52,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	if err != nil {
 		return list, err
 	}
-	page, sight := &list.CursorPage, s.guard.sight(p, either(tidemark.VerbRead, r.Reader == ""))
+	page, sight := &list.CursorPage, s.guard.sight(ctx, p, either(tidemark.VerbRead, r.Reader == ""))
 	switch {
 	case r.CountOnly:
 		list.Count, page.Applied, err = sight.CountCursors(r.Timeline, r.ReadAtLeast)

@@ -151,7 +151,7 @@ func (s *Service) ListParticipants(ctx context.Context, r *ListParticipantsReque
 	if r.User != "" {
 		list.ParticipantPage, err = s.pager.participations(ctx, p, r.User, after, r.PageSize)
 	} else {
-		sight := s.guard.sight(p, rosterVerbs)
+		sight := s.guard.sight(ctx, p, rosterVerbs)
 		list.ParticipantPage, err = sight.Participants(r.Timeline, tidemark.Principal(after), r.PageSize)
 	}
 	if err != nil {

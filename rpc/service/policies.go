@@ -26,10 +26,17 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
 		level = fsm.LevelTidy
 	}
+	if p.ArchiveAfter > 0 {
+		level = fsm.LevelArchive
+	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
+		if archive := s.options.Archive; p.ArchiveAfter > 0 && (archive == nil || !archive.Configured()) {
+			return Written[fsm.SetPolicyResult]{}, tidemark.Invalid("policy.archive_after",
+				"needs an archive: start every node with --archive")
+		}
 		w, err := proposeAct[fsm.SetPolicyResult](ctx, s.trail, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
 			describePolicy(&p))
 		if err == nil {
@@ -55,6 +62,8 @@ func describePolicy(p *tidemark.Policy) string {
 	add(p.KeepAtLeast != 0, "keep-at-least %d", p.KeepAtLeast)
 	add(p.CursorMaxIdle != 0, "cursor-max-idle %s", short(p.CursorMaxIdle))
 	add(p.CompactRevisionsAfter != 0, "compact-revisions-after %s", short(p.CompactRevisionsAfter))
+	add(p.ArchiveAfter != 0, "archive-after %s", short(p.ArchiveAfter))
+	add(p.KeepHot != 0, "keep-hot %d", p.KeepHot)
 	for _, reader := range p.AckedBy { // last, because a long list is cut off
 		add(true, "acked-by %q", reader)
 	}
@@ -94,7 +103,7 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 			return errEnough
 		}
 		trial.TimelinesSeen++
-		point, err := s.store.TrimPoint(id, &p, tidemark.Time(s.node.Now().UnixNano()))
+		point, err := s.guard.history.reads(ctx).TrimPoint(id, &p, tidemark.Time(s.node.Now().UnixNano()))
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil
 		}

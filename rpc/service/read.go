@@ -121,7 +121,7 @@ func (pg *pager) readPage(ctx context.Context, r *ReadRequest) (page Page, err e
 			release()
 		}
 	}
-	sight := pg.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
+	sight := pg.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
 	if page.Page, err = sight.Read(r.Range); err != nil {
 		return page, pg.guard.refusal(ctx, err)
 	}
@@ -170,7 +170,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 		return m, err
 	}
 	var applied uint64
-	if sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent)); r.ID != "" {
+	if sight := s.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent)); r.ID != "" {
 		m.Message, applied, err = sight.GetByID(r.Timeline, r.ID)
 	} else {
 		m.Message, applied, err = sight.Get(r.Timeline, r.SeqID)

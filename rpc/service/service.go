@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
@@ -25,6 +26,8 @@ type Options struct {
 	// Store is nil while the node cannot open it: every call but Status then fails with what
 	// Node.Ready says.
 	Store Store
+	// Archive has the entries that Store has archived; nil fails the calls that need them.
+	Archive *archive.Archive
 	// Remote acknowledges on the leader; nil fails a read on another node that carries an
 	// acknowledgement with a *NotLeaderError.
 	Remote Remote
@@ -116,6 +119,9 @@ func New(o Options) (*Service, error) {
 	if o.Full != nil {
 		s.node = savingNode{o.Node, o.Full}
 	}
+	if o.Archive != nil {
+		s.node = thawingNode{s.node, o.Archive}
+	}
 	s.makeParts()
 	s.leader.note()
 	go s.leader.watch()
@@ -136,7 +142,7 @@ func (s *Service) makeParts() {
 	s.admission = newAdmission(s.limits, s.meter)
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
-	s.guard = &guard{auth: o.Auth, store: s.store, gate: s.gate}
+	s.guard = &guard{auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate}
 	s.leader = &leaderWatch{nodeID: s.nodeID, node: s.node, wait: s.limits.LeaderWait, stopping: s.stopping}
 	s.levels = &levelGate{node: s.node, store: s.store}
 	s.proposer = &proposer{node: s.node, admission: s.admission, tracer: o.Tracer}

@@ -171,7 +171,7 @@ func (pg *pager) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, e
 	}
 	r.Turn = rand.Uint64()
 	r.SkipHidden = ofReader
-	if page.SyncPage, err = pg.guard.sight(p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
+	if page.SyncPage, err = pg.guard.sight(ctx, p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
 		return page, pg.guard.refusal(ctx, err)
 	}
 	for i := range page.Timelines {
@@ -189,7 +189,7 @@ func (pg *pager) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, e
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
 func (pg *pager) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
-	read := cursorsOf(pg.guard.sight(p, tidemark.VerbRead), r.Reader, r.after)
+	read := cursorsOf(pg.guard.sight(ctx, p, tidemark.VerbRead), r.Reader, r.after)
 	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, read)
 	if err != nil {
 		return "", err

@@ -84,7 +84,7 @@ func (g tailGuard) Authorize(ctx context.Context, id tidemark.TimelineID) error 
 }
 
 func (g tailGuard) Sight(p *access.Permissions) query.Sight {
-	return g.guard.sight(p, tidemark.VerbTail)
+	return g.guard.sight(context.Background(), p, tidemark.VerbTail)
 }
 func (g tailGuard) Counted(ctx context.Context, err error) error { return g.guard.counted(ctx, err) }
 func (g tailGuard) Rechecks() <-chan time.Time                   { return g.guard.rechecks() }

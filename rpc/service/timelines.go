@@ -32,7 +32,7 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 		return t, err
 	}
 	var applied uint64
-	sight := s.guard.sight(p, either(tidemark.VerbRead, r.WithoutContent))
+	sight := s.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent))
 	if t.TimelineInfo, applied, err = sight.Describe(r.Timeline); err != nil {
 		return t, s.guard.refusal(ctx, err)
 	}
@@ -97,7 +97,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 		return list, err
 	}
 	verbs := either(tidemark.VerbRead, r.WithoutContent)
-	visible := visibleTimelines{s.store, s.guard.sight(p, verbs), p, verbs, r.Prefix}
+	visible := visibleTimelines{s.store, s.guard.sight(ctx, p, verbs), p, verbs, r.Prefix}
 	var applied uint64
 	if r.CountOnly {
 		list.Count, applied, err = visible.count(ctx)

@@ -39,7 +39,7 @@ func (s *Service) Verify(ctx context.Context, r *VerifyRequest) (v Verified, err
 		return v, err
 	}
 	var applied uint64
-	sight := s.guard.sight(p, tidemark.VerbRead)
+	sight := s.guard.sight(ctx, p, tidemark.VerbRead)
 	if v.Comparison, v.Head, applied, err = sight.Compare(r.Timeline, r.Points); err != nil {
 		return v, s.guard.refusal(ctx, err)
 	}

@@ -18,7 +18,7 @@ var finalErrors = []error{
 	tidemark.ErrMemberExists, tidemark.ErrMemberNotFound, tidemark.ErrMemberNotReady, tidemark.ErrMembershipUnsafe,
 	tidemark.ErrUpgradeIncomplete,
 	tidemark.ErrUnauthenticated, tidemark.ErrPermissionDenied, tidemark.ErrLastAdmin, tidemark.ErrAccessRecordNotFound,
-	tidemark.ErrKeyExists,
+	tidemark.ErrKeyExists, tidemark.ErrArchiveDamaged,
 }
 
 // IsFinal reports whether the same call would fail again with this error.

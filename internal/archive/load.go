@@ -1,0 +1,84 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+const (
+	// patience is how long a call waits for the bucket. Clients take a longer silence for a bad node.
+	patience = 3 * time.Second
+	// shortPatience is how long a read waits that could answer with a shorter page.
+	shortPatience = time.Second
+)
+
+// giveUpAt returns when a call that begins to wait now fails: early enough for its client to learn why.
+func giveUpAt(ctx context.Context) time.Time {
+	wait := patience
+	if deadline, ok := ctx.Deadline(); ok {
+		wait = min(wait, time.Until(deadline)*3/4)
+	}
+	return time.Now().Add(wait)
+}
+
+// fetch returns the content of a run, or nil if the run is gone. Errors of the archive name the timeline.
+func (a *Archive) fetch(ctx context.Context, run *query.Run, until time.Time) (*query.RunContent, error) {
+	content, err := a.fetcher.fetch(ctx, *run, until)
+	if IsError(err) {
+		return nil, &tidemark.TimelineError{Timeline: run.Timeline, Err: err}
+	}
+	if err == errGone {
+		return nil, nil
+	}
+	return content, err
+}
+
+// load asks the bucket for a run, and says in a client's terms why that fails.
+func (a *Archive) load(ctx context.Context, run *query.Run) (*query.RunContent, error) {
+	content, err := a.objects.read(ctx, run)
+	if bad, ok := err.(badObject); ok {
+		return nil, a.judge(ctx, run, bad.error)
+	}
+	return content, a.outcome(ctx, err)
+}
+
+// outcome reports how a request has ended, and returns its error for clients.
+func (a *Archive) outcome(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() != nil {
+		return errSlow
+	}
+	if a.Report(err); err == nil || IsError(err) {
+		return err
+	}
+	return errFailing
+}
+
+// judge returns the error for an object that is not as its run says. It is damage only if the bucket is the right one,
+// and if the cluster still needs the object: this node may lag behind the one that has collected it.
+func (a *Archive) judge(ctx context.Context, run *query.Run, cause error) error {
+	if cause == errMissing {
+		if err := a.find(ctx); err != nil {
+			return a.outcome(ctx, err)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	index, err := a.node.ReadIndex(ctx)
+	if err == nil {
+		err = a.node.WaitApplied(ctx, index)
+	}
+	if err != nil {
+		return unavailable("an object cannot be read, and no leader says whether it is still needed")
+	}
+	if needed, err := a.store.Archive().HasRun(run.Object); err != nil || !needed {
+		return cmp.Or(err, errGone)
+	}
+	a.damages.Add(1)
+	a.logger.Error("an object of the archive is lost or damaged", "object", run.Object.String(),
+		"timeline", run.Timeline, "first", run.First, "last", run.Object.Last, "error", cause)
+	return damaged(run, cause)
+}

@@ -1,0 +1,132 @@
+package archive
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
+	"tidemark/pebblestore"
+)
+
+// proposeTimeout bounds a command of the archive's own.
+const proposeTimeout = 10 * time.Second
+
+// Plan returns what a policy asks for next in a timeline; see pebblestore.Archive.Plan.
+func (a *Archive) Plan(
+	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time, from tidemark.SeqID,
+) (query.RunPlan, error) {
+	return a.store.Archive().Plan(id, p, now, from)
+}
+
+// Move writes the object of a planned run, reads it back, and has the cluster replace the entries by the run. It
+// returns false if they have changed since the plan. Claim must come before.
+//
+// It never deletes its object: after an error a run may have it. The sweep finds it if none does.
+func (a *Archive) Move(ctx context.Context, plan *query.RunPlan) (moved bool, err error) {
+	state, err := a.store.Archive().State()
+	if err != nil {
+		return false, err
+	}
+	var random [8]byte
+	rand.Read(random[:])
+	run, data := plan.Run, a.objects.encoder().EncodeAll(plan.Content, nil)
+	run.Object.Owner, run.Object.Generation = a.history(), state.Generation
+	run.Object.Random, run.Stored = binary.BigEndian.Uint64(random[:]), uint64(len(data))
+	if err = a.objects.put(ctx, run.Object.String(), data); err == nil {
+		err = a.readBack(ctx, &run)
+	}
+	if err := a.outcome(ctx, err); err != nil {
+		return false, err
+	}
+	command := fsm.Archive{
+		Object: run.Object.String(), First: run.First, Hash: run.Hash, Stored: run.Stored, Referenced: plan.Referenced,
+	}
+	if moved, err = propose(ctx, a.node, command.Encode()); moved {
+		a.moved.Add(1)
+	}
+	return moved, err
+}
+
+func (a *Archive) readBack(ctx context.Context, run *query.Run) error {
+	content, err := a.objects.read(ctx, run)
+	if err == nil {
+		err = pebblestore.VerifyRun(content)
+	}
+	if err != nil {
+		return fmt.Errorf("read back %s: %w", run.Object, err)
+	}
+	return nil
+}
+
+// propose has a command of the archive applied, and returns false if it was stale.
+func propose(ctx context.Context, node raftlog.Proposer, command []byte) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	proposal, err := node.Propose(ctx, command)
+	if err != nil {
+		return false, err
+	}
+	result, ok := proposal.Result().(fsm.ArchiveResult)
+	if !ok {
+		return false, fmt.Errorf("a command of the archive has the result %T", proposal.Result())
+	}
+	return !result.Stale && result.Err == nil, result.Err
+}
+
+// Thaw brings a run back into the store, through a proposer of this node, unless it is gone.
+func (a *Archive) Thaw(ctx context.Context, through raftlog.Proposer, run *query.Run) error {
+	content, err := a.fetch(ctx, run, giveUpAt(ctx))
+	if content == nil {
+		return err
+	}
+	thawed, err := propose(ctx, through, fsm.Thaw{Object: run.Object.String(), Content: content.Encoded}.Encode())
+	if thawed {
+		a.thawed.Add(1)
+	}
+	return err
+}
+
+// Propose is through.Propose for any command. It thaws the runs that the command needs.
+func (a *Archive) Propose(ctx context.Context, through raftlog.Proposer, command []byte) (raftlog.Proposal, error) {
+	for {
+		proposal, err := through.Propose(ctx, command)
+		if err != nil {
+			return proposal, err
+		}
+		needed, ok := proposal.Result().(fsm.ArchivedResult)
+		if !ok {
+			return proposal, nil
+		}
+		if err = a.Thaw(ctx, through, &needed.Run); errors.Is(err, tidemark.ErrOutcomeUnknown) {
+			// Whatever has become of the thaw, the command was not applied.
+			err = &tidemark.TimelineError{Timeline: needed.Run.Timeline, Err: unavailable("a thaw was interrupted")}
+		}
+		if err != nil {
+			return raftlog.Proposal{}, err
+		}
+	}
+}
+
+// TrimStep returns how far one command trims a timeline on the way to a first entry. It thaws what that needs, or
+// fails if it must not.
+func (a *Archive) TrimStep(
+	ctx context.Context, id tidemark.TimelineID, first tidemark.SeqID, thaw bool,
+) (tidemark.SeqID, error) {
+	for {
+		step, err := a.store.Archive().TrimStep(id, first)
+		needed, ok := errors.AsType[*query.ArchivedError](err)
+		if !ok || !thaw {
+			return step, err
+		}
+		if err := a.Thaw(ctx, a.node, &needed.Run); err != nil {
+			return 0, err
+		}
+	}
+}
