@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tidemark/housekeeping"
+	"tidemark/internal/archive"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/localcluster"
@@ -29,8 +30,12 @@ type Options struct {
 	// Server changes the options of a node's server before it starts; may be nil.
 	Server func(id string, o *rpc.Options)
 	// Housekeeping changes what a node does by itself while it leads, before it starts; may be nil. Unless it
-	// sets an Interval, a round comes after a minute.
+	// sets an Interval, a round comes after Round.
 	Housekeeping func(id string, o *housekeeping.Options)
+	// Round is the time between two rounds of housekeeping; 0 is a minute.
+	Round time.Duration
+	// Archive gives all nodes a bucket, a grace and a cache. Runs move after each Round.
+	Archive archive.Config
 	// Secure gives the nodes certificates, and has callers sign in. Auth then changes how a node
 	// authenticates them; it may be nil.
 	Secure bool

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"tidemark/housekeeping"
+	"tidemark/internal/archive"
 	"tidemark/internal/node"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/internal/testbed/bubble"
@@ -29,11 +30,12 @@ type Node struct {
 	// it. Both stay the same when it is started again.
 	Address, RaftAddress string
 
-	// Raft, Server and Store are nil while the node does not run. Store is for reading: its one
+	// Raft, Server, Store and Archive are nil while the node does not run. Store is for reading: its one
 	// writer is the state machine. See Alter.
-	Raft   *raftnode.Node
-	Server *rpc.Server
-	Store  *pebblestore.Store
+	Raft    *raftnode.Node
+	Server  *rpc.Server
+	Store   *pebblestore.Store
+	Archive *archive.Archive
 
 	cluster         *Cluster
 	dir             string
@@ -103,6 +105,7 @@ func (n *Node) start(initial map[string]string) {
 		n.Raft = p.Raft
 		n.Server = p.API.(patientServer).Server
 		n.Store = p.Store
+		n.Archive = p.Archive
 		n.stop = stop
 		n.ended = ended
 	case <-ended:
@@ -117,6 +120,7 @@ func (n *Node) config(initial map[string]string) node.Config {
 	n.configureRaft(&cfg.Raft, initial)
 	cfg.Store = n.storeOptions()
 	cfg.StoreDir = n.storeDir()
+	cfg.Archive = options.Archive
 	// A test must not depend on the machine's free space, and a node that stepped aside would replace Raft,
 	// Server and Store under it.
 	cfg.DiskReserve = 0
@@ -131,6 +135,7 @@ func (n *Node) config(initial map[string]string) node.Config {
 	// Tests fake damaged data, which must not end the node. The check of the store finds real damage.
 	cfg.BeforeHousekeeping = func(o *housekeeping.Options) {
 		o.OnCorrupt = nil
+		o.Interval = cmp.Or(options.Round, o.Interval)
 		if options.Housekeeping != nil {
 			options.Housekeeping(n.ID, o)
 		}
@@ -251,7 +256,7 @@ func (n *Node) end(cause error) {
 	if n.conn != nil {
 		n.conn.Close()
 	}
-	n.Raft, n.Server, n.Store, n.conn, n.isolated = nil, nil, nil, nil, false
+	n.Raft, n.Server, n.Store, n.Archive, n.conn, n.isolated = nil, nil, nil, nil, nil, false
 }
 
 // Conn is a connection to the node's API. It ends with the node.
