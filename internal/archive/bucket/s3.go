@@ -15,6 +15,9 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
+// ErrVersioning is returned by Check for a bucket that keeps deleted objects. Its other errors are outages.
+var ErrVersioning = errors.New("the bucket has versioning")
+
 // s3 keeps objects below a prefix of a bucket.
 type s3 struct {
 	core   *minio.Core
@@ -58,7 +61,7 @@ func openS3(location string, o Options) (Bucket, error) {
 }
 
 func (s *s3) parse(location string) error {
-	s.bucket, s.prefix, _ = strings.Cut(strings.TrimSuffix(location, "/"), "/")
+	s.bucket, s.prefix, _ = strings.Cut(location, "/")
 	if strings.ContainsAny(s.bucket, ":@") || strings.Contains(location, "?") {
 		return errors.New("a location must not contain credentials, a port or a query: " +
 			"write s3://bucket/prefix, and give --s3-endpoint and --s3-credentials-file")
@@ -69,6 +72,7 @@ func (s *s3) parse(location string) error {
 	if s.prefix == "" {
 		return nil
 	}
+	s.prefix = strings.TrimSuffix(s.prefix, "/")
 	if err := CheckName(s.prefix); err != nil {
 		return fmt.Errorf("the prefix of the location is not valid: %w", err)
 	}
@@ -140,8 +144,8 @@ func (s *s3) Check(ctx context.Context) error {
 		return fmt.Errorf("get the versioning of %s: %w", s, translate(err))
 	case versioning.Enabled() || versioning.Suspended():
 		// Suspending keeps the versions that exist, and a delete does not remove them.
-		return fmt.Errorf("%s has versioning (%s), and would keep redacted messages: use a bucket without it, "+
-			"or expire old versions by a lifecycle rule and give --s3-allow-versioning", s, versioning.Status)
+		return fmt.Errorf("%s: %w (%s), and would keep redacted messages: use a bucket without it, or expire old "+
+			"versions by a lifecycle rule and give --s3-allow-versioning", s, ErrVersioning, versioning.Status)
 	}
 	return nil
 }

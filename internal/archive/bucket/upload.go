@@ -28,6 +28,9 @@ const (
 // because some stores need them to be equal.
 const DefaultPartBytes = 128 << 20
 
+// ErrPartsLeft is joined to the error of a Put whose multipart upload could not be aborted.
+var ErrPartsLeft = errors.New("the parts of the upload stay in the bucket until a lifecycle rule aborts it")
+
 // abortTimeout bounds the removal of the parts of a failed upload.
 const abortTimeout = 5 * time.Second
 
@@ -46,8 +49,8 @@ func (s *s3) tooLarge() error {
 	return fmt.Errorf("the object is larger than %d parts of %d bytes: choose larger parts", MaxParts, s.partBytes)
 }
 
-// put sends from memory, so that a request can be retried. minio-go's own PutObject would take 528 MiB for any stream
-// of unknown size, and leave the parts behind when the context ends.
+// put sends from memory, so that a request can be retried. minio-go's own PutObject allocates a whole part for any
+// stream of unknown size, and leaves the parts behind when the context ends.
 func (s *s3) put(ctx context.Context, key string, content *source) error {
 	first, last, err := s.readPart(content, nil)
 	if err != nil {
@@ -143,5 +146,5 @@ func (s *s3) abort(ctx context.Context, key, id string) error {
 	if err == nil || minio.ToErrorResponse(err).Code == minio.NoSuchUpload {
 		return nil
 	}
-	return fmt.Errorf("the parts of the upload stay in the bucket until a lifecycle rule aborts it: %v", translate(err))
+	return fmt.Errorf("%w: %v", ErrPartsLeft, translate(err))
 }
