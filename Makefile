@@ -35,7 +35,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import
+	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
+	test-archive
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -148,6 +149,16 @@ POSTGRES ?= $(lastword $(wildcard /usr/lib/postgresql/*/bin))
 test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its programs, TIDEMARK_CHAT=a larger chat
 	test -x "$(POSTGRES)/initdb"
 	TIDEMARK_POSTGRES=$(POSTGRES) $(E2E) -v -run 'TestMovingInFromPostgres$$' ./internal/e2e
+
+WEED ?= $(or $(shell command -v weed),build/seaweedfs/bin/weed)
+WITH_S3 = go run ./internal/testbed/withs3 -weed $(abspath $(WEED))
+test-archive: build $(WEED) ## test the archive and backups against a real SeaweedFS; needs micromamba, or WEED=its program
+	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
+		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./internal/e2e'
+
+build/seaweedfs/bin/weed:
+	@command -v micromamba >/dev/null || { echo "install micromamba, or install SeaweedFS and set WEED=/path/to/weed"; exit 1; }
+	micromamba create --yes --quiet --prefix $(abspath build/seaweedfs) --override-channels --channel conda-forge seaweedfs=4.18
 
 test-search: build ## index DATA=file.jsonl.gz (default: the sample) while the leader and the search server are killed, and check the index
 	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) $(E2E) -v -timeout 20m -run TestSearchFailover ./internal/e2e
