@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -32,6 +33,10 @@ type File struct {
 	Bytes int64
 	// stream is the whole backup if it comes from a pipe, which cannot be opened again.
 	stream *readCloser
+	// object is not nil if the backup is in a bucket.
+	object *Object
+	// Progress, if not nil, is increased by the bytes that Content reads, before they are decompressed.
+	Progress *atomic.Int64
 }
 
 func full(a raftlog.Applied) File {
@@ -52,7 +57,7 @@ func Open(name string) (File, error) {
 		return OpenStream(name, file)
 	}
 	defer file.Close()
-	f, err := read(name, regularFile{file}, readHeader)
+	f, err := read(name, regularFile{File: file}, readHeader)
 	f.Bytes = info.Size()
 	return f, err
 }
@@ -70,21 +75,25 @@ func OpenStream(name string, from io.ReadCloser) (File, error) {
 
 // Content returns the whole backup, decompressed. The caller must close it. That of a pipe can be read only once.
 func (f *File) Content() (io.ReadCloser, error) {
-	var from io.ReadCloser
-	if f.stream != nil {
-		from = io.NopCloser(f.stream)
-	} else {
-		file, err := os.Open(f.Name)
-		if err != nil {
-			return nil, err
-		}
-		from = file
+	from, err := f.reopen()
+	if err != nil {
+		return nil, err
 	}
-	_, content, err := unwrap(from)
+	_, content, err := unwrap(&counter{Reader: from, progress: f.Progress})
 	if err != nil {
 		return nil, errors.Join(err, from.Close())
 	}
 	return readCloser{content, from}, nil
+}
+
+func (f *File) reopen() (io.ReadCloser, error) {
+	switch {
+	case f.stream != nil:
+		return io.NopCloser(f.stream), nil
+	case f.object != nil:
+		return f.object.get()
+	}
+	return os.Open(f.Name)
 }
 
 // Close closes the pipe of a backup, if it has one.
@@ -96,24 +105,25 @@ func (f *File) Close() error {
 }
 
 // VerifyFile reads a backup to its end, and verifies all checksums in it: its own and, in a full
-// backup that is a regular file and not compressed, those in the tables.
-func VerifyFile(name string) (File, error) {
+// backup that is a regular file and not compressed, those in the tables. It adds the bytes
+// that it reads to progress, which may be nil.
+func VerifyFile(name string, progress *atomic.Int64) (File, error) {
 	file, info, err := open(name)
 	if err != nil {
 		return File{}, err
 	}
 	defer file.Close()
 	if !info.Mode().IsRegular() {
-		return VerifyStream(name, file)
+		return VerifyStream(name, file, progress)
 	}
-	f, err := read(name, regularFile{file}, verify)
+	f, err := read(name, regularFile{file, progress}, verify)
 	f.Bytes = info.Size()
 	return f, err
 }
 
 // VerifyStream is VerifyFile for a backup that can be read only once.
-func VerifyStream(name string, from io.Reader) (File, error) {
-	counted := &counter{Reader: from}
+func VerifyStream(name string, from io.Reader, progress *atomic.Int64) (File, error) {
+	counted := &counter{Reader: from, progress: progress}
 	f, err := read(name, counted, verify)
 	f.Bytes = counted.bytes
 	return f, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 
 	"tidemark"
@@ -30,10 +31,15 @@ func TestFiles(t *testing.T) {
 	}
 	write(whole)
 	want := File{Name: name, History: header.History, After: 4, To: 5, Time: 7, Bytes: int64(len(whole))}
-	for what, read := range map[string]func(string) (File, error){"Open": Open, "VerifyFile": VerifyFile} {
+	var progress atomic.Int64
+	verifyFile := func(name string) (File, error) { return VerifyFile(name, &progress) }
+	for what, read := range map[string]func(string) (File, error){"Open": Open, "VerifyFile": verifyFile} {
 		if got, err := read(name); err != nil || got != want {
 			t.Errorf("%s: %+v, %v; want %+v", what, got, err, want)
 		}
+	}
+	if progress.Load() != want.Bytes {
+		t.Errorf("counted %d of %d bytes", progress.Load(), want.Bytes)
 	}
 	// A byte of the format's number may also make it a newer format.
 	found := func(err error) bool { return errors.Is(err, ErrDamaged) || errors.Is(err, tidemark.ErrNewerFormat) }
@@ -42,7 +48,7 @@ func TestFiles(t *testing.T) {
 		flipped[i] ^= 1
 		for _, damaged := range [][]byte{whole[:i], flipped} {
 			write(damaged)
-			if _, err := VerifyFile(name); !found(err) || errors.Is(err, tidemark.ErrCorrupt) {
+			if _, err := VerifyFile(name, nil); !found(err) || errors.Is(err, tidemark.ErrCorrupt) {
 				t.Fatalf("byte %d: %v, want ErrDamaged", i, err)
 			}
 			if _, err := Verify(bytes.NewReader(damaged)); !found(err) {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"tidemark"
 	"tidemark/pebblestore"
@@ -112,7 +113,14 @@ func peek(from io.Reader) (head string, whole io.Reader, err error) {
 }
 
 // regularFile is a file that can be read at any offset, unlike a pipe.
-type regularFile struct{ *os.File }
+type regularFile struct {
+	*os.File
+	progress *atomic.Int64
+}
+
+func (f regularFile) Read(p []byte) (int, error) {
+	return (&counter{Reader: f.File, progress: f.progress}).Read(p)
+}
 
 // gzipReader reports damage of the compressed data as tidemark.ErrCorrupt.
 type gzipReader struct{ packed *gzip.Reader }
@@ -134,11 +142,16 @@ func gzipError(err error) error {
 type counter struct {
 	io.Reader
 	bytes int64
+	// progress counts them too, unless it is nil.
+	progress *atomic.Int64
 }
 
 func (c *counter) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	c.bytes += int64(n)
+	if c.progress != nil {
+		c.progress.Add(int64(n))
+	}
 	return n, err
 }
 

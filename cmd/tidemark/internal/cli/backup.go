@@ -15,6 +15,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/archive/bucket"
 	"tidemark/internal/exchange"
 	"tidemark/internal/files/wholefile"
 	"tidemark/rpc/tidemarkv1"
@@ -83,13 +84,15 @@ type madeBackupDocument struct {
 type backupFlags struct {
 	after              string
 	orFull, allowStale bool
+	s3                 bucket.Options
 }
 
 func backupCommand(a *app) *cobra.Command {
 	var flags backupFlags
+	partSize := byteSize(bucket.DefaultPartBytes)
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
-		Short: "Back up the cluster to a file",
+		Short: "Back up the cluster to a file or a bucket",
 		Long: `Write the state of the cluster at one log index to a file. One node sends it. With --after,
 write only the log entries since an earlier backup. "tidemark restore" takes the full backup and
 its increments, and can restore any log index or time in between.
@@ -99,17 +102,31 @@ that with a leader, the next of --endpoints is asked. If none can, the command f
 --allow-stale is given.
 
 The file appears under its name only when it is complete and its checksums are correct. If FILE is -,
-the backup goes to standard output and the summary to standard error. Check the exit status then.`,
+the backup goes to standard output and the summary to standard error. Check the exit status then.
+
+FILE and --after may be s3://bucket/name or file:///path. A backup there never replaces another. If
+FILE ends with a slash, the backup is named after the time. If --after does, the increment continues
+the backups in that folder.`,
 		Example: `  tidemark backup monday.tmb
   tidemark backup monday-1.tmb --after monday.tmb
   tidemark backup monday-2.tmb --after monday-1.tmb
-  tidemark backup - | age -R recipients.txt > monday.tmb.age`,
+  tidemark backup - | age -R recipients.txt > monday.tmb.age
+  tidemark backup s3://chat/backups/ --after s3://chat/backups/ --or-full`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if flags.orFull && flags.after == "" {
 				return exit.Usagef("--or-full needs --after")
 			}
-			if err := a.backup(cmd.Context(), args[0], flags); err != nil {
+			if partSize < bucket.MinPartBytes || partSize > bucket.MaxPartBytes {
+				return exit.Usagef("--part-size must be between 5MiB and 5GiB")
+			}
+			flags.s3.PartBytes = int64(partSize)
+			// This error must not repeat the name, which may hold a secret.
+			place, err := openPlace(args[0], flags.s3)
+			if err != nil {
+				return err
+			}
+			if err := a.backup(cmd.Context(), args[0], place, flags); err != nil {
 				return fmt.Errorf("backup to %s: %w", args[0], err)
 			}
 			return nil
@@ -121,28 +138,34 @@ the backup goes to standard output and the summary to standard error. Check the 
 		"write a full backup if the log no longer reaches back to --after")
 	cmd.Flags().BoolVar(&flags.allowStale, "allow-stale", false,
 		"if no node can confirm that it is up to date, back up what one of them holds")
+	cmd.Flags().Var(&partSize, "part-size",
+		"size of the parts of an upload to S3, 5MiB to 5GiB; two are in memory, and a backup has at most 10,000")
+	s3Flags(cmd.Flags(), &flags.s3)
 	cmd.AddCommand(backupVerifyCommand(a))
 	return cmd
 }
 
-func (a *app) backup(ctx context.Context, name string, flags backupFlags) error {
+func (a *app) backup(ctx context.Context, name string, place *backup.Place, flags backupFlags) error {
 	begin := time.Now()
-	after, err := endOfBackup(a, flags.after)
+	after, err := endsOfBackups(ctx, a, flags)
 	if err != nil {
 		return err
 	}
 	if name != exchange.Stdin && sameFile(name, flags.after) {
 		return exit.Usagef("FILE would overwrite the backup that --after names; choose another name")
 	}
-	target, summary, err := backupTarget(a, name)
+	var target backupWriter
+	summary := a
+	if place != nil {
+		target, name, err = place.Create(ctx, begin)
+	} else {
+		target, summary, err = backupTarget(a, name)
+	}
 	if err != nil {
 		return err
 	}
-	made, stale, err := bestBackup(ctx, a, target, &tidemarkv1.BackupRequest{After: after}, flags)
+	made, stale, err := writeBackup(ctx, a, target, after, flags)
 	if err != nil {
-		return errors.Join(err, target.Abort())
-	}
-	if err := target.Commit(); err != nil {
 		return err
 	}
 	made.Name = name
@@ -154,19 +177,31 @@ func (a *app) backup(ctx context.Context, name string, flags backupFlags) error 
 	return summary.printOne(document, func(t *table) { backupRows(t, []backupDocument{document.backupDocument}) })
 }
 
-// endOfBackup returns nil if the name is empty.
-func endOfBackup(a *app, name string) (*tidemarkv1.LogPlace, error) {
-	if name == "" {
+// endsOfBackups returns the positions that an increment may continue, the best first; none for a full backup.
+func endsOfBackups(ctx context.Context, a *app, flags backupFlags) (ends []*tidemarkv1.LogPlace, err error) {
+	if flags.after == "" {
 		return nil, nil
 	}
-	earlier, err := openBackup(a, name)
+	place, err := openPlace(flags.after, flags.s3)
 	if err != nil {
 		return nil, err
 	}
-	drainStdin(a, name)
-	return &tidemarkv1.LogPlace{
-		ClusterId: earlier.History.Cluster.String(), Epoch: earlier.History.Epoch, Index: earlier.To,
-	}, earlier.Close()
+	earlier := make([]backup.File, 1)
+	if place != nil {
+		earlier, err = place.Newest(ctx)
+	} else if earlier[0], err = openBackup(a, flags.after); err == nil {
+		drainStdin(a, flags.after)
+		err = earlier[0].Close()
+	}
+	if errors.Is(err, backup.ErrEmpty) && flags.orFull {
+		fmt.Fprintln(a.Err, "writing a full backup instead:", err)
+		return nil, nil
+	}
+	for _, f := range earlier {
+		end := &tidemarkv1.LogPlace{ClusterId: f.History.Cluster.String(), Epoch: f.History.Epoch, Index: f.To}
+		ends = append(ends, end)
+	}
+	return ends, err
 }
 
 // backupWriter is what a backup is written to.
@@ -205,19 +240,41 @@ func backupTarget(a *app, name string) (target backupWriter, summary *app, err e
 	return streamWriter{a.Out}, summary, nil
 }
 
-// bestBackup writes the backup of a request, or else one that the flags allow in its place.
-func bestBackup(
-	ctx context.Context, a *app, w io.Writer, request *tidemarkv1.BackupRequest, flags backupFlags,
+// writeBackup commits or aborts the target.
+func writeBackup(
+	ctx context.Context, a *app, target backupWriter, after []*tidemarkv1.LogPlace, flags backupFlags,
 ) (made backup.File, stale bool, err error) {
+	w := &progressWriter{Writer: target}
+	bar := a.progressOfBytes("backup", 0, &w.bytes)
+	defer bar.close()
+	if made, stale, err = bestBackup(ctx, a, w, after, flags, bar); err != nil {
+		return made, stale, errors.Join(err, target.Abort())
+	}
+	return made, stale, target.Commit()
+}
+
+// bestBackup writes an increment after the first position that the log still has, or a full backup if there are no
+// positions. Otherwise it writes one that the flags allow in its place.
+func bestBackup(
+	ctx context.Context, a *app, w *progressWriter, after []*tidemarkv1.LogPlace, flags backupFlags, bar *progressBar,
+) (made backup.File, stale bool, err error) {
+	request := &tidemarkv1.BackupRequest{}
 	for {
+		request.After = nil
+		if len(after) > 0 {
+			request.After = after[0]
+		}
 		made, err = tryBackup(ctx, a, w, request)
 		unconfirmed := errors.Is(err, tidemark.ErrNoLeader) || errors.Is(err, tidemark.ErrNotCaughtUp)
 		switch {
 		case err == nil || made.Bytes > 0 || ctx.Err() != nil:
 			return made, request.GetAllowStale(), err
-		case flags.orFull && request.After != nil && errors.Is(err, tidemark.ErrLogTrimmed):
-			fmt.Fprintln(a.Err, "writing a full backup instead:", err)
-			request.After = nil
+		case len(after) > 1 && errors.Is(err, tidemark.ErrLogTrimmed):
+			bar.say("continuing the newest full backup instead: " + err.Error())
+			after = after[1:]
+		case len(after) == 1 && flags.orFull && errors.Is(err, tidemark.ErrLogTrimmed):
+			bar.say("writing a full backup instead: " + err.Error())
+			after = nil
 		case flags.allowStale && !request.GetAllowStale() && unconfirmed:
 			request.AllowStale = true
 		case unconfirmed && !flags.allowStale:
@@ -230,7 +287,7 @@ func bestBackup(
 
 // tryBackup asks the nodes in turn. Each has --timeout to begin.
 func tryBackup(
-	ctx context.Context, a *app, w io.Writer, request *tidemarkv1.BackupRequest,
+	ctx context.Context, a *app, w *progressWriter, request *tidemarkv1.BackupRequest,
 ) (made backup.File, err error) {
 	err = a.watch(ctx, func(ctx context.Context, progress func()) error {
 		c, err := a.client(client.WithObserver(func(client.Attempt) { progress() }))
@@ -238,7 +295,11 @@ func tryBackup(
 			return err
 		}
 		defer c.Close()
-		made, err = receiveBackup(ctx, c.Cluster(), request, &progressWriter{w, progress})
+		w.progress = progress
+		if _, ok := w.Writer.(*backup.Upload); ok {
+			go w.excuseWrites(ctx, a.global.timeout, progress)
+		}
+		made, err = receiveBackup(ctx, c.Cluster(), request, w)
 		return err
 	})
 	return made, err
@@ -280,15 +341,4 @@ func receiveBackup(
 	}
 	v.file.Bytes = size
 	return v.file, err
-}
-
-// progressWriter calls progress for every write.
-type progressWriter struct {
-	io.Writer
-	progress func()
-}
-
-func (w *progressWriter) Write(p []byte) (int, error) {
-	w.progress()
-	return w.Writer.Write(p)
 }

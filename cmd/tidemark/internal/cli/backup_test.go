@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,7 +30,12 @@ type backupServer struct {
 }
 
 func (s *backupServer) Backup(_ *tidemarkv1.BackupRequest, stream grpc.ServerStreamingServer[tidemarkv1.BackupResponse]) error {
-	return errors.Join(stream.Send(&tidemarkv1.BackupResponse{Chunk: s.stream}), s.end)
+	for chunk := range slices.Chunk(s.stream, 256<<10) {
+		if err := stream.Send(&tidemarkv1.BackupResponse{Chunk: chunk}); err != nil {
+			return err
+		}
+	}
+	return s.end
 }
 
 func serveBackups(t *testing.T, server *backupServer) (endpoint string) {

@@ -34,6 +34,7 @@ var commandRanges = []commandRange{
 	{"ack NAME --reader r", "floor", seqIDs, "", "beyond the next"},
 	{"ack NAME --reader r", "read", seqIDs, "", "beyond the last"},
 	{"append NAME x", "expected-last-seq-id", counts, "the last sequence id is 1", "the last sequence id is 1"},
+	{"backup DIR/backup", "part-size", ends{"5242879", "5MiB", "5GiB", "5368709121"}, "", ""},
 	{"cert ca --cluster test --dir DIR/new", "lifetime", lifetimes, "", ""},
 	{"cert client NAME --dir DIR", "lifetime", lifetimes, "", ""},
 	{"cert node NAME --host example.com --dir DIR", "lifetime", lifetimes, "", ""},

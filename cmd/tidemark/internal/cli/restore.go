@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +13,7 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/internal/archive/bucket"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -19,6 +22,7 @@ func restoreCommand(a *app) *cobra.Command {
 	var members []string
 	var toIndex uint64
 	var toTime string
+	var s3 bucket.Options
 	cmd := &cobra.Command{
 		Use:   "restore FILE…",
 		Short: "Restore a backup as a new cluster",
@@ -30,12 +34,14 @@ form the cluster when all of them are up and hold the same state.
 Name all files that you have, in any order. The command uses the newest full backup that fits,
 and the increments after it. --to-index and --to-time restore an earlier state. A file may be
 compressed with gzip, a pipe, or - for standard input, so decrypted backups need not touch a disk.
+It may also be s3://bucket/name or file:///path. Such a location that ends with a slash, or has a *,
+stands for all backups that match.
 
 Flags that "tidemark serve" also has can be set in the environment and in the --config file too.`,
 		Example: `  tidemark restore /backups/*.tmb --to-time 2026-01-05T03:12:00Z --data-dir /var/lib/tidemark \
       --node-id n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			until := backup.Until{Index: toIndex}
 			at, err := parseTime("--to-time", toTime)
 			if err != nil {
@@ -53,7 +59,7 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 				return exit.Usagef("--initial-cluster must be given: " +
 					"the first members of the new cluster with their Raft addresses")
 			}
-			return a.restore(cfg, args, until)
+			return a.restore(cmd.Context(), cfg, args, until, s3)
 		},
 	}
 	flags := cmd.Flags()
@@ -64,6 +70,7 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 		"format of the Raft log, wal or boltdb; fixed from then on")
 	flags.Uint64Var(&toIndex, "to-index", 0, "restore the state after this log `index`")
 	flags.StringVar(&toTime, "to-time", "", "restore the state at this server time, in `RFC3339`")
+	s3Flags(flags, &s3)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	complete(cmd, "log-store", "wal", "boltdb")
 	return cmd
@@ -74,23 +81,44 @@ They begin an hour after the cluster starts, or at once if the backup is younger
 change the policies first, start every node with --retention-interval 8760h, and later without it.
 `
 
-func (a *app) restore(cfg server.Config, names []string, until backup.Until) error {
-	logger, err := a.logger()
+// restoreWithProgress shows how much of the files that it needs has been read.
+func (a *app) restoreWithProgress(cfg server.Config, files []backup.File, until backup.Until) (server.Restored, error) {
+	var progress atomic.Int64
+	for i := range files {
+		files[i].Progress = &progress
+	}
+	var sizes []int64
+	chain, _ := backup.Chain(files, until) // Restore reports the error.
+	for _, file := range chain {
+		sizes = append(sizes, file.Bytes)
+	}
+	bar := a.progressOfBytes("restore", totalOf(sizes), &progress)
+	defer bar.close()
+	logging := *a
+	logging.Err = aboveBar{bar}
+	logger, err := logging.logger()
+	if err != nil {
+		return server.Restored{}, err
+	}
+	return server.Restore(cfg, files, until, logger)
+}
+
+func (a *app) restore(
+	ctx context.Context, cfg server.Config, names []string, until backup.Until, s3 bucket.Options,
+) error {
+	begin := time.Now()
+	sources, err := findBackups(ctx, names, s3)
 	if err != nil {
 		return err
 	}
-	begin := time.Now()
-	if err := checkStdinOnce(names); err != nil {
+	files, err := openBackups(ctx, a, sources)
+	for _, file := range files {
+		defer file.Close()
+	}
+	if err != nil {
 		return err
 	}
-	files := make([]backup.File, len(names))
-	for i, name := range names {
-		if files[i], err = openBackup(a, name); err != nil {
-			return err
-		}
-		defer files[i].Close()
-	}
-	restored, err := server.Restore(cfg, files, until, logger)
+	restored, err := a.restoreWithProgress(cfg, files, until)
 	if err != nil {
 		return err
 	}
