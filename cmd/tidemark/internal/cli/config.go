@@ -57,7 +57,7 @@ func (a *app) applySettings(cmd *cobra.Command, known map[string]bool) error {
 		if flag.Changed || failed != nil || !known[flag.Name] {
 			return
 		}
-		if commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil {
+		if isCommandLineOnly(cmd, flag) {
 			return
 		}
 		source := environmentName(flag.Name)
@@ -128,6 +128,14 @@ func (a *app) expandPaths(cmd *cobra.Command) error {
 // commandLineOnly are the commands that end a node's part in its cluster. They take the node from
 // the command line only, never from the settings for "tidemark serve".
 var commandLineOnly = map[string]bool{"rebuild": true, "recover": true}
+
+// isCommandLineOnly reports whether a flag of a command only shares its name with a setting.
+func isCommandLineOnly(cmd *cobra.Command, flag *pflag.Flag) bool {
+	if cmd.Name() == "dev" {
+		return flag.Name == "archive" // a switch here, and a location for serve
+	}
+	return commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil
+}
 
 // settings returns the flags that the environment and the file may set: those of serve, of gateway, and
 // the global ones. All other flags say what one call does, such as which messages it reads or that a

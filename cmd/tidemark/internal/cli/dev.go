@@ -33,6 +33,7 @@ type devFlags struct {
 	dataDir                   string
 	hooks, beforeAppend       string
 	secure, chat, search      bool
+	archive                   bool
 	origins                   []string
 	// tokens are the arguments of the nodes that say which JSON Web Tokens they accept.
 	tokens []string
@@ -53,6 +54,9 @@ With --secure too, the nodes accept the chat's tokens and enforce its groups. Th
 search server then serve without TLS, so that a browser needs no certificate.
 
 With --search, a search server answers queries at port --base-port + 7, and operators at + 9.
+
+With --archive, policies may move old messages to the directory archive in --data-dir, and the nodes
+apply policies every second. The cluster keeps its archive from then on.
 
 With --hooks, a hook server posts all events to that address, and serves operators at port
 --base-port + 4. Its secret, and that of --before-append, is in the file hooks.secret of --data-dir.`
@@ -104,6 +108,7 @@ func devCommand(a *app) *cobra.Command {
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
+	flags.BoolVar(&f.archive, "archive", false, "give the nodes an archive in --data-dir")
 	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts all events to this `address`")
 	flags.StringVar(&f.beforeAppend, "before-append", "", "have the gateways ask this `address` before a device writes")
 	flags.StringSliceVar(&f.origins, "origins", nil,
@@ -136,7 +141,9 @@ func runDev(ctx context.Context, a *app, f devFlags) (err error) {
 			return err
 		}
 	}
-	addNodeArgs(a, cluster, f)
+	if err := addNodeArgs(a, cluster, &f); err != nil {
+		return err
+	}
 	defer func() { err = errors.Join(err, stopWithin(cluster.Stop)) }()
 	starting, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -178,16 +185,22 @@ func runDev(ctx context.Context, a *app, f devFlags) (err error) {
 	return watchNodes(ctx, a, cluster)
 }
 
-func addNodeArgs(a *app, cluster *localcluster.Cluster, f devFlags) {
+func addNodeArgs(a *app, cluster *localcluster.Cluster, f *devFlags) error {
+	archive, err := f.archiveArgs()
+	if err != nil {
+		return err
+	}
 	for _, node := range cluster.Nodes {
 		// All nodes share one disk with each other and with other programs.
 		node.Args = append(node.Args, "--disk-reserve", "64MiB",
 			"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
 		node.Args = append(node.Args, f.tokens...)
+		node.Args = append(node.Args, archive...)
 		if f.search {
 			node.Args = append(node.Args, "--search-url", f.searchURL())
 		}
 	}
+	return nil
 }
 
 func startGateways(ctx context.Context, a *app, cluster *localcluster.Cluster, f devFlags) error {
@@ -248,6 +261,10 @@ func printDev(
 	}
 	if f.signs() {
 		exports += "\n\nThe secret that signs the hooks is in " + f.hooksSecretFile()
+	}
+	if f.archive {
+		exports += "\n\nThe archive is in " + f.archiveDir() + ". To see it fill:\n" +
+			"tidemark policy set conv/ --archive-after 10s --keep-hot 5"
 	}
 	if f.chat {
 		exports += "\n\nThe chat is at http://" + f.chatAddress()

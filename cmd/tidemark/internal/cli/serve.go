@@ -14,13 +14,7 @@ import (
 	"tidemark/internal/auth/authn"
 )
 
-func serveCommand(a *app) *cobra.Command {
-	cfg := server.DefaultConfig()
-	var members []string
-	cmd := &cobra.Command{
-		Use:   "serve",
-		Short: "Run a node",
-		Long: `Run a node until SIGTERM or Ctrl-C. Both shut it down gracefully: the node hands over
+const serveHelp = `Run a node until SIGTERM or Ctrl-C. Both shut it down gracefully: the node hands over
 leadership, finishes the calls in progress and closes its files. A second signal ends it at
 once. SIGHUP has it read its certificates and keys, as it does every second.
 
@@ -31,9 +25,20 @@ becomes a voter. A node that has data ignores both flags.
 With certificates, all ports speak TLS and all callers must sign in. Without them, the node
 listens on loopback only, unless you confirm with --insecure.
 
+With --archive, policies may move old messages to an object store. Give all nodes the same
+location. With file://, all of them must see the same directory, such as a network volume.
+
 Exit status: 0 stopped on request, 1 could not start, 2 wrong configuration, 3 unusable data
 or a failed disk, 4 disk full, 5 the node ended itself and can be started again, 130 ended by
-a second signal.`,
+a second signal.`
+
+func serveCommand(a *app) *cobra.Command {
+	cfg := server.DefaultConfig()
+	var members []string
+	cmd := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a node",
+		Long:  serveHelp,
 		Example: `  tidemark serve --node-id n1 --data-dir /var/lib/tidemark \
       --listen 10.0.0.1:7400 --raft-listen 10.0.0.1:7401 \
       --tls-cert certs/node-n1.crt --tls-key certs/node-n1.key --tls-ca certs/ca.crt \
@@ -48,6 +53,9 @@ a second signal.`,
 				return err
 			}
 			if cfg.Join, err = server.ParseAddresses("--join", cfg.Join); err != nil {
+				return err
+			}
+			if err := checkS3Flags(a, cmd.Flags(), cfg.Archive.Location); err != nil {
 				return err
 			}
 			cfg.Version = a.version
@@ -68,6 +76,7 @@ a second signal.`,
 	registerAddresses(flags, &cfg)
 	registerSecurity(flags, &cfg.Security)
 	registerLimits(flags, &cfg)
+	registerArchive(flags, &cfg.Archive)
 	registerConsole(flags, &cfg.Console)
 	flags.StringVar(&cfg.Traces.Endpoint, "otlp-endpoint", "",
 		"`URL` of a receiver of OpenTelemetry traces over gRPC, such as http://127.0.0.1:4317")

@@ -7,7 +7,7 @@ import (
 
 // Settable reports whether the environment and the file may set a flag of a command. It is for manuals.
 func Settable(cmd *cobra.Command, flag *pflag.Flag) bool {
-	if commandLineOnly[cmd.Name()] && cmd.LocalNonPersistentFlags().Lookup(flag.Name) != nil {
+	if isCommandLineOnly(cmd, flag) {
 		return false
 	}
 	return settings(cmd.Root())[flag.Name]

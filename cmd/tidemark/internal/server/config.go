@@ -10,6 +10,7 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/console"
 	"tidemark/housekeeping"
+	"tidemark/internal/archive"
 	"tidemark/internal/node"
 	"tidemark/internal/overload"
 )
@@ -39,6 +40,8 @@ type Config struct {
 	Security Security
 	// Traces says where traces go.
 	Traces Traces
+	// Archive says where old messages go.
+	Archive Archive
 	// LogStore is wal or boltdb. It cannot change once the data directory exists.
 	LogStore string
 	// SnapshotInterval is the shortest time between two snapshots.
@@ -104,6 +107,7 @@ func DefaultConfig() Config {
 		HTTPAPI:    true,
 		LogStore:   string(raft.LogStore),
 		Security:   defaultSecurity(),
+		Archive:    Archive{Grace: archive.DefaultGrace},
 		// At full load, this is some dozens of traces a second.
 		Traces: Traces{Ratio: 0.001},
 		// See packages raftnode and node for the reasons.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
+	"tidemark/internal/archive"
 	"tidemark/pebblestore"
 )
 
@@ -21,6 +22,8 @@ const (
 	FilterShare = 128
 	// bufferShare only lowers the default on a small machine: a larger memtable takes longer to rebuild.
 	bufferShare = 32
+	// archiveShare does the same for the cache of the archive, which serves only those who page through old messages.
+	archiveShare = 64
 )
 
 // usualMemory is assumed where the system does not say.
@@ -45,6 +48,7 @@ func (c *Config) fitMemory(memory uint64) {
 	c.StoreHeads = part(HeadsShare)
 	c.IDFilter = part(FilterShare)
 	c.StoreBuffer = min(uint64(pebblestore.DefaultOptions().MemtableBytes), part(bufferShare))
+	c.Archive.Cache = min(archive.DefaultCacheBytes, part(archiveShare))
 }
 
 // cacheUse is what a store has counted of its caches.

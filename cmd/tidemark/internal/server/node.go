@@ -23,6 +23,7 @@ func (s *server) nodeConfig() node.Config {
 	cfg.Store.ResidentBytes = int64(s.cfg.StoreHeads)
 	cfg.Store.FilterBytes = int64(s.cfg.IDFilter)
 	cfg.Store.PurgeDelay = s.cfg.eraseAfter()
+	cfg.Archive = s.archive
 	cfg.DiskReserve = s.cfg.DiskReserve
 	cfg.ShutdownTimeout = s.cfg.ShutdownTimeout
 	cfg.Logger = s.base

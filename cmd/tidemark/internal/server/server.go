@@ -20,6 +20,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/internal/archive"
 	"tidemark/internal/failstop/ending"
 	"tidemark/internal/node"
 	"tidemark/internal/overload/retryafter"
@@ -36,6 +37,7 @@ type server struct {
 	clock        func() time.Time
 	guard        guard
 	recent       *recentLog
+	archive      archive.Config
 	// tracer is nil unless the node exports traces.
 	tracer trace.Tracer
 	// supervisor is told of the start when the node has opened its data and its ports, or waits for disk space.
@@ -68,6 +70,9 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 		retries: retryafter.New(retriesPerSecond, retryHorizon),
 	}
 	var err error
+	if s.archive, err = cfg.Archive.open(cfg.DataDir); err != nil {
+		return err
+	}
 	if s.clock, err = openClock(cfg.ClockOffsetFile, s.logger); err != nil {
 		return err
 	}
@@ -92,6 +97,7 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 		"version", cfg.Version, "data_dir", cfg.DataDir, "http", cfg.HTTPListen, "pid", os.Getpid())
 	s.checkFiles()
 	s.logErasure()
+	s.logArchive()
 	err = s.node.Run(ctx)
 	// Profiles may be in progress. Do not wait for them.
 	closing, cancel := context.WithTimeout(context.Background(), time.Second)
