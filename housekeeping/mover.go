@@ -96,7 +96,7 @@ func (m *mover) reportArchive(ctx context.Context, message string, err error) {
 	}
 }
 
-// due returns the timelines to look at, in the order of their keys.
+// due returns the timelines to look at, in the order of their keys, and tells the archive how many they are.
 func (m *mover) due(now time.Time) []uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -128,7 +128,9 @@ func (m *mover) round(ctx context.Context) error {
 		m.resume = number + 1
 		group.Go(func() error { return m.visit(ctx, number) })
 	}
-	return group.Wait()
+	err = group.Wait()
+	m.due(now)
+	return err
 }
 
 // visit archives what the policy of a timeline asks for.
@@ -144,7 +146,7 @@ func (m *mover) visit(ctx context.Context, number uint64) error {
 	} else if due != 0 {
 		m.schedule.add(number, due)
 	}
-	if m.Archive.SetWaiting(len(m.schedule.now)); more {
+	if more {
 		m.signal()
 	}
 	return err

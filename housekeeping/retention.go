@@ -158,14 +158,21 @@ func (r *retention) visit(ctx context.Context, id tidemark.TimelineID) error {
 		return nil
 	}
 	number, due, ok, err := r.store.NextDue(id, policy, timeOf(r.begun))
-	if postponed {
-		due, ok = timeOf(r.begun), true
-	}
 	if ok {
 		r.schedule.add(number, due)
 	}
-	if number != 0 && policy.ArchiveAfter > 0 && r.Archive != nil {
-		r.mover.offer(number)
+	if err != nil || !postponed && policy.ArchiveAfter == 0 {
+		return err
+	}
+	head, err := r.store.Head(id)
+	if errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return nil
+	}
+	if err == nil && postponed {
+		r.schedule.add(head.Number, timeOf(r.begun))
+	}
+	if err == nil && policy.ArchiveAfter > 0 && r.Archive != nil {
+		r.mover.offer(head.Number)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ type scheduler interface {
 	TakeTouched(prefixes []string) (numbers []uint64, complete bool)
 	// NextDue returns when a policy may ask for something of a timeline that nobody writes to.
 	NextDue(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (number uint64, due tidemark.Time, ok bool, err error)
+	Head(tidemark.TimelineID) (tidemark.Head, error)
 	TimelineOf(number uint64) (tidemark.TimelineID, error)
 }
 

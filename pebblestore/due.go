@@ -14,7 +14,7 @@ import (
 func (s *Store) NextDue(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time,
 ) (number uint64, due tidemark.Time, ok bool, err error) {
-	if p.MaxAge == 0 && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0 && p.ArchiveAfter == 0 {
+	if p.MaxAge == 0 && p.CursorMaxIdle == 0 && p.CompactRevisionsAfter == 0 {
 		return 0, 0, false, nil
 	}
 	v, err := s.view()

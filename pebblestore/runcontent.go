@@ -108,7 +108,7 @@ func (v *rows) deliveriesOfRun(number uint64, first, last tidemark.SeqID) (map[t
 
 // add adds the record with the key of a SeqID, unless the run is full.
 func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
-	m, _, err := decodeRecord(s.Timeline, key, record)
+	m, _, err := decodeRecord(s.Timeline, key, firstOf(record))
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -63,9 +62,7 @@ type Archive struct {
 	// These are for Status.
 	moved, thawed, damages atomic.Uint64
 	waiting                atomic.Int64
-
-	mu      sync.Mutex
-	failure Failure
+	failures               failures
 }
 
 // New returns the archive of a node. It makes no request. Close must follow.
@@ -74,6 +71,7 @@ func New(cfg Config, store *pebblestore.Store, node Node, logger *slog.Logger) *
 	cfg.CacheBytes = cmp.Or(cfg.CacheBytes, DefaultCacheBytes)
 	a := &Archive{Config: cfg, store: store, node: node, logger: logger}
 	a.tending, a.claiming = make(chan struct{}, 1), make(chan struct{}, 1)
+	a.failures.logger = logger
 	a.objects = newObjects(cfg.Bucket)
 	a.fetcher = newFetcher(cfg.CacheBytes, a.load)
 	return a

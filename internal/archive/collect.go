@@ -41,14 +41,14 @@ func (a *Archive) sweepEvery() time.Duration { return min(24*time.Hour, a.Grace/
 // the next call.
 func (a *Archive) Tend(ctx context.Context, budget time.Duration) error {
 	c := collector{Archive: a, grace: a.Grace, progress: func(Collection) {}}
-	return c.run(ctx, false, time.Now().Add(budget))
+	return a.failures.outcome(ctx, tending, c.run(ctx, false, time.Now().Add(budget)))
 }
 
 // Collect is Tend for an operator: it lists all objects of the cluster now, and deletes the garbage that is older than
 // a grace. Backups from before that lose archived messages.
 func (a *Archive) Collect(ctx context.Context, grace time.Duration, progress func(Collection)) (Collection, error) {
 	c := collector{Archive: a, grace: grace, progress: progress}
-	err := c.run(ctx, true, tidemark.MaxTime)
+	err := a.failures.outcome(ctx, tending, c.run(ctx, true, tidemark.MaxTime))
 	return c.done, err
 }
 
@@ -57,7 +57,7 @@ func (c *collector) run(ctx context.Context, everything bool, until time.Time) e
 		return ctx.Err()
 	}
 	defer func() { <-c.tending }()
-	if err := c.Claim(ctx); err != nil {
+	if err := c.claim(ctx); err != nil {
 		return err
 	}
 	now, err := c.node.AgreedTime()
@@ -117,7 +117,7 @@ func (c *collector) discard(ctx context.Context, prefix string) error {
 	for listed, err := range c.Bucket.List(ctx, prefix) {
 		if err != nil {
 			c.objects.failed.Add(1)
-			return c.outcome(ctx, err)
+			return bucketError{err}
 		}
 		object, orphan := query.ParseObject(listed.Name)
 		if orphan {
@@ -186,8 +186,8 @@ func (c *collector) collect(ctx context.Context, owner tidemark.History, until t
 		}
 		c.done.Deleted += uint64(len(deleted))
 		c.progress(c.done)
-		if err := c.outcome(ctx, failure); err != nil || time.Now().After(until) {
-			return err
+		if failure != nil || time.Now().After(until) {
+			return failure
 		}
 	}
 }

@@ -3,7 +3,6 @@ package archive
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -37,32 +36,7 @@ func IsError(err error) bool {
 	return errors.Is(err, tidemark.ErrArchiveUnavailable) || errors.Is(err, tidemark.ErrArchiveDamaged)
 }
 
-// Failure is the last thing that went wrong.
-type Failure struct {
-	Text string
-	// Since is when the failures began, and Last the time of this one. Both are zero if it has worked since.
-	Since, Last time.Time
-}
+// bucketError is what the bucket has said.
+type bucketError struct{ error }
 
-// logEvery spaces the lines about failures that go on.
-const logEvery = time.Minute
-
-// Report notes how some work with the bucket has ended.
-func (a *Archive) Report(err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	before, now := a.failure, time.Now()
-	if err == nil {
-		if a.failure = (Failure{}); !before.Since.IsZero() {
-			a.logger.Info("the archive works again")
-		}
-		return
-	}
-	a.failure.Text, a.failure.Last = err.Error(), now
-	if before.Since.IsZero() {
-		a.failure.Since = now
-	}
-	if !before.Last.Truncate(logEvery).Equal(now.Truncate(logEvery)) {
-		a.logger.Warn("the archive fails", "error", err)
-	}
-}
+func (e bucketError) Unwrap() error { return e.error }

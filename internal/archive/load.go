@@ -43,18 +43,7 @@ func (a *Archive) load(ctx context.Context, run *query.Run) (*query.RunContent, 
 	if bad, ok := err.(badObject); ok {
 		return nil, a.judge(ctx, run, bad.error)
 	}
-	return content, a.outcome(ctx, err)
-}
-
-// outcome reports how a request has ended, and returns its error for clients.
-func (a *Archive) outcome(ctx context.Context, err error) error {
-	if err != nil && ctx.Err() != nil {
-		return errSlow
-	}
-	if a.Report(err); err == nil || IsError(err) {
-		return err
-	}
-	return errFailing
+	return content, a.failures.outcome(ctx, reading, err)
 }
 
 // judge returns the error for an object that is not as its run says. It is damage only if the bucket is the right one,
@@ -62,7 +51,7 @@ func (a *Archive) outcome(ctx context.Context, err error) error {
 func (a *Archive) judge(ctx context.Context, run *query.Run, cause error) error {
 	if cause == errMissing {
 		if err := a.find(ctx); err != nil {
-			return a.outcome(ctx, err)
+			return a.failures.outcome(ctx, reading, err)
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)

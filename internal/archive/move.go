@@ -42,7 +42,7 @@ func (a *Archive) Move(ctx context.Context, plan *query.RunPlan) (moved bool, er
 	if err = a.objects.put(ctx, run.Object.String(), data); err == nil {
 		err = a.readBack(ctx, &run)
 	}
-	if err := a.outcome(ctx, err); err != nil {
+	if err := a.failures.outcome(ctx, moving, err); err != nil {
 		return false, err
 	}
 	command := fsm.Archive{
@@ -60,7 +60,7 @@ func (a *Archive) readBack(ctx context.Context, run *query.Run) error {
 		err = pebblestore.VerifyRun(content)
 	}
 	if err != nil {
-		return fmt.Errorf("read back %s: %w", run.Object, err)
+		return bucketError{fmt.Errorf("read back %s: %w", run.Object, err)}
 	}
 	return nil
 }

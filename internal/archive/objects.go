@@ -60,10 +60,13 @@ func (o *objects) request(ctx context.Context, count *atomic.Uint64, do func(con
 	bounded, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	err := do(bounded)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, bucket.ErrNotFound) {
+	if err == nil {
+		return nil
+	}
+	if ctx.Err() == nil && !errors.Is(err, bucket.ErrNotFound) {
 		o.failed.Add(1)
 	}
-	return err
+	return bucketError{err}
 }
 
 func (o *objects) put(ctx context.Context, name string, data []byte) error {

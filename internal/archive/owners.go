@@ -32,7 +32,7 @@ func markerName(owner tidemark.History) string { return query.OwnerPrefix(owner)
 func (a *Archive) readMarker(ctx context.Context, owner tidemark.History) (m marker, err error) {
 	data, err := a.objects.get(ctx, markerName(owner), maxMarkerBytes)
 	if err == nil && json.Unmarshal(data, &m) != nil {
-		return marker{}, bucket.ErrNotFound
+		return marker{}, bucketError{fmt.Errorf("%s is malformed: %w", markerName(owner), bucket.ErrNotFound)}
 	}
 	return m, err
 }
@@ -50,7 +50,13 @@ func (a *Archive) begin(ctx context.Context) error {
 	m := marker{Generation: state.Generation + 1, Written: now.UTC(), Expires: now.Add(2 * a.sweepEvery()).UTC()}
 	data, err := json.Marshal(m)
 	if err == nil {
-		err = a.outcome(ctx, a.objects.put(ctx, markerName(a.history()), data))
+		err = a.objects.put(ctx, markerName(a.history()), data)
+	}
+	if err == nil {
+		m, err = a.readMarker(ctx, a.history())
+	}
+	if err == nil && m.Generation <= state.Generation {
+		err = bucketError{errors.New("the object store has not kept what was written")}
 	}
 	if err == nil {
 		_, err = propose(ctx, a.node, fsm.TendArchive{Begin: true}.Encode())
@@ -92,22 +98,33 @@ func (a *Archive) findRun(ctx context.Context) error {
 // Watch is called now and then on every node. It makes a request only until the bucket is found, and after a failure,
 // so that the status of a node is right although nobody reads old messages from it.
 func (a *Archive) Watch(ctx context.Context) {
-	state, err := a.store.Archive().State()
-	if err != nil || state.Runs == 0 {
-		return
+	if !a.node.IsLeader() {
+		a.failures.clear(tending)
 	}
-	if !a.found.Load() {
-		a.outcome(ctx, a.find(ctx))
-	} else if !a.node.IsLeader() && a.lastFailure().Text != "" {
-		a.outcome(ctx, a.findRun(ctx))
+	switch state, err := a.store.Archive().State(); {
+	case err != nil:
+	case state.Runs == 0:
+		a.failures.clear(reading)
+	case !a.found.Load():
+		a.failures.outcome(ctx, reading, a.find(ctx))
+	case a.failures.has(reading):
+		if err = a.findRun(ctx); err == errOtherPlace {
+			err = nil // the bucket answers, and has lost that one
+		}
+		a.failures.outcome(ctx, reading, err)
 	}
 }
 
 // Claim makes sure that the leader may write to the bucket, and makes the cluster an owner.
 func (a *Archive) Claim(ctx context.Context) error {
-	if err := a.usable(); err == ErrNotConfigured {
-		return a.outcome(ctx, err)
-	} else if err != nil {
+	if err := a.claim(ctx); err != nil {
+		return a.failures.outcome(ctx, moving, err)
+	}
+	return nil
+}
+
+func (a *Archive) claim(ctx context.Context) error {
+	if err := a.usable(); err != nil {
 		return err
 	}
 	if !take(ctx, a.claiming) {
@@ -116,7 +133,7 @@ func (a *Archive) Claim(ctx context.Context) error {
 	defer func() { <-a.claiming }()
 	if !a.checked {
 		if err := a.objects.request(ctx, &a.objects.gets, a.Bucket.Check); err != nil {
-			return a.outcome(ctx, err)
+			return err
 		}
 		a.checked = true
 	}
@@ -126,7 +143,7 @@ func (a *Archive) Claim(ctx context.Context) error {
 	}
 	switch err := a.find(ctx); {
 	case err != nil && (err != errOtherPlace || state.Runs+state.Garbage > 0):
-		return a.outcome(ctx, err)
+		return err
 	case err != nil || state.Owner(a.history()) == nil:
 		return a.begin(ctx)
 	}
@@ -167,7 +184,7 @@ func (a *Archive) Adopt(ctx context.Context, owner string) error {
 		_, err := propose(ctx, a.node, fsm.TendArchive{Adopt: owner}.Encode())
 		return err
 	}
-	return a.begin(ctx)
+	return a.failures.outcome(ctx, tending, a.begin(ctx))
 }
 
 // isGone reports whether an adopted owner has been silent for longer than it would be if it were alive. It returns an
@@ -182,7 +199,7 @@ func (a *Archive) isGone(ctx context.Context, owner *query.ArchiveOwner, now tim
 			owner.History))
 	}
 	if err != nil {
-		return false, a.outcome(ctx, err)
+		return false, err
 	}
 	return now.After(m.Expires), nil
 }

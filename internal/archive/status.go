@@ -31,7 +31,7 @@ type Status struct {
 func (a *Archive) Status() (s Status, err error) {
 	o := a.objects
 	s = Status{
-		Own: a.history(), Grace: a.Grace, Failure: a.lastFailure(),
+		Own: a.history(), Grace: a.Grace, Failure: a.failures.oldest(),
 		Waiting: a.waiting.Load(), CacheBytes: a.fetcher.cacheBytes(),
 		Moved: a.moved.Load(), Thawed: a.thawed.Load(), Damages: a.damages.Load(),
 		Puts: o.puts.Load(), Gets: o.gets.Load(), Lists: o.lists.Load(), Deletes: o.deletes.Load(),
@@ -51,11 +51,9 @@ func (a *Archive) Status() (s Status, err error) {
 	return s, err
 }
 
-// SetWaiting sets Status.Waiting.
-func (a *Archive) SetWaiting(timelines int) { a.waiting.Store(int64(timelines)) }
-
-func (a *Archive) lastFailure() Failure {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.failure
+// SetWaiting sets Status.Waiting. With nothing to archive, archiving does not fail.
+func (a *Archive) SetWaiting(timelines int) {
+	if a.waiting.Store(int64(timelines)); timelines == 0 {
+		a.failures.clear(moving)
+	}
 }
