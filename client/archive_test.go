@@ -11,6 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/problem"
+	"tidemark/internal/api/relay"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -38,6 +40,13 @@ func testColdReadBlamesNoNode(t *testing.T) {
 	}
 	if reads := c.nodes[0].count("Read") + c.nodes[1].count("Read") + c.nodes[2].count("Read"); reads != 4 {
 		t.Errorf("%d reads in 3.5 s; want one each second", reads)
+	}
+	began, read := time.Now(), &pb.ReadRequest{Timeline: "conv/1"}
+	err = cl.Forward(testContext(t), pb.TimelineService_Read_FullMethodName, read, &pb.ReadResponse{})
+	told := problem.Of(status.Convert(relay.Told(err)), 0, nil)
+	if told.GetTitle() != "ARCHIVE_UNAVAILABLE" || told.GetStatus() != 503 || told.GetRetryAfterMillis() != 1000 ||
+		time.Since(began) >= time.Second {
+		t.Errorf("after %v, a device gets %v", time.Since(began), told)
 	}
 	feed, err := cl.Changes()
 	if err != nil {

@@ -52,6 +52,9 @@ type call struct {
 	// slow says that the leader waits for members before it answers. Such a write is not repeatable, so to give up
 	// early would only replace the leader's reason by an unknown outcome.
 	slow bool
+	// forwarded says that the caller serves many devices, which retry by themselves. The call does not wait for the
+	// archive, or such calls would take the places of all others.
+	forwarded bool
 	// node is the only node to ask, or nil for any.
 	node *endpoint
 }
@@ -290,7 +293,8 @@ func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) erro
 		if !r.call.repeatable {
 			return r.unknown(r.cause(ctx))
 		}
-	case errors.Is(f.err, tidemark.ErrCorrupt) && r.corruptEverywhere(node):
+	case errors.Is(f.err, tidemark.ErrCorrupt) && r.corruptEverywhere(node),
+		f.isOfArchive() && r.call.forwarded && !r.maybe:
 		return fmt.Errorf("%s: %w", r.call.name, f.err)
 	}
 	r.c.options.logger.Debug("attempt failed", "operation", r.call.name, "error", f.err)
