@@ -13,7 +13,7 @@ const (
 )
 
 type metrics struct {
-	events, requests                               *prometheus.CounterVec
+	events, requests, archiveErrors                *prometheus.CounterVec
 	requestSeconds                                 prometheus.Histogram
 	refused, gaps, due, stored, unknown, forgotten prometheus.Counter
 	notices                                        prometheus.Gauge
@@ -51,6 +51,9 @@ func newMetrics(s *Server) *metrics {
 		requests: with.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "requests_total", Help: "Requests to the endpoint: taken, refused or failed.",
 		}, []string{"outcome"}),
+		archiveErrors: with.NewCounterVec(prometheus.CounterOpts{
+			Name: prefix + "archive_errors_total", Help: "Attempts to read that have failed because of the archive.",
+		}, []string{"reason"}),
 		requestSeconds: with.NewHistogram(prometheus.HistogramOpts{
 			Name: prefix + "request_seconds", Help: "Duration of requests to the endpoint.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
@@ -71,6 +74,9 @@ func newMetrics(s *Server) *metrics {
 	}
 	for _, outcome := range []string{outcomeTaken, outcomeRefused, outcomeFailed} {
 		m.requests.WithLabelValues(outcome)
+	}
+	for _, reason := range []string{archiveUnavailable, archiveDamaged} {
+		m.archiveErrors.WithLabelValues(reason)
 	}
 	return m
 }

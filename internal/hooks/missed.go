@@ -88,7 +88,7 @@ func (f *findings) isFull() bool {
 // explain adds the inbox entries of one message to the findings. The change feed does not list them.
 func (u *undelivered) explain(ctx context.Context, w waiting, found *findings) error {
 	e, err := u.cluster.Explain(ctx, w.timeline, w.seq)
-	if isGone(err) || err == nil && !notifies(&e.Message) {
+	if isGone(err) || isDamaged(err) || err == nil && !notifies(&e.Message) {
 		return nil
 	}
 	if err != nil {

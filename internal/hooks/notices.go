@@ -72,7 +72,7 @@ type notices struct {
 func loadNotices(ctx context.Context, s *Server) (*notices, error) {
 	all := &notices{server: s, journal: noticesOf(s.options.Name), byPlace: map[place]notice{}}
 	for m, err := range s.cluster.Messages(ctx, all.journal, client.From(1)) {
-		if isGone(err) {
+		if isGone(err) || isDamaged(err) {
 			break
 		}
 		if err != nil {

@@ -130,7 +130,7 @@ func (u *undelivered) compose(ctx context.Context, p place, found *findings) (*E
 // SeqID on; nil if there is none. The inbox shows only what its user may see.
 func (u *undelivered) newestIn(ctx context.Context, p place, from tidemark.SeqID) (*client.Message, error) {
 	page, err := u.cluster.Read(ctx, p.Inbox, client.From(from), client.MaxBytes(lookAheadBytes))
-	if isGone(err) {
+	if isGone(err) || isDamaged(err) {
 		return nil, nil
 	}
 	if err != nil {

@@ -48,7 +48,7 @@ func New(o Options) (s *Server, err error) {
 	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name)}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	own := []client.Option{
-		client.WithLogger(o.Logger),
+		client.WithLogger(o.Logger), client.WithObserver(s.observe),
 		client.WithDialOptions(
 			grpc.WithChainUnaryInterceptor(explainFully), grpc.WithStaticStreamWindowSize(readAhead)),
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -22,6 +23,9 @@ const (
 )
 
 const firstBackoff = 250 * time.Millisecond
+
+// errFeedDamaged sets a damaged message of the feed apart from one that another call needs.
+var errFeedDamaged = errors.New("the change feed cannot continue")
 
 // stream sends events in order, one request at a time. One goroutine runs it, and others may ask how far it is.
 type stream struct {
@@ -96,6 +100,9 @@ func (s *stream) openFeed() (*client.Changes, error) {
 // next returns the next batch of the feed, and warns when grants begin to hide timelines.
 func (s *stream) next(ctx context.Context, feed *client.Changes) (client.ChangeBatch, error) {
 	batch, err := feed.Next(ctx)
+	if isDamaged(err) {
+		return batch, fmt.Errorf("%w: %w", errFeedDamaged, err)
+	}
 	if err == nil && !bytes.Equal(batch.Exceptions, s.exceptions) {
 		if s.exceptions = batch.Exceptions; len(s.exceptions) > 0 {
 			s.logger.Warn("a grant denies this server some timelines, and they send no events", "stream", s.name)
@@ -105,7 +112,7 @@ func (s *stream) next(ctx context.Context, feed *client.Changes) (client.ChangeB
 }
 
 // bridgeGap returns cause, unless that says that the feed cannot continue from the position. It then sends a gap, and
-// continues at the oldest change that exists.
+// continues at the oldest change that exists, or after the log entry that has a damaged message.
 func (s *stream) bridgeGap(ctx context.Context, cause error) error {
 	gap := Event{Type: TypeGap, Stream: s.name, From: s.position.String()}
 	var to tidemark.ChangePosition
@@ -114,6 +121,10 @@ func (s *stream) bridgeGap(ctx context.Context, cause error) error {
 		to = trimmed.First
 	} else if errors.Is(cause, tidemark.ErrHistoryChanged) && !s.position.IsZero() {
 		gap.Reason = "history_changed"
+	} else if errors.Is(cause, errFeedDamaged) && !s.position.IsZero() {
+		// Only the start of a log entry is certain to be a position.
+		gap.Reason = "archive_damaged"
+		to = tidemark.ChangePosition{Feed: s.position.Feed, Index: s.position.Index + 1}
 	} else {
 		return cause
 	}

@@ -113,6 +113,12 @@ func (u *undelivered) fill(ctx context.Context, feed *client.Changes, q *queue) 
 		if errors.Is(err, context.DeadlineExceeded) && reading.Err() != nil {
 			break
 		}
+		if isDamaged(err) && len(q.waiting) > 0 { // the gap begins after them, and the feed repeats its error
+			break
+		}
+		if isDamaged(err) && !q.end.IsZero() {
+			u.advance(q.end)
+		}
 		if err != nil {
 			return err
 		}

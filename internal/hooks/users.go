@@ -24,7 +24,8 @@ func (s *Server) mutedBy(ctx context.Context, user string) (map[tidemark.Timelin
 	muted := map[tidemark.TimelineID]bool{}
 	size := 0
 	for m, err := range s.cluster.Messages(ctx, tidemark.TimelineID(settingsPrefix+user), client.Newest(maxSettings)) {
-		if isGone(err) || errors.Is(err, tidemark.ErrPermissionDenied) { // one denial must not stop all users' events
+		// What one user lacks must not stop the events of all.
+		if isGone(err) || isDamaged(err) || errors.Is(err, tidemark.ErrPermissionDenied) {
 			break
 		}
 		if err != nil {

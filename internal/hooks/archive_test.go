@@ -1,0 +1,123 @@
+package hooks
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc"
+	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// archive fails the calls of a node as one with an archive does.
+type archive struct {
+	err error
+	// through is the last log entry that no change feed can deliver.
+	through atomic.Uint64
+}
+
+func newColdChat(t *testing.T, err error) (*world, *archive) {
+	a := &archive{err: err}
+	w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
+		o.ServerOptions = append(o.ServerOptions,
+			grpc.ChainUnaryInterceptor(a.unary), grpc.ChainStreamInterceptor(a.stream))
+	}})
+	w.options.Events = []string{TypeMessage, TypeUndelivered}
+	w.join("conv/1", "alice", "bob")
+	w.join("conv/cold", "alice", "bob")
+	return w, a
+}
+
+// unary fails for conv/cold, and with a damaged archive also for bob's settings.
+func (a *archive) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	explain, _ := r.(*pb.ExplainRequest)
+	read, _ := r.(*pb.ReadRequest)
+	if explain.GetTimeline() == "conv/cold" || isDamaged(a.err) && read.GetTimeline() == "settings/bob" {
+		return nil, a.err
+	}
+	return next(ctx, r)
+}
+
+func (a *archive) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
+	cold := &coldStream{ServerStream: s, archive: a}
+	if err := next(server, cold); !cold.failed {
+		return err
+	}
+	return a.err
+}
+
+type coldStream struct {
+	grpc.ServerStream
+	archive *archive
+	from    tidemark.ChangePosition
+	failed  bool
+}
+
+func (s *coldStream) RecvMsg(request any) error {
+	err := s.ServerStream.RecvMsg(request)
+	if r, ok := request.(*pb.ChangesRequest); ok {
+		s.from, _ = tidemark.ParseChangePosition("position", r.GetPosition())
+	}
+	return err
+}
+
+func (s *coldStream) SendMsg(reply any) error {
+	if !s.from.IsZero() && s.from.Index <= s.archive.through.Load() {
+		s.failed = true
+		return s.archive.err
+	}
+	return s.ServerStream.SendMsg(reply)
+}
+
+func (w *world) await(events ...string) {
+	w.t.Helper()
+	for _, want := range events {
+		matches := func(got string) bool { return strings.HasPrefix(got, want) }
+		w.eventually(want, func() bool { return slices.ContainsFunc(w.backend.summaries(), matches) })
+	}
+}
+
+func TestHookWaitsForTheArchive(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w, a := newColdChat(t, tidemark.ErrArchiveUnavailable)
+		s := w.serve()
+		a.through.Store(1 << 62)
+		w.chat("conv/1", "one")
+		time.Sleep(30 * time.Second)
+		if n := s.metric("archive_errors_total"); n < 2 || n > 70 || len(w.backend.events()) > 0 {
+			t.Errorf("%v failed attempts of two streams in 30 s, and the events %q", n, w.backend.summaries())
+		}
+		a.through.Store(0)
+		w.await("message conv/1 1 one", "undelivered bob conv/1 from 1 1 one")
+		if gaps := s.metric("gaps_total"); gaps > 0 {
+			t.Errorf("%v gaps", gaps)
+		}
+	})
+}
+
+func TestDamagedMessageIsAGap(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w, a := newColdChat(t, tidemark.ErrArchiveDamaged)
+		s := w.serve()
+		w.chat("conv/cold", "cannot be explained")
+		w.chat("conv/1", "before")
+		time.Sleep(time.Second) // both wait to become due
+		a.through.Store(must(w.Append(w.ctx, client.Draft{Timeline: "other"})).Position.Index + 1)
+		w.chat("conv/1", "damaged")
+		w.await("gap archive_damaged", "undelivered bob conv/1 from 1")
+		w.chat("conv/1", "after")
+		w.await("message conv/1 3 after", "undelivered bob conv/1 from 3 3 after")
+		if s.metric("gaps_total") == 0 || s.metric("archive_errors_total") == 0 {
+			t.Error("the metrics do not show the damage")
+		}
+	})
+}
