@@ -41,6 +41,7 @@ func (s *Server) adjust(ctx context.Context, exceptions []byte) error {
 		return err
 	}
 	b := s.index.newBatch()
+	b.since = at.Since
 	err = s.readTimelines(ctx, b, exceptions, kept, func(partial tidemark.TimelineID) error {
 		at.Partial = partial
 		return s.commit(b, at)

@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/blevesearch/bleve/v2"
 
@@ -21,11 +22,15 @@ type batch struct {
 	// hits are by the ids of their documents. Nil removes the document.
 	hits  map[string]*pb.SearchHit
 	bytes int
+	// since is the server time in nanoseconds before which putMessage leaves messages out; 0 for none.
+	since int64
 }
 
 func (x *index) newBatch() *batch { return &batch{index: x, hits: map[string]*pb.SearchHit{}} }
 
 func (b *batch) full() bool { return len(b.hits) >= batchDocuments || b.bytes >= batchBytes }
+
+func (b *batch) isTooOld(t time.Time) bool { return b.since > 0 && t.UnixNano() < b.since }
 
 func (b *batch) put(hit *pb.SearchHit) {
 	b.hits[idOf(hit)] = hit
@@ -42,6 +47,10 @@ func (b *batch) putMessage(m *client.Message) {
 	case m.Source != nil || m.Revises != nil || m.Type == tidemark.ParticipationType:
 	case m.Revision != nil && m.Revision.Redacted:
 		b.remove(m.Timeline, m.SeqID)
+	case b.isTooOld(m.ServerTime):
+		if m.Revision != nil { // its former text may still wait for the next expiry
+			b.remove(m.Timeline, m.SeqID)
+		}
 	default:
 		b.put(messageHit(m))
 	}

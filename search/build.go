@@ -35,10 +35,12 @@ func (s *Server) build(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	since := s.windowStart()
 	at := progress{
-		Format: format, Unicode: unicodeVersion, Prefix: s.options.Prefix, Exceptions: end.Exceptions,
-		Position: end.Position, Complete: began,
+		Unicode: unicodeVersion, Prefix: s.options.Prefix, Exceptions: end.Exceptions,
+		Position: end.Position, Complete: began, Since: since, Expired: since,
 	}
+	s.expiry = nil
 	s.progress.Store(&progress{})
 	s.metrics.builds.Inc()
 	s.listing.Lock()
@@ -51,6 +53,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 		return err
 	}
 	b := s.index.newBatch()
+	b.since = since
 	flush := func(tidemark.TimelineID) error { return s.write(b, nil) }
 	if err := s.readTimelines(ctx, b, at.Exceptions, nil, flush); err != nil {
 		return err
@@ -79,7 +82,7 @@ func (s *Server) readTimelines(
 ) error {
 	for timeline, err := range s.cluster.own.Timelines(ctx, s.options.Prefix) {
 		wanted := false
-		if err == nil && timeline.Count > 0 && !present[timeline.ID] {
+		if err == nil && timeline.Count > 0 && !b.isTooOld(timeline.LastTime) && !present[timeline.ID] {
 			wanted, err = s.mayFollow(ctx, timeline.ID, exceptions)
 		}
 		if err == nil && wanted {
@@ -92,19 +95,59 @@ func (s *Server) readTimelines(
 	return nil
 }
 
-// readTimeline stops at the head that the listing has shown, so a busy timeline cannot hold it for ever.
+// readTimeline reads a timeline from b.since on, and leaves out what is in damaged objects of the archive.
 func (s *Server) readTimeline(
 	ctx context.Context, b *batch, timeline *client.Timeline, flush func(tidemark.TimelineID) error,
 ) error {
-	for m, err := range s.cluster.own.Messages(ctx, timeline.ID) {
-		if err != nil || m.SeqID > timeline.Last {
-			return retryIfDenied(unlessGone(err))
+	start := client.From(1)
+	if b.since > 0 {
+		start = client.FromTime(time.Unix(0, b.since))
+	}
+	next := tidemark.SeqID(0) // not known before the first page
+	for size := tidemark.MaxPageMessages; next <= timeline.Last; start = client.From(next) {
+		last, cause := s.readMessages(ctx, b, timeline, flush, start, client.PageSize(size))
+		if !isDamaged(cause) {
+			return retryIfDenied(unlessGone(cause))
 		}
-		if b.putMessage(&m); b.full() {
-			if err := flush(timeline.ID); err != nil {
-				return err
+		if last > 0 {
+			next = last + 1
+		}
+		var err error
+		switch {
+		case next == 0:
+			next, err = s.startBeside(ctx, timeline, b.since)
+		case size > 1: // the page may begin with messages that can be read
+			size /= 2
+		default:
+			first := next
+			if next, err = s.afterDamage(ctx, timeline, first); err == nil {
+				s.leaveOut(timeline.ID, first, next-1, cause)
 			}
+			size = tidemark.MaxPageMessages
+		}
+		if err != nil {
+			return retryIfDenied(unlessGone(err))
 		}
 	}
 	return nil
+}
+
+// readMessages stops at the head that the listing has shown, so a busy timeline cannot hold it for ever. It returns the
+// last entry that it has read, or 0.
+func (s *Server) readMessages(
+	ctx context.Context, b *batch, timeline *client.Timeline, flush func(tidemark.TimelineID) error,
+	options ...client.ReadOption,
+) (last tidemark.SeqID, err error) {
+	for m, err := range s.cluster.own.Messages(ctx, timeline.ID, options...) {
+		if err != nil || m.SeqID > timeline.Last {
+			return last, err
+		}
+		last = m.SeqID
+		if b.putMessage(&m); b.full() {
+			if err := flush(timeline.ID); err != nil {
+				return last, err
+			}
+		}
+	}
+	return last, nil
 }

@@ -21,9 +21,11 @@ type cluster struct {
 	secure bool
 }
 
-func dial(o *Options) (c *cluster, err error) {
+func dial(o *Options, observe func(client.Attempt)) (c *cluster, err error) {
 	c = &cluster{secure: o.Credentials.TLS != nil}
-	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
+	options := []client.Option{
+		client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second), client.WithObserver(observe),
+	}
 	if c.own, err = o.Credentials.Client(o.Endpoints, options...); err != nil {
 		return nil, err
 	}

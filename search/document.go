@@ -52,6 +52,9 @@ func timelineOf(documentID string) string {
 	return timeline
 }
 
+// isOfTimeline reports whether a document is that of a timeline's attributes.
+func isOfTimeline(id string) bool { return id == documentID(tidemark.TimelineID(timelineOf(id)), 0) }
+
 func idOf(hit *pb.SearchHit) string {
 	return documentID(tidemark.TimelineID(hit.GetTimeline()), tidemark.SeqID(hit.GetSeqId()))
 }

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
@@ -40,6 +41,10 @@ func (s *Server) search(ctx context.Context, r *pb.SearchRequest) (answer *pb.Se
 	}
 	answer = &pb.SearchResponse{IndexedPrefix: s.options.Prefix}
 	before := s.progress.Load() // the snapshot has at least this
+	if since := max(before.Since, s.windowStart()); since > 0 && !r.GetTimelines() {
+		q.since = max(q.since, since)
+		answer.IndexedSince = timestamppb.New(time.Unix(0, since))
+	}
 	err = s.index.view(func(reader *snapshot) error { return q.answer(ctx, reader, v, answer) })
 	if errors.Is(err, context.DeadlineExceeded) {
 		timeout := reasons.StatusOf(err, nil).Proto() // which has only the text of context.DeadlineExceeded

@@ -21,7 +21,12 @@ func (s *Server) keepUp(ctx context.Context) error {
 		for err == errAdjusted {
 			err = s.catchUp(ctx)
 		}
-		if !errors.Is(err, tidemark.ErrChangesTrimmed) && !errors.Is(err, tidemark.ErrHistoryChanged) {
+		if err == nil {
+			return s.expire(ctx)
+		}
+		// Stepping over a change that cannot be read could miss a redaction.
+		if !errors.Is(err, tidemark.ErrChangesTrimmed) && !errors.Is(err, tidemark.ErrHistoryChanged) &&
+			!isDamaged(err) {
 			return err
 		}
 		s.options.Logger.Warn("the change feed cannot continue the index", "error", err)
@@ -42,8 +47,13 @@ func (s *Server) catchUp(ctx context.Context) error {
 	}
 	defer feed.Close()
 	b := s.index.newBatch()
+	at.Since = max(at.Since, s.windowStart())
+	b.since = at.Since
 	for {
-		changes, err := feed.Next(ctx)
+		changes, err := nextChanges(ctx, feed)
+		if errors.Is(err, tidemark.ErrArchiveUnavailable) { // the changes so far need not wait
+			return cmp.Or(s.advance(b, at), err)
+		}
 		if err != nil {
 			return err
 		}
@@ -67,6 +77,18 @@ func (s *Server) catchUp(ctx context.Context) error {
 	}
 }
 
+// nextChanges is feed.Next, but does not wait for an archive that is unavailable.
+func nextChanges(ctx context.Context, feed *client.Changes) (client.ChangeBatch, error) {
+	for {
+		waiting, cancel := context.WithTimeout(ctx, retryPause)
+		changes, err := feed.Next(waiting)
+		cancel()
+		if err != context.DeadlineExceeded || ctx.Err() != nil {
+			return changes, err
+		}
+	}
+}
+
 // advance is commit, unless the position is the same: an idle cluster costs no write.
 func (s *Server) advance(b *batch, to progress) error {
 	if to.Position != s.progress.Load().Position || len(b.hits) > 0 {
@@ -78,6 +100,7 @@ func (s *Server) advance(b *batch, to progress) error {
 
 // commit writes a batch and the progress after it in one transaction. That is what makes each change count once.
 func (s *Server) commit(b *batch, to progress) error {
+	to.Format = to.format()
 	if err := s.write(b, &to); err != nil {
 		return err
 	}
@@ -109,6 +132,11 @@ func (s *Server) apply(ctx context.Context, b *batch, c *client.Change) error {
 	case !c.Message.Revises.Superseded && !c.Message.Revises.Gone:
 		// The entry has the new content, but not the sender and time of the message.
 		m, err := s.cluster.own.Get(ctx, c.Timeline, c.Message.Revises.SeqID)
+		if isDamaged(err) { // the text before the edit must not be found
+			b.remove(c.Timeline, c.Message.Revises.SeqID)
+			s.leaveOut(c.Timeline, c.Message.Revises.SeqID, c.Message.Revises.SeqID, err)
+			return nil
+		}
 		if err != nil {
 			return retryIfDenied(unlessGone(err))
 		}

@@ -19,6 +19,9 @@ import (
 // format changes when documents or terms do. An index of another format is built again.
 const format = 3
 
+// windowed is added to the format of an index that lacks old messages. A version without windows then builds it again.
+const windowed = 1000
+
 // progress says what an index holds. It is stored in the same batch as the documents.
 type progress struct {
 	Format int
@@ -33,6 +36,16 @@ type progress struct {
 	Position tidemark.ChangePosition
 	// Complete is a time before which the index has every acknowledged change.
 	Complete time.Time
+	// The index has all messages from the server time Since on, and none before Expired. Both are in nanoseconds, and
+	// 0 without a window.
+	Since, Expired int64
+}
+
+func (p *progress) format() int {
+	if p.Since > 0 {
+		return format + windowed
+	}
+	return format
 }
 
 var keyProgress = []byte("progress")

@@ -94,6 +94,7 @@ func parseToken(token string) (*rank, error) {
 
 // Merge returns one page from the answers of several servers to the same request. Its token continues on all of
 // them. The prefixes of the servers must not overlap, or the total counts a hit twice.
+// The narrowest window gives IndexedSince.
 func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchResponse {
 	if len(answers) == 1 {
 		return answers[0]
@@ -105,6 +106,9 @@ func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchR
 		merged.Rebuilding = merged.Rebuilding || answer.GetRebuilding()
 		if answer.GetLag().AsDuration() >= merged.GetLag().AsDuration() {
 			merged.Lag = answer.GetLag()
+		}
+		if answer.GetIndexedSince().AsTime().After(merged.GetIndexedSince().AsTime()) {
+			merged.IndexedSince = answer.GetIndexedSince()
 		}
 		if answer.Total == nil {
 			merged.Total = nil

@@ -21,6 +21,7 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
+	"tidemark/internal/overload/ratelog"
 )
 
 // Options are what a Server is made of. Start from DefaultOptions.
@@ -33,6 +34,9 @@ type Options struct {
 	Dir string
 	// Prefix selects the timelines to index; empty for all. An index of another prefix is built again.
 	Prefix string
+	// Window is how long a message can be found after its server time; 0 for ever. An index of a narrower window is
+	// built again, and one of a wider window is pruned.
+	Window time.Duration
 	// Interval is how often the change feed is read, and AttributesInterval how often the timelines are listed.
 	Interval, AttributesInterval time.Duration
 	// PurgeInterval is how often removed messages are erased from the files of the index.
@@ -73,6 +77,11 @@ type Server struct {
 	metrics   *metrics
 	maxListed int
 	timeout   time.Duration
+	lines     ratelog.Lines[string]
+	// now is the clock of the window.
+	now func() time.Time
+	// expiry is nil unless keepUp is in the middle of one.
+	expiry *expiry
 	// progress is what queries can rely on. Only keepUp changes it.
 	progress atomic.Pointer[progress]
 	// listing is held while the documents of timelines are compared with a listing.
@@ -93,7 +102,8 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	if err = s.index.open(); err == nil {
 		stored, err = s.index.progress()
 	}
-	if err == nil && stored.Format == format && stored.Unicode == unicodeVersion && stored.Prefix == o.Prefix {
+	if err == nil && stored.Format == stored.format() && stored.Unicode == unicodeVersion &&
+		stored.Prefix == o.Prefix && s.fillsWindow(&stored) {
 		s.progress.Store(&stored)
 		err = s.erasure.resume()
 	} else if err == nil {
@@ -112,8 +122,12 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 	if o.Interval <= 0 || o.AttributesInterval <= 0 || o.PurgeInterval <= 0 {
 		return nil, tidemark.Invalid("interval", "must be positive")
 	}
+	if o.Window < 0 {
+		return nil, tidemark.Invalid("window", "must not be negative")
+	}
 	s = &Server{
 		options: o, index: newIndex(o.Dir), maxListed: maxListed, timeout: queryTimeout, queries: newQueryPool(),
+		now: time.Now,
 	}
 	s.progress.Store(&progress{})
 	s.erasure.turn = make(chan struct{}, 1)
@@ -122,7 +136,7 @@ func connect(ctx context.Context, o Options) (s *Server, err error) {
 	if s.door, err = newDoor(s); err != nil {
 		return nil, err
 	}
-	if s.cluster, err = dial(&o); err != nil {
+	if s.cluster, err = dial(&o, s.observe); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.StartTimeout)

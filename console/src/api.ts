@@ -358,6 +358,7 @@ export interface SearchResponse {
   lag?: string;
   rebuilding: boolean;
   indexed_prefix: string;
+  indexed_since?: string;
 }
 
 export interface CloseSessionRequest {

@@ -301,6 +301,9 @@ type SearchResponse struct {
 	Rebuilding bool `protobuf:"varint,5,opt,name=rebuilding,proto3" json:"rebuilding,omitempty"`
 	// The server indexes only the timelines whose ids begin with this.
 	IndexedPrefix string `protobuf:"bytes,6,opt,name=indexed_prefix,json=indexedPrefix,proto3" json:"indexed_prefix,omitempty"`
+	// The server keeps a window of time, and has not searched the messages before this server time. Absent if it keeps
+	// all messages, and in a search for timelines.
+	IndexedSince  *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=indexed_since,json=indexedSince,proto3" json:"indexed_since,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -375,6 +378,13 @@ func (x *SearchResponse) GetIndexedPrefix() string {
 		return x.IndexedPrefix
 	}
 	return ""
+}
+
+func (x *SearchResponse) GetIndexedSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.IndexedSince
+	}
+	return nil
 }
 
 // SearchHit is a message, or a timeline.
@@ -569,7 +579,7 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"page_token\x18\f \x01(\tR\tpageToken\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xfd\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbe\x02\n" +
 	"\x0eSearchResponse\x12*\n" +
 	"\x04hits\x18\x01 \x03(\v2\x16.tidemark.v1.SearchHitR\x04hits\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x19\n" +
@@ -578,7 +588,8 @@ const file_rpc_tidemarkv1_search_proto_rawDesc = "" +
 	"\n" +
 	"rebuilding\x18\x05 \x01(\bR\n" +
 	"rebuilding\x12%\n" +
-	"\x0eindexed_prefix\x18\x06 \x01(\tR\rindexedPrefixB\b\n" +
+	"\x0eindexed_prefix\x18\x06 \x01(\tR\rindexedPrefix\x12?\n" +
+	"\rindexed_since\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\findexedSinceB\b\n" +
 	"\x06_total\"\x97\x03\n" +
 	"\tSearchHit\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
@@ -643,18 +654,19 @@ var file_rpc_tidemarkv1_search_proto_depIdxs = []int32{
 	0,  // 3: tidemark.v1.SearchRequest.order:type_name -> tidemark.v1.SearchOrder
 	5,  // 4: tidemark.v1.SearchResponse.hits:type_name -> tidemark.v1.SearchHit
 	10, // 5: tidemark.v1.SearchResponse.lag:type_name -> google.protobuf.Duration
-	9,  // 6: tidemark.v1.SearchHit.server_time:type_name -> google.protobuf.Timestamp
-	8,  // 7: tidemark.v1.SearchHit.attributes:type_name -> tidemark.v1.SearchHit.AttributesEntry
-	6,  // 8: tidemark.v1.SearchHit.snippet:type_name -> tidemark.v1.SnippetPart
-	3,  // 9: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
-	1,  // 10: tidemark.v1.SearchService.EraseIndex:input_type -> tidemark.v1.EraseIndexRequest
-	4,  // 11: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
-	2,  // 12: tidemark.v1.SearchService.EraseIndex:output_type -> tidemark.v1.EraseIndexResponse
-	11, // [11:13] is the sub-list for method output_type
-	9,  // [9:11] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	9,  // 6: tidemark.v1.SearchResponse.indexed_since:type_name -> google.protobuf.Timestamp
+	9,  // 7: tidemark.v1.SearchHit.server_time:type_name -> google.protobuf.Timestamp
+	8,  // 8: tidemark.v1.SearchHit.attributes:type_name -> tidemark.v1.SearchHit.AttributesEntry
+	6,  // 9: tidemark.v1.SearchHit.snippet:type_name -> tidemark.v1.SnippetPart
+	3,  // 10: tidemark.v1.SearchService.Search:input_type -> tidemark.v1.SearchRequest
+	1,  // 11: tidemark.v1.SearchService.EraseIndex:input_type -> tidemark.v1.EraseIndexRequest
+	4,  // 12: tidemark.v1.SearchService.Search:output_type -> tidemark.v1.SearchResponse
+	2,  // 13: tidemark.v1.SearchService.EraseIndex:output_type -> tidemark.v1.EraseIndexResponse
+	12, // [12:14] is the sub-list for method output_type
+	10, // [10:12] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_search_proto_init() }

@@ -60,7 +60,8 @@ func TestEveryNumberHasATestOfItsRange(t *testing.T) {
 			tested[command+" --"+name] = true
 		}
 	}
-	for _, r := range slices.Concat(commandRanges, keyRanges, []commandRange{pageSizeRange, drainRange, toIndexRange}) {
+	others := []commandRange{pageSizeRange, drainRange, toIndexRange, rebuildWindowRange}
+	for _, r := range slices.Concat(commandRanges, keyRanges, others) {
 		cmd, _, err := Commands().Find(strings.Fields(r.line))
 		if err != nil {
 			t.Fatal(err)
@@ -190,7 +191,7 @@ func TestDrainAtBothEndsOfItsRange(t *testing.T) {
 
 var searchRanges = map[string]ends{
 	"interval": positiveDurations, "attributes-interval": positiveDurations, "purge-interval": positiveDurations,
-	"erase-within": {"999ms", "1s", longestDuration, beyondDurations},
+	"erase-within": {"999ms", "1s", longestDuration, beyondDurations}, "window": durations,
 }
 
 var pageSizeRange = commandRange{line: "search hello", flag: "page-size", ends: ends{"-1", "0", "100", "4294967296"}}

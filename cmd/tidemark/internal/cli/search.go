@@ -33,6 +33,7 @@ func searchCommand(a *app) *cobra.Command {
 		Short: "Search messages, or run a search server",
 		Long: `Ask a search server for the messages that have all words and "phrases" of the query, and none of
 its -words. You find only what you may read. With several servers, their hits are merged.
+If a server keeps only a window of time, the answer says where that begins.
 
 Put -- before a query that begins with a minus, or with the word serve or rebuild.`,
 		Example: `  tidemark search kernel panic
@@ -170,6 +171,9 @@ func searchRows(t *table, answer *pb.SearchResponse) {
 		const step = 100 * time.Millisecond
 		lag := answer.GetLag().AsDuration().Truncate(step) + step
 		t.row(fmt.Sprintf("%s. The index is at most %.1f s behind.", summary, lag.Seconds()))
+	}
+	if since := answer.GetIndexedSince(); since != nil {
+		t.row("Messages before " + since.AsTime().Format(time.RFC3339) + " were not searched: the index has a window.")
 	}
 	if token := answer.GetNextPageToken(); token != "" {
 		t.row("For more: --page-token " + token)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/search"
@@ -62,7 +63,7 @@ func searchRebuildCommand(a *app) *cobra.Command {
 		Use:   "rebuild",
 		Short: "Build the index of a stopped search server from scratch",
 		Long: `Remove the index in --index-dir, even a damaged one, and build it again from the cluster at
---endpoints. Give the same --prefix as to "tidemark search serve".`,
+--endpoints. Give the same --prefix and --window as to "tidemark search serve".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := completeIndex(a, &options); err != nil {
@@ -85,10 +86,15 @@ func searchRebuildCommand(a *app) *cobra.Command {
 func registerIndex(flags *pflag.FlagSet, o *search.Options) {
 	flags.StringVar(&o.Dir, "index-dir", o.Dir, "`directory` of the index")
 	flags.StringVar(&o.Prefix, "prefix", "", prefixUsage)
+	flags.DurationVar(&o.Window, "window", o.Window,
+		"index only messages younger than this, such as 8760h for a year; 0 for all")
 }
 
 // completeIndex adds what the global flags say.
 func completeIndex(a *app, o *search.Options) (err error) {
+	if o.Window < 0 {
+		return exit.Usagef("--window must not be negative")
+	}
 	o.Endpoints, o.StartTimeout = a.global.endpoints, a.global.timeout
 	if o.Credentials, err = a.global.credentials.read(); err == nil {
 		o.Logger, err = a.logger()
