@@ -15,7 +15,7 @@ func registerArchive(flags *pflag.FlagSet, o *server.Archive) {
 		"`location` for old messages: s3://BUCKET/PREFIX, or file:///PATH if all nodes see the same directory there")
 	flags.DurationVar(&o.Grace, "archive-grace", o.Grace,
 		"how long the archive keeps an object that only backups need, at least 1s; older backups may lose messages")
-	flags.Var((*byteSize)(&o.Cache), "archive-cache", "memory for archived messages that were read, at least 1MiB")
+	flags.Var((*byteSize)(&o.Cache), "archive-cache", "memory for archived messages that were read; 0 for no cache")
 	// The help is the same on every machine.
 	flags.Lookup("archive-cache").DefValue = "64MiB, at most 1/64 of the memory"
 	s3Flags(flags, &o.S3)

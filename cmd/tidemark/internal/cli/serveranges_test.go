@@ -18,7 +18,7 @@ import (
 )
 
 var serveRanges = map[string]ends{
-	"archive-cache":       {"1048575", "1MiB", "1TiB", "1099511627777"},
+	"archive-cache":       {"-1", "0", "1TiB", "1099511627777"},
 	"archive-grace":       {"999ms", "1s", longestDuration, beyondDurations},
 	"changes-max-age":     durations,
 	"changes-max-entries": unsigned,

@@ -27,18 +27,17 @@ const (
 	minArchiveGrace = time.Second
 	// shortArchiveGrace is less than backups are kept anywhere.
 	shortArchiveGrace = 24 * time.Hour
-	// minArchiveCache holds a run of the largest size.
-	minArchiveCache = 1 << 20
 )
 
 // open checks the settings and opens the bucket. It makes no request, so a node starts while the bucket is down.
 func (a *Archive) open(dataDir string) (archive.Config, error) {
-	cfg := archive.Config{Grace: min(a.Grace, maxWait), CacheBytes: int64(a.Cache)}
+	// Package archive takes a cache of 0 for its default.
+	cfg := archive.Config{Grace: min(a.Grace, maxWait), CacheBytes: int64(max(a.Cache, 1))}
 	switch {
 	case a.Grace < minArchiveGrace:
 		return cfg, exit.Usagef("--archive-grace must be at least %v; it is %v", minArchiveGrace, a.Grace)
-	case a.Cache < minArchiveCache || a.Cache > maxStoreMemory:
-		return cfg, exit.Usagef("--archive-cache must be 1 MiB to %d GiB; it is %d bytes", maxStoreMemory>>30, a.Cache)
+	case a.Cache > maxStoreMemory:
+		return cfg, exit.Usagef("--archive-cache must be at most %d GiB; it is %d bytes", maxStoreMemory>>30, a.Cache)
 	case a.Location == "":
 		return cfg, nil
 	}
