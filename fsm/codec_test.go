@@ -181,6 +181,10 @@ var golden = []struct {
 	{"revise-participant", participantRecall.Encode(), command{kind: kindRevise, revise: participantRecall}},
 	{"change-access-participants", participantGrant.Encode(),
 		command{kind: kindChangeAccess, changeAccess: &participantGrant}},
+	{"set-policy-archive", someArchiving.Encode(), command{kind: kindSetPolicy, setPolicy: someArchiving}},
+	{"archive", someArchive.Encode(), command{kind: kindArchive, archive: &someArchive}},
+	{"thaw", someThaw.Encode(), command{kind: kindThaw, thaw: &someThaw}},
+	{"tend-archive", someTending.Encode(), command{kind: kindTendArchive, tendArchive: &someTending}},
 }
 
 func revisionNumber(number uint64) *uint64 { return &number }

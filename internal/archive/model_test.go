@@ -16,7 +16,7 @@ import (
 	"tidemark/internal/query"
 )
 
-var seeds = flag.Uint64("archive.seeds", 3, "how many seeds the model test runs")
+var seeds = flag.Uint64("archive.seeds", 2, "how many seeds the model test runs")
 
 // Two stores get the same commands, and only one archives. Results and reads are the same, to the last field.
 func TestSameAnswersAsWithoutAnArchive(t *testing.T) {

@@ -92,9 +92,13 @@ func (n *node) start(b bucket.Bucket) {
 
 // restored returns a new cluster with a copy of the state, which has no bucket yet.
 func (n *node) restored(id byte) *node {
-	copied := &node{t: n.t, store: storetest.Open(n.t, nil)}
 	snapshot := must(n.store.OpenSnapshot())
 	defer snapshot.Close()
+	return restore(n.t, snapshot, id)
+}
+
+func restore(t *testing.T, snapshot io.Reader, id byte) *node {
+	copied := &node{t: t, store: storetest.Open(t, nil)}
 	in := must(copied.store.Receive())
 	must(io.Copy(in, snapshot))
 	applied := must(in.Finish())
