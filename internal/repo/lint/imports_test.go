@@ -49,6 +49,7 @@ var floors = []floor{
 		{"tidemark/fsm", "the store does not know who writes to it"},
 		{"tidemark/raftnode", "the store does not know Raft; pass an index in raftlog.Applied"},
 		{"tidemark/rpc", "the store does not know the API; return the words of package tidemark"},
+		{"tidemark/internal/archive", "the store never waits for the archive; return a query.ArchivedError"},
 		{raftPath, "the store does not know Raft"},
 		{grpcPath, "the store does not know gRPC"},
 	}},
@@ -60,6 +61,7 @@ var floors = []floor{
 	{"tidemark/fsm/...", []ban{
 		{"tidemark/raftnode", "the state machine takes committed entries from whoever has them; it satisfies raftnode.StateMachine by its methods"},
 		{"tidemark/rpc", "commands have an encoding of their own, so that the API can change without the log"},
+		{"tidemark/internal/archive", "apply never reads the archive; a Thaw brings what it needs"},
 		{raftPath, "the state machine is handed raftlog.Entry"},
 		{grpcPath, "the state machine knows no network"},
 	}},
