@@ -163,7 +163,7 @@ func (c *collector) due(owner tidemark.History) (names []string, err error) {
 	}
 	oldest, err := c.store.Archive().Garbage(owner, batchObjects)
 	for _, g := range oldest {
-		if c.grace == 0 || now.Sub(time.Unix(0, int64(g.Since))) >= c.grace {
+		if c.grace == 0 || now.Sub(time.Unix(0, int64(g.Since))) >= plantedEarly(c.grace) {
 			names = append(names, g.Object.String())
 		}
 	}

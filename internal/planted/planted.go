@@ -129,6 +129,17 @@ const HooksPositionEarly Bug = "hooks-position-early"
 // OfHooks returns the bugs of the hook server. Only a run with hooks can find them.
 func OfHooks() []Bug { return []Bug{HooksPositionEarly} }
 
+// These are bugs of package internal/archive.
+const (
+	// ArchivedUnverified replaces entries by a run without reading its object back.
+	ArchivedUnverified Bug = "archived-unverified"
+	// CollectedEarly deletes garbage after half of its grace.
+	CollectedEarly Bug = "collected-early"
+)
+
+// OfArchive returns the bugs of the archive. Only a run with an archive can find them.
+func OfArchive() []Bug { return []Bug{ArchivedUnverified, CollectedEarly} }
+
 // OfDevices returns the bugs of package device.
 func OfDevices() []Bug {
 	return []Bug{DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted}

@@ -15,7 +15,7 @@ import (
 // the names of the bugs, and functions that only a bug uses.
 func traces() [][]byte {
 	all := [][]byte{[]byte(planted.Variable), []byte("logstore.(*log).syncLate"), []byte("engine.(*DB).plantedOverwrite")}
-	for _, bug := range planted.All() {
+	for _, bug := range append(planted.All(), planted.OfArchive()...) {
 		all = append(all, []byte(bug))
 	}
 	return all
