@@ -77,8 +77,8 @@ func New(cfg Config, store *pebblestore.Store, node Node, logger *slog.Logger) *
 	return a
 }
 
-// Close ends the requests that nobody waits for.
-func (a *Archive) Close() { a.fetcher.close() }
+// Close ends the requests for runs. It does not wait for them: one to a directory may hang with its volume.
+func (a *Archive) Close() { a.fetcher.cancel() }
 
 // Configured reports whether the node has a bucket.
 func (a *Archive) Configured() bool { return a.Bucket != nil }

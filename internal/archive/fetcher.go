@@ -27,7 +27,6 @@ type fetcher struct {
 	load   func(context.Context, *query.Run) (*query.RunContent, error)
 	ctx    context.Context
 	cancel context.CancelFunc
-	loads  sync.WaitGroup
 
 	mu      sync.Mutex
 	flights map[query.Object]*flight
@@ -57,13 +56,6 @@ func newFetcher(cacheBytes int64, load func(context.Context, *query.Run) (*query
 	}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	return f
-}
-
-func (f *fetcher) close() {
-	f.mu.Lock()
-	f.cancel()
-	f.mu.Unlock()
-	f.loads.Wait()
 }
 
 // peek returns a cached content, or nil.
@@ -130,7 +122,7 @@ func (f *fetcher) join(run *query.Run) (*flight, error) {
 	case joined == nil:
 		joined = &flight{began: now, done: make(chan struct{})}
 		f.flights[run.Object], f.launched = joined, now
-		f.loads.Go(func() { f.fly(run, joined) })
+		go f.fly(run, joined)
 	}
 	f.waiters++
 	return joined, nil

@@ -148,3 +148,15 @@ func TestBucketThatAnotherLeaderHasLeft(t *testing.T) {
 		wantError(t, "read", err, tidemark.ErrArchiveUnavailable)
 	})
 }
+
+func TestBucketIsFoundWithoutItsMarker(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		n.fill("conv/1", 1, 30)
+		pass(ripe)
+		n.do(fsm.DeleteTimeline{Timeline: "conv/1"})
+		must(0, n.bucket.Delete(t.Context(), query.OwnerPrefix(n.store.Applied().History)+"owner.json"))
+		n.start(n.bucket.Bucket)
+		pass(2 * grace)
+		n.wantTidy()
+	})
+}

@@ -76,23 +76,36 @@ func (a *Archive) find(ctx context.Context) error {
 	}
 	m, err := a.readMarker(ctx, state.Owners[len(state.Owners)-1].History)
 	if errors.Is(err, bucket.ErrNotFound) || err == nil && m.Generation < state.Generation {
-		err = a.findRun(ctx)
+		err = a.findObject(ctx, &state)
 	}
 	// While nothing is archived, the next leader may still take another bucket.
-	a.found.Store(err == nil && state.Runs > 0)
+	a.found.Store(err == nil && state.Runs+state.Garbage > 0)
 	return err
 }
 
-// findRun is find by the object of some run.
-func (a *Archive) findRun(ctx context.Context) error {
-	page, err := a.store.Archive().Runs("", query.RunPosition{}, 1)
-	if err != nil || len(page.Runs) == 0 {
-		return cmp.Or(err, errOtherPlace)
+// findObject is find by the first few runs, and the oldest garbage.
+func (a *Archive) findObject(ctx context.Context, state *query.ArchiveState) error {
+	var some []query.Object
+	page, err := a.store.Archive().Runs("", query.RunPosition{}, parallelRequests)
+	for _, run := range page.Runs {
+		some = append(some, run.Object)
 	}
-	if _, err = a.objects.get(ctx, page.Runs[0].Object.String(), 0); errors.Is(err, bucket.ErrNotFound) {
-		return errOtherPlace
+	for i := 0; i < len(state.Owners) && err == nil; i++ {
+		var garbage []query.Garbage
+		garbage, err = a.store.Archive().Garbage(state.Owners[i].History, parallelRequests)
+		for _, g := range garbage {
+			some = append(some, g.Object)
+		}
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	for _, object := range some {
+		if _, err := a.objects.get(ctx, object.String(), 0); !errors.Is(err, bucket.ErrNotFound) {
+			return err
+		}
+	}
+	return errOtherPlace
 }
 
 // Watch is called now and then on every node. It makes a request only until the bucket is found, and after a failure,
@@ -108,8 +121,8 @@ func (a *Archive) Watch(ctx context.Context) {
 	case !a.found.Load():
 		a.failures.outcome(ctx, reading, a.find(ctx))
 	case a.failures.has(reading):
-		if err = a.findRun(ctx); err == errOtherPlace {
-			err = nil // the bucket answers, and has lost that one
+		if err = a.findObject(ctx, &state); err == errOtherPlace {
+			err = nil // the bucket answers, and has lost those
 		}
 		a.failures.outcome(ctx, reading, err)
 	}
