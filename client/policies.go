@@ -11,9 +11,9 @@ import (
 )
 
 // SetPolicy sets the retention policy for the timelines whose ids begin with the policy's prefix:
-// which messages the leader may trim, when it removes the cursors of inactive readers, and when it
-// compacts superseded revision entries. It replaces the previous policy of the same prefix. A
-// policy without any condition removes that one.
+// which messages the leader may trim, when it removes the cursors of inactive readers, when it
+// compacts superseded revision entries, and when it moves entries to the archive. It replaces the
+// previous policy of the same prefix. A policy without any condition removes that one.
 //
 // It is idempotent. Like [Client.UpdateTimeline], it can take effect late after a failed attempt.
 func (c *Client) SetPolicy(ctx context.Context, policy tidemark.Policy) error {
@@ -65,6 +65,8 @@ func (c *Client) setPolicy(ctx context.Context, p tidemark.Policy, dryRun bool) 
 		KeepAtLeast:           p.KeepAtLeast,
 		CursorMaxIdle:         optionalDuration(p.CursorMaxIdle),
 		CompactRevisionsAfter: optionalDuration(p.CompactRevisionsAfter),
+		ArchiveAfter:          optionalDuration(p.ArchiveAfter),
+		KeepHot:               p.KeepHot,
 	}
 	for _, reader := range p.AckedBy {
 		policy.AckedBy = append(policy.AckedBy, string(reader))
@@ -94,6 +96,8 @@ func policyOf(p *pb.Policy) tidemark.Policy {
 		KeepAtLeast:           p.GetKeepAtLeast(),
 		CursorMaxIdle:         durationOf(p.GetCursorMaxIdle()),
 		CompactRevisionsAfter: durationOf(p.GetCompactRevisionsAfter()),
+		ArchiveAfter:          durationOf(p.GetArchiveAfter()),
+		KeepHot:               p.GetKeepHot(),
 	}
 	for _, reader := range p.GetAckedBy() {
 		policy.AckedBy = append(policy.AckedBy, tidemark.ReaderID(reader))

@@ -36,6 +36,7 @@ func parsePolicy(req *tidemarkv1.SetPolicyRequest) (p tidemark.Policy, err error
 		{"max_age", given.GetMaxAge(), &p.MaxAge},
 		{"cursor_max_idle", given.GetCursorMaxIdle(), &p.CursorMaxIdle},
 		{"compact_revisions_after", given.GetCompactRevisionsAfter(), &p.CompactRevisionsAfter},
+		{"archive_after", given.GetArchiveAfter(), &p.ArchiveAfter},
 	} {
 		if *duration.to, err = parseDuration("policy."+duration.field, duration.given); err != nil {
 			return p, err
@@ -45,6 +46,7 @@ func parsePolicy(req *tidemarkv1.SetPolicyRequest) (p tidemark.Policy, err error
 	p.MaxMessages = given.GetMaxMessages()
 	p.MaxBytes = given.GetMaxBytes()
 	p.KeepAtLeast = given.GetKeepAtLeast()
+	p.KeepHot = given.GetKeepHot()
 	p.AckedByAll = given.GetAckedByAll()
 	for _, reader := range given.GetAckedBy() {
 		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
@@ -86,7 +88,7 @@ func toListPoliciesResponse(list service.PolicyList) *tidemarkv1.ListPoliciesRes
 func toPolicy(p *tidemark.Policy) *tidemarkv1.Policy {
 	converted := &tidemarkv1.Policy{
 		Prefix: p.Prefix, MaxMessages: p.MaxMessages, MaxBytes: p.MaxBytes, AckedByAll: p.AckedByAll,
-		KeepAtLeast: p.KeepAtLeast,
+		KeepAtLeast: p.KeepAtLeast, KeepHot: p.KeepHot,
 	}
 	if p.MaxAge > 0 {
 		converted.MaxAge = durationpb.New(p.MaxAge)
@@ -96,6 +98,9 @@ func toPolicy(p *tidemark.Policy) *tidemarkv1.Policy {
 	}
 	if p.CompactRevisionsAfter > 0 {
 		converted.CompactRevisionsAfter = durationpb.New(p.CompactRevisionsAfter)
+	}
+	if p.ArchiveAfter > 0 {
+		converted.ArchiveAfter = durationpb.New(p.ArchiveAfter)
 	}
 	for _, reader := range p.AckedBy {
 		converted.AckedBy = append(converted.AckedBy, string(reader))

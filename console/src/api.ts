@@ -16,6 +16,11 @@ export interface Calls {
   "AccessService/ListAccess": [ListAccessRequest, ListAccessResponse];
   "AccessService/Record": [RecordRequest, RecordResponse];
   "AccessService/WhoAmI": [WhoAmIRequest, WhoAmIResponse];
+  "ArchiveService/AdoptArchive": [AdoptArchiveRequest, AdoptArchiveResponse];
+  "ArchiveService/CollectArchive": [CollectArchiveRequest, CollectArchiveResponse];
+  "ArchiveService/GetArchiveStatus": [GetArchiveStatusRequest, GetArchiveStatusResponse];
+  "ArchiveService/ThawArchive": [ThawArchiveRequest, ThawArchiveResponse];
+  "ArchiveService/VerifyArchive": [VerifyArchiveRequest, VerifyArchiveResponse];
   "ClusterService/AddMember": [AddMemberRequest, AddMemberResponse];
   "ClusterService/Audit": [AuditRequest, AuditResponse];
   "ClusterService/Drain": [DrainRequest, DrainResponse];
@@ -206,6 +211,59 @@ export interface WhoAmIResponse {
   roles: string[];
   verbs: string[];
   signed_out_devices: string[];
+}
+
+export interface AdoptArchiveRequest {
+  owner: string;
+}
+
+export interface AdoptArchiveResponse {
+}
+
+export interface CollectArchiveRequest {
+  collection_id: string;
+  grace?: string;
+}
+
+export interface CollectArchiveResponse {
+  done: boolean;
+  listed_objects: string;
+  orphans: string;
+  deleted_objects: string;
+  garbage_objects: string;
+  node_id: string;
+}
+
+export interface GetArchiveStatusRequest {
+}
+
+export interface GetArchiveStatusResponse {
+  runs: string;
+  entries: string;
+  stored_bytes: string;
+  garbage_objects: string;
+  owners: ArchiveOwner[];
+  policies: number;
+  cluster_time?: string;
+  node?: ArchiveNode;
+}
+
+export interface ThawArchiveRequest {
+  prefix: string;
+  page_token: string;
+}
+
+export interface ThawArchiveResponse {
+  step?: ArchiveStep;
+}
+
+export interface VerifyArchiveRequest {
+  prefix: string;
+  page_token: string;
+}
+
+export interface VerifyArchiveResponse {
+  step?: ArchiveStep;
 }
 
 export interface AddMemberRequest {
@@ -881,6 +939,42 @@ export interface AccessRecord {
   revocation?: Revocation;
 }
 
+export interface ArchiveOwner {
+  id: string;
+  own: boolean;
+  adopted_at?: string;
+  garbage_since?: string;
+  deletion_due_at?: string;
+}
+
+export interface ArchiveNode {
+  node_id: string;
+  leader: boolean;
+  configured: boolean;
+  location: string;
+  grace?: string;
+  failing_since?: string;
+  last_failed_at?: string;
+  failure: string;
+  waiting_timelines: string;
+  cache_bytes: string;
+  archived_runs: string;
+  thawed_runs: string;
+  damaged_reads: string;
+  requests: string;
+  failed_requests: string;
+}
+
+export interface ArchiveStep {
+  runs: string;
+  entries: string;
+  stored_bytes: string;
+  damaged: DamagedRun[];
+  passed_runs: string;
+  total_runs: string;
+  next_page_token: string;
+}
+
 export interface Member {
   node_id: string;
   raft_address: string;
@@ -1067,6 +1161,8 @@ export interface Policy {
   keep_at_least: string;
   cursor_max_idle?: string;
   compact_revisions_after?: string;
+  archive_after?: string;
+  keep_hot: string;
 }
 
 export type TimelineOrder =
@@ -1167,6 +1263,14 @@ export interface ApiKey {
 export interface Revocation {
   principal: string;
   not_before?: string;
+}
+
+export interface DamagedRun {
+  timeline: string;
+  first_seq_id: string;
+  last_seq_id: string;
+  object: string;
+  problem: string;
 }
 
 export type MemberRole =

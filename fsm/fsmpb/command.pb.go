@@ -124,6 +124,9 @@ type Command struct {
 	//	*Command_Act
 	//	*Command_Settle
 	//	*Command_SetParticipants
+	//	*Command_Archive
+	//	*Command_Thaw
+	//	*Command_TendArchive
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -346,6 +349,33 @@ func (x *Command) GetSetParticipants() *SetParticipants {
 	return nil
 }
 
+func (x *Command) GetArchive() *Archive {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Archive); ok {
+			return x.Archive
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetThaw() *Thaw {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Thaw); ok {
+			return x.Thaw
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTendArchive() *TendArchive {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_TendArchive); ok {
+			return x.TendArchive
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -430,6 +460,18 @@ type Command_SetParticipants struct {
 	SetParticipants *SetParticipants `protobuf:"bytes,21,opt,name=set_participants,json=setParticipants,proto3,oneof"`
 }
 
+type Command_Archive struct {
+	Archive *Archive `protobuf:"bytes,22,opt,name=archive,proto3,oneof"`
+}
+
+type Command_Thaw struct {
+	Thaw *Thaw `protobuf:"bytes,23,opt,name=thaw,proto3,oneof"`
+}
+
+type Command_TendArchive struct {
+	TendArchive *TendArchive `protobuf:"bytes,24,opt,name=tend_archive,json=tendArchive,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -469,6 +511,12 @@ func (*Command_Act) isCommand_Kind() {}
 func (*Command_Settle) isCommand_Kind() {}
 
 func (*Command_SetParticipants) isCommand_Kind() {}
+
+func (*Command_Archive) isCommand_Kind() {}
+
+func (*Command_Thaw) isCommand_Kind() {}
+
+func (*Command_TendArchive) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -1365,8 +1413,11 @@ type SetPolicy struct {
 	// In nanoseconds, as the next field. 0 means never.
 	CursorMaxIdle         uint64 `protobuf:"varint,8,opt,name=cursor_max_idle,json=cursorMaxIdle,proto3" json:"cursor_max_idle,omitempty"`
 	CompactRevisionsAfter uint64 `protobuf:"varint,9,opt,name=compact_revisions_after,json=compactRevisionsAfter,proto3" json:"compact_revisions_after,omitempty"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	// In nanoseconds. 0 means never.
+	ArchiveAfter  uint64 `protobuf:"varint,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
+	KeepHot       uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetPolicy) Reset() {
@@ -1458,6 +1509,20 @@ func (x *SetPolicy) GetCursorMaxIdle() uint64 {
 func (x *SetPolicy) GetCompactRevisionsAfter() uint64 {
 	if x != nil {
 		return x.CompactRevisionsAfter
+	}
+	return 0
+}
+
+func (x *SetPolicy) GetArchiveAfter() uint64 {
+	if x != nil {
+		return x.ArchiveAfter
+	}
+	return 0
+}
+
+func (x *SetPolicy) GetKeepHot() uint64 {
+	if x != nil {
+		return x.KeepHot
 	}
 	return 0
 }
@@ -2476,6 +2541,231 @@ func (x *Act) GetCommand() []byte {
 	return nil
 }
 
+// Archive replaces some entries of a timeline by a run, which an object of the archive has.
+type Archive struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the object. It has the timeline's number and the last SeqId.
+	Object     []byte `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
+	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// The SHA-256 of the run's content.
+	Hash []byte `protobuf:"bytes,3,opt,name=hash,proto3" json:"hash,omitempty"`
+	// The size of the object.
+	Stored uint64 `protobuf:"varint,4,opt,name=stored,proto3" json:"stored,omitempty"`
+	// Inboxes still refer to some of the entries.
+	Referenced    bool `protobuf:"varint,5,opt,name=referenced,proto3" json:"referenced,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Archive) Reset() {
+	*x = Archive{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Archive) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Archive) ProtoMessage() {}
+
+func (x *Archive) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Archive.ProtoReflect.Descriptor instead.
+func (*Archive) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *Archive) GetObject() []byte {
+	if x != nil {
+		return x.Object
+	}
+	return nil
+}
+
+func (x *Archive) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *Archive) GetHash() []byte {
+	if x != nil {
+		return x.Hash
+	}
+	return nil
+}
+
+func (x *Archive) GetStored() uint64 {
+	if x != nil {
+		return x.Stored
+	}
+	return 0
+}
+
+func (x *Archive) GetReferenced() bool {
+	if x != nil {
+		return x.Referenced
+	}
+	return false
+}
+
+// Thaw puts the entries of a run back.
+type Thaw struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Object        []byte                 `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
+	Content       []byte                 `protobuf:"bytes,2,opt,name=content,proto3" json:"content,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Thaw) Reset() {
+	*x = Thaw{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Thaw) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Thaw) ProtoMessage() {}
+
+func (x *Thaw) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Thaw.ProtoReflect.Descriptor instead.
+func (*Thaw) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *Thaw) GetObject() []byte {
+	if x != nil {
+		return x.Object
+	}
+	return nil
+}
+
+func (x *Thaw) GetContent() []byte {
+	if x != nil {
+		return x.Content
+	}
+	return nil
+}
+
+// TendArchive keeps track of the objects that no run has.
+type TendArchive struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Begin a new generation of names.
+	Begin bool `protobuf:"varint,1,opt,name=begin,proto3" json:"begin,omitempty"`
+	// An owner whose garbage this cluster collects from now on.
+	Adopt []byte `protobuf:"bytes,2,opt,name=adopt,proto3" json:"adopt,omitempty"`
+	// Objects that become garbage unless a run has them, or may still get them.
+	Orphans [][]byte `protobuf:"bytes,3,rep,name=orphans,proto3" json:"orphans,omitempty"`
+	// The first generation that may still have orphans.
+	Swept uint64 `protobuf:"varint,4,opt,name=swept,proto3" json:"swept,omitempty"`
+	// An adopted owner that has no orphans left.
+	SweptOwner []byte `protobuf:"bytes,5,opt,name=swept_owner,json=sweptOwner,proto3" json:"swept_owner,omitempty"`
+	// Garbage that was deleted.
+	Collected     [][]byte `protobuf:"bytes,6,rep,name=collected,proto3" json:"collected,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TendArchive) Reset() {
+	*x = TendArchive{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TendArchive) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TendArchive) ProtoMessage() {}
+
+func (x *TendArchive) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TendArchive.ProtoReflect.Descriptor instead.
+func (*TendArchive) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *TendArchive) GetBegin() bool {
+	if x != nil {
+		return x.Begin
+	}
+	return false
+}
+
+func (x *TendArchive) GetAdopt() []byte {
+	if x != nil {
+		return x.Adopt
+	}
+	return nil
+}
+
+func (x *TendArchive) GetOrphans() [][]byte {
+	if x != nil {
+		return x.Orphans
+	}
+	return nil
+}
+
+func (x *TendArchive) GetSwept() uint64 {
+	if x != nil {
+		return x.Swept
+	}
+	return 0
+}
+
+func (x *TendArchive) GetSweptOwner() []byte {
+	if x != nil {
+		return x.SweptOwner
+	}
+	return nil
+}
+
+func (x *TendArchive) GetCollected() [][]byte {
+	if x != nil {
+		return x.Collected
+	}
+	return nil
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -2485,7 +2775,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xbd\t\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xe3\n" +
+	"\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -2509,7 +2800,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rchange_access\x18\x12 \x01(\v2\x1d.tidemark.fsm.v1.ChangeAccessH\x00R\fchangeAccess\x12(\n" +
 	"\x03act\x18\x13 \x01(\v2\x14.tidemark.fsm.v1.ActH\x00R\x03act\x121\n" +
 	"\x06settle\x18\x14 \x01(\v2\x17.tidemark.fsm.v1.SettleH\x00R\x06settle\x12M\n" +
-	"\x10set_participants\x18\x15 \x01(\v2 .tidemark.fsm.v1.SetParticipantsH\x00R\x0fsetParticipantsB\x06\n" +
+	"\x10set_participants\x18\x15 \x01(\v2 .tidemark.fsm.v1.SetParticipantsH\x00R\x0fsetParticipants\x124\n" +
+	"\aarchive\x18\x16 \x01(\v2\x18.tidemark.fsm.v1.ArchiveH\x00R\aarchive\x12+\n" +
+	"\x04thaw\x18\x17 \x01(\v2\x15.tidemark.fsm.v1.ThawH\x00R\x04thaw\x12A\n" +
+	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchiveB\x06\n" +
 	"\x04kind\"\x9d\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -2598,7 +2892,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0eUpdateTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12,\n" +
 	"\x03set\x18\x02 \x03(\v2\x1a.tidemark.fsm.v1.AttributeR\x03set\x12\x16\n" +
-	"\x06remove\x18\x03 \x03(\fR\x06remove\"\xbd\x02\n" +
+	"\x06remove\x18\x03 \x03(\fR\x06remove\"\xfd\x02\n" +
 	"\tSetPolicy\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\fR\x06prefix\x12\x17\n" +
 	"\amax_age\x18\x02 \x01(\x04R\x06maxAge\x12!\n" +
@@ -2609,7 +2903,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\backed_by\x18\x06 \x03(\fR\aackedBy\x12\"\n" +
 	"\rkeep_at_least\x18\a \x01(\x04R\vkeepAtLeast\x12&\n" +
 	"\x0fcursor_max_idle\x18\b \x01(\x04R\rcursorMaxIdle\x126\n" +
-	"\x17compact_revisions_after\x18\t \x01(\x04R\x15compactRevisionsAfter\"\xc7\x01\n" +
+	"\x17compact_revisions_after\x18\t \x01(\x04R\x15compactRevisionsAfter\x12#\n" +
+	"\rarchive_after\x18\n" +
+	" \x01(\x04R\farchiveAfter\x12\x19\n" +
+	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\"\xc7\x01\n" +
 	"\x06Import\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -2707,7 +3004,27 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06action\x18\x06 \x01(\fR\x06action\x12\x16\n" +
 	"\x06detail\x18\a \x01(\fR\x06detail\x12\x18\n" +
 	"\aoutcome\x18\b \x01(\fR\aoutcome\x12\x18\n" +
-	"\acommand\x18\t \x01(\fR\acommandB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\acommand\x18\t \x01(\fR\acommand\"\x8f\x01\n" +
+	"\aArchive\x12\x16\n" +
+	"\x06object\x18\x01 \x01(\fR\x06object\x12 \n" +
+	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
+	"firstSeqId\x12\x12\n" +
+	"\x04hash\x18\x03 \x01(\fR\x04hash\x12\x16\n" +
+	"\x06stored\x18\x04 \x01(\x04R\x06stored\x12\x1e\n" +
+	"\n" +
+	"referenced\x18\x05 \x01(\bR\n" +
+	"referenced\"8\n" +
+	"\x04Thaw\x12\x16\n" +
+	"\x06object\x18\x01 \x01(\fR\x06object\x12\x18\n" +
+	"\acontent\x18\x02 \x01(\fR\acontent\"\xa8\x01\n" +
+	"\vTendArchive\x12\x14\n" +
+	"\x05begin\x18\x01 \x01(\bR\x05begin\x12\x14\n" +
+	"\x05adopt\x18\x02 \x01(\fR\x05adopt\x12\x18\n" +
+	"\aorphans\x18\x03 \x03(\fR\aorphans\x12\x14\n" +
+	"\x05swept\x18\x04 \x01(\x04R\x05swept\x12\x1f\n" +
+	"\vswept_owner\x18\x05 \x01(\fR\n" +
+	"sweptOwner\x12\x1c\n" +
+	"\tcollected\x18\x06 \x03(\fR\tcollectedB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -2721,7 +3038,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -2752,6 +3069,9 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Settle)(nil),          // 26: tidemark.fsm.v1.Settle
 	(*ChangeAccess)(nil),    // 27: tidemark.fsm.v1.ChangeAccess
 	(*Act)(nil),             // 28: tidemark.fsm.v1.Act
+	(*Archive)(nil),         // 29: tidemark.fsm.v1.Archive
+	(*Thaw)(nil),            // 30: tidemark.fsm.v1.Thaw
+	(*TendArchive)(nil),     // 31: tidemark.fsm.v1.TendArchive
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -2774,23 +3094,26 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	28, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
 	26, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
 	10, // 19: tidemark.fsm.v1.Command.set_participants:type_name -> tidemark.fsm.v1.SetParticipants
-	3,  // 20: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 21: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 22: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 23: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 24: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 25: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 26: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 27: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 28: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 29: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 30: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 31: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	32, // [32:32] is the sub-list for method output_type
-	32, // [32:32] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	29, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
+	30, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
+	31, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
+	3,  // 23: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 24: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 25: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 26: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 27: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 28: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 29: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 30: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 31: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 32: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 33: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 34: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	35, // [35:35] is the sub-list for method output_type
+	35, // [35:35] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -2819,6 +3142,9 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_Act)(nil),
 		(*Command_Settle)(nil),
 		(*Command_SetParticipants)(nil),
+		(*Command_Archive)(nil),
+		(*Command_Thaw)(nil),
+		(*Command_TendArchive)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -2838,7 +3164,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   29,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

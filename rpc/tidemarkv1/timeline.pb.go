@@ -7505,8 +7505,13 @@ type Policy struct {
 	// Compacts superseded revision entries that are older. Who retries a revision later than
 	// that makes a new one, unless it gives expected_revision.
 	CompactRevisionsAfter *durationpb.Duration `protobuf:"bytes,9,opt,name=compact_revisions_after,json=compactRevisionsAfter,proto3" json:"compact_revisions_after,omitempty"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	// Moves entries that are older to the archive, from where reads get them. In whole milliseconds. Beyond it, a retry
+	// is recognised only if it has the client_time of its message. It needs feature level 14, and nodes with an archive.
+	ArchiveAfter *durationpb.Duration `protobuf:"bytes,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
+	// The newest so many messages stay out of the archive; 0 is 20. It needs archive_after.
+	KeepHot       uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Policy) Reset() {
@@ -7600,6 +7605,20 @@ func (x *Policy) GetCompactRevisionsAfter() *durationpb.Duration {
 		return x.CompactRevisionsAfter
 	}
 	return nil
+}
+
+func (x *Policy) GetArchiveAfter() *durationpb.Duration {
+	if x != nil {
+		return x.ArchiveAfter
+	}
+	return nil
+}
+
+func (x *Policy) GetKeepHot() uint64 {
+	if x != nil {
+		return x.KeepHot
+	}
+	return 0
 }
 
 type SetPolicyRequest struct {
@@ -9148,7 +9167,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\fTrimResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x18\n" +
 	"\atrimmed\x18\x02 \x01(\x04R\atrimmed\x12\x1a\n" +
-	"\bposition\x18\x03 \x01(\fR\bposition\"\x8b\x03\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\"\xe6\x03\n" +
 	"\x06Policy\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x122\n" +
 	"\amax_age\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\x12!\n" +
@@ -9159,7 +9178,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\backed_by\x18\x06 \x03(\tR\aackedBy\x12\"\n" +
 	"\rkeep_at_least\x18\a \x01(\x04R\vkeepAtLeast\x12A\n" +
 	"\x0fcursor_max_idle\x18\b \x01(\v2\x19.google.protobuf.DurationR\rcursorMaxIdle\x12Q\n" +
-	"\x17compact_revisions_after\x18\t \x01(\v2\x19.google.protobuf.DurationR\x15compactRevisionsAfter\"X\n" +
+	"\x17compact_revisions_after\x18\t \x01(\v2\x19.google.protobuf.DurationR\x15compactRevisionsAfter\x12>\n" +
+	"\rarchive_after\x18\n" +
+	" \x01(\v2\x19.google.protobuf.DurationR\farchiveAfter\x12\x19\n" +
+	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\"X\n" +
 	"\x10SetPolicyRequest\x12+\n" +
 	"\x06policy\x18\x01 \x01(\v2\x13.tidemark.v1.PolicyR\x06policy\x12\x17\n" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xcc\x01\n" +
@@ -9517,77 +9539,78 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	113, // 110: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
 	113, // 111: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
 	113, // 112: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	89,  // 113: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	6,   // 114: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	6,   // 115: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	75,  // 116: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 117: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	89,  // 118: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	75,  // 119: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 120: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	75,  // 121: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 122: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	5,   // 123: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	75,  // 124: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	10,  // 125: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	13,  // 126: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	18,  // 127: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	26,  // 128: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	29,  // 129: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	31,  // 130: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	37,  // 131: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	40,  // 132: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	78,  // 133: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	84,  // 134: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	49,  // 135: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	52,  // 136: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	57,  // 137: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	59,  // 138: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	61,  // 139: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	63,  // 140: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	68,  // 141: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	70,  // 142: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	72,  // 143: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	76,  // 144: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	87,  // 145: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	96,  // 146: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	90,  // 147: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	94,  // 148: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	92,  // 149: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	98,  // 150: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	100, // 151: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	12,  // 152: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	14,  // 153: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	22,  // 154: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	28,  // 155: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	30,  // 156: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	34,  // 157: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	39,  // 158: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	42,  // 159: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	79,  // 160: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	86,  // 161: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	50,  // 162: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	54,  // 163: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	58,  // 164: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	60,  // 165: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	62,  // 166: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	64,  // 167: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	69,  // 168: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	71,  // 169: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	73,  // 170: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	77,  // 171: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	88,  // 172: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	97,  // 173: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	91,  // 174: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	95,  // 175: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	93,  // 176: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	99,  // 177: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	101, // 178: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	152, // [152:179] is the sub-list for method output_type
-	125, // [125:152] is the sub-list for method input_type
-	125, // [125:125] is the sub-list for extension type_name
-	125, // [125:125] is the sub-list for extension extendee
-	0,   // [0:125] is the sub-list for field type_name
+	113, // 113: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	89,  // 114: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	6,   // 115: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	6,   // 116: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	75,  // 117: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 118: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	89,  // 119: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	75,  // 120: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 121: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	75,  // 122: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 123: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	5,   // 124: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	75,  // 125: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	10,  // 126: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	13,  // 127: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	18,  // 128: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	26,  // 129: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	29,  // 130: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	31,  // 131: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	37,  // 132: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	40,  // 133: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	78,  // 134: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	84,  // 135: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	49,  // 136: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	52,  // 137: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	57,  // 138: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	59,  // 139: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	61,  // 140: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	63,  // 141: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	68,  // 142: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	70,  // 143: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	72,  // 144: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	76,  // 145: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	87,  // 146: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	96,  // 147: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	90,  // 148: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	94,  // 149: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	92,  // 150: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	98,  // 151: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	100, // 152: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	12,  // 153: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	14,  // 154: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	22,  // 155: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	28,  // 156: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	30,  // 157: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	34,  // 158: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	39,  // 159: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	42,  // 160: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	79,  // 161: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	86,  // 162: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	50,  // 163: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	54,  // 164: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	58,  // 165: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	60,  // 166: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	62,  // 167: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	64,  // 168: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	69,  // 169: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	71,  // 170: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	73,  // 171: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	77,  // 172: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	88,  // 173: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	97,  // 174: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	91,  // 175: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	95,  // 176: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	93,  // 177: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	99,  // 178: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	101, // 179: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	153, // [153:180] is the sub-list for method output_type
+	126, // [126:153] is the sub-list for method input_type
+	126, // [126:126] is the sub-list for extension type_name
+	126, // [126:126] is the sub-list for extension extendee
+	0,   // [0:126] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }

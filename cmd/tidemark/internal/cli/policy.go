@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"tidemark"
 	"tidemark/client"
@@ -21,7 +23,8 @@ func policyCommand(a *app) *cobra.Command {
 		Short: "Manage retention policies",
 		Long: `A retention policy lets the leader trim the oldest messages of all timelines with a prefix. It trims
 a message only if all conditions of the policy allow it. Revision entries do not count as messages.
-A policy can also remove the cursors of inactive readers, and compact superseded revision entries.
+A policy can also remove the cursors of inactive readers, compact superseded revision entries, and
+move old messages to the archive.
 If several prefixes match a timeline, only the policy with the longest one applies.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -38,18 +41,26 @@ func policySetCommand(a *app) *cobra.Command {
 		Use:   "set PREFIX",
 		Short: "Set the retention policy of a prefix",
 		Long: `Set the retention policy of all timelines whose ids begin with PREFIX. A prefix has no wildcards.
-The command replaces the whole policy of that prefix: conditions that you leave out no longer apply.`,
+The command replaces the whole policy of that prefix: conditions that you leave out no longer apply.
+
+--archive-after moves old messages to the nodes' --archive. They are read as before, only more slowly,
+and not while the object store fails. A retry of an archived message is recognised only by its client
+time, or within an hour of the message: any other retry appends the message again.`,
 		Example: `  tidemark policy set conv/ --max-age 90d --keep-at-least 100 --dry-run
-  tidemark policy set inbox/ --max-messages 10000 --acked-by-all`,
+  tidemark policy set inbox/ --max-messages 10000 --acked-by-all
+  tidemark policy set conv/ --archive-after 30d --keep-hot 50`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Prefix, p.AckedBy = args[0], nil
 			for _, reader := range readers {
 				p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
 			}
+			if p.KeepHot > 0 && p.ArchiveAfter == 0 {
+				return exit.Usagef("--keep-hot needs --archive-after")
+			}
 			if p.Empty() {
 				return exit.Usagef("one of these must be given: --max-age, --max-messages, --max-bytes, " +
-					"--acked-by-all, --acked-by, --cursor-max-idle or --compact-revisions-after")
+					"--acked-by-all, --acked-by, --cursor-max-idle, --compact-revisions-after or --archive-after")
 			}
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if err := refuseWildcard(ctx, a, c, p.Prefix); err != nil {
@@ -62,21 +73,27 @@ The command replaces the whole policy of that prefix: conditions that you leave 
 			})
 		},
 	}
-	flags := cmd.Flags()
+	registerConditions(cmd.Flags(), &p, &readers)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what the policy would trim now, and change nothing")
+	return cmd
+}
+
+func registerConditions(flags *pflag.FlagSet, p *tidemark.Policy, readers *[]string) {
 	flags.DurationVar(&p.MaxAge, "max-age", 0, "trim messages older than this, such as 30d")
 	flags.Uint64Var(&p.MaxMessages, "max-messages", 0, "trim all but the newest `N` messages")
 	flags.Uint64Var(&p.MaxBytes, "max-bytes", 0, "trim the oldest messages beyond this size in `bytes`, such as 1GiB")
 	flags.BoolVar(&p.AckedByAll, "acked-by-all", false,
 		"trim messages that were delivered to every reader with a cursor")
-	flags.StringArrayVar(&readers, "acked-by", nil,
+	flags.StringArrayVar(readers, "acked-by", nil,
 		"trim messages that were delivered to this `reader`; may be repeated")
 	flags.Uint64Var(&p.KeepAtLeast, "keep-at-least", 0, "always keep the newest `N` messages")
 	flags.DurationVar(&p.CursorMaxIdle, "cursor-max-idle", 0,
 		"remove cursors of readers that acknowledged nothing for this long despite new messages, such as 90d")
 	flags.DurationVar(&p.CompactRevisionsAfter, "compact-revisions-after", 0,
 		"compact superseded revision entries older than this, such as 24h")
-	flags.BoolVar(&dryRun, "dry-run", false, "show what the policy would trim now, and change nothing")
-	return cmd
+	flags.DurationVar(&p.ArchiveAfter, "archive-after", 0, "move messages older than this to the archive, such as 30d")
+	flags.Uint64Var(&p.KeepHot, "keep-hot", 0,
+		fmt.Sprintf("keep the newest `N` messages out of the archive; 0 is %d", tidemark.DefaultKeepHot))
 }
 
 // refuseWildcard rejects a prefix such as conv/*, unless timelines have that very character in their ids. Such a
@@ -99,6 +116,10 @@ func refuseWildcard(ctx context.Context, a *app, c *client.Client, prefix string
 func setPolicy(ctx context.Context, a *app, c *client.Client, p tidemark.Policy) error {
 	if err := c.SetPolicy(ctx, p); err != nil {
 		return err
+	}
+	if p.ArchiveAfter > 0 {
+		a.warnf("after %v, a retry of an append is recognised only if it has the client time of its message; "+
+			"any other one appends the message again", max(p.ArchiveAfter, time.Hour))
 	}
 	if err := printPolicies(a, []tidemark.Policy{p}); err != nil || a.global.output != outputTable {
 		return err
@@ -140,6 +161,10 @@ func tryPolicy(ctx context.Context, a *app, c *client.Client, p tidemark.Policy)
 		if trial.Truncated {
 			t.row("")
 			t.row("Stopped early: the policy would trim at least this much.")
+		}
+		if p.ArchiveAfter > 0 {
+			t.row("")
+			t.row("What the policy would archive is not counted: it stays readable.")
 		}
 	})
 }
@@ -192,6 +217,8 @@ type policyDocument struct {
 
 	CursorMaxIdle         string `json:"cursor_max_idle,omitempty"`
 	CompactRevisionsAfter string `json:"compact_revisions_after,omitempty"`
+	ArchiveAfter          string `json:"archive_after,omitempty"`
+	KeepHot               uint64 `json:"keep_hot,omitempty,string"`
 }
 
 func printPolicies(a *app, policies []tidemark.Policy) error {
@@ -199,15 +226,26 @@ func printPolicies(a *app, policies []tidemark.Policy) error {
 	for i, p := range policies {
 		documents[i] = policyDocument{
 			p.Prefix, ageText(p.MaxAge), p.MaxMessages, p.MaxBytes, p.AckedByAll, p.AckedBy, p.KeepAtLeast,
-			ageText(p.CursorMaxIdle), ageText(p.CompactRevisionsAfter),
+			ageText(p.CursorMaxIdle), ageText(p.CompactRevisionsAfter), ageText(p.ArchiveAfter), p.KeepHot,
 		}
 	}
+	archives := slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.ArchiveAfter > 0 })
 	return printList(a, documents, documents, func(t *table) {
-		t.row("PREFIX", "MAX AGE", "MAX MESSAGES", "MAX BYTES", "ACKED BY ALL", "ACKED BY", "KEEP AT LEAST",
-			"CURSOR MAX IDLE", "COMPACT REVISIONS AFTER")
+		// The table is wide already, so it has the two columns of the archive only where they say something.
+		row := func(cells ...any) {
+			if !archives {
+				cells = cells[:len(cells)-2]
+			}
+			t.row(cells...)
+		}
+		row("PREFIX", "MAX AGE", "MAX MESSAGES", "MAX BYTES", "ACKED BY ALL", "ACKED BY", "KEEP AT LEAST",
+			"CURSOR MAX IDLE", "COMPACT REVISIONS AFTER", "ARCHIVE AFTER", "KEEP HOT")
 		for _, d := range documents {
-			t.row(d.Prefix, d.MaxAge, d.MaxMessages, d.MaxBytes, d.AckedByAll, d.AckedBy, d.KeepAtLeast,
-				d.CursorMaxIdle, d.CompactRevisionsAfter)
+			if d.ArchiveAfter != "" {
+				d.KeepHot = cmp.Or(d.KeepHot, tidemark.DefaultKeepHot)
+			}
+			row(d.Prefix, d.MaxAge, d.MaxMessages, d.MaxBytes, d.AckedByAll, d.AckedBy, d.KeepAtLeast,
+				d.CursorMaxIdle, d.CompactRevisionsAfter, d.ArchiveAfter, d.KeepHot)
 		}
 	})
 }

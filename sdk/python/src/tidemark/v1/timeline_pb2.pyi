@@ -1286,7 +1286,7 @@ class TrimResponse(_message.Message):
     def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., trimmed: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class Policy(_message.Message):
-    __slots__ = ("prefix", "max_age", "max_messages", "max_bytes", "acked_by_all", "acked_by", "keep_at_least", "cursor_max_idle", "compact_revisions_after")
+    __slots__ = ("prefix", "max_age", "max_messages", "max_bytes", "acked_by_all", "acked_by", "keep_at_least", "cursor_max_idle", "compact_revisions_after", "archive_after", "keep_hot")
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     MAX_AGE_FIELD_NUMBER: _ClassVar[int]
     MAX_MESSAGES_FIELD_NUMBER: _ClassVar[int]
@@ -1296,6 +1296,8 @@ class Policy(_message.Message):
     KEEP_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
     CURSOR_MAX_IDLE_FIELD_NUMBER: _ClassVar[int]
     COMPACT_REVISIONS_AFTER_FIELD_NUMBER: _ClassVar[int]
+    ARCHIVE_AFTER_FIELD_NUMBER: _ClassVar[int]
+    KEEP_HOT_FIELD_NUMBER: _ClassVar[int]
     prefix: str
     max_age: _duration_pb2.Duration
     max_messages: int
@@ -1305,7 +1307,9 @@ class Policy(_message.Message):
     keep_at_least: int
     cursor_max_idle: _duration_pb2.Duration
     compact_revisions_after: _duration_pb2.Duration
-    def __init__(self, prefix: _Optional[str] = ..., max_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., max_messages: _Optional[int] = ..., max_bytes: _Optional[int] = ..., acked_by_all: _Optional[bool] = ..., acked_by: _Optional[_Iterable[str]] = ..., keep_at_least: _Optional[int] = ..., cursor_max_idle: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., compact_revisions_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+    archive_after: _duration_pb2.Duration
+    keep_hot: int
+    def __init__(self, prefix: _Optional[str] = ..., max_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., max_messages: _Optional[int] = ..., max_bytes: _Optional[int] = ..., acked_by_all: _Optional[bool] = ..., acked_by: _Optional[_Iterable[str]] = ..., keep_at_least: _Optional[int] = ..., cursor_max_idle: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., compact_revisions_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., archive_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., keep_hot: _Optional[int] = ...) -> None: ...
 
 class SetPolicyRequest(_message.Message):
     __slots__ = ("policy", "dry_run")
