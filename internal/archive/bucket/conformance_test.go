@@ -226,7 +226,8 @@ func TestFailedPutChangesNothing(t *testing.T) {
 func TestBadNamesAndEndedContexts(t *testing.T) {
 	allStores(t, func(t *testing.T, b bucket.Bucket) {
 		for _, name := range []string{
-			"../x", "a/../../x", "/x", "a//b", "./x", "a\x00", "a\\b", "\xff", ".tidemark-tmp/x", strings.Repeat("x", 1025),
+			"../x", "a/../../x", "/x", "a//b", "./x", "a\x00", "a\\b", "\xff", ".tidemark-tmp/x",
+			strings.Repeat("x", 1025),
 		} {
 			for _, err := range everyRequest(t.Context(), b, name) {
 				wantError(t, err, "the name ")

@@ -67,8 +67,8 @@ func (f keyFile) Retrieve() (credentials.Value, error) {
 		SignerType:      credentials.SignatureV4,
 	}
 	if keys.AccessKeyID == "" || keys.SecretAccessKey == "" {
-		return credentials.Value{}, fmt.Errorf("%s lacks aws_access_key_id or aws_secret_access_key in the profile [%s]",
-			f.name, f.profile)
+		return credentials.Value{}, fmt.Errorf(
+			"%s lacks aws_access_key_id or aws_secret_access_key in the profile [%s]", f.name, f.profile)
 	}
 	return keys, nil
 }

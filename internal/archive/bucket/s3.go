@@ -8,6 +8,7 @@ import (
 	"io"
 	"iter"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
 
@@ -167,6 +168,13 @@ var hints = map[string]string{
 // translate keeps only the status and the code of an answer. Its text may repeat the headers of the request, which
 // have the session token.
 func translate(err error) error {
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+			return failed.Err
+		}
+		// The cause is not wrapped, or callers would take a refused connection for one to a node.
+		return fmt.Errorf("no answer from the store: %v", failed.Err)
+	}
 	answer, ok := errors.AsType[minio.ErrorResponse](err)
 	switch {
 	case !ok || answer.StatusCode == 0:

@@ -188,7 +188,8 @@ func TestVersioning(t *testing.T) {
 		check(t, must(bucket.Open(location, o)).Check(t.Context()))
 	}
 	for _, status := range []string{"Enabled", "Suspended"} {
-		refused("s3://tidemark", buckettest.Serve(t, &buckettest.Server{Bucket: buckettest.Memory(), Versioning: status}))
+		server := &buckettest.Server{Bucket: buckettest.Memory(), Versioning: status}
+		refused("s3://tidemark", buckettest.Serve(t, server))
 	}
 	without := answering(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNotImplemented) })
 	check(t, without.Check(t.Context()))

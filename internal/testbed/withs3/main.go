@@ -111,7 +111,8 @@ func prepare(ctx context.Context, server *child.Process, address string) error {
 		if err != nil && !strings.HasPrefix(minio.ToErrorResponse(err).Code, "BucketAlready") {
 			return err
 		}
-		_, err = client.PutObject(ctx, buckettest.BucketName, "ready", strings.NewReader("x"), 1, minio.PutObjectOptions{})
+		content := strings.NewReader("x")
+		_, err = client.PutObject(ctx, buckettest.BucketName, "ready", content, 1, minio.PutObjectOptions{})
 		return err
 	})
 }

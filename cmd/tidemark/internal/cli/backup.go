@@ -139,7 +139,7 @@ the backups in that folder.`,
 	cmd.Flags().BoolVar(&flags.allowStale, "allow-stale", false,
 		"if no node can confirm that it is up to date, back up what one of them holds")
 	cmd.Flags().Var(&partSize, "part-size",
-		"size of the parts of an upload to S3, 5MiB to 5GiB; two are in memory, and a backup has at most 10,000")
+		"size of the parts of an upload to S3, 5MiB to 5GiB; a backup has at most 10,000 parts")
 	s3Flags(cmd.Flags(), &flags.s3)
 	cmd.AddCommand(backupVerifyCommand(a))
 	return cmd
@@ -186,22 +186,27 @@ func endsOfBackups(ctx context.Context, a *app, flags backupFlags) (ends []*tide
 	if err != nil {
 		return nil, err
 	}
-	earlier := make([]backup.File, 1)
-	if place != nil {
-		earlier, err = place.Newest(ctx)
-	} else if earlier[0], err = openBackup(a, flags.after); err == nil {
+	if place == nil {
+		file, err := openBackup(a, flags.after)
+		if err != nil {
+			return nil, err
+		}
 		drainStdin(a, flags.after)
-		err = earlier[0].Close()
+		return []*tidemarkv1.LogPlace{endOfBackup(file)}, file.Close()
 	}
+	earlier, err := place.Newest(ctx)
 	if errors.Is(err, backup.ErrEmpty) && flags.orFull {
 		fmt.Fprintln(a.Err, "writing a full backup instead:", err)
 		return nil, nil
 	}
-	for _, f := range earlier {
-		end := &tidemarkv1.LogPlace{ClusterId: f.History.Cluster.String(), Epoch: f.History.Epoch, Index: f.To}
-		ends = append(ends, end)
+	for _, file := range earlier {
+		ends = append(ends, endOfBackup(file))
 	}
 	return ends, err
+}
+
+func endOfBackup(f backup.File) *tidemarkv1.LogPlace {
+	return &tidemarkv1.LogPlace{ClusterId: f.History.Cluster.String(), Epoch: f.History.Epoch, Index: f.To}
 }
 
 // backupWriter is what a backup is written to.

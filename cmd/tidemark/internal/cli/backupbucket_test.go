@@ -81,7 +81,8 @@ func (r backupRun) wantFailure(t *testing.T, status int, says string) {
 }
 
 func restoreArgs(t *testing.T, more ...string) []string {
-	return append([]string{"restore", "--data-dir", t.TempDir(), "--node-id=a", "--initial-cluster=a=127.0.0.1:1"}, more...)
+	args := []string{"restore", "--data-dir", t.TempDir(), "--node-id=a", "--initial-cluster=a=127.0.0.1:1"}
+	return append(args, more...)
 }
 
 func TestBackupsInAFolder(t *testing.T) {
@@ -130,7 +131,8 @@ func incrementOf(entries uint64) []byte {
 	history := tidemark.History{Cluster: tidemark.ClusterID{1}, Epoch: 1}
 	b := encoder.Header(nil, &increment.Header{History: history, After: 4, To: 4 + entries})
 	for i := range entries {
-		b = encoder.Entry(b, &raftlog.Entry{Index: 5 + i, Term: 1, Kind: raftlog.EntryCommands, Data: make([]byte, 1<<20)})
+		entry := raftlog.Entry{Index: 5 + i, Term: 1, Kind: raftlog.EntryCommands, Data: make([]byte, 1<<20)}
+		b = encoder.Entry(b, &entry)
 	}
 	return encoder.End(b)
 }
@@ -189,6 +191,15 @@ func TestBackupsInAStoreWithFaults(t *testing.T) {
 	m.Set(buckettest.Fail, buckettest.List)
 	local := filepath.Join(t.TempDir(), "next")
 	m.run(t, node, "backup", local, "--after", "s3://tidemark/", "--or-full").wantFailure(t, 1, "503")
+}
+
+func TestBackupToAStoreThatIsDown(t *testing.T) {
+	t.Parallel()
+	flags := flagsOfS3(t, buckettest.Options(t, "http://"+freeAddresses(t, 1)[0]))
+	run := runOn(t, hangingUp(t), "", append([]string{"backup", "s3://tidemark/"}, flags...)...)
+	if run.wantFailure(t, 1, "no answer from the store"); strings.Contains(run.errs, "--endpoints") {
+		t.Errorf("the advice is about the nodes: %s", run.errs)
+	}
 }
 
 // cutWriter breaks the connection after some bytes of an answer.
