@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,8 +18,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-func archiveDown(metadata ...string) error {
-	return reasoned(codes.Unavailable, "ARCHIVE_UNAVAILABLE", time.Second, metadata...)
+func archiveDown() error {
+	return reasoned(codes.Unavailable, "ARCHIVE_UNAVAILABLE", time.Second)
 }
 
 func within(t *testing.T, d time.Duration) context.Context {
@@ -83,43 +84,35 @@ func testTimeoutsDoNotHideTheArchive(t *testing.T) {
 	}
 }
 
-// An append that needs the archive delays only the later appends of its own timeline, and they stay in order.
-func TestColdAppendHoldsOnlyItsTimeline(t *testing.T) {
-	for name, down := range map[string]error{"named": archiveDown("timeline", "conv/1"), "unnamed": archiveDown()} {
-		t.Run(name, func(t *testing.T) { bubble.Run(t, func(t *testing.T) { testColdAppend(t, down) }) })
-	}
-}
-
-func testColdAppend(t *testing.T, down error) {
+// A late retry that needs the archive delays no other append, and ends no stream.
+func TestColdAppendWaitsAlone(t *testing.T) { bubble.Run(t, testColdAppendWaitsAlone) }
+func testColdAppendWaitsAlone(t *testing.T) {
 	c := newCluster(t, 1)
-	c.refusals.Store("late", down)
-	cl := dial(t, c.endpoints())
+	var ended atomic.Int64
+	cl := dial(t, c.endpoints(), client.WithObserver(func(a client.Attempt) {
+		if a.Operation == "AppendStream" {
+			ended.Add(1)
+		}
+	}))
+	mustAppend(t, cl, client.Draft{Timeline: "conv/2"})
+	c.refusals.Store("late", itemError{toItem(archiveDown())})
 	_, err := cl.Append(within(t, 2500*time.Millisecond), draft("late"))
 	if !errors.Is(err, tidemark.ErrArchiveUnavailable) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
 		t.Errorf("the append fails with %v", err)
 	}
-	var held []*client.Pending
-	for _, id := range []string{"late", "second", "third"} {
-		pending, err := cl.AppendAsync(testContext(t), draft(id))
-		if err != nil {
-			t.Fatal(err)
-		}
-		held = append(held, pending)
-		for range 10 {
-			time.Sleep(130 * time.Millisecond) // of the bubble's clock: the hold ends and begins again
-			if _, err := cl.Append(within(t, 100*time.Millisecond), client.Draft{Timeline: "conv/2"}); err != nil {
-				t.Fatalf("an append to another timeline: %v", err)
-			}
+	late, err := cl.AppendAsync(testContext(t), draft("late"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 30 {
+		time.Sleep(130 * time.Millisecond) // of the bubble's clock: the hold ends and begins again
+		if _, err := cl.Append(within(t, 100*time.Millisecond), client.Draft{Timeline: "conv/1"}); err != nil {
+			t.Fatalf("a later append: %v", err)
 		}
 	}
 	c.refusals.Clear()
-	for i, pending := range held {
-		if result, err := pending.Wait(testContext(t)); err != nil || result.SeqID != tidemark.SeqID(i+1) {
-			t.Errorf("%s: %+v, %v", pending.ID(), result, err)
-		}
-	}
-	if cl.Blamed() > 0 {
-		t.Error("the node was taken for bad")
+	if _, err := late.Wait(testContext(t)); err != nil || ended.Load() > 0 || cl.Blamed() > 0 {
+		t.Errorf("the append ends with %v, after %d streams and with %d bad nodes", err, ended.Load(), cl.Blamed())
 	}
 }
 

@@ -96,8 +96,6 @@ type failure struct {
 	retryAfter time.Duration
 	// leaderID and leader are the id and the client address of the leader, if the node named one.
 	leaderID, leader string
-	// timeline is the timeline that the error is about, if the node named one.
-	timeline tidemark.TimelineID
 }
 
 // isOfArchive reports whether the cause is the object store, which all nodes share.
@@ -160,7 +158,6 @@ func understand(endpoint string, err error) *failure {
 	}
 	metadata := info.GetMetadata()
 	f.leaderID, f.leader = metadata["leader_id"], metadata["leader_address"]
-	f.timeline = tidemark.TimelineID(metadata["timeline"])
 	verdict, meaning := meaningOf(st.Code(), info.GetReason(), st.Message(), metadata)
 	if violation != nil && meaning == tidemark.ErrInvalid {
 		meaning = &tidemark.InvalidError{Field: violation.GetField(), Rule: violation.GetDescription()}

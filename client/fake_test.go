@@ -29,7 +29,7 @@ import (
 // cluster is a scripted stand-in for a cluster. Its nodes share one state, keep the contract of the
 // API, and fail where a test wants them to.
 type cluster struct {
-	// refusals has errors by message id. Each ends any stream that carries the message.
+	// refusals has errors by message id. Each answers every append of its message.
 	refusals sync.Map
 
 	nodes []*node

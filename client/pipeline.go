@@ -26,8 +26,8 @@ import (
 //
 // So no stream carries an append before an older one of the same timeline that has no outcome yet.
 // A node applies a stream in order, and recognizes a message from an earlier stream by its id. The
-// timeline therefore has the messages in the order of submission. A stream skips all appends of a
-// held timeline, and they return to the tail together; see hold.
+// timeline therefore has the messages in the order of submission. The exception is an append that
+// can add no message; see hold.
 //
 // An append leaves the queue when it has an outcome or when its caller gives up. In the second case
 // it is not sent again, because later appends must not wait for one that nobody waits for. The
@@ -53,8 +53,6 @@ type pipeline struct {
 	allowance int
 	// last is why the last stream failed, or nil if it ended as intended.
 	last *failure
-	// held has the timelines whose appends are not sent for now, and why.
-	held map[tidemark.TimelineID]*failure
 }
 
 func newPipeline(c *Client) *pipeline {
@@ -63,7 +61,6 @@ func newPipeline(c *Client) *pipeline {
 		wake:      make(chan struct{}, 1),
 		ended:     make(chan struct{}),
 		allowance: c.options.inFlightMessages,
-		held:      make(map[tidemark.TimelineID]*failure),
 	}
 }
 
@@ -217,7 +214,7 @@ func (pending *Pending) announce() {
 // abandon ends an append whose caller gives up because of cause.
 func (p *pipeline) abandon(pending *Pending, cause error) {
 	p.mu.Lock()
-	settled := p.settle(pending, pending.givenUp(cause, cmp.Or(p.held[pending.draft.Timeline], p.last)))
+	settled := p.settle(pending, pending.givenUp(cause, cmp.Or(pending.held, p.last)))
 	p.admit()
 	if settled && p.closing && p.head == nil {
 		p.signal()
@@ -306,7 +303,7 @@ func (p *pipeline) run() {
 			p.failAll(func(pending *Pending) error { return pending.refused(f) })
 			continue
 		}
-		if errors.Is(f.err, errSuperseded) || p.hold(f) {
+		if errors.Is(f.err, errSuperseded) {
 			continue
 		}
 		if errors.Is(f.err, tidemark.ErrOverloaded) {

@@ -191,7 +191,7 @@ func (s *stream) take(batch *batchToSend) bool {
 	}
 	for size := 0; p.unsent != nil && s.owed.count < p.allowance && len(batch.commands) < frameAppends; {
 		pending := p.unsent
-		if p.isHeld(pending) {
+		if pending.held != nil {
 			p.unsent = pending.next
 			continue
 		}
@@ -325,7 +325,7 @@ func (s *stream) settle(reply *appendReply) error {
 func (s *stream) settleOne(tag uint64, o *wire.AppendOutcome, position tidemark.Position) (*Pending, error) {
 	var outcome *failure
 	if o.Error != nil {
-		if outcome = understandItem(s.node.address, o.Error); outcome.verdict != final {
+		if outcome = understandItem(s.node.address, o.Error); outcome.verdict != final && !outcome.isOfArchive() {
 			// A retry on the same stream would come after newer appends, so the stream ends
 			// instead.
 			return nil, outcome.err
@@ -337,6 +337,11 @@ func (s *stream) settleOne(tag uint64, o *wire.AppendOutcome, position tidemark.
 	}
 	s.answered++
 	s.p.allowance = min(s.p.allowance+1, s.p.c.options.inFlightMessages)
+	if outcome != nil && outcome.verdict != final {
+		pending.streams--
+		s.p.hold(pending, outcome)
+		return nil, nil
+	}
 	if outcome != nil {
 		if !s.p.settle(pending, pending.failed(outcome)) {
 			return nil, nil
