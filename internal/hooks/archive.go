@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"context"
 	"errors"
 
 	"tidemark"
@@ -12,6 +13,9 @@ const (
 	archiveUnavailable = "ARCHIVE_UNAVAILABLE"
 	archiveDamaged     = "ARCHIVE_DAMAGED"
 )
+
+// maxGapEntries bounds the log entries of one gap, so that the endpoint hears of a long one before it ends.
+const maxGapEntries = 1000
 
 // observe counts and logs each failure of the archive. The SDK retries in silence while it is unavailable, and the
 // streams go on without the messages of a damaged object.
@@ -33,3 +37,36 @@ func (s *Server) observe(attempt client.Attempt) {
 
 // isDamaged reports whether a call needs a lost or damaged object. A retry would stop all later events for good.
 func isDamaged(err error) bool { return errors.Is(err, tidemark.ErrArchiveDamaged) }
+
+// afterDamage returns the next position at which the feed does not begin with a damaged message. It tries the start of
+// each log entry, because nothing else is certain to be a position.
+func (s *stream) afterDamage(ctx context.Context) (tidemark.ChangePosition, error) {
+	at := s.position
+	if at.IsZero() { // the start of the feed, whose id is not known yet
+		now, err := s.peek(ctx, client.ChangesFromNow())
+		if err != nil {
+			return at, err
+		}
+		at.Feed = now.Position.Feed
+	}
+	for range maxGapEntries {
+		at = tidemark.ChangePosition{Feed: at.Feed, Index: at.Index + 1}
+		_, err := s.peek(ctx, client.ChangesFrom(at))
+		if trimmed, ok := errors.AsType[*tidemark.ChangesTrimmedError](err); ok && s.position.IsZero() {
+			at.Index = trimmed.First.Index - 1
+		} else if !isDamaged(err) {
+			return at, err
+		}
+	}
+	return at, nil
+}
+
+// peek returns the first batch of a feed.
+func (s *stream) peek(ctx context.Context, start client.ChangesOption) (client.ChangeBatch, error) {
+	feed, err := s.openFeedAt(start)
+	if err != nil {
+		return client.ChangeBatch{}, err
+	}
+	defer feed.Close()
+	return feed.Next(ctx)
+}

@@ -12,21 +12,23 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/archive"
+	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// archive fails the calls of a node as one with an archive does.
-type archive struct {
+// faults make the calls of a node fail as an archive does.
+type faults struct {
 	err error
 	// through is the last log entry that no change feed can deliver.
 	through atomic.Uint64
 }
 
-func newColdChat(t *testing.T, err error) (*world, *archive) {
-	a := &archive{err: err}
+func newColdChat(t *testing.T, err error) (*world, *faults) {
+	a := &faults{err: err}
 	w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
 		o.ServerOptions = append(o.ServerOptions,
 			grpc.ChainUnaryInterceptor(a.unary), grpc.ChainStreamInterceptor(a.stream))
@@ -38,7 +40,7 @@ func newColdChat(t *testing.T, err error) (*world, *archive) {
 }
 
 // unary fails for conv/cold, and with a damaged archive also for bob's settings.
-func (a *archive) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+func (a *faults) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 	explain, _ := r.(*pb.ExplainRequest)
 	read, _ := r.(*pb.ReadRequest)
 	if explain.GetTimeline() == "conv/cold" || isDamaged(a.err) && read.GetTimeline() == "settings/bob" {
@@ -47,8 +49,8 @@ func (a *archive) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, nex
 	return next(ctx, r)
 }
 
-func (a *archive) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
-	cold := &coldStream{ServerStream: s, archive: a}
+func (a *faults) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
+	cold := &coldStream{ServerStream: s, faults: a}
 	if err := next(server, cold); !cold.failed {
 		return err
 	}
@@ -57,9 +59,9 @@ func (a *archive) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerIn
 
 type coldStream struct {
 	grpc.ServerStream
-	archive *archive
-	from    tidemark.ChangePosition
-	failed  bool
+	faults *faults
+	from   tidemark.ChangePosition
+	failed bool
 }
 
 func (s *coldStream) RecvMsg(request any) error {
@@ -71,9 +73,9 @@ func (s *coldStream) RecvMsg(request any) error {
 }
 
 func (s *coldStream) SendMsg(reply any) error {
-	if !s.from.IsZero() && s.from.Index <= s.archive.through.Load() {
+	if !s.from.IsZero() && s.from.Index <= s.faults.through.Load() {
 		s.failed = true
-		return s.archive.err
+		return s.faults.err
 	}
 	return s.ServerStream.SendMsg(reply)
 }
@@ -119,5 +121,26 @@ func TestDamagedMessageIsAGap(t *testing.T) {
 		if s.metric("gaps_total") == 0 || s.metric("archive_errors_total") == 0 {
 			t.Error("the metrics do not show the damage")
 		}
+	})
+}
+
+// With a real archive: one gap covers a damaged run, also at the very start of the feed.
+func TestFeedThatBeginsWithDamage(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		bucket := buckettest.NewFaulty(buckettest.Memory())
+		w := newWorld(t, 1, rpctest.Options{
+			Archive: archive.Config{Bucket: bucket, Grace: time.Hour, CacheBytes: 1}, Round: time.Second,
+		})
+		w.options.Events = []string{TypeMessage}
+		w.options.FromStart = true
+		for range 5 {
+			w.say("conv/1", "alice", "cold")
+		}
+		w.say("conv/1", "alice", "hot")
+		check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "conv/", ArchiveAfter: time.Second, KeepHot: 1}))
+		w.eventually("a run is archived", func() bool { return must(w.cluster.Leader().Archive.Status()).Moved > 0 })
+		bucket.Set(buckettest.Damage, buckettest.Get)
+		w.serve()
+		w.expect("gap archive_damaged", "message conv/1 6 hot")
 	})
 }

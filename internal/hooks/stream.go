@@ -93,7 +93,11 @@ func (s *stream) progress() (p Progress, failing bool) {
 
 // openFeed reads the change feed from the stream's position. It shows every redaction that was acknowledged before.
 func (s *stream) openFeed() (*client.Changes, error) {
-	return s.cluster.Changes(client.ChangesFrom(s.position), client.ChangesOf(s.options.Prefix),
+	return s.openFeedAt(client.ChangesFrom(s.position))
+}
+
+func (s *stream) openFeedAt(start client.ChangesOption) (*client.Changes, error) {
+	return s.cluster.Changes(start, client.ChangesOf(s.options.Prefix),
 		client.ChangesWithParticipants(), client.ChangesAt(client.Linearizable()))
 }
 
@@ -112,7 +116,7 @@ func (s *stream) next(ctx context.Context, feed *client.Changes) (client.ChangeB
 }
 
 // bridgeGap returns cause, unless that says that the feed cannot continue from the position. It then sends a gap, and
-// continues at the oldest change that exists, or after the log entry that has a damaged message.
+// continues at the oldest change that exists, or after the damaged messages.
 func (s *stream) bridgeGap(ctx context.Context, cause error) error {
 	gap := Event{Type: TypeGap, Stream: s.name, From: s.position.String()}
 	var to tidemark.ChangePosition
@@ -121,10 +125,12 @@ func (s *stream) bridgeGap(ctx context.Context, cause error) error {
 		to = trimmed.First
 	} else if errors.Is(cause, tidemark.ErrHistoryChanged) && !s.position.IsZero() {
 		gap.Reason = "history_changed"
-	} else if errors.Is(cause, errFeedDamaged) && !s.position.IsZero() {
-		// Only the start of a log entry is certain to be a position.
+	} else if errors.Is(cause, errFeedDamaged) {
 		gap.Reason = "archive_damaged"
-		to = tidemark.ChangePosition{Feed: s.position.Feed, Index: s.position.Index + 1}
+		var err error
+		if to, err = s.afterDamage(ctx); err != nil {
+			return err
+		}
 	} else {
 		return cause
 	}
