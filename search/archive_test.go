@@ -12,13 +12,15 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/reasons"
+	"tidemark/internal/archive"
+	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// archive fails the calls of a node as one with an archive does.
-type archive struct {
+// faults make the calls of a node fail as an archive does.
+type faults struct {
 	mu sync.Mutex
 	// err fails each read that touches the entries from first through last, and with feed each change feed that
 	// continues from a position.
@@ -29,25 +31,25 @@ type archive struct {
 	byTime uint64
 }
 
-func newColdWorld(t *testing.T) (*world, *archive) {
-	a := &archive{}
+func newColdWorld(t *testing.T) (*world, *faults) {
+	a := &faults{}
 	return newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
 		o.ServerOptions = append(o.ServerOptions,
 			grpc.ChainUnaryInterceptor(a.unary), grpc.ChainStreamInterceptor(a.stream))
 	}}), a
 }
 
-func (a *archive) set(change func()) {
+func (a *faults) set(change func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	change()
 }
 
-func (a *archive) damage(first, last, byTime uint64) {
+func (a *faults) damage(first, last, byTime uint64) {
 	a.set(func() { a.err, a.first, a.last, a.byTime = tidemark.ErrArchiveDamaged, first, last, byTime })
 }
 
-func (a *archive) failure(request any) error {
+func (a *faults) failure(request any) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var from, through uint64
@@ -70,27 +72,27 @@ func (a *archive) failure(request any) error {
 	return nil
 }
 
-func (a *archive) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+func (a *faults) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 	if err := a.failure(r); err != nil {
 		return nil, err
 	}
 	return next(ctx, r)
 }
 
-func (a *archive) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
+func (a *faults) stream(server any, s grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) error {
 	return next(server, coldStream{s, a})
 }
 
 type coldStream struct {
 	grpc.ServerStream
-	archive *archive
+	faults *faults
 }
 
 func (s coldStream) RecvMsg(request any) error {
 	if err := s.ServerStream.RecvMsg(request); err != nil {
 		return err
 	}
-	return s.archive.failure(request)
+	return s.faults.failure(request)
 }
 
 func archiveErrors(s *Server, err error) float64 {
@@ -167,4 +169,23 @@ func TestServerWaitsForTheArchive(t *testing.T) {
 	if builds := valueOf(s.metrics.builds); builds != 1 {
 		t.Errorf("%v builds", builds)
 	}
+}
+
+func TestBuildFromARealArchive(t *testing.T) {
+	t.Parallel()
+	bucket := buckettest.NewFaulty(buckettest.Memory())
+	w := newWorld(t, 1, rpctest.Options{
+		Archive: archive.Config{Bucket: bucket, Grace: time.Hour, CacheBytes: 1}, Round: 50 * time.Millisecond,
+	})
+	w.history("c", append(spread(9*day, 30), spread(day, 2)...)...)
+	check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "c", ArchiveAfter: 2 * day, KeepHot: 1}))
+	eventually(t, "a run is archived", func() bool { return must(w.cluster.Leader().Archive.Status()).Moved > 0 })
+	bucket.Set(buckettest.Damage, buckettest.Get)
+	s := w.open(w.windowOf(3 * day))
+	if w.settle(s, 2); archiveErrors(s, tidemark.ErrArchiveDamaged) > 0 {
+		t.Error("a build has read an object from before its window")
+	}
+	w.settle(w.open(w.options()), 2)
+	bucket.Set(buckettest.None)
+	w.settle(w.open(w.options()), 32)
 }
