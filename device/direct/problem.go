@@ -29,6 +29,8 @@ var reasons = []struct {
 	{tidemark.ErrDiverged, "DIVERGED", codes.OutOfRange, 0},
 	{tidemark.ErrUnauthenticated, "UNAUTHENTICATED", codes.Unauthenticated, 0},
 	{tidemark.ErrPermissionDenied, "PERMISSION_DENIED", codes.PermissionDenied, 0},
+	{tidemark.ErrArchiveDamaged, "ARCHIVE_DAMAGED", codes.FailedPrecondition, 0},
+	{tidemark.ErrArchiveUnavailable, "ARCHIVE_UNAVAILABLE", codes.Unavailable, time.Second},
 	{tidemark.ErrNoLeader, "NO_LEADER", codes.Unavailable, 200 * time.Millisecond},
 	{tidemark.ErrOverloaded, "OVERLOADED", codes.ResourceExhausted, 100 * time.Millisecond},
 	{tidemark.ErrDiskFull, "DISK_FULL", codes.Unavailable, time.Second},
