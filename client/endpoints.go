@@ -46,6 +46,7 @@ type endpoint struct {
 	cluster   pb.ClusterServiceClient
 	access    pb.AccessServiceClient
 	sessions  pb.SessionServiceClient
+	archive   pb.ArchiveServiceClient
 
 	// endpoints.mu guards the fields below.
 
@@ -153,6 +154,7 @@ func (e *endpoints) connect(address string) (*endpoint, error) {
 		cluster:   pb.NewClusterServiceClient(conn),
 		access:    pb.NewAccessServiceClient(conn),
 		sessions:  pb.NewSessionServiceClient(conn),
+		archive:   pb.NewArchiveServiceClient(conn),
 	}, nil
 }
 

@@ -32,8 +32,8 @@ const erasePoll = 100 * time.Millisecond
 // each answer of a member.
 //
 // The error joins those of the members; it wraps ErrMemberUnreachable if one is down. Erase also empties the log. So a
-// member that is down needs a snapshot afterwards, and the next backup has to be a full one. Search servers and
-// backups are not covered.
+// member that is down needs a snapshot afterwards, and the next backup has to be a full one. Search servers,
+// backups and the garbage of the archive are not covered; see [Archive.Collect].
 func (s *Cluster) Erase(ctx context.Context, progress func([]Erased)) ([]Erased, error) {
 	begun, err := s.erase(ctx, &pb.EraseRequest{Step: &pb.EraseRequest_Begin{Begin: true}})
 	if err != nil {

@@ -21,6 +21,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/internal/archive"
+	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
@@ -52,7 +54,9 @@ type largeCluster struct {
 func newLargeCluster(t *testing.T) *largeCluster {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	t.Cleanup(cancel)
-	node := rpctest.Start(t, 1, rpctest.Options{StoreCacheBytes: 64 << 20}).Leader()
+	node := rpctest.Start(t, 1, rpctest.Options{
+		StoreCacheBytes: 64 << 20, Archive: archive.Config{Bucket: buckettest.Memory()},
+	}).Leader()
 	// A client that was told nothing takes 4 MiB.
 	conn, err := grpc.NewClient("passthrough:///"+node.Address, bubble.DialOption(t),
 		grpc.WithTransportCredentials(insecure.NewCredentials()))
@@ -213,6 +217,7 @@ func testDefaultClientsTakeEveryReply(t *testing.T) {
 		reply := c.invoke(method, request)
 		t.Logf("%s: %d bytes", method.Name(), proto.Size(reply))
 	}
+	c.archive()
 	c.budgets(requests)
 	c.pages()
 	c.tail()
@@ -230,6 +235,26 @@ func (c *largeCluster) invoke(method protoreflect.MethodDescriptor, request prot
 		c.t.Errorf("%s: %v", method.Name(), err)
 	}
 	return reply
+}
+
+// archive makes the operator's calls. They have no size to choose: a step has a few dozen runs at most.
+func (c *largeCluster) archive() {
+	status := must(pb.NewClusterServiceClient(c.conn).Status(c.ctx, &pb.StatusRequest{}))(c.t)
+	requests := map[protoreflect.Name]proto.Message{
+		"GetArchiveStatus": &pb.GetArchiveStatusRequest{},
+		"VerifyArchive":    &pb.VerifyArchiveRequest{},
+		"ThawArchive":      &pb.ThawArchiveRequest{},
+		"CollectArchive":   &pb.CollectArchiveRequest{CollectionId: "c"},
+		"AdoptArchive":     &pb.AdoptArchiveRequest{Owner: fmt.Sprint(status.GetClusterId(), ".", status.GetEpoch())},
+	}
+	methods := pb.File_rpc_tidemarkv1_archive_proto.Services().ByName("ArchiveService").Methods()
+	for i := range methods.Len() {
+		if request := requests[methods.Get(i).Name()]; request != nil {
+			c.invoke(methods.Get(i), request)
+		} else {
+			c.t.Errorf("%s has no request here", methods.Get(i).Name())
+		}
+	}
 }
 
 // budgets asks with smaller ones, which hold for the whole reply and are mostly used.

@@ -95,9 +95,10 @@ func (s *Server) callStream(
 	return handler(srv, stream)
 }
 
-// isOperating reports whether a call is about the cluster or about access.
+// isOperating reports whether a call is about the cluster, its archive, or access.
 func isOperating(fullMethod string) bool {
 	return strings.HasPrefix(fullMethod, "/tidemark.v1.ClusterService/") ||
+		strings.HasPrefix(fullMethod, "/tidemark.v1.ArchiveService/") ||
 		strings.HasPrefix(fullMethod, "/tidemark.v1.AccessService/")
 }
 

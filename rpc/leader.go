@@ -47,6 +47,7 @@ type leaderConnection struct {
 	tidemarkv1.ClusterServiceClient
 	tidemarkv1.AccessServiceClient
 	tidemarkv1.SessionServiceClient
+	tidemarkv1.ArchiveServiceClient
 
 	address leaderAddress
 	conn    *grpc.ClientConn
@@ -103,6 +104,7 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 			ClusterServiceClient:  tidemarkv1.NewClusterServiceClient(conn),
 			AccessServiceClient:   tidemarkv1.NewAccessServiceClient(conn),
 			SessionServiceClient:  tidemarkv1.NewSessionServiceClient(conn),
+			ArchiveServiceClient:  tidemarkv1.NewArchiveServiceClient(conn),
 			address:               address, conn: conn, users: 1,
 		}
 	}

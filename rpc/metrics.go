@@ -41,7 +41,7 @@ var latencies = []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .0
 // services are those that the metrics, the limits and the health are kept for.
 var services = []grpc.ServiceDesc{
 	tidemarkv1.TimelineService_ServiceDesc, tidemarkv1.ClusterService_ServiceDesc, tidemarkv1.AccessService_ServiceDesc,
-	tidemarkv1.SessionService_ServiceDesc,
+	tidemarkv1.SessionService_ServiceDesc, tidemarkv1.ArchiveService_ServiceDesc,
 }
 
 func newMetrics() *metrics {

@@ -113,6 +113,12 @@ var callRules = []callRule{
 	{"Audit", `{"audit_id": "a", "part": {"max_records": 1}}`, "audit"},
 	{"Audit", `{"audit_id": "a", "end": true}`, "audit"},
 
+	{"GetArchiveStatus", `{}`, ""},
+	{"VerifyArchive", `{"prefix": "conv/"}`, "audit"},
+	{"ThawArchive", `{"prefix": "conv/"}`, "admin"},
+	{"CollectArchive", `{"collection_id": "c"}`, "admin"},
+	{"AdoptArchive", `{"owner": "5f0c1e9a-7b3d-4c28-a6e1-f04b9d72c835.1"}`, "admin"},
+
 	{"ChangeAccess", `{"revoke_key": "missing"}`, "admin"},
 	{"ListAccess", `{"kind": "ACCESS_KIND_KEYS"}`, "admin"},
 	{"WhoAmI", `{}`, ""},

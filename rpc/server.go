@@ -83,6 +83,7 @@ type Server struct {
 	tidemarkv1.UnimplementedClusterServiceServer
 	tidemarkv1.UnimplementedAccessServiceServer
 	tidemarkv1.UnimplementedSessionServiceServer
+	archiveServer
 
 	options Options
 	service *service.Service
@@ -125,6 +126,7 @@ func New(o Options) (*Server, error) {
 		healthDone: make(chan struct{}),
 		draining:   make(chan struct{}),
 	}
+	s.archiveServer.server = s
 	s.inProcess = newInProcess(s)
 	inner := o.Options
 	inner.Remote, inner.RecordAt, inner.Meter, inner.Recovered = remote{s}, s.recordAt, s.metrics, s.recovered
@@ -150,6 +152,7 @@ func New(o Options) (*Server, error) {
 	tidemarkv1.RegisterClusterServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterSessionServiceServer(guarded{s.grpc}, s)
+	tidemarkv1.RegisterArchiveServiceServer(guarded{s.grpc}, s)
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())
@@ -253,6 +256,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 		s.grpc.Stop()
 		<-drained
 	}
+	s.service.Archive.Close()
 	s.leader.close()
 	return errors.Join(handedOver, cut)
 }

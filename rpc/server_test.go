@@ -251,8 +251,8 @@ func testReflection(t *testing.T) {
 	}
 	want := []string{"grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection",
 		"grpc.reflection.v1alpha.ServerReflection",
-		"tidemark.v1.AccessService", "tidemark.v1.ClusterService", "tidemark.v1.SessionService",
-		"tidemark.v1.TimelineService"}
+		"tidemark.v1.AccessService", "tidemark.v1.ArchiveService", "tidemark.v1.ClusterService",
+		"tidemark.v1.SessionService", "tidemark.v1.TimelineService"}
 	if !slices.Equal(names, want) {
 		t.Errorf("services are %q", names)
 	}

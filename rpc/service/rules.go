@@ -112,6 +112,14 @@ func onCluster(verb tidemark.Verbs) rule {
 	}
 }
 
+// operates is the rule for what only those may know who run the cluster.
+func operates(p *access.Permissions) error {
+	if p.OnCluster()&(tidemark.VerbAudit|tidemark.VerbMember) != 0 {
+		return nil
+	}
+	return onCluster(tidemark.VerbAdmin)(p)
+}
+
 // anybody is the rule of calls that show each caller its own part.
 func anybody(*access.Permissions) error { return nil }
 

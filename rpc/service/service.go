@@ -68,6 +68,9 @@ type Options struct {
 
 // Service is the door's logic for one node. All methods are safe for concurrent use.
 type Service struct {
+	// Archive has the operator's calls about the archive. Its Close must come before the store is closed.
+	Archive *ArchiveOperator
+
 	nodeID    string
 	node      Node
 	store     Store
@@ -167,6 +170,11 @@ func (s *Service) makeParts() {
 	}
 	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
 	s.trimmer = &trimmer{clock: s.node, store: s.store, admission: s.admission, faults: s.faults}
+	s.Archive = &ArchiveOperator{
+		nodeID: s.nodeID, node: s.node, store: s.store, archive: o.Archive,
+		gate: s.gate, guard: s.guard, leader: s.leader, proposer: s.proposer, trail: s.trail,
+		collections: &collections{archive: o.Archive, trail: s.trail, faults: s.faults},
+	}
 	s.tails = &tail.Server{
 		Tails: o.Tails, Node: s.node, Store: s.store, Guard: tailGuard{s.guard}, Admission: tailAdmission{s.admission},
 		Heartbeat: s.limits.TailHeartbeat, MaxSubscriptions: s.limits.MaxTailSubscriptions, Recovered: o.Recovered,

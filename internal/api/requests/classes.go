@@ -10,7 +10,8 @@ import (
 var classes = map[overload.Class][]string{
 	overload.Cluster: {
 		"Status", "AddMember", "RemoveMember", "PromoteMember", "TransferLeadership", "ResetClock", "TakeSnapshot",
-		"Drain", "Erase", "ChangeAccess", "Record", "CloseSession",
+		"Drain", "Erase", "ChangeAccess", "Record", "CloseSession", "GetArchiveStatus", "CollectArchive",
+		"AdoptArchive",
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
@@ -22,7 +23,7 @@ var classes = map[overload.Class][]string{
 		"ListAccess", "ListSessions", "ListParticipants", "FindUser",
 	},
 	overload.Import: {"Import"},
-	overload.Bulk:   {"Changes", "Audit", "Backup"},
+	overload.Bulk:   {"Changes", "Audit", "Backup", "VerifyArchive", "ThawArchive"},
 }
 
 // ClassByMethod has the class of each method by its name.

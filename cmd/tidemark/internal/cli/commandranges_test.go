@@ -35,6 +35,7 @@ var commandRanges = []commandRange{
 	{"ack NAME --reader r", "read", seqIDs, "", "beyond the last"},
 	{"append NAME x", "expected-last-seq-id", counts, "the last sequence id is 1", "the last sequence id is 1"},
 	{"backup DIR/backup", "part-size", ends{"5242879", "5MiB", "5GiB", "5368709121"}, "", ""},
+	{"archive collect --yes", "grace", ends{"-1ns", "0s", longestDuration, beyondDurations}, "", ""},
 	{"cert ca --cluster test --dir DIR/new", "lifetime", lifetimes, "", ""},
 	{"cert client NAME --dir DIR", "lifetime", lifetimes, "", ""},
 	{"cert node NAME --host example.com --dir DIR", "lifetime", lifetimes, "", ""},
@@ -46,8 +47,10 @@ var commandRanges = []commandRange{
 	{"get NAME", "seq", seqIDs, "", "does not exist"},
 	{"import FILE", "in-flight", ends{"0", "1", "65536", "65537"}, "", ""},
 	{"policy list" + local, "max-staleness", durations, "", ""},
+	{"policy set NAME/", "archive-after", milliseconds, "", ""},
 	{"policy set NAME/", "compact-revisions-after", milliseconds, "", ""},
 	{"policy set NAME/", "cursor-max-idle", milliseconds, "", ""},
+	{"policy set NAME/ --archive-after 1h", "keep-hot", unsigned, "", ""},
 	{"policy set NAME/ --acked-by-all", "keep-at-least", unsigned, "", ""},
 	{"policy set NAME/", "max-age", milliseconds, "", ""},
 	{"policy set NAME/", "max-bytes", seqIDs, "", ""},
@@ -133,7 +136,7 @@ func (w *awaitingWriter) Write(p []byte) (int, error) {
 
 func TestCommandsAtBothEndsOfEachRange(t *testing.T) {
 	t.Parallel()
-	s := shellOfNode(t)
+	s := shellOfArchive(t)
 	file := s.file(`{"timeline":"imported","message_id":"m","payload":"eA=="}` + "\n")
 	runs := 0
 	prepare := func(line string) string {

@@ -23,7 +23,8 @@ it is gone. Nodes do that by themselves within --erase-within of "tidemark serve
 it can take hours, and slows the nodes down. They go on if you interrupt the command.
 
 The cluster does not know its search servers, so name each of them in --search-url. Backups and
-exports keep what they have.
+exports keep what they have. Archived copies of the text are garbage, which is deleted only after
+--archive-grace, or by "tidemark archive collect". The command warns while there is any.
 
 It also empties the Raft log. So a node that is down needs a snapshot afterwards, and the next
 backup has to be a full one.`,
@@ -82,7 +83,11 @@ func (a *app) erase(ctx context.Context, urls []string) error {
 		done.Store(int64(100 * (i + 1) / len(servers)))
 	}
 	bar.close()
-	return errors.Join(err, a.printOne(map[string]any{"nodes": nodes, "search_servers": indexes}, func(t *table) {
+	document := map[string]any{"nodes": nodes, "search_servers": indexes}
+	if garbage := warnOfGarbage(ctx, a); garbage > 0 {
+		document["archive_garbage_objects"] = fmt.Sprint(garbage)
+	}
+	return errors.Join(err, a.printOne(document, func(t *table) {
 		t.row("SERVER", "ERASED")
 		for _, d := range slices.Concat(nodes, indexes) {
 			t.row(d.NodeID+d.URL, map[bool]string{true: "yes", false: "no"}[d.Erased])

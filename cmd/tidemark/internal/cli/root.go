@@ -148,7 +148,7 @@ func (a *app) root() *cobra.Command {
 		trimCommand(a), deleteCommand(a), eraseUserCommand(a), policyCommand(a), verifyCommand(a),
 		importCommand(a), exportCommand(a), searchCommand(a))
 	add(groupOperate, statusCommand(a), memberCommand(a), leaderCommand(a), clockCommand(a), snapshotCommand(a),
-		backupCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
+		backupCommand(a), archiveCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
 		benchCommand(a), consoleCommand(a), sessionCommand(a))
 	add(groupSecure, certCommand(a), keyCommand(a), grantCommand(a), revokeCommand(a), grantsCommand(a),
 		roleCommand(a), whoAmICommand(a), canCommand(a))

@@ -1,0 +1,164 @@
+package rpc
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tidemark/internal/archive"
+	"tidemark/internal/query"
+	"tidemark/rpc/service"
+	"tidemark/rpc/tidemarkv1"
+)
+
+// archiveServer is the part of a Server that implements tidemarkv1.ArchiveServiceServer.
+type archiveServer struct {
+	tidemarkv1.UnimplementedArchiveServiceServer
+	server *Server
+}
+
+// ofArchive makes a method of the service's ArchiveOperator fit read and write.
+func ofArchive[C, T any](
+	do func(*service.ArchiveOperator, context.Context, C) (T, error),
+) func(*service.Service, context.Context, C) (T, error) {
+	return func(s *service.Service, ctx context.Context, words C) (T, error) { return do(s.Archive, ctx, words) }
+}
+
+// GetArchiveStatus implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) GetArchiveStatus(
+	ctx context.Context, req *tidemarkv1.GetArchiveStatusRequest,
+) (*tidemarkv1.GetArchiveStatusResponse, error) {
+	return read(ctx, a.server, req, parseNothing, ofArchive((*service.ArchiveOperator).Status), toArchiveStatus)
+}
+
+func toArchiveStatus(s service.ArchiveStatus) *tidemarkv1.GetArchiveStatusResponse {
+	reply := &tidemarkv1.GetArchiveStatusResponse{
+		Runs: s.State.Runs, Entries: s.State.Entries, StoredBytes: s.State.Stored, GarbageObjects: s.State.Garbage,
+		Policies: uint32(s.Policies), ClusterTime: timestamppb.New(s.Now), Node: toArchiveNode(&s),
+	}
+	for i, owner := range s.State.Owners {
+		converted := &tidemarkv1.ArchiveOwner{
+			Id: strings.TrimSuffix(query.OwnerPrefix(owner.History), "/"), Own: owner.History == s.Own,
+		}
+		if owner.Adopted != 0 {
+			converted.AdoptedAt = timestamppb.New(owner.Adopted.Go())
+		}
+		if since := s.OldestGarbage[i]; since != 0 {
+			converted.GarbageSince = timestamppb.New(since.Go())
+			if converted.Own || owner.Adopted != 0 {
+				converted.DeletionDueAt = timestamppb.New(since.Go().Add(s.Grace))
+			}
+		}
+		reply.Owners = append(reply.Owners, converted)
+	}
+	return reply
+}
+
+func toArchiveNode(s *service.ArchiveStatus) *tidemarkv1.ArchiveNode {
+	node := &tidemarkv1.ArchiveNode{
+		NodeId: s.NodeID, Leader: s.Leader, Configured: s.Configured,
+		Location: strings.ToValidUTF8(s.Location, "?"), Failure: strings.ToValidUTF8(s.Failure.Text, "?"),
+		CacheBytes: uint64(s.CacheBytes), ArchivedRuns: s.Moved, ThawedRuns: s.Thawed, DamagedReads: s.Damages,
+		Requests: s.Puts + s.Gets + s.Lists + s.Deletes, FailedRequests: s.Failed,
+	}
+	if s.Configured {
+		node.Grace = durationpb.New(s.Grace)
+	}
+	if s.Leader {
+		node.WaitingTimelines = uint64(s.Waiting)
+	}
+	if !s.Failure.Since.IsZero() {
+		node.FailingSince = timestamppb.New(s.Failure.Since)
+		node.LastFailedAt = timestamppb.New(s.Failure.Last)
+	}
+	return node
+}
+
+// VerifyArchive implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) VerifyArchive(
+	ctx context.Context, req *tidemarkv1.VerifyArchiveRequest,
+) (*tidemarkv1.VerifyArchiveResponse, error) {
+	return read(ctx, a.server, req, parseRunWalk, ofArchive((*service.ArchiveOperator).Verify),
+		func(step service.RunStep) *tidemarkv1.VerifyArchiveResponse {
+			return &tidemarkv1.VerifyArchiveResponse{Step: toArchiveStep(&step)}
+		})
+}
+
+// ThawArchive implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) ThawArchive(
+	ctx context.Context, req *tidemarkv1.ThawArchiveRequest,
+) (*tidemarkv1.ThawArchiveResponse, error) {
+	return write(ctx, a.server, req, parseRunWalk, ofArchive((*service.ArchiveOperator).Thaw),
+		func(step service.RunStep) *tidemarkv1.ThawArchiveResponse {
+			return &tidemarkv1.ThawArchiveResponse{Step: toArchiveStep(&step)}
+		}, (*leaderConnection).ThawArchive)
+}
+
+func parseRunWalk[Q any, P interface {
+	*Q
+	GetPrefix() string
+	GetPageToken() string
+}](req *Q) (service.RunWalk, error) {
+	return service.RunWalk{Prefix: P(req).GetPrefix(), PageToken: P(req).GetPageToken()}, nil
+}
+
+func toArchiveStep(step *service.RunStep) *tidemarkv1.ArchiveStep {
+	converted := &tidemarkv1.ArchiveStep{
+		Runs: step.Runs, Entries: step.Entries, StoredBytes: step.Stored,
+		PassedRuns: step.Passed, TotalRuns: step.Total, NextPageToken: step.NextPageToken,
+	}
+	for i := range step.Problems {
+		converted.Damaged = append(converted.Damaged, toDamagedRun(&step.Problems[i]))
+	}
+	return converted
+}
+
+func toDamagedRun(p *archive.Problem) *tidemarkv1.DamagedRun {
+	object, problem := p.Run.Object.String(), p.Err.Error()
+	// The error begins with what the other fields say.
+	if _, cause, found := strings.Cut(problem, object+", and "); found {
+		problem = cause
+	}
+	return &tidemarkv1.DamagedRun{
+		Timeline: string(p.Run.Timeline), FirstSeqId: uint64(p.Run.First), LastSeqId: uint64(p.Run.Object.Last),
+		Object: object, Problem: strings.ToValidUTF8(problem, "?"),
+	}
+}
+
+// CollectArchive implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) CollectArchive(
+	ctx context.Context, req *tidemarkv1.CollectArchiveRequest,
+) (*tidemarkv1.CollectArchiveResponse, error) {
+	return write(ctx, a.server, req, parseCollect, ofArchive((*service.ArchiveOperator).Collect), toCollected,
+		(*leaderConnection).CollectArchive)
+}
+
+func parseCollect(req *tidemarkv1.CollectArchiveRequest) (r service.CollectRequest, err error) {
+	r.ID = req.GetCollectionId()
+	if req.GetGrace() != nil {
+		r.Grace = new(time.Duration)
+		*r.Grace, err = parseDuration("grace", req.GetGrace())
+	}
+	return r, err
+}
+
+func toCollected(c service.Collected) *tidemarkv1.CollectArchiveResponse {
+	return &tidemarkv1.CollectArchiveResponse{
+		Done: c.Done, ListedObjects: c.Listed, Orphans: c.Orphans, DeletedObjects: c.Deleted, GarbageObjects: c.Garbage,
+		NodeId: c.NodeID,
+	}
+}
+
+// AdoptArchive implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) AdoptArchive(
+	ctx context.Context, req *tidemarkv1.AdoptArchiveRequest,
+) (*tidemarkv1.AdoptArchiveResponse, error) {
+	return write(ctx, a.server, req,
+		func(req *tidemarkv1.AdoptArchiveRequest) (string, error) { return req.GetOwner(), nil },
+		ofArchive((*service.ArchiveOperator).Adopt),
+		func(struct{}) *tidemarkv1.AdoptArchiveResponse { return &tidemarkv1.AdoptArchiveResponse{} },
+		(*leaderConnection).AdoptArchive)
+}
