@@ -19,7 +19,8 @@ var (
 	someArchive = Archive{Object: someObject, First: 1, Hash: [32]byte{1, 31: 2}, Stored: 4711, Referenced: true}
 	someThaw    = Thaw{Object: someObject, Content: []byte("content")}
 	someTending = TendArchive{
-		Begin: true, Adopt: "a", Orphans: []string{someObject}, Swept: 2, SweptOwner: "b", Collected: []string{"c", "d"},
+		Begin: true, Adopt: "a", Orphans: []string{someObject}, Swept: 2, SweptOwner: "b",
+		Collected: []string{"c", "d"},
 	}
 	someArchiving = SetPolicy{Policy: tidemark.Policy{Prefix: "conv/", ArchiveAfter: 720 * 3600e9, KeepHot: 50}}
 )
@@ -125,7 +126,8 @@ func TestActThatNeedsARunIsNotRecorded(t *testing.T) {
 	b.archive("conv")
 	act := Act{ID: "act", Who: "ann", Action: "trim", Command: Trim{Timeline: "conv", First: 2}.Encode()}
 	result, thaws := b.thawing(act.Encode())
-	if trail, _ := b.store.Head(tidemark.AuditTrail); thaws != 1 || result.(TrimResult).Trimmed != 1 || trail.Last != 1 {
+	trail, _ := b.store.Head(tidemark.AuditTrail)
+	if thaws != 1 || result.(TrimResult).Trimmed != 1 || trail.Last != 1 {
 		t.Errorf("%+v after %d thaws, with %d acts", result, thaws, trail.Last)
 	}
 }
@@ -153,7 +155,8 @@ func TestPageBackwardFromAmongTheFirstCompactedEntries(t *testing.T) {
 		b.do(Revise{Draft: draft("conv", fmt.Sprint(i), "edit"), SeqID: 1}.Encode())
 	}
 	b.do(Tidy{Timeline: "conv", First: 1, Last: 6, Compact: true}.Encode(), Trim{Timeline: "conv", First: 2}.Encode())
-	page, err := b.store.Read(query.Range{Timeline: "conv", Start: query.StartBefore, Seq: 4, Limit: 9, MaxBytes: 1 << 20})
+	before := query.Range{Timeline: "conv", Start: query.StartBefore, Seq: 4, Limit: 9, MaxBytes: 1 << 20}
+	page, err := b.store.Read(before)
 	if err != nil || len(page.Messages) != 2 {
 		t.Errorf("the page has %d entries: %v", len(page.Messages), err)
 	}

@@ -84,7 +84,7 @@ func (m *mover) run(ctx context.Context) {
 		}
 		m.reportArchive(ctx, "archiving was given up for now", m.round(ctx))
 		if m.Archive.Configured() {
-			m.reportArchive(ctx, "collecting the garbage of the archive was given up for now", m.Archive.Tend(ctx, moveSlice))
+			m.reportArchive(ctx, "collecting garbage was given up for now", m.Archive.Tend(ctx, moveSlice))
 		}
 	}
 }

@@ -72,7 +72,8 @@ func (a Archive) Runs(prefix string, from query.RunPosition, limit int) (query.R
 		defer names.iter.Close()
 		var number uint64
 		var id tidemark.TimelineID
-		err = v.scan([]byte{tableRun}, appendRunKey(nil, from.Number, from.Seq), func(key, record []byte) (bool, error) {
+		first := appendRunKey(nil, from.Number, from.Seq)
+		err = v.scan(first[:1], first, func(key, record []byte) (bool, error) {
 			run, err := decodeRun(key, record)
 			if err == nil && run.Object.Number != number {
 				number = run.Object.Number
@@ -81,7 +82,8 @@ func (a Archive) Runs(prefix string, from query.RunPosition, limit int) (query.R
 			if page.More = len(page.Runs) >= limit || page.Passed == maxRunSteps; page.More || err != nil {
 				return false, err
 			}
-			if run.Timeline = id; strings.HasPrefix(string(id), prefix) {
+			run.Timeline = id
+			if strings.HasPrefix(string(id), prefix) {
 				page.Runs = append(page.Runs, run.Run)
 			}
 			page.Passed++

@@ -61,7 +61,8 @@ func (s sight) Feed(q query.ChangesQuery) (page query.FeedPage, err error) {
 	for i := range listed.runs {
 		run := &listed.runs[i]
 		if full, err := r.read(run); err != nil || full {
-			if page.More = true; len(page.Changes) > 0 && v.shortens(err) {
+			page.More = true
+			if len(page.Changes) > 0 && v.shortens(err) {
 				return page, nil
 			}
 			return page, err

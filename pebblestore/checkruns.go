@@ -67,7 +67,8 @@ func (c *checker) checkArchived(h *tidemark.Head) error {
 		w.next()
 	}
 	if count != c.archived {
-		return damaged(appendNumberPrefix(nil, tableArchived, h.Number), "it is %d; the runs have %d", count, c.archived)
+		key := appendNumberPrefix(nil, tableArchived, h.Number)
+		return damaged(key, "it is %d; the runs have %d", count, c.archived)
 	}
 	c.archive.Entries += count
 	return w.ended()

@@ -114,10 +114,11 @@ func (b *Batch) Tidy(h *tidemark.Head, first, last tidemark.SeqID, compact bool)
 	for seq := first; seq <= last; seq++ {
 		record, err := b.record(h.Number, seq)
 		if isArchived(err) {
-			err, run = b.compact(h, run), run[:0]
-			if err == nil {
-				continue
+			if err := b.compact(h, run); err != nil {
+				return err
 			}
+			run = run[:0]
+			continue
 		}
 		if err != nil {
 			return err

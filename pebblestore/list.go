@@ -230,7 +230,9 @@ func (v *view) lastMessageTime(h *tidemark.Head) (tidemark.Time, error) {
 		return h.LastTime, err
 	}
 	seq = max(seq, h.First)
-	return v.timeOf(h.Number, seq, func(run *query.Run) (tidemark.Time, bool) { return run.FirstTime, seq == run.First })
+	return v.timeOf(h.Number, seq, func(run *query.Run) (tidemark.Time, bool) {
+		return run.FirstTime, seq == run.First
+	})
 }
 
 // timelinesOf returns up to limit numbers, from a given one on, of timelines in which the reader has a cursor.

@@ -262,7 +262,8 @@ func (v *view) digestBefore(h *tidemark.Head, seq tidemark.SeqID) (tidemark.Dige
 // timeline has all entries from First to Last, or the store is damaged.
 func (v *view) recordHere(positioned bool, number uint64, seq tidemark.SeqID) ([]byte, error) {
 	record, err := v.recordAt(positioned, number, seq)
-	if v.astray = 0; err != nil || record != nil {
+	v.astray = 0
+	if err != nil || record != nil {
 		return record, err
 	}
 	v.astray = number

@@ -137,7 +137,7 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 		s.sent += entries
 	}
 	if user := tidemark.UserOf(m.Sender); m.Silent && user != "" {
-		s.senders[user] += 0
+		s.senders[user] = max(s.senders[user], 0) // so that the run names the user
 	}
 	if m.Revision != nil && !m.Revision.Redacted {
 		own.edit = m.Revision

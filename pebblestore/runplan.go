@@ -82,7 +82,8 @@ func (p *planner) waits(due tidemark.Time) bool {
 func (p *planner) findHot() error {
 	v, h := p.view, p.head
 	newest, err := v.newest(h, cmp.Or(p.policy.KeepHot, tidemark.DefaultKeepHot))
-	if p.hot = min(newest, h.Last); err != nil || p.hot <= h.First {
+	p.hot = min(newest, h.Last)
+	if err != nil || p.hot <= h.First {
 		return err
 	}
 	preview, err := v.newestAloud(h, h.First, h.Last)
@@ -133,7 +134,8 @@ func (v *rows) gaps(h *tidemark.Head) (gaps []gap, err error) {
 	}
 	next := gap{first: h.First}
 	err = v.scanRuns(h.Number, 0, func(run *runRecord) bool {
-		if next.last = run.First - 1; next.last >= next.first {
+		next.last = run.First - 1
+		if next.last >= next.first {
 			gaps = append(gaps, next)
 		}
 		next = gap{first: run.Object.Last + 1, before: &run.Run}
@@ -170,8 +172,8 @@ func (p *planner) planGap(g *gap, first tidemark.SeqID) error {
 	return nil
 }
 
-// firstEdited returns the first message of a run whose newest edit stays in the store, or 0. The entry of the edit shows
-// the message's content, and recent pages must not need the archive.
+// firstEdited returns the first message of a run whose newest edit stays in the store, or 0. The entry of the edit
+// shows the message's content, and recent pages must not need the archive.
 func (p *planner) firstEdited(s *sealed) tidemark.SeqID {
 	for _, m := range s.messages {
 		if m.edit != nil && m.edit.SeqID >= p.hot {

@@ -32,7 +32,8 @@ func (v *rows) needs(run *query.Run) (err error) {
 
 // open makes a run that of v.content.
 func (v *rows) open(run *query.Run) error {
-	if v.content = nil; v.held != nil {
+	v.content = nil
+	if v.held != nil {
 		v.content = v.held.Content(run)
 	}
 	if v.content == nil {
@@ -62,7 +63,8 @@ func (v *rows) archived(number uint64, seq tidemark.SeqID) (*query.RunRecord, er
 // archivedRecord is recordOf for an entry that the store does not have.
 func (v *rows) archivedRecord(number uint64, seq tidemark.SeqID) ([]byte, error) {
 	r, err := v.archived(number, seq)
-	if v.key = appendMessageKey(v.key[:0], number, seq); r == nil {
+	v.key = appendMessageKey(v.key[:0], number, seq)
+	if r == nil {
 		return nil, err
 	}
 	return compactedEntry(r.Message, uint64(r.Last-seq)), nil
@@ -106,7 +108,8 @@ func (v *rows) digestOf(number uint64, seq tidemark.SeqID) (tidemark.Digest, err
 // digestHere is digestOf in a walk; see recordHere.
 func (v *rows) digestHere(positioned bool, number uint64, seq tidemark.SeqID) (tidemark.Digest, error) {
 	record, err := v.recordAt(positioned, number, seq)
-	if v.astray = 0; err != nil {
+	v.astray = 0
+	if err != nil {
 		return tidemark.Digest{}, err
 	}
 	if record != nil {

@@ -114,7 +114,9 @@ func tables() [tableEnd]table {
 		tableRun: {
 			Table: filtered, numbered: true, describe: sequenced("run up to entry %d"), check: (*checker).checkRuns,
 		},
-		tableArchived:     {numbered: true, describe: numbered("count of archived entries"), check: (*checker).checkArchived},
+		tableArchived: {
+			numbered: true, describe: numbered("count of archived entries"), check: (*checker).checkArchived,
+		},
 		tableArchive:      {describe: always("state of the archive")},
 		tableGarbage:      {describe: named("garbage %q")},
 		tableGarbageQueue: {describe: describeGarbageQueueKey},

@@ -112,7 +112,8 @@ func (s *Store) Superseded(
 		}
 		for _, seq := range entries {
 			m, err := v.message(id, h.Number, seq)
-			if from = seq + 1; isArchived(err) {
+			from = seq + 1
+			if isArchived(err) {
 				continue
 			}
 			if err != nil || m.ServerTime >= before || first > 0 && seq-first >= tidyEntries {

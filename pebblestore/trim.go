@@ -104,7 +104,8 @@ func (t *trimming) entry(seq tidemark.SeqID) error {
 	if user, counted := sentBy(&m, r); counted {
 		t.senders[user] = seq
 	}
-	if h.TrimmedDigest = m.Digest; r.number != 0 {
+	h.TrimmedDigest = m.Digest
+	if r.number != 0 {
 		return nil
 	}
 	h.Bytes -= countedSize(record, &m)

@@ -126,7 +126,8 @@ func (c *collector) discard(ctx context.Context, prefix string) error {
 		if orphan {
 			command.Orphans = append(command.Orphans, listed.Name)
 		}
-		if c.done.Listed++; err == nil && c.done.Listed%batchObjects == 0 {
+		c.done.Listed++
+		if err == nil && c.done.Listed%batchObjects == 0 {
 			err = flush()
 		}
 		if err != nil {

@@ -28,7 +28,8 @@ func TestRemovedTextLeavesAfterTheGrace(t *testing.T) {
 				n.do(c)
 				pass(grace - round)
 				backup.start(n.bucket.Bucket)
-				if m, _, err := backup.reads().Get("conv/1", 3); err != nil || string(m.Payload) != "<text 3 of conv/1>" {
+				m, _, err := backup.reads().Get("conv/1", 3)
+				if err != nil || string(m.Payload) != "<text 3 of conv/1>" {
 					t.Errorf("within the grace the backup has %q: %v", m.Payload, err)
 				}
 				pass(2 * round)
@@ -118,7 +119,8 @@ func TestRestoredCopyDeletesNothingOfALiveCluster(t *testing.T) {
 		must(0, copied.archive.Adopt(t.Context(), owner))
 		pass(3 * grace)
 		copied.wantRuns("1-28")
-		if copied.wantTidy(); copied.bucketHas("<text 3 ") {
+		copied.wantTidy()
+		if copied.bucketHas("<text 3 ") {
 			t.Error("an object has the text")
 		}
 		stranger := query.OwnerPrefix(tidemark.History{Cluster: tidemark.ClusterID{9}, Epoch: 1})

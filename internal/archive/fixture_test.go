@@ -81,7 +81,8 @@ func TestLevel14Fixture(t *testing.T) {
 		if got, want := describe(old), describe(today); got != want {
 			t.Errorf("the fixture has\n%s\nwant\n%s", got, want)
 		}
-		if _, problems, err := old.archive.Verify(t.Context(), "", query.RunPosition{}); len(problems) > 0 || err != nil {
+		_, problems, err := old.archive.Verify(t.Context(), "", query.RunPosition{})
+		if len(problems) > 0 || err != nil {
 			t.Errorf("verify: %v, %v", problems, err)
 		}
 		if r := old.do(fsm.Revise{Draft: draft("conv/1", 12), SeqID: 1}).(fsm.ReviseResult); !r.Duplicate {

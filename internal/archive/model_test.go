@@ -219,7 +219,8 @@ func (w *twins) compare(id tidemark.TimelineID) {
 	})
 	sync := query.SyncQuery{Reader: tidemark.ReaderID(user), MaxBytes: 1 << 20, MaxMessages: 5, SkipHidden: true}
 	for _, id := range conversations {
-		sync.Positions = append(sync.Positions, query.SyncPosition{Timeline: id, After: seq, FromCursor: w.IntN(2) == 0})
+		at := query.SyncPosition{Timeline: id, After: seq, FromCursor: w.IntN(2) == 0}
+		sync.Positions = append(sync.Positions, at)
 	}
 	w.ask(sync, viewer, func(r query.Reads) (any, error) {
 		page, err := r.ReadSync(sync)

@@ -28,8 +28,9 @@ func TestWhatLeavesAndWhen(t *testing.T) {
 		if page := must(n.newest("conv/1", 2)); len(page.Messages) != 2 || n.bucket.Count(buckettest.Get) != gets {
 			t.Errorf("the newest page has %d messages, or has asked the bucket", len(page.Messages))
 		}
-		if page := must(n.read("conv/1", 951, 100)); len(page.Messages) != 100 || n.bucket.Count(buckettest.Get) != gets+2 {
-			t.Errorf("a cold page has %d messages, by %d requests", len(page.Messages), n.bucket.Count(buckettest.Get)-gets)
+		page := must(n.read("conv/1", 951, 100))
+		if gets = n.bucket.Count(buckettest.Get) - gets; len(page.Messages) != 100 || gets != 2 {
+			t.Errorf("a cold page has %d messages, by %d requests", len(page.Messages), gets)
 		}
 	})
 }
@@ -102,7 +103,8 @@ func TestRetentionByAgeRewritesARunSeldom(t *testing.T) {
 			pass(round)
 		}
 		status, head := must(n.archive.Status()), must(n.store.Head("conv/1"))
-		if head.Entries() != uint64(rounds/2) || status.Moved > uint64(rounds/10) || status.State.Entries < head.Entries()/2 {
+		if head.Entries() != uint64(rounds/2) || status.Moved > uint64(rounds/10) ||
+			status.State.Entries < head.Entries()/2 {
 			t.Errorf("%d entries are left: %+v", head.Entries(), status)
 		}
 	})
@@ -201,11 +203,13 @@ func TestThawAll(t *testing.T) {
 		n.fill("conv/1", 1, 1500)
 		n.fill("conv/2", 1, 30)
 		pass(ripe)
-		if _, _, err := n.archive.ThawAll(t.Context(), n, "conv/1", query.RunPosition{}); !errors.Is(err, tidemark.ErrInvalid) {
+		_, _, err := n.archive.ThawAll(t.Context(), n, "conv/1", query.RunPosition{})
+		if !errors.Is(err, tidemark.ErrInvalid) {
 			t.Errorf("under the policy: %v", err)
 		}
 		n.do(fsm.SetPolicy{Policy: tidemark.Policy{Prefix: "conv/"}})
-		if page, problems, err := n.archive.ThawAll(t.Context(), n, "conv/1", query.RunPosition{}); len(page.Runs) != 2 ||
+		page, problems, err := n.archive.ThawAll(t.Context(), n, "conv/1", query.RunPosition{})
+		if len(page.Runs) != 2 ||
 			len(problems) > 0 || err != nil {
 			t.Errorf("without it: %+v, %v, %v", page, problems, err)
 		}

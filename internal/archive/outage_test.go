@@ -124,7 +124,8 @@ func TestNodeWithAnotherBucketOrNone(t *testing.T) {
 		pass(2 * grace)
 		_, err = n.read("conv/1", 1, 10)
 		wantError(t, "with another one", err, tidemark.ErrArchiveUnavailable)
-		if s := must(n.archive.Status()); s.Puts > 0 || s.State.Garbage != 1 || !strings.Contains(s.Failure.Text, "--archive") {
+		s := must(n.archive.Status())
+		if s.Puts > 0 || s.State.Garbage != 1 || !strings.Contains(s.Failure.Text, "--archive") {
 			t.Errorf("the status is %+v", s)
 		}
 		n.start(right)

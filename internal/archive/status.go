@@ -53,7 +53,8 @@ func (a *Archive) Status() (s Status, err error) {
 
 // SetWaiting sets Status.Waiting. With nothing to archive, archiving does not fail.
 func (a *Archive) SetWaiting(timelines int) {
-	if a.waiting.Store(int64(timelines)); timelines == 0 {
+	a.waiting.Store(int64(timelines))
+	if timelines == 0 {
 		a.failures.clear(moving)
 	}
 }
