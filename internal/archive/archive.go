@@ -59,6 +59,8 @@ type Archive struct {
 	// keep deleted objects.
 	tending, claiming chan struct{}
 	checked           bool
+	// thawing is held by the one who proposes a thaw.
+	thawing chan struct{}
 	// These are for Status.
 	moved, thawed, damages atomic.Uint64
 	waiting                atomic.Int64
@@ -71,6 +73,7 @@ func New(cfg Config, store *pebblestore.Store, node Node, logger *slog.Logger) *
 	cfg.CacheBytes = cmp.Or(cfg.CacheBytes, DefaultCacheBytes)
 	a := &Archive{Config: cfg, store: store, node: node, logger: logger}
 	a.tending, a.claiming = make(chan struct{}, 1), make(chan struct{}, 1)
+	a.thawing = make(chan struct{}, 1)
 	a.failures.logger = logger
 	a.objects = newObjects(cfg.Bucket)
 	a.fetcher = newFetcher(cfg.CacheBytes, a.load)

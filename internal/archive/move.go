@@ -80,10 +80,21 @@ func propose(ctx context.Context, node raftlog.Proposer, command []byte) (bool, 
 	return !result.Stale && result.Err == nil, result.Err
 }
 
-// Thaw brings a run back into the store, through a proposer of this node, unless it is gone.
+// Thaw brings a run back into the store, through a proposer of this node, unless it is gone. Thaws take turns, so that
+// many callers put a run into the log once, and appends get in between.
 func (a *Archive) Thaw(ctx context.Context, through raftlog.Proposer, run *query.Run) error {
-	content, err := a.fetch(ctx, run, giveUpAt(ctx))
+	until := giveUpAt(ctx)
+	content, err := a.fetch(ctx, run, until)
 	if content == nil {
+		return err
+	}
+	patient, cancel := context.WithDeadline(ctx, until)
+	defer cancel()
+	if !take(patient, a.thawing) {
+		return &tidemark.TimelineError{Timeline: run.Timeline, Err: errBusy}
+	}
+	defer func() { <-a.thawing }()
+	if needed, err := a.store.Archive().HasRun(run.Object); !needed {
 		return err
 	}
 	thawed, err := propose(ctx, through, fsm.Thaw{Object: run.Object.String(), Content: content.Encoded}.Encode())

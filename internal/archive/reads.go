@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -12,16 +13,39 @@ import (
 // maxPageRuns is how many runs a page has before it ends early. It bounds the memory and the requests of a call.
 const maxPageRuns = 16
 
+// HoldOptions say how Holding.Again waits. The zero value suits a page.
+type HoldOptions struct {
+	// Whole is for an answer that cannot end early.
+	Whole bool
+	// Brief is for an answer that the call can do without. It waits as long as a page that could end early.
+	Brief bool
+}
+
 // Holding has the contents of the runs that one call needs, whatever the cache drops meanwhile. It is not safe for
 // concurrent use.
 type Holding struct {
 	archive  *Archive
+	options  HoldOptions
 	contents []*query.RunContent
 	short    bool
+	// After impatient a page ends early, and at until the call fails. Both are set by the first wait.
+	impatient, until time.Time
+	// failure is why the object failed could not be fetched.
+	failed  query.Object
+	failure error
 }
 
 // Hold returns an empty Holding.
-func (a *Archive) Hold() *Holding { return &Holding{archive: a} }
+func (a *Archive) Hold(o HoldOptions) *Holding { return &Holding{archive: a, options: o} }
+
+// HasRuns reports whether anything is archived.
+func (a *Archive) HasRuns() bool {
+	state, err := a.store.Archive().State()
+	return err == nil && state.Runs > 0
+}
+
+// Forget drops the contents. The time that the call has waited still counts.
+func (h *Holding) Forget() { h.contents = nil }
 
 // Content implements query.Held.
 func (h *Holding) Content(run *query.Run) *query.RunContent {
@@ -60,6 +84,36 @@ func (h *Holding) fetch(ctx context.Context, run *query.Run, until time.Time) er
 	return err
 }
 
+// Again calls read until it has all runs that it needs. Each call has a new view, which decides what is still there. If
+// a fetch fails or takes long, a page that has something ends early. All calls of Again share one time limit.
+func (h *Holding) Again(ctx context.Context, viewer *query.Viewer, read func(query.Reads) error) error {
+	for {
+		err := read(h.Reads(viewer, h.short))
+		needed, ok := errors.AsType[*query.ArchivedError](err)
+		if !ok {
+			return err
+		}
+		if h.until.IsZero() {
+			h.until = giveUpAt(ctx)
+			h.impatient = time.Now().Add(min(shortPatience, time.Until(h.until)/2))
+			if h.options.Brief {
+				h.until = h.impatient
+			}
+		}
+		switch run := &needed.Run; {
+		case !h.short && !h.options.Whole:
+			h.failed, h.failure = run.Object, h.fetch(ctx, run, h.impatient)
+			h.short = h.failure != nil || len(h.contents) >= maxPageRuns
+		case h.failure != nil && h.failed == run.Object && !errors.Is(h.failure, errSlow):
+			return h.failure
+		default: // there is no shorter answer
+			if err := h.fetch(ctx, run, h.until); err != nil {
+				return err
+			}
+		}
+	}
+}
+
 // Reads returns the store as a viewer sees it, or with nil as it is. Its reads fetch the runs that they need. If that
 // fails or takes long, a page that has something ends early, and says that more follows.
 func (a *Archive) Reads(ctx context.Context, viewer *query.Viewer) query.Reads {
@@ -74,33 +128,8 @@ type fetching struct {
 	viewer  *query.Viewer
 }
 
-// again calls read until it has all runs that it needs. Each call has a new view, which decides what is still there.
 func (f *fetching) again(read func(query.Reads) error) error {
-	held := f.archive.Hold()
-	var failure error
-	var impatient, until time.Time
-	for short := false; ; {
-		err := read(held.Reads(f.viewer, short))
-		needed, ok := errors.AsType[*query.ArchivedError](err)
-		if !ok {
-			return err
-		}
-		if until.IsZero() {
-			until = giveUpAt(f.ctx)
-			impatient = time.Now().Add(min(shortPatience, time.Until(until)/2))
-		}
-		switch {
-		case !short:
-			failure = held.fetch(f.ctx, &needed.Run, impatient)
-			short = failure != nil || len(held.contents) >= maxPageRuns
-		case failure != nil && !errors.Is(failure, errSlow):
-			return failure
-		default: // there is no shorter answer
-			if err := held.fetch(f.ctx, &needed.Run, until); err != nil {
-				return err
-			}
-		}
-	}
+	return f.archive.Hold(HoldOptions{}).Again(f.ctx, f.viewer, read)
 }
 
 func fetched[T any](f *fetching, read func(query.Reads) (T, error)) (result T, err error) {
@@ -119,13 +148,27 @@ func (f *fetching) ReadSync(q query.SyncQuery) (query.SyncPage, error) {
 	return fetched(f, func(r query.Reads) (query.SyncPage, error) { return r.ReadSync(q) })
 }
 
+// Compare takes archived points a few at a time, since each may be in another run.
 func (f *fetching) Compare(
 	id tidemark.TimelineID, points []query.Point,
 ) (c query.Comparison, h tidemark.Head, applied uint64, err error) {
-	err = f.again(func(r query.Reads) (err error) {
-		c, h, applied, err = r.Compare(id, points)
-		return err
-	})
+	c, h, applied, err = f.Reads.Compare(id, points)
+	if _, archived := errors.AsType[*query.ArchivedError](err); !archived {
+		return c, h, applied, err
+	}
+	held, equalTo := f.archive.Hold(HoldOptions{Whole: true}), tidemark.SeqID(0)
+	for some := range slices.Chunk(points, maxPageRuns) {
+		held.Forget()
+		err = held.Again(f.ctx, f.viewer, func(r query.Reads) (err error) {
+			c, h, applied, err = r.Compare(id, some)
+			return err
+		})
+		equalTo = max(equalTo, c.EqualTo)
+		if c.DiffersAt != 0 || err != nil && !errors.Is(err, tidemark.ErrMessageNotFound) {
+			break
+		}
+	}
+	c.EqualTo = equalTo
 	return c, h, applied, err
 }
 

@@ -49,7 +49,7 @@ type StreamedAppend struct {
 
 // AppendStream serves a stream of appends on the leader. Appends take effect in the order in
 // which they came. The stream ends at the first append that has to be retried, so a client that
-// goes on with it elsewhere keeps its order.
+// goes on with it elsewhere keeps its order. An append whose id is in the archive is answered out of turn.
 func (s *Service) AppendStream(ctx context.Context, client AppendClient) error {
 	if err := s.admitOnLeader(ctx, anybody); err != nil {
 		return err
@@ -60,6 +60,7 @@ func (s *Service) AppendStream(ctx context.Context, client AppendClient) error {
 		bytes: semaphore.NewWeighted(s.limits.StreamBytes),
 		queue: make(chan *appendGroup, s.limits.StreamItems),
 		next:  &appendGroup{},
+		late:  newLateRetries(ctx, s),
 	}
 	return a.run()
 }
@@ -80,6 +81,7 @@ type appendStream struct {
 	next *appendGroup
 	// room is what the receiver has acquired for the present request.
 	room room
+	late *lateRetries
 }
 
 // room is what a request takes of the limits.
@@ -87,7 +89,7 @@ type room struct{ items, bytes int64 }
 
 func (a *appendStream) run() error {
 	go a.receive()
-	err := a.answer()
+	err := a.late.close(a.answer())
 	if unsent := a.flush(); err == nil {
 		err = unsent
 	}
@@ -267,18 +269,21 @@ func (a *appendStream) clamp(bytes int64) int64 { return min(bytes, a.service.li
 func (a *appendStream) answer() error {
 	patience := time.NewTimer(a.service.limits.CallTimeout)
 	defer patience.Stop()
-	for recheck := a.service.guard.rechecks(); ; {
+	for queue, recheck := a.queue, a.service.guard.rechecks(); queue != nil || len(a.late.waiting) > 0; {
 		if len(a.queue) == 0 {
 			if err := a.flush(); err != nil {
 				return err
 			}
 		}
 		select {
-		case group, more := <-a.queue:
+		case group, more := <-queue:
 			if !more {
-				return nil
+				queue = nil
+			} else if err := a.reply(group, patience); err != nil {
+				return err
 			}
-			if err := a.reply(group, patience); err != nil {
+		case outcome := <-a.late.outcomes:
+			if err := a.late.settle(&outcome, a.client); err != nil {
 				return err
 			}
 		case <-recheck:
@@ -297,6 +302,7 @@ func (a *appendStream) answer() error {
 			return tidemark.ErrStopping
 		}
 	}
+	return nil
 }
 
 // reply answers the appends of a group; an error ends the stream.
@@ -320,12 +326,12 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 			err, refused = refused[0].err, refused[1:]
 		case failure == nil:
 			w.Position = proposal.Position
-			if _, archived := results[0].(fsm.ArchivedResult); archived {
-				w, err = a.retryArchived(group.commands[len(group.commands)-len(results)])
-			} else {
-				w.Result, err = a.service.appender.appended(a.ctx, results[0], took)
+			w.Result, err = a.service.appender.appended(a.ctx, results[0], took)
+			command := group.commands[len(group.commands)-len(results)]
+			if results = results[1:]; neededRun(err) != nil {
+				a.late.add(lateRetry{group.tag + uint64(i), command, group.proposed})
+				continue
 			}
-			results = results[1:]
 		}
 		if err != nil && !IsFinal(err) {
 			return err
@@ -335,26 +341,6 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 		}
 	}
 	return group.end
-}
-
-// retryArchived proposes an append again whose id is in the archive. It is a duplicate or a conflict, so its place
-// among the others does not matter.
-func (a *appendStream) retryArchived(command []byte) (w Written[fsm.AppendResult], err error) {
-	if err := a.flush(); err != nil {
-		return w, err
-	}
-	ctx, cancel := context.WithTimeout(a.ctx, a.service.limits.CallTimeout)
-	defer cancel()
-	start := time.Now()
-	proposal, err := a.service.node.Propose(ctx, command)
-	if err != nil && !IsFinal(err) {
-		// The stream ends here, and the appends behind this one may have been applied.
-		return w, errors.Join(tidemark.ErrOutcomeUnknown, err)
-	}
-	if w.Position = proposal.Position; err == nil {
-		w.Result, err = a.service.appender.appended(ctx, proposal.Result(), time.Since(start))
-	}
-	return w, err
 }
 
 // unheard is the error of a reply that did not reach the client: its append may be applied.

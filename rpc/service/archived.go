@@ -5,7 +5,6 @@ import (
 
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
-	"tidemark/internal/raftlog"
 )
 
 // wholeHistory reads the store together with the archive, if there is one.
@@ -14,7 +13,7 @@ type wholeHistory struct {
 	archive *archive.Archive
 }
 
-// reads returns the reads of everything. They wait for the archive as long as ctx allows.
+// reads returns the reads of everything. They wait for the archive, so their caller must hold no page.
 func (h wholeHistory) reads(ctx context.Context) query.Reads {
 	if h.archive == nil {
 		return h.store
@@ -24,22 +23,74 @@ func (h wholeHistory) reads(ctx context.Context) query.Reads {
 
 // sight is reads for a viewer, who may be nil.
 func (h wholeHistory) sight(ctx context.Context, viewer *query.Viewer) query.Sight {
-	switch {
-	case viewer == nil:
-		return h.reads(ctx)
-	case h.archive == nil:
-		return h.store.SeenBy(*viewer)
+	if h.archive == nil {
+		return h.stored(viewer)
 	}
 	return h.archive.Reads(ctx, viewer)
 }
 
-// thawingNode is a Node whose Propose thaws the runs that a command needs. Its pipelines do not.
-type thawingNode struct {
-	Node
-	archive *archive.Archive
+// stored returns what the store itself has, as a viewer sees it.
+func (h wholeHistory) stored(viewer *query.Viewer) query.Sight {
+	if viewer == nil {
+		return h.store
+	}
+	return h.store.SeenBy(*viewer)
 }
 
-// Propose implements raftlog.Proposer.
-func (n thawingNode) Propose(ctx context.Context, command []byte) (raftlog.Proposal, error) {
-	return n.archive.Propose(ctx, n.Node, command)
+// hasRuns reports whether a read may need the archive.
+func (h wholeHistory) hasRuns() bool { return h.archive != nil && h.archive.HasRuns() }
+
+// hold returns a holding without runs.
+func (h wholeHistory) hold(o archive.HoldOptions) holding {
+	if h.archive == nil {
+		return holding{history: h}
+	}
+	return holding{h, h.archive.Hold(o)}
+}
+
+// holding has the runs of one call that takes room of the admission for each attempt, and none while it waits.
+type holding struct {
+	history wholeHistory
+	// runs is nil without an archive.
+	runs *archive.Holding
+}
+
+// again calls read until it has the runs that it needs. Its sight never waits.
+func (h holding) again(ctx context.Context, viewer *query.Viewer, read func(query.Sight) error) error {
+	if h.runs == nil {
+		return read(h.history.stored(viewer))
+	}
+	return h.runs.Again(ctx, viewer, func(r query.Reads) error { return read(r) })
+}
+
+// atHand is for streams, which fetch by themselves. A page ends before the first run that is neither held nor cached.
+// If it would be empty, the read returns a *query.ArchivedError.
+func (h holding) atHand(viewer *query.Viewer) query.Sight {
+	if h.runs == nil {
+		return h.history.stored(viewer)
+	}
+	return h.runs.Reads(viewer, true)
+}
+
+// feed reads the change feed as atHand reads timelines.
+func (h holding) feed(q query.ChangesQuery) (query.FeedPage, error) {
+	if h.runs == nil {
+		return h.history.store.Feed(q)
+	}
+	return h.runs.Reads(nil, true).Feed(q)
+}
+
+// fetch adds a run, unless it is gone.
+func (h holding) fetch(ctx context.Context, run *query.Run) error {
+	if h.runs == nil {
+		return aboutRun(run, archive.ErrNotConfigured)
+	}
+	return h.runs.Fetch(ctx, run)
+}
+
+// forget drops the runs that are held.
+func (h holding) forget() {
+	if h.runs != nil {
+		h.runs.Forget()
+	}
 }

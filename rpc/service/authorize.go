@@ -203,16 +203,16 @@ func (g *guard) authorizeMember(ctx context.Context, id string) error {
 // no participant, because after the acknowledgement the call could only report an unknown outcome.
 func (g *guard) authorizeBeforeAck(
 	ctx context.Context, c *Consistency, allowed rule, timelines ...tidemark.TimelineID,
-) (query.Sight, error) {
+) (*access.Permissions, error) {
 	p, err := g.permissions(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if err := g.refusal(ctx, allowed(p)); err != nil || !p.MayParticipate() {
-		return g.history.reads(ctx), err
+		return p, err
 	}
 	sight := g.sight(ctx, p, tidemark.VerbRead)
-	return sight, g.certainly(ctx, c, func() error { return sight.Sees(timelines) })
+	return p, g.certainly(ctx, c, func() error { return sight.Sees(timelines) })
 }
 
 // certainly returns the error of a check of participants. Before it believes a refusal, it waits for the consistency:

@@ -61,7 +61,7 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 			return BatchResult{}, err
 		}
 	}
-	return onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
+	result, err := onLeader(ctx, s.leader, func(ctx context.Context) (BatchResult, error) {
 		inboxes, err := s.appender.admitFanOut(ctx, valid...)
 		if err != nil {
 			return BatchResult{}, err
@@ -72,6 +72,26 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 		return s.appender.appendEach(ctx, b.Items, errs)
 	})
+	s.settleArchived(ctx, b.Items, &result)
+	return result, err
+}
+
+// settlePatience is for how long settleArchived begins appends.
+const settlePatience = time.Second
+
+// settleArchived repeats the items that have needed a run, while others were applied. Those that it does not get to keep
+// their error, which says that the archive is unavailable.
+func (s *Service) settleArchived(ctx context.Context, items []fsm.Append, result *BatchResult) {
+	start := time.Now()
+	for i := range result.Results {
+		if neededRun(result.Results[i].Err) == nil || time.Since(start) > settlePatience {
+			continue
+		}
+		w, err := s.appendAgain(kept(ctx), items[i].Encode())
+		w.Result.Err = err
+		result.Results[i], result.Positions[i] = w.Result, w.Position
+		result.Position = result.Position.Later(w.Position)
+	}
 }
 
 // entryOverhead is more than what a log entry adds to its only command.

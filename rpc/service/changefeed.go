@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/tail"
@@ -133,18 +134,49 @@ func (f *changesStream) run(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// read returns the next page. It ends before a run that has to be fetched, so a failure of the archive leaves the
+// client at the change that needs it.
 func (f *changesStream) read(ctx context.Context) (query.FeedPage, error) {
+	held := f.service.guard.history.hold(archive.HoldOptions{})
+	for {
+		page, err := f.readHeld(ctx, held)
+		run := neededRun(err)
+		if err != nil && run == nil {
+			return page, err
+		}
+		f.next.From = page.Next
+		if err := f.hide(ctx, &page.ChangesPage); err != nil || run == nil {
+			return page, err
+		}
+		if err := f.fetch(ctx, held, run, &page); err != nil {
+			return page, err
+		}
+	}
+}
+
+func (f *changesStream) readHeld(ctx context.Context, held holding) (query.FeedPage, error) {
 	release, err := f.service.admission.waitStreamPage(ctx, int64(f.next.MaxBytes))
 	if err != nil {
 		return query.FeedPage{}, err
 	}
 	defer release()
-	page, err := f.service.guard.history.reads(ctx).Feed(f.next)
-	if err != nil {
-		return page, err
+	return held.feed(f.next)
+}
+
+// fetch waits for a run, and meanwhile sends the empty page before it as heartbeats.
+func (f *changesStream) fetch(ctx context.Context, held holding, run *query.Run, before *query.FeedPage) error {
+	fetched := make(chan error, 1)
+	go func() { fetched <- held.fetch(ctx, run) }()
+	for {
+		if err := f.respond(before); err != nil {
+			return err
+		}
+		select {
+		case err := <-fetched:
+			return err
+		case <-time.After(time.Until(f.sent.Add(f.service.limits.TailHeartbeat))):
+		}
 	}
-	f.next.From = page.Next
-	return page, f.hide(ctx, &page.ChangesPage)
 }
 
 // hide takes what the caller may not see out of a page. It fails if the caller may no longer follow

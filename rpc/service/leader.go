@@ -27,6 +27,7 @@ const lostLeadershipPause = 10 * time.Millisecond
 type leaderWatch struct {
 	nodeID string
 	node   Node
+	thawer *thawer
 	// wait is Limits.LeaderWait.
 	wait     time.Duration
 	stopping <-chan struct{}
@@ -36,12 +37,12 @@ type leaderWatch struct {
 
 // onLeader does a write if this node leads. Otherwise its error names the leader: nothing was
 // done, and the door may pass the request on. While nobody leads it waits for a leader, so a
-// write is served as soon as an election is over.
+// write is served as soon as an election is over. A write that needs a run is done again after its thaw.
 func onLeader[T any](ctx context.Context, l *leaderWatch, do func(context.Context) (T, error)) (result T, err error) {
 	for until := l.patience(ctx); ; {
 		changed := l.node.LeaderChanged()
 		if l.node.IsLeader() {
-			result, err = do(ctx)
+			result, err = thawing(ctx, l.thawer, do)
 			if !errors.Is(err, tidemark.ErrNotLeader) || errors.Is(err, tidemark.ErrOutcomeUnknown) ||
 				time.Now().After(until) {
 				return result, err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/internal/archive"
 	"tidemark/internal/query"
 )
 
@@ -68,7 +69,10 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 		*page, err = sight.CursorsByTimeline(r.Timeline, r.ReadAtLeast, after.reader, r.PageSize)
 	}
 	if err == nil && r.WithPreviews {
-		err = list.addPreviews(sight, r)
+		held := s.guard.history.hold(archive.HoldOptions{Whole: r.Timelines != nil}) // those have one page
+		err = held.again(ctx, viewerOf(p, tidemark.VerbRead), func(sight query.Sight) error {
+			return list.addPreviews(sight, r)
+		})
 	}
 	if err != nil {
 		return list, s.guard.refusal(ctx, err)

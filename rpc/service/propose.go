@@ -9,6 +9,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
 
@@ -51,13 +53,15 @@ func resultOf[T any](proposal raftlog.Proposal) (T, error) {
 	return resultAs[T](proposal.Result())
 }
 
-// resultAs returns the result of one command of a group.
+// resultAs returns the result of one command of a group. The error of one that needs a run has a neededRun.
 func resultAs[T any](given any) (T, error) {
 	result, ok := given.(T)
-	if !ok {
-		// Something was applied, and nobody here can say what.
-		return result, errors.Join(tidemark.ErrOutcomeUnknown,
-			fmt.Errorf("the state machine answered with a %T", given))
+	if ok {
+		return result, nil
 	}
-	return result, nil
+	if archived, ok := given.(fsm.ArchivedResult); ok {
+		return result, aboutRun(&archived.Run, &query.ArchivedError{Run: archived.Run})
+	}
+	// Something was applied, and nobody here can say what.
+	return result, errors.Join(tidemark.ErrOutcomeUnknown, fmt.Errorf("the state machine answered with a %T", given))
 }

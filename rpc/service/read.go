@@ -5,6 +5,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"
 )
@@ -46,13 +48,18 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if err := r.validate(); err != nil {
 		return page, err
 	}
+	held := s.guard.history.hold(archive.HoldOptions{})
 	if r.Ack == nil {
-		return s.pager.readPage(ctx, r)
+		return s.pager.readPage(ctx, held, r)
 	}
-	if _, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline); err != nil {
+	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline)
+	if err != nil {
 		return page, err
 	}
 	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
+		return page, err
+	}
+	if err := s.pager.rehearseRead(ctx, held, p, r); err != nil {
 		return page, err
 	}
 	item := *r.Ack
@@ -60,7 +67,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if _, err := s.acker.ackAnywhere(ctx, Ack{Reader: r.Reader, Items: []fsm.AckItem{item}}); err != nil {
 		return page, err
 	}
-	if page, err = s.pager.readPage(kept(ctx), r); err != nil {
+	if page, err = s.pager.readPage(kept(ctx), held, r); err != nil {
 		return page, afterAck(err)
 	}
 	return page, nil
@@ -96,11 +103,32 @@ type pager struct {
 }
 
 // readPage reads one page at its consistency.
-func (pg *pager) readPage(ctx context.Context, r *ReadRequest) (page Page, err error) {
+func (pg *pager) readPage(ctx context.Context, held holding, r *ReadRequest) (page Page, err error) {
 	p, age, err := pg.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
+	if page, err = pg.pageOf(ctx, held, p, r); err != nil {
+		return page, pg.guard.refusal(ctx, err)
+	}
+	page.Shown = pg.gate.shown(&r.Consistency, page.Page.Applied, age)
+	return page, nil
+}
+
+// pageOf reads a page, with the runs that it needs.
+func (pg *pager) pageOf(
+	ctx context.Context, held holding, p *access.Permissions, r *ReadRequest,
+) (page Page, err error) {
+	viewer := viewerOf(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
+	err = held.again(ctx, viewer, func(sight query.Sight) (err error) {
+		page, err = pg.tryPage(ctx, sight, r)
+		return err
+	})
+	return page, err
+}
+
+// tryPage takes room for a page, and keeps it only if it can be read.
+func (pg *pager) tryPage(ctx context.Context, sight query.Sight, r *ReadRequest) (page Page, err error) {
 	release, err := pg.admission.waitPage(ctx, int64(r.MaxBytes))
 	if err != nil {
 		return page, err
@@ -121,9 +149,8 @@ func (pg *pager) readPage(ctx context.Context, r *ReadRequest) (page Page, err e
 			release()
 		}
 	}
-	sight := pg.guard.sight(ctx, p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
 	if page.Page, err = sight.Read(r.Range); err != nil {
-		return page, pg.guard.refusal(ctx, err)
+		return page, err
 	}
 	if r.WithoutContent {
 		page.Head, page.PreviousDigest = outlineOf(&page.Head), tidemark.Digest{}
@@ -131,7 +158,6 @@ func (pg *pager) readPage(ctx context.Context, r *ReadRequest) (page Page, err e
 			page.Messages[i] = envelopeOf(&page.Messages[i])
 		}
 	}
-	page.Shown = pg.gate.shown(&r.Consistency, page.Page.Applied, age)
 	done = true
 	return page, nil
 }

@@ -85,6 +85,7 @@ type Service struct {
 	faults    *faults
 	gate      *readGate
 	guard     *guard
+	thawer    *thawer
 	leader    *leaderWatch
 	levels    *levelGate
 	proposer  *proposer
@@ -122,9 +123,6 @@ func New(o Options) (*Service, error) {
 	if o.Full != nil {
 		s.node = savingNode{o.Node, o.Full}
 	}
-	if o.Archive != nil {
-		s.node = thawingNode{s.node, o.Archive}
-	}
 	s.makeParts()
 	s.leader.note()
 	go s.leader.watch()
@@ -146,7 +144,10 @@ func (s *Service) makeParts() {
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
 	s.guard = &guard{auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate}
-	s.leader = &leaderWatch{nodeID: s.nodeID, node: s.node, wait: s.limits.LeaderWait, stopping: s.stopping}
+	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
+	s.leader = &leaderWatch{
+		nodeID: s.nodeID, node: s.node, thawer: s.thawer, wait: s.limits.LeaderWait, stopping: s.stopping,
+	}
 	s.levels = &levelGate{node: s.node, store: s.store}
 	s.proposer = &proposer{node: s.node, admission: s.admission, tracer: o.Tracer}
 	s.trail = &auditTrail{
@@ -169,7 +170,9 @@ func (s *Service) makeParts() {
 		remote: o.Remote, onAck: o.OnAck,
 	}
 	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
-	s.trimmer = &trimmer{clock: s.node, store: s.store, admission: s.admission, faults: s.faults}
+	s.trimmer = &trimmer{
+		clock: s.node, store: s.store, history: s.guard.history, admission: s.admission, faults: s.faults,
+	}
 	s.Archive = &ArchiveOperator{
 		nodeID: s.nodeID, node: s.node, store: s.store, archive: o.Archive,
 		gate: s.gate, guard: s.guard, leader: s.leader, proposer: s.proposer, trail: s.trail,
@@ -177,6 +180,7 @@ func (s *Service) makeParts() {
 	}
 	s.tails = &tail.Server{
 		Tails: o.Tails, Node: s.node, Store: s.store, Guard: tailGuard{s.guard}, Admission: tailAdmission{s.admission},
+		Archive:   newTailArchive(s.guard.history),
 		Heartbeat: s.limits.TailHeartbeat, MaxSubscriptions: s.limits.MaxTailSubscriptions, Recovered: o.Recovered,
 	}
 }
@@ -245,7 +249,7 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		end(err)
 		return nil, nil, err
 	}
-	return ctx, end, nil
+	return withRequestBytes(ctx, c.Bytes), end, nil
 }
 
 // BeginStream is Begin for a stream, which has no deadline but its client's.

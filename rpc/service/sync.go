@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 
 	"tidemark"
+	"tidemark/internal/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"
@@ -28,6 +29,8 @@ type SyncRequest struct {
 
 	// after is the number of the timeline that the page before ended with.
 	after uint64
+	// rehearsal reads as if Acks were applied.
+	rehearsal bool
 }
 
 // SyncPage is the answer to a SyncRequest. Release must follow.
@@ -48,21 +51,26 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	if err != nil {
 		return page, err
 	}
+	r.Turn = rand.Uint64()
+	held := s.guard.history.hold(archive.HoldOptions{})
 	if len(r.Acks.Items)+len(failed) == 0 {
-		return s.pager.readSync(ctx, r)
+		return s.pager.readSync(ctx, held, r)
 	}
 	timelines := make([]tidemark.TimelineID, len(r.Positions))
 	for i := range r.Positions {
 		timelines[i] = r.Positions[i].Timeline
 	}
-	sight, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
+	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
 	if err != nil {
 		return page, err
 	}
 	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
-	if failed, err = failDiverged(sight, r, failed); err != nil {
+	if failed, err = s.pager.failDiverged(ctx, p, r, failed); err != nil {
+		return page, err
+	}
+	if err := s.pager.rehearseSync(ctx, held, p, r); err != nil {
 		return page, err
 	}
 	acked, err := s.acker.ackAnywhere(ctx, r.Acks, failed...)
@@ -71,7 +79,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	}
 	named := fittingFailures(acked.Failed, &r.MaxBytes)
 	r.Consistency.Position = r.Consistency.Position.Later(acked.Position) // a session shows its own acknowledgements
-	if page, err = s.pager.readSync(kept(ctx), r); err != nil {
+	if page, err = s.pager.readSync(kept(ctx), held, r); err != nil {
 		return page, afterAck(err)
 	}
 	page.FailedAcks, page.FailedAckCount = named, len(acked.Failed)
@@ -97,9 +105,9 @@ func fittingFailures(failed []*tidemark.TimelineError, room *int) []*tidemark.Ti
 
 // failDiverged has acknowledgements fail whose timeline is not what the reader has read, as its
 // digests tell: there, their SeqIds stand for messages that it has not seen. A timeline that only
-// ends before them refuses them by itself.
-func failDiverged(
-	sight query.Sight, r *SyncRequest, failed []*tidemark.TimelineError,
+// ends before them refuses them by itself. One also fails if only the archive could tell, and does not.
+func (pg *pager) failDiverged(
+	ctx context.Context, p *access.Permissions, r *SyncRequest, failed []*tidemark.TimelineError,
 ) ([]*tidemark.TimelineError, error) {
 	read := map[tidemark.TimelineID][]query.Point{}
 	for i := range r.Positions {
@@ -108,34 +116,43 @@ func failDiverged(
 		}
 	}
 	left := r.Acks.Items[:0]
+	held, viewer := pg.guard.history.hold(archive.HoldOptions{Whole: true, Brief: true}), viewerOf(p, tidemark.VerbRead)
 	for _, item := range r.Acks.Items {
-		diverged, err := divergedAt(sight, item.Timeline, read[item.Timeline])
-		if err != nil {
+		held.forget()
+		err := held.again(ctx, viewer, func(sight query.Sight) error {
+			return divergedAt(sight, item.Timeline, read[item.Timeline])
+		})
+		switch {
+		case err == nil:
+			left = append(left, item)
+		case errors.Is(err, tidemark.ErrDiverged) || archive.IsError(err):
+			failed = append(failed, &tidemark.TimelineError{Timeline: item.Timeline, Err: err})
+		default:
 			return nil, err
 		}
-		if diverged != nil {
-			failed = append(failed, &tidemark.TimelineError{Timeline: item.Timeline, Err: diverged})
-			continue
-		}
-		left = append(left, item)
 	}
 	r.Acks.Items = left
 	return failed, nil
 }
 
-// divergedAt says where a timeline has another message than the points show; nil if nowhere.
-func divergedAt(sight query.Sight, timeline tidemark.TimelineID, read []query.Point) (*tidemark.DivergedError, error) {
+// divergedAt returns a *tidemark.DivergedError if a timeline has another message than the points show.
+func divergedAt(sight query.Sight, timeline tidemark.TimelineID, read []query.Point) error {
 	if len(read) == 0 {
-		return nil, nil
+		return nil
 	}
 	c, h, _, err := sight.Compare(timeline, read)
+	if neededRun(err) != nil { // a digest covers all before it, so the newest one mostly spares the archive
+		if newest, _, _, failed := sight.Compare(timeline, read[len(read)-1:]); failed != nil || newest.DiffersAt == 0 {
+			c, err = newest, failed
+		}
+	}
 	if errors.Is(err, tidemark.ErrTimelineNotFound) || errors.Is(err, tidemark.ErrMessageNotFound) {
-		return nil, nil
+		return nil
 	}
 	if err != nil || c.Digest == (tidemark.Digest{}) {
-		return nil, err
+		return err
 	}
-	return &tidemark.DivergedError{EqualTo: c.EqualTo, DiffersAt: c.DiffersAt, Last: h.Last}, nil
+	return &tidemark.DivergedError{EqualTo: c.EqualTo, DiffersAt: c.DiffersAt, Last: h.Last}
 }
 
 // syncPositionBytes is about what a position takes while it is looked up: a head, a cursor, and
@@ -143,11 +160,40 @@ func divergedAt(sight query.Sight, timeline tidemark.TimelineID, read []query.Po
 const syncPositionBytes = 1 << 10
 
 // readSync reads what is new.
-func (pg *pager) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, err error) {
+func (pg *pager) readSync(ctx context.Context, held holding, r *SyncRequest) (page SyncPage, err error) {
 	p, age, err := pg.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
 	if err != nil {
 		return page, err
 	}
+	if page, err = pg.syncPageOf(ctx, held, p, r); err != nil {
+		return page, pg.guard.refusal(ctx, err)
+	}
+	for i := range page.Timelines {
+		t := &page.Timelines[i]
+		if t.Diverged != nil && t.Diverged.DiffersAt > t.Diverged.Last && r.Consistency.Kind != Linearizable {
+			t.Diverged = nil // this node may lag behind
+		}
+	}
+	page.History = pg.store.Applied().History
+	page.Shown = pg.gate.shown(&r.Consistency, page.SyncPage.Applied, age)
+	return page, nil
+}
+
+// syncPageOf reads a page, with the runs that it needs.
+func (pg *pager) syncPageOf(
+	ctx context.Context, held holding, p *access.Permissions, r *SyncRequest,
+) (page SyncPage, err error) {
+	err = held.again(ctx, viewerOf(p, tidemark.VerbRead), func(sight query.Sight) (err error) {
+		page, err = pg.trySync(ctx, sight, p, *r)
+		return err
+	})
+	return page, err
+}
+
+// trySync takes room for a page, and keeps it only if it can be read.
+func (pg *pager) trySync(
+	ctx context.Context, sight query.Sight, p *access.Permissions, r SyncRequest,
+) (page SyncPage, err error) {
 	positions, ofReader := len(r.Positions), len(r.Positions) == 0
 	if ofReader {
 		positions = tidemark.MaxSyncPositions
@@ -165,31 +211,29 @@ func (pg *pager) readSync(ctx context.Context, r *SyncRequest) (page SyncPage, e
 		}
 	}()
 	if ofReader {
-		if page.NextPageToken, err = pg.takePositions(ctx, r, p); err != nil {
+		if page.NextPageToken, err = pg.takePositions(ctx, sight, &r, p); err != nil {
 			return page, err
 		}
 	}
-	r.Turn = rand.Uint64()
-	r.SkipHidden = ofReader
-	if page.SyncPage, err = pg.guard.sight(ctx, p, tidemark.VerbRead).ReadSync(r.SyncQuery); err != nil {
-		return page, pg.guard.refusal(ctx, err)
-	}
-	for i := range page.Timelines {
-		t := &page.Timelines[i]
-		if t.Diverged != nil && t.Diverged.DiffersAt > t.Diverged.Last && r.Consistency.Kind != Linearizable {
-			t.Diverged = nil // this node may lag behind
+	if r.rehearsal {
+		if r.Positions, err = acknowledged(sight, &r); err != nil {
+			return page, err
 		}
 	}
-	page.History = pg.store.Applied().History
-	page.Shown = pg.gate.shown(&r.Consistency, page.SyncPage.Applied, age)
+	r.SkipHidden = ofReader
+	if page.SyncPage, err = sight.ReadSync(r.SyncQuery); err != nil {
+		return page, err
+	}
 	done = true
 	return page, nil
 }
 
 // takePositions fills in the timelines in which the reader has a cursor, and returns the token of
 // those that are left.
-func (pg *pager) takePositions(ctx context.Context, r *SyncRequest, p *access.Permissions) (next string, err error) {
-	read := cursorsOf(pg.guard.sight(ctx, p, tidemark.VerbRead), r.Reader, r.after)
+func (pg *pager) takePositions(
+	ctx context.Context, sight query.Sight, r *SyncRequest, p *access.Permissions,
+) (next string, err error) {
+	read := cursorsOf(sight, r.Reader, r.after)
 	page, err := visibleCursors(ctx, p, r.Reader, tidemark.MaxSyncPositions, read)
 	if err != nil {
 		return "", err

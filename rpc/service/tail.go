@@ -5,7 +5,10 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"tidemark"
+	"tidemark/internal/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
@@ -84,8 +87,9 @@ func (g tailGuard) Authorize(ctx context.Context, id tidemark.TimelineID) error 
 }
 
 func (g tailGuard) Sight(p *access.Permissions) query.Sight {
-	return g.guard.sight(context.Background(), p, tidemark.VerbTail)
+	return g.guard.history.hold(archive.HoldOptions{}).atHand(viewerOf(p, tidemark.VerbTail))
 }
+
 func (g tailGuard) Counted(ctx context.Context, err error) error { return g.guard.counted(ctx, err) }
 func (g tailGuard) Rechecks() <-chan time.Time                   { return g.guard.rechecks() }
 
@@ -98,4 +102,39 @@ func (a tailAdmission) WaitPage(ctx context.Context, size int64) (release func()
 
 func (a tailAdmission) RefuseSubscription(most int64) error {
 	return a.admission.refuse(limitSubscriptions, most, overload.ErrFull)
+}
+
+// maxTailFetches bounds the fetches of all tails together, so that they leave the archive's places to other calls.
+const maxTailFetches = 64
+
+// tailArchive implements tail.Archive.
+type tailArchive struct {
+	history wholeHistory
+	fetches *semaphore.Weighted
+}
+
+func newTailArchive(history wholeHistory) tailArchive {
+	return tailArchive{history, semaphore.NewWeighted(maxTailFetches)}
+}
+
+func (a tailArchive) Hold() tail.Holding {
+	return tailHolding{a.history.hold(archive.HoldOptions{}), a.fetches}
+}
+
+// tailHolding implements tail.Holding.
+type tailHolding struct {
+	held    holding
+	fetches *semaphore.Weighted
+}
+
+func (h tailHolding) Sight(p *access.Permissions) query.Sight {
+	return h.held.atHand(viewerOf(p, tidemark.VerbTail))
+}
+
+func (h tailHolding) Fetch(ctx context.Context, run *query.Run) error {
+	if err := h.fetches.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer h.fetches.Release(1)
+	return h.held.fetch(ctx, run)
 }

@@ -44,17 +44,17 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
+		command := fsm.Trim{Timeline: r.Timeline, First: r.First}
+		if r.KeepMessages != nil {
+			if command.First, err = s.trimmer.firstOfNewest(ctx, r.Timeline, *r.KeepMessages); err != nil {
+				return w, err
+			}
+		}
 		_, leave, err := s.trimmer.enter(ctx, r.Timeline)
 		if err != nil {
 			return w, err
 		}
 		defer leave()
-		command := fsm.Trim{Timeline: r.Timeline, First: r.First}
-		if r.KeepMessages != nil {
-			if command.First, err = s.trimmer.firstOfNewest(r.Timeline, *r.KeepMessages); err != nil {
-				return w, err
-			}
-		}
 		detail := fmt.Sprintf("%s before SeqId %d", r.Timeline, command.First)
 		if w, err = proposeAct[fsm.TrimResult](ctx, s.trail, command.Encode(), "trim", detail); err == nil {
 			err = w.Result.Err
@@ -70,17 +70,20 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 type trimmer struct {
 	clock     Clock
 	store     Store
+	history   wholeHistory
 	admission *admission
 	faults    *faults
 }
 
 // firstOfNewest returns the first entry that stays if the newest keep messages do.
-func (t *trimmer) firstOfNewest(timeline tidemark.TimelineID, keep uint64) (tidemark.SeqID, error) {
+func (t *trimmer) firstOfNewest(
+	ctx context.Context, timeline tidemark.TimelineID, keep uint64,
+) (tidemark.SeqID, error) {
 	if keep == 0 {
 		head, _, err := t.store.GetHead(timeline)
 		return head.Last + 1, err
 	}
-	point, err := t.store.TrimPoint(timeline, &tidemark.Policy{MaxMessages: keep},
+	point, err := t.history.reads(ctx).TrimPoint(timeline, &tidemark.Policy{MaxMessages: keep},
 		tidemark.Time(t.clock.Now().UnixNano()))
 	return point.First, err
 }

@@ -43,13 +43,13 @@ func (t *tailStream) reauthorize() error {
 // sight is nil if nothing may be sent: the subscription has then ended, or will have another turn. An error ends the
 // stream.
 func (t *tailStream) readAllowed(
-	s *subscription, limit int, memory *query.PageMemory,
+	s *subscription, see seer, limit int, memory *query.PageMemory,
 ) (query.Page, query.Sight, error) {
 	before, err := t.server.Guard.Permissions(t.ctx)
 	if err != nil {
 		return query.Page{}, nil, err
 	}
-	sight := t.server.Guard.Sight(before)
+	sight := see(before)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
 		// This node may not have applied the join yet.

@@ -27,6 +27,8 @@ type subscription struct {
 	live bool
 	// deleted says that the client was told of the timeline's deletion. It belongs to the sender.
 	deleted bool
+	// parked says that it is in the queue of the stream's parking. It belongs to the sender.
+	parked bool
 	// queued says that it is in the ready queue, and ended that the client has unsubscribed. Both
 	// are guarded by tailStream.mu.
 	queued, ended bool
@@ -71,6 +73,13 @@ type readyQueue struct {
 }
 
 func (q *readyQueue) push(s *subscription) { q.queues[s.priority].push(s) }
+
+func (q *readyQueue) len() (n int) {
+	for p := range q.queues {
+		n += q.queues[p].len()
+	}
+	return n
+}
 
 // pop returns the next one, or nil.
 func (q *readyQueue) pop() *subscription {

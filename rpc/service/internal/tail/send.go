@@ -29,7 +29,7 @@ func (t *tailStream) gather() (*batch, error) {
 		if s == nil || t.ctx.Err() != nil {
 			break
 		}
-		n, err := t.advance(s, credit, response)
+		n, err := t.turn(s, credit, response)
 		if err != nil {
 			return nil, err
 		}
@@ -55,6 +55,7 @@ func (t *tailStream) next(response *batch) (*subscription, uint64) {
 			return nil, 0
 		}
 	}
+	t.unpark()
 	for {
 		s := t.queue.pop()
 		if s == nil {
@@ -73,14 +74,14 @@ func (t *tailStream) next(response *batch) (*subscription, uint64) {
 
 // advance sends what one turn of a subscription has, and queues it again if there is more. It
 // returns about how many bytes that is.
-func (t *tailStream) advance(s *subscription, credit uint64, response *batch) (size int, err error) {
+func (t *tailStream) advance(s *subscription, see seer, credit uint64, response *batch) (size int, err error) {
 	limit := int(min(uint64(pageMessages), credit))
-	if s.notifyOnly || s.fromNewest || credit == 0 {
-		limit = 1 // one message shows the head, and is not sent
+	if s.notifyOnly || s.fromNewest {
+		limit = 0
 	}
 	memory := query.TakePageMemory()
 	defer memory.Release()
-	page, sight, err := t.readAllowed(s, limit, memory)
+	page, sight, err := t.readAllowed(s, see, limit, memory)
 	if sight == nil {
 		return 0, err
 	}
@@ -148,7 +149,8 @@ func (t *tailStream) emit(s *subscription, page *query.Page, response *batch) (s
 	return size, response.AddPage(s.tag, page)
 }
 
-// readPage reads the next page of a subscription. A timeline that does not exist has no messages.
+// readPage reads the next page of a subscription. A timeline that does not exist has no messages. With the limit 0
+// only the head counts.
 func (t *tailStream) readPage(
 	sight query.Sight, s *subscription, limit int, memory *query.PageMemory,
 ) (query.Page, error) {
@@ -157,10 +159,16 @@ func (t *tailStream) readPage(
 		return query.Page{}, err
 	}
 	defer release()
-	page, err := sight.Read(query.Range{
+	next := query.Range{
 		Timeline: s.topic.timeline, Start: query.StartSeq, Seq: s.position + 1, Direction: query.Forward,
-		Limit: limit, MaxBytes: pageBytes, Memory: memory,
-	})
+		Limit: max(limit, 1), MaxBytes: pageBytes, Memory: memory,
+	}
+	page, err := sight.Read(next)
+	if _, archived := errors.AsType[*query.ArchivedError](err); archived && limit == 0 {
+		next.Seq = math.MaxUint64
+		page, err = sight.Read(next)
+		page.PreviousDigest = tidemark.Digest{} // it is not that of the position
+	}
 	if errors.Is(err, tidemark.ErrTimelineNotFound) {
 		page = query.Page{}
 		page.Head, err = t.absentHead(s)

@@ -21,6 +21,7 @@ type Server struct {
 	Store     Store
 	Guard     Guard
 	Admission Admission
+	Archive   Archive
 	// Heartbeat is the time between two responses of an idle stream.
 	Heartbeat time.Duration
 	// MaxSubscriptions bounds those of all streams together.
@@ -53,7 +54,8 @@ type Guard interface {
 	MayFollow(p *access.Permissions, id tidemark.TimelineID) bool
 	// Authorize returns why the caller may not follow the timeline now, or nil. It counts a refusal.
 	Authorize(ctx context.Context, id tidemark.TimelineID) error
-	// Sight returns the store as a tail with the permissions sees it.
+	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends before
+	// a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
 	Sight(p *access.Permissions) query.Sight
 	// Counted counts a refusal by a sight, and returns it.
 	Counted(ctx context.Context, err error) error
@@ -67,6 +69,20 @@ type Admission interface {
 	WaitPage(ctx context.Context, size int64) (release func(), err error)
 	// RefuseSubscription counts a subscription beyond the most, and returns its error.
 	RefuseSubscription(most int64) error
+}
+
+// Archive fetches the runs that subscriptions need.
+type Archive interface {
+	// Hold returns an empty Holding.
+	Hold() Holding
+}
+
+// Holding keeps runs at hand. It is not safe for concurrent use.
+type Holding interface {
+	// Fetch adds a run, unless it is gone. It gives up after some seconds.
+	Fetch(context.Context, *query.Run) error
+	// Sight is Guard.Sight with those runs.
+	Sight(p *access.Permissions) query.Sight
 }
 
 // Run wakes the subscriptions whose timelines change, until stop is closed. Call it once.

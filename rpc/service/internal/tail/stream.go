@@ -46,6 +46,7 @@ type tailStream struct {
 	trailSent uint64
 	// permissions are those that all subscriptions were last compared with. They belong to the sender.
 	permissions *access.Permissions
+	parking     parking
 	// woken says that Tails is about to wake the sender. Tails.topicsMu guards it.
 	woken bool
 
@@ -361,14 +362,9 @@ func (t *tailStream) following() bool {
 	return len(t.subscriptions) > 0
 }
 
-// idle reports whether nothing waits to be sent.
+// idle reports whether nothing waits to be sent, or for the archive.
 func (t *tailStream) idle() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for p := range t.queue.queues {
-		if t.queue.queues[p].len() > 0 {
-			return false
-		}
-	}
-	return true
+	return t.queue.len() == 0 && t.parking.empty()
 }

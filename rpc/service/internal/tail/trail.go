@@ -29,7 +29,7 @@ func (t *tailStream) sendTrailBefore(
 		if trail == nil {
 			continue
 		}
-		n, err := t.advance(trail, maxCredit, response)
+		n, err := t.turn(trail, maxCredit, response)
 		if size += n; err != nil {
 			return 0, false, err
 		}
