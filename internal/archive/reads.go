@@ -44,6 +44,9 @@ func (a *Archive) HasRuns() bool {
 	return err == nil && state.Runs > 0
 }
 
+// Waited reports whether Again has had to fetch.
+func (h *Holding) Waited() bool { return !h.until.IsZero() }
+
 // Forget drops the contents. The time that the call has waited still counts.
 func (h *Holding) Forget() { h.contents = nil }
 

@@ -88,6 +88,9 @@ func (h holding) fetch(ctx context.Context, run *query.Run) error {
 	return h.runs.Fetch(ctx, run)
 }
 
+// waited reports whether again has waited for the archive.
+func (h holding) waited() bool { return h.runs != nil && h.runs.Waited() }
+
 // forget drops the runs that are held.
 func (h holding) forget() {
 	if h.runs != nil {

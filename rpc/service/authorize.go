@@ -111,6 +111,12 @@ func (g *guard) awaitAllowed(
 	return p, age, err
 }
 
+// changed reports whether the caller no longer has the permissions.
+func (g *guard) changed(ctx context.Context, p *access.Permissions) bool {
+	present, err := g.permissions(ctx)
+	return err != nil || present != p
+}
+
 // authorizeBatch adds to errs why the caller may not append an item. It refuses an atomic batch that has one.
 func (g *guard) authorizeBatch(ctx context.Context, b *Batch, errs []error) error {
 	for i := range b.Items {

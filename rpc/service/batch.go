@@ -79,8 +79,8 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 // settlePatience is for how long settleArchived begins appends.
 const settlePatience = time.Second
 
-// settleArchived repeats the items that have needed a run, while others were applied. Those that it does not get to keep
-// their error, which says that the archive is unavailable.
+// settleArchived repeats the items that have needed a run, while others were applied. Those that it does not get to
+// keep their error, which says that the archive is unavailable.
 func (s *Service) settleArchived(ctx context.Context, items []fsm.Append, result *BatchResult) {
 	start := time.Now()
 	for i := range result.Results {

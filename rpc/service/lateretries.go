@@ -20,8 +20,8 @@ const (
 )
 
 // lateRetries are the appends of a stream whose ids are in the archive. They are answered out of turn, one at a time,
-// while the others go on. An error that may be retried would end the stream, and so hold up all of its appends each time
-// that the client repeats this one. DESIGN.md has more.
+// while the others go on. An error that may be retried would end the stream, and so hold up all of its appends each
+// time that the client repeats this one. DESIGN.md has more.
 //
 // It belongs to the goroutine that answers.
 type lateRetries struct {

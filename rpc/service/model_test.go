@@ -149,7 +149,8 @@ func (m *model) run() {
 	state := must(m.archived.Leader().Archive.Status())(m.t).State
 	facts := fmt.Sprintf("%d runs of %d entries, %d cold reads, %d thaws for writes, %d objects collected", state.Runs,
 		state.Entries, m.coldReads.Load(), m.thaws, len(m.bucket.Deleted()))
-	if m.t.Log(facts, m.answers); state.Runs == 0 || m.coldReads.Load() < 50 || m.thaws == 0 || m.bucket.Deleted() == nil {
+	m.t.Log(facts, m.answers)
+	if state.Runs == 0 || m.coldReads.Load() < 50 || m.thaws == 0 || m.bucket.Deleted() == nil {
 		m.t.Errorf("the archive was hardly used: %s", facts)
 	}
 	// Each node's store is checked as a whole when its cluster stops.

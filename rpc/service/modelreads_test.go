@@ -225,7 +225,8 @@ func (m *model) tailOf(caller string, subscription *pb.TailSubscription) {
 				}
 				previous := page.PreviousDigest
 				for _, message := range page.Messages {
-					events = append(events, &pb.TailMessages{PreviousDigest: previous, Messages: []*pb.Message{message}})
+					one := &pb.TailMessages{PreviousDigest: previous, Messages: []*pb.Message{message}}
+					events = append(events, one)
 					previous = message.Digest
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -31,6 +32,7 @@ var (
 // write does one random write.
 func (m *model) write() {
 	leader := m.archived.Leader().Archive
+	synctest.Wait()
 	before := must(leader.Status())(m.t).Thawed
 	write := pick(m,
 		m.append, m.append, m.append, m.appendBatch, m.appendBatch, m.appendBatch, m.appendStream, m.appendStream,
@@ -197,7 +199,8 @@ func (m *model) setParticipants() {
 	request := &pb.SetParticipantsRequest{Timeline: timeline, Remove: []string{user}}
 	if m.IntN(4) > 0 {
 		role := pick(m, pb.ParticipantRole_PARTICIPANT_ROLE_WRITER, pb.ParticipantRole_PARTICIPANT_ROLE_MODERATOR)
-		request.Remove, request.Add = nil, []*pb.Join{{User: user, Role: role, FirstSeqId: pick(m, 0, 1, m.seq(timeline))}}
+		request.Remove = nil
+		request.Add = []*pb.Join{{User: user, Role: role, FirstSeqId: pick(m, 0, 1, m.seq(timeline))}}
 	}
 	if m.IntN(3) == 0 {
 		request.Message = &pb.AppendRequest{MessageId: m.newID(), Type: "notice"}

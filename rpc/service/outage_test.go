@@ -63,7 +63,7 @@ func calm(_ string, cfg *raftnode.Config) {
 func cold(i int) string { return fmt.Sprint("cold/", i) }
 
 func message(timeline string, n int) *pb.AppendRequest {
-	return &pb.AppendRequest{Timeline: timeline, MessageId: fmt.Sprint("m", n), Sender: "alice", Payload: []byte("text")}
+	return &pb.AppendRequest{Timeline: timeline, MessageId: fmt.Sprint("m", n), Sender: "alice", Payload: []byte("x")}
 }
 
 func startOutage(t *testing.T, timelines int, server func(string, *rpc.Options)) *outage {
@@ -160,7 +160,9 @@ func (o *outage) coldCalls() []func() (string, error) {
 		call("Get", func() error {
 			return errOf(o.Get(ctx, &pb.GetRequest{Timeline: id, By: &pb.GetRequest_MessageId{MessageId: "m2"}}))
 		}),
-		call("Sync", func() error { return errOf(o.Sync(ctx, &pb.SyncRequest{Have: []*pb.SyncPosition{after(id, 1)}})) }),
+		call("Sync", func() error {
+			return errOf(o.Sync(ctx, &pb.SyncRequest{Have: []*pb.SyncPosition{after(id, 1)}}))
+		}),
 		call("Verify", func() error {
 			return errOf(o.Verify(ctx, &pb.VerifyRequest{Timeline: id, Points: []*pb.VerifyPoint{o.point(2)}}))
 		}),
@@ -368,7 +370,8 @@ func testSyncGoesOnWithRecentDigests(t *testing.T) {
 	o.bucket.Set(buckettest.Fail)
 	gets := o.bucket.Count(buckettest.Get)
 	request := &pb.SyncRequest{
-		Reader: "bob", Have: []*pb.SyncPosition{after(id, 5, o.point(1), o.point(3), o.point(5))}, Acks: delivery(id, 5),
+		Reader: "bob", Have: []*pb.SyncPosition{after(id, 5, o.point(1), o.point(3), o.point(5))},
+		Acks: delivery(id, 5),
 	}
 	reply := must(o.Sync(o.ctx, request))(t)
 	if len(reply.Timelines[0].Messages) != 1 || o.delivered(id) != 5 || o.bucket.Count(buckettest.Get) != gets {
@@ -392,7 +395,8 @@ func testListedPreviewsAreNeverShort(t *testing.T) {
 		By: &pb.ListCursorsRequest_Reader{Reader: "bob"}, Timelines: []string{"inbox/6", "inbox/1"}, WithPreviews: true,
 	}
 	o.slow(1500 * time.Millisecond)
-	if cursors := must(o.ListCursors(o.ctx, list))(t).Cursors; cursors[1].GetPreview().GetNewest().GetSender() != "alice" {
+	cursors := must(o.ListCursors(o.ctx, list))(t).Cursors
+	if cursors[1].GetPreview().GetNewest().GetSender() != "alice" {
 		t.Errorf("the previews are %v", cursors)
 	}
 	o.slow(0)

@@ -105,7 +105,8 @@ func (f *follower) want(events ...string) uint64 {
 
 func subscription(tag int, timeline string, after uint64, digests ...*pb.VerifyPoint) *pb.TailSubscription {
 	return &pb.TailSubscription{
-		Tag: uint64(tag), Timeline: timeline, Start: &pb.TailSubscription_AfterSeqId{AfterSeqId: after}, Digests: digests,
+		Tag: uint64(tag), Timeline: timeline, Start: &pb.TailSubscription_AfterSeqId{AfterSeqId: after},
+		Digests: digests,
 	}
 }
 
@@ -238,7 +239,8 @@ func (a *appends) want(answers ...string) {
 	a.t.Helper()
 	for _, want := range answers {
 		reply, err := a.stream.Recv()
-		got := fmt.Sprintf("%d: %d %t", reply.GetTag(), reply.GetResponse().GetSeqId(), reply.GetResponse().GetDuplicate())
+		result := reply.GetResponse()
+		got := fmt.Sprintf("%d: %d %t", reply.GetTag(), result.GetSeqId(), result.GetDuplicate())
 		if err != nil {
 			got = why(err)
 		} else if reply.GetError() != nil {
@@ -292,7 +294,7 @@ func testALateRetryHoldsUpNoAppend(t *testing.T) {
 	o.bucket.Set(buckettest.Hang)
 	ctx, cancel := context.WithTimeout(o.ctx, 2*time.Minute)
 	defer cancel()
-	late := must(sdk.AppendAsync(ctx, client.Draft{Timeline: id, ID: "m2", Sender: "alice", Payload: []byte("text")}))(t)
+	late := must(sdk.AppendAsync(ctx, client.Draft{Timeline: id, ID: "m2", Sender: "alice", Payload: []byte("x")}))(t)
 	for n := range 140 {
 		start := time.Now()
 		got := must(sdk.Append(ctx, client.Draft{Timeline: id}))(t)

@@ -111,6 +111,10 @@ func (pg *pager) readPage(ctx context.Context, held holding, r *ReadRequest) (pa
 	if page, err = pg.pageOf(ctx, held, p, r); err != nil {
 		return page, pg.guard.refusal(ctx, err)
 	}
+	if held.waited() && pg.guard.changed(ctx, p) { // the page may have messages from after a revocation
+		page.Release()
+		return pg.readPage(ctx, held, r)
+	}
 	page.Shown = pg.gate.shown(&r.Consistency, page.Page.Applied, age)
 	return page, nil
 }

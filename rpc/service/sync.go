@@ -168,6 +168,10 @@ func (pg *pager) readSync(ctx context.Context, held holding, r *SyncRequest) (pa
 	if page, err = pg.syncPageOf(ctx, held, p, r); err != nil {
 		return page, pg.guard.refusal(ctx, err)
 	}
+	if held.waited() && pg.guard.changed(ctx, p) { // as in readPage
+		page.Release()
+		return pg.readSync(ctx, held, r)
+	}
 	for i := range page.Timelines {
 		t := &page.Timelines[i]
 		if t.Diverged != nil && t.Diverged.DiffersAt > t.Diverged.Last && r.Consistency.Kind != Linearizable {

@@ -19,8 +19,8 @@ const (
 	fetchPause = time.Second
 )
 
-// parking has the subscriptions of a stream that wait for the archive. It belongs to the sender. A few have a fetch. The
-// others cost a place in a queue: the turn that comes with their fetch finds out again which run they need.
+// parking has the subscriptions of a stream that wait for the archive. It belongs to the sender. A few have a fetch.
+// The others cost a place in a queue: the turn that comes with their fetch finds out again which run they need.
 type parking struct {
 	fetches []*fetch
 	queue   readyQueue

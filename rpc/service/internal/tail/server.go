@@ -54,8 +54,8 @@ type Guard interface {
 	MayFollow(p *access.Permissions, id tidemark.TimelineID) bool
 	// Authorize returns why the caller may not follow the timeline now, or nil. It counts a refusal.
 	Authorize(ctx context.Context, id tidemark.TimelineID) error
-	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends before
-	// a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
+	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends
+	// before a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
 	Sight(p *access.Permissions) query.Sight
 	// Counted counts a refusal by a sight, and returns it.
 	Counted(ctx context.Context, err error) error
