@@ -44,11 +44,15 @@ const (
 	admin, bob = "admin", "bob"
 )
 
+var readsListed = tidemark.Grant{Subject: bob, Verbs: tidemark.Reader.Verbs(), Scope: listed}
+
 // side is one of the two clusters.
 type side struct {
 	*rpctest.Cluster
 	// conns has, for each caller, a connection to each node.
 	conns map[string][]*grpc.ClientConn
+	// sdk is that of the admin.
+	sdk *client.Client
 	// feed is how far the change feed was compared.
 	feed []byte
 }
@@ -104,9 +108,10 @@ func (m *model) start(nodes int, cfg archive.Config) *side {
 	s.Cluster = rpctest.Start(t, nodes, rpctest.Options{Secure: true, Raft: calm, Round: modelRound, Archive: cfg})
 	must(s.Certificates.FirstKey(m.ctx, s.Addresses(), network))(t)
 	sdk := must(s.Certificates.AsAdmin.Client(s.Addresses(), network))(t)
-	defer sdk.Close()
+	s.sdk = sdk
+	t.Cleanup(func() { sdk.Close() })
 	for _, grant := range []tidemark.Grant{
-		{Subject: bob, Verbs: tidemark.Reader.Verbs(), Scope: listed},
+		readsListed,
 		{Subject: bob, Verbs: tidemark.ParticipantVerbs, Scope: "conv/", Participants: true},
 	} {
 		must(sdk.Access().Grant(m.ctx, grant))(t)
@@ -146,6 +151,9 @@ func (m *model) run() {
 	}
 	time.Sleep(settling + 10*time.Second)
 	m.compareAll()
+	if audit := must(m.archived.sdk.Cluster().Audit(m.ctx, nil))(m.t); audit.Difference != nil {
+		m.t.Errorf("the replicas differ: %+v", audit.Difference)
+	}
 	state := must(m.archived.Leader().Archive.Status())(m.t).State
 	facts := fmt.Sprintf("%d runs of %d entries, %d cold reads, %d thaws for writes, %d objects collected", state.Runs,
 		state.Entries, m.coldReads.Load(), m.thaws, len(m.bucket.Deleted()))

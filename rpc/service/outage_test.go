@@ -405,3 +405,30 @@ func testListedPreviewsAreNeverShort(t *testing.T) {
 		t.Errorf("in the outage: %v", err)
 	}
 }
+
+func TestARevocationReachesAReadThatWaits(t *testing.T) {
+	bubble.Run(t, testARevocationReachesAReadThatWaits)
+}
+func testARevocationReachesAReadThatWaits(t *testing.T) {
+	m := newModel(t, 1)
+	for n := range coldLast {
+		a := message("conv/a", n)
+		a.FanOut = &pb.FanOut{Inboxes: []string{listed}}
+		unary(m, admin, a, api.Append)
+	}
+	time.Sleep(settling)
+	m.bucket.Set(buckettest.Hang)
+	asBob := pb.NewTimelineServiceClient(m.archived.conns[bob][0])
+	errs := make(chan error)
+	go func() { errs <- errOf(asBob.Read(m.ctx, from(listed, 1))) }()
+	go func() { errs <- errOf(asBob.Sync(m.ctx, &pb.SyncRequest{Have: []*pb.SyncPosition{after(listed, 0)}})) }()
+	time.Sleep(500 * time.Millisecond)
+	must(m.archived.sdk.Access().Revoke(m.ctx, readsListed))(t)
+	m.archived.WaitApplied()
+	m.bucket.Set(buckettest.None)
+	for range 2 {
+		if err := <-errs; !strings.HasPrefix(why(err), "PERMISSION_DENIED") {
+			t.Errorf("after the revocation: %v", err)
+		}
+	}
+}
