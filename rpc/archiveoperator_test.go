@@ -256,3 +256,21 @@ func TestEachMemberSaysHowItsArchiveWorks(t *testing.T) {
 		}
 	})
 }
+
+// HTTP calls a node in process, and a gateway forwards by the SDK.
+func TestNodesServeTheArchiveToOtherDoorsAndGatewaysDoNot(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := rpctest.Start(t, 1, rpctest.Options{})
+		request := &pb.GetArchiveStatusRequest{}
+		got := must(pb.NewArchiveServiceClient(c.Leader().Server.InProcess()).GetArchiveStatus(within(t), request))(t)
+		if got.GetNode().GetNodeId() != "n1" {
+			t.Errorf("got %v", got)
+		}
+		sdk := must(client.New(c.Addresses(), network(t)))(t)
+		defer sdk.Close()
+		err := sdk.Forward(within(t), pb.ArchiveService_GetArchiveStatus_FullMethodName, request, got)
+		if !errors.Is(err, tidemark.ErrInvalid) {
+			t.Errorf("a gateway gets %v", err)
+		}
+	})
+}

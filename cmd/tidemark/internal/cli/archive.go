@@ -74,18 +74,17 @@ So the command then asks, or needs --yes. The collection stops if you interrupt 
 	return cmd
 }
 
-// confirmGrace asks unless no node would keep garbage for longer.
+// confirmGrace asks unless the leader has answered, and no node would keep garbage for longer.
 func confirmGrace(ctx context.Context, a *app, grace time.Duration) error {
 	view, err := viewArchive(ctx, a)
-	if err != nil || grace >= view.longestGrace() {
+	if err != nil || view.GetNode().GetLeader() && grace >= view.longestGrace() {
 		return err
 	}
 	backups := "every backup"
 	if grace > 0 {
 		backups += " that is older than " + spanText(grace)
 	}
-	return a.insist(fmt.Sprintf("garbage is meant to stay for %s; %s may lose archived messages for good",
-		spanText(view.longestGrace()), backups))
+	return a.insist(backups + " may lose archived messages for good")
 }
 
 func collectArchive(ctx context.Context, a *app, grace *time.Duration) error {

@@ -107,6 +107,9 @@ func TestArchiveStatusOfABucketThatFails(t *testing.T) {
 	s.archive()
 	s.bucket.Set(buckettest.Fail)
 	s.want(exit.Failed, "archive collect", "the object store fails")
+	if _, _, err := s.node.Archive.Verify(t.Context(), "", query.RunPosition{}); err == nil {
+		t.Fatal("a read works")
+	}
 	s.want(exit.Failed, "archive status", "node n1 fails since 2", buckettest.ErrInjected.Error())
 	got := runLine(t.Context(), "archive verify -o jsonl --timeout 200ms --endpoints "+s.endpoint)
 	if got.status != exit.Failed || !strings.Contains(got.out, `"verdict":"unknown"`) {
@@ -114,6 +117,7 @@ func TestArchiveStatusOfABucketThatFails(t *testing.T) {
 	}
 	s.bucket.Set(buckettest.None)
 	s.quiet("archive verify")
+	wait.Until(t, hangTimeout, "the failure is over", func() bool { return s.run("archive status").status == exit.OK })
 	s.quiet("archive status", " ok\n")
 }
 
@@ -131,7 +135,7 @@ func TestThawEraseAndCollect(t *testing.T) {
 	s.quiet("archive collect", "within the grace")
 	s.quiet("archive collect --grace 14d")
 	s.want(exit.Usage, "archive collect --grace 13d", "--yes must be given", "older than 13d")
-	s.answering("n").want(exit.Failed, "archive collect --grace 0s", "every backup may lose", "not confirmed")
+	s.answering("n").want(exit.Failed, "archive collect --grace 0s", "Every backup may lose", "not confirmed")
 	if deleted := s.bucket.Deleted(); len(deleted) > 0 {
 		t.Fatalf("%v were deleted", deleted)
 	}
