@@ -36,7 +36,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	test-archive
+	test-archive bench-archive
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -269,6 +269,10 @@ bench-hooks: build ## measure what a hook costs, whether it keeps up, and its me
 
 bench-import: build ## import a table, and one ten times as large; TIDEMARK_ROWS=100000
 	$(E2E) -run '^$$' -bench MovingIn -benchtime 1x ./internal/e2e
+
+bench-archive: build ## measure what the archive saves in disk and joins, and costs in latency and requests; BENCHFLAGS=-messages=10000000
+	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench Archive -benchtime 1x \
+		-timeout 4h ./cmd/tidemark/internal/bench $(BENCHFLAGS)
 
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
