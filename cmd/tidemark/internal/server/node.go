@@ -106,7 +106,7 @@ func (s *server) newAPI(p *node.Parts, o rpc.Options) (node.API, error) {
 		s.guard.node.Store(p.Raft)
 		u := &upkeep{cfg: &s.cfg, parts: p, shortages: &shortages{cfg: &s.cfg, logger: s.logger}}
 		s.upkeep = u
-		node.Guarded(p.Metrics).MustRegister(&storeCollector{p.Store}, u)
+		node.Guarded(p.Metrics).MustRegister(&storeCollector{p.Store}, u, archiveCollector{p.Archive})
 		o.Tracer = s.tracer
 		o.Limits.Shares = s.cfg.Shares
 		o.Warnings = func() []string { return append(s.warnings(), u.warnings()...) }
@@ -122,6 +122,9 @@ func (s *server) newAPI(p *node.Parts, o rpc.Options) (node.API, error) {
 func (s *server) started(p *node.Parts) {
 	if p != nil {
 		s.logger.Info("serving", "client", s.cfg.Listen, "raft", s.cfg.RaftListen, "applied", p.Machine.Applied().Index)
+		for _, warning := range (archiveCollector{p.Archive}).warnings() {
+			s.logger.Warn(warning)
+		}
 	}
 	s.supervisor.Started()
 }

@@ -57,5 +57,5 @@ func (u *upkeep) warnings() []string {
 		warnings = append(warnings, fmt.Sprintf("text that was removed %v ago is not erased yet; --erase-within is %v",
 			age.Round(time.Second), u.cfg.eraseWithin()))
 	}
-	return warnings
+	return append(warnings, archiveCollector{u.parts.Archive}.warnings()...)
 }

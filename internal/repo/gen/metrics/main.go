@@ -68,6 +68,7 @@ var groups = []group{
 	{"Node: calls", "tidemark_rpc_"},
 	{"Node: Raft", "tidemark_raft_"},
 	{"Node: store", "tidemark_store_"},
+	{"Node: archive", "tidemark_archive_"},
 	{"Gateway", "tidemark_gateway_"},
 	{"Search server", "tidemark_search_"},
 	{"Hook server", "tidemark_hooks_"},
