@@ -30,7 +30,8 @@ func checkCommand(a *app) *cobra.Command {
 		Short: "Check the data of a stopped node",
 		Long: `Check the data directory of a stopped node: every message, digest, cursor and message id in
 the store, and every entry of the Raft log. The command fails if it finds damage, and names the
-damaged file. It also works on a read-only mount; it then writes some files to $TMPDIR.`,
+damaged file. It also works on a read-only mount; it then writes some files to $TMPDIR.
+It does not read the archive: "tidemark archive verify" does.`,
 		Example: `  tidemark check --data-dir /var/lib/tidemark`,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {

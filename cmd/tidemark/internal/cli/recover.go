@@ -57,6 +57,7 @@ Run recover on that node, start it as usual, and join new nodes with empty direc
 				return err
 			}
 			fmt.Fprintf(a.Out, "recovered node %s at log index %d; start it as usual\n", report.NodeID, report.Index)
+			a.printInherited(report.Archived)
 			return nil
 		},
 	}

@@ -142,6 +142,7 @@ func (a *app) restore(
 	if len(restored.Aging) > 0 {
 		fmt.Fprintf(a.Err, agingWarning, restored.Aging)
 	}
+	a.printInherited(restored.Archived)
 	return a.printOne(document, func(t *table) {
 		t.row(fmt.Sprintf("%s holds the state of %s, %s.", cfg.NodeID, positionText(parent), exactTime(document.Time)))
 		t.row("Start all nodes when the other first members hold it too.")

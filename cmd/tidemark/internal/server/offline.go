@@ -91,6 +91,11 @@ func checkStore(
 	report, err := store.Check(progress)
 	finding.Detail = fmt.Sprintf("applied index %d: %d timelines, %d messages, %d cursors in %d tables",
 		report.Applied.Index, report.Timelines, report.Messages, report.Cursors, report.Tables)
+	if err == nil {
+		var archived Archived
+		archived, err = archivedIn(store)
+		finding.Detail += archived.uncheckedDetail()
+	}
 	durable = store.DurableIndex()
 	finding.Err = errors.Join(err, store.Close())
 	return finding, durable
@@ -135,6 +140,8 @@ type Recovered struct {
 	NodeID string
 	// Index is the log index from which the node continues.
 	Index uint64
+	// Archived is in the archive of the former cluster.
+	Archived Archived
 }
 
 // Recover takes a stopped node whose cluster lost its majority for good, and makes it a member of a
@@ -167,7 +174,8 @@ func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (_ Reco
 	if err := raftnode.Recover(node.New(s.nodeConfig()).RaftConfig(p), peers); err != nil {
 		return Recovered{}, err
 	}
-	return Recovered{NodeID: owner.NodeID, Index: p.Machine.Applied().Index}, nil
+	archived, err := archivedIn(p.Store)
+	return Recovered{NodeID: owner.NodeID, Index: p.Machine.Applied().Index, Archived: archived}, err
 }
 
 // Relocate gives a stopped node the new Raft addresses of members, and returns the node's name. It

@@ -27,6 +27,8 @@ type Restored struct {
 	Files []backup.File
 	// Aging has the prefixes of the retention policies that remove messages or cursors by age.
 	Aging []string
+	// Archived is in the archive of the former cluster.
+	Archived Archived
 }
 
 // Restore writes the state of backups into the empty data directory cfg.DataDir. It makes the node
@@ -73,6 +75,9 @@ func (r *Restored) restoreFiles(
 	}
 	a := p.Machine.Applied()
 	r.Parent, r.Time = a.Position(), a.Time
+	if r.Archived, err = archivedIn(p.Store); err != nil {
+		return err
+	}
 	policies, _, err := p.Store.Policies()
 	if err != nil {
 		return err
