@@ -195,6 +195,45 @@ groups:
           description: Raise {{ $labels.flag }}.
           runbook: docs/runbooks.md#tidemarkcachetoosmall
 
+      - alert: TidemarkArchiveFails
+        expr: tidemark_archive_failing_seconds > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A node cannot use the archive.
+          runbook: docs/runbooks.md#tidemarkarchivefails
+
+      - alert: TidemarkArchiveDamaged
+        expr: increase(tidemark_archive_damaged_reads_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: An object of the archive is lost or damaged.
+          runbook: docs/runbooks.md#tidemarkarchivedamaged
+
+      # An hour after the grace is for the deletion itself.
+      - alert: TidemarkArchiveGarbageOverdue
+        expr: |-
+          max by (namespace, job, owner) (
+            tidemark_archive_garbage_age_seconds > ignoring (owner) group_left () (tidemark_archive_grace_seconds + 3600)
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Removed text is not deleted from the archive in time.
+          runbook: docs/runbooks.md#tidemarkarchivegarbageoverdue
+
+      # Each round adds timelines and works them off, so the rule compares the lowest points.
+      - alert: TidemarkArchiveBacklog
+        expr: |-
+          min_over_time(tidemark_archive_waiting_timelines[3h]) > 0
+          and min_over_time(tidemark_archive_waiting_timelines[1h])
+            >= min_over_time(tidemark_archive_waiting_timelines[1h] offset 2h)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The work of archiving has not shrunk for three hours.
+          runbook: docs/runbooks.md#tidemarkarchivebacklog
+
       # The value is the restore point, or 0 if none is known. A node forgets it when it restarts, so the rule looks
       # back a week. The part after "or" is for nodes that have not exported it for 26 hours yet.
       - alert: TidemarkBackupTooOld

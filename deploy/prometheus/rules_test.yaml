@@ -392,6 +392,105 @@ tests:
       - {series: 'tidemark_store_memory_short{job="tidemark", instance="n1", flag="--id-filter"}', values: '0x30 1x10 0x30'}
     alert_rule_test: [{alertname: TidemarkCacheTooSmall, eval_time: 60m, exp_alerts: []}]
 
+  - name: TidemarkArchiveFails fires
+    input_series:
+      - series: 'tidemark_archive_failing_seconds{job="tidemark", instance="n1"}'
+        values: '0 30+60x30'
+    alert_rule_test:
+      - alertname: TidemarkArchiveFails
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: warning}
+            exp_annotations:
+              summary: A node cannot use the archive.
+              runbook: docs/runbooks.md#tidemarkarchivefails
+  - name: TidemarkArchiveFails is quiet
+    input_series:
+      - series: 'tidemark_archive_failing_seconds{job="tidemark", instance="n1"}'
+        values: '0x10 30+60x5 0x10'
+    alert_rule_test: [{alertname: TidemarkArchiveFails, eval_time: 20m, exp_alerts: []}]
+
+  - name: TidemarkArchiveDamaged fires
+    input_series:
+      - series: 'tidemark_archive_damaged_reads_total{job="tidemark", instance="n1"}'
+        values: '0x10 1x20'
+    alert_rule_test:
+      - alertname: TidemarkArchiveDamaged
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: critical}
+            exp_annotations:
+              summary: An object of the archive is lost or damaged.
+              runbook: docs/runbooks.md#tidemarkarchivedamaged
+  - name: TidemarkArchiveDamaged is quiet
+    input_series:
+      - series: 'tidemark_archive_damaged_reads_total{job="tidemark", instance="n1"}'
+        values: '0x10 1x90'
+    alert_rule_test: [{alertname: TidemarkArchiveDamaged, eval_time: 90m, exp_alerts: []}]
+
+  - name: TidemarkArchiveGarbageOverdue fires
+    input_series:
+      - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="own"}'
+        values: '89400+60x30'
+      - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="unadopted"}'
+        values: '0x30'
+      - series: 'tidemark_archive_grace_seconds{job="tidemark", instance="n1"}'
+        values: '86400x30'
+    alert_rule_test:
+      - alertname: TidemarkArchiveGarbageOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, owner: own, severity: warning}
+            exp_annotations:
+              summary: Removed text is not deleted from the archive in time.
+              runbook: docs/runbooks.md#tidemarkarchivegarbageoverdue
+  - name: TidemarkArchiveGarbageOverdue fires for a former cluster that nobody has adopted
+    input_series:
+      - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="own"}'
+        values: '600x30'
+      - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="unadopted"}'
+        values: '89400+60x30'
+      - series: 'tidemark_archive_grace_seconds{job="tidemark", instance="n1"}'
+        values: '86400x30'
+    alert_rule_test:
+      - alertname: TidemarkArchiveGarbageOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, owner: unadopted, severity: warning}
+            exp_annotations:
+              summary: Removed text is not deleted from the archive in time.
+              runbook: docs/runbooks.md#tidemarkarchivegarbageoverdue
+  - name: TidemarkArchiveGarbageOverdue is quiet
+    input_series:
+      - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="own"}'
+        values: '86400+60x30'
+      - series: 'tidemark_archive_grace_seconds{job="tidemark", instance="n1"}'
+        values: '86400x30'
+    alert_rule_test: [{alertname: TidemarkArchiveGarbageOverdue, eval_time: 30m, exp_alerts: []}]
+
+  - name: TidemarkArchiveBacklog fires
+    input_series:
+      - series: 'tidemark_archive_waiting_timelines{job="tidemark", instance="n1"}'
+        values: '0x10 500+2x240'
+    alert_rule_test:
+      - alertname: TidemarkArchiveBacklog
+        eval_time: 230m
+        exp_alerts:
+          - exp_labels: {job: tidemark, instance: n1, severity: warning}
+            exp_annotations:
+              summary: The work of archiving has not shrunk for three hours.
+              runbook: docs/runbooks.md#tidemarkarchivebacklog
+  - name: TidemarkArchiveBacklog is quiet while the backlog shrinks
+    input_series:
+      - series: 'tidemark_archive_waiting_timelines{job="tidemark", instance="n1"}'
+        values: '9000-10x240'
+    alert_rule_test: [{alertname: TidemarkArchiveBacklog, eval_time: 230m, exp_alerts: []}]
+  - name: TidemarkArchiveBacklog is quiet if it was worked off meanwhile
+    input_series:
+      - series: 'tidemark_archive_waiting_timelines{job="tidemark", instance="n1"}'
+        values: '500x130 0 500x110'
+    alert_rule_test: [{alertname: TidemarkArchiveBacklog, eval_time: 230m, exp_alerts: []}]
+
   - name: TidemarkBackupTooOld fires
     input_series:
       - {series: 'tidemark_rpc_calls_total{job="tidemark", instance="n1", method="Backup", code="OK"}', values: '1x1700'}
