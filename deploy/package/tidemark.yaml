@@ -15,3 +15,10 @@ initial-cluster: n1=127.0.0.1:7401
 # tls-key: /etc/tidemark/node-n1.key
 # tls-ca: /etc/tidemark/ca.crt
 # tls-crl: /etc/tidemark/ca.crl
+
+# An object store for old messages, the same on all nodes. Let only root and the group tidemark read the file with the
+# keys. For a directory that all nodes share, write file:///PATH, and see ReadWritePaths in the unit.
+# archive: s3://chat/archive
+# s3-endpoint: https://s3.example.com
+# s3-credentials-file: /etc/tidemark/s3-credentials
+# archive-grace: 14d

@@ -5,6 +5,7 @@ replicas: 5
 storage: {className: fast}
 serviceMonitor: {enabled: true, certSecretName: chat-metrics, labels: {release: prometheus}}
 # As after `helm upgrade --reuse-values` from a chart that did not have them.
+archive: null
 gateway: null
 search: null
 hooks: null

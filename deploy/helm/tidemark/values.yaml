@@ -56,6 +56,23 @@ server:
   trailing-bytes: 4GiB
   trailing-time: 10m0s
 
+# An S3-compatible object store, to which policies may move old messages. docs/archive.md says how to change the
+# location later. The other flags, such as archive-cache, s3-ca-file and s3-metadata, go into server.
+archive:
+  # Such as s3://bucket/prefix. Empty is no archive.
+  location: ""
+  # Empty are Amazon S3 and us-east-1.
+  endpoint: ""
+  region: ""
+  # Required unless server.s3-metadata or extraEnv gives the keys: a secret whose key `credentials` is a credentials
+  # file of AWS. New keys in it restart no pod.
+  credentialsSecretName: ""
+  # At least as long as you keep backups. Empty is 14d.
+  grace: ""
+
+# The service account of the nodes, such as one that a cloud gives the keys for the archive. Empty is the default one.
+serviceAccountName: ""
+
 # More for the container, in the forms of Kubernetes: for example, the file that server.jwt-secret-file names.
 extraEnv: []
 extraVolumes: []

@@ -35,6 +35,25 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
+{{- define "tidemark.archiveArgs" -}}
+{{- $a := .Values.archive | default dict }}
+{{- if $a.location }}
+{{- if not (or $a.credentialsSecretName (get (.Values.server | default dict) "s3-metadata") .Values.extraEnv) }}
+{{- fail "archive.credentialsSecretName must name a secret, unless server.s3-metadata or extraEnv gives the keys" }}
+{{- end }}
+{{- range $flag, $value := dict "archive" $a.location "archive-grace" $a.grace "s3-endpoint" $a.endpoint "s3-region" $a.region }}
+{{- if $value }}
+- {{ printf "--%s=%s" $flag $value | toJson }}
+{{- end }}
+{{- end }}
+{{- if $a.credentialsSecretName }}
+- --s3-credentials-file=/etc/tidemark/archive/credentials
+{{- end }}
+{{- else if or $a.endpoint $a.region $a.credentialsSecretName $a.grace }}
+{{- fail "archive.location must be set if other values of archive are" }}
+{{- end }}
+{{- end }}
+
 {{- define "tidemark.scheme" -}}
 {{ ternary "HTTP" "HTTPS" .Values.insecure }}
 {{- end }}

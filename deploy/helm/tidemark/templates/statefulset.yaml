@@ -1,3 +1,4 @@
+{{- $archive := .Values.archive | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,6 +23,9 @@ spec:
         checksum/settings: {{ include "tidemark.settings" . | sha256sum }}
     spec:
       automountServiceAccountToken: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ toJson . }}
+      {{- end }}
       # These variables would have the prefix TIDEMARK_ of the node's own.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -80,6 +84,9 @@ spec:
             - --tls-crl=/etc/tidemark/tls/ca.crl
             {{- end }}
             {{- end }}
+            {{- with include "tidemark.archiveArgs" . | trim }}
+            {{- . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: grpc, containerPort: 7400}
             - {name: raft, containerPort: 7401}
@@ -114,6 +121,9 @@ spec:
             {{- if not .Values.insecure }}
             - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
             {{- end }}
+            {{- if $archive.credentialsSecretName }}
+            - {name: archive, mountPath: /etc/tidemark/archive, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -142,6 +152,13 @@ spec:
             secretName: {{ required "tls.secretName must name a secret with certificates, unless tls.issuerRef or insecure is set" .Values.tls.secretName }}
             defaultMode: 0440
           {{- end }}
+        {{- end }}
+        {{- with $archive.credentialsSecretName }}
+        - name: archive
+          secret:
+            secretName: {{ toJson . }}
+            defaultMode: 0440
+            items: [{key: credentials, path: credentials}]
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

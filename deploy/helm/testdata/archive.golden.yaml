@@ -1,0 +1,250 @@
+---
+# Source: tidemark/templates/networkpolicy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: chat
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: tidemark
+      app.kubernetes.io/instance: chat
+  policyTypes: [Ingress]
+  ingress:
+    # A node joins through the client port of the others.
+    - ports: [{port: raft}, {port: grpc}]
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: tidemark
+              app.kubernetes.io/instance: chat
+    - ports: [{port: grpc}, {port: http}]
+      from: [{"podSelector":{}}]
+    - ports: [{port: http}]
+      from: [{"podSelector":{}}]
+
+---
+# Source: tidemark/templates/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: chat
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: tidemark
+      app.kubernetes.io/instance: chat
+
+---
+# Source: tidemark/templates/configmap.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: chat
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+data:
+  tidemark.yaml: |
+    changes-max-age: "168h0m0s"
+    changes-max-entries: 50000000
+    disk-reserve: "256MiB"
+    first-admin: "admin"
+    id-filter: "32MiB"
+    log-format: "text"
+    log-level: "info"
+    log-store: "wal"
+    retention-interval: "1m0s"
+    retention-share: 20
+    shutdown-timeout: "15s"
+    snapshot-interval: "10s"
+    standstill-limit: "30s"
+    store-buffer: "20MiB"
+    store-cache: "256MiB"
+    store-heads: "512MiB"
+    trace-ratio: 0.001
+    trailing-bytes: "4GiB"
+    trailing-time: "10m0s"
+    # Only a pod without data reads this, so a change restarts none.
+    initial-cluster: chat-0=chat-0.chat-nodes.im.svc.cluster.local:7401,chat-1=chat-1.chat-nodes.im.svc.cluster.local:7401,chat-2=chat-2.chat-nodes.im.svc.cluster.local:7401
+
+---
+# Source: tidemark/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: chat
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+spec:
+  selector:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+  ports:
+    - {name: grpc, port: 7400, targetPort: grpc}
+    - {name: http, port: 7402, targetPort: http}
+
+---
+# Source: tidemark/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: chat-nodes
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/component: nodes
+spec:
+  clusterIP: None
+  # Members must find each other to become ready.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+  ports:
+    - {name: grpc, port: 7400, targetPort: grpc}
+    - {name: raft, port: 7401, targetPort: raft}
+    - {name: http, port: 7402, targetPort: http}
+
+---
+# Source: tidemark/templates/statefulset.yaml
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: chat
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat
+    app.kubernetes.io/managed-by: Helm
+spec:
+  serviceName: chat-nodes
+  replicas: 3
+  # The first pod cannot become ready without the others.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  updateStrategy: {type: RollingUpdate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: tidemark
+      app.kubernetes.io/instance: chat
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: tidemark
+        app.kubernetes.io/instance: chat
+        app.kubernetes.io/managed-by: Helm
+      annotations:
+        checksum/settings: 67b1a3ead19959a7b0df27131c6d136a7ad2c6716940ab5f6ad3634bca622475
+    spec:
+      automountServiceAccountToken: false
+      serviceAccountName: "chat"
+      # These variables would have the prefix TIDEMARK_ of the node's own.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: tidemark
+                  app.kubernetes.io/instance: chat
+      containers:
+        - name: tidemark
+          image: registry.example/tidemark:1.0.0
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          args:
+            - serve
+            - --config=/etc/tidemark/settings/tidemark.yaml
+            - --node-id=$(POD)
+            - --data-dir=/var/lib/tidemark/data
+            - --listen=:7400
+            - --raft-listen=:7401
+            - --http-listen=:7402
+            - --advertise=$(POD).chat-nodes.im.svc.cluster.local:7400
+            - --raft-advertise=$(POD).chat-nodes.im.svc.cluster.local:7401
+            - --tls-cert=/etc/tidemark/tls/node-$(POD).crt
+            - --tls-key=/etc/tidemark/tls/node-$(POD).key
+            - --tls-ca=/etc/tidemark/tls/ca.crt
+            - --tls-crl=/etc/tidemark/tls/ca.crl
+            - "--archive=s3://chat/archive"
+            - "--archive-grace=30d"
+            - "--s3-endpoint=https://s3.example.com"
+            - "--s3-region=eu-1"
+            - --s3-credentials-file=/etc/tidemark/archive/credentials
+          ports:
+            - {name: grpc, containerPort: 7400}
+            - {name: raft, containerPort: 7401}
+            - {name: http, containerPort: 7402}
+          # The HTTP port answers before the store is open. Readiness must not count here: a cluster without a
+          # majority would have its remaining pods killed.
+          startupProbe:
+            httpGet: {path: /livez, port: http, scheme: HTTPS}
+            periodSeconds: 2
+            failureThreshold: 150
+          livenessProbe:
+            httpGet: {path: /livez, port: http, scheme: HTTPS}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: http, scheme: HTTPS}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
+          resources: {"requests":{"cpu":"1","memory":"2Gi"}}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/tidemark}
+            - {name: settings, mountPath: /etc/tidemark/settings, readOnly: true}
+            - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
+            - {name: archive, mountPath: /etc/tidemark/archive, readOnly: true}
+      volumes:
+        - name: settings
+          configMap: {name: chat}
+        - name: tls
+          secret:
+            secretName: chat-tls
+            defaultMode: 0440
+        - name: archive
+          secret:
+            secretName: "chat-archive"
+            defaultMode: 0440
+            items: [{key: credentials, path: credentials}]
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 50Gi
