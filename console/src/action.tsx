@@ -37,7 +37,7 @@ export function Act({ verb, label, ...action }: Action & { verb?: string; label?
 }
 
 function reportOf(error: Error): string {
-  const unknown = error instanceof Failure && error.transient;
+  const unknown = error instanceof Failure && error.transient && error.reason !== "ARCHIVE_UNAVAILABLE";
   return unknown ? `The outcome is unknown: ${error.message}. Look before you repeat it.` : `Failed: ${error.message}.`;
 }
 

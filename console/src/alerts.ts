@@ -70,6 +70,13 @@ const rules: Rule<Check>[] = [
   ["TidemarkCacheTooSmall", "warning", "A cache of the store is too small.",
     (history) => now(history).flatMap((node) => (node.metrics?.get("store_memory_short") ?? [])
       .filter((series) => series.value > 0.5).map((series) => `${node.name} (${series.labels.flag})`))],
+  ["TidemarkArchiveFails", "warning", "A node cannot use the archive.",
+    nodes((metric) => metric("archive_failing_seconds") > 0)],
+  ["TidemarkArchiveDamaged", "critical", "An object of the archive is lost or damaged.",
+    spans((span) => increase(span, "archive_damaged_reads_total") > 0)],
+  ["TidemarkArchiveGarbageOverdue", "warning", "Removed text is not deleted from the archive in time.",
+    nodes((metric, { metrics }) =>
+      values(metrics, "archive_garbage_age_seconds").some((age) => age > metric("archive_grace_seconds") + 3600))],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
     (_, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 ? ["cluster"] : [])],
 ];
@@ -87,12 +94,13 @@ const hookRules: Rule<(hook: Hook) => boolean>[] = [
 ];
 
 /**
- * These need Prometheus: its own state, the verdicts of jobs, or the metrics of other servers than nodes. No node
- * learns how a comparison has ended.
+ * These need Prometheus: its own state, hours of history, the verdicts of jobs, or the metrics of other servers than
+ * nodes. No node learns how a comparison has ended.
  */
 export const unjudged = [
   "TidemarkNotScraped", "TidemarkNodesDiffer", "TidemarkComparisonTooOld", "TidemarkServerDown", "TidemarkNoGateway",
   "TidemarkGatewayDetached", "TidemarkGatewayRefuses", "TidemarkBeforeAppendFails", "TidemarkArrivalDrops",
+  "TidemarkArchiveBacklog",
 ];
 
 /** Returns the alerts that would fire for some hooks. */

@@ -34,9 +34,9 @@ export const token = {
   set: (value: string) => sessionStorage.setItem("token", value),
 };
 
-/** Failure is a call that did not succeed. The status is 0 if there was no answer. */
+/** Failure is a call that did not succeed. The status is 0 if there was no answer. The reason may be empty. */
 export class Failure extends Error {
-  constructor(message: string, readonly status: number) {
+  constructor(message: string, readonly status: number, readonly reason = "") {
     super(message);
   }
 
@@ -44,6 +44,12 @@ export class Failure extends Error {
   get transient(): boolean {
     return this.status === 0 || this.status === 429 || (this.status >= 500 && this.status !== 501);
   }
+}
+
+/** Returns the reason in the details of an error of Connect. It is the first field of an ErrorInfo, and short. */
+function reasonOf(details: { type: string; value: string }[] = []): string {
+  const info = atob(details.find(({ type }) => type === "google.rpc.ErrorInfo")?.value ?? "");
+  return info[0] === "\x0a" ? info.slice(2, 2 + info.charCodeAt(1)) : "";
 }
 
 const timeoutMillis = 15_000;
@@ -65,13 +71,15 @@ export async function send(url: string, request: object | undefined, signal: Abo
   if (response.ok) return text;
   if (response.status === 401 && url.startsWith("/")) dispatchEvent(new Event("refused"));
   const type = response.headers.get("Content-Type") ?? "";
+  let reason = "";
   if (type.includes("json")) {
-    const { message, detail } = JSON.parse(text);
+    const { message, detail, details } = JSON.parse(text);
+    reason = reasonOf(details);
     text = message ?? detail ?? text;
   } else if (type.includes("html") || !text.trim()) { // no server of Tidemark answers so
     text = `a proxy answers ${url} with the HTTP status ${response.status}`;
   }
-  throw new Failure(text.trim(), response.status);
+  throw new Failure(text.trim(), response.status, reason);
 }
 
 /** The index of the node that gets the calls. */

@@ -23,7 +23,7 @@ export const votes = (m: Member) => m.role === "MEMBER_ROLE_VOTER";
 export const historyMillis = 5 * 60_000;
 
 /** A node that hangs holds up the news of the others no longer than this. */
-const patienceMillis = 5000;
+export const patienceMillis = 5000;
 
 const nameKey = (path: string) => "name of " + path;
 

@@ -37,7 +37,14 @@ export function durationOf(typed: string): string {
     return "";
   });
   if (rest) throw new Error(`${typed} is not a number of hours, or a duration such as 30d`);
-  return `${Math.round(seconds)}s`;
+  return `${Math.round(seconds * 1000) / 1000}s`;
+}
+
+/** Returns a Duration of the API exactly, as a field and the command line take it. */
+export function durationField(of: string | undefined): string {
+  if (!of) return "";
+  const unit = ["d", "h", "m"].find((name) => parseFloat(of) % unitSeconds[name]! === 0);
+  return unit ? parseFloat(of) / unitSeconds[unit]! + unit : of;
 }
 
 /** Returns base64 in hex, as the command line prints digests. */

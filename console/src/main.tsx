@@ -9,6 +9,7 @@ import { useLoad } from "./load.js";
 import { finish } from "./oidc.js";
 import { Outage } from "./outage.js";
 import { Access } from "./pages/access.js";
+import { Archive } from "./pages/archive.js";
 import { Backups } from "./pages/backups.js";
 import { Changes } from "./pages/changes.js";
 import { Devices } from "./pages/devices.js";
@@ -40,6 +41,7 @@ const pages = new Map<string, [string, FunctionComponent<{ params: Params }>, st
   ["hooks", ["Hooks", Hooks]],
   ["changes", ["Changes", Changes]],
   ["policies", ["Policies", Policies]],
+  ["archive", ["Archive", Archive]],
   ["access", ["Keys and grants", Access]],
   ["trail", ["Audit trail", Trail]],
   ["backups", ["Backups", Backups]],

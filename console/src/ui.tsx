@@ -44,15 +44,23 @@ export const Facts = ({ of }: { of: Record<string, Children> }) => (
   </dl>
 );
 
+/** What an error of the archive means, which a reader might take for a failure of the node or for a trim. */
+const archiveHints = new Map([
+  ["ARCHIVE_UNAVAILABLE", "Only archived messages are out of reach, and none is lost."],
+  ["ARCHIVE_DAMAGED", "These messages were not trimmed, and the nodes' own data is intact."],
+]);
+
 /** Show keeps the last result in view while loading fails, and says so. */
 export function Show<T>({ of: { data, error }, children }: { of: Loaded<T>; children: (data: T) => Children }) {
   const failure = error instanceof Failure ? error : undefined;
+  const hint = archiveHints.get(failure?.reason ?? "");
   return (
     <>
       {error && (
         <Note tone={failure?.status === 403 ? "warn" : "bad"}>
           {error.message}{failure?.transient && ". Trying again"}
           {data !== undefined && ". What follows is the last answer"}.
+          {hint && <> {hint} <a href={href("archive")}>See the archive</a></>}
         </Note>
       )}
       {data !== undefined ? children(data) : !error && <p class="soft" aria-busy="true">Loading…</p>}

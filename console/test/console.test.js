@@ -58,6 +58,7 @@ const pages = [
   ["hooks", /No hook that you may see has run/, 1 / 3],
   ["changes", /No change yet/, 1 / 3],
   ["policies", /conv\/ Trims what is beyond the newest 1,000/, 0],
+  ["archive", /This cluster has no archive/, 1],
   ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],
   ["trail", /has verified the digests.*key\.create/, 0],
   ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full done n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/, 0],
@@ -415,7 +416,7 @@ test("members are changed by keyboard", async (t) => {
   const tab = await open(t);
   const { keyboard } = tab.page;
   await tab.shows(/leads/);
-  for (const key of [...Array(13).fill("Shift+Tab"), "Enter"]) await keyboard.press(key);
+  for (const key of [...Array(14).fill("Shift+Tab"), "Enter"]) await keyboard.press(key);
   await tab.shows(/^Members.*survives/);
   for (const key of ["Tab", "Enter"]) await keyboard.press(key);
   await tab.shows(/tidemark member add NODE-ID/, "dialog");

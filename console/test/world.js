@@ -59,12 +59,13 @@ export class World {
     return lines;
   }
 
-  async start() {
+  /** The arguments are more for `tidemark dev`. */
+  async start(...args) {
     this.dir = await mkdtemp(join(tmpdir(), "tidemark-console-"));
     this.#stops.push(() => rm(this.dir, { recursive: true }));
     this.port = await ownPorts();
     const dev = ["dev", "--secure", "--gateways=2", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
-    const rows = (await this.spawn(dev, /^Ctrl-C/)).map((line) => line.split(/\s+/));
+    const rows = (await this.spawn([...dev, ...args], /^Ctrl-C/)).map((line) => line.split(/\s+/));
     this.nodes = rows.filter(([name]) => /^n\d$/.test(name))
       .map(([name, address, url, , , pid]) => ({ name, address, url, pid: Number(pid) }));
     this.gateway = rows.find(([name]) => name === "g1")[1];

@@ -18,6 +18,7 @@ const wanted = new RegExp(`^(${[
   "insecure", "disk_.*", "tls_.*", "auth_token_keys_broken", "rpc_(messages_appended|calls_refused)_total",
   "raft_(commit|log_append)_seconds_bucket", "raft_(staleness|standstill)_seconds", "raft_(is_leader|clock_agreed)",
   "raft_(leader_changes|snapshots_installed)_total", "erasure_.*", "store_memory_short", restorePointMetric,
+  "archive_(failing|garbage_age|grace)_seconds", "archive_damaged_reads_total",
 ].join("|")})$`);
 
 async function sample(signal: AbortSignal, history: Sample[] = []): Promise<Sample[]> {
