@@ -133,24 +133,24 @@ tone==="bad"?"alert":"status",children:e.children}),x=({of:e})=>e?n("time",{date
 n("div",{class:"row heading",children:[n("h2",{children:e.title}),n("div",{class:"row",children:e.tools})]}),e.children]}),
 Z=e=>n("button",{type:"button","aria-pressed":e.on,onClick:()=>e.set(!e.on),children:e.children}),X=({of:e})=>n("dl",{children:Object.
 entries(e).map(([t,o])=>o?n(p,{children:[n("dt",{children:t}),n("dd",{children:o})]},t):null)}),js=new Map([["ARCHIVE_UN\
-AVAILABLE","Only archived messages are out of reach, and none is lost."],["ARCHIVE_DAMAGED","These messages were not tri\
-mmed, and the nodes' own data is intact."]]);function k({of:{data:e,error:t},children:o}){let s=t instanceof U?t:void 0,
-r=js.get(s?.reason??"");return n(p,{children:[t&&n(w,{tone:s?.status===403?"warn":"bad",children:[t.message,s?.transient&&
-". Trying again",e!==void 0&&". What follows is the last answer",".",r&&n(p,{children:[" ",r," ",n("a",{href:F("archive"),
-children:"See the archive"})]})]}),e!==void 0?o(e):!t&&n("p",{class:"soft","aria-busy":"true",children:"Loading\u2026"})]})}
-function T({name:e,rows:t,columns:o,empty:s="None.",id:r}){if(!t.length)return n("p",{class:"soft",children:s});let i=Object.
-entries(o);return n("div",{class:"scroll",role:"group","aria-label":e,tabIndex:0,children:n("table",{"aria-label":e,children:[
-n("thead",{children:n("tr",{children:i.map(([a])=>n("th",{scope:"col",children:a}))})}),n("tbody",{children:t.map((a,c)=>n(
-"tr",{children:i.map(([d,m])=>n("td",{"data-label":d,children:n("div",{children:m(a)})}))},r?.(a)??c))})]})})}function G(...e){
-let t=JSON.stringify(e),[o,s]=S({key:t,tokens:[]}),r=o.key===t?o.tokens:[],i=a=>(a||r.length>0)&&n("div",{class:"row",children:[
-n("button",{disabled:!r.length,onClick:()=>s({key:t,tokens:r.slice(0,-1)}),children:"Previous"}),n("button",{disabled:!a,
-onClick:()=>s({key:t,tokens:[...r,a]}),children:"Next"}),n("span",{class:"soft",role:"status",children:["Page ",r.length+
-1]})]});return{token:r.at(-1)??"",buttons:i}}var Ht=e=>Object.fromEntries(new FormData(e)),Ut=({fields:e,values:t={},readOnly:o})=>n(
-p,{children:Object.entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[r,a?n("select",{name:s,disabled:o,
-children:a.map(d=>n("option",{selected:d===t[s],children:d}))}):n("input",{name:s,defaultValue:t[s],placeholder:i,required:c.
-required,readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),W=e=>n("form",{class:"\
-row",onSubmit:t=>(t.preventDefault(),e.send(Ht(t.currentTarget))),children:[n(Ut,{fields:e.fields,values:e.values}),n("b\
-utton",{class:"primary",children:e.button})]});var re=qo(null),oe=e=>ce(re).caller.verbs.includes(e);function M({verb:e,label:t,...o}){let{caller:s,ask:r}=ce(re);if(e&&
+AVAILABLE","Only archived messages are out of reach."],["ARCHIVE_DAMAGED","These messages were not trimmed, and the node\
+s' own data is intact."]]);function k({of:{data:e,error:t},children:o}){let s=t instanceof U?t:void 0,r=js.get(s?.reason??
+"");return n(p,{children:[t&&n(w,{tone:s?.status===403?"warn":"bad",children:[t.message,s?.transient&&". Trying again",e!==
+void 0&&". What follows is the last answer",".",r&&n(p,{children:[" ",r," ",n("a",{href:F("archive"),children:"See the a\
+rchive"})]})]}),e!==void 0?o(e):!t&&n("p",{class:"soft","aria-busy":"true",children:"Loading\u2026"})]})}function T({name:e,
+rows:t,columns:o,empty:s="None.",id:r}){if(!t.length)return n("p",{class:"soft",children:s});let i=Object.entries(o);return n(
+"div",{class:"scroll",role:"group","aria-label":e,tabIndex:0,children:n("table",{"aria-label":e,children:[n("thead",{children:n(
+"tr",{children:i.map(([a])=>n("th",{scope:"col",children:a}))})}),n("tbody",{children:t.map((a,c)=>n("tr",{children:i.map(
+([d,m])=>n("td",{"data-label":d,children:n("div",{children:m(a)})}))},r?.(a)??c))})]})})}function G(...e){let t=JSON.stringify(
+e),[o,s]=S({key:t,tokens:[]}),r=o.key===t?o.tokens:[],i=a=>(a||r.length>0)&&n("div",{class:"row",children:[n("button",{disabled:!r.
+length,onClick:()=>s({key:t,tokens:r.slice(0,-1)}),children:"Previous"}),n("button",{disabled:!a,onClick:()=>s({key:t,tokens:[
+...r,a]}),children:"Next"}),n("span",{class:"soft",role:"status",children:["Page ",r.length+1]})]});return{token:r.at(-1)??
+"",buttons:i}}var Ht=e=>Object.fromEntries(new FormData(e)),Ut=({fields:e,values:t={},readOnly:o})=>n(p,{children:Object.
+entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[r,a?n("select",{name:s,disabled:o,children:a.
+map(d=>n("option",{selected:d===t[s],children:d}))}):n("input",{name:s,defaultValue:t[s],placeholder:i,required:c.required,
+readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),W=e=>n("form",{class:"row",onSubmit:t=>(t.
+preventDefault(),e.send(Ht(t.currentTarget))),children:[n(Ut,{fields:e.fields,values:e.values}),n("button",{class:"prima\
+ry",children:e.button})]});var re=qo(null),oe=e=>ce(re).caller.verbs.includes(e);function M({verb:e,label:t,...o}){let{caller:s,ask:r}=ce(re);if(e&&
 !s.verbs.includes(e))return null;let i=t&&`${t}: ${o.title}`,a=o.final?"final":void 0;return n("button",{class:a,"aria-l\
 abel":i,onClick:()=>r(o),children:t??o.title})}function Fs(e){return e instanceof U&&e.transient&&e.reason!=="ARCHIVE_UN\
 AVAILABLE"?`The outcome is unknown: ${e.message}. Look before you repeat it.`:`Failed: ${e.message}.`}function Qo({action:e,
@@ -300,7 +300,7 @@ var An=e=>e.runs!=="0"||e.garbage_objects!=="0"||e.policies>0;function Cn({garba
 configured:r,failing_since:i,failure:a,damaged_reads:c}of t)if(!r&&An(e)?o.push([`${s} was started without --archive.`,"\
 TidemarkArchiveFails"]):i&&o.push([`The archive fails for ${s}${a&&": "+a}.`,"TidemarkArchiveFails"]),c!=="0"){let d=I(c,
 "read");o.push([`Since its start, ${s} has met a lost or damaged object in ${d}.`,"TidemarkArchiveDamaged"])}return e.owners.
-some(s=>Cn(s,e))&&o.push(["Garbage is overdue, and may have removed text.","TidemarkArchiveGarbageOverdue"]),o}function tr({
+some(s=>Cn(s,e))&&o.push(["Garbage is overdue. It may hold text that was removed.","TidemarkArchiveGarbageOverdue"]),o}function tr({
 status:e,nodes:t,errors:o}){let s=er({status:e,nodes:t,errors:o}),r=new Set(t.map(i=>i.location).filter(Boolean));return n(
 p,{children:[s.map(([i,a])=>n(w,{tone:"bad",children:[i," ",n(ne,{alert:a})]})),r.size>1&&n(w,{tone:"warn",children:"The\
  nodes have different locations. They must lead to one place."}),o.map(i=>n(w,{tone:"warn",children:["A node is missing \

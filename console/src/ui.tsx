@@ -46,7 +46,7 @@ export const Facts = ({ of }: { of: Record<string, Children> }) => (
 
 /** What an error of the archive means, which a reader might take for a failure of the node or for a trim. */
 const archiveHints = new Map([
-  ["ARCHIVE_UNAVAILABLE", "Only archived messages are out of reach, and none is lost."],
+  ["ARCHIVE_UNAVAILABLE", "Only archived messages are out of reach."],
   ["ARCHIVE_DAMAGED", "These messages were not trimmed, and the nodes' own data is intact."],
 ]);
 

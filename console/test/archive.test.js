@@ -34,7 +34,8 @@ test("a policy that archives is set, and the page shows the result", async (t) =
   await tab.act("Set a policy", policy, /set conv\/ --archive-after=1s --keep-hot=5$/, /is set/);
   await tab.shows(/Trims nothing\. Archives what is older than 1 s, but for the newest 5\./);
   await tab.go("timeline?id=conv/1", /Archives what is older than 1 s/);
-  await tab.go("archive", /Entries 25 Objects 1, .*Policies that archive 1 .*n3 (leader )?no failure 14 d.*this cluster/);
+  await tab.go("archive", /Entries 25 Objects 1, .*Policies that archive 1 /);
+  await tab.shows(/n3 (leader )?no failure 14 d.*this cluster/);
   await tab.inspect("archive");
 });
 
@@ -61,17 +62,17 @@ test("editing a policy drops nothing", async (t) => {
   assert.deepEqual(await policyOf("room/"), { ...old, keep_at_least: "7" }, line);
 });
 
-test("a former cluster with late garbage is adopted", async (t) => {
-  const tab = await open(t);
+test("a former cluster with late garbage is offered for adoption", async (t) => {
+  const [tab, id] = [await open(t), "01234567-89ab-cdef-0123-456789abcdef.1"];
   await tab.page.route("**/GetArchiveStatus", async (route) => {
     const json = await (await route.fetch()).json();
-    json.owners.unshift({ id: "former.1", own: false, garbage_since: "2020-01-01T00:00:00Z" });
+    json.owners.unshift({ id, own: false, garbage_since: "2020-01-01T00:00:00Z" });
     return route.fulfill({ json });
   });
-  await tab.go("archive", /Garbage is overdue.*former\.1 not adopted Adopt 2020-01-01 .*overdue/);
+  await tab.go("archive", /Garbage is overdue.*cdef\.1 not adopted Adopt 2020-01-01 .*overdue/);
   await tab.inspect("archive-overdue");
   // Only the page knows this owner, so the refusal shows that the call has reached a node.
-  await tab.act("Adopt: Adopt former.1", {}, /archive adopt former\.1$/, /^Failed.*former\.1/);
+  await tab.act(`Adopt: Adopt ${id}`, {}, /archive adopt 0123\S+cdef\.1$/, /^Failed.*is no cluster that this one was/);
   await tab.page.unrouteAll({ behavior: "ignoreErrors" });
 });
 

@@ -52,7 +52,7 @@ function troublesOf({ status, nodes }: Answers): [text: string, alert: string][]
     }
   }
   if (status.owners.some((owner) => isOverdue(owner, status))) {
-    troubles.push(["Garbage is overdue, and may have removed text.", "TidemarkArchiveGarbageOverdue"]);
+    troubles.push(["Garbage is overdue. It may hold text that was removed.", "TidemarkArchiveGarbageOverdue"]);
   }
   return troubles;
 }

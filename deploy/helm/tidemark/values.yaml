@@ -61,7 +61,7 @@ server:
 archive:
   # Such as s3://bucket/prefix. Empty is no archive.
   location: ""
-  # Empty are Amazon S3 and us-east-1.
+  # The defaults are Amazon S3 and us-east-1.
   endpoint: ""
   region: ""
   # Required unless server.s3-metadata or extraEnv gives the keys: a secret whose key `credentials` is a credentials

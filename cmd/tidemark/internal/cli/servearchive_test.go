@@ -140,7 +140,8 @@ func TestOperatorLearnsOfTheArchive(t *testing.T) {
 	n.want(exit.OK, "check --data-dir "+n.dir, "3 entries are archived in 1 object")
 	peers := n.file(fmt.Sprintf(`[{"id": "n1", "address": %q}]`, n.raft))
 	advice := []string{"holds 3 entries", "with the --archive of the former cluster", "tidemark archive adopt "}
-	n.want(exit.OK, "restore "+backup+" --node-id n1 --initial-cluster n1="+n.raft+" --data-dir "+t.TempDir(), advice...)
+	restore := "restore " + backup + " --node-id n1 --initial-cluster n1=" + n.raft
+	n.want(exit.OK, restore+" --data-dir "+t.TempDir(), advice...)
 	n.want(exit.OK, "recover --data-dir "+n.dir+" --peers "+peers, advice...)
 }
 
