@@ -214,7 +214,8 @@ groups:
       - alert: TidemarkArchiveGarbageOverdue
         expr: |-
           max by (namespace, job, owner) (
-            tidemark_archive_garbage_age_seconds > ignoring (owner) group_left () (tidemark_archive_grace_seconds + 3600)
+            tidemark_archive_garbage_age_seconds
+              > ignoring (owner) group_left () (tidemark_archive_grace_seconds + 3600)
           )
         for: 5m
         labels: {severity: warning}
