@@ -97,6 +97,7 @@ func (a *Archive) Verify(ctx context.Context, prefix, pageToken string) (*pb.Arc
 //
 // It is idempotent. A step does not count the runs that a failed attempt has thawed.
 func (a *Archive) Thaw(ctx context.Context, prefix, pageToken string) (*pb.ArchiveStep, error) {
+	a.findLeader(ctx)
 	request := &pb.ThawArchiveRequest{Prefix: prefix, PageToken: pageToken}
 	return doAt(ctx, a.cluster, call{name: "ThawArchive", write: true, repeatable: true, slow: true},
 		func(ctx context.Context, node *endpoint) (*pb.ArchiveStep, error) {
@@ -148,11 +149,22 @@ func (a *Archive) Adopt(ctx context.Context, owner string) error {
 	return err
 }
 
+// findLeader comes before a write that takes long. At a follower, the client would give it up half done as soon as it
+// learns who leads. If no node answers, the write says so.
+func (a *Archive) findLeader(ctx context.Context) {
+	if s := a.cluster; s.endpoint == "" && s.c.nodes.knownLeader() == nil {
+		ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+		defer cancel()
+		_, _ = s.Status(ctx)
+	}
+}
+
 // tend makes a write that ends when the archive is unavailable. The leader has repeated its requests already, and
 // each attempt would be another act in the audit trail.
 func tend[R any](
 	ctx context.Context, a *Archive, name string, attempt func(context.Context, *endpoint) (*R, error),
 ) (*R, error) {
+	a.findLeader(ctx)
 	var unavailable error
 	reply, err := doAt(ctx, a.cluster, call{name: name, write: true, repeatable: true},
 		func(ctx context.Context, node *endpoint) (*R, error) {

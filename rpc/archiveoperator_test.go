@@ -274,3 +274,14 @@ func TestNodesServeTheArchiveToOtherDoorsAndGatewaysDoNot(t *testing.T) {
 		}
 	})
 }
+
+func TestASlowThawOfANewClientIsDoneOnce(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := startOperatedArchive(t, 1)
+		c.bucket.Observe(func(buckettest.Op, string) { time.Sleep(time.Second) })
+		sdk := must(c.Certificates.AsAdmin.Client([]string{c.Followers()[0].Address}, network(t)))(t)
+		defer sdk.Close()
+		must(sdk.Cluster().Archive().Thaw(within(t), "", ""))(t)
+		c.wantActs(`archive.thaw runs with the prefix "": done`)
+	})
+}
