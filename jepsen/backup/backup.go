@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -15,14 +16,18 @@ import (
 // Backup is what a stream holds.
 type Backup struct {
 	// Index is the log index that all of it is as of.
-	Index     uint64
+	Index uint64
+	// Time is the cluster clock at that index.
+	Time      time.Time
 	Timelines []Timeline
+	// Runs are those of all timelines.
+	Runs []Run
 }
 
 // Timeline is one that has messages, in byte order of the names.
 type Timeline struct {
 	Name string
-	// First and Last are the SeqIDs that it holds, all of them.
+	// First and Last are the SeqIDs that it holds, all of them: as messages, or in runs.
 	First, Last uint64
 	// Digest is that of the message Last, in hexadecimal digits.
 	Digest string
@@ -33,6 +38,7 @@ const (
 	tableApplied = 0x01
 	tableHead    = 0x03
 	tableMessage = 0x04
+	tableRun     = 0x19
 )
 
 // digestAt is where a message record has its digest.
@@ -115,7 +121,7 @@ func read(db *pebble.DB, applied []byte) (b *Backup, err error) {
 	if !same || len(applied) < 9 {
 		return nil, damaged("its header and its database do not name the same applied index")
 	}
-	b = &Backup{Index: binary.BigEndian.Uint64(applied[1:])}
+	b = &Backup{Index: binary.BigEndian.Uint64(applied[1:]), Time: timeOf(applied)}
 	heads, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{tableHead}, UpperBound: []byte{tableHead + 1}})
 	if err != nil {
 		return nil, err
@@ -126,10 +132,11 @@ func read(db *pebble.DB, applied []byte) (b *Backup, err error) {
 		if err != nil {
 			return nil, err
 		}
-		t, err := readTimeline(db, string(heads.Key()[1:]), record)
+		t, runs, err := readTimeline(db, string(heads.Key()[1:]), record)
 		if err != nil {
 			return nil, err
 		}
+		b.Runs = append(b.Runs, runs...)
 		if t.First <= t.Last {
 			b.Timelines = append(b.Timelines, t)
 		}
@@ -137,8 +144,8 @@ func read(db *pebble.DB, applied []byte) (b *Backup, err error) {
 	return b, heads.Error()
 }
 
-// readTimeline reads the head of a timeline, and whether its messages are as that says.
-func readTimeline(db *pebble.DB, name string, record []byte) (t Timeline, err error) {
+// readTimeline reads the head of a timeline and its runs, and whether its messages are as those say.
+func readTimeline(db *pebble.DB, name string, record []byte) (t Timeline, runs []Run, err error) {
 	p := parser{rest: record}
 	p.take(1) // version
 	number := p.uvarint()
@@ -147,39 +154,48 @@ func readTimeline(db *pebble.DB, name string, record []byte) (t Timeline, err er
 	p.take(8 + 8)
 	digest := p.take(digestBytes)
 	if p.bad {
-		return t, damaged("the head of timeline %q is too short", name)
+		return t, nil, damaged("the head of timeline %q is too short", name)
 	}
 	t.Digest = hex.EncodeToString(digest)
-	prefix := binary.BigEndian.AppendUint64([]byte{tableMessage}, number)
-	messages, err := db.NewIter(&pebble.IterOptions{
-		LowerBound: prefix, UpperBound: binary.BigEndian.AppendUint64([]byte{tableMessage}, number+1),
-	})
+	if runs, err = readRuns(db, name, number); err != nil {
+		return t, nil, err
+	}
+	return t, runs, checkMessages(db, &t, number, digest, runs)
+}
+
+// checkMessages checks that each SeqID of a timeline is a message or in a run, and not both. The last is a message.
+func checkMessages(db *pebble.DB, t *Timeline, number uint64, digest []byte, runs []Run) (err error) {
+	messages, err := db.NewIter(bounds(tableMessage, number))
 	if err != nil {
-		return t, err
+		return err
 	}
 	defer func() { err = errors.Join(err, messages.Close()) }()
 	next := t.First
 	for messages.First(); messages.Valid(); messages.Next() {
-		key := messages.Key()
-		if len(key) != len(prefix)+8 || binary.BigEndian.Uint64(key[len(prefix):]) != next {
-			return t, damaged("timeline %q holds the key %x, where message %d is expected", name, key, next)
+		for ; len(runs) > 0 && runs[0].First == next; runs = runs[1:] {
+			next = runs[0].Last + 1
+		}
+		if key := messages.Key(); seqOf(key) != next {
+			return damaged("timeline %q holds the key %x, where message %d is expected", t.Name, key, next)
 		}
 		if next == t.Last {
 			message, err := messages.ValueAndErr()
 			if err != nil {
-				return t, err
+				return err
 			}
 			if len(message) < digestAt+digestBytes || !bytes.Equal(message[digestAt:digestAt+digestBytes], digest) {
-				return t, damaged("the digest of timeline %q is not that of its last message, %d", name, t.Last)
+				return damaged("the digest of timeline %q is not that of its last message, %d", t.Name, t.Last)
 			}
 		}
 		next++
 	}
-	if err := messages.Error(); err != nil {
-		return t, err
+	switch {
+	case messages.Error() != nil:
+		return messages.Error()
+	case len(runs) > 0:
+		return damaged("timeline %q has a run of %d to %d, where none fits", t.Name, runs[0].First, runs[0].Last)
+	case next != t.Last+1:
+		return damaged("timeline %q holds messages up to %d, and its head says %d", t.Name, next-1, t.Last)
 	}
-	if next != t.Last+1 {
-		return t, damaged("timeline %q holds messages up to %d, and its head says %d", name, next-1, t.Last)
-	}
-	return t, nil
+	return nil
 }
