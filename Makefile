@@ -20,6 +20,7 @@ TRIALS ?= 20
 TIMELINES ?= 1000000
 SUBSCRIPTIONS ?= 100000
 PARTY ?= 10m
+ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 TESTFLAGS ?=
 PLATFORMS ?=
 PEERS ?=
@@ -36,7 +37,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	test-archive bench-archive
+	test-archive bench-archive jepsen-archive
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -232,6 +233,10 @@ jepsen-participants: ## let users join and leave while they chat through gateway
 jepsen-hooks: ## post events to a failing receiver, under faults of nodes and hook servers, for DURATION
 	go run ./jepsen/cmd/jepsen run --secure --hooks 2 --workload stream --rate 10 \
 		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(DURATION) --out build/jepsen/hooks
+
+jepsen-archive: ## archive to a bucket that fails, hangs and loses answers, under faults of nodes, for DURATION (10m)
+	go run ./jepsen/cmd/jepsen run --archive --rate 100 --cold 20 \
+		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(ARCHIVING) --out build/jepsen/archive
 
 jepsen-bugs: ## run servers with planted bugs: the checkers find each of them
 	go run ./jepsen/cmd/jepsen bugs --out build/jepsen/bugs

@@ -9,6 +9,8 @@
 //	checker      what must hold in a history
 //	internal/participation
 //	             the same for users who join and leave conversations, with a record of its own
+//	internal/archived
+//	             the same for the bucket of the archive
 //	failover     how long appends were impossible after the leader was lost
 //	report       the report for people
 //	run          one run, from forming the cluster to the verdict

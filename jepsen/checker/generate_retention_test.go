@@ -56,6 +56,12 @@ var retentionMutations = []mutation{
 			op.FirstSeqID, op.Messages = op.HeadLast-8, op.Messages[len(op.Messages)-9:]
 		})
 	}},
+	{"show what a client has trimmed", "retention", func(m *mutant) bool {
+		return m.kept(func(op *history.Operation) {
+			*op = history.Operation{ID: op.ID, Process: op.Process, Kind: op.Kind, Timeline: op.Timeline,
+				Invoked: op.Invoked, Completed: op.Completed, Outcome: history.OK, Trimmed: 32}
+		})
+	}},
 	{"leave out a message that is not gone", "retention", func(m *mutant) bool {
 		return m.kept(func(op *history.Operation) { op.Messages = slices.Delete(op.Messages, 2, 3) })
 	}},

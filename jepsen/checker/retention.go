@@ -9,11 +9,12 @@ import (
 
 // retention judges timelines with a policy: what it keeps is there, a page starts where
 // it was to start or where the timeline says that it starts, each message is the one that
-// was acknowledged at its SeqID, all nodes hold the same, and something was trimmed.
+// was acknowledged at its SeqID, all nodes hold the same, and what a client has trimmed is gone.
 func retention(x *index, f *findings) {
 	acked := make(map[string]map[uint64]*history.Operation)
 	sent := make(map[string]map[string]*history.Operation)
 	last := make(map[string]*history.Operation) // the final page of the first node
+	trims := trimsOf(x.h)
 	for i := range x.h.Operations {
 		op := &x.h.Operations[i]
 		if op.Kind != history.KindKept || len(op.Items) == 0 {
@@ -36,6 +37,10 @@ func retention(x *index, f *findings) {
 			continue
 		}
 		judgeKept(op, sent[op.Timeline], acked[op.Timeline], f)
+		if k := trims[op.Timeline].within(sightOf(op)); op.FirstSeqID < k.seq {
+			f.add(op.Timeline, []*history.Operation{k.op, op},
+				"a read that must see a trim up to %d shows the timeline from %d on", k.seq, op.FirstSeqID)
+		}
 		if op.Kind != history.KindFinalKept {
 			continue
 		}
@@ -53,6 +58,24 @@ func retention(x *index, f *findings) {
 			}
 		}
 	}
+}
+
+// trimsOf returns how far acknowledged trims have come in each timeline.
+func trimsOf(h *history.History) map[string]reach {
+	firsts := make(map[string]map[*history.Operation]uint64)
+	for i := range h.Operations {
+		if op := &h.Operations[i]; op.Trimmed > 0 {
+			if firsts[op.Timeline] == nil {
+				firsts[op.Timeline] = make(map[*history.Operation]uint64)
+			}
+			firsts[op.Timeline][op] = op.Trimmed
+		}
+	}
+	trims := make(map[string]reach, len(firsts))
+	for timeline, of := range firsts {
+		trims[timeline] = newReach(of)
+	}
+	return trims
 }
 
 // judgeKept judges one page.

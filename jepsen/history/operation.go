@@ -37,7 +37,7 @@ const (
 	KindFanOut     Kind = "fan-out"
 	KindInbox      Kind = "inbox"
 	KindFinalInbox Kind = "final-inbox"
-	// KindKept is an append to, or a page of, a timeline with a retention policy, and
+	// KindKept is an append to, a trim of, or a page of, a timeline that is trimmed, and
 	// KindFinalKept a page of one after the run.
 	KindKept      Kind = "kept"
 	KindFinalKept Kind = "final-kept"
@@ -164,6 +164,12 @@ const (
 	SequenceConflict  = "SEQUENCE_CONFLICT"
 )
 
+// Errors of the archive. Both are definite.
+const (
+	ArchiveUnavailable = "ARCHIVE_UNAVAILABLE"
+	ArchiveDamaged     = "ARCHIVE_DAMAGED"
+)
+
 // NeverEnded is the Completed of an operation without an end.
 const NeverEnded = time.Duration(-1)
 
@@ -209,6 +215,8 @@ type Operation struct {
 	Attributes map[string]string `json:"attributes,omitempty"`
 	// Keep is how many of the newest messages of the timeline the policy keeps; math.MaxUint64 for all.
 	Keep uint64 `json:"keep,omitempty"`
+	// Trimmed is the first SeqID that a trim, a KindKept, has left.
+	Trimmed uint64 `json:"trimmed,omitempty"`
 	// Inboxes are those that a KindFanOut delivers to.
 	Inboxes []string `json:"inboxes,omitempty"`
 

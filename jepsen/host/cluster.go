@@ -136,7 +136,10 @@ func (h *Host) describe() (*node, error) {
 		n.disk, n.dataDir = disk, disk.DataDir()
 	}
 	var err error
-	if n.addresses, err = h.network.join(n.id); err != nil {
+	if n.addresses, err = h.network.join(n.id); err == nil {
+		err = h.options.Local.reach(h.network, n.id)
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("network of %s: %w", n.id, err), n.closeDisk())
 	}
 	h.nodes = append(h.nodes, n)

@@ -205,6 +205,8 @@ type Options struct {
 	// failure after it, left it. The node waits until Inspect returns. Inspect may run for several
 	// nodes concurrently and must not call their methods that start or stop a process.
 	Inspect func(Node)
+	// Local, if not nil, is a server that all nodes reach.
+	Local *Local
 	// Logger may be nil.
 	Logger *slog.Logger
 }

@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/planted"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
@@ -101,7 +102,7 @@ const (
 // unseen are the checkers whose anomalies no operation of the history shows.
 var unseen = []string{
 	logMismatch, "snapshots-for-ever", "identity", "standstill", logUnread, unexpectedExit, participation.Leak,
-	hooked.Lost,
+	hooked.Lost, archived.Lost, archived.Early,
 }
 
 // look finds the anomaly of an expected checker that clients could have seen first. One

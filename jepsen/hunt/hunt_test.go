@@ -11,6 +11,7 @@ import (
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
@@ -18,7 +19,7 @@ import (
 
 // Every bug is searched for, by nemeses and checkers that exist, and there is a control.
 func TestSearchesAreComplete(t *testing.T) {
-	names := []string{logUnread, unexpectedExit, participation.Leak, hooked.Lost}
+	names := []string{logUnread, unexpectedExit, participation.Leak, hooked.Lost, archived.Lost, archived.Early}
 	for _, c := range checker.All() {
 		names = append(names, c.Name())
 	}
@@ -37,7 +38,7 @@ func TestSearchesAreComplete(t *testing.T) {
 			}
 		}
 	}
-	for _, bug := range slices.Concat(planted.All(), planted.OfHooks(), []planted.Bug{""}) {
+	for _, bug := range slices.Concat(planted.All(), planted.OfHooks(), planted.OfArchive(), []planted.Bug{""}) {
 		if !searched[bug] {
 			t.Errorf("nobody looks for %q", bug)
 		}

@@ -13,7 +13,7 @@ import (
 	"tidemark/jepsen/run"
 )
 
-// The bugs that need no nemesis are found in seconds, so they are looked for here too.
+// The bugs that need no fault of a node are found quickly, so they are looked for here too.
 func TestBugsThatNeedNoNemesisAreFound(t *testing.T) {
 	binary, err := testbin.BuildTagged(t.TempDir(), planted.Tag)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark/internal/planted"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/run"
@@ -143,7 +144,7 @@ var Searches = []Search{
 	{Bug: planted.BackupCutShort, Mix: []string{"none"}, Checkers: []string{"backup"}, Duration: 4 * time.Second},
 	{
 		Bug: planted.IncrementOneShort, Mix: []string{"none"}, Checkers: lost, Duration: 6 * time.Second,
-		Adjust: archived,
+		Adjust: backedUp,
 	},
 	{
 		// A node that was paused applies many entries at once.
@@ -192,10 +193,18 @@ var Searches = []Search{
 		Bug: planted.HooksPositionEarly, Mix: []string{"transfer"}, Checkers: []string{hooked.Lost},
 		Duration: 20 * time.Second, Adjust: withHooks,
 	},
+	{
+		Bug: planted.ArchivedUnverified, Mix: []string{"none"}, Checkers: []string{archived.Lost},
+		Duration: 20 * time.Second, Adjust: withArchive,
+	},
+	{
+		Bug: planted.CollectedEarly, Mix: []string{"none"}, Checkers: []string{archived.Early},
+		Duration: 20 * time.Second, Adjust: withArchive,
+	},
 
 	{
 		Bug: planted.IncrementOneShort, Mix: []string{"kill", "partition"}, Checkers: lost,
-		Duration: 15 * time.Second, Adjust: archived,
+		Duration: 15 * time.Second, Adjust: backedUp,
 	},
 	{Bug: planted.EarlyAck, Mix: []string{"pause-kill"}, Checkers: lost, Duration: 18 * time.Second},
 	{Bug: planted.EarlyAck, Mix: []string{"power-all"}, Checkers: lost, Duration: 12 * time.Second, Adjust: hasty},
@@ -273,6 +282,14 @@ func withHooks(o *run.Options) {
 	o.Rate = 20
 }
 
+// withArchive has old messages moved to a bucket that fails often, beside little other load.
+func withArchive(o *run.Options) {
+	hasty(o)
+	o.Archive = true
+	o.Workloads = []string{"stream"}
+	o.Rate = 50
+}
+
 // flushing has nodes flush their stores all the time, since each snapshot begins with that. A flush
 // takes milliseconds: with one in five seconds, hardly any crash comes in the middle of one.
 func flushing(o *run.Options) {
@@ -286,8 +303,8 @@ func keepLogs(o *run.Options) {
 	o.Args = []string{"--trailing-time=1h"}
 }
 
-// archived has nodes keep their whole logs, so that all backups but the first are increments.
-func archived(o *run.Options) {
+// backedUp has nodes keep their whole logs, so that all backups but the first are increments.
+func backedUp(o *run.Options) {
 	keepLogs(o)
 	o.Workloads = []string{"stream", "cursor", "restore"}
 }

@@ -27,6 +27,7 @@ const (
 	Gateways  Lane = "gateways"
 	Hooks     Lane = "hooks"
 	Receivers Lane = "receivers"
+	Buckets   Lane = "buckets"
 )
 
 // World is what a nemesis works on. It is used by one goroutine at a time.

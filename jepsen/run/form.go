@@ -37,9 +37,13 @@ const (
 
 // form starts the cluster and connects clients to it.
 func (r *run) form(ctx context.Context) error {
+	if err := r.openArchive(); err != nil {
+		return err
+	}
 	options := host.Options{
 		Binary: r.Binary, OldBinary: r.OldBinary, Dir: r.path("nodes"), Nodes: r.Nodes,
-		Args: r.nodeArgs(), Env: r.Env, Loopback: r.Loopback, Secure: r.Secure, Logger: r.Logger,
+		Args: r.nodeArgs(), Env: r.nodeEnv(), Loopback: r.Loopback, Secure: r.Secure, Logger: r.Logger,
+		Local: r.archive.server,
 	}
 	if r.wantsDisk() {
 		if err := disk.Supported(); err != nil {
@@ -64,8 +68,8 @@ func (r *run) form(ctx context.Context) error {
 	}
 	r.env = &workload.Environment{
 		Recorder: r.recorder, Board: workload.NewBoard(r.Hot, r.Cold), Seed: r.Seed, Patience: r.Patience,
-		Upgrading: r.OldBinary != "",
-		Archive:   workload.Archive{Folder: r.path(backupsName)},
+		Upgrading: r.OldBinary != "", Archiving: r.Archive,
+		Archive: workload.Archive{Folder: r.path(backupsName)},
 	}
 	if err := os.MkdirAll(r.env.Archive.Folder, 0o755); err != nil {
 		return err
@@ -84,6 +88,9 @@ func (r *run) form(ctx context.Context) error {
 		return err
 	}
 	if err := r.awaitFeed(forming); err != nil {
+		return err
+	}
+	if err := r.startArchive(forming); err != nil {
 		return err
 	}
 	return r.startHooks()
@@ -272,6 +279,9 @@ func (r *run) leave() error {
 		r.troubles.exits(r)
 		errs = append(errs, r.host.Close())
 	}
+	if r.archive.server != nil {
+		errs = append(errs, r.archive.server.Close())
+	}
 	return errors.Join(errs...)
 }
 
@@ -285,7 +295,7 @@ func (r *run) nodeArgs() []string {
 	if r.OldBinary != "" {
 		return r.Args
 	}
-	args := []string{"--retention-interval=1s"}
+	args := append(r.archive.args(), "--retention-interval=1s")
 	if nemesis.WantSmallSegments(r.Mix) {
 		args = append(args, smallSegments)
 	}

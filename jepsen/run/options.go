@@ -67,6 +67,8 @@ type Options struct {
 	Participants int
 	// Hooks is how many servers of one hook run. They bring a receiver, a workload and nemeses.
 	Hooks int
+	// Archive gives the nodes a bucket, and has old messages moved there. It brings a workload and nemeses.
+	Archive bool
 	// Harness is the program of cmd/jepsen, which runs as that receiver.
 	Harness string
 	// Secure turns mutual TLS on, and has the clients sign in with an API key.
@@ -127,6 +129,10 @@ func (o *Options) validate() error {
 		return errors.New("--hooks must not be negative, and goes only with a run or a suite")
 	case o.Hooks > 0 && (o.OldBinary != "" || nemesis.Want(o.Mix, host.FeatureClock)):
 		return errors.New("--hooks goes with no older version and no faults of clocks, which decide what is due")
+	case o.Archive && (o.Trials > 0 || o.Spikes || o.Soak):
+		return errors.New("--archive goes only with a run or a suite")
+	case o.Archive && (o.OldBinary != "" || nemesis.Want(o.Mix, host.FeatureClock)):
+		return errors.New("--archive goes with no older version and no faults of clocks, which decide what is due")
 	case o.Out == "":
 		return errors.New("--out names the folder to write")
 	case o.Binary == "":

@@ -162,6 +162,9 @@ func (r *run) readBackFrom(ctx context.Context, h *host.Host, n host.Node, end t
 	for _, timeline := range workload.ImportedTimelines() {
 		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalImport, string(n.ID()), timeline, end))
 	}
+	if r.Archive {
+		errs = append(errs, readOld(ctx, process, c, string(n.ID()), end))
+	}
 	for _, timeline := range workload.AttributedTimelines() {
 		errs = append(errs, readAttributes(ctx, process, c, string(n.ID()), timeline, end))
 	}
@@ -173,6 +176,22 @@ func (r *run) readBackFrom(ctx context.Context, h *host.Host, n host.Node, end t
 	for _, reader := range slices.Sorted(maps.Keys(readers)) {
 		errs = append(errs, readUnread(ctx, process, c, string(n.ID()), reader, end))
 	}
+	return errors.Join(errs...)
+}
+
+// readOld reads the timelines of the workload old.
+func readOld(
+	ctx context.Context, process *history.Process, c *client.Client, node string, end tidemark.Position,
+) error {
+	var errs []error
+	read := func(kind history.Kind, timelines []string) {
+		for _, timeline := range timelines {
+			errs = append(errs, readTimeline(ctx, process, c, kind, node, timeline, end))
+		}
+	}
+	read(history.KindFinalRevised, workload.OldRevised())
+	read(history.KindFinalKept, workload.OldTrimmed())
+	read(history.KindFinalDeleting, workload.OldDeleted())
 	return errors.Join(errs...)
 }
 

@@ -43,7 +43,8 @@ func (r *run) restore(ctx context.Context) (err error) {
 	r.Logger.Info("restore", "backups", len(archive.Files), "index", archive.End.Index)
 	h, err := host.New(host.Options{
 		Binary: r.Binary, Dir: r.path("nodes"), Nodes: min(r.Nodes, restoredNodes), Prefix: restoredPrefix,
-		Args: r.nodeArgs(), Env: r.Env, Loopback: r.Loopback, Secure: r.Secure, Logger: r.Logger,
+		Args: r.nodeArgs(), Env: r.nodeEnv(), Loopback: r.Loopback, Secure: r.Secure, Logger: r.Logger,
+		Local: r.archive.server,
 	})
 	if err != nil {
 		return err

@@ -68,7 +68,8 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	if r.tamper != nil {
 		r.tamper(h)
 	}
-	found := append(r.troubles.anomalies(h), r.logs.anomalies(h)...)
+	ofArchive, archiveCounts := r.judgeArchive(h)
+	found := slices.Concat(ofArchive, r.troubles.anomalies(h), r.logs.anomalies(h))
 	var failovers []failover.Case
 	if r.Trials > 0 {
 		failovers = failover.Measure(h, r.Mix)
@@ -89,6 +90,9 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	}
 	if result.Pass && r.hookCounts != "" {
 		result.Reason += "; hooks: " + r.hookCounts
+	}
+	if result.Pass {
+		result.Reason += archiveCounts
 	}
 	result.Setting, result.Machine = r.host.Describe(), r.machine
 	page := result.Page(h)

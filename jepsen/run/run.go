@@ -31,6 +31,7 @@ type run struct {
 
 	hookServers []*host.Server
 	receiver    *host.Server
+	archive     archive
 
 	// mu guards what follows.
 	mu      sync.Mutex
@@ -111,6 +112,9 @@ func (r *run) live(ctx context.Context) error {
 	if r.Gateways > 0 {
 		workloads = append(workloads, workload.ThroughGateways()...)
 	}
+	if r.Archive {
+		workloads = append(workloads, workload.OfArchive()...)
+	}
 	stop := make(chan struct{})
 	r.env.Stop = stop
 	r.env.Pause = pauseFor(r.Rate, workloads)
@@ -126,6 +130,9 @@ func (r *run) live(ctx context.Context) error {
 		return err
 	}
 	clients.Go(func() { workload.Run(ctx, r.env, workloads) })
+	watching, stopWatching := context.WithCancel(ctx)
+	defer stopWatching()
+	group.Go(func() { r.watchRuns(watching) })
 
 	if err := r.harm(ctx); err != nil {
 		close(stop)
@@ -134,6 +141,7 @@ func (r *run) live(ctx context.Context) error {
 	}
 	r.watch.enter(Healing)
 	r.healAll(ctx)
+	r.bucketOutage(ctx)
 	pause.For(ctx, r.Tail)
 	r.recorder.Amend(func(meta *history.Meta) { meta.LoadEnded = r.recorder.Now() })
 	close(stop)
@@ -142,6 +150,8 @@ func (r *run) live(ctx context.Context) error {
 		return fmt.Errorf("interrupted: %w", ctx.Err())
 	}
 	r.watch.enter(Reading)
+	stopWatching()
+	r.settleArchive(ctx)
 	if err := r.readBack(ctx); err != nil {
 		return err
 	}
@@ -180,13 +190,8 @@ func (r *run) harm(ctx context.Context) error {
 		<-within.Done()
 		return nil
 	}
-	schedule := nemesis.Schedule{
-		Cluster: r.host, Operator: r.operator, Clients: r.env, Nemeses: r.nemeses, Seed: r.Seed,
-		Rounds: r.Rounds, Calm: r.Calm, Hold: r.Hold, Now: r.recorder.Now,
-		Begun: r.faultBegun, Ended: r.faultEnded,
-	}
 	// What could not be healed is healed again later, when all harm has ended.
-	err := schedule.Run(within)
+	err := r.schedule().Run(within)
 	if err != nil {
 		r.Logger.Warn("some faults were not injected or not healed at once", "error", err)
 	}
@@ -197,6 +202,14 @@ func (r *run) harm(ctx context.Context) error {
 		return err
 	}
 	return nil
+}
+
+func (r *run) schedule() *nemesis.Schedule {
+	return &nemesis.Schedule{
+		Cluster: r.host, Operator: r.operator, Clients: r.env, Nemeses: r.nemeses, Seed: r.Seed,
+		Rounds: r.Rounds, Calm: r.Calm, Hold: r.Hold, Now: r.recorder.Now,
+		Begun: r.faultBegun, Ended: r.faultEnded,
+	}
 }
 
 func (r *run) faultBegun(f history.Fault) {

@@ -36,6 +36,8 @@ var reasons = []struct {
 	{tidemark.ErrCorrupt, "CORRUPT"},
 	{tidemark.ErrDiskFull, "DISK_FULL"},
 	{tidemark.ErrIndexPassed, "PLACE_PASSED"},
+	{tidemark.ErrArchiveDamaged, history.ArchiveDamaged},
+	{tidemark.ErrArchiveUnavailable, history.ArchiveUnavailable},
 	{client.ErrMemberUnreachable, "MEMBER_UNREACHABLE"},
 	{context.DeadlineExceeded, "DEADLINE_EXCEEDED"},
 	{context.Canceled, "CANCELLED"},

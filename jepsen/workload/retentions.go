@@ -3,6 +3,7 @@ package workload
 import (
 	"context"
 	"math"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -27,12 +28,15 @@ const (
 // KeptTimelines are those with a policy.
 func KeptTimelines() []string { return []string{keptPrefix + "1", keptPrefix + "2", youngTimeline} }
 
-// keptOf is how many messages of a timeline its policy keeps.
+// keptOf is how many messages of a timeline its policy keeps, or the trims of the workload old.
 func keptOf(timeline string) uint64 {
-	if timeline == youngTimeline {
+	switch {
+	case timeline == youngTimeline:
 		return math.MaxUint64
+	case strings.HasPrefix(timeline, keptPrefix):
+		return keptMessages
 	}
-	return keptMessages
+	return trimmedTo
 }
 
 func (retentions) Run(ctx context.Context, t *Thread) {
@@ -46,10 +50,7 @@ func (retentions) Run(ctx context.Context, t *Thread) {
 		case t.chance(0.7):
 			t.appendKept(ctx, timeline)
 		default:
-			t.readFrom(ctx, history.Operation{
-				Kind: history.KindKept, Level: t.level(), Timeline: timeline, Keep: keptOf(timeline),
-				From: 1 + t.rand.Uint64N(t.Board.last(timeline)+2),
-			})
+			t.readKept(ctx, timeline)
 		}
 		if !t.pause(ctx) {
 			return
@@ -60,8 +61,19 @@ func (retentions) Run(ctx context.Context, t *Thread) {
 func (t *Thread) setPolicies(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, t.Patience)
 	defer cancel()
-	return t.door.SDK.SetPolicy(ctx, tidemark.Policy{Prefix: keptPrefix, MaxMessages: keptMessages}) == nil &&
-		t.door.SDK.SetPolicy(ctx, tidemark.Policy{Prefix: youngTimeline, MaxAge: 24 * time.Hour}) == nil
+	kept := tidemark.Policy{Prefix: keptPrefix, MaxMessages: keptMessages}
+	young := tidemark.Policy{Prefix: youngTimeline, MaxAge: 24 * time.Hour}
+	if t.Archiving {
+		kept, young = archiving(kept), archiving(young)
+	}
+	return t.door.SDK.SetPolicy(ctx, kept) == nil && t.door.SDK.SetPolicy(ctx, young) == nil
+}
+
+func (t *Thread) readKept(ctx context.Context, timeline string) {
+	t.readFrom(ctx, history.Operation{
+		Kind: history.KindKept, Level: t.level(), Timeline: timeline, Keep: keptOf(timeline),
+		From: t.anywhere(timeline),
+	})
 }
 
 func (t *Thread) appendKept(ctx context.Context, timeline string) {

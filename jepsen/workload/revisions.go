@@ -6,6 +6,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/archived"
 )
 
 // revisions appends to timelines, edits and redacts what stands there, also on what others
@@ -32,7 +33,7 @@ func (revisions) Run(ctx context.Context, t *Thread) {
 		case n < 4:
 			t.appendRevisable(ctx, timeline)
 		case n < 8:
-			t.reviseOne(ctx, timeline)
+			t.reviseOne(ctx, timeline, t.nearTheEnd(timeline), 0.2)
 		default:
 			t.countRevised(ctx, timeline)
 		}
@@ -46,6 +47,7 @@ func (t *Thread) appendRevisable(ctx context.Context, timeline string) {
 	ctx, cancel := context.WithTimeout(ctx, t.Patience)
 	defer cancel()
 	draft := t.draft(timeline)
+	draft.Payload = archived.Text(string(draft.ID), draft.Payload)
 	op := t.process.Begin(history.Operation{
 		Node: t.door.Node, Kind: history.KindRevised, Via: history.ViaStream, Timeline: timeline,
 		Inboxes: RevisedInboxes(),
@@ -66,9 +68,18 @@ func (t *Thread) appendRevisable(ctx context.Context, timeline string) {
 	t.end(op)
 }
 
-// reviseOne reads a page and revises one of its messages, which others may have revised since.
-func (t *Thread) reviseOne(ctx context.Context, timeline string) {
-	page := t.readRevised(ctx, timeline)
+// nearTheEnd returns a SeqID in the last page of a timeline.
+func (t *Thread) nearTheEnd(timeline string) uint64 {
+	if last := t.Board.last(timeline); last > maxPage {
+		return last - t.rand.Uint64N(maxPage)
+	}
+	return 1
+}
+
+// reviseOne reads a page and revises one of its messages, which others may have revised since. It redacts with a
+// probability, and edits otherwise.
+func (t *Thread) reviseOne(ctx context.Context, timeline string, from uint64, redacting float64) {
+	page := t.readRevised(ctx, timeline, from)
 	if page == nil {
 		return
 	}
@@ -81,18 +92,15 @@ func (t *Thread) reviseOne(ctx context.Context, timeline string) {
 	if len(targets) == 0 {
 		return
 	}
-	t.revise(ctx, targets[t.rand.IntN(len(targets))])
+	t.revise(ctx, targets[t.rand.IntN(len(targets))], t.chance(redacting))
 }
 
-func (t *Thread) readRevised(ctx context.Context, timeline string) *client.Page {
+func (t *Thread) readRevised(ctx context.Context, timeline string, from uint64) *client.Page {
 	ctx, cancel := context.WithTimeout(ctx, t.Patience)
 	defer cancel()
 	op := history.Operation{
 		Node: t.door.Node, Kind: history.KindRevised, Level: t.level(), Timeline: timeline,
-		Start: history.FromSeq, Direction: history.Forward, Limit: maxPage, From: 1,
-	}
-	if last := t.Board.last(timeline); last > maxPage {
-		op.From = last - t.rand.Uint64N(maxPage)
+		Start: history.FromSeq, Direction: history.Forward, Limit: maxPage, From: from,
 	}
 	at := t.consistency(&op)
 	begun := t.process.Begin(op)
@@ -106,10 +114,10 @@ func (t *Thread) readRevised(ctx context.Context, timeline string) *client.Page 
 	return page
 }
 
-func (t *Thread) revise(ctx context.Context, m *client.Message) {
+func (t *Thread) revise(ctx context.Context, m *client.Message, redact bool) {
 	ctx, cancel := context.WithTimeout(ctx, t.Patience)
 	defer cancel()
-	asked := &history.Revise{MessageID: t.Board.nextID(), Target: uint64(m.SeqID), Redact: t.chance(0.2)}
+	asked := &history.Revise{MessageID: t.Board.nextID(), Target: uint64(m.SeqID), Redact: redact}
 	options := []client.ReviseOption{
 		client.RevisionID(tidemark.MessageID(asked.MessageID)), client.RevisedBy(t.door.Name),
 	}
@@ -124,7 +132,7 @@ func (t *Thread) revise(ctx context.Context, m *client.Message) {
 	becomes := m.Draft
 	becomes.Type, becomes.Payload, becomes.Attributes = "", nil, nil
 	if !asked.Redact {
-		becomes.Type, becomes.Payload = "edited", t.payload()
+		becomes.Type, becomes.Payload = "edited", archived.Text(asked.MessageID, t.payload())
 	}
 	words, err := becomes.Tidemark()
 	if err != nil {

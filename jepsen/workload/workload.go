@@ -78,6 +78,8 @@ type Environment struct {
 	Stop <-chan struct{}
 	// Upgrading says that the cluster may keep no change feed yet, because it is formed with an older version.
 	Upgrading bool
+	// Archiving says that the nodes have an archive, so policies may ask for it.
+	Archiving bool
 	// LoadRate is how many appends a second the workload load begins; 0 is as many as are answered.
 	LoadRate atomic.Int64
 	// Archive gets the backups of the workload restore.

@@ -68,7 +68,7 @@ without a bug must pass.`,
 
 // searchesFor are the searches for the bugs, or all if none is named.
 func searchesFor(bugs []string) ([]hunt.Search, error) {
-	known := slices.Concat(planted.All(), planted.OfHooks())
+	known := slices.Concat(planted.All(), planted.OfHooks(), planted.OfArchive())
 	for _, bug := range bugs {
 		if !slices.Contains(known, planted.Bug(bug)) {
 			return nil, fmt.Errorf("there is no bug %q; there are %v", bug, known)

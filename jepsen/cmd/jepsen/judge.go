@@ -14,6 +14,7 @@ import (
 
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/nemesis"
@@ -45,6 +46,12 @@ func judgeCommand() *cobra.Command {
 			if record, err := hooked.Load(filepath.Join(args[0], hooked.File)); err == nil {
 				ofHooks, _ := hooked.Check(record)
 				found = append(found, ofHooks...)
+			} else if !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
+			if record, err := archived.Load(filepath.Join(args[0], archived.File)); err == nil {
+				ofArchive, _ := archived.Check(record, h)
+				found = append(found, ofArchive...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
