@@ -24,7 +24,7 @@ import (
 )
 
 var (
-	archiveMessages    = flag.Int("messages", 2_000_000, "how many messages BenchmarkArchiveSpace imports")
+	archiveMessages    = flag.Int("messages", 1_500_000, "how many messages BenchmarkArchiveSpace imports")
 	conversationLength = flag.Int("conversation-length", 1000, "mean number of messages of an imported conversation")
 )
 

@@ -25,7 +25,7 @@ import (
 )
 
 var (
-	archiveBacklog = flag.Int("archive-backlog", 1_000_000, "how many messages BenchmarkArchiveLatency can move")
+	archiveBacklog = flag.Int("archive-backlog", 500_000, "how many messages BenchmarkArchiveLatency can move")
 	archiveRounds  = flag.Int("archive-rounds", 7, "how many rounds of each kind BenchmarkArchiveLatency has")
 	archiveRound   = flag.Duration("archive-round", 4*time.Second, "how long each of them is measured")
 )
