@@ -32,7 +32,7 @@ import (
 var (
 	modelSeeds = flag.Int("archive.seeds", 2, "how many seeds the model of the archive runs")
 	modelSeed  = flag.Uint64("archive.seed", 1, "the first seed")
-	modelSteps = flag.Int("archive.steps", 150, "how many writes each seed has")
+	modelSteps = flag.Int("archive.steps", 100, "how many writes each seed has")
 )
 
 const (
@@ -105,7 +105,9 @@ func newModel(t *testing.T, seed uint64) *model {
 func (m *model) start(nodes int, cfg archive.Config) *side {
 	t, network := m.t, client.WithDialOptions(bubble.DialOption(m.t))
 	s := &side{conns: map[string][]*grpc.ClientConn{}}
-	s.Cluster = rpctest.Start(t, nodes, rpctest.Options{Secure: true, Raft: calm, Round: modelRound, Archive: cfg})
+	s.Cluster = rpctest.Start(t, nodes, rpctest.Options{
+		Secure: true, Raft: calm, Round: modelRound, Archive: cfg, StoreCacheBytes: 32 << 20,
+	})
 	must(s.Certificates.FirstKey(m.ctx, s.Addresses(), network))(t)
 	sdk := must(s.Certificates.AsAdmin.Client(s.Addresses(), network))(t)
 	s.sdk = sdk

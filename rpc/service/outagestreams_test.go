@@ -284,6 +284,18 @@ func testALateRetryIsAnsweredOutOfTurn(t *testing.T) {
 	a.want("2: 7 false", "OUTCOME_UNKNOWN cold/2")
 }
 
+func TestLateRetriesAreBounded(t *testing.T) { bubble.Run(t, testLateRetriesAreBounded) }
+func testLateRetriesAreBounded(t *testing.T) {
+	o := startOutage(t, 1, func(_ string, o *rpc.Options) { o.Limits.MaxBytes = 1 << 20 })
+	o.bucket.Set(buckettest.Hang)
+	a, large := &appends{t: t, stream: must(o.AppendStream(o.ctx))(t)}, message(cold(0), 1)
+	large.Payload = make([]byte, 200<<10)
+	a.send(large, large, message(cold(0), 7))
+	a.want("3: 7 false")
+	o.bucket.Set(buckettest.None)
+	a.want("1: MESSAGE_ID_CONFLICT", "OUTCOME_UNKNOWN") // the client sends the second one again
+}
+
 func TestALateRetryHoldsUpNoAppendOfTheSDK(t *testing.T) {
 	bubble.Run(t, testALateRetryHoldsUpNoAppend)
 }
