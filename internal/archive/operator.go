@@ -3,10 +3,12 @@ package archive
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"golang.org/x/sync/errgroup"
 
 	"tidemark"
+	"tidemark/internal/archive/bucket"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
@@ -84,6 +86,23 @@ func (a *Archive) ThawAll(
 		}
 	}
 	return page, problems, nil
+}
+
+// Sample returns the runs by which Reach judges a store's archive.
+func Sample(store *pebblestore.Store) ([]query.Run, error) {
+	page, err := store.Archive().Runs("", query.RunPosition{}, parallelRequests)
+	return page.Runs, err
+}
+
+// Reach returns an error unless a bucket has the objects of some runs. It needs no node, so it is for a restore.
+func Reach(ctx context.Context, b bucket.Bucket, runs []query.Run) error {
+	o := newObjects(b)
+	return eachRun(runs, func(_ int, run *query.Run) error {
+		if _, err := o.read(ctx, run); err != nil {
+			return fmt.Errorf("the object of %s: %w", run, err)
+		}
+		return nil
+	})
 }
 
 func eachRun(runs []query.Run, do func(int, *query.Run) error) error {

@@ -86,8 +86,8 @@ func (a *Archive) find(ctx context.Context) error {
 // findObject is find by the first few runs, and the oldest garbage.
 func (a *Archive) findObject(ctx context.Context, state *query.ArchiveState) error {
 	var some []query.Object
-	page, err := a.store.Archive().Runs("", query.RunPosition{}, parallelRequests)
-	for _, run := range page.Runs {
+	runs, err := Sample(a.store)
+	for _, run := range runs {
 		some = append(some, run.Object)
 	}
 	for i := 0; i < len(state.Owners) && err == nil; i++ {

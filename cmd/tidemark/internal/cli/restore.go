@@ -70,6 +70,8 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 		"format of the Raft log, wal or boltdb; fixed from then on")
 	flags.Uint64Var(&toIndex, "to-index", 0, "restore the state after this log `index`")
 	flags.StringVar(&toTime, "to-time", "", "restore the state at this server time, in `RFC3339`")
+	flags.StringVar(&cfg.Archive.Location, "archive", "",
+		"`location` of the former cluster's archive, to check that this machine reaches it")
 	s3Flags(flags, &s3)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	complete(cmd, "log-store", "wal", "boltdb")
@@ -107,6 +109,10 @@ func (a *app) restore(
 	ctx context.Context, cfg server.Config, names []string, until backup.Until, s3 bucket.Options,
 ) error {
 	begin := time.Now()
+	objects, err := openArchive(cfg.Archive.Location, s3)
+	if err != nil {
+		return err
+	}
 	sources, err := findBackups(ctx, names, s3)
 	if err != nil {
 		return err
@@ -135,9 +141,10 @@ func (a *app) restore(
 		Time           *time.Time `json:"time,omitempty"`
 		Files          int        `json:"files"`
 		ElapsedSeconds float64    `json:"elapsed_seconds"`
+		ArchiveReached *bool      `json:"archive_reached,omitempty"`
 	}{
 		cfg.NodeID, parent.GetClusterId(), parent.GetEpoch(), parent.GetIndex(), stampOf(restored.Time),
-		len(restored.Files), time.Since(begin).Seconds(),
+		len(restored.Files), time.Since(begin).Seconds(), a.reachArchive(ctx, objects, restored.Archived),
 	}
 	if len(restored.Aging) > 0 {
 		fmt.Fprintf(a.Err, agingWarning, restored.Aging)

@@ -142,6 +142,11 @@ func TestOperatorLearnsOfTheArchive(t *testing.T) {
 	advice := []string{"holds 3 entries", "with the --archive of the former cluster", "tidemark archive adopt "}
 	restore := "restore " + backup + " --node-id n1 --initial-cluster n1=" + n.raft
 	n.want(exit.OK, restore+" --data-dir "+t.TempDir(), advice...)
+	restore += " -o json --s3-region us-east-1 --s3-endpoint " + endpoint + " --s3-credentials-file " + keys
+	n.want(exit.Usage, restore+" --archive chat --data-dir "+t.TempDir(), "s3://bucket/prefix")
+	n.want(exit.OK, restore+" --archive s3://tidemark/chat --data-dir "+t.TempDir(), `"archive_reached": true`)
+	n.want(exit.OK, restore+" --archive s3://tidemark/other --data-dir "+t.TempDir(),
+		`"archive_reached": false`, "archived messages cannot be read from s3://tidemark/other")
 	n.want(exit.OK, "recover --data-dir "+n.dir+" --peers "+peers, advice...)
 }
 

@@ -3,6 +3,8 @@ package server
 import (
 	"fmt"
 
+	"tidemark/internal/archive"
+	"tidemark/internal/query"
 	"tidemark/pebblestore"
 )
 
@@ -12,6 +14,8 @@ type Archived struct {
 	Entries, Runs, Garbage uint64
 	// Unadopted are the clusters that have written objects, and that nobody has adopted.
 	Unadopted []string
+	// Sample has a few of the runs.
+	Sample []query.Run
 }
 
 // archivedIn reads the store alone.
@@ -22,6 +26,9 @@ func archivedIn(store *pebblestore.Store) (Archived, error) {
 		if owner.Adopted == 0 {
 			a.Unadopted = append(a.Unadopted, ownerName(owner.History))
 		}
+	}
+	if err == nil {
+		a.Sample, err = archive.Sample(store)
 	}
 	return a, err
 }
