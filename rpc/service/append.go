@@ -16,6 +16,7 @@ type appender struct {
 	store     Store
 	admission *admission
 	guard     *guard
+	leader    *leaderWatch
 	levels    *levelGate
 	proposer  *proposer
 	faults    *faults

@@ -72,7 +72,7 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 		return s.appender.appendEach(ctx, b.Items, errs)
 	})
-	s.settleArchived(ctx, b.Items, &result)
+	s.appender.settleArchived(ctx, b.Items, &result)
 	return result, err
 }
 
@@ -81,13 +81,13 @@ const settlePatience = time.Second
 
 // settleArchived repeats the items that have needed a run, while others were applied. Those that it does not get to
 // keep their error, which says that the archive is unavailable.
-func (s *Service) settleArchived(ctx context.Context, items []fsm.Append, result *BatchResult) {
+func (ap *appender) settleArchived(ctx context.Context, items []fsm.Append, result *BatchResult) {
 	start := time.Now()
 	for i := range result.Results {
 		if neededRun(result.Results[i].Err) == nil || time.Since(start) > settlePatience {
 			continue
 		}
-		w, err := s.appendAgain(kept(ctx), items[i].Encode())
+		w, err := ap.appendAgain(kept(ctx), items[i].Encode())
 		w.Result.Err = err
 		result.Results[i], result.Positions[i] = w.Result, w.Position
 		result.Position = result.Position.Later(w.Position)

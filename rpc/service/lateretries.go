@@ -74,7 +74,7 @@ func (l *lateRetries) attempt(command []byte, after time.Duration) {
 	if after == 0 || pause.For(l.ctx, after) {
 		ctx, cancel := context.WithTimeout(l.ctx, l.service.limits.CallTimeout)
 		defer cancel()
-		o.written, o.err = l.service.appendAgain(ctx, command)
+		o.written, o.err = l.service.appender.appendAgain(ctx, command)
 	}
 	l.outcomes <- o
 }

@@ -162,7 +162,7 @@ func (s *Service) makeParts() {
 		nodeID: s.nodeID, node: s.node, followers: &s.followers, logger: s.logger, stopping: s.stopping,
 	}
 	s.appender = &appender{
-		node: s.node, store: s.store, admission: s.admission,
+		node: s.node, store: s.store, admission: s.admission, leader: s.leader,
 		guard: s.guard, levels: s.levels, proposer: s.proposer, faults: s.faults, meter: s.meter,
 	}
 	s.acker = &acker{

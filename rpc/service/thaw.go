@@ -88,12 +88,12 @@ func withRequestBytes(ctx context.Context, size int64) context.Context {
 
 // appendAgain proposes an append that has needed a run. Its id is in that run, so it is a duplicate or a conflict: it
 // reaches no inbox, and its place among other appends does not matter.
-func (s *Service) appendAgain(ctx context.Context, command []byte) (Written[fsm.AppendResult], error) {
-	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.AppendResult], error) {
+func (ap *appender) appendAgain(ctx context.Context, command []byte) (Written[fsm.AppendResult], error) {
+	return onLeader(ctx, ap.leader, func(ctx context.Context) (Written[fsm.AppendResult], error) {
 		start := time.Now()
-		w, err := propose[fsm.AppendResult](ctx, s.proposer, command)
+		w, err := propose[fsm.AppendResult](ctx, ap.proposer, command)
 		if err == nil {
-			w.Result, err = s.appender.appended(ctx, w.Result, time.Since(start))
+			w.Result, err = ap.appended(ctx, w.Result, time.Since(start))
 		}
 		return w, err
 	})
