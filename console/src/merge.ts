@@ -27,10 +27,12 @@ export function merge(answers: SearchResponse[], best: boolean, pageSize: number
   const more = all.length > pageSize || answers.some((answer) => answer.next_page_token);
   const rebuilding = answers.some((answer) => answer.rebuilding);
   const [totals, prefixes] = [answers.map((answer) => answer.total), answers.map((answer) => answer.indexed_prefix)];
+  const windows = answers.flatMap((answer) => answer.indexed_since ?? []);
   return {
     hits, rebuilding, next_page_token: more && hits.length ? tokenOf(hits.at(-1)!) : "",
     total: totals.includes(undefined) ? undefined : String(totals.reduce((sum, n) => sum + BigInt(n!), 0n)),
     lag: rebuilding ? undefined : `${Math.max(...answers.map((answer) => parseFloat(answer.lag ?? "0")))}s`,
     indexed_prefix: prefixes.includes("") ? "" : prefixes.join(" or "),
+    indexed_since: windows.sort((a, b) => Number(nanosOf(b) - nanosOf(a)))[0],
   };
 }

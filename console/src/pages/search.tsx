@@ -16,6 +16,7 @@ const Hits = ({ found, shown }: { found: SearchResponse; shown: boolean }) => (
       {found.rebuilding ? "The index is being built, and hits may be missing."
         : `The index is at most ${duration(found.lag)} behind.`}
       {found.indexed_prefix && ` It has only timelines that begin with ${found.indexed_prefix}.`}
+      {found.indexed_since && <> It has only messages since <Time of={found.indexed_since} />.</>}
     </Note>
     <Table name="Hits" rows={found.hits} empty="Nothing that you may read matches." columns={{
       Timeline: (hit) => <TimelineLink id={hit.timeline} />,
