@@ -91,12 +91,10 @@ type Pending struct {
 	// streams counts the streams that may have carried the append to a node that applies it. While
 	// it is 0, the append is certainly not applied.
 	streams int
-	// held is why the append is not sent for now, or nil.
-	held   *failure
-	ended  bool
-	stop   func() bool
-	result AppendResult
-	err    error
+	ended   bool
+	stop    func() bool
+	result  AppendResult
+	err     error
 }
 
 // Done returns a channel that is closed when the outcome is known.

@@ -3,7 +3,6 @@ package client_test
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -81,38 +80,6 @@ func testTimeoutsDoNotHideTheArchive(t *testing.T) {
 	_, err := cl.Read(within(t, 3*time.Second), "conv/1")
 	if !errors.Is(err, tidemark.ErrArchiveUnavailable) || cl.Blamed() > 0 {
 		t.Errorf("the read fails with %v, and blames %d nodes", err, cl.Blamed())
-	}
-}
-
-// A late retry that needs the archive delays no other append, and ends no stream.
-func TestColdAppendWaitsAlone(t *testing.T) { bubble.Run(t, testColdAppendWaitsAlone) }
-func testColdAppendWaitsAlone(t *testing.T) {
-	c := newCluster(t, 1)
-	var ended atomic.Int64
-	cl := dial(t, c.endpoints(), client.WithObserver(func(a client.Attempt) {
-		if a.Operation == "AppendStream" {
-			ended.Add(1)
-		}
-	}))
-	mustAppend(t, cl, client.Draft{Timeline: "conv/2"})
-	c.refusals.Store("late", itemError{toItem(archiveDown())})
-	_, err := cl.Append(within(t, 2500*time.Millisecond), draft("late"))
-	if !errors.Is(err, tidemark.ErrArchiveUnavailable) || errors.Is(err, tidemark.ErrOutcomeUnknown) {
-		t.Errorf("the append fails with %v", err)
-	}
-	late, err := cl.AppendAsync(testContext(t), draft("late"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for range 30 {
-		time.Sleep(130 * time.Millisecond) // of the bubble's clock: the hold ends and begins again
-		if _, err := cl.Append(within(t, 100*time.Millisecond), client.Draft{Timeline: "conv/1"}); err != nil {
-			t.Fatalf("a later append: %v", err)
-		}
-	}
-	c.refusals.Clear()
-	if _, err := late.Wait(testContext(t)); err != nil || ended.Load() > 0 || cl.Blamed() > 0 {
-		t.Errorf("the append ends with %v, after %d streams and with %d bad nodes", err, ended.Load(), cl.Blamed())
 	}
 }
 

@@ -73,9 +73,6 @@ func (n *node) hasRandom() bool {
 // appendOne handles one append of a stream. It returns nil if there is no reply.
 func (n *node) appendOne(ctx context.Context, request *pb.AppendStreamRequest) (*pb.AppendStreamResponse, error) {
 	f := n.next("AppendStream")
-	if refusal, ok := n.cluster.refusals.Load(request.GetAppend().GetMessageId()); ok {
-		f = &fault{skip: true, err: refusal.(error)}
-	}
 	if f == nil {
 		f = &fault{}
 	}

@@ -29,9 +29,6 @@ import (
 // cluster is a scripted stand-in for a cluster. Its nodes share one state, keep the contract of the
 // API, and fail where a test wants them to.
 type cluster struct {
-	// refusals has errors by message id. Each answers every append of its message.
-	refusals sync.Map
-
 	nodes []*node
 
 	mu     sync.Mutex

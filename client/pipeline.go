@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,8 +25,7 @@ import (
 //
 // So no stream carries an append before an older one of the same timeline that has no outcome yet.
 // A node applies a stream in order, and recognizes a message from an earlier stream by its id. The
-// timeline therefore has the messages in the order of submission. The exception is an append that
-// can add no message; see hold.
+// timeline therefore has the messages in the order of submission.
 //
 // An append leaves the queue when it has an outcome or when its caller gives up. In the second case
 // it is not sent again, because later appends must not wait for one that nobody waits for. The
@@ -144,11 +142,6 @@ func (p *pipeline) weight(pending *Pending) int {
 func (p *pipeline) enqueue(pending *Pending) {
 	p.messages++
 	p.bytes += p.weight(pending)
-	p.link(pending)
-}
-
-// link makes the append the tail of the queue. The caller holds mu.
-func (p *pipeline) link(pending *Pending) {
 	pending.prev = p.tail
 	if p.tail != nil {
 		p.tail.next = pending
@@ -179,14 +172,6 @@ func (p *pipeline) settle(pending *Pending, err error) bool {
 	}
 	pending.ended = true
 	pending.err = err
-	p.unlink(pending)
-	p.messages--
-	p.bytes -= p.weight(pending)
-	return true
-}
-
-// unlink takes the append out of the queue. The caller holds mu.
-func (p *pipeline) unlink(pending *Pending) {
 	if p.unsent == pending {
 		p.unsent = pending.next
 	}
@@ -201,6 +186,9 @@ func (p *pipeline) unlink(pending *Pending) {
 		p.tail = pending.prev
 	}
 	pending.prev, pending.next = nil, nil
+	p.messages--
+	p.bytes -= p.weight(pending)
+	return true
 }
 
 // announce wakes everyone who waits for the outcome. The caller must not hold mu.
@@ -214,7 +202,7 @@ func (pending *Pending) announce() {
 // abandon ends an append whose caller gives up because of cause.
 func (p *pipeline) abandon(pending *Pending, cause error) {
 	p.mu.Lock()
-	settled := p.settle(pending, pending.givenUp(cause, cmp.Or(pending.held, p.last)))
+	settled := p.settle(pending, pending.givenUp(cause, p.last))
 	p.admit()
 	if settled && p.closing && p.head == nil {
 		p.signal()

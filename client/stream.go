@@ -191,10 +191,6 @@ func (s *stream) take(batch *batchToSend) bool {
 	}
 	for size := 0; p.unsent != nil && s.owed.count < p.allowance && len(batch.commands) < frameAppends; {
 		pending := p.unsent
-		if pending.held != nil {
-			p.unsent = pending.next
-			continue
-		}
 		if size += len(pending.command); size > frameBytes && len(batch.commands) > 0 {
 			break
 		}
@@ -325,7 +321,7 @@ func (s *stream) settle(reply *appendReply) error {
 func (s *stream) settleOne(tag uint64, o *wire.AppendOutcome, position tidemark.Position) (*Pending, error) {
 	var outcome *failure
 	if o.Error != nil {
-		if outcome = understandItem(s.node.address, o.Error); outcome.verdict != final && !outcome.isOfArchive() {
+		if outcome = understandItem(s.node.address, o.Error); outcome.verdict != final {
 			// A retry on the same stream would come after newer appends, so the stream ends
 			// instead.
 			return nil, outcome.err
@@ -337,11 +333,6 @@ func (s *stream) settleOne(tag uint64, o *wire.AppendOutcome, position tidemark.
 	}
 	s.answered++
 	s.p.allowance = min(s.p.allowance+1, s.p.c.options.inFlightMessages)
-	if outcome != nil && outcome.verdict != final {
-		pending.streams--
-		s.p.hold(pending, outcome)
-		return nil, nil
-	}
 	if outcome != nil {
 		if !s.p.settle(pending, pending.failed(outcome)) {
 			return nil, nil
@@ -398,7 +389,7 @@ type watched struct {
 	answered int
 	// idle counts consecutive checks without an answer while the node owed some.
 	idle int
-	// oldest is the first append in the queue that is not held, and looks is for how many checks it has been.
+	// oldest is the first append in the queue, and looks is for how many checks it has been.
 	oldest *Pending
 	looks  int
 }
@@ -416,7 +407,7 @@ func (s *stream) look(w *watched) (progress bool, err error) {
 	default:
 		w.idle++
 	}
-	if oldest := s.p.oldest(); oldest != nil && oldest == w.oldest && oldest != s.p.unsent {
+	if oldest := s.p.head; oldest != nil && oldest == w.oldest && oldest != s.p.unsent {
 		w.looks++
 	} else {
 		w.oldest, w.looks = oldest, 0

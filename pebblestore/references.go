@@ -1,9 +1,11 @@
 package pebblestore
 
 import (
+	"errors"
 	"slices"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // sources looks up what references refer to. It has an iterator of its own, so the one that walks the inbox
@@ -29,7 +31,11 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 	number, _, _ := splitMessageKey(key)
 	switch {
 	case m.Revises == nil:
-		return m, v.sources.resolve(&m, number, r)
+		err := v.sources.resolve(&m, number, r)
+		if needed, ok := errors.AsType[*query.ArchivedError](err); ok {
+			needed.Run.Inbox = timeline
+		}
+		return m, err
 	case m.Revises.SeqID < v.firstSeen[number]: // to the viewer, the revised message is trimmed
 		m.Revises.Gone = true
 		m.Revises.Superseded = false

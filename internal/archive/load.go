@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"tidemark"
 	"tidemark/internal/query"
 )
 
@@ -29,7 +28,7 @@ func giveUpAt(ctx context.Context) time.Time {
 func (a *Archive) fetch(ctx context.Context, run *query.Run, until time.Time) (*query.RunContent, error) {
 	content, err := a.fetcher.fetch(ctx, *run, until)
 	if IsError(err) {
-		return nil, &tidemark.TimelineError{Timeline: run.Timeline, Err: err}
+		return nil, run.Blame(err)
 	}
 	if err == errGone {
 		return nil, nil

@@ -91,7 +91,7 @@ func (a *Archive) Thaw(ctx context.Context, through raftlog.Proposer, run *query
 	patient, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
 	if !take(patient, a.thawing) {
-		return &tidemark.TimelineError{Timeline: run.Timeline, Err: errBusy}
+		return run.Blame(errBusy)
 	}
 	defer func() { <-a.thawing }()
 	if needed, err := a.store.Archive().HasRun(run.Object); !needed {
@@ -102,27 +102,6 @@ func (a *Archive) Thaw(ctx context.Context, through raftlog.Proposer, run *query
 		a.thawed.Add(1)
 	}
 	return err
-}
-
-// Propose is through.Propose for any command. It thaws the runs that the command needs.
-func (a *Archive) Propose(ctx context.Context, through raftlog.Proposer, command []byte) (raftlog.Proposal, error) {
-	for {
-		proposal, err := through.Propose(ctx, command)
-		if err != nil {
-			return proposal, err
-		}
-		needed, ok := proposal.Result().(fsm.ArchivedResult)
-		if !ok {
-			return proposal, nil
-		}
-		if err = a.Thaw(ctx, through, &needed.Run); errors.Is(err, tidemark.ErrOutcomeUnknown) {
-			// Whatever has become of the thaw, the command was not applied.
-			err = &tidemark.TimelineError{Timeline: needed.Run.Timeline, Err: unavailable("a thaw was interrupted")}
-		}
-		if err != nil {
-			return raftlog.Proposal{}, err
-		}
-	}
 }
 
 // TrimStep returns how far one command trims a timeline on the way to a first entry. It thaws what that needs, or

@@ -151,9 +151,18 @@ func (n *node) WaitApplied(context.Context, uint64) error { return nil }
 
 type command interface{ Encode() []byte }
 
+// try applies a command, after the thaws that it asks for.
 func (n *node) try(c command) (any, error) {
-	proposal, err := n.archive.Propose(n.t.Context(), n, c.Encode())
-	return proposal.Result(), err
+	for {
+		result := n.apply(c.Encode()).Results[0]
+		needed, ok := result.(fsm.ArchivedResult)
+		if !ok {
+			return result, nil
+		}
+		if err := n.archive.Thaw(n.t.Context(), n, &needed.Run); err != nil {
+			return nil, err
+		}
+	}
 }
 
 func (n *node) do(c command) any {

@@ -161,3 +161,17 @@ func TestBucketIsFoundWithoutItsMarker(t *testing.T) {
 		n.wantTidy()
 	})
 }
+
+// A device that reads only its inbox must learn that it is this one which it cannot read.
+func TestErrorOfAReferenceNamesTheInbox(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		n.do(fsm.Append{Draft: draft("conv/1", 0), FanOut: tidemark.FanOut{Inboxes: inboxes}})
+		n.fill("conv/1", 1, 30)
+		pass(ripe)
+		must(0, n.bucket.Delete(t.Context(), n.runs()[0].Object.String()))
+		_, err := n.read(inboxes[0], 1, 10)
+		if named, ok := errors.AsType[*tidemark.TimelineError](err); !ok || named.Timeline != inboxes[0] {
+			t.Errorf("the error is %v", err)
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -61,6 +62,8 @@ type Run struct {
 	Object Object
 	// Timeline is set in errors, plans and listings.
 	Timeline tidemark.TimelineID
+	// Inbox is set in the error of a read that has met the run by a reference.
+	Inbox tidemark.TimelineID
 	// First is the first entry. The last one is in Object.
 	First               tidemark.SeqID
 	FirstTime, LastTime tidemark.Time
@@ -77,6 +80,11 @@ func (r *Run) Entries() uint64 { return uint64(r.Object.Last-r.First) + 1 }
 // Has reports whether the run has an entry of the timeline with a number.
 func (r *Run) Has(number uint64, seq tidemark.SeqID) bool {
 	return number == r.Object.Number && r.First <= seq && seq <= r.Object.Last
+}
+
+// Blame returns an error about the run with the timeline that the caller has asked for. A client gives up that one.
+func (r *Run) Blame(err error) error {
+	return &tidemark.TimelineError{Timeline: cmp.Or(r.Inbox, r.Timeline), Err: err}
 }
 
 // String describes the run for people.

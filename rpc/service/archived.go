@@ -83,7 +83,7 @@ func (h holding) feed(q query.ChangesQuery) (query.FeedPage, error) {
 // fetch adds a run, unless it is gone.
 func (h holding) fetch(ctx context.Context, run *query.Run) error {
 	if h.runs == nil {
-		return aboutRun(run, archive.ErrNotConfigured)
+		return run.Blame(archive.ErrNotConfigured)
 	}
 	return h.runs.Fetch(ctx, run)
 }

@@ -60,7 +60,7 @@ func resultAs[T any](given any) (T, error) {
 		return result, nil
 	}
 	if archived, ok := given.(fsm.ArchivedResult); ok {
-		return result, aboutRun(&archived.Run, &query.ArchivedError{Run: archived.Run})
+		return result, archived.Run.Blame(&query.ArchivedError{Run: archived.Run})
 	}
 	// Something was applied, and nobody here can say what.
 	return result, errors.Join(tidemark.ErrOutcomeUnknown, fmt.Errorf("the state machine answered with a %T", given))

@@ -19,11 +19,6 @@ var (
 	errThawsWait       = fmt.Errorf("%w: too many writes wait for the object store", tidemark.ErrArchiveUnavailable)
 )
 
-// aboutRun names the timeline of a run in an error, so that a client gives up no other one.
-func aboutRun(run *query.Run, err error) error {
-	return &tidemark.TimelineError{Timeline: run.Timeline, Err: err}
-}
-
 // neededRun returns the run that a read or a command has asked for with its error, or nil.
 func neededRun(err error) *query.Run {
 	if needed, ok := errors.AsType[*query.ArchivedError](err); ok {
@@ -59,16 +54,16 @@ func thawing[T any](ctx context.Context, t *thawer, do func(context.Context) (T,
 
 func (t *thawer) thaw(ctx context.Context, run *query.Run) error {
 	if t.archive == nil {
-		return aboutRun(run, archive.ErrNotConfigured)
+		return run.Blame(archive.ErrNotConfigured)
 	}
 	size, _ := ctx.Value(requestBytesKey{}).(int64)
 	defer t.waiting.Add(-size)
 	if all := t.waiting.Add(size); size > 0 && all > max(size, t.maxBytes) {
-		return aboutRun(run, errThawsWait)
+		return run.Blame(errThawsWait)
 	}
 	err := t.archive.Thaw(ctx, t.node, run)
 	if errors.Is(err, tidemark.ErrOutcomeUnknown) {
-		return aboutRun(run, errThawInterrupted) // whatever has become of the thaw, the command was not applied
+		return run.Blame(errThawInterrupted) // whatever has become of the thaw, the command was not applied
 	}
 	return err
 }
