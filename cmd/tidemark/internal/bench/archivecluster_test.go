@@ -32,7 +32,7 @@ import (
 const (
 	// A history has historyMonths, and the policy keeps the last one.
 	month, historyMonths = 720 * time.Hour, 10
-	// The busiest conversation has busiestRatio times the messages of the quietest.
+	// The busiest conversation has up to busiestRatio times the messages of the quietest.
 	busiestRatio = 1000
 	importBatch  = 500
 	// archivePatience only guards against a hang.
