@@ -218,9 +218,9 @@ func (m *mover) plan(ctx context.Context, id tidemark.TimelineID, from tidemark.
 	return plan, err
 }
 
-// moveCost is the leader's work for a move, as a multiple of that for its plan: it compresses the run, verifies it, and
-// applies the command. A clock would also count the time that the bucket takes.
-const moveCost = 3
+// moveCost is the work for a move, as a multiple of that for its plan: the leader compresses and verifies the run, and
+// each node applies the command and compacts. A clock would also count the time that the bucket takes.
+const moveCost = 8
 
 // rest makes the work so far Options.Share of the time, if clients have asked for something meanwhile.
 func (m *mover) rest(ctx context.Context) {

@@ -34,7 +34,7 @@ const (
 	fullLoadCallers, openLoopCallers = 256, 1024
 	// roundWarmup is also the time that the mover has for its start.
 	roundWarmup = time.Second
-	// While the bucket hangs, coldReads begin each second. Each is retried for coldPatience.
+	// In each round, coldReads of old pages begin each second. Each is retried for coldPatience.
 	coldReads, coldPatience = 50, 2 * time.Second
 )
 
@@ -45,6 +45,8 @@ type appendRounds struct {
 	live, cold, backlog *history
 	rate                float64
 	readers             *client.Client
+	// refused counts the reads of a round that the archive could not serve.
+	refused atomic.Int64
 }
 
 // BenchmarkArchiveLatency compares the p99 of appends at half load while a backlog is archived, and while the bucket
@@ -103,8 +105,13 @@ func (r *appendRounds) append(ctx context.Context, _ int) error {
 	return err
 }
 
-// round returns the p99 in milliseconds, and the status at the beginning and at the end of the measured time.
-func (r *appendRounds) round(name string) (p99 float64, begun, ended *pb.GetArchiveStatusResponse) {
+// round returns the p99 in milliseconds, and the status at the beginning and at the end of the measured time. All
+// rounds have readers, since a cluster without an archive would have to serve them too.
+func (r *appendRounds) round(name string, read *history) (p99 float64, begun, ended *pb.GetArchiveStatusResponse) {
+	var reading errgroup.Group
+	ctx, stop := context.WithCancel(r.b.Context())
+	r.refused.Store(0)
+	reading.Go(func() error { return r.readOld(ctx, read) })
 	note := func(status **pb.GetArchiveStatusResponse) func() error {
 		return func() error {
 			*status = r.status()
@@ -113,7 +120,8 @@ func (r *appendRounds) round(name string) (p99 float64, begun, ended *pb.GetArch
 	}
 	steady := load.Load{Callers: openLoopCallers, Rate: r.rate, Warmup: roundWarmup, Duration: *archiveRound}
 	measured, err := steady.Run(r.b.Context(), r.append, note(&begun), note(&ended))
-	r.check(err)
+	stop()
+	r.check(errors.Join(err, reading.Wait()))
 	p99 = measured.Latency.P99.Seconds() * 1000
 	r.b.Logf("%-9s p50 %5.1f ms, p99 %5.1f ms; %d runs with %d messages moved, %d timelines wait", name,
 		measured.Latency.P50.Seconds()*1000, p99, ended.GetRuns()-begun.GetRuns(),
@@ -123,7 +131,7 @@ func (r *appendRounds) round(name string) (p99 float64, begun, ended *pb.GetArch
 
 func (r *appendRounds) without() float64 {
 	requests := r.bucket.Count()
-	p99, _, _ := r.round("without")
+	p99, _, _ := r.round("without", r.live)
 	if n := r.bucket.Count() - requests; n > 0 {
 		r.b.Fatalf("the bucket had %d requests in a round without any work", n)
 	}
@@ -132,7 +140,7 @@ func (r *appendRounds) without() float64 {
 
 func (r *appendRounds) archiving() float64 {
 	r.setPolicy(r.backlog, month)
-	p99, begun, ended := r.round("archiving")
+	p99, begun, ended := r.round("archiving", r.live)
 	r.setPolicy(r.backlog, 0)
 	if ended.GetRuns() == begun.GetRuns() || ended.GetNode().GetWaitingTimelines() == 0 {
 		r.b.Fatal("the backlog has not lasted for the round; raise -archive-backlog")
@@ -144,16 +152,10 @@ func (r *appendRounds) hanging() float64 {
 	r.bucket.Set(buckettest.Hang)
 	puts, gets := r.bucket.Count(buckettest.Put), r.bucket.Count(buckettest.Get)
 	r.setPolicy(r.backlog, month)
-	var reading errgroup.Group
-	var refused atomic.Int64
-	ctx, stop := context.WithCancel(r.b.Context())
-	reading.Go(func() error { return r.readCold(ctx, &refused) })
-	p99, begun, ended := r.round("hanging")
-	stop()
-	r.check(reading.Wait())
+	p99, begun, ended := r.round("hanging", r.cold)
 	puts, gets = r.bucket.Count(buckettest.Put)-puts, r.bucket.Count(buckettest.Get)-gets
-	r.b.Logf("          %d puts and %d gets hung, %d cold reads failed", puts, gets, refused.Load())
-	if puts == 0 || refused.Load() == 0 || ended.GetRuns() != begun.GetRuns() {
+	r.b.Logf("          %d puts and %d gets hung, %d cold reads failed", puts, gets, r.refused.Load())
+	if puts == 0 || r.refused.Load() == 0 || ended.GetRuns() != begun.GetRuns() {
 		r.b.Fatal("the mover and the readers were not stuck")
 	}
 	r.setPolicy(r.backlog, 0)
@@ -161,18 +163,21 @@ func (r *appendRounds) hanging() float64 {
 	return p99
 }
 
-// readCold reads old pages until ctx ends, and counts those that the archive could not give.
-func (r *appendRounds) readCold(ctx context.Context, refused *atomic.Int64) error {
+// readOld reads old pages until ctx ends, and counts those that the archive could not give.
+func (r *appendRounds) readOld(ctx context.Context, h *history) error {
 	reads, going := errgroup.WithContext(ctx)
 	for load.SleepUntil(going, time.Now().Add(rand.N(2*time.Second/coldReads))) == nil {
 		reads.Go(func() error {
 			patient, cancel := context.WithTimeout(going, coldPatience)
 			defer cancel()
-			n := r.cold.choose()
-			_, err := r.readers.Read(patient, r.cold.timeline(n), client.From(1+rand.N(max(1, r.cold.old[n]))))
+			n, from := h.choose(), tidemark.SeqID(1)
+			if h == r.cold {
+				from += rand.N(max(1, h.old[n]))
+			}
+			_, err := r.readers.Read(patient, h.timeline(n), client.From(from))
 			switch {
 			case errors.Is(err, tidemark.ErrArchiveUnavailable):
-				refused.Add(1)
+				r.refused.Add(1)
 			case err != nil && patient.Err() == nil:
 				return fmt.Errorf("a cold read: %w", err)
 			}
