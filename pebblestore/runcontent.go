@@ -25,6 +25,9 @@ const (
 	clientTimeAhead = 24 * time.Hour
 )
 
+// usualRecordBytes is enough for a message of chat.
+const usualRecordBytes = 192
+
 // sealed is a run that was read from the store.
 type sealed struct {
 	runRecord
@@ -61,7 +64,10 @@ func (v *view) seal(h *tidemark.Head, first, last tidemark.SeqID, shadowed bool)
 	if s.deliveries, err = v.deliveriesOfRun(h.Number, first, min(last, first+maxRunEntries)); err != nil {
 		return s, err
 	}
-	s.content = binary.AppendUvarint(appendText([]byte{recordVersion}, h.Timeline), uint64(first))
+	entries := min(int(last-first)+1, maxRunEntries)
+	s.messages = make([]sealedMessage, 0, entries)
+	s.content = append(make([]byte, 0, entries*usualRecordBytes), recordVersion)
+	s.content = binary.AppendUvarint(appendText(s.content, h.Timeline), uint64(first))
 	s.content = append(s.content, s.Previous[:]...)
 	key := appendMessageKey(nil, h.Number, first)
 	for ok := v.iter.SeekGE(key, engine.SameSeries); ok; ok = v.iter.Next() {
@@ -108,7 +114,9 @@ func (v *rows) deliveriesOfRun(number uint64, first, last tidemark.SeqID) (map[t
 
 // add adds the record with the key of a SeqID, unless the run is full.
 func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
-	m, _, err := decodeRecord(s.Timeline, key, firstOf(record))
+	// Appends wait while a run is sealed, so the message shares the memory of the content.
+	content := appendText(binary.AppendUvarint(s.content, uint64(seq-s.Object.Last)), record)
+	m, _, err := decodeOwn(s.Timeline, key, firstOf(content[len(content)-len(record):]))
 	if err != nil {
 		return err
 	}
@@ -116,7 +124,6 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 	if m.Revises != nil && !m.Revises.Compacted {
 		request = make([]byte, len(DedupeEntry{}.Content))
 	}
-	content := appendText(binary.AppendUvarint(s.content, uint64(seq-s.Object.Last)), record)
 	own := sealedMessage{id: m.ID, seq: seq}
 	if request != nil {
 		own.request = len(content) + 1
@@ -150,6 +157,7 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 
 // finish adds what needs other keys, or all records.
 func (s *sealed) finish(v *rows, shadowed bool) error {
+	s.ids = make([]byte, 0, len(s.messages)*idPrintBytes)
 	for _, m := range s.messages {
 		print := idPrint(m.id)
 		s.ids = append(s.ids, print[:]...)

@@ -26,8 +26,8 @@ import (
 
 var (
 	archiveBacklog = flag.Int("archive-backlog", 500_000, "how many messages BenchmarkArchiveLatency can move")
-	archiveRounds  = flag.Int("archive-rounds", 7, "how many rounds of each kind BenchmarkArchiveLatency has")
-	archiveRound   = flag.Duration("archive-round", 4*time.Second, "how long each of them is measured")
+	archiveRounds  = flag.Int("archive-rounds", 5, "how many rounds of each kind BenchmarkArchiveLatency has")
+	archiveRound   = flag.Duration("archive-round", 8*time.Second, "how long each of them is measured")
 )
 
 const (
@@ -61,7 +61,7 @@ func BenchmarkArchiveLatency(b *testing.B) {
 	r.setPolicy(r.cold, 0)
 	r.backlog = r.importHistory("conv/", *archiveBacklog)
 	r.settle()
-	full := load.Load{Callers: fullLoadCallers, Warmup: 2 * roundWarmup, Duration: 2 * *archiveRound}
+	full := load.Load{Callers: fullLoadCallers, Warmup: 2 * roundWarmup, Duration: *archiveRound}
 	measured, err := full.Run(b.Context(), r.append, nil, nil)
 	r.check(err)
 	r.rate = measured.PerSecond / 2
