@@ -10,7 +10,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
-	"tidemark/client"
 	"tidemark/internal/api/problem"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/testbed/bubble"

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -84,7 +83,10 @@ func (r *Run) Has(number uint64, seq tidemark.SeqID) bool {
 
 // Blame returns an error about the run with the timeline that the caller has asked for. A client gives up that one.
 func (r *Run) Blame(err error) error {
-	return &tidemark.TimelineError{Timeline: cmp.Or(r.Inbox, r.Timeline), Err: err}
+	if r.Inbox != "" {
+		return &tidemark.TimelineError{Timeline: r.Inbox, Err: fmt.Errorf("it refers to %q: %w", r.Timeline, err)}
+	}
+	return &tidemark.TimelineError{Timeline: r.Timeline, Err: err}
 }
 
 // String describes the run for people.

@@ -203,7 +203,12 @@ func TestColdCallsNameTheArchive(t *testing.T) {
 			test.breaks(o)
 			for _, call := range o.coldCalls() {
 				start := time.Now()
-				if name, err := call(); why(err) != test.want+" cold/0" || time.Since(start) > 3*time.Second {
+				name, err := call()
+				want := test.want + " cold/0"
+				if name == "Read of an inbox" {
+					want = test.want + " inbox/1"
+				}
+				if why(err) != want || time.Since(start) > 3*time.Second {
 					t.Errorf("%s after %v: %v", name, time.Since(start), err)
 				}
 			}
@@ -401,7 +406,7 @@ func testListedPreviewsAreNeverShort(t *testing.T) {
 	}
 	o.slow(0)
 	o.bucket.Set(buckettest.Fail)
-	if err := errOf(o.ListCursors(o.ctx, list)); why(err) != unavailable+" cold/0" {
+	if err := errOf(o.ListCursors(o.ctx, list)); why(err) != unavailable+" inbox/1" {
 		t.Errorf("in the outage: %v", err)
 	}
 }
