@@ -63,7 +63,7 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 # Models and crash searches are left out: they run in one goroutine, and ten times slower with the detector.
 CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... ./housekeeping ./pebblestore/engine \
 	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
-	./internal/hooks/... ./internal/node
+	./internal/hooks/... ./internal/node ./internal/archive/...
 test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
 	$(TEST) -race -timeout 30m $(TESTFLAGS) $(CONCURRENT)
 
