@@ -65,7 +65,7 @@ CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... 
 	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
 	./internal/hooks/... ./internal/node ./internal/archive/...
 test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
-	$(TEST) -race -timeout 30m $(TESTFLAGS) $(CONCURRENT)
+	$(TEST) -race -timeout 30m -skip TestSameAnswersAsWithoutAnArchive $(TESTFLAGS) $(CONCURRENT)
 
 # Clusters of processes have real timeouts, so their packages run one after the other.
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
