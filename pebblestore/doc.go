@@ -145,7 +145,7 @@
 //
 // In version 2 the number is doubled, and has 1 added if the inbox was not in the recipient set.
 //
-// Dedupe entry, kept as long as its message; a reference has none:
+// Dedupe entry, kept as long as the store has its message; a reference has none:
 //
 //	seq u64  the first 16 bytes of the content hash
 //
