@@ -117,6 +117,26 @@ func (f *keyFilter) add(hash uint64) {
 	}
 	f.adding.Lock()
 	defer f.adding.Unlock()
+	f.insert(hash)
+}
+
+// addAll is add for some hundred hashes. It first reads all their blocks, so that the cache misses overlap.
+func (f *keyFilter) addAll(hashes []uint64) {
+	for _, part := range *f.parts.Load() {
+		for _, hash := range hashes {
+			block, _ := part.place(hash)
+			block[0].Load()
+		}
+	}
+	f.adding.Lock()
+	defer f.adding.Unlock()
+	for _, hash := range hashes {
+		f.insert(hash)
+	}
+}
+
+// insert adds a hash. The caller holds adding.
+func (f *keyFilter) insert(hash uint64) {
 	for _, part := range *f.parts.Load() {
 		if part.mayHave(hash) {
 			return

@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"hash/maphash"
+	"math/rand/v2"
 	"sync/atomic"
 	"testing"
 
@@ -201,5 +202,32 @@ func TestFilterIsFilledOnDemand(t *testing.T) {
 	before := db.Metrics().UnfilteredLookups
 	if db.value(t, fmt.Sprintf("%cnew", tableFilteredHashed)); db.Metrics().UnfilteredLookups != before+1 {
 		t.Error("a lookup without a filter is not counted")
+	}
+}
+
+// BenchmarkFilterLoad fills a filter that is larger than the processor's caches, as a start does.
+func BenchmarkFilterLoad(b *testing.B) {
+	const keys = 16 << 20
+	for name, add := range map[string]func(*keyFilter, []uint64){
+		"together": (*keyFilter).addAll,
+		"one by one": func(f *keyFilter, hashes []uint64) {
+			for _, hash := range hashes {
+				f.add(hash)
+			}
+		},
+	} {
+		b.Run(name, func(b *testing.B) {
+			hashes := make([]uint64, hashesAtATime)
+			for b.Loop() {
+				f := filterOf(128 << 20)
+				for range keys / hashesAtATime {
+					for i := range hashes {
+						hashes[i] = rand.Uint64()
+					}
+					add(f, hashes)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*keys), "ns/key")
+		})
 	}
 }

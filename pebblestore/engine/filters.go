@@ -29,6 +29,8 @@ const (
 	missesBeforeLoad = 1024
 	// keysAtATime is how many keys a filter reads with one iterator, so that it keeps no files for long.
 	keysAtATime = 50_000
+	// hashesAtATime is how many of them it takes together. Their blocks fit into the processor's nearest caches.
+	hashesAtATime = 256
 	// stepsBeforeSeek is the number of entries after which the rest of a series is skipped.
 	stepsBeforeSeek = 32
 )
@@ -100,6 +102,8 @@ func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err err
 	if err != nil {
 		return nil, wrapError(err)
 	}
+	filter := g.filters.of(table)
+	hashes := make([]uint64, 0, hashesAtATime)
 	var last []byte
 	repeats := 0
 	for n, ok := 0, iter.First(); ok && n < keysAtATime; n++ {
@@ -107,7 +111,11 @@ func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err err
 		if repeats++; !bytes.Equal(name, last) || len(last) == 0 {
 			repeats = 0
 			last = append(last[:0], name...)
-			g.filters.of(table).add(g.filters.hash(name))
+			hashes = append(hashes, g.filters.hash(name))
+		}
+		if len(hashes) == hashesAtATime {
+			filter.addAll(hashes)
+			hashes = hashes[:0]
 		}
 		if repeats == stepsBeforeSeek {
 			ok = iter.SeekGE(after(append(last, bytes.Repeat([]byte{0xff}, suffix)...)))
@@ -118,6 +126,7 @@ func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err err
 			worker.rest(1)
 		}
 	}
+	filter.addAll(hashes)
 	if iter.Valid() {
 		next = bytes.Clone(iter.Key())
 	}
