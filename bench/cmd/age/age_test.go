@@ -21,7 +21,7 @@ func TestAge(t *testing.T) {
 	cmd.SetErr(&progress)
 	cmd.SetArgs([]string{
 		"--dir", dir, "--conversations", "100", "--young", "500", "--aged", "2000", "--callers", "4",
-		"--duration", "1s", "--warmup", "1s", "--sustained", "2s", "--quiet", "2s",
+		"--duration", "1s", "--warmup", "1s", "--sustained", "2s", "--quiet", "2s", "--peers=false",
 	})
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, &progress)

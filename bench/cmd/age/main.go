@@ -14,6 +14,7 @@ import (
 
 	"tidemark/bench/cmd/internal/tool"
 	"tidemark/bench/internal/age"
+	"tidemark/bench/system"
 	"tidemark/internal/testbed/measure"
 )
 
@@ -22,6 +23,7 @@ func main() { tool.Main(command()) }
 func command() *cobra.Command {
 	var cfg age.Config
 	var binary tool.Binary
+	var peers bool
 	cmd := &cobra.Command{
 		Use:   "age",
 		Short: "Measure what the age of a store costs",
@@ -36,11 +38,18 @@ them again. Each run prints its tables, and writes them and a chart into --dir.`
 		Example: `  go run -C bench ./cmd/age
   go run -C bench ./cmd/age --binary /usr/bin/tidemark
   go run -C bench ./cmd/age --conversations 10000 --young 50000 --aged 500000 \
-      --duration 5s --warmup 2s --sustained 0 --quiet 0`,
+      --duration 5s --warmup 2s --sustained 0 --quiet 0 --peers=false`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := cfg.Validate(); err != nil {
 				return err
+			}
+			if peers {
+				module, err := os.Getwd()
+				if err != nil {
+					return err
+				}
+				cfg.Peers = &system.Env{Module: module, Build: filepath.Join(module, "build")}
 			}
 			return binary.Use(cmd.Context(), func(path, version string) error {
 				cfg.Binary = path
@@ -60,6 +69,8 @@ them again. Each run prints its tables, and writes them and a chart into --dir.`
 	}
 	binary.Register(cmd)
 	register(cmd.Flags(), &cfg)
+	cmd.Flags().BoolVar(&peers, "peers", true,
+		"also compare a messenger's day with PostgreSQL, and the long full load with NATS")
 	return cmd
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tidemark/bench/result"
 	"tidemark/internal/testbed/load"
 )
 
@@ -126,10 +127,14 @@ func TestReport(t *testing.T) {
 	r.Sustained = &Sustained{Slowest: []time.Duration{time.Second, 0, 4 * time.Second}}
 	r.Sustained.Seconds = []int64{900, 0, 70}
 	r.Sustained.Latency.P99 = 2 * time.Second
+	r.NATS = &result.Run{Rate: 28}
+	r.Day = &Day{Measured: load.Measured{PerSecond: 900}, Postgres: result.Run{Failed: "a | b\nits log"}}
+	r.Trial(Aged, Random).Appends.Written = 240
 	text := r.Markdown()
 	for _, want := range []string{
 		"| appends/s | 8,000 | 4,000 | 2,000 | 0.50 | 0.25 |", "| appends/s | 4,000 | 2,000 | 1,000 | 0.50 | 0.25 |",
-		"÷ without | 2.50 |", "last sixth | 70 |", "= 2.00 |",
+		"÷ without | 2.50 |", "last sixth | 70 |", "= 2.00 |", "NATS's | 70 ÷ 28 = 2.50 |", `| PostgreSQL | a \| b |`,
+		"aged ÷ young | 210 ÷ 175 = 1.20 |", "young and aged | 250 ÷ 135 = 1.85 |",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)

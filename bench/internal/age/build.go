@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -13,9 +14,14 @@ import (
 
 const (
 	batchMessages = 512
+	// fillers is the number of batches in flight. Each waits for its read marks and recalls, one after the other.
+	fillers = 32
 	// reportEvery is the time between two lines of progress.
 	reportEvery = 30 * time.Second
 )
+
+// roomyFlags spare a node about half of its compactions.
+var roomyFlags = []string{"--store-buffer", "160MiB"}
 
 // build fills a new cluster, and writes its backup. One node does that with a third of the work of three.
 func (r *run) build(ctx context.Context, file string, messages int) error {
@@ -24,7 +30,11 @@ func (r *run) build(ctx context.Context, file string, messages int) error {
 		if err := c.addRecipients(ctx); err != nil {
 			return err
 		}
-		if err := measure.InParallel(ctx, measure.Fillers, c.batches(messages), c.send); err != nil {
+		early := messages - c.Young
+		if err := c.fillQuickly(ctx, early); err != nil {
+			return err
+		}
+		if err := measure.InParallel(ctx, fillers, c.batches(early, messages), c.send); err != nil {
 			return err
 		}
 		if err := errors.Join(c.awaitErasure(ctx), c.settle(ctx)); err != nil {
@@ -32,6 +42,25 @@ func (r *run) build(ctx context.Context, file string, messages int) error {
 		}
 		return c.backUp(ctx, file)
 	})
+}
+
+// fillQuickly appends the first messages with roomyFlags. The later ones give the levels their usual sizes.
+func (c *cluster) fillQuickly(ctx context.Context, messages int) error {
+	if messages == 0 {
+		return nil
+	}
+	node := c.nodes.Nodes[0]
+	usual := node.Args
+	node.Args = slices.Concat(usual, roomyFlags)
+	if _, err := c.restart(ctx); err != nil {
+		return err
+	}
+	if err := measure.InParallel(ctx, fillers, c.batches(0, messages), c.send); err != nil {
+		return err
+	}
+	node.Args = usual
+	_, err := c.restart(ctx)
+	return err
 }
 
 func (c *cluster) addRecipients(ctx context.Context) error {
@@ -53,11 +82,11 @@ func (c *cluster) addRecipients(ctx context.Context) error {
 }
 
 // batches passes on the conversation of each message. Every conversation gets one of the first messages.
-func (c *cluster) batches(messages int) func(pass func([]int) bool) {
+func (c *cluster) batches(from, to int) func(pass func([]int) bool) {
 	return func(pass func([]int) bool) {
 		reported := time.Now()
-		for first := 0; first < messages; first += batchMessages {
-			batch := make([]int, min(batchMessages, messages-first))
+		for first := from; first < to; first += batchMessages {
+			batch := make([]int, min(batchMessages, to-first))
 			for i := range batch {
 				batch[i] = first + i
 				if batch[i] >= c.Conversations {
@@ -69,7 +98,7 @@ func (c *cluster) batches(messages int) func(pass func([]int) bool) {
 			}
 			if time.Since(reported) >= reportEvery {
 				reported = time.Now()
-				c.say("  %d of %d messages", first, messages)
+				c.say("  %d messages", first)
 			}
 		}
 	}

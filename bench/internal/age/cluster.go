@@ -115,6 +115,14 @@ func (c *cluster) restart(ctx context.Context) (time.Duration, error) {
 	return c.start(ctx)
 }
 
+// killAndStart is restart with SIGKILL.
+func (c *cluster) killAndStart(ctx context.Context) (time.Duration, error) {
+	if err := c.nodes.KillAll(); err != nil {
+		return 0, err
+	}
+	return c.start(ctx)
+}
+
 func (c *cluster) settle(ctx context.Context) error { return c.plan.AwaitCompactions(ctx, settleLimit) }
 
 // call is one operation of a load.

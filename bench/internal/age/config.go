@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/bench/result"
+	"tidemark/bench/system"
 	"tidemark/internal/testbed/load"
 	"tidemark/internal/testbed/measure"
 )
@@ -31,6 +33,8 @@ type Config struct {
 	Duration, Warmup time.Duration
 	// Sustained is the duration of the long load, and Quiet that of one message a second. 0 leaves them out.
 	Sustained, Quiet time.Duration
+	// Peers says where NATS is built. If it is nil, NATS, PostgreSQL and the messenger's day are left out.
+	Peers *system.Env
 	// Progress receives a line about each thing that is done.
 	Progress func(string)
 }
@@ -84,6 +88,9 @@ type Report struct {
 	Quiet float64
 	// Join is nil if the trials were left out.
 	Join *Join
+	// Day and NATS are nil if they were left out.
+	Day  *Day
+	NATS *result.Run
 	// PageCache is the memory of each starved node, with its page cache. It is 0 if no cgroup could be made.
 	PageCache int64
 	// Sustained is nil if it was left out.
@@ -125,6 +132,13 @@ func Measure(ctx context.Context, c Config) (*Report, error) {
 		if report.Sustained, err = r.sustained(ctx, stores.young); err != nil {
 			return nil, fmt.Errorf("the sustained load: %w", err)
 		}
+	}
+	if c.Sustained > 0 && c.Peers != nil {
+		nats, err := r.nats(ctx)
+		if err != nil {
+			return nil, err
+		}
+		report.NATS = &nats
 	}
 	return report, nil
 }

@@ -22,6 +22,9 @@ type Sustained struct {
 	Slowest []time.Duration
 	// Stalls is how often the store stopped all writes, on all nodes together.
 	Stalls int
+	// Killed is the time of a start after SIGKILL at the end of the load, and Start that after a clean stop. Only here
+	// have the Raft logs had the time to fill.
+	Killed, Start time.Duration
 }
 
 // EndRate is the rate in the last sixth of the time.
@@ -72,7 +75,13 @@ func (r *run) sustained(ctx context.Context, from store) (*Sustained, error) {
 			return err
 		}
 		s.Slowest = calls.seconds
-		s.Stalls, err = c.stalls(ctx)
+		if s.Stalls, err = c.stalls(ctx); err != nil {
+			return err
+		}
+		if s.Killed, err = c.killAndStart(ctx); err != nil {
+			return fmt.Errorf("start after a kill: %w", err)
+		}
+		s.Start, err = c.restart(ctx)
 		return err
 	})
 	return s, err

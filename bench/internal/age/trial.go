@@ -48,33 +48,49 @@ func (r *run) trials(ctx context.Context, s *stores, report *Report) error {
 			return err
 		}
 	}
-	return r.onCluster(ctx, clusterNodes, s.aged, func(c *cluster) (err error) {
-		if r.Quiet > 0 {
-			if report.Quiet, err = c.quiet(ctx); err != nil {
-				return fmt.Errorf("one message a second: %w", err)
-			}
-		}
-		for _, ids := range idKinds {
-			if err := c.trial(ctx, Aged, ids, report); err != nil {
-				return err
-			}
-		}
-		if report.Join, err = c.join(ctx); err != nil {
-			return fmt.Errorf("join: %w", err)
-		}
-		if err := c.starve(ctx); err != nil {
+	return r.onCluster(ctx, clusterNodes, s.aged, func(c *cluster) error {
+		if err := c.agedTrials(ctx, report); err != nil {
 			return err
 		}
-		if c.cgroup != nil {
-			report.PageCache = c.cgroup.limit / clusterNodes
-		}
-		for _, ids := range idKinds {
-			if err := c.trial(ctx, Starved, ids, report); err != nil {
-				return err
-			}
-		}
-		return nil
+		return c.starvedTrials(ctx, report)
 	})
+}
+
+func (c *cluster) agedTrials(ctx context.Context, report *Report) (err error) {
+	if c.Quiet > 0 {
+		if report.Quiet, err = c.quiet(ctx); err != nil {
+			return fmt.Errorf("one message a second: %w", err)
+		}
+	}
+	for _, ids := range idKinds {
+		if err := c.trial(ctx, Aged, ids, report); err != nil {
+			return err
+		}
+	}
+	if c.Peers != nil {
+		if report.Day, err = c.day(ctx); err != nil {
+			return fmt.Errorf("a messenger's day: %w", err)
+		}
+	}
+	if report.Join, err = c.join(ctx); err != nil {
+		return fmt.Errorf("join: %w", err)
+	}
+	return nil
+}
+
+func (c *cluster) starvedTrials(ctx context.Context, report *Report) error {
+	if err := c.starve(ctx); err != nil {
+		return err
+	}
+	if c.cgroup != nil {
+		report.PageCache = c.cgroup.limit / clusterNodes
+	}
+	for _, ids := range idKinds {
+		if err := c.trial(ctx, Starved, ids, report); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *cluster) trial(ctx context.Context, store string, ids IDs, report *Report) error {
@@ -114,6 +130,7 @@ func (c *cluster) measureCalls(ctx context.Context, t *Trial) (err error) {
 	for _, node := range c.nodes.Nodes {
 		t.Peak = max(t.Peak, process.PeakMemory(node.PID()))
 	}
+	c.say("  p99 of an append %v, peak memory %d MiB", t.Appends.Latency.P99, t.Peak>>20)
 	return nil
 }
 
@@ -126,10 +143,7 @@ func (c *cluster) measureStarts(ctx context.Context, t *Trial) (err error) {
 		return fmt.Errorf("append after a restart: %w", err)
 	}
 	t.Restarted = restarted.PerSecond
-	if err := c.nodes.KillAll(); err != nil {
-		return err
-	}
-	if t.Killed, err = c.start(ctx); err != nil {
+	if t.Killed, err = c.killAndStart(ctx); err != nil {
 		return fmt.Errorf("start after a kill: %w", err)
 	}
 	c.say("  start %v, then %.0f appends/s; after a kill %v",
