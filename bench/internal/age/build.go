@@ -37,7 +37,7 @@ func (r *run) build(ctx context.Context, file string, messages int) error {
 		if err := measure.InParallel(ctx, fillers, c.batches(early, messages), c.send); err != nil {
 			return err
 		}
-		if err := errors.Join(c.awaitErasure(ctx), c.settle(ctx)); err != nil {
+		if err := c.catchUp(ctx); err != nil {
 			return err
 		}
 		return c.backUp(ctx, file)

@@ -70,10 +70,15 @@ func (c *cluster) startAndUse(ctx context.Context, s store, use func(*cluster) e
 		return err
 	}
 	defer c.client.Close()
-	if err := errors.Join(c.awaitErasure(ctx), c.settle(ctx)); err != nil {
+	if err := c.catchUp(ctx); err != nil {
 		return err
 	}
 	return use(c)
+}
+
+// catchUp waits for the work that a build or a restore has left, which no load should pay for.
+func (c *cluster) catchUp(ctx context.Context) error {
+	return errors.Join(c.awaitErasure(ctx), c.plan.AwaitCompactions(ctx, patience))
 }
 
 // awaitErasure has the nodes erase now, if their release can. A restored store begins with a search for removed text,
