@@ -94,7 +94,7 @@ func (db *DB) open() error {
 		err = db.purger.start(db)
 	}
 	if err != nil {
-		return errors.Join(err, db.generation.close())
+		return errors.Join(err, db.generation.close(false))
 	}
 	db.log.Info("opened store", "dir", db.dir, "generation", c.generation, "index", db.Index())
 	return nil
@@ -187,7 +187,7 @@ func (db *DB) Close() error {
 	err := db.sync(g)
 	// Pebble's Close waits for its compactions, and a large one takes longer than a stop may.
 	db.events.pace.closing.Store(true)
-	err = errors.Join(err, g.close())
+	err = errors.Join(err, g.close(err == nil))
 	db.retiring.Wait()
 	if err := errors.Join(err, db.releaseFS()); err != nil {
 		return fmt.Errorf("close store %s: %w", db.dir, err)

@@ -11,7 +11,7 @@ import (
 // It consists of blocked Bloom filters (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient
 // Bloom Filters", 2007).
 //
-// The filter never denies a key that exists. It forgets no key until the next start, so it lets
+// The filter never denies a key that exists. It forgets no key until it is filled anew, so it lets
 // lookups of deleted keys through.
 type keyFilter struct {
 	// limit bounds the memory of all parts. They take it from free, which the filters of a generation share.
@@ -23,6 +23,8 @@ type keyFilter struct {
 	off atomic.Bool
 	// completed is 0 until the filter has the keys on the disk too, and then its place among those that have.
 	completed atomic.Uint32
+	// filledBelow is the key before which it has those on the disk until then, or nil.
+	filledBelow atomic.Pointer[[]byte]
 	// misses counts the lookups that it might have answered until then.
 	misses atomic.Uint64
 

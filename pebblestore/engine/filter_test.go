@@ -173,6 +173,9 @@ func TestFilterIsFilledOnDemand(t *testing.T) {
 	}
 	db.commitPairs(t, 1, pairs...)
 	mustClose(t, db)
+	if err := o.FS.Remove(o.FS.PathJoin(db.generation.dir, savedFiltersName)); err != nil { // as after a crash
+		t.Fatal(err)
+	}
 	db = open(t, o)
 	defer mustClose(t, db)
 	g := db.generation

@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 	"sync/atomic"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2"
 )
 
@@ -12,14 +13,15 @@ import (
 // nothing. A filter denies nothing until it has read the keys on the disk. In a large store it does so only when
 // lookups have missed it: a start must not read what nobody asks for.
 type filters struct {
-	// seed is also that of the memtables, which therefore hash each key only once.
+	// seed is that of the memtables.
 	seed    maphash.Seed
 	byTable []*keyFilter
 	// wanted is false if there is no memory for filters on purpose.
 	wanted bool
 	free   atomic.Int64
-	// completed counts the filters that have all keys.
+	// completed counts the filters that have all keys, and loading those that are being filled.
 	completed atomic.Uint32
+	loading   atomic.Int64
 }
 
 const (
@@ -54,16 +56,20 @@ func (f *filters) of(table byte) *keyFilter {
 	return nil
 }
 
-// hash returns the hash of a key, or of a prefix.
-func (f *filters) hash(key []byte) uint64 { return maphash.Bytes(f.seed, key) }
+// filterHash returns the hash of a key, or of a prefix. Unlike that of the memtables it is the same in each process,
+// because filters are saved. Names that are chosen to collide cost only a lookup each.
+func filterHash(key []byte) uint64 { return xxhash.Sum64(key) }
+
+// isSmall reports whether it is little work to fill the filters.
+func (g *generation) isSmall() bool { return g.db.Metrics().Total().TablesSize <= smallStoreBytes }
 
 // loadSmallFilters fills the filters of a generation that was just opened, if that is little work.
 func (g *generation) loadSmallFilters() {
-	if g.db.Metrics().Total().TablesSize > smallStoreBytes {
+	if !g.isSmall() {
 		return
 	}
 	for table, filter := range g.filters.byTable {
-		if filter != nil {
+		if filter != nil && filter.completed.Load() == 0 {
 			filter.misses.Store(missesBeforeLoad)
 			g.loadFilter(byte(table))
 		}
@@ -73,14 +79,16 @@ func (g *generation) loadSmallFilters() {
 // loadFilter starts to add the keys that the disk has of a table. The writer adds those that come later.
 func (g *generation) loadFilter(table byte) {
 	filter := g.filters.of(table)
+	g.filters.loading.Add(1)
 	g.loading.Go(func() {
+		defer g.filters.loading.Add(-1)
 		worker := g.events.pace.worker()
 		for from := []byte{table}; from != nil; {
 			if g.isStopped() || filter.off.Load() {
 				return
 			}
 			var err error
-			if from, err = g.loadSome(from, &worker); err != nil {
+			if from, err = g.loadSome(from, keysAtATime, &worker); err != nil {
 				g.events.log.Error("cannot read the keys of the store for a filter; its lookups go to the disk",
 					"error", err)
 				return
@@ -90,9 +98,9 @@ func (g *generation) loadFilter(table byte) {
 	})
 }
 
-// loadSome adds the keys of a table from a key on, and of a series the prefix. It returns where to continue, or nil
+// loadSome adds so many keys of a table from a key on, and of a series the prefix. It returns where to continue, or nil
 // at the end of the table.
-func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err error) {
+func (g *generation) loadSome(from []byte, keys int, worker *worker) ([]byte, error) {
 	table := from[0]
 	suffix := 0
 	if g.layout.table(table).Shape == Series {
@@ -106,12 +114,12 @@ func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err err
 	hashes := make([]uint64, 0, hashesAtATime)
 	var last []byte
 	repeats := 0
-	for n, ok := 0, iter.First(); ok && n < keysAtATime; n++ {
+	for n, ok := 0, iter.First(); ok && n < keys; n++ {
 		name := iter.Key()[:max(0, len(iter.Key())-suffix)]
 		if repeats++; !bytes.Equal(name, last) || len(last) == 0 {
 			repeats = 0
 			last = append(last[:0], name...)
-			hashes = append(hashes, g.filters.hash(name))
+			hashes = append(hashes, filterHash(name))
 		}
 		if len(hashes) == hashesAtATime {
 			filter.addAll(hashes)
@@ -127,34 +135,40 @@ func (g *generation) loadSome(from []byte, worker *worker) (next []byte, err err
 		}
 	}
 	filter.addAll(hashes)
+	var next []byte
 	if iter.Valid() {
 		next = bytes.Clone(iter.Key())
+		filter.filledBelow.Store(&next)
 	}
 	return next, wrapError(iter.Close())
 }
 
-// filterOf returns the filter of a table with a shape, if the view may trust it.
-func (v *View) filterOf(table byte, shape Shape) *keyFilter {
-	filter := v.generation.filters.of(table)
-	if filter == nil || v.generation.layout.Tables[table].Shape != shape {
+// filterOf returns the filter for a key or a prefix in a table with a shape, if the view may trust it.
+func (v *View) filterOf(name []byte, shape Shape) *keyFilter {
+	filter := v.generation.filters.of(name[0])
+	if filter == nil || v.generation.layout.Tables[name[0]].Shape != shape {
 		return nil
 	}
-	if at := filter.completed.Load(); at == 0 || at > v.filtered {
-		return nil
+	if at := filter.completed.Load(); at != 0 && at <= v.filtered {
+		return filter
 	}
-	return filter
+	// The writer sees no key that was deleted before the filling came by, so it need not wait for the end.
+	if below := filter.filledBelow.Load(); v.live && shape == Hashed && below != nil && bytes.Compare(name, *below) < 0 {
+		return filter
+	}
+	return nil
 }
 
 // mayHave returns false only if the view does not have the key.
 func (v *View) mayHave(key []byte) bool {
-	filter := v.filterOf(key[0], Hashed)
-	return filter == nil || filter.mayHave(v.generation.filters.hash(key))
+	filter := v.filterOf(key, Hashed)
+	return filter == nil || filter.mayHave(filterHash(key))
 }
 
 // mayHaveSeries does the same for all keys that begin with the prefix of a series.
 func (v *View) mayHaveSeries(prefix []byte) bool {
-	filter := v.filterOf(prefix[0], Series)
-	return filter == nil || filter.mayHave(v.generation.filters.hash(prefix))
+	filter := v.filterOf(prefix, Series)
+	return filter == nil || filter.mayHave(filterHash(prefix))
 }
 
 // missed is called when the lookup of a key or of a series has found nothing.

@@ -159,7 +159,9 @@ func (g *generation) load(found *finding, o *Options) error {
 			return err
 		}
 	}
-	g.filters = newFilters(g.layout.Tables, o.FilterBytes)
+	if g.filters, err = g.openFilters(record, o.FilterBytes); err != nil {
+		return err
+	}
 	g.measureDebt()
 	last := &commit{index: index, record: record}
 	g.last.Store(last)
@@ -272,8 +274,8 @@ func (g *generation) release() { g.readers.Done() }
 func (g *generation) end() { close(g.ending) }
 
 // close ends the background work and closes the database. There are no readers. What was not flushed
-// is lost.
-func (g *generation) close() error {
+// is lost. flushed says that nothing is, and that the generation will be opened again.
+func (g *generation) close(flushed bool) error {
 	defer g.events.pace.hurry()()
 	g.due.Stop()
 	g.writer.Lock() // rotateTombstones may run; later it does nothing
@@ -282,6 +284,9 @@ func (g *generation) close() error {
 	<-g.done
 	g.loading.Wait()
 	g.compactions.Unregister()
+	if flushed && !g.isSmall() {
+		g.saveFilters(g.last.Load().record)
+	}
 	g.mu.Lock()
 	last := g.state
 	g.mu.Unlock()

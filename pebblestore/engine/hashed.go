@@ -97,7 +97,7 @@ func (s *hashedSection) create(first place, hash uint64, cell uint32) uint32 {
 	s.keys.publish()
 	s.byKey.add(cell, hash, number+1)
 	if s.filter != nil {
-		s.filter.add(hash)
+		s.filter.add(filterHash(s.keyOf(number)))
 	}
 	return number + 1
 }

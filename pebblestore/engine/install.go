@@ -83,7 +83,7 @@ func (db *DB) Install(in *Incoming) error {
 // takes up space until the next Open.
 func (db *DB) retire(old *generation) {
 	start := time.Now()
-	if err := errors.Join(old.close(), db.removeGeneration(old.dir)); err != nil {
+	if err := errors.Join(old.close(false), db.removeGeneration(old.dir)); err != nil {
 		db.log.Warn("cannot remove the state before the snapshot", "path", old.dir, "error", err)
 		return
 	}

@@ -58,6 +58,8 @@ type Metrics struct {
 
 	// UnfilteredLookups counts the lookups that read the disk in vain because Options.FilterBytes is too small.
 	UnfilteredLookups uint64
+	// FiltersLoading is the number of filters that are being filled from the disk.
+	FiltersLoading int64
 
 	// PurgePendingSince is the time of the oldest write whose old values may still be in a file, or zero.
 	PurgePendingSince time.Time
@@ -97,6 +99,7 @@ func (db *DB) Metrics() Metrics {
 		return m
 	}
 	defer g.release()
+	m.FiltersLoading = g.filters.loading.Load()
 	p := g.db.Metrics()
 	m.DiskBytes = p.DiskSpaceUsage()
 	m.MemtableBytes = p.MemTable.Size + g.memtableSize()

@@ -1,5 +1,7 @@
 package engine
 
+import "hash/maphash"
+
 // A write reads several random addresses: a cell of a hash table, a block of the filter, the end of a series. Each of
 // these reads is a cache miss, and a write waits for one after the other. Prefetch reads the addresses of many writes
 // in short loops, where the processor handles the misses in parallel. It changes nothing.
@@ -10,8 +12,9 @@ type prefetchKey struct {
 	series *series
 	index  *hashIndex
 	hash   uint64
-	// filter is that of the key's table, or nil.
-	filter *keyFilter
+	// filter is that of the key's table, or nil. inFilter is the key's hash there.
+	filter   *keyFilter
+	inFilter uint64
 }
 
 // PlanPrefetch adds a key to those of the next Prefetch. The key is one of a Hashed table, or the prefix of a series.
@@ -24,7 +27,10 @@ func (b *Batch) PlanPrefetch(hint *Hint, key []byte) {
 	s := b.memtable.sections[table]
 	if hint == nil || hint.at == 0 || hint.memtable != uint32(b.memtable.number) {
 		g := b.view.generation
-		next := prefetchKey{index: s.index(), hash: g.filters.hash(key), filter: g.filters.of(key[0])}
+		next := prefetchKey{index: s.index(), hash: maphash.Bytes(g.filters.seed, key), filter: g.filters.of(key[0])}
+		if next.filter != nil {
+			next.inFilter = filterHash(key)
+		}
 		b.db.prefetching = append(b.db.prefetching, next)
 	} else if s, ok := s.(*seriesSection); ok {
 		b.db.prefetching = append(b.db.prefetching, prefetchKey{series: s.all.at(hint.at - 1)})
@@ -46,7 +52,7 @@ func (b *Batch) Prefetch() {
 	for i := range keys {
 		if k := &keys[i]; k.filter != nil {
 			for _, part := range *k.filter.parts.Load() {
-				block, _ := part.place(k.hash)
+				block, _ := part.place(k.inFilter)
 				block[0].Load()
 			}
 		}

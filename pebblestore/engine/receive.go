@@ -97,7 +97,7 @@ func (in *Incoming) build() error {
 		return fail(err)
 	}
 	if err := errors.Join(g.plantedLoss(), g.markInstalled(in.header.record)); err != nil {
-		return errors.Join(fail(err), g.close())
+		return errors.Join(fail(err), g.close(false))
 	}
 	in.generation = g
 	return nil
@@ -117,7 +117,7 @@ func (in *Incoming) Abort() error {
 			errs = append(errs, in.file.Close())
 		}
 		if in.generation != nil {
-			errs = append(errs, in.generation.close())
+			errs = append(errs, in.generation.close(false))
 		}
 		in.abortErr = errors.Join(append(errs, in.db.removeGeneration(in.dir))...)
 	})

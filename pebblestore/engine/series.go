@@ -111,7 +111,7 @@ func (s *seriesSection) create(prefix []byte, hash uint64, cell uint32) uint32 {
 	s.all.publish()
 	s.byPrefix.add(cell, hash, number+1)
 	if s.filter != nil {
-		s.filter.add(hash)
+		s.filter.add(filterHash(prefix))
 	}
 	return number + 1
 }

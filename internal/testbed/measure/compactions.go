@@ -10,13 +10,15 @@ import (
 
 const (
 	metricCompactions = "tidemark_store_compactions_running"
+	metricFilters     = "tidemark_store_filters_loading"
 	// calm is the number of successive looks without a compaction, lookEvery apart, that end the wait:
 	// the next compaction begins soon after the last one.
 	calm      = 3
 	lookEvery = 250 * time.Millisecond
 )
 
-// AwaitCompactions waits until the nodes have merged what was written to them, but not longer than limit.
+// AwaitCompactions waits until the nodes have merged what was written to them, and have filled their filters, but not
+// longer than limit.
 func (p *Plan) AwaitCompactions(ctx context.Context, limit time.Duration) error {
 	begin := time.Now()
 	for quiet := 0; quiet < calm; quiet++ {
@@ -38,7 +40,7 @@ func (p *Plan) AwaitCompactions(ctx context.Context, limit time.Duration) error 
 	return nil
 }
 
-// compactions returns how many run on all nodes.
+// compactions returns how many run on all nodes, with the filters that are being filled.
 func (p *Plan) compactions(ctx context.Context) (running float64, err error) {
 	for _, address := range p.HTTP {
 		m, err := p.ReadMetrics(ctx, address)
@@ -49,7 +51,8 @@ func (p *Plan) compactions(ctx context.Context) (running float64, err error) {
 		if err != nil {
 			return 0, fmt.Errorf("metrics of %s: %w", address, err)
 		}
-		running += n
+		filling, _ := m.Value(metricFilters) // older releases do not say it
+		running += n + filling
 	}
 	return running, nil
 }

@@ -1,0 +1,190 @@
+package engine
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+const savedKeys = 2000
+
+func savedKey(i int) string { return fmt.Sprintf("%ckey%06d", tableFilteredHashed, i) }
+
+func savedEntry(i int) string { return fmt.Sprintf("%cseries%06d%08d", tableFilteredSeries, i, 1) }
+
+func commitSavedKeys(t *testing.T, db *DB, index uint64, first, end int) {
+	t.Helper()
+	var pairs []string
+	for i := first; i < end; i++ {
+		pairs = append(pairs, savedKey(i), "x", savedEntry(i), "x")
+	}
+	db.commitPairs(t, index, pairs...)
+}
+
+// largeStore returns the options of a closed store whose start fills no filter, and the path of its saved ones.
+func largeStore(t *testing.T) (o Options, saved string) {
+	o = testOptions(t, vfs.NewMem())
+	o.Compression, o.FilterBytes = CompressionNone, 16<<10
+	db := open(t, o)
+	db.generation.loading.Wait()
+	db.commitPairs(t, 1, ordered("large"), string(make([]byte, smallStoreBytes)))
+	commitSavedKeys(t, db, 2, 0, savedKeys)
+	mustClose(t, db)
+	return o, o.FS.PathJoin(db.generation.dir, savedFiltersName)
+}
+
+// expectSavedKeys opens a store, which must have so many complete filters and keys.
+func expectSavedKeys(t *testing.T, o Options, filters uint32, keys int) *DB {
+	t.Helper()
+	db := open(t, o)
+	if got := db.generation.filters.completed.Load(); got != filters {
+		t.Errorf("%d filters are complete, and not %d", got, filters)
+	}
+	v, err := db.View()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer v.Close()
+	it := v.Iterator()
+	defer it.Close()
+	for i := range keys + 100 {
+		if got := db.value(t, savedKey(i)) == "x"; got != (i < keys) {
+			t.Fatalf("key %d of %d is found: %v", i, keys, got)
+		}
+		if got := it.SeekGE([]byte(savedEntry(i)), SameSeries); got != (i < keys) {
+			t.Fatalf("series %d of %d is found: %v", i, keys, got)
+		}
+	}
+	return db
+}
+
+func contentOf(t *testing.T, fsys FS, path string) []byte {
+	t.Helper()
+	file, err := fsys.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	content, err := io.ReadAll(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
+func TestFiltersOutlastAStop(t *testing.T) {
+	t.Parallel()
+	o, saved := largeStore(t)
+	db := expectSavedKeys(t, o, 2, savedKeys)
+	if _, err := o.FS.Stat(saved); err == nil {
+		t.Error("a crash would leave the saved filters behind")
+	}
+	commitSavedKeys(t, db, 3, savedKeys, savedKeys+200)
+	mustClose(t, db)
+	db = expectSavedKeys(t, o, 2, savedKeys+200)
+	mustClose(t, db)
+
+	o.FilterBytes /= 4
+	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
+}
+
+// As when a file is copied back, or a release that does not know it has run in between.
+func TestFiltersOfAnEarlierStateAreNotUsed(t *testing.T) {
+	t.Parallel()
+	o, saved := largeStore(t)
+	earlier := contentOf(t, o.FS, saved)
+	db := open(t, o)
+	commitSavedKeys(t, db, 3, savedKeys, savedKeys+200)
+	mustClose(t, db)
+	if err := writeFileSync(o.FS, saved, earlier); err != nil {
+		t.Fatal(err)
+	}
+	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
+	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200)) // nor are filters saved that lack keys
+}
+
+func TestDamagedFiltersAreRefused(t *testing.T) {
+	t.Parallel()
+	fresh := func() *filters { return newFilters(testLayout().Tables, 4<<10) }
+	f := fresh()
+	for i := range 500 {
+		f.of(tableFilteredHashed).add(filterHash([]byte(savedKey(i))))
+	}
+	f.of(tableFilteredHashed).completed.Store(1)
+	var file bytes.Buffer
+	if err := f.write(&file, recordOf(1)); err != nil {
+		t.Fatal(err)
+	}
+	whole := file.Bytes()
+	if err := fresh().read(bytes.NewReader(whole), recordOf(1)); err != nil {
+		t.Fatal(err)
+	}
+	for at := range whole {
+		flipped := bytes.Clone(whole)
+		flipped[at] ^= 1 << (at % 8)
+		for _, damaged := range [][]byte{flipped, whole[:at]} {
+			if fresh().read(bytes.NewReader(damaged), recordOf(1)) == nil {
+				t.Fatalf("damage at byte %d of %d is not noticed", at, len(whole))
+			}
+		}
+	}
+}
+
+// Saved filters would deny keys that exist if other bits stood for them.
+func TestSavedVersionPinsTheBits(t *testing.T) {
+	t.Parallel()
+	f := filterOf(8 * 2 * filterBlockBytes)
+	f.add(filterHash([]byte("a key")))
+	var words []uint64
+	for _, part := range *f.parts.Load() {
+		for i := range part {
+			for j := range part[i] {
+				words = append(words, part[i][j].Load())
+			}
+		}
+	}
+	const want = "1 [1000000 a000000000000 80000004 0 100000000000000 0 0 0 0 0 0 0 0 0 0 0]"
+	if got := fmt.Sprintf("%d %x", savedVersion, words); got != want {
+		t.Errorf("raise savedVersion, and expect %s", got)
+	}
+}
+
+// While a filter is filled, the writer uses it for the keys that it has passed. Other views may see deleted keys.
+func TestWriterUsesTheFilledPartOfAFilter(t *testing.T) {
+	t.Parallel()
+	o, saved := largeStore(t)
+	if err := o.FS.Remove(saved); err != nil {
+		t.Fatal(err)
+	}
+	o.FilterBytes = 1 << 20
+	db := open(t, o)
+	defer mustClose(t, db)
+	g := db.generation
+	worker := g.events.pace.worker()
+	if _, err := g.loadSome([]byte{tableFilteredHashed}, savedKeys/2, &worker); err != nil {
+		t.Fatal(err)
+	}
+	v, err := db.View()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer v.Close()
+	commitOne(t, db, 3, func(b *Batch) {
+		denied := 0
+		for i := range savedKeys {
+			absent := []byte(savedKey(i) + "-")
+			if !b.MayHave([]byte(savedKey(i))) || !v.mayHave(absent) {
+				t.Fatalf("key %d is denied", i)
+			}
+			if !b.MayHave(absent) {
+				denied++
+			}
+		}
+		if denied < savedKeys*45/100 || denied > savedKeys/2 {
+			t.Errorf("%d of %d absent keys are denied by half a filter", denied, savedKeys)
+		}
+	})
+}
