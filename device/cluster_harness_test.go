@@ -138,6 +138,14 @@ func (c *cluster) join(timeline tidemark.TimelineID, users ...string) {
 	}
 }
 
+// awaitDevices waits until the leader knows a user's devices. A receipt before that is lost, as it may be.
+func (c *cluster) awaitDevices(t *testing.T, user string, devices uint32) {
+	t.Helper()
+	eventually(t, "the leader knows the devices", func() bool {
+		return must(c.sdk.Sessions().Presence(within(t), user)).GetUsers()[0].GetDevices() == devices
+	})
+}
+
 // write appends messages of somebody who has no device.
 func (c *cluster) write(timeline tidemark.TimelineID, texts ...string) {
 	var drafts []client.Draft

@@ -126,6 +126,7 @@ func TestClusterMarksReachAllDevices(t *testing.T) {
 	m.write(room, "1", "2", "3")
 	phone, laptop := m.app("bob", "phone").start(), m.app("bob", "laptop").start()
 	laptop.hasUnread(room, 3)
+	m.awaitDevices(t, "bob", 2)
 	must(0, phone.MarkRead(room, 3))
 	laptop.hasUnread(room, 0)
 	must(0, phone.MarkUnread(room, 3))
