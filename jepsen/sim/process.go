@@ -128,6 +128,7 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 	cfg.Store.FS = errorfs.Wrap(files, errorfs.InjectorFunc(p.storeOperation))
 	cfg.Store.BlockCacheBytes = 1 << 20
 	cfg.Store.FilterBytes = 16 << 10
+	cfg.Store.ResidentBytes = 4 << 20 // a run keeps the caches of all its processes, which can be hundreds
 	cfg.Store.MemtableBytes = 64 << 10
 	if options.outages {
 		cfg.Store.MemtableBytes = 16 << 20

@@ -83,8 +83,9 @@ func (s *summaryLines) add(line string) {
 }
 
 func TestMain(m *testing.M) {
-	// The collector would take a fifth of the time, and there is memory.
+	// The collector would take a fifth of the time. Without a limit, five times what two long runs hold fills a machine.
 	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(4 << 30)
 	code := m.Run()
 	slices.Sort(summary.lines)
 	if testing.Verbose() {
