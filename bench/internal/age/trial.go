@@ -42,7 +42,10 @@ type Writes struct {
 func (r *run) trials(ctx context.Context, s *stores, report *Report) error {
 	for _, ids := range idKinds {
 		err := r.onCluster(ctx, clusterNodes, s.young, func(c *cluster) error {
-			return c.trial(ctx, Young, ids, report)
+			if err := c.calls(ctx, Young, report, ids); err != nil {
+				return err
+			}
+			return c.starts(ctx, Young, report, ids)
 		})
 		if err != nil {
 			return err
@@ -62,15 +65,16 @@ func (c *cluster) agedTrials(ctx context.Context, report *Report) (err error) {
 			return fmt.Errorf("one message a second: %w", err)
 		}
 	}
-	for _, ids := range idKinds {
-		if err := c.trial(ctx, Aged, ids, report); err != nil {
-			return err
-		}
+	if err := c.calls(ctx, Aged, report, idKinds...); err != nil {
+		return err
 	}
 	if c.Peers != nil {
 		if report.Day, err = c.day(ctx); err != nil {
 			return fmt.Errorf("a messenger's day: %w", err)
 		}
+	}
+	if err := c.starts(ctx, Aged, report, idKinds...); err != nil {
+		return err
 	}
 	if report.Join, err = c.join(ctx); err != nil {
 		return fmt.Errorf("join: %w", err)
@@ -85,32 +89,52 @@ func (c *cluster) starvedTrials(ctx context.Context, report *Report) error {
 	if c.cgroup != nil {
 		report.PageCache = c.cgroup.limit / clusterNodes
 	}
-	for _, ids := range idKinds {
-		if err := c.trial(ctx, Starved, ids, report); err != nil {
-			return err
+	if err := c.calls(ctx, Starved, report, idKinds...); err != nil {
+		return err
+	}
+	return c.starts(ctx, Starved, report, idKinds...)
+}
+
+// calls adds a trial for each kind of id to the report.
+func (c *cluster) calls(ctx context.Context, store string, report *Report, kinds ...IDs) error {
+	for _, ids := range kinds {
+		c.say("%s store, %s ids", store, ids)
+		t := Trial{Store: store, IDs: ids}
+		if err := c.measureCalls(ctx, &t); err != nil {
+			return fmt.Errorf("%s store, %s ids: %w", store, ids, err)
+		}
+		report.Trials = append(report.Trials, t)
+	}
+	return nil
+}
+
+// starts completes those trials. The kills come last, because a killed node has no filters for minutes.
+func (c *cluster) starts(ctx context.Context, store string, report *Report, kinds ...IDs) error {
+	for _, measure := range []func(context.Context, *Trial) error{c.measureRestart, c.measureKill} {
+		for _, ids := range kinds {
+			if err := measure(ctx, report.Trial(store, ids)); err != nil {
+				return fmt.Errorf("%s store, %s ids: %w", store, ids, err)
+			}
 		}
 	}
 	return nil
 }
 
-func (c *cluster) trial(ctx context.Context, store string, ids IDs, report *Report) error {
-	c.say("%s store, %s ids", store, ids)
-	t := Trial{Store: store, IDs: ids}
-	err := c.measureCalls(ctx, &t)
-	if err == nil {
-		err = c.measureStarts(ctx, &t)
+// warmUp has the nodes fill the filters that the loads will use. A restored node begins without them.
+func (c *cluster) warmUp(ctx context.Context, ids IDs) error {
+	if _, err := c.fullLoad(ctx, c.Warmup/3, c.readNewest); err != nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("%s store, %s ids: %w", store, ids, err)
+	if _, err := c.fullLoad(ctx, c.Warmup, c.appendTo(ids)); err != nil {
+		return err
 	}
-	report.Trials = append(report.Trials, t)
-	return nil
+	return c.plan.AwaitCompactions(ctx, patience)
 }
 
 // measureCalls has the recalls last, because some releases purge them long after. It counts no erasure that comes
 // later than that.
 func (c *cluster) measureCalls(ctx context.Context, t *Trial) (err error) {
-	if _, err := c.writes(ctx, c.Warmup, c.appendTo(t.IDs)); err != nil {
+	if err := c.warmUp(ctx, t.IDs); err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	if t.Appends, err = c.writes(ctx, c.Duration, c.appendTo(t.IDs)); err != nil {
@@ -134,7 +158,7 @@ func (c *cluster) measureCalls(ctx context.Context, t *Trial) (err error) {
 	return nil
 }
 
-func (c *cluster) measureStarts(ctx context.Context, t *Trial) (err error) {
+func (c *cluster) measureRestart(ctx context.Context, t *Trial) (err error) {
 	if t.Start, err = c.restart(ctx); err != nil {
 		return fmt.Errorf("restart: %w", err)
 	}
@@ -143,11 +167,18 @@ func (c *cluster) measureStarts(ctx context.Context, t *Trial) (err error) {
 		return fmt.Errorf("append after a restart: %w", err)
 	}
 	t.Restarted = restarted.PerSecond
+	c.say("  %s ids: start %v, then %.0f appends/s", t.IDs, t.Start.Round(time.Millisecond), t.Restarted)
+	return nil
+}
+
+func (c *cluster) measureKill(ctx context.Context, t *Trial) (err error) {
+	if _, err := c.fullLoad(ctx, c.Warmup/3, c.appendTo(t.IDs)); err != nil {
+		return fmt.Errorf("append before a kill: %w", err)
+	}
 	if t.Killed, err = c.killAndStart(ctx); err != nil {
 		return fmt.Errorf("start after a kill: %w", err)
 	}
-	c.say("  start %v, then %.0f appends/s; after a kill %v",
-		t.Start.Round(time.Millisecond), t.Restarted, t.Killed.Round(time.Millisecond))
+	c.say("  %s ids: start after a kill %v", t.IDs, t.Killed.Round(time.Millisecond))
 	return nil
 }
 
