@@ -83,7 +83,7 @@ func (s *summaryLines) add(line string) {
 }
 
 func TestMain(m *testing.M) {
-	// The collector would take a fifth of the time. Without a limit, five times what two long runs hold fills a machine.
+	// The collector would take a fifth of the time. Five times what two long runs hold would fill a machine.
 	debug.SetGCPercent(400)
 	debug.SetMemoryLimit(4 << 30)
 	code := m.Run()

@@ -153,7 +153,8 @@ func (v *View) filterOf(name []byte, shape Shape) *keyFilter {
 		return filter
 	}
 	// The writer sees no key that was deleted before the filling came by, so it need not wait for the end.
-	if below := filter.filledBelow.Load(); v.live && shape == Hashed && below != nil && bytes.Compare(name, *below) < 0 {
+	below := filter.filledBelow.Load()
+	if v.live && shape == Hashed && below != nil && bytes.Compare(name, *below) < 0 {
 		return filter
 	}
 	return nil
