@@ -84,8 +84,9 @@ func (f *keyFilter) grow() {
 		f.crowded = true
 		f.room = len(parts[0]) * keysPerBlock
 	default:
-		f.off.Store(true)
+		// In this order: the writer adds no key once the filter is off, and must not ask the parts for it.
 		f.parts.Store(&[]filterPart{})
+		f.off.Store(true)
 		f.free.Add(f.bytes)
 		f.bytes = 0
 	}
