@@ -20,7 +20,7 @@ const (
 	reportEvery = 30 * time.Second
 )
 
-// roomyFlags spare a node about half of its compactions.
+// roomyFlags make fewer and larger tables, so that less is rewritten.
 var roomyFlags = []string{"--store-buffer", "160MiB"}
 
 // build fills a new cluster, and writes its backup. One node does that with a third of the work of three.

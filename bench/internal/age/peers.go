@@ -2,7 +2,6 @@ package age
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -60,9 +59,7 @@ func (r *run) nats(ctx context.Context) (result.Run, error) {
 
 // peer has another system do a work. If that fails, the run says why: hours of other figures must not be lost.
 func (r *run) peer(ctx context.Context, s system.System, work system.Work) (result.Run, error) {
-	if _, err := s.Prepare(ctx, *r.Peers); errors.Is(err, system.ErrNotInstalled) {
-		return result.Run{Failed: system.ErrNotInstalled.Error()}, nil
-	} else if err != nil {
+	if _, err := s.Prepare(ctx, *r.Peers); err != nil {
 		return result.Run{Failed: err.Error()}, context.Cause(ctx)
 	}
 	report := &result.Report{Settings: result.Settings{Scale: 1}}
