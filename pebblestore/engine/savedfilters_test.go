@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"syscall"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
 const savedKeys = 2000
@@ -104,6 +106,33 @@ func TestFiltersOfAnEarlierStateAreNotUsed(t *testing.T) {
 	}
 	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
 	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200)) // nor are filters saved that lack keys
+}
+
+// The disk fills up before the file, in its header, and after its first filter.
+func TestAStopOnAFullDiskSavesNoFilters(t *testing.T) {
+	t.Parallel()
+	for _, room := range []int{0, 1, 8} {
+		o, saved := largeStore(t)
+		left := room
+		filling := o
+		filling.FS = errorfs.Wrap(o.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Path != saved || (op.Kind != errorfs.OpCreate && op.Kind != errorfs.OpFileWrite) {
+				return nil
+			}
+			left--
+			if left < 0 {
+				return syscall.ENOSPC
+			}
+			return nil
+		}))
+		db := expectSavedKeys(t, filling, 2, savedKeys)
+		commitSavedKeys(t, db, 3, savedKeys, savedKeys+200)
+		mustClose(t, db)
+		if _, err := o.FS.Stat(saved); err == nil || left >= 0 {
+			t.Errorf("with room for %d operations, of which %d are left, the file is there: %v", room, left, err == nil)
+		}
+		mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
+	}
 }
 
 func TestDamagedFiltersAreRefused(t *testing.T) {
