@@ -101,6 +101,7 @@ func Works() []Work {
 		steadyRate  = 12_000
 		steadyLimit = 2_048
 	)
+	oursAndNATS := []string{"tidemark", "baseline", "nats"}
 	return []Work{
 		{Name: "append-1", Title: "Append, 1 caller", Kind: Append, Callers: 1, Timelines: few, Duration: round},
 		{Name: "append-64", Title: "Append, 64 callers", Kind: Append, Callers: 64, Timelines: few, Duration: round},
@@ -110,13 +111,13 @@ func Works() []Work {
 			Timelines: few, Duration: round,
 		}, {
 			Name: "append-1k", Title: "Append, 256 callers, 1,000 timelines", Kind: Append, Callers: 256,
-			Timelines: few, Backlog: 1, Duration: longRound, Long: true, Only: []string{"tidemark", "nats"},
+			Timelines: few, Backlog: 1, Duration: longRound, Long: true, Only: oursAndNATS,
 		}, {
 			Name: "append-200k", Title: "Append, 256 callers, 200,000 timelines", Kind: Append, Callers: 256,
 			Timelines: 200_000, Backlog: 1, Duration: longRound, Long: true,
 		}, {
 			Name: "append-1m", Title: "Append, 256 callers, 1,000,000 timelines", Kind: Append, Callers: 256,
-			Timelines: 1_000_000, Backlog: 1, Duration: longRound, Long: true, Only: []string{"tidemark", "nats"},
+			Timelines: 1_000_000, Backlog: 1, Duration: longRound, Long: true, Only: oursAndNATS,
 		}, {
 			Name: "steady-1k", Title: "Steady 12,000 appends a second, 1,000 timelines", Kind: Steady,
 			Callers: steadyLimit, Rate: steadyRate, Timelines: few, Duration: time.Minute, Long: true,
@@ -125,7 +126,7 @@ func Works() []Work {
 			Callers: steadyLimit, Rate: steadyRate, Timelines: 100_000, Backlog: 1,
 			Duration: 270 * time.Second, Long: true,
 			// The ceiling keeps no timelines, and without fsyncs it is no effort to be steady.
-			Only: []string{"tidemark", "nats", "etcd", "redis", "redis-wait", "postgres", "postgres-sync"},
+			Only: []string{"tidemark", "baseline", "nats", "etcd", "redis", "redis-wait", "postgres", "postgres-sync"},
 		},
 		{Name: "fanout", Title: "Fan-out to 500 inboxes, 16 callers", Kind: FanOut, Callers: 16, Duration: round},
 		{

@@ -51,6 +51,7 @@ type options struct {
 	pairs           int
 	scale           float64
 	out, json       string
+	baseline        string
 	resume, rewrite bool
 }
 
@@ -73,7 +74,8 @@ The measurements are kept in the file of --json after each step, and --resume co
 Each work is measured for as long as flushes and compactions need to show, which is from six seconds to
 minutes. For a trial, --scale shortens that.`,
 		Example: `  go run -C bench ./cmd/peers
-  go run -C bench ./cmd/peers --systems tidemark,etcd --works append-64 --pairs 3 --out build/some.md`,
+  go run -C bench ./cmd/peers --systems tidemark,etcd --works append-64 --pairs 3 --out build/some.md
+  go run -C bench ./cmd/peers --systems tidemark --baseline /usr/bin/tidemark --out build/some.md`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.validate(); err != nil {
@@ -88,6 +90,7 @@ minutes. For a trial, --scale shortens that.`,
 	flags := cmd.Flags()
 	flags.StringSliceVar(&o.systems, "systems", allSystems, "`systems` to measure")
 	flags.StringSliceVar(&o.works, "works", allWorks, "`works` to do")
+	flags.StringVar(&o.baseline, "baseline", "", "`file` of another tidemark, such as a release, that takes turns too")
 	flags.IntVar(&o.pairs, "pairs", 0,
 		"how many times each system does each work, in turn; by default three times, and once if it takes minutes")
 	flags.Float64Var(&o.scale, "scale", 1, "`factor` for the duration of each work")
@@ -204,11 +207,8 @@ func directories() (env system.Env, data string, err error) {
 // prepare builds or finds the selected servers, and returns the systems that are installed.
 func prepare(ctx context.Context, o options, env system.Env, r *result.Report) ([]system.System, error) {
 	var prepared []system.System
-	for _, s := range systems(r.Commit) {
+	for _, s := range systemsOf(o, r.Commit) {
 		d := s.Describe()
-		if !slices.Contains(o.systems, d.Name) {
-			continue
-		}
 		say("preparing " + d.Name)
 		version, err := s.Prepare(ctx, env)
 		described := result.System{Description: d, Version: version}
@@ -224,6 +224,16 @@ func prepare(ctx context.Context, o options, env system.Env, r *result.Report) (
 		r.Systems = append(r.Systems, described)
 	}
 	return prepared, nil
+}
+
+// systemsOf returns the selected systems, and last the baseline.
+func systemsOf(o options, commit string) []system.System {
+	selected := slices.DeleteFunc(systems(commit),
+		func(s system.System) bool { return !slices.Contains(o.systems, s.Describe().Name) })
+	if o.baseline != "" {
+		selected = append(selected, tidemark.NewBaseline(o.baseline))
+	}
+	return selected
 }
 
 // worksOf returns the selected works, in the order in which all are measured.
