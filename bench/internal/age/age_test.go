@@ -145,6 +145,14 @@ func TestReport(t *testing.T) {
 	}
 }
 
+func TestBytesAreDividedByTheCallsOfTheirSixth(t *testing.T) {
+	s := &Sustained{Written: []float64{300, 700, 100, 100, 100, 4000}}
+	s.Seconds = []int64{1, 2, 3, 4, 0, 1, 1, 0, 5, 5, 10, 10, 99}
+	if got, want := s.WrittenEach(), []float64{100, 100, 100, 100, 10, 200}; !slices.Equal(got, want) {
+		t.Errorf("got %v; want %v", got, want)
+	}
+}
+
 func TestErrorsNameTheFlag(t *testing.T) {
 	for field, change := range map[string]func(*Config){
 		"conversations": func(c *Config) { c.Conversations = 0 },

@@ -139,6 +139,11 @@ func (r *Report) sustainedRows(row func(name, value string)) {
 		row("that ÷ NATS's", quotient(s.EndRate(), r.NATS.Rate, whole))
 	}
 	row("slowest append ÷ p99", quotient(float64(slices.Max(s.Slowest)), float64(s.Latency.P99), plot.Duration))
+	var written []string
+	for _, bytes := range s.WrittenEach() {
+		written = append(written, whole(bytes))
+	}
+	row("bytes written for a message in each sixth", strings.Join(written, "; "))
 	row("write stalls of all nodes", whole(float64(s.Stalls)))
 	row("then a start after a kill, and one after a stop", duration(s.Killed)+", "+duration(s.Start))
 }

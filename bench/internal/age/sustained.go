@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"tidemark/internal/testbed/load"
 )
 
@@ -20,6 +22,8 @@ type Sustained struct {
 	load.Measured
 	// Slowest has, for each second, the time of the slowest call that ended in it. It is 0 if none did.
 	Slowest []time.Duration
+	// Written has the bytes that a node wrote in each sixth of the time.
+	Written []float64
 	// Stalls is how often the store stopped all writes, on all nodes together.
 	Stalls int
 	// Killed is the time of a start after SIGKILL at the end of the load, and Start that after a clean stop. Only here
@@ -27,14 +31,29 @@ type Sustained struct {
 	Killed, Start time.Duration
 }
 
+// partOf returns the seconds of a sixth of the time.
+func partOf(seconds int) int { return max(seconds/endParts, 1) }
+
+func sum(seconds []int64) (calls float64) {
+	for _, n := range seconds {
+		calls += float64(n)
+	}
+	return calls
+}
+
 // EndRate is the rate in the last sixth of the time.
 func (s *Sustained) EndRate() float64 {
-	end := s.Seconds[len(s.Seconds)-max(len(s.Seconds)/endParts, 1):]
-	calls := int64(0)
-	for _, n := range end {
-		calls += n
+	part := partOf(len(s.Seconds))
+	return sum(s.Seconds[len(s.Seconds)-part:]) / float64(part)
+}
+
+// WrittenEach returns the bytes for a message in each sixth. It shows how that cost follows the size of the store.
+func (s *Sustained) WrittenEach() (bytes []float64) {
+	part := partOf(len(s.Seconds))
+	for i, written := range s.Written {
+		bytes = append(bytes, written/sum(s.Seconds[i*part:(i+1)*part]))
 	}
-	return float64(calls) / float64(len(end))
+	return bytes
 }
 
 // slowest notes the slowest call of each second. It is safe for concurrent use.
@@ -61,20 +80,18 @@ func (r *run) sustained(ctx context.Context, from store) (*Sustained, error) {
 		if _, err := c.fullLoad(ctx, r.Warmup, c.appendTo(TimeOrdered)); err != nil {
 			return fmt.Errorf("warm up: %w", err)
 		}
-		calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, r.Sustained/time.Second)}
-		s.Measured, err = c.fullLoad(ctx, r.Sustained.Truncate(time.Second), func(ctx context.Context) error {
-			begun := time.Now()
-			sent, err := c.append(ctx, c.traffic.chooseAny())
-			if err != nil {
-				return err
-			}
-			calls.note(begun)
-			return c.mayRecall(ctx, sent)
+		both, bothCtx := errgroup.WithContext(ctx)
+		both.Go(func() (err error) {
+			s.Measured, s.Slowest, err = c.longLoad(bothCtx)
+			return err
 		})
-		if err != nil {
+		both.Go(func() (err error) {
+			s.Written, err = c.writtenInParts(bothCtx)
+			return err
+		})
+		if err := both.Wait(); err != nil {
 			return err
 		}
-		s.Slowest = calls.seconds
 		if s.Stalls, err = c.stalls(ctx); err != nil {
 			return err
 		}
@@ -85,6 +102,44 @@ func (r *run) sustained(ctx context.Context, from store) (*Sustained, error) {
 		return err
 	})
 	return s, err
+}
+
+// longLoad also returns the slowest append of each second.
+func (c *cluster) longLoad(ctx context.Context) (load.Measured, []time.Duration, error) {
+	calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, c.Sustained/time.Second)}
+	measured, err := c.fullLoad(ctx, c.Sustained.Truncate(time.Second), func(ctx context.Context) error {
+		begun := time.Now()
+		sent, err := c.append(ctx, c.traffic.chooseAny())
+		if err != nil {
+			return err
+		}
+		calls.note(begun)
+		return c.mayRecall(ctx, sent)
+	})
+	return measured, calls.seconds, err
+}
+
+// writtenInParts returns the bytes that a node writes in each sixth of a long load that begins now.
+func (c *cluster) writtenInParts(ctx context.Context) (written []float64, err error) {
+	seconds := int(c.Sustained / time.Second)
+	at := time.Now()
+	before, err := c.plan.Sample(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for range min(seconds, endParts) {
+		at = at.Add(time.Duration(partOf(seconds)) * time.Second)
+		if err := load.SleepUntil(ctx, at); err != nil {
+			return nil, err
+		}
+		after, err := c.plan.Sample(ctx)
+		if err != nil {
+			return nil, err
+		}
+		written = append(written, after.Since(before).Written/clusterNodes)
+		before = after
+	}
+	return written, nil
 }
 
 func (c *cluster) stalls(ctx context.Context) (stalls int, err error) {
