@@ -94,6 +94,8 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 	if _, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, setsPolicy(p.Prefix)); err != nil {
 		return trial, err
 	}
+	// One time for all timelines: a wait for the archive must not age those that come after it.
+	now := tidemark.Time(s.node.Now().UnixNano())
 	err = query.EachTimeline(s.store, p.Prefix, func(id tidemark.TimelineID) error {
 		if !id.SelectedBy(p.Prefix) {
 			return nil
@@ -103,7 +105,7 @@ func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial Polic
 			return errEnough
 		}
 		trial.TimelinesSeen++
-		point, err := s.guard.history.reads(ctx).TrimPoint(id, &p, tidemark.Time(s.node.Now().UnixNano()))
+		point, err := s.guard.history.reads(ctx).TrimPoint(id, &p, now)
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil
 		}
