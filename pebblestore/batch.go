@@ -29,6 +29,8 @@ type Batch struct {
 	level uint32
 	// access has the access rules, or is nil if the batch does not change them.
 	access *access.Rules
+	// changesUpkeep says that the batch changes a record that Store.upkeep remembers.
+	changesUpkeep bool
 	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
 	nextNumber uint64
 	// cursorFound says whether the cursor that was looked for last exists.
@@ -362,6 +364,9 @@ func (b *Batch) Commit() error {
 		b.engine.Set(keyNextNumber, binary.BigEndian.AppendUint64(b.value[:0], b.nextNumber))
 	}
 	level, record := b.Level(), appendApplied(nil, b.applied)
+	if b.changesUpkeep {
+		defer b.store.upkeep.change()()
+	}
 	// The rules come first: whoever sees what followed a revocation must see the revocation.
 	rules := b.store.access.Swap(b.Access())
 	if err := b.engine.Commit(b.applied.Index, record); err != nil {

@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -82,6 +83,7 @@ func (b *Batch) SetPolicy(p *tidemark.Policy) error {
 	if b.err != nil {
 		return b.err
 	}
+	b.changesUpkeep = true
 	if p.Empty() {
 		b.engine.Delete(appendPolicyKey(nil, p.Prefix))
 		return nil
@@ -107,18 +109,22 @@ func (b *Batch) CountPolicies(without string) (count int, err error) {
 
 // Policies returns all policies in byte order of their prefixes, and an applied index that covers them.
 func (s *Store) Policies() (policies []tidemark.Policy, applied uint64, err error) {
-	v, err := s.view()
-	if err != nil {
-		return nil, 0, err
+	policies, applied, err = recall(s, &s.upkeep.policies, (*view).policies)
+	policies = slices.Clone(policies)
+	for i := range policies {
+		policies[i].AckedBy = slices.Clone(policies[i].AckedBy)
 	}
-	defer v.close()
+	return policies, applied, err
+}
+
+func (v *view) policies() (policies []tidemark.Policy, err error) {
 	key := []byte{tablePolicy}
 	err = v.scan(key, key, func(key, record []byte) (bool, error) {
 		p, err := decodePolicy(key, record)
 		policies = append(policies, p)
 		return true, err
 	})
-	return policies, v.index, err
+	return policies, err
 }
 
 // TrimPoint returns what the policy removes from a timeline at the time now of the cluster clock. For a limit in

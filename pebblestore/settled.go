@@ -9,12 +9,8 @@ var keySettled = []byte{tableSettled}
 
 // Unsettled returns the index of the last log entry that may have left such references, or 0 if all were marked.
 func (s *Store) Unsettled() (uint64, error) {
-	v, err := s.view()
-	if err != nil {
-		return 0, err
-	}
-	defer v.close()
-	return v.unsettled()
+	index, _, err := recall(s, &s.upkeep.unsettled, (*view).unsettled)
+	return index, err
 }
 
 // Unsettled is Store.Unsettled as this batch leaves it.
@@ -27,6 +23,7 @@ func (b *Batch) Unsettled() (uint64, error) {
 
 // SetUnsettled sets what Unsettled returns. Nodes below SummaryLevel do not know the record.
 func (b *Batch) SetUnsettled(index uint64) {
+	b.changesUpkeep = true
 	switch {
 	case b.err != nil:
 	case index == 0:

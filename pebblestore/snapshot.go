@@ -78,6 +78,7 @@ func (s *Store) Install(in *Incoming) error {
 	if err != nil {
 		return err
 	}
+	defer s.upkeep.change()()
 	// The rules come first, as in Batch.Commit.
 	rules = s.access.Swap(rules)
 	if err := s.db.Install(in.Incoming); err != nil {

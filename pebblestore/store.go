@@ -31,6 +31,7 @@ type Store struct {
 	// shared offers the writer's heads to reads between batches.
 	shared  sharedHeads
 	touched touched
+	upkeep  upkeep
 	feedIDs feedIDs
 }
 
