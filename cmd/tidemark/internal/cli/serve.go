@@ -2,8 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"os"
-	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -92,15 +90,6 @@ func serveCommand(a *app) *cobra.Command {
 		"size of a log segment, 4KiB to 1GiB; 0 for the default")
 	hide(cmd, "log-segment-bytes")
 	return cmd
-}
-
-// collectEarly has the garbage collector run when the heap has grown by half, not when it has doubled, unless
-// GOGC says otherwise. Most of a node's heap is the memtable, which has no pointers to follow, and a node makes
-// little garbage: the rate stays the same, with 30 MiB less.
-func collectEarly() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(50)
-	}
 }
 
 const initialClusterUsage = "first members of the cluster with their Raft addresses, `n1=HOST:PORT`,…"
