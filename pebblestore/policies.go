@@ -109,7 +109,7 @@ func (b *Batch) CountPolicies(without string) (count int, err error) {
 
 // Policies returns all policies in byte order of their prefixes, and an applied index that covers them.
 func (s *Store) Policies() (policies []tidemark.Policy, applied uint64, err error) {
-	policies, applied, err = recall(s, &s.upkeep.policies, (*view).policies)
+	policies, applied, err = readUpkeep(s, &s.upkeep.policies, (*view).policies)
 	policies = slices.Clone(policies)
 	for i := range policies {
 		policies[i].AckedBy = slices.Clone(policies[i].AckedBy)

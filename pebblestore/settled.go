@@ -9,7 +9,7 @@ var keySettled = []byte{tableSettled}
 
 // Unsettled returns the index of the last log entry that may have left such references, or 0 if all were marked.
 func (s *Store) Unsettled() (uint64, error) {
-	index, _, err := recall(s, &s.upkeep.unsettled, (*view).unsettled)
+	index, _, err := readUpkeep(s, &s.upkeep.unsettled, (*view).unsettled)
 	return index, err
 }
 

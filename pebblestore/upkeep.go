@@ -27,8 +27,8 @@ func (u *upkeep) change() (end func()) {
 	return func() { u.ended.Add(1) }
 }
 
-// recall returns what read finds in the last commit, and the applied index of that. The value must not be changed.
-func recall[T any](
+// readUpkeep returns what read finds in the last commit, and the applied index of that. The value must not be changed.
+func readUpkeep[T any](
 	s *Store, known *atomic.Pointer[remembered[T]], read func(*view) (T, error),
 ) (value T, applied uint64, err error) {
 	changes := s.upkeep.ended.Load()
