@@ -216,7 +216,7 @@ type canvassAnswer struct {
 func (c *Client) canvass(ctx context.Context, api peerpb.PeerServiceClient, candidate Candidate) canvassAnswer {
 	r, err := api.Canvass(ctx, &peerpb.CanvassRequest{
 		NodeId: candidate.ID, LastLogTerm: candidate.LastTerm, LastLogIndex: candidate.LastIndex,
-		LeaderId: candidate.Leader, Cause: candidate.Cause, Stands: candidate.Stands,
+		LeaderId: candidate.Leader, Cause: candidate.Cause, Stands: candidate.Stands, Poll: candidate.Poll,
 	})
 	if err != nil {
 		return canvassAnswer{err: fromStatus(c.id, err)}

@@ -274,7 +274,7 @@ func TestCanvassAndResignCarryEveryField(t *testing.T) {
 	svc := &fakeService{}
 	serve(t, n2, svc)
 	client := get(t, openClients(t, n1), "n2", n2.Advertise())
-	candidate := Candidate{ID: "n1", LastTerm: 7, LastIndex: 8, Leader: "n3", Cause: "dead"}
+	candidate := Candidate{ID: "n1", LastTerm: 7, LastIndex: 8, Leader: "n3", Cause: "dead", Stands: true, Poll: true}
 	granted, reason, err := client.Canvass(testContext(t), candidate)
 	if want := fmt.Sprintf("%+v", candidate); err != nil || !granted || reason != want {
 		t.Errorf("answer is %v, %q, %v; want %q", granted, reason, err, want)

@@ -115,6 +115,9 @@ type Candidate struct {
 	Leader, Cause string
 	// Stands says that a quorum supports the candidate, and that it now stands for election.
 	Stands bool
+	// Poll says that the candidate only asks whether the voter would support it. The voter remains
+	// free to support another one.
+	Poll bool
 }
 
 // Info describes a node at one moment.
@@ -250,7 +253,7 @@ func (s server) Info(ctx context.Context, _ *peerpb.InfoRequest) (*peerpb.InfoRe
 func (s server) Canvass(ctx context.Context, r *peerpb.CanvassRequest) (*peerpb.CanvassResponse, error) {
 	granted, reason, err := s.svc.Canvass(ctx, Candidate{
 		ID: r.GetNodeId(), LastTerm: r.GetLastLogTerm(), LastIndex: r.GetLastLogIndex(),
-		Leader: r.GetLeaderId(), Cause: r.GetCause(), Stands: r.GetStands(),
+		Leader: r.GetLeaderId(), Cause: r.GetCause(), Stands: r.GetStands(), Poll: r.GetPoll(),
 	})
 	if err != nil {
 		return nil, toStatus(err)

@@ -4,8 +4,6 @@ package election
 
 import (
 	"context"
-	"math/rand/v2"
-	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -48,8 +46,10 @@ type Elections struct {
 	refused   refusedVotes
 	// resigned is set once this node has asked for another leader.
 	resigned atomic.Pointer[resignation]
-	// tries counts the canvasses of this node since it last saw a leader. Run owns it.
-	tries int
+	// standing is set while this node asks the voters, and rests afterwards. tries counts how often
+	// it has asked since it last saw a leader.
+	standing atomic.Bool
+	tries    atomic.Int32
 }
 
 // resignation is that of the leader of a term: when it resigned, and when it last told the voters.
@@ -112,11 +112,9 @@ type Campaign struct {
 
 // Run watches the leader until the node stops, and starts an election when it is gone.
 func (e *Elections) Run() {
-	every := min(max(e.cfg.HeartbeatTimeout/100, 2*time.Millisecond), 20*time.Millisecond)
-	tick := time.NewTicker(every)
+	tick := time.NewTicker(e.interval())
 	defer tick.Stop()
 	last := time.Now()
-	var rest time.Time
 	var seen leaderObservation
 	for {
 		select {
@@ -131,7 +129,7 @@ func (e *Elections) Run() {
 		last = now
 		if seen.leader != "" && (seen.leader != before.leader || seen.term != before.term) {
 			e.Canvass.endWithin(seen.leader, 0)
-			e.tries = 0
+			e.tries.Store(0)
 		}
 		e.watchCandidate()
 		e.checkResignation()
@@ -139,12 +137,21 @@ func (e *Elections) Run() {
 			e.probeLeader()
 		}
 		cause := e.detector.gone(0)
-		if cause == "" || now.Before(rest) || !e.mayStand() || e.Transport.VotePending() {
+		if cause == "" || !e.mayStand() || e.Canvass.defers() || !e.standing.CompareAndSwap(false, true) {
 			continue
 		}
-		e.stand(cause)
-		rest = time.Now().Add(every + rand.N(2*every))
+		// The detector must not wait for a silent voter: this node answers the others by it.
+		e.Go(func() {
+			defer e.standing.Store(false)
+			e.stand(cause)
+			e.rest(e.Context)
+		})
 	}
+}
+
+// interval is how often Run looks at the leader.
+func (e *Elections) interval() time.Duration {
+	return min(max(e.cfg.HeartbeatTimeout/100, 2*time.Millisecond), 20*time.Millisecond)
 }
 
 // observeLeader returns what this node sees of its leader. A leader sees itself, and is never gone.
@@ -162,21 +169,12 @@ func (e *Elections) observeLeader() leaderObservation {
 	return seen
 }
 
-// mayStand reports whether Raft would start an election on a TimeoutNow. A candidate ignores it.
-func (e *Elections) mayStand() bool {
-	return e.Raft.State() == raft.Follower && membership.IsVoter(e.Members(), e.cfg.NodeID) && e.TakesPart()
-}
-
 const (
 	// A leader counts as dead after this many refused connections, this far apart: a process that
 	// restarts closes its port and opens it again.
 	refusals           = 2
 	refusalsApart      = 10 * time.Millisecond
 	leaderProbeTimeout = 200 * time.Millisecond
-	canvassTimeout     = 250 * time.Millisecond
-	// campaignTimeout is much shorter than ElectionSupportTime: a node that has not started its
-	// election by then must ask for support again.
-	campaignTimeout = 150 * time.Millisecond
 )
 
 // probeLeader checks whether the leader's process still exists after its connections ended. If
@@ -211,43 +209,5 @@ func (e *Elections) askWhetherItLeads(ctx context.Context, leader raft.Server, t
 	info, err := client.Info(ctx)
 	if err == nil && info.Term >= term && info.Role != LeaderRole {
 		e.detector.conclude(string(leader.ID), term, CauseResigned, asked)
-	}
-}
-
-// stand asks the voters for support, and starts an election if a majority agrees.
-func (e *Elections) stand(cause string) {
-	leader, term := e.detector.leader()
-	self := e.Candidate()
-	self.Leader, self.Cause = leader, cause
-	timeout := e.canvassTimeout()
-	if !e.Canvass.Begin(self, timeout) {
-		return
-	}
-	e.tries++
-	defer e.Canvass.withdraw()
-	e.refused.begin(e.Raft.CurrentTerm() + 1)
-	e.support(e.Raft.CurrentTerm())
-	if e.detector.gone(0) == "" {
-		return
-	}
-	supported := e.majoritySupports(self, timeout)
-	e.cfg.Metrics.Canvasses.WithLabelValues(strconv.FormatBool(supported)).Inc()
-	if !supported || !e.mayStand() || e.Transport.VotePending() || !e.Canvass.Decide() {
-		return
-	}
-	e.cfg.Logger.Warn("starting an election early", "cause", cause, "leader", leader, "term", term)
-	e.cfg.Metrics.Campaigns.WithLabelValues(cause).Inc()
-	if e.cfg.OnCampaign != nil {
-		e.cfg.OnCampaign(Campaign{Node: e.cfg.NodeID, Leader: leader, Cause: cause, Term: term})
-	}
-	if leader != "" {
-		e.Transport.Disconnect(leader)
-	}
-	self.Stands = true
-	e.Go(func() { e.majoritySupports(self, timeout) }) // extends their support for the length of the election
-	ctx, cancel := context.WithTimeout(e.Context, campaignTimeout)
-	defer cancel()
-	if err := e.Transport.Campaign(ctx); err != nil {
-		e.cfg.Logger.Warn("cannot start an election: raft's main loop is busy", "error", err)
 	}
 }

@@ -59,6 +59,7 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	before := d.seen
+	wasGone := d.cause != "" || d.quiet >= d.silenceLimit
 	d.seen = now
 	switch {
 	case now.leader != before.leader || now.term != before.term:
@@ -67,6 +68,10 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 			// The node has heard from this leader, or it would not know it, and the connection has
 			// ended already.
 			d.endedBefore--
+		}
+		if wasGone && now.leader == "" && now.term == before.term {
+			// Raft's own timer has made it forget the leader. The others may need this node's support.
+			d.quiet = d.leaderlessLimit
 		}
 	case now.leader != "" && (now.heard.At.After(before.heard.At) || now.heard.Busy):
 		// The leader is alive. That refutes an earlier conclusion, except a recent resignation.

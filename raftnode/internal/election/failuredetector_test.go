@@ -119,3 +119,23 @@ func TestDetectorNoLeader(t *testing.T) {
 	d.observe(leaderObservation{term: 5}, 400*time.Millisecond)
 	wantGone(t, d, CauseLeaderless)
 }
+
+// Raft's own timer makes it forget the leader. A node that has found that leader gone need not wait again.
+func TestDetectorForgottenLeader(t *testing.T) {
+	t.Parallel()
+	quiet := leaderObservation{"n1", 4, peer.Heard{At: at(0), Streams: 2}}
+	for _, c := range []struct {
+		silence time.Duration
+		term    uint64
+		want    string
+	}{
+		{2 * time.Second, 4, CauseLeaderless},
+		{time.Second, 4, ""},
+		{2 * time.Second, 5, ""}, // an election is under way
+	} {
+		d := newDetector()
+		d.observe(quiet, c.silence)
+		d.observe(leaderObservation{term: c.term}, time.Millisecond)
+		wantGone(t, d, c.want)
+	}
+}

@@ -2,7 +2,6 @@ package election
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"sync"
 	"time"
@@ -21,6 +20,9 @@ const (
 	// the election ends earlier. An election takes milliseconds, but a candidate syncs three times
 	// before it asks for a vote, and disks can be slow.
 	ElectionSupportTime = 2 * time.Second
+	// headStart is how long a node waits after its support has ended before it asks for itself. If
+	// candidates have blocked each other, the one that yielded to nobody then asks alone.
+	headStart = 100 * time.Millisecond
 )
 
 // A Canvass is this package's own pre-vote: before a node starts an election, it asks the voters
@@ -55,11 +57,23 @@ func hasLogOf(a, b peer.Candidate) bool {
 func (c *Canvass) Begin(self peer.Candidate, timeout time.Duration) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Now().Before(c.until) && c.supported.ID != c.self {
+	if c.supportsOtherThan(c.self) {
 		return false
 	}
 	c.supported, c.until, c.decided = self, time.Now().Add(max(supportTime, timeout)), false
 	return true
+}
+
+// defers reports whether this node supports another candidate, or did within headStart.
+func (c *Canvass) defers() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.supported.ID != c.self && time.Now().Before(c.until.Add(headStart))
+}
+
+// supportsOtherThan needs mu.
+func (c *Canvass) supportsOtherThan(candidate string) bool {
+	return time.Now().Before(c.until) && c.supported.ID != candidate
 }
 
 // Decide is called when a majority supports this node. It reports whether this node still supports
@@ -93,20 +107,22 @@ func (c *Canvass) endWithin(candidate string, within time.Duration) {
 }
 
 // Support reports whether this node supports candidate from now on, or else why not. own describes
-// the end of this node's log.
+// the end of this node's log. For a poll, it reports whether it would, and changes nothing.
 func (c *Canvass) Support(candidate, own peer.Candidate) (ok bool, reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !hasLogOf(candidate, own) {
 		return false, fmt.Sprintf("%s has a longer log", c.self)
 	}
-	if time.Now().Before(c.until) && c.supported.ID != candidate.ID {
+	if c.supportsOtherThan(candidate.ID) {
 		mine := c.supported.ID == c.self && !c.decided
 		if !mine || !outranks(candidate, c.supported) {
 			return false, fmt.Sprintf("%s supports %s", c.self, c.supported.ID)
 		}
 	}
-	c.supported, c.until, c.decided = candidate, time.Now().Add(supportTime), false
+	if !candidate.Poll {
+		c.supported, c.until, c.decided = candidate, time.Now().Add(supportTime), false
+	}
 	return true, ""
 }
 
@@ -120,41 +136,6 @@ func (c *Canvass) Extend(candidate string) bool {
 	}
 	c.until = time.Now().Add(ElectionSupportTime)
 	return true
-}
-
-// majoritySupports reports whether a majority of the voters, this node included, would support an election
-// of this node.
-func (e *Elections) majoritySupports(self peer.Candidate, timeout time.Duration) bool {
-	all := membership.Voters(e.Members())
-	ctx, cancel := context.WithTimeout(e.Context, timeout)
-	defer cancel()
-	answers := make(chan bool, len(all))
-	for _, v := range all {
-		if string(v.ID) == e.cfg.NodeID {
-			answers <- true
-			continue
-		}
-		go func() {
-			client, err := e.Clients.Get(string(v.ID), string(v.Address))
-			if err != nil {
-				answers <- false
-				return
-			}
-			granted, reason, err := client.Canvass(ctx, self)
-			if !granted {
-				e.cfg.Logger.Debug("no support for an election", "peer", v.ID, "cause", self.Cause, "reason", reason,
-					"error", err)
-			}
-			answers <- granted
-		}()
-	}
-	need := len(all)/2 + 1
-	for left := len(all); left > 0 && need > 0 && left >= need; left-- {
-		if <-answers {
-			need--
-		}
-	}
-	return need == 0
 }
 
 // Answer is this node's answer to the canvass of a candidate: whether it supports it, or else why not.
@@ -187,6 +168,9 @@ func (e *Elections) Answer(candidate peer.Candidate) (granted bool, why string) 
 		// This node may have just started, and not have heard from the leader yet.
 		return false, e.cfg.NodeID + " has not looked for a leader for long enough"
 	}
+	if candidate.Poll {
+		return e.Canvass.Support(candidate, e.Candidate())
+	}
 	e.support(e.Raft.CurrentTerm())
 	ok, reason := e.Canvass.Support(candidate, e.Candidate())
 	if ok && leader != "" && leader != candidate.ID && leader != e.cfg.NodeID {
@@ -208,16 +192,6 @@ func (e *Elections) Candidate() peer.Candidate {
 		c.LastIndex, c.LastTerm = max(c.LastIndex, a.Index), a.Term
 	}
 	return c
-}
-
-// canvassTimeout returns how long the voters have to answer. Every fourth time it is much longer,
-// for voters that are slow or far away. If it always were, a voter that is down would keep this
-// node from asking again soon.
-func (e *Elections) canvassTimeout() time.Duration {
-	if e.tries%4 == 3 {
-		return max(canvassTimeout, e.cfg.ElectionTimeout/2)
-	}
-	return canvassTimeout
 }
 
 // supportMemory is longer than a canvass and the election after it, unless one of the processes is

@@ -147,3 +147,40 @@ func TestWhoSupportsAnotherDoesNotHearItsLeader(t *testing.T) {
 		t.Error("a leader is heard that has resigned")
 	}
 }
+
+func TestPollBindsNoVoter(t *testing.T) {
+	t.Parallel()
+	c, own := &Canvass{self: "n3"}, peer.Candidate{ID: "n3", LastIndex: 10}
+	support := func(candidate peer.Candidate) bool {
+		ok, _ := c.Support(candidate, own)
+		return ok
+	}
+	if support(peer.Candidate{ID: "n1", LastIndex: 9, Poll: true}) {
+		t.Error("would support a shorter log")
+	}
+	if !support(peer.Candidate{ID: "n1", LastIndex: 10, Poll: true}) {
+		t.Error("would not support the first candidate")
+	}
+	if c.defers() || !support(peer.Candidate{ID: "n2", LastIndex: 10}) {
+		t.Error("the poll has bound the voter")
+	}
+}
+
+func TestSupportedCandidateHasAHeadStart(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		better, worse := peer.Candidate{ID: "n1"}, peer.Candidate{ID: "n2"}
+		one, two := &Canvass{self: "n1"}, &Canvass{self: "n2"}
+		one.Begin(better, 0)
+		two.Support(better, worse)
+		one.withdraw()
+		time.Sleep(supportTime)
+		if one.defers() || !two.defers() {
+			t.Error("not just the candidate asks again when the support has ended")
+		}
+		time.Sleep(headStart)
+		if two.defers() {
+			t.Error("the voter still defers to a candidate that has not asked again")
+		}
+	})
+}

@@ -561,7 +561,10 @@ type CanvassRequest struct {
 	Cause    string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
 	// A quorum supports it, and it now stands for election: the support should last until the election
 	// ends.
-	Stands        bool `protobuf:"varint,6,opt,name=stands,proto3" json:"stands,omitempty"`
+	Stands bool `protobuf:"varint,6,opt,name=stands,proto3" json:"stands,omitempty"`
+	// It only asks whether the voter would support it, and the answer promises nothing. A voter of a
+	// version without this field promises its support, which does no harm.
+	Poll          bool `protobuf:"varint,7,opt,name=poll,proto3" json:"poll,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -634,6 +637,13 @@ func (x *CanvassRequest) GetCause() string {
 func (x *CanvassRequest) GetStands() bool {
 	if x != nil {
 		return x.Stands
+	}
+	return false
+}
+
+func (x *CanvassRequest) GetPoll() bool {
+	if x != nil {
+		return x.Poll
 	}
 	return false
 }
@@ -1130,14 +1140,15 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\"=\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
-	"\x04term\x18\x02 \x01(\x04R\x04term\"\xbe\x01\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\"\xd2\x01\n" +
 	"\x0eCanvassRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\"\n" +
 	"\rlast_log_term\x18\x02 \x01(\x04R\vlastLogTerm\x12$\n" +
 	"\x0elast_log_index\x18\x03 \x01(\x04R\flastLogIndex\x12\x1b\n" +
 	"\tleader_id\x18\x04 \x01(\tR\bleaderId\x12\x14\n" +
 	"\x05cause\x18\x05 \x01(\tR\x05cause\x12\x16\n" +
-	"\x06stands\x18\x06 \x01(\bR\x06stands\"C\n" +
+	"\x06stands\x18\x06 \x01(\bR\x06stands\x12\x12\n" +
+	"\x04poll\x18\a \x01(\bR\x04poll\"C\n" +
 	"\x0fCanvassResponse\x12\x18\n" +
 	"\agranted\x18\x01 \x01(\bR\agranted\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\"<\n" +
