@@ -15,14 +15,15 @@ import (
 	"tidemark/rpc/rpctest"
 )
 
-// trickle sends a beginning, and then ten spaces a second. It returns the answer's head, and all that follows it.
+// trickle sends a beginning, and then a space every 97 ms. It returns the answer's head, and all that follows it.
+// No space is due at the instant of a timeout: the reset that it causes could then overtake the reader of the answer.
 func trickle(t *testing.T, address net.Addr, beginning string) (*http.Response, string) {
 	conn := must(bubble.Dial(t, address.String()))
 	defer conn.Close()
 	must(0, conn.SetDeadline(time.Now().Add(patience)))
 	go func() {
 		for _, err := io.WriteString(conn, beginning); err == nil; _, err = io.WriteString(conn, " ") {
-			time.Sleep(100 * time.Millisecond)
+			time.Sleep(97 * time.Millisecond)
 		}
 	}()
 	in := bufio.NewReader(conn)
