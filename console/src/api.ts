@@ -70,6 +70,7 @@ export interface CanvassRequest {
   leader_id: string;
   cause: string;
   stands: boolean;
+  poll: boolean;
 }
 
 export interface CanvassResponse {
