@@ -563,7 +563,7 @@ type CanvassRequest struct {
 	// ends.
 	Stands bool `protobuf:"varint,6,opt,name=stands,proto3" json:"stands,omitempty"`
 	// It only asks whether the voter would support it, and the answer promises nothing. A voter of a
-	// version without this field promises its support, which does no harm.
+	// version without this field promises its support: that is safe, but can delay an election.
 	Poll          bool `protobuf:"varint,7,opt,name=poll,proto3" json:"poll,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
