@@ -3,12 +3,30 @@ package client_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
+
+// seed stores a message in conv/1 without a client, whose calls the nodes would count with those of the one under test.
+func (c *cluster) seed(t *testing.T) {
+	t.Helper()
+	if _, err := c.append(&pb.AppendRequest{Timeline: "conv/1", MessageId: "m"}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// join adds a member.
+func (c *cluster) join(t *testing.T) {
+	t.Helper()
+	n := c.newNode(t, len(c.nodes), "127.0.0.1:0")
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nodes = append(c.nodes, n)
+}
 
 // The client reaches the leader at the given endpoint, whatever address the leader advertises.
 func TestEndpointIsKnownByItsID(t *testing.T) { bubble.Run(t, testEndpointIsKnownByItsID) }
@@ -28,13 +46,9 @@ func testEndpointIsKnownByItsID(t *testing.T) {
 // of the endpoints that it was given.
 func TestReaderOutlivesItsEndpoints(t *testing.T) { bubble.Run(t, testReaderOutlivesItsEndpoints) }
 func testReaderOutlivesItsEndpoints(t *testing.T) {
-	c := newCluster(t, 3)
-	writer := dial(t, c.endpoints())
-	mustAppend(t, writer, draft("m"))
-	if err := writer.Close(); err != nil {
-		t.Fatal(err)
-	}
-	cl := dial(t, c.endpoints()[:2])
+	c := newCluster(t, 2)
+	c.seed(t)
+	cl := dial(t, c.endpoints())
 	read := func() error {
 		_, err := cl.Read(testContext(t), "conv/1", client.Local(time.Minute))
 		return err
@@ -42,6 +56,8 @@ func testReaderOutlivesItsEndpoints(t *testing.T) {
 	if err := read(); err != nil {
 		t.Fatal(err)
 	}
+	synctest.Wait() // the first round of questions is over, so only a later one can name the third node
+	c.join(t)
 	asked := c.nodes[1].count("Status")
 	c.nodes[0].server.Stop()
 	eventually(t, "the client asks who the members are", func() bool { return read() == nil && c.nodes[1].count("Status") > asked })
@@ -61,11 +77,7 @@ func TestReaderOutlivesItsOnlyEndpoint(t *testing.T) {
 
 func testReaderOutlivesItsOnlyEndpoint(t *testing.T) {
 	c := newCluster(t, 3)
-	writer := dial(t, c.endpoints())
-	mustAppend(t, writer, draft("m"))
-	if err := writer.Close(); err != nil {
-		t.Fatal(err)
-	}
+	c.seed(t)
 	cl := dial(t, c.endpoints()[:1])
 	if _, err := cl.Read(testContext(t), "conv/1"); err != nil {
 		t.Fatal(err)
@@ -85,9 +97,7 @@ func TestWriterOutlivesItsOnlyEndpoint(t *testing.T) {
 
 func testWriterOutlivesItsOnlyEndpoint(t *testing.T) {
 	c := newCluster(t, 2)
-	if _, err := c.append(&pb.AppendRequest{Timeline: "conv/1", MessageId: "m"}); err != nil {
-		t.Fatal(err)
-	}
+	c.seed(t)
 	c.reportRoles()
 	c.nodes[0].script("Status", fault{delay: 200 * time.Millisecond})
 	cl := dial(t, c.endpoints()[:1])
