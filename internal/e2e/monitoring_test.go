@@ -208,3 +208,18 @@ func TestTracesOfTheSDK(t *testing.T) {
 		}
 	}
 }
+
+// The memory that docs/sizing.md gives for a node holds only if its heap does not double between collections.
+func TestNodeCollectsGarbageEarly(t *testing.T) {
+	t.Setenv("GOGC", "")
+	c := start(t, 1)
+	_, page, err := c.Nodes[0].HTTPGet(t.Context(), "/metrics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, value, _ := strings.Cut(page, "\ngo_gc_gogc_percent ")
+	var percent int
+	if _, err := fmt.Sscan(value, &percent); err != nil || percent < 10 || percent > 50 {
+		t.Errorf("the heap may grow by %d percent (%v); want 10 to 50", percent, err)
+	}
+}
