@@ -3,6 +3,7 @@ package sim
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -55,6 +56,39 @@ func TestADeadProcessLosesItsDirectory(t *testing.T) {
 		}
 		if _, err := os.Stat(filepath.Join(node.running().dir.Path(), "AGE")); err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+// A process ends once, however many of its goroutines fail. Whoever sees it gone can start the next one.
+func TestAProcessEndsAtOneInstant(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute}
+		s := startForTrap(t, o, t.TempDir())
+		defer s.stop(t)
+		s.write(t, nil)
+		node := s.Nodes[0]
+		const deaths = 50
+		for range deaths {
+			dying := node.alive()
+			var failing sync.WaitGroup
+			for range 4 {
+				failing.Go(func() { dying.exit(errNoSpace) })
+			}
+			for node.alive() != nil { // any other wait would return too late to see a death halfway
+				runtime.Gosched()
+			}
+			if _, err := os.Lstat(dying.link); err == nil {
+				t.Error("the process is gone, and still has its directory")
+			}
+			failing.Wait()
+			if err := node.start(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if s.restarts != deaths {
+			t.Errorf("%d deaths were counted as %d", deaths, s.restarts)
 		}
 	})
 }

@@ -224,10 +224,13 @@ func (m answeringMachine) Sync() error { return answered(m.Machine.Sync) }
 
 // exit ends the process as by itself. The calling goroutine goes on.
 func (p *process) exit(err error) {
-	if !p.isDead() {
-		p.node.cluster.ended(p, err)
-		p.die(false)
+	if p.isDead() {
+		return
 	}
+	p.once.Do(func() { // its log and its store may fail together
+		p.node.cluster.ended(p, err)
+		p.end(false)
+	})
 }
 
 // fatal is what the parts call when they must not go on.
@@ -236,32 +239,33 @@ func (p *process) fatal(err error) {
 	runtime.Goexit()
 }
 
-// die ends the process as SIGKILL does, or a loss of power. First nobody hears from
-// it any more; then the disks are what it left; so whatever somebody has heard is
-// on them.
-func (p *process) die(power bool) {
-	p.once.Do(func() {
-		n := p.node
-		p.mu.Lock()
-		n.cluster.Network.Down(n.ID, power)
-		p.cancel()
-		p.mu.Unlock()
-		unsynced := 100
-		n.mu.Lock()
-		if power {
-			unsynced = []int{0, 30, 80, 100}[n.rng.IntN(4)]
-		}
-		n.files = n.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: n.rng})
-		n.log = n.log.crash(power)
-		n.process = nil
-		n.mu.Unlock()
-		_ = os.Remove(p.link) // the next process has another name
-		if p.dir != nil {
-			// What fails here shows when the next process claims the directory.
-			_ = p.dir.Close()
-		}
-		n.cluster.reaping.Go(p.reap)
-	})
+// die ends the process as SIGKILL does, or a loss of power.
+func (p *process) die(power bool) { p.once.Do(func() { p.end(power) }) }
+
+// end must run only once. First nobody hears from the process any more; then the disks are what it left; so
+// whatever somebody has heard is on them.
+func (p *process) end(power bool) {
+	n := p.node
+	// Whoever notices the end must not start a successor before the disks and the directory are free.
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	p.mu.Lock()
+	n.cluster.Network.Down(n.ID, power)
+	p.cancel()
+	p.mu.Unlock()
+	unsynced := 100
+	if power {
+		unsynced = []int{0, 30, 80, 100}[n.rng.IntN(4)]
+	}
+	n.files = n.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: n.rng})
+	n.log = n.log.crash(power)
+	n.process = nil
+	_ = os.Remove(p.link) // the next process has another name
+	if p.dir != nil {
+		// What fails here shows when the next process claims the directory.
+		_ = p.dir.Close()
+	}
+	n.cluster.reaping.Go(p.reap)
 }
 
 // reap ends the goroutines of a dead process. Those that wait for a disk that hangs would outlive the patience of
