@@ -39,5 +39,9 @@ func takeFolder(path string) (release func() error, err error) {
 			return nil, err
 		}
 	}
-	return folder.Close, os.RemoveAll(filepath.Join(path, "nodes"))
+	release = func() error {
+		// Closing alone leaves the lock with a child that was just forked.
+		return errors.Join(unix.Flock(int(folder.Fd()), unix.LOCK_UN), folder.Close())
+	}
+	return release, os.RemoveAll(filepath.Join(path, "nodes"))
 }

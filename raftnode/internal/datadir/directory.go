@@ -252,7 +252,14 @@ func IdentityOf(d *Directory) Identity { return d.id }
 func (d *Directory) Path() string { return d.path }
 
 // Close unlocks the directory. Close everything in it before.
-func (d *Directory) Close() error { return d.lock.Close() }
+func (d *Directory) Close() error {
+	// Closing alone leaves the lock with a child that this process has forked, until that runs its program.
+	if raw, err := d.lock.SyscallConn(); err == nil {
+		// Control fails for a file that is closed already, and Close reports that.
+		_ = raw.Control(func(fd uintptr) { _ = unix.Flock(int(fd), unix.LOCK_UN) })
+	}
+	return d.lock.Close()
+}
 
 // IsNew reports whether the directory never belonged to a cluster, according to its files. A
 // damaged directory is not new.

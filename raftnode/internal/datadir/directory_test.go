@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/unix"
+
 	"tidemark"
 	"tidemark/raftnode/logstore"
 )
@@ -143,5 +145,30 @@ func TestClaimNeedsANameAndAKind(t *testing.T) {
 	}
 	if _, err := Claim(t.TempDir(), "n1", "paper"); !errors.Is(err, tidemark.ErrInvalid) {
 		t.Error(err)
+	}
+}
+
+// A program that is being started has a copy of every descriptor, between fork and exec.
+func TestCloseUnlocksBesideACopyOfTheDescriptor(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	first, err := Claim(dir, "n1", logstore.WAL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inherited, err := unix.Dup(int(first.lock.Fd()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unix.Close(inherited)
+	if err := first.Close(); err != nil {
+		t.Fatal(err)
+	}
+	again, err := Claim(dir, "n1", logstore.WAL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := again.Close(); err != nil {
+		t.Fatal(err)
 	}
 }
