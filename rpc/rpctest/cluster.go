@@ -159,17 +159,20 @@ func (c *Cluster) Followers() []*Node {
 }
 
 // WaitReady waits until every running node that is not cut off is ready, and knows
-// where the leader serves the API.
+// where the present leader serves the API.
 func (c *Cluster) WaitReady() {
 	c.tb.Helper()
-	c.Leader()
+	present := c.Leader()
 	for _, node := range c.nodes {
 		c.eventually(node.ID+" is ready", func() bool {
 			if node.Raft == nil || node.isolated {
 				return true
 			}
+			if !present.Raft.IsLeader() {
+				present = c.Leader()
+			}
 			leader, known := node.Raft.Leader()
-			return known && leader.ClientAddress != "" && node.Raft.Ready() == nil
+			return known && leader.ID == present.ID && leader.ClientAddress != "" && node.Raft.Ready() == nil
 		})
 	}
 }
