@@ -10,12 +10,8 @@ import (
 )
 
 // accept performs the handshake with a dialer, and passes the connection to the listener of its
-// kind. It closes conn if either fails.
+// kind. It takes conn out of m.pending, and closes it if either fails.
 func (m *Mux) accept(conn net.Conn) {
-	if !m.pending.add(conn) {
-		conn.Close()
-		return
-	}
 	conn.SetDeadline(time.Now().Add(m.cfg.HandshakeTimeout))
 	c, refusal, err := m.acceptHandshake(conn)
 	if !m.pending.remove(conn) && err == nil {

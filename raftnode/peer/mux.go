@@ -128,7 +128,12 @@ func (m *Mux) acceptLoop() {
 		conn, err := m.listener.Accept()
 		if err == nil {
 			delay = firstDelay
-			m.wg.Go(func() { m.accept(conn) })
+			// Goroutines start in any order. If each added its own, older connections could evict a newer one.
+			if m.pending.add(conn) {
+				m.wg.Go(func() { m.accept(conn) })
+			} else {
+				conn.Close()
+			}
 			continue
 		}
 		if m.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {

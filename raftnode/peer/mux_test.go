@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/internal/testbed/bubble"
 )
 
 func TestListenRefusesWhatCannotWork(t *testing.T) {
@@ -147,6 +151,33 @@ func TestStrangersCannotHoldTheDoor(t *testing.T) {
 	if n := len(n2.pending.conns); n > 4 {
 		t.Errorf("%d handshakes are pending; limit is 4", n)
 	}
+}
+
+// Strangers that came before a member do not evict it, however close behind them it is.
+func TestHandshakesAreEvictedInOrderOfArrival(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		const limit, burst = 4, 200
+		n2 := openMux(t, "n2", func(c *Config) { c.MaxHandshakes = limit })
+		var arrived []string
+		for range burst {
+			conn, err := bubble.Dial(t, n2.Advertise())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			arrived = append(arrived, conn.LocalAddr().String())
+		}
+		synctest.Wait()
+		n2.pending.mu.Lock()
+		defer n2.pending.mu.Unlock()
+		var kept []string
+		for _, conn := range n2.pending.conns {
+			kept = append(kept, conn.RemoteAddr().String())
+		}
+		if newest := arrived[burst-limit:]; !slices.Equal(kept, newest) {
+			t.Errorf("%v are kept; the newest are %v", kept, newest)
+		}
+	})
 }
 
 func TestDisconnectClosesBothDirections(t *testing.T) {
