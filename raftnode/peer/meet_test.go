@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"tidemark/internal/testbed/bubble"
 )
 
 // TestFollowersMeet: two nodes that Raft never connects must know each other. Each can then
 // recognize the other one if it comes back without its data.
-func TestFollowersMeet(t *testing.T) {
-	t.Parallel()
+func TestFollowersMeet(t *testing.T) { bubble.Run(t, testFollowersMeet) }
+func testFollowersMeet(t *testing.T) {
 	n2, n3 := openMux(t, "n2", nil), openMux(t, "n3", nil)
 	serve(t, n2, &fakeService{})
 	serve(t, n3, &fakeService{})
