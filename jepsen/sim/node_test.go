@@ -10,14 +10,21 @@ import (
 	"time"
 )
 
-// A start that a disk holds up is not overtaken by another one of the same node.
-func TestStartsTakeTurns(t *testing.T) {
+// withNode hands the test one of three nodes, which have served a write.
+func withNode(t *testing.T, test func(*testing.T, *Node)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := startForTrap(t, Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute}, t.TempDir())
+		o := Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute}
+		s := startForTrap(t, o, t.TempDir())
 		defer s.stop(t)
 		s.write(t, nil)
-		node := s.Nodes[0]
+		test(t, s.Nodes[0])
+	})
+}
+
+// A start that a disk holds up is not overtaken by another one of the same node.
+func TestStartsTakeTurns(t *testing.T) {
+	withNode(t, func(t *testing.T, node *Node) {
 		node.running().die(false)
 		goOn := node.faults.hang()
 		var starting sync.WaitGroup
@@ -39,13 +46,7 @@ func TestStartsTakeTurns(t *testing.T) {
 
 // The goroutines of a dead process run on for a while. They must not overwrite the small files of the next one.
 func TestADeadProcessLosesItsDirectory(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		o := Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute}
-		s := startForTrap(t, o, t.TempDir())
-		defer s.stop(t)
-		s.write(t, nil)
-		node := s.Nodes[0]
+	withNode(t, func(t *testing.T, node *Node) {
 		dead := node.running()
 		dead.die(false)
 		if err := node.start(); err != nil {
@@ -62,13 +63,7 @@ func TestADeadProcessLosesItsDirectory(t *testing.T) {
 
 // A process ends once, however many of its goroutines fail. Whoever sees it gone can start the next one.
 func TestAProcessEndsAtOneInstant(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		o := Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute}
-		s := startForTrap(t, o, t.TempDir())
-		defer s.stop(t)
-		s.write(t, nil)
-		node := s.Nodes[0]
+	withNode(t, func(t *testing.T, node *Node) {
 		const deaths = 50
 		for range deaths {
 			dying := node.alive()
@@ -87,8 +82,8 @@ func TestAProcessEndsAtOneInstant(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if s.restarts != deaths {
-			t.Errorf("%d deaths were counted as %d", deaths, s.restarts)
+		if node.cluster.restarts != deaths {
+			t.Errorf("%d deaths were counted as %d", deaths, node.cluster.restarts)
 		}
 	})
 }

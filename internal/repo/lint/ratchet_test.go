@@ -25,7 +25,7 @@ const (
 // lower them when you shorten something.
 const (
 	longTestFunctions = 18
-	longTestLines     = 1245
+	longTestLines     = 1244
 )
 
 // Functions, files and lines stay short.
