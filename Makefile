@@ -63,9 +63,11 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 # Models and crash searches are left out: they run in one goroutine, and ten times slower with the detector.
 CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... ./housekeeping ./pebblestore/engine \
 	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
-	./internal/hooks/... ./internal/node ./internal/archive/...
+	./internal/hooks/... ./internal/node ./internal/archive/... ./internal/testbed/bubble
+# Go 1.26 crashes the detector when two timers of a bubble fire at once: https://go.dev/issue/78156.
+RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
-	$(TEST) -race -timeout 30m -skip TestSameAnswersAsWithoutAnArchive $(TESTFLAGS) $(CONCURRENT)
+	$(RACE_GO) $(TEST) -race -timeout 30m -skip TestSameAnswersAsWithoutAnArchive $(TESTFLAGS) $(CONCURRENT)
 
 # Clusters of processes have real timeouts, so their packages run one after the other.
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e

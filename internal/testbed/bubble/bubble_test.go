@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -46,4 +47,24 @@ func TestOtherTestsGetTheKernel(t *testing.T) {
 	if _, ok := conn.(*net.TCPConn); !ok || Contains(t) {
 		t.Errorf("the connection is a %T, and Contains is %v", conn, Contains(t))
 	}
+}
+
+// With the race detector of Go 1.26 this crashes nearly always, and a test of a cluster only rarely.
+// If it does, run the tests as `make test-race` does: with a later Go.
+func TestTimersFireOnSeveralThreadsAtOnce(t *testing.T) {
+	RunAlone(t, func(t *testing.T) {
+		began := time.Now()
+		var waiters sync.WaitGroup
+		for range 8 {
+			waiters.Go(func() {
+				for range 20_000 {
+					if fired := <-time.After(0); !fired.Equal(began) {
+						t.Errorf("a timer that was due at %v fired at %v", began, fired)
+						return
+					}
+				}
+			})
+		}
+		waiters.Wait()
+	})
 }
