@@ -64,7 +64,7 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... ./housekeeping ./pebblestore/engine \
 	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
 	./internal/hooks/... ./internal/node ./internal/archive/... ./internal/testbed/bubble
-# Go 1.26 crashes the detector when two timers of a bubble fire at once: https://go.dev/issue/78156.
+# In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
 	$(RACE_GO) $(TEST) -race -timeout 30m -skip TestSameAnswersAsWithoutAnArchive $(TESTFLAGS) $(CONCURRENT)
