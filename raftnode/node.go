@@ -120,10 +120,15 @@ func Open(cfg Config) (node *Node, err error) {
 	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)
 	defer func() {
-		if err != nil {
-			n.cancel(err)
-			err = errors.Join(err, n.closeStores())
+		// Not by err: Config.Fatal may end this goroutine and leave the process alive.
+		if n.raft != nil {
+			return
 		}
+		if n.transport != nil {
+			err = errors.Join(err, n.closePeers())
+		}
+		n.cancel(err)
+		err = errors.Join(err, n.closeStores())
 	}()
 	if err := n.openStores(); err != nil {
 		return nil, err
@@ -132,7 +137,7 @@ func Open(cfg Config) (node *Node, err error) {
 		return nil, err
 	}
 	if err := n.startRaft(); err != nil {
-		return nil, errors.Join(err, n.closePeers())
+		return nil, err
 	}
 	n.start()
 	return n, nil

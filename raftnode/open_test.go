@@ -2,8 +2,12 @@ package raftnode
 
 import (
 	"errors"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
+
+	"github.com/hashicorp/raft"
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
@@ -90,4 +94,36 @@ func TestConfigNamesWhatIsWrong(t *testing.T) {
 			t.Errorf("%v: %v", initial, err)
 		}
 	}
+}
+
+// endingLog ends the goroutine that starts Raft, as a Config.Fatal may.
+type endingLog struct{ raft.LogStore }
+
+func (endingLog) LastIndex() (uint64, error) {
+	runtime.Goexit()
+	return 0, nil
+}
+
+// The next start needs the directory, the log and the port. The bubble reports goroutines that are left.
+func TestOpenReleasesAllWhenItsGoroutineEnds(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newCluster(t, logstore.WAL, 1, nil)
+		c.fill("a", 3)
+		c.stop("n1")
+		node := c.nodes["n1"]
+		cfg := c.config(node)
+		cfg.Listener = c.listen(node.address)
+		cfg.wrapLog = func(l raft.LogStore) raft.LogStore { return endingLog{l} }
+		var opening sync.WaitGroup
+		opening.Go(func() {
+			_, err := Open(cfg)
+			t.Errorf("Open has returned: %v", err)
+		})
+		opening.Wait()
+		c.restart("n1")
+		c.fill("b", 1)
+		if commands := c.agree(); len(commands) != 4 {
+			t.Errorf("the node holds %q", commands)
+		}
+	})
 }

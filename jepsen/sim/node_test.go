@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,6 +86,43 @@ func TestAProcessEndsAtOneInstant(t *testing.T) {
 		}
 		if node.cluster.restarts != deaths {
 			t.Errorf("%d deaths were counted as %d", deaths, node.cluster.restarts)
+		}
+	})
+}
+
+// A process that ends while Raft starts leaves no goroutine, which would fail the bubble of a whole run.
+func TestASyncFailsWhileANodeStarts(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := Options{Seed: *first, Nodes: 3, SnapshotInterval: time.Second, TrailingTime: time.Minute, LogStore: true}
+		s := startForTrap(t, o, t.TempDir())
+		defer s.stop(t)
+		s.write(t, nil)
+		node := s.Nodes[0]
+		kill := func() {
+			if p := node.alive(); p != nil {
+				p.die(false)
+			}
+		}
+		ended := 0
+		for operations := 1; operations <= 12; operations++ {
+			kill()
+			files := node.logFiles()
+			files.crashAfter(operations, files.failSync)
+			err := node.start()
+			if err != nil && !errors.Is(err, syscall.EIO) {
+				t.Fatalf("a failure after %d operations: %v", operations, err)
+			}
+			if err == nil && node.alive() == nil {
+				ended++
+			}
+		}
+		if ended == 0 {
+			t.Error("no process has ended itself while it started; the test shows nothing")
+		}
+		kill()
+		if err := node.start(); err != nil {
+			t.Fatal(err)
 		}
 	})
 }
