@@ -62,7 +62,10 @@ const (
 
 	// LevelArchive adds runs, their commands, and policies that archive.
 	LevelArchive uint32 = 14
+
+	// LevelLostRuns adds giving up a run whose object is lost.
+	LevelLostRuns uint32 = 15
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 14
+const Level uint32 = 15
