@@ -46,7 +46,7 @@ type cluster struct {
 func connect(o Options) (c *cluster, err error) {
 	c = &cluster{secure: o.Credentials.TLS != nil, calls: newCalls()}
 	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
-	options = append(options, client.WithDialOptions(o.dial...))
+	options = append(options, client.WithDialOptions(o.DialOptions...))
 	if o.TailLeader {
 		options = append(options, client.WithTailOnLeader())
 	}

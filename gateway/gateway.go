@@ -80,8 +80,8 @@ type Options struct {
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger
 
-	// dial, if set, lets a test replace the network between the gateway and the nodes.
-	dial []grpc.DialOption
+	// DialOptions are added to each connection to a node, such as another dialer or interceptors.
+	DialOptions []grpc.DialOption
 }
 
 // DefaultOptions returns the defaults.

@@ -92,7 +92,7 @@ func (w *world) options() Options {
 	o.Endpoints = w.Addresses()
 	o.Credentials = w.credentials
 	o.Heartbeat = time.Hour
-	o.dial = append(o.dial, bubble.DialOption(w.t))
+	o.DialOptions = append(o.DialOptions, bubble.DialOption(w.t))
 	return o
 }
 

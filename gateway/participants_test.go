@@ -35,7 +35,9 @@ func TestAJoinOrARemovalCostsOtherSessionsNoCall(t *testing.T) {
 			}
 			return invoke(ctx, method, request, reply, conn, options...)
 		}
-		s := w.gateway(func(o *Options) { o.dial = append(o.dial, grpc.WithChainUnaryInterceptor(count)) })
+		s := w.gateway(func(o *Options) {
+			o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(count))
+		})
 		var devices []*device
 		for i := range 10 {
 			user := tidemark.Principal(fmt.Sprint("u", i))

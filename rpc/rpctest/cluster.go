@@ -16,6 +16,7 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"
 )
@@ -27,6 +28,8 @@ const patience = 30 * time.Second
 type Options struct {
 	// Raft changes the configuration of a node before it starts; may be nil.
 	Raft func(id string, cfg *raftnode.Config)
+	// Store changes the options of a node's store each time that it is opened; may be nil.
+	Store func(id string, o *pebblestore.Options)
 	// Server changes the options of a node's server before it starts; may be nil.
 	Server func(id string, o *rpc.Options)
 	// Housekeeping changes what a node does by itself while it leads, before it starts; may be nil. Unless it

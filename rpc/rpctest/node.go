@@ -81,6 +81,9 @@ func (n *Node) storeOptions() pebblestore.Options {
 		o.FS = n.files
 	}
 	o.BlockCacheBytes = cmp.Or(n.cluster.options.StoreCacheBytes, o.BlockCacheBytes)
+	if change := n.cluster.options.Store; change != nil {
+		change(n.ID, &o)
+	}
 	return o
 }
 
