@@ -33,7 +33,9 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{}, err
 	}
 	if found && known.Matches(request) {
-		return t.repeatRevision(head.Number, known.SeqID)
+		if first, err := t.repeatRevision(head.Number, known.SeqID); err != nil || first.Duplicate {
+			return first, err
+		}
 	}
 	var reviser tidemark.Participant
 	if c.Participant {
@@ -174,10 +176,11 @@ func (t *transition) execRevise(
 	}, err
 }
 
-// repeatRevision returns the result of the first revision to a retry.
+// repeatRevision returns the result of the first revision to a retry. The result is zero if the entry is no
+// revision entry: an import can give a message any hash, also that of a request.
 func (t *transition) repeatRevision(number uint64, seq tidemark.SeqID) (ReviseResult, error) {
 	entry, err := t.batch.Message(number, seq)
-	if err != nil {
+	if err != nil || entry.Revises == nil {
 		return ReviseResult{}, err
 	}
 	return ReviseResult{
