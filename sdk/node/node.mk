@@ -15,7 +15,7 @@ $(NODE_TOOLS): sdk/node/package-lock.json
 
 # This generates the protocol's code, which is not committed, and checks the types.
 $(NODE_BUILT): $(NODE_TOOLS) $(wildcard sdk/node/src/*.ts) sdk/node/tsconfig.json sdk/node/buf.gen.yaml \
-		rpc/tidemarkv1/timeline.proto
+		$(wildcard sdk/node/scripts/generate*) rpc/tidemarkv1/timeline.proto
 	rm -rf sdk/node/dist
 	cd sdk/node && npm run --silent build
 

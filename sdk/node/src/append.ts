@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
-import { type Count, list, toCount, toPayload, utf8 } from "./values.js";
+import { type Count, toCount, toPayload, utf8 } from "./values.js";
 
 /** A message before it has a SeqId. AppendRequest in timeline.proto has the limits. */
 export interface Draft {
@@ -61,7 +61,7 @@ export function encode(draft: Draft): pb.FramedAppend {
     expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
     payload: toPayload(draft.payload),
     fanOutRecipients: draft.fanOut || undefined,
-    fanOutInboxes: list("inboxes", draft.inboxes).map((inbox) => utf8("inboxes", inbox)),
+    fanOutInboxes: (draft.inboxes ?? []).map((inbox) => utf8("inboxes", inbox)),
     advanceSender: draft.advanceSenderCursor || undefined,
   };
   if (append.payload.length > 256 << 10) {

@@ -1,4 +1,6 @@
 import { type Appended, type Draft, encode, newMessageId, toRequest } from "./append.js";
+import * as shapes from "./arguments.js";
+import * as is from "./checks.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
 import * as pb from "./generated/timeline.js";
@@ -6,7 +8,7 @@ import { type ConnectOptions, Nodes } from "./nodes.js";
 import { Pending, Pipeline } from "./pipeline.js";
 import { type Consistency, Session } from "./session.js";
 import { call, type Method, type Reply, type Request } from "./unary.js";
-import { type Count, list, positive, toCount, toPayload } from "./values.js";
+import { type Count, positive, toCount, toPayload } from "./values.js";
 
 export interface ClientOptions extends ConnectOptions {
   /** That of reads which name none. The default is "linearizable". */
@@ -104,6 +106,7 @@ export class Client {
   readonly #stallTimeoutMs: number;
 
   constructor(options: ClientOptions) {
+    shapes.clientOptions("", options);
     const maxInFlight = positive("maxInFlight", options.maxInFlight ?? 4096);
     this.#timeoutMs = positive("timeoutMs", options.timeoutMs ?? 10_000);
     this.#stallTimeoutMs = positive("stallTimeoutMs", options.stallTimeoutMs ?? 3000);
@@ -126,6 +129,7 @@ export class Client {
 
   /** Makes the session reads of this client show at least everything up to the position. */
   observe(position: Uint8Array): void {
+    is.bytes("position", position);
     this.#session.adopt(position);
   }
 
@@ -135,6 +139,8 @@ export class Client {
    */
   append(draft: Draft, options: AppendOptions = {}): Promise<Appended> {
     return new Promise((resolve, reject) => {
+      shapes.draft("", draft);
+      shapes.appendOptions("", options);
       options.signal?.throwIfAborted();
       const deadline = performance.now() + positive("timeoutMs", options.timeoutMs ?? this.#timeoutMs);
       this.#appends.submit(new Pending(encode(draft), deadline, options.signal, resolve, reject));
@@ -143,6 +149,16 @@ export class Client {
 
   /** Calls any unary method of TimelineService with the retries that are safe for it: `call("sync", { reader })`. */
   async call<M extends Method>(method: M, request: Request<M>, options: ReadOptions = {}): Promise<Reply<M>> {
+    shapes.readOptions("", options);
+    return this.#call(method, request, options);
+  }
+
+  async #write<M extends Method>(method: M, request: Request<M>, options: CallOptions = {}): Promise<Reply<M>> {
+    shapes.callOptions("", options);
+    return this.#call(method, request, options);
+  }
+
+  #call<M extends Method>(method: M, request: Request<M>, options: ReadOptions): Promise<Reply<M>> {
     return call(this.#nodes, this.#session, method, request, {
       ...options,
       consistency: options.consistency ?? this.#consistency,
@@ -153,19 +169,24 @@ export class Client {
 
   /** Returns the message with a SeqId or, for a string, with a message id. */
   async get(timeline: string, message: Count | string, options?: ReadOptions): Promise<pb.Message> {
+    is.text("timeline", timeline);
+    if (typeof message !== "string") is.count("message", message);
     const by = typeof message === "string" ? { messageId: message } : { seqId: toCount("seqId", message) };
     return (await this.call("get", { timeline, ...by }, options)).message!;
   }
 
   /** Yields the messages of a timeline, and fetches each page when it is needed. */
   async *messages(timeline: string, options: MessagesOptions = {}): AsyncGenerator<pb.Message, void> {
+    is.text("timeline", timeline);
+    shapes.messagesOptions("", options);
     const { reverse = false } = options;
     const pageSize = positive("pageSize", options.pageSize ?? 1000);
     const direction = reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD;
     const fromSeqId = toCount("start", options.start);
     let start: Request<"read"> = reverse && fromSeqId === undefined ? { newest: true } : { fromSeqId };
     for (let left = Number(toCount("limit", options.limit) ?? Infinity); left > 0; ) {
-      const page = await this.call("read", { timeline, direction, limit: Math.min(pageSize, left), ...start }, options);
+      const limit = Math.min(pageSize, left);
+      const page = await this.#call("read", { timeline, direction, limit, ...start }, options);
       yield* reverse ? page.messages.reverse() : page.messages;
       if (!page.hasMore || page.messages.length === 0) return;
       left -= page.messages.length;
@@ -179,10 +200,11 @@ export class Client {
     request: Request<M>,
     options: PageOptions = {},
   ): AsyncGenerator<Reply<M>, void> {
+    shapes.pageOptions("", options);
     const pageSize = positive("pageSize", options.pageSize ?? (method === "listCursors" ? 100 : 1000));
     let pageToken = "";
     do {
-      const page = await this.call(method, { ...request, pageSize, pageToken }, options);
+      const page = await this.#call(method, { ...request, pageSize, pageToken }, options);
       yield page;
       pageToken = page.nextPageToken;
       options = { ...options, consistency: page.position };
@@ -199,6 +221,8 @@ export class Client {
     timelines: Readonly<Record<string, After>> | Map<string, After>,
     options: StreamOptions = {},
   ): AsyncGenerator<TailEvent, void> {
+    shapes.starts("timelines", timelines);
+    shapes.streamOptions("", options);
     const starts = timelines instanceof Map ? [...timelines] : Object.entries(timelines);
     return tail(this.#nodes, this.#session, starts, options.signal);
   }
@@ -210,6 +234,8 @@ export class Client {
    * restored cluster, which then throws DivergedError. "now" is the moment at which the iteration starts.
    */
   async *follow(timeline: string, options: StreamOptions & { after?: After } = {}): AsyncGenerator<pb.Message, void> {
+    is.text("timeline", timeline);
+    shapes.followOptions("", options);
     for await (const event of tail(this.#nodes, this.#session, [[timeline, options.after ?? 0]], options.signal)) {
       if (event.kind === "error") throw event.error;
       if (event.kind === "messages") yield* event.messages;
@@ -221,10 +247,10 @@ export class Client {
    * its effect, and pass it as `after`.
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<pb.ChangesResponse, void> {
+    shapes.changesOptions("", options);
     const { after, prefix, withParticipants, signal } = options;
     const request = pb.ChangesRequest.fromPartial({ prefix, withParticipants });
     if (after === "now") request.now = true;
-    else if (typeof after === "string") throw invalid("after", 'must be the bytes of a position, or "now"');
     else if (after?.length) request.position = Buffer.from(after);
     yield* changes(this.#nodes, request, signal);
   }
@@ -234,13 +260,15 @@ export class Client {
     edit: Revision & Pick<Draft, "payload" | "type" | "attributes">,
     options?: CallOptions,
   ): Promise<pb.ReviseResponse> {
+    shapes.edit("", edit);
     const content = { type: edit.type, payload: toPayload(edit.payload), attributes: edit.attributes };
-    return this.call("revise", { ...revisionOf(edit), content }, options);
+    return this.#write("revise", { ...revisionOf(edit), content }, options);
   }
 
   /** Removes the content of a message for good. */
   async redact(message: Revision, options?: CallOptions): Promise<pb.ReviseResponse> {
-    return this.call("revise", { ...revisionOf(message), redact: true }, options);
+    shapes.redaction("", message);
+    return this.#write("revise", { ...revisionOf(message), redact: true }, options);
   }
 
   /** Moves the reader's marks forward to these SeqIds. */
@@ -248,13 +276,15 @@ export class Client {
     marks: { timeline: string; reader: string; delivered?: Count; read?: Count },
     options?: CallOptions,
   ): Promise<pb.Cursor> {
+    shapes.marks("", marks);
     const { timeline, reader, delivered, read } = marks;
     const item = { timeline, deliveredSeqId: toCount("delivered", delivered), readSeqId: toCount("read", read) };
-    return (await this.call("ack", { reader, items: [item] }, options)).cursors[0]!;
+    return (await this.#write("ack", { reader, items: [item] }, options)).cursors[0]!;
   }
 
   /** Yields the reader's cursors with unread counts and previews, the most recently active timeline first. */
   async *conversations(reader: string, options?: PageOptions): AsyncGenerator<pb.Cursor, void> {
+    is.text("reader", reader);
     const request = { reader, order: pb.CursorOrder.CURSOR_ORDER_ACTIVITY, withPreviews: true };
     for await (const page of this.#pages("listCursors", request, options)) yield* page.cursors;
   }
@@ -265,23 +295,27 @@ export class Client {
     change: ParticipantsChange,
     options?: CallOptions,
   ): Promise<pb.SetParticipantsResponse> {
+    is.text("timeline", timeline);
+    shapes.participantsChange("", change);
     const request = {
       timeline,
-      add: list("add", change.add).map((join) => joinOf(typeof join === "string" ? { user: join } : join)),
-      remove: [...list("remove", change.remove)],
+      add: (change.add ?? []).map((join) => joinOf(typeof join === "string" ? { user: join } : join)),
+      remove: [...(change.remove ?? [])],
       expectedVersion: toCount("expectedVersion", change.expectedVersion),
       message: change.message && toRequest(encode({ ...change.message, timeline: "" })),
     };
-    return this.call("setParticipants", request, options);
+    return this.#write("setParticipants", request, options);
   }
 
   /** Yields the participants of a timeline, in byte order of the users. */
   async *participants(timeline: string, options?: PageOptions): AsyncGenerator<pb.Participant, void> {
+    is.text("timeline", timeline);
     for await (const page of this.#pages("listParticipants", { timeline }, options)) yield* page.participants;
   }
 
   /** Yields the user's place in each of its conversations, in byte order of the timelines. */
   async *participations(user: string, options?: PageOptions): AsyncGenerator<pb.Participant, void> {
+    is.text("user", user);
     for await (const page of this.#pages("listParticipants", { user }, options)) yield* page.participants;
   }
 }

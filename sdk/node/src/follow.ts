@@ -6,7 +6,7 @@ import { Failure, fromItem, fromRpc, invalid, silence } from "./failure.js";
 import * as pb from "./generated/timeline.js";
 import { Backoff, type Node, type Nodes, onAbort, throwIfAborted } from "./nodes.js";
 import type { Session } from "./session.js";
-import { type Count, toCount, utf8 } from "./values.js";
+import { type Count, toCount } from "./values.js";
 
 // Nodes send a heartbeat every two seconds.
 const maxSilenceMs = 7000;
@@ -86,7 +86,6 @@ export function changes(
   request: pb.ChangesRequest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<pb.ChangesResponse, never> {
-  utf8("prefix", request.prefix);
   return resume(
     nodes,
     signal,
@@ -110,8 +109,6 @@ class Subscription {
     private readonly timeline: string,
     after: After,
   ) {
-    // A request that cannot be encoded would look like a failure of each node, for ever.
-    utf8("timeline", timeline);
     if (typeof after === "object") {
       this.seqId = toCount("after.seqId", after.seqId);
       this.digest = Buffer.from(after.digest);

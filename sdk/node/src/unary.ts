@@ -4,6 +4,7 @@ import { HistoryChangedError, OutcomeUnknownError } from "./errors.js";
 import { Failure, invalid, timedOut } from "./failure.js";
 import * as pb from "./generated/timeline.js";
 import { Backoff, type Nodes, throwIfAborted } from "./nodes.js";
+import { checkRequest } from "./requests.js";
 import type { Consistency, Session } from "./session.js";
 
 type Service = typeof pb.TimelineServiceService;
@@ -50,6 +51,7 @@ function encode<M extends Method>(method: M, partial: Request<M>, consistency: p
     throw invalid("method", `must be a unary method of TimelineService, not ${method}`);
   }
   const name = `${method.charAt(0).toUpperCase()}${method.slice(1)}Request`;
+  checkRequest(name, partial);
   const codec = pb[name as keyof typeof pb] as pb.MessageFns<Traits>;
   const request = codec.fromPartial(partial as pb.DeepPartial<Traits>);
   if ("consistency" in request) request.consistency ??= consistency;

@@ -36,9 +36,3 @@ export function toPayload(payload: Uint8Array | string): Buffer {
   if (typeof payload !== "string") throw invalid("payload", "must be a string or a Uint8Array");
   return utf8("payload", payload);
 }
-
-/** Refuses a single string, which would count as one name for each of its characters. */
-export function list<T>(field: string, values: readonly T[] = []): readonly T[] {
-  if (typeof values === "string") throw invalid(field, "must be an array, not one string");
-  return values;
-}

@@ -1,0 +1,120 @@
+// The shape of each argument of Client.
+
+import type { Appended, Draft } from "./append.js";
+import * as is from "./checks.js";
+import type * as api from "./client.js";
+import type { After } from "./follow.js";
+import { messages } from "./generated/schema.js";
+import type { Tls } from "./nodes.js";
+
+const names = is.arrayOf(is.text);
+const attributes = is.recordOf(is.text);
+const signal = is.must("an AbortSignal", (value) => typeof (value as AbortSignal).throwIfAborted === "function");
+const bounded = is.shape<{ maxStalenessMs: number }>("a consistency", { maxStalenessMs: is.number });
+
+/** Session checks the values. */
+const consistency: is.Check = (field, value) => is.isRecord(value) && bounded(field, value);
+
+export const clientOptions = is.shape<api.ClientOptions>("the options", {
+  endpoints: (field, value) => (typeof value === "string" ? is.text : names)(field, value),
+  tls: is.shape<Tls>("the TLS options", { ca: is.content, cert: is.content, key: is.content, serverName: is.text }),
+  token: is.must("a string or a function", (value) => typeof value === "string" || typeof value === "function"),
+  onRetry: is.callback,
+  consistency,
+  timeoutMs: is.number,
+  stallTimeoutMs: is.number,
+  maxInFlight: is.number,
+});
+
+const forAppend = { signal, timeoutMs: is.number };
+const forCall = { ...forAppend, ifHistoryOf: is.bytes };
+const forRead = { ...forCall, consistency };
+const forPages = { ...forRead, pageSize: is.number };
+const options = <T>(fields: is.Fields<T>) => is.shape<T>("the options", fields);
+
+export const streamOptions = options<api.StreamOptions>({ signal });
+export const appendOptions = options<api.AppendOptions>(forAppend);
+export const callOptions = options<api.CallOptions>(forCall);
+export const readOptions = options<api.ReadOptions>(forRead);
+export const pageOptions = options<api.PageOptions>(forPages);
+export const messagesOptions = options<api.MessagesOptions>({
+  ...forPages,
+  start: is.count,
+  reverse: is.flag,
+  limit: is.count,
+});
+export const changesOptions = options<api.ChangesOptions>({
+  signal,
+  after: is.must('the bytes of a position, or "now"', (value) => value === "now" || value instanceof Uint8Array),
+  prefix: is.text,
+  withParticipants: is.flag,
+});
+
+// A whole Message or Appended is a start too, so their other fields are no mistake.
+const ofAppended: (keyof Appended)[] = ["duplicate", "position", "inboxes"];
+const unused = [...Object.keys(messages[".tidemark.v1.Message"] ?? {}), ...ofAppended];
+const afterMessage = is.shape<Extract<After, object>>(
+  "a message",
+  { ...Object.fromEntries(unused.map((name) => [name, () => {}])), seqId: is.count, digest: is.bytes },
+  ["seqId", "digest"],
+);
+
+export const after: is.Check = (field, value) => {
+  if (value !== "now") (is.isRecord(value) ? afterMessage : is.count)(field, value);
+};
+
+export const followOptions = options<api.StreamOptions & { after: After }>({ signal, after });
+
+export const starts: is.Check = (field, value) => {
+  if (!(value instanceof Map)) return is.recordOf(after)(field, value);
+  for (const [timeline, start] of value) {
+    is.text(`a key of ${field}`, timeline);
+    after(`${field}.${timeline}`, start);
+  }
+};
+
+const ofContent = { payload: is.content, type: is.text, attributes };
+const ofMessage = { ...ofContent, messageId: is.text, sender: is.text, clientTime: is.date };
+
+export const draft = is.shape<Draft>(
+  "a draft",
+  {
+    timeline: is.text,
+    ...ofMessage,
+    expectedLastSeqId: is.count,
+    fanOut: is.flag,
+    inboxes: names,
+    advanceSenderCursor: is.flag,
+  },
+  ["timeline", "payload"],
+);
+
+const ofRevision: is.Fields<api.Revision> = {
+  timeline: is.text,
+  seqId: is.count,
+  sender: is.text,
+  messageId: is.text,
+  expectedRevision: is.count,
+};
+
+export const redaction = is.shape<api.Revision>("a redaction", ofRevision, ["timeline", "seqId"]);
+export const edit = is.shape<Parameters<api.Client["edit"]>[0]>("an edit", { ...ofRevision, ...ofContent }, [
+  "timeline",
+  "seqId",
+  "payload",
+]);
+
+export const marks = is.shape<Parameters<api.Client["ack"]>[0]>(
+  "the marks",
+  { timeline: is.text, reader: is.text, delivered: is.count, read: is.count },
+  ["timeline", "reader"],
+);
+
+const join = is.shape<api.Join>("a join", { user: is.text, role: is.text, firstSeqId: is.count }, ["user"]);
+
+export const participantsChange = is.shape<api.ParticipantsChange>("a change of participants", {
+  add: is.arrayOf((field, value) => (typeof value === "string" ? is.text : join)(field, value)),
+  remove: names,
+  expectedVersion: is.count,
+  message: is.shape<NonNullable<api.ParticipantsChange["message"]>>("a message", ofMessage, ["payload"]),
+});
