@@ -230,7 +230,7 @@ func (t *transition) apply(c *command) (any, error) {
 	case kindSetPolicy:
 		return boxed(t.setPolicy(&c.setPolicy))
 	case kindImport:
-		return boxed(t.importHistory(&c.imp))
+		return boxed(importing{t}.importHistory(&c.imp))
 	case kindRevise:
 		return boxed(t.revise(&c.revise))
 	case kindTrimChanges:

@@ -9,8 +9,11 @@ import (
 	"tidemark/pebblestore"
 )
 
+// importing applies imports.
+type importing struct{ *transition }
+
 // importHistory applies one Import. It judges all items, and writes them only if none fails.
-func (t *transition) importHistory(c *Import) (ImportResult, error) {
+func (t importing) importHistory(c *Import) (ImportResult, error) {
 	if err := checkName(string(c.Timeline), t.names().timeline, whole, "timeline"); err != nil {
 		return ImportResult{Err: err}, nil
 	}
@@ -25,6 +28,9 @@ func (t *transition) importHistory(c *Import) (ImportResult, error) {
 		if duplicate, err = t.judgeImport(&c.Items[i], itemIndex(i), c.First+tidemark.SeqID(i), &chain); duplicate {
 			duplicates++
 		}
+	}
+	if err == nil {
+		err = t.checkArchivedIDs(&chain)
 	}
 	switch {
 	case err != nil:
@@ -60,12 +66,14 @@ type importChain struct {
 type importedMessage struct {
 	tidemark.Message
 	content tidemark.ContentHash
+	// copied says that it may take the id of an earlier message; see importids.go.
+	copied bool
 }
 
 // importTarget finds the timeline. The SeqIDs of a deleted timeline are taken: an import can only
 // start after them. A timeline that was created for its recipients or attributes, and never had a
 // message, can start anywhere.
-func (t *transition) importTarget(c *Import) (chain importChain, err error) {
+func (t importing) importTarget(c *Import) (chain importChain, err error) {
 	chain.added = make([]importedMessage, 0, len(c.Items)) // never grows: there are pointers into it
 	chain.ids, chain.revised = make(map[tidemark.MessageID]bool), make(map[tidemark.SeqID]*tidemark.Message)
 	if chain.head, chain.exists, err = t.batch.Head(c.Timeline); err != nil {
@@ -109,7 +117,7 @@ func (t *transition) importTarget(c *Import) (chain importChain, err error) {
 
 // judgeImport judges the item that is to get the SeqID, and adds it to the chain unless it is a
 // duplicate.
-func (t *transition) judgeImport(
+func (t importing) judgeImport(
 	item *ImportItem, at itemIndex, seq tidemark.SeqID, chain *importChain,
 ) (duplicate bool, err error) {
 	head := &chain.head
@@ -117,21 +125,14 @@ func (t *transition) judgeImport(
 	if err := checkImportItem(item, t.names(), at, seq); err != nil {
 		return false, businessError{err}
 	}
-	if chain.ids[item.Draft.ID] {
-		return false, businessError{fmt.Errorf("%s: %w", at, &tidemark.MessageIDConflictError{})}
-	}
 	message := item.message(seq)
 	if chain.exists {
 		if held, err := t.holds(item, at, &message, head); held || err != nil {
 			return held, err
 		}
-		known, found, err := t.lookup(head, &item.Draft)
-		if err != nil {
-			return false, err
-		}
-		if found {
-			return true, t.otherMessage(item, at, &message, head.Number, known)
-		}
+	}
+	if found, err := t.judgeImportedID(item, at, &message, chain); found || err != nil {
+		return found, err
 	}
 	switch {
 	case chain.exists && seq < head.First:
@@ -174,7 +175,7 @@ func (m *importedMessage) digestAfter(previous tidemark.Digest) tidemark.Digest 
 
 // holds reports whether the timeline has the item: whether its entry with that SeqID has the digest
 // that the item would get there. Either of the two may have been revised or compacted since.
-func (t *transition) holds(
+func (t importing) holds(
 	item *ImportItem, at itemIndex, message *importedMessage, head *tidemark.Head,
 ) (bool, error) {
 	seq := message.SeqID
@@ -199,7 +200,7 @@ func (t *transition) holds(
 
 // otherMessage returns the error for an item whose message id belongs to another message of the
 // timeline.
-func (t *transition) otherMessage(
+func (t importing) otherMessage(
 	item *ImportItem, at itemIndex, message *importedMessage, number uint64, known pebblestore.DedupeEntry,
 ) error {
 	same := known.SeqID == message.SeqID
@@ -227,7 +228,7 @@ func checkImportDigest(item *ImportItem, at itemIndex, digest tidemark.Digest) e
 
 // importEmptied makes the timeline continue after messages that were all trimmed. It changes
 // nothing if the timeline holds those messages, or held them.
-func (t *transition) importEmptied(c *Import, chain *importChain) error {
+func (t importing) importEmptied(c *Import, chain *importChain) error {
 	head := &chain.head
 	switch {
 	case c.First == 1 || c.PreviousTime < head.LastTime && chain.starts:
@@ -243,7 +244,7 @@ func (t *transition) importEmptied(c *Import, chain *importChain) error {
 
 // writeImport writes the chain. first is the earliest server time that the import knows. It becomes
 // the creation time of a timeline that starts with this import.
-func (t *transition) writeImport(c *Import, chain *importChain, first tidemark.Time) error {
+func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Time) error {
 	head := &chain.head
 	if !chain.exists {
 		created := t.batch.CreateTimeline(c.Timeline, first)
@@ -264,6 +265,11 @@ func (t *transition) writeImport(c *Import, chain *importChain, first tidemark.T
 			t.batch.PutCompacted(head.Number, &message.Message, run)
 			run = nil
 			continue
+		}
+		if message.copied {
+			if err := t.batch.ReleaseID(head.Number, message.ID); err != nil {
+				return err
+			}
 		}
 		if message.Revises != nil {
 			t.batch.PutRevisionEntry(head.Number, &message.Message, message.content)

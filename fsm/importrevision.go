@@ -46,7 +46,7 @@ func (item *ImportItem) message(seq tidemark.SeqID) importedMessage {
 }
 
 // importRevision applies a revision entry to its message, which comes before it in the chain.
-func (t *transition) importRevision(
+func (t importing) importRevision(
 	item *ImportItem, at itemIndex, entry *tidemark.Message, chain *importChain,
 ) error {
 	seq, head := entry.Revises.SeqID, &chain.head
@@ -83,7 +83,7 @@ func (t *transition) importRevision(
 
 // importedBefore returns a message that the timeline holds. An import may not revise it if it is in
 // inboxes.
-func (t *transition) importedBefore(at itemIndex, seq tidemark.SeqID, number uint64) (*tidemark.Message, error) {
+func (t importing) importedBefore(at itemIndex, seq tidemark.SeqID, number uint64) (*tidemark.Message, error) {
 	reference, err := t.batch.IsReference(number, seq)
 	if err != nil {
 		return nil, err

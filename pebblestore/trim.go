@@ -65,8 +65,8 @@ type trimming struct {
 func (t *trimming) pass(first tidemark.SeqID) (seq tidemark.SeqID, err error) {
 	row, err := t.batch.headRow(t.head.Timeline)
 	var runs map[tidemark.SeqID]*runRecord
+	t.shadowed = row != nil && row.summary.shadowed
 	if row != nil && row.summary.archived {
-		t.shadowed = row.summary.shadowed
 		runs, err = t.batch.view.runsToTrim(t.head.Number, first)
 	}
 	for seq = t.head.First; seq < first && err == nil && (t.references == 0 || t.met < t.references); seq++ {

@@ -1,0 +1,59 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// CheckIDs is CheckID for ids that say nothing about when their message was written. It asks all runs of the timeline,
+// in one pass, unless the ids are above all that the timeline has.
+func (a ArchiveBatch) CheckIDs(h *tidemark.Head, ids []tidemark.MessageID) error {
+	b := a.batch
+	row, err := b.headRow(h.Timeline)
+	if row == nil || !row.summary.archived {
+		return err
+	}
+	prints := make(map[[idPrintBytes]byte]bool)
+	for _, id := range ids {
+		if !row.summary.excludes(id) {
+			prints[idPrint(id)] = true
+		}
+	}
+	if len(prints) == 0 {
+		return nil
+	}
+	var needed *query.Run
+	err = b.view.scanRuns(h.Number, h.First, func(run *runRecord) bool {
+		for id := range slices.Chunk(run.ids, idPrintBytes) {
+			if prints[[idPrintBytes]byte(id)] {
+				needed = &run.Run
+				return false
+			}
+		}
+		return true
+	})
+	if err != nil || needed == nil {
+		return err
+	}
+	return b.view.needs(needed)
+}
+
+// ReleaseID lets the next message take an id. The message that has it now keeps a dedupe entry that no lookup finds,
+// as after a thaw. It needs SummaryLevel.
+func (b *Batch) ReleaseID(number uint64, id tidemark.MessageID) error {
+	entry, found, err := b.Lookup(number, id)
+	if err != nil || !found {
+		return err
+	}
+	row, err := b.summarized(number)
+	if err != nil {
+		return err
+	}
+	row.summary.shadowed = true
+	value := append(binary.BigEndian.AppendUint64(nil, uint64(entry.SeqID)), entry.Content[:]...)
+	b.engine.Set(appendShadow(appendDedupeKey(nil, number, id), entry.SeqID), value)
+	return nil
+}
