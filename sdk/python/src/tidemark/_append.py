@@ -5,12 +5,11 @@ import random
 import time
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta
-from typing import NamedTuple, TypedDict, TypeVar
+from typing import NamedTuple, TypedDict
 
+from ._checks import wrong_type
 from ._failure import invalid
 from .v1 import timeline_pb2 as pb
-
-T = TypeVar("T")
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
@@ -66,11 +65,11 @@ def to_bytes(payload: bytes | str) -> bytes:
     return payload if isinstance(payload, bytes) else memoryview(payload).tobytes()
 
 
-def names(field: str, values: Iterable[T]) -> list[T]:
-    """Refuses a single string, which would count as one name for each of its characters."""
-    if isinstance(values, str):
-        raise invalid(field, "must be a collection of strings, not one string")
-    return list(values)
+def _utf8(field: str, text: str) -> bytes:
+    try:
+        return str.encode(text)
+    except (TypeError, UnicodeError):
+        raise wrong_type(field, "must be a str of valid Unicode") from None
 
 
 def encode(
@@ -95,15 +94,15 @@ def encode(
     if len(payload) > 256 << 10:
         raise invalid("payload", f"must be at most 262144 bytes; it has {len(payload)}")
     append = pb.FramedAppend(
-        timeline=timeline.encode(),
-        message_id=(new_message_id() if message_id is None else message_id).encode(),
-        sender=sender.encode(),
-        type=type.encode(),
+        timeline=_utf8("timeline", timeline),
+        message_id=_utf8("message_id", new_message_id() if message_id is None else message_id),
+        sender=_utf8("sender", sender),
+        type=_utf8("type", type),
         payload=payload,
         expected_last_seq_id=expected_last_seq_id,
     )
     if attributes:
-        pairs = sorted((key.encode(), value.encode()) for key, value in attributes.items())
+        pairs = sorted((_utf8("attributes", key), _utf8("attributes", value)) for key, value in attributes.items())
         if sum(len(key) + len(value) for key, value in pairs) > 4 << 10:
             raise invalid("attributes", "must be at most 4096 bytes, all keys and values together")
         append.attributes.extend(pb.FramedAttribute(key=key, value=value) for key, value in pairs)
@@ -112,7 +111,7 @@ def encode(
             raise invalid("client_time", "must have a time zone, and a year from 1678 to 2261")
         append.client_time = (client_time - _EPOCH) // timedelta(microseconds=1) * 1000
     if inboxes:
-        append.fan_out_inboxes.extend(inbox.encode() for inbox in names("inboxes", inboxes))
+        append.fan_out_inboxes.extend(_utf8("inboxes", inbox) for inbox in inboxes)
         if len(append.fan_out_inboxes) > 1000:
             raise invalid("inboxes", "must be at most 1000")
     if fan_out:

@@ -3,12 +3,13 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, get_args
+from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack
 
 from google.protobuf.message import Message
 
 from . import _follow
-from ._append import Appended, AppendOptions, encode, names, new_message_id, to_bytes
+from ._append import Appended, AppendOptions, encode, new_message_id, to_bytes
+from ._checks import check_message, checked
 from ._failure import invalid
 from ._follow import After, TailEvent
 from ._nodes import Nodes, Tls, Token
@@ -47,6 +48,7 @@ class AsyncClient:
     turns to another node. At most `max_in_flight` appends are sent and unanswered.
     """
 
+    @checked
     def __init__(
         self,
         endpoints: str | Iterable[str],
@@ -85,9 +87,10 @@ class AsyncClient:
         """The newest position in any reply. `observe` carries it to another client."""
         return self._session.position
 
+    @checked
     def observe(self, position: bytes) -> None:
         """Makes the session reads of this client show at least everything up to the position."""
-        self._session.adopt(position)
+        self._session.adopt(bytes(position))
 
     def _time(self, timeout: float | None) -> float:
         return self._timeout if timeout is None else _positive("timeout", timeout)
@@ -102,6 +105,7 @@ class AsyncClient:
         """
         return await self.submit(timeline, payload, timeout=timeout, **options)
 
+    @checked
     def submit(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
     ) -> asyncio.Future[Appended]:
@@ -111,21 +115,22 @@ class AsyncClient:
         self._appends.submit(Pending(encode(timeline, payload, **options), self._time(timeout), future))
         return future
 
-    async def call(self, request: Message, reply_type: type[R], **options: Unpack[CallOptions]) -> R:
+    @checked
+    async def call(self, request: Message, reply_type: type[R], **options: Unpack[ReadOptions]) -> R:
         """Calls any unary method of TimelineService, with the retries that are safe for it.
 
         For example: `call(pb.SyncRequest(reader="bob"), pb.SyncResponse)`.
         """
-        if reply_type.DESCRIPTOR.name != (name := f"{method_of(request)}Response"):
+        name = f"{method_of(request)}Response"
+        if not issubclass(reply_type, Message) or reply_type.DESCRIPTOR.name != name:
             raise invalid("reply_type", f"must be {name}")
+        check_message(request)
         own = type(request)()
         own.CopyFrom(request)
         reply: R = await self._call(own, options)
         return reply
 
     async def _call(self, request: Any, options: Mapping[str, Any]) -> Any:
-        if unknown := options.keys() - ReadOptions.__optional_keys__:
-            raise TypeError(f"unexpected keyword argument {unknown.pop()!r}")
         if hasattr(request, "consistency") and not request.HasField("consistency"):
             wanted = options.get("consistency")
             request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
@@ -141,6 +146,7 @@ class AsyncClient:
             request.page_token = reply.next_page_token
             request.consistency.CopyFrom(at_least(reply.position))
 
+    @checked
     async def get(self, timeline: str, message: int | str, **options: Unpack[ReadOptions]) -> pb.Message:
         """Returns the message with a SeqId (int) or a message id (str)."""
         if isinstance(message, str):
@@ -150,6 +156,7 @@ class AsyncClient:
         reply: pb.GetResponse = await self._call(request, options)
         return reply.message
 
+    @checked
     def messages(
         self,
         timeline: str,
@@ -186,6 +193,7 @@ class AsyncClient:
 
         return AsyncStream(pages(limit))
 
+    @checked
     def timelines(
         self, prefix: str = "", *, page_size: int = 1000, **options: Unpack[ReadOptions]
     ) -> AsyncStream[pb.Timeline]:
@@ -193,10 +201,12 @@ class AsyncClient:
         request = pb.ListTimelinesRequest(prefix=prefix, page_size=page_size)
         return AsyncStream(self._pages(request, "timelines", options))
 
+    @checked
     def tail(self, timelines: Mapping[str, After]) -> AsyncStream[TailEvent]:
         """Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes."""
         return AsyncStream(_follow.Tail(self._nodes, self._session, timelines).events())
 
+    @checked
     def follow(self, timeline: str, *, after: After = 0) -> AsyncStream[pb.Message]:
         """Yields each message after the start once and in order, for ever. Unlike `tail`, it does not report trims.
 
@@ -215,6 +225,7 @@ class AsyncClient:
 
         return AsyncStream(messages())
 
+    @checked
     def changes(
         self, *, after: bytes | Literal["now"] = b"", prefix: str = "", with_participants: bool = False
     ) -> AsyncStream[pb.ChangesResponse]:
@@ -226,9 +237,10 @@ class AsyncClient:
         if after == "now":
             request.now = True
         elif after:
-            request.position = after
+            request.position = bytes(after)
         return AsyncStream(_follow.changes(self._nodes, request))
 
+    @checked
     async def edit(
         self,
         timeline: str,
@@ -249,6 +261,7 @@ class AsyncClient:
         )
         return await self._revise(request, message_id, options)
 
+    @checked
     async def redact(
         self,
         timeline: str,
@@ -269,6 +282,7 @@ class AsyncClient:
         reply: pb.ReviseResponse = await self._call(request, options)
         return reply
 
+    @checked
     async def ack(
         self,
         timeline: str,
@@ -283,6 +297,7 @@ class AsyncClient:
         reply: pb.AckResponse = await self._call(pb.AckRequest(reader=reader, items=[item]), options)
         return reply.cursors[0]
 
+    @checked
     def conversations(
         self, reader: str, *, page_size: int = 100, **options: Unpack[ReadOptions]
     ) -> AsyncStream[pb.Cursor]:
@@ -292,6 +307,7 @@ class AsyncClient:
         )
         return AsyncStream(self._pages(request, "cursors", options))
 
+    @checked
     async def set_participants(
         self,
         timeline: str,
@@ -310,21 +326,23 @@ class AsyncClient:
         sees only later messages. `message`, such as "Bob has left", is appended in the same step.
         """
         request = pb.SetParticipantsRequest(
-            timeline=timeline, remove=names("remove", remove), expected_version=expected_version, message=message
+            timeline=timeline, remove=remove, expected_version=expected_version, message=message
         )
-        if role not in (None, *get_args(Role)):
-            raise invalid("role", f'must be "reader", "writer" or "moderator", not {role!r}')
         role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
-        for user in names("add", add):
+        for user in add or ():
             join = (
-                pb.Join(user=user, role=role_name, first_seq_id=int(whole_history)) if isinstance(user, str) else user
+                pb.Join(user=user, role=role_name, first_seq_id=1 if whole_history else 0)
+                if isinstance(user, str)
+                else user
             )
             request.add.append(join)
         if message is not None and not message.message_id:
             request.message.message_id = new_message_id()
+        check_message(request)
         reply: pb.SetParticipantsResponse = await self._call(request, options)
         return reply
 
+    @checked
     def participants(
         self, timeline: str, *, page_size: int = 1000, **options: Unpack[ReadOptions]
     ) -> AsyncStream[pb.Participant]:
@@ -332,6 +350,7 @@ class AsyncClient:
         request = pb.ListParticipantsRequest(timeline=timeline, page_size=page_size)
         return AsyncStream(self._pages(request, "participants", options))
 
+    @checked
     def participations(
         self, user: str, *, page_size: int = 1000, **options: Unpack[ReadOptions]
     ) -> AsyncStream[pb.Participant]:

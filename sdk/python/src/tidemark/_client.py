@@ -12,6 +12,7 @@ from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack
 from . import errors
 from ._append import Appended, AppendOptions, encode
 from ._async_client import AsyncClient
+from ._checks import checked
 from ._nodes import Tls, Token
 from ._pipeline import Pending
 from ._session import Consistency
@@ -79,6 +80,7 @@ class Stream(Generic[T]):
     def __next__(self) -> T:
         return self.next()
 
+    @checked
     def next(self, timeout: float | None = None) -> T:
         """Returns the next item. After `timeout` seconds it raises TimeoutError, and the iteration can go on."""
         while not self._closed:
@@ -185,6 +187,7 @@ class Client:
         _background.refuse_to_block()
         return self.submit(timeline, payload, timeout=timeout, **options).result()
 
+    @checked
     def submit(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
     ) -> concurrent.futures.Future[Appended]:

@@ -15,6 +15,7 @@ from typing import Any
 import grpc
 
 from . import errors
+from ._checks import check_fields
 from ._failure import Failure, Verdict, invalid
 from .v1.timeline_pb2_grpc import TimelineServiceStub
 
@@ -54,6 +55,9 @@ class Tls:
     cert: Pem | None = None
     key: Pem | None = field(default=None, repr=False)
     server_name: str | None = None
+
+    def __post_init__(self) -> None:
+        check_fields("tls.", self)
 
 
 def _read_pem(name: str, pem: Pem | None) -> bytes | None:
@@ -114,7 +118,7 @@ class Nodes:
 
     def __init__(self, endpoints: str | Iterable[str], tls: Tls | None, token: Token | None) -> None:
         given = endpoints.split(",") if isinstance(endpoints, str) else endpoints
-        self.addresses = list({address.strip() for address in given})
+        self.addresses = list({str.strip(address) for address in given})
         if not self.addresses or not all(re.fullmatch(r"[^\s/]+:\d+", address) for address in self.addresses):
             raise invalid("endpoints", f"must be one or more of HOST:PORT, not {self.addresses}")
         if token is not None and tls is None:

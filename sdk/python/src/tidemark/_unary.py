@@ -108,7 +108,7 @@ class Call:
         try:
             metadata = await self._nodes.prepare(node, patience)
             if self._if_history_of:
-                metadata += (("tidemark-if-history-of-bin", self._if_history_of),)
+                metadata += (("tidemark-if-history-of-bin", bytes(self._if_history_of)),)
             sent = True
             reply = await getattr(node.stub, self._method)(
                 self._request, metadata=metadata, timeout=deadline - time.monotonic()
