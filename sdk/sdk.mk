@@ -1,6 +1,7 @@
 # The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need a JDK 17
-# with Maven, Python and Node. They install all else that they need inside the checkout.
+# with Maven, Python and Node. They install all else that they need, and keep Maven's downloads in CACHE.
 
+CACHE ?= $(HOME)/.cache/tidemark
 SDK_BUILD := $(CURDIR)/build/sdk
 
 # SDKS selects languages, as in make test-sdks SDKS=java.

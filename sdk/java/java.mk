@@ -1,7 +1,7 @@
 # The targets of the Java SDK for sdk/sdk.mk.
 
 JAVA_BUILD := $(SDK_BUILD)/java
-MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.local=$(SDK_BUILD)/m2
+MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.local=$(CACHE)/m2
 JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml rpc/tidemarkv1/timeline.proto \
 	docs/errors.md docs/format.md
 

@@ -99,6 +99,7 @@ public final class Tail extends Follower<Tail.Event> {
    * @throws IllegalStateException if the tail follows the timeline already
    */
   public Tail follow(TailSubscription subscription) {
+    Requests.checked(subscription);
     synchronized (lock) {
       long tag = nextTag++;
       if (tags.putIfAbsent(subscription.getTimeline(), tag) != null) {

@@ -118,7 +118,7 @@ public final class TidemarkClient implements AutoCloseable {
     if (!history.isEmpty()) {
       throw new IllegalStateException("a view of ifHistoryOf appends only by appendAtomically");
     }
-    return appends.add(request, timeout);
+    return appends.add(Requests.checked(request), timeout);
   }
 
   /** Appends all messages or none: up to 1,024 of up to 512 KiB together. It makes the ids that are missing. */
@@ -221,7 +221,13 @@ public final class TidemarkClient implements AutoCloseable {
         || !TimelineServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
       throw new IllegalArgumentException(method.getFullMethodName() + " is not a unary method of TimelineService");
     }
-    return new UnaryCall<>(nodes, positions, method, request).run(timeout, history);
+    // Without generics, the bytes of another request would be read as the fields with the same numbers.
+    String expected = method.getBareMethodName() + "Request";
+    if (!request.getDescriptorForType().getName().equals(expected)) {
+      throw new IllegalArgumentException(
+          "the request must be a " + expected + ", not a " + request.getDescriptorForType().getName());
+    }
+    return new UnaryCall<>(nodes, positions, method, Requests.checked(request)).run(timeout, history);
   }
 
   /** Opens a tail without subscriptions. Close it when done. */
@@ -231,7 +237,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Opens the change feed. Close it when done. */
   public Changes changes(ChangesRequest request) {
-    return new Changes(nodes, positions, request);
+    return new Changes(nodes, positions, Requests.checked(request));
   }
 
   /** Returns the newest position that this client has seen, for {@link #observe} in another process. */
