@@ -194,6 +194,12 @@ func (r *run) judgeArchive(h *history.History) (found []checker.Anomaly, counts 
 		return nil, ""
 	}
 	record := r.archive.ledger.Record()
+	if r.Participants > 0 {
+		record.Chats = append(record.Chats, archived.Chat{Prefix: workload.PartyPrefix, Recalled: r.partyRecalled})
+	}
+	if r.Hooks > 0 {
+		record.Chats = append(record.Chats, archived.Chat{Prefix: workload.HookPrefix})
+	}
 	r.troubles.note("not-saved", "archive", record.Save(r.path(archived.File)))
 	found, counted := archived.Check(record, h)
 	r.Logger.Info("the archive was judged", "counts", counted.String())

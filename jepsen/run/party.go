@@ -41,6 +41,7 @@ func (r *run) startParty(ctx context.Context, clients *sync.WaitGroup) error {
 		}
 		r.troubles.note("not-saved", "participants", record.Save(r.path(participation.File)))
 		r.troubles.add(participation.Check(record)...)
+		r.partyRecalled = record.Recalled()
 		counts := record.Counts()
 		r.partyCounts = counts.String()
 		if counts.Idle() {

@@ -52,6 +52,8 @@ type run struct {
 	troubles troubles
 	// partyCounts says what the participants have done. It is set when the clients end.
 	partyCounts string
+	// partyRecalled has the ids of the texts that they have recalled.
+	partyRecalled []string
 	// hookCounts says the same of the hook.
 	hookCounts string
 }

@@ -17,7 +17,7 @@ import (
 
 const (
 	// HookName is that of the hook which follows a HookedChat, HookPrefix its --prefix, and HookDelay its
-	// --undelivered-after. No other workload or checker looks at those timelines.
+	// --undelivered-after. No other workload looks at those timelines.
 	HookName   = "jepsen"
 	HookPrefix = "hooked/"
 	HookDelay  = 2 * time.Second

@@ -42,7 +42,9 @@ func numbered(prefix string, count int) (names []string) {
 // ArchivePolicies have the timelines of all workloads archived, but for those of the workload retention, which sets its
 // own.
 func ArchivePolicies() (policies []tidemark.Policy) {
-	for _, prefix := range []string{"hot/", "cold/", "group/", "revised/", "trimmed/", "deleted/", "imported/"} {
+	for _, prefix := range []string{
+		"hot/", "cold/", "group/", "revised/", "trimmed/", "deleted/", "imported/", PartyPrefix, HookPrefix,
+	} {
 		policies = append(policies, archiving(tidemark.Policy{Prefix: prefix}))
 	}
 	return policies

@@ -11,13 +11,14 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/participation"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
-	// partyPrefix begins the conversations of a Party. No other workload or checker looks at them.
-	partyPrefix = "party/"
+	// PartyPrefix begins the conversations of a Party. No other workload looks at them.
+	PartyPrefix = "party/"
 	partyRooms  = 3
 	// partyHosts is how many changes of participants may be under way at once.
 	partyHosts = 2
@@ -52,13 +53,13 @@ func NewParty(
 ) (*Party, error) {
 	p := &Party{env: env, admin: admin, newest: map[string]uint64{}}
 	for i := range partyRooms {
-		p.rooms = append(p.rooms, fmt.Sprint(partyPrefix, i+1))
+		p.rooms = append(p.rooms, fmt.Sprint(PartyPrefix, i+1))
 	}
 	everyone := tidemark.Everyone.Subject()
 	for _, grant := range []tidemark.Grant{
-		{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: partyPrefix, Participants: true},
+		{Subject: everyone, Verbs: tidemark.ParticipantVerbs, Scope: PartyPrefix, Participants: true},
 		{Subject: everyone, Verbs: tidemark.Reader.Verbs(), Scope: tidemark.InboxPrefix + tidemark.CallerPlaceholder},
-		{Subject: backendName, Verbs: tidemark.VerbRecipients | tidemark.VerbAppend, Scope: partyPrefix},
+		{Subject: backendName, Verbs: tidemark.VerbRecipients | tidemark.VerbAppend, Scope: PartyPrefix},
 	} {
 		// A new cluster reaches the feature level of participants a moment after it serves.
 		give := func(ctx context.Context) error {
@@ -241,7 +242,7 @@ const permissionDenied = "PERMISSION_DENIED"
 
 // send returns the SeqId of the write's entry.
 func send(ctx context.Context, api pb.TimelineServiceClient, w *participation.Write) (uint64, error) {
-	message := &pb.AppendRequest{Timeline: w.Room, MessageId: w.ID, Sender: w.User, Payload: []byte(w.ID)}
+	message := &pb.AppendRequest{Timeline: w.Room, MessageId: w.ID, Sender: w.User, Payload: archived.Text(w.ID, nil)}
 	if w.User == "" {
 		message.Sender = backendName
 	}

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/participation"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -137,9 +138,17 @@ func (g *guest) settle(ctx context.Context, ends map[string]uint64) error {
 	return nil
 }
 
+// textOf returns the id of the write that has made a payload. Any other payload stays as it is, for the checker.
+func textOf(m *pb.Message) string {
+	if id, ok := archived.IDOf(m.GetPayload()); ok {
+		return id
+	}
+	return string(m.GetPayload())
+}
+
 func entriesOf(messages []*pb.Message, at time.Duration) (entries []participation.Entry) {
 	for _, m := range messages {
-		entries = append(entries, participation.Entry{Seq: m.GetSeqId(), Text: string(m.GetPayload()), At: at})
+		entries = append(entries, participation.Entry{Seq: m.GetSeqId(), Text: textOf(m), At: at})
 	}
 	return entries
 }
@@ -148,7 +157,7 @@ func deliveriesOf(messages []*pb.Message, at time.Duration) (entries []participa
 	for _, m := range messages {
 		d := participation.Delivery{
 			Room:  m.GetSource().GetTimeline(),
-			Entry: participation.Entry{Seq: m.GetSource().GetSeqId(), Text: string(m.GetPayload()), At: at},
+			Entry: participation.Entry{Seq: m.GetSource().GetSeqId(), Text: textOf(m), At: at},
 		}
 		if a := m.GetAttributes(); m.GetSource() == nil {
 			d.Room = a["timeline"]

@@ -62,6 +62,9 @@ func Check(r *Record, h *history.History) ([]checker.Anomaly, Counts) {
 	}
 	j.judgeEnd()
 	j.judgeTexts()
+	for _, chat := range r.Chats {
+		j.judgeChat(&chat)
+	}
 	j.judgeErrors()
 	j.judgeOutages()
 	j.count()

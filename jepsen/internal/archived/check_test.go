@@ -102,6 +102,13 @@ var wrongs = []struct {
 	{"a foreign name", Orphan, func(m madeUp) { m.End.Listed = append(m.End.Listed, "c.1/other") }},
 	{"a redacted message", Redacted, func(m madeUp) { m.Objects["second"].Texts = []string{"m1"} }},
 	{"the edit of a redacted message", Redacted, func(m madeUp) { m.Objects["second"].Texts = []string{"e1"} }},
+	{"a text that a chat has recalled", Redacted, func(m madeUp) {
+		m.Chats = []Chat{{Prefix: "a", Recalled: []string{"m2"}}}
+	}},
+	{"a chat without a run", Idle, func(m madeUp) { m.Chats = []Chat{{Prefix: "b"}} }},
+	{"a chat without an archived recall", Idle, func(m madeUp) {
+		m.Chats = []Chat{{Prefix: "a", Recalled: []string{"m9"}}}
+	}},
 	{"damage by a read", Damaged, func(m madeUp) {
 		m.add(30, history.Operation{Kind: history.KindRead, Error: history.ArchiveDamaged})
 	}},

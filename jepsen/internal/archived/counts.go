@@ -23,14 +23,20 @@ type Counts struct {
 	RedactedTexts int
 	// Unavailable counts the operations that have failed for the archive, and InOutage the appends of the Outage.
 	Unavailable, InOutage int
+	// ChatRuns are the runs of all Chats, and ChatTexts their recalled texts that were in an object at some time.
+	ChatRuns, ChatTexts int
 }
 
 func (c Counts) String() string {
-	return fmt.Sprintf("%d runs archived, %d thawed, %d orphans, %d objects collected, %d kept; "+
+	text := fmt.Sprintf("%d runs archived, %d thawed, %d orphans, %d objects collected, %d kept; "+
 		"%d cold reads, %d retries, %d edits, %d redactions, %d trims and %d deletions of archived messages; "+
 		"%d redacted texts were in objects; %d calls found the archive unavailable; %d appends during its outage",
 		c.Archived, c.Thawed, c.Orphans, c.Collected, c.Kept,
 		c.ColdReads, c.Retries, c.Edits, c.Redactions, c.Trims, c.Deletions, c.RedactedTexts, c.Unavailable, c.InOutage)
+	if c.ChatRuns > 0 {
+		text += fmt.Sprintf("; %d runs of participants and hooks, with %d recalled texts", c.ChatRuns, c.ChatTexts)
+	}
+	return text
 }
 
 // missing names what every run must have, and this one has not.

@@ -20,7 +20,15 @@ import (
 // Text returns a payload by which the message or edit with an id is recognized in any object.
 func Text(id string, rest []byte) []byte { return append([]byte("<text of "+id+">"), rest...) }
 
-var textPattern = regexp.MustCompile(`<text of (\w+)>`)
+var textPattern = regexp.MustCompile(`<text of ([\w.-]+)>`)
+
+// IDOf returns the id of a payload that is a Text without a rest.
+func IDOf(payload []byte) (id string, ok bool) {
+	if match := textPattern.FindSubmatch(payload); match != nil && len(match[0]) == len(payload) {
+		return string(match[1]), true
+	}
+	return "", false
+}
 
 func isMarker(name string) bool { return strings.HasSuffix(name, "/owner.json") }
 

@@ -24,6 +24,15 @@ type Record struct {
 	End End
 	// Verified has an entry for each member.
 	Verified []Verification
+	// Chats are the workloads that are not in the history.
+	Chats []Chat `json:",omitempty"`
+}
+
+// Chat is a workload with a record and a checker of its own, whose timelines are archived too.
+type Chat struct {
+	Prefix string
+	// Recalled are the ids of the messages and edits whose Text an acknowledged recall has removed.
+	Recalled []string `json:",omitempty"`
 }
 
 // Object is the life of one object. A time is zero if that never happened.

@@ -56,7 +56,7 @@ const (
 // Write is one attempt to add an entry to a room. Its User is empty for the backend, which may do everything.
 type Write struct {
 	Call
-	// ID is the message id and also the text, so each text names the write that it comes from.
+	// ID is the message id and also in the text, so each text names the write that it comes from.
 	ID   string
 	Kind Kind
 	// Subject joins or is removed. It joins with Role, and with History it sees the room from SeqId 1.
