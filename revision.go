@@ -40,6 +40,9 @@ type Revises struct {
 	// Compacted marks a superseded entry, or a reference to one, of which only the SeqID, a time
 	// and the digest are left. Superseded is then set too, and the other fields are zero.
 	Compacted bool
+	// Lost marks an entry whose archived content was lost, and given up by an operator. It reads as
+	// a compacted entry, whatever it was. Its time and its digest may be stand-ins.
+	Lost bool
 }
 
 // NextRevisionDigest is NextDigest for a revision entry. It returns the first 16 bytes of the

@@ -149,6 +149,14 @@ func (a *Archive) Adopt(ctx context.Context, owner string) error {
 	return err
 }
 
+// GiveUp gives up the run of an object that [Archive.Verify] has listed. Its entries read as lost from then on; see
+// [tidemark.Revises.Lost]. That cannot be undone. An object that can be read is refused. It is idempotent.
+func (a *Archive) GiveUp(ctx context.Context, object string) (*pb.GiveUpRunResponse, error) {
+	return tend(ctx, a, "GiveUpRun", func(ctx context.Context, node *endpoint) (*pb.GiveUpRunResponse, error) {
+		return node.archive.GiveUpRun(ctx, &pb.GiveUpRunRequest{Object: object})
+	})
+}
+
 // findLeader comes before a write that takes long. At a follower, the client would give it up half done as soon as it
 // learns who leads. If no node answers, the write says so.
 func (a *Archive) findLeader(ctx context.Context) {

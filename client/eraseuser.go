@@ -29,6 +29,9 @@ const erasingCalls = 32
 //
 // It searches all timelines, which can take long. After an error, call it again: what is done is not done twice.
 // progress may be nil; it is called after each step. The text leaves the files by the cluster's deadline for erasing.
+//
+// If some messages are in a damaged object of the archive, it erases all else, and then returns
+// [tidemark.ErrArchiveDamaged] with the object's name.
 func (c *Client) EraseUser(
 	ctx context.Context, user tidemark.Principal, progress func(UserErased),
 ) (UserErased, error) {
@@ -40,8 +43,11 @@ func (c *Client) EraseUser(
 	_, err := e.find(ctx, "")
 	for _, step := range []func(context.Context) error{e.leave, e.search, e.deleteInboxes} {
 		if err == nil {
-			err = step(ctx)
+			err = e.unlessDamaged(step(ctx))
 		}
+	}
+	if damage := e.damage.Load(); err == nil && damage != nil {
+		err = *damage
 	}
 	if err != nil {
 		err = fmt.Errorf("EraseUser: %w", err)
@@ -56,6 +62,17 @@ type userEraser struct {
 
 	participations, messages, cursors, recipients, inboxes atomic.Int64
 	searched, total                                        uint64
+	// damage is the first error about a damaged object of the archive.
+	damage atomic.Pointer[error]
+}
+
+// unlessDamaged keeps an error about a damaged object for the end, and returns any other.
+func (e *userEraser) unlessDamaged(err error) error {
+	if errors.Is(err, tidemark.ErrArchiveDamaged) {
+		e.damage.CompareAndSwap(nil, &err)
+		return nil
+	}
+	return err
 }
 
 // report tells the caller how far the erasure is, and returns that.
@@ -128,7 +145,7 @@ func (e *userEraser) erase(ctx context.Context, calls *errgroup.Group, trace *pb
 	for _, seq := range trace.GetSeqIds() {
 		calls.Go(func() error {
 			_, err := e.c.Redact(ctx, timeline, tidemark.SeqID(seq))
-			return counted(&e.messages, 1, err)
+			return e.unlessDamaged(counted(&e.messages, 1, err))
 		})
 	}
 	for _, reader := range trace.GetReaders() {

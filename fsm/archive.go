@@ -34,6 +34,8 @@ type Archive struct {
 type Thaw struct {
 	Object  string
 	Content []byte
+	// Lost takes the place of Content: the entries read as lost from now on. It needs LevelLostRuns.
+	Lost bool
 }
 
 // TendArchive keeps track of the objects that no run has. Its fields take effect in their order. It needs
@@ -112,9 +114,22 @@ func (a archiving) thaw(c *Thaw) (ArchiveResult, error) {
 	if err != nil {
 		return ArchiveResult{Err: err}, nil
 	}
+	if c.Lost {
+		return a.giveUp(objects[0])
+	}
 	done, err := a.store.Thaw(objects[0], c.Content)
 	if errors.Is(err, pebblestore.ErrOtherContent) {
 		return ArchiveResult{Err: tidemark.Invalid("content", "is not that of the run")}, nil
+	}
+	return ArchiveResult{Stale: !done}, err
+}
+
+// giveUp applies a Thaw without a content. The delivery lists are lost with the entries, so only a search of all
+// inboxes finds the references to them.
+func (a archiving) giveUp(o query.Object) (ArchiveResult, error) {
+	done, referenced, err := a.store.GiveUp(o)
+	if err == nil && referenced {
+		err = a.unsettle()
 	}
 	return ArchiveResult{Stale: !done}, err
 }

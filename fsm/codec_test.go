@@ -184,6 +184,8 @@ var golden = []struct {
 	{"set-policy-archive", someArchiving.Encode(), command{kind: kindSetPolicy, setPolicy: someArchiving}},
 	{"archive", someArchive.Encode(), command{kind: kindArchive, archive: &someArchive}},
 	{"thaw", someThaw.Encode(), command{kind: kindThaw, thaw: &someThaw}},
+	{"thaw-lost", Thaw{Object: someObject, Lost: true}.Encode(),
+		command{kind: kindThaw, thaw: &Thaw{Object: someObject, Lost: true}}},
 	{"tend-archive", someTending.Encode(), command{kind: kindTendArchive, tendArchive: &someTending}},
 }
 

@@ -411,6 +411,7 @@ func (a *Archive) fields(c *coder.Coder) {
 func (t *Thaw) fields(c *coder.Coder) {
 	coder.Text(c, 1, &t.Object)
 	coder.Payload(c, 2, &t.Content)
+	coder.Flag(c, 3, &t.Lost)
 }
 
 func (t *TendArchive) fields(c *coder.Coder) {

@@ -63,6 +63,9 @@ func (t importing) importRevision(
 		}
 		stored = true
 	}
+	if target.Revises != nil && target.Revises.Compacted && t.batch.Level() >= LevelLostRuns {
+		return nil // the message was lost
+	}
 	if target.Revises != nil {
 		return businessError{tidemark.Invalid(at.field("revises.seq_id"), "is %d, which is a revision entry", seq)}
 	}

@@ -108,6 +108,8 @@ func (t *transition) revisable(
 		revision = target.Revision.Number
 	}
 	switch {
+	case target.Revises != nil && target.Revises.Lost:
+		return target, businessError{tidemark.ErrMessageNotFound}
 	case target.Revises != nil && target.Revises.Compacted:
 		return target, businessError{tidemark.Invalid("seq_id", "is a revision entry: revise the message")}
 	case target.Revises != nil:

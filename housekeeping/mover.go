@@ -2,7 +2,6 @@ package housekeeping
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -181,7 +180,7 @@ func (m *mover) move(ctx context.Context, plan *query.RunPlan) (from tidemark.Se
 	}
 	if plan.Small != nil {
 		err := m.Archive.Thaw(ctx, m.Node, plan.Small)
-		if !errors.Is(err, tidemark.ErrArchiveDamaged) {
+		if archive.BadRun(err) == nil {
 			return plan.Small.First, err
 		}
 	}

@@ -147,7 +147,7 @@ func (r *retention) visit(ctx context.Context, id tidemark.TimelineID) error {
 	}
 	err := r.trimTimeline(ctx, id)
 	postponed := archive.IsError(err)
-	if r.archiveFails = r.archiveFails || errors.Is(err, tidemark.ErrArchiveUnavailable); err != nil && !postponed {
+	if r.archiveFails = r.archiveFails || archive.IsOutage(err); err != nil && !postponed {
 		return err
 	}
 	if err := r.compactRevisions(ctx, id, r.last, r.begun); err != nil {

@@ -65,7 +65,8 @@ func (a Archive) Garbage(owner tidemark.History, limit int) ([]query.Garbage, er
 // maxRunSteps bounds the runs that one page of a listing looks at.
 const maxRunSteps = 4096
 
-// Runs lists up to limit runs of the timelines with a prefix, in the order of the timelines' numbers.
+// Runs lists up to limit runs of the timelines with a prefix, in the order of the timelines' numbers. It leaves out
+// those that were given up.
 func (a Archive) Runs(prefix string, from query.RunPosition, limit int) (query.RunPage, error) {
 	return viewed(a.store, func(v *view) (page query.RunPage, err error) {
 		names := rows{iter: v.iter.Clone()}
@@ -83,7 +84,7 @@ func (a Archive) Runs(prefix string, from query.RunPosition, limit int) (query.R
 				return false, err
 			}
 			run.Timeline = id
-			if strings.HasPrefix(string(id), prefix) {
+			if !run.lost && strings.HasPrefix(string(id), prefix) {
 				page.Runs = append(page.Runs, run.Run)
 			}
 			page.Passed++

@@ -38,8 +38,11 @@ func (c *checker) passRuns(h *tidemark.Head, at *chain) error {
 		*at = chain{next: run.Object.Last + 1, digest: run.Digest, last: run.LastTime, size: at.size + run.bytes}
 		c.sent += run.sent
 		c.archived += run.Entries()
-		c.archive.Runs++
-		c.archive.Stored += run.Stored
+		if !run.lost {
+			c.archive.Runs++
+			c.archive.Entries += run.Entries()
+			c.archive.Stored += run.Stored
+		}
 	}
 	return nil
 }
@@ -70,7 +73,6 @@ func (c *checker) checkArchived(h *tidemark.Head) error {
 		key := appendNumberPrefix(nil, tableArchived, h.Number)
 		return damaged(key, "it is %d; the runs have %d", count, c.archived)
 	}
-	c.archive.Entries += count
 	return w.ended()
 }
 

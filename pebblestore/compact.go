@@ -208,8 +208,8 @@ func (b *Batch) isSuperseded(
 	}
 	if target.number != h.Number || target.seq != m.Revises.SeqID {
 		revised, err := b.Message(h.Number, m.Revises.SeqID)
-		if err != nil {
-			return false, err
+		if err != nil || revised.Revision == nil { // it was lost
+			return err == nil, err
 		}
 		*target = revisedMessage{h.Number, m.Revises.SeqID, revised.Revision.Number}
 	}

@@ -47,6 +47,11 @@ func (v *view) compare(h *tidemark.Head, points []query.Point) (c query.Comparis
 			return c, err
 		}
 		if own != p.Digest {
+			if lost, err := v.isLost(h.Number, p.SeqID); err != nil {
+				return c, err
+			} else if lost {
+				continue // the digest is a stand-in
+			}
 			c.DiffersAt, c.Digest = p.SeqID, own
 			return c, nil
 		}

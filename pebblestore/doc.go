@@ -177,7 +177,7 @@
 //	                    from version 2, where one of them is not 0
 //	archive after uvarint, in nanoseconds  keep hot uvarint      only in version 3
 //
-// Run:
+// Run; its version is 2 if it was given up (runlost.go):
 //
 //	version u8  referenced u8  cluster id 16 bytes  epoch u32  generation uvarint
 //	first seq uvarint  size uvarint  stored uvarint  bytes uvarint  sent uvarint  random u64

@@ -13,6 +13,8 @@ const (
 	// flagRevised marks a message that was revised. flagRevision marks a revision entry, or a reference to one.
 	flagRevised  byte = 1 << 2
 	flagRevision byte = 1 << 4
+	// flagLost, with flagCompacted, marks the entries of a run that was given up. No stored record has it.
+	flagLost byte = 1 << 3
 	// flagCompacted marks a run of compacted entries; see compact.go.
 	flagCompacted byte = 1 << 5
 	// flagUncounted marks a revision entry whose size is not in the Bytes of its head.
@@ -214,8 +216,8 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 		return m, r, d.finish(key)
 	}
 	if flags&flagCompacted != 0 {
-		m.Revises = &tidemark.Revises{Superseded: true, Compacted: true}
-		d.bad = d.bad || flags != flagCompacted
+		m.Revises = &tidemark.Revises{Superseded: true, Compacted: true, Lost: flags&flagLost != 0}
+		d.bad = d.bad || flags&^flagLost != flagCompacted
 		return m, r, d.finish(key)
 	}
 	if flags&flagRevision != 0 {

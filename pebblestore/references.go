@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -26,7 +27,7 @@ func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemar
 	}
 	if v.sources == nil {
 		v.sources = &sources{ids: map[uint64]tidemark.TimelineID{}}
-		v.sources.view.rows = rows{iter: v.iter.Clone(), held: v.held}
+		v.sources.view.rows = rows{iter: v.iter.Clone(), held: v.held, checking: v.checking}
 	}
 	number, _, _ := splitMessageKey(key)
 	switch {
@@ -68,6 +69,10 @@ func (s *sources) resolve(m *tidemark.Message, inbox uint64, r reference) error 
 	if err != nil {
 		return err
 	}
+	if source.Revises != nil && source.Revises.Lost {
+		m.Source.Gone = true
+		return nil
+	}
 	compacted := source.Revises != nil && source.Revises.Compacted
 	if source.Digest != r.digest || source.ID != r.id && !compacted || r.revision != (source.Revises != nil) {
 		return damaged(key, "it is not the message that %q refers to", m.Timeline)
@@ -108,8 +113,8 @@ func (s *sources) revised(m *tidemark.Message, number uint64) error {
 	r := m.Revises
 	key := appendMessageKey(nil, number, r.SeqID)
 	record, err := s.view.recordOf(number, r.SeqID)
-	if isArchived(err) && (r.Redacted || r.Superseded) {
-		return nil // the entry shows nothing of the message
+	if isArchived(err) {
+		return s.revisedArchived(r, number, err)
 	}
 	if err != nil {
 		return err
@@ -122,6 +127,10 @@ func (s *sources) revised(m *tidemark.Message, number uint64) error {
 	if err != nil || r.Superseded {
 		return err
 	}
+	if target.Revises != nil && target.Revises.Compacted { // it was lost, here or before an export
+		r.Gone = true
+		return nil
+	}
 	if target.Revision == nil || target.Revision.Number < r.Number || target.Revision.Number == r.Number &&
 		target.Revision.SeqID != m.SeqID {
 		return damaged(key, "it does not have revision %d, which message %d made", r.Number, m.SeqID)
@@ -129,6 +138,20 @@ func (s *sources) revised(m *tidemark.Message, number uint64) error {
 	if r.Superseded = target.Revision.Number > r.Number; !r.Superseded {
 		m.Type, m.Attributes, m.Payload = target.Type, target.Attributes, target.Payload
 	}
+	return nil
+}
+
+// revisedArchived is revised for a message in a run that is not at hand. It returns needed unless the entry shows
+// nothing of the message. A redacted message is archived while its entries are still recent.
+func (s *sources) revisedArchived(r *tidemark.Revises, number uint64, needed error) error {
+	if r.Redacted || r.Superseded {
+		return nil
+	}
+	redacted, err := s.view.isMarked(tableRedacted, number, r.SeqID)
+	if err != nil || !redacted {
+		return cmp.Or(err, needed)
+	}
+	r.Superseded = true
 	return nil
 }
 

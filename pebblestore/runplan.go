@@ -119,7 +119,7 @@ func (p *planner) findOldest() (err error) {
 type gap struct {
 	first, last tidemark.SeqID
 	// before is the run that ends directly before, or nil.
-	before *query.Run
+	before *runRecord
 }
 
 // gaps returns all of a timeline. It reads no runs after the last gap between two of them.
@@ -138,11 +138,11 @@ func (v *rows) gaps(h *tidemark.Head) (gaps []gap, err error) {
 		if next.last >= next.first {
 			gaps = append(gaps, next)
 		}
-		next = gap{first: run.Object.Last + 1, before: &run.Run}
+		next = gap{first: run.Object.Last + 1, before: run}
 		left -= run.Entries()
 		return left != uint64(last.Object.Last-run.Object.Last)
 	})
-	return append(gaps, gap{first: last.Object.Last + 1, last: h.Last, before: &last.Run}), err
+	return append(gaps, gap{first: last.Object.Last + 1, last: h.Last, before: &last}), err
 }
 
 // planGap looks for a run in a gap, from a SeqID on.
@@ -187,10 +187,11 @@ func (p *planner) firstEdited(s *sealed) tidemark.SeqID {
 // take makes a run the result.
 func (p *planner) take(g *gap, s *sealed) error {
 	p.result.Run, p.result.Content = s.Run, s.content
-	if b := g.before; b != nil && s.First == g.first && b.First >= p.oldest &&
+	if b := g.before; b != nil && !b.lost && s.First == g.first && b.First >= p.oldest &&
 		b.Entries() < smallRunEntries && b.Entries()+s.firstEntries <= maxRunEntries &&
 		b.Size < smallRunBytes && b.Size+s.firstBytes <= maxRunBytes {
-		b.Timeline, p.result.Small = s.Timeline, b
+		b.Timeline = s.Timeline
+		p.result.Small = &b.Run
 	}
 	newest := make(map[uint64]tidemark.SeqID) // the last reference in each inbox
 	for seq, record := range s.deliveries {

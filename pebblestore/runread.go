@@ -53,7 +53,9 @@ func (v *rows) archived(number uint64, seq tidemark.SeqID) (*query.RunRecord, er
 		if err != nil || !found {
 			return nil, err
 		}
-		if err := v.open(&run.Run); err != nil {
+		if run.lost && !v.checking {
+			v.content = lostContent(&run.Run)
+		} else if err := v.open(&run.Run); err != nil {
 			return nil, err
 		}
 	}

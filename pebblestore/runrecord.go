@@ -23,6 +23,8 @@ type runRecord struct {
 	until tidemark.Time
 	// referenced says that inboxes had references to it when it was archived.
 	referenced bool
+	// lost says that the run was given up; see runlost.go.
+	lost bool
 	// users and ids are encoded. In a decoded record they are good until the iterator moves.
 	users, ids []byte
 }
@@ -78,7 +80,11 @@ func appendRunKey(b []byte, number uint64, last tidemark.SeqID) []byte {
 }
 
 func appendRun(b []byte, r *runRecord) []byte {
-	b = appendHistory(appendBool(append(b, recordVersion), r.referenced), r.Object.Owner)
+	version := byte(recordVersion)
+	if r.lost {
+		version = lostRunVersion
+	}
+	b = appendHistory(appendBool(append(b, version), r.referenced), r.Object.Owner)
 	for _, n := range [...]uint64{r.Object.Generation, uint64(r.First), r.Size, r.Stored, r.bytes, r.sent} {
 		b = binary.AppendUvarint(b, n)
 	}
@@ -94,9 +100,11 @@ func decodeRun(key, record []byte) (r runRecord, err error) {
 		return r, damaged(key, "key is malformed")
 	}
 	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
+	version, err := d.versionUpTo(lostRunVersion, key)
+	if err != nil {
 		return r, err
 	}
+	r.lost = version == lostRunVersion
 	r.referenced, r.Object.Owner = d.boolean(), d.history()
 	r.Object.Generation, r.First = d.uvarint(), tidemark.SeqID(d.uvarint())
 	r.Size, r.Stored, r.bytes, r.sent = d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
@@ -133,10 +141,10 @@ func (v *rows) runBefore(number uint64, seq tidemark.SeqID) (r runRecord, found 
 	return v.runHere(v.iter.SeekLT(key, engine.SameSeries), key)
 }
 
-// runOf returns the run that has an object.
+// runOf returns the run that has an object. A run that was given up has none.
 func (v *rows) runOf(o query.Object) (r runRecord, found bool, err error) {
 	r, found, err = v.runAt(o.Number, o.Last)
-	return r, found && r.Object == o, err
+	return r, found && r.Object == o && !r.lost, err
 }
 
 // scanRuns visits the runs of a timeline that end at a SeqID or later, until visit returns false.

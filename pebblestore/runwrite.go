@@ -54,7 +54,10 @@ func (a ArchiveBatch) PutRun(run *query.Run, referenced bool) (bool, error) {
 		return false, err
 	}
 	b.engine.Set(appendRunKey(b.key[:0], h.Number, s.Object.Last), appendRun(nil, &s.runRecord))
-	archived, err := a.count(&s.Run, 1)
+	if err := a.countObject(&s.Run, 1); err != nil {
+		return false, err
+	}
+	archived, err := a.countEntries(&s.Run, 1)
 	if 2*archived >= h.Entries() { // as in Trim
 		b.engine.PurgeRange(tableRange(tableDedupe, h.Number), 0)
 	}
@@ -78,20 +81,26 @@ func (a ArchiveBatch) headOf(number uint64) (h tidemark.Head, row *headRow, err 
 	return row.head(timeline), row, nil
 }
 
-// count adds a run to the sums, or with the sign -1 takes it out. It returns the archived entries of its timeline.
-func (a ArchiveBatch) count(run *query.Run, sign int) (archived uint64, err error) {
-	b := a.batch
+// countObject adds a run to the sums of the archive, or with the sign -1 takes it out.
+func (a ArchiveBatch) countObject(run *query.Run, sign int) error {
 	state, err := a.State()
-	if err == nil {
-		archived, err = b.view.archivedEntries(run.Object.Number)
-	}
 	if err != nil {
-		return 0, err
+		return err
 	}
 	state.Runs += uint64(sign)
 	state.Entries += uint64(sign) * run.Entries()
 	state.Stored += uint64(sign) * run.Stored
 	a.SetState(&state)
+	return nil
+}
+
+// countEntries is countObject for the count of the timeline's entries that runs have, which it returns.
+func (a ArchiveBatch) countEntries(run *query.Run, sign int) (uint64, error) {
+	b := a.batch
+	archived, err := b.view.archivedEntries(run.Object.Number)
+	if err != nil {
+		return 0, err
+	}
 	archived += uint64(sign) * run.Entries()
 	if key := appendNumberPrefix(nil, tableArchived, run.Object.Number); archived == 0 {
 		b.engine.Delete(key)
@@ -102,11 +111,19 @@ func (a ArchiveBatch) count(run *query.Run, sign int) (archived uint64, err erro
 }
 
 // drop deletes the record of a run, and makes its object garbage.
-func (a ArchiveBatch) drop(run *query.Run) error {
+func (a ArchiveBatch) drop(run *runRecord) error {
 	key := appendRunKey(nil, run.Object.Number, run.Object.Last)
 	a.batch.engine.Delete(key)
 	a.batch.engine.Purge(key) // it has the names of users
-	if _, err := a.count(run, -1); err != nil {
+	if _, err := a.countEntries(&run.Run, -1); err != nil || run.lost {
+		return err
+	}
+	return a.release(&run.Run)
+}
+
+// release makes the object of a run garbage.
+func (a ArchiveBatch) release(run *query.Run) error {
+	if err := a.countObject(run, -1); err != nil {
 		return err
 	}
 	return a.putGarbage(run.Object)
@@ -114,9 +131,9 @@ func (a ArchiveBatch) drop(run *query.Run) error {
 
 // dropAll drops the runs of a timeline, and reports whether inboxes may refer to one.
 func (a ArchiveBatch) dropAll(number uint64) (dropped int, referenced bool, err error) {
-	var runs []query.Run
+	var runs []runRecord
 	err = a.batch.view.scanRuns(number, 0, func(run *runRecord) bool {
-		runs = append(runs, run.Run)
+		runs = append(runs, *run)
 		referenced = referenced || run.referenced
 		return true
 	})
@@ -155,7 +172,7 @@ func (a ArchiveBatch) Thaw(o query.Object, encoded []byte) (bool, error) {
 			return false, err
 		}
 	}
-	return true, a.drop(&run.Run)
+	return true, a.drop(&run)
 }
 
 // restoreID writes the dedupe entry of a record. If another message has taken its id meanwhile, that one keeps it.
@@ -247,7 +264,7 @@ func (v *rows) trimStep(h *tidemark.Head, first tidemark.SeqID) (tidemark.SeqID,
 }
 
 // runsToTrim returns the runs before a SeqID, by their first entries. It returns a *query.ArchivedError if one of them
-// cannot be dropped unread: a part of it stays, or references to it have to be marked.
+// cannot be dropped unread: a part of it stays, or references to it have to be marked. No part of a lost run stays.
 func (v *rows) runsToTrim(number uint64, first tidemark.SeqID) (map[tidemark.SeqID]*runRecord, error) {
 	runs := make(map[tidemark.SeqID]*runRecord)
 	var needed *query.Run
@@ -255,7 +272,7 @@ func (v *rows) runsToTrim(number uint64, first tidemark.SeqID) (map[tidemark.Seq
 		if run.First >= first {
 			return false
 		}
-		if run.Object.Last >= first || run.referenced {
+		if !run.lost && (run.Object.Last >= first || run.referenced) {
 			needed = &run.Run
 			return false
 		}

@@ -88,7 +88,7 @@ func (t *trimming) run(run *runRecord) error {
 			t.senders[user] = last
 		}
 	}
-	return t.batch.Archive().drop(&run.Run)
+	return t.batch.Archive().drop(run)
 }
 
 func (t *trimming) entry(seq tidemark.SeqID) error {

@@ -40,6 +40,8 @@ type rows struct {
 	content *query.RunContent
 	// astray is the number of the timeline in whose walk the iterator was left for a run, or 0.
 	astray uint64
+	// checking makes runs that were given up count as archived: the indexes describe what they had.
+	checking bool
 }
 
 // view returns a view of the last commit.

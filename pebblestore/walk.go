@@ -12,7 +12,7 @@ type walker struct {
 }
 
 func newWalker(of *engine.View) *walker {
-	return &walker{view: view{rows: rows{iter: of.Iterator()}, index: of.Index()}}
+	return &walker{view: view{rows: rows{iter: of.Iterator(), checking: true}, index: of.Index()}}
 }
 
 // seek moves to the first key of a table, and next to the next one.

@@ -131,6 +131,7 @@ func parseCompacted(m *tidemarkv1.Message, item *fsm.ImportItem) error {
 		Timeline: m.GetTimeline(), SeqId: m.GetSeqId(), ServerTime: m.GetServerTime(), Digest: m.GetDigest(),
 		Revises: &tidemarkv1.Revises{
 			ContentHash: make([]byte, len(tidemark.ContentHash{})), Superseded: true, Compacted: true,
+			Lost: m.GetRevises().GetLost(),
 		},
 	}
 	if !proto.Equal(m, only) {

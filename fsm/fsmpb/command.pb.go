@@ -2624,9 +2624,11 @@ func (x *Archive) GetReferenced() bool {
 
 // Thaw puts the entries of a run back.
 type Thaw struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Object        []byte                 `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
-	Content       []byte                 `protobuf:"bytes,2,opt,name=content,proto3" json:"content,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Object  []byte                 `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
+	Content []byte                 `protobuf:"bytes,2,opt,name=content,proto3" json:"content,omitempty"`
+	// Takes the place of content: the entries read as lost from now on.
+	Lost          bool `protobuf:"varint,3,opt,name=lost,proto3" json:"lost,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2673,6 +2675,13 @@ func (x *Thaw) GetContent() []byte {
 		return x.Content
 	}
 	return nil
+}
+
+func (x *Thaw) GetLost() bool {
+	if x != nil {
+		return x.Lost
+	}
+	return false
 }
 
 // TendArchive keeps track of the objects that no run has.
@@ -3013,10 +3022,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06stored\x18\x04 \x01(\x04R\x06stored\x12\x1e\n" +
 	"\n" +
 	"referenced\x18\x05 \x01(\bR\n" +
-	"referenced\"8\n" +
+	"referenced\"L\n" +
 	"\x04Thaw\x12\x16\n" +
 	"\x06object\x18\x01 \x01(\fR\x06object\x12\x18\n" +
-	"\acontent\x18\x02 \x01(\fR\acontent\"\xa8\x01\n" +
+	"\acontent\x18\x02 \x01(\fR\acontent\x12\x12\n" +
+	"\x04lost\x18\x03 \x01(\bR\x04lost\"\xa8\x01\n" +
 	"\vTendArchive\x12\x14\n" +
 	"\x05begin\x18\x01 \x01(\bR\x05begin\x12\x14\n" +
 	"\x05adopt\x18\x02 \x01(\fR\x05adopt\x12\x18\n" +

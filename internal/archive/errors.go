@@ -26,9 +26,35 @@ var (
 
 func unavailable(why string) error { return fmt.Errorf("%w: %s", tidemark.ErrArchiveUnavailable, why) }
 
+// runError is about one object, and says nothing about the others.
+type runError struct {
+	run query.Run
+	// kind is tidemark.ErrArchiveDamaged, or tidemark.ErrArchiveUnavailable if a retry may help.
+	kind, cause error
+}
+
+func (e *runError) Error() string {
+	return fmt.Sprintf("%v: entries %d to %d are in %s, and %v", e.kind, e.run.First, e.run.Object.Last, e.run.Object,
+		e.cause)
+}
+
+func (e *runError) Unwrap() error { return e.kind }
+
 func damaged(run *query.Run, cause error) error {
-	return fmt.Errorf("%w: entries %d to %d are in %s, and %v", tidemark.ErrArchiveDamaged, run.First, run.Object.Last,
-		run.Object, cause)
+	return &runError{run: *run, kind: tidemark.ErrArchiveDamaged, cause: cause}
+}
+
+// BadRun returns the run whose object cannot be read although the bucket works, or nil for any other error.
+func BadRun(err error) *query.Run {
+	if bad, ok := errors.AsType[*runError](err); ok {
+		return &bad.run
+	}
+	return nil
+}
+
+// IsOutage reports whether an error says that other objects would fail too.
+func IsOutage(err error) bool {
+	return errors.Is(err, tidemark.ErrArchiveUnavailable) && BadRun(err) == nil
 }
 
 // IsError reports whether an error is one of the archive, which says nothing about the node or the store.

@@ -3,7 +3,6 @@ package archive
 import (
 	"container/list"
 	"context"
-	"errors"
 	"sync"
 	"time"
 	"unsafe"
@@ -140,7 +139,7 @@ func (f *fetcher) fly(run *query.Run, own *flight) {
 	defer f.mu.Unlock()
 	defer close(own.done)
 	delete(f.flights, run.Object)
-	if errors.Is(own.err, tidemark.ErrArchiveUnavailable) {
+	if IsOutage(own.err) {
 		if f.answered.Before(own.began) {
 			f.failure = own.err
 		}

@@ -3,8 +3,11 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
+	"tidemark"
+	"tidemark/internal/archive/bucket"
 	"tidemark/internal/query"
 )
 
@@ -39,10 +42,37 @@ func (a *Archive) fetch(ctx context.Context, run *query.Run, until time.Time) (*
 // load asks the bucket for a run, and says in a client's terms why that fails.
 func (a *Archive) load(ctx context.Context, run *query.Run) (*query.RunContent, error) {
 	content, err := a.objects.read(ctx, run)
+	_, failed := err.(bucketError)
+	alone := failed && a.answers(ctx, run.Object.Owner)
+	if alone { // or the bucket has recovered just now
+		content, err = a.objects.read(ctx, run)
+	}
 	if bad, ok := err.(badObject); ok {
 		return nil, a.judge(ctx, run, bad.error)
 	}
-	return content, a.failures.outcome(ctx, reading, err)
+	if alone && bucket.IsRefusal(err) {
+		a.logger.Warn("the object store refuses an object", "error", err)
+		return nil, a.judge(ctx, run, errRefused)
+	}
+	if err = a.failures.outcome(ctx, reading, err); alone && err == errFailing {
+		return nil, &runError{run: *run, kind: tidemark.ErrArchiveUnavailable, cause: errFailsAlone}
+	}
+	return content, err
+}
+
+var (
+	errRefused    = errors.New("the object store refuses it but not others, as for a cold storage class")
+	errFailsAlone = errors.New("the object store fails for it but not for others")
+)
+
+// answers reports whether the bucket serves the marker of an owner. No status code tells a failure of one object from
+// that of all: an expired key and a cold storage class both get 403.
+func (a *Archive) answers(ctx context.Context, owner tidemark.History) bool {
+	if ctx.Err() != nil {
+		return false
+	}
+	_, err := a.readMarker(ctx, owner)
+	return err == nil
 }
 
 // judge returns the error for an object that is not as its run says. It is damage only if the bucket is the right one,

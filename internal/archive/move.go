@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"time"
 
@@ -102,21 +101,4 @@ func (a *Archive) Thaw(ctx context.Context, through raftlog.Proposer, run *query
 		a.thawed.Add(1)
 	}
 	return err
-}
-
-// TrimStep returns how far one command trims a timeline on the way to a first entry. It thaws what that needs, or
-// fails if it must not.
-func (a *Archive) TrimStep(
-	ctx context.Context, id tidemark.TimelineID, first tidemark.SeqID, thaw bool,
-) (tidemark.SeqID, error) {
-	for {
-		step, err := a.store.Archive().TrimStep(id, first)
-		needed, ok := errors.AsType[*query.ArchivedError](err)
-		if !ok || !thaw {
-			return step, err
-		}
-		if err := a.Thaw(ctx, a.node, &needed.Run); err != nil {
-			return 0, err
-		}
-	}
 }

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"golang.org/x/sync/errgroup"
@@ -17,7 +16,7 @@ import (
 // stepRuns is how many runs one step of a long job has.
 const stepRuns = 4 * parallelRequests
 
-// Problem is a run whose object is lost or damaged.
+// Problem is a run whose object is lost, damaged or unreadable.
 type Problem struct {
 	Run query.Run
 	Err error
@@ -39,7 +38,7 @@ func (a *Archive) Verify(
 				err = a.judge(ctx, run, err)
 			}
 		}
-		if errors.Is(err, tidemark.ErrArchiveDamaged) {
+		if BadRun(err) != nil {
 			verdicts[i] = err
 		} else if err != errGone {
 			return err
@@ -79,7 +78,7 @@ func (a *Archive) ThawAll(
 		return err
 	})
 	for i := range page.Runs {
-		if err := a.Thaw(ctx, through, &page.Runs[i]); errors.Is(err, tidemark.ErrArchiveDamaged) {
+		if err := a.Thaw(ctx, through, &page.Runs[i]); BadRun(err) != nil {
 			problems = append(problems, Problem{page.Runs[i], err})
 		} else if err != nil {
 			return page, problems, err

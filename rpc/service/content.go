@@ -29,7 +29,7 @@ func envelopeOf(m *tidemark.Message) tidemark.Message {
 	if r := m.Revises; r != nil {
 		e.Revises = &tidemark.Revises{
 			SeqID: r.SeqID, Number: r.Number, Redacted: r.Redacted, Superseded: r.Superseded, Gone: r.Gone,
-			Compacted: r.Compacted,
+			Compacted: r.Compacted, Lost: r.Lost,
 		}
 	}
 	return e

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/raftlog"
 	"tidemark/rpc/service/internal/check"
 )
@@ -43,8 +44,8 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
-		command := fsm.Trim{Timeline: r.Timeline, First: r.First}
+	command := fsm.Trim{Timeline: r.Timeline, First: r.First}
+	trim := func(ctx context.Context) (w Written[fsm.TrimResult], err error) {
 		if r.KeepMessages != nil {
 			if command.First, err = s.trimmer.firstOfNewest(ctx, r.Timeline, *r.KeepMessages); err != nil {
 				return w, err
@@ -63,7 +64,15 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 			s.trimmer.countMessages(&w.Result.Head)
 		}
 		return w, err
-	})
+	}
+	for {
+		if w, err = onLeader(ctx, s.leader, trim); archive.BadRun(err) == nil {
+			return w, err
+		}
+		if err := s.trimmer.history.archive.ClearForTrim(ctx, s.proposer.node, command.First, err); err != nil {
+			return w, err
+		}
+	}
 }
 
 // trimmer reads what a command that removes messages needs before and after it is applied.

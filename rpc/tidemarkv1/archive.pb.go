@@ -780,6 +780,120 @@ func (x *DamagedRun) GetProblem() string {
 	return ""
 }
 
+type GiveUpRunRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in DamagedRun.
+	Object        string `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GiveUpRunRequest) Reset() {
+	*x = GiveUpRunRequest{}
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GiveUpRunRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GiveUpRunRequest) ProtoMessage() {}
+
+func (x *GiveUpRunRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GiveUpRunRequest.ProtoReflect.Descriptor instead.
+func (*GiveUpRunRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *GiveUpRunRequest) GetObject() string {
+	if x != nil {
+		return x.Object
+	}
+	return ""
+}
+
+type GiveUpRunResponse struct {
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	FirstSeqId uint64                 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	LastSeqId  uint64                 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// The leader still had the entries in its cache. They are back in the nodes' stores, and nothing is lost.
+	Recovered     bool `protobuf:"varint,4,opt,name=recovered,proto3" json:"recovered,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GiveUpRunResponse) Reset() {
+	*x = GiveUpRunResponse{}
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GiveUpRunResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GiveUpRunResponse) ProtoMessage() {}
+
+func (x *GiveUpRunResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GiveUpRunResponse.ProtoReflect.Descriptor instead.
+func (*GiveUpRunResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *GiveUpRunResponse) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *GiveUpRunResponse) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *GiveUpRunResponse) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *GiveUpRunResponse) GetRecovered() bool {
+	if x != nil {
+		return x.Recovered
+	}
+	return false
+}
+
 type CollectArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Names the collection: 1 to 64 bytes. A leader that does not know it begins it. It runs one at a time, and gives one
@@ -794,7 +908,7 @@ type CollectArchiveRequest struct {
 
 func (x *CollectArchiveRequest) Reset() {
 	*x = CollectArchiveRequest{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -806,7 +920,7 @@ func (x *CollectArchiveRequest) String() string {
 func (*CollectArchiveRequest) ProtoMessage() {}
 
 func (x *CollectArchiveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -819,7 +933,7 @@ func (x *CollectArchiveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CollectArchiveRequest.ProtoReflect.Descriptor instead.
 func (*CollectArchiveRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CollectArchiveRequest) GetCollectionId() string {
@@ -853,7 +967,7 @@ type CollectArchiveResponse struct {
 
 func (x *CollectArchiveResponse) Reset() {
 	*x = CollectArchiveResponse{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -865,7 +979,7 @@ func (x *CollectArchiveResponse) String() string {
 func (*CollectArchiveResponse) ProtoMessage() {}
 
 func (x *CollectArchiveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -878,7 +992,7 @@ func (x *CollectArchiveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CollectArchiveResponse.ProtoReflect.Descriptor instead.
 func (*CollectArchiveResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CollectArchiveResponse) GetDone() bool {
@@ -934,7 +1048,7 @@ type AdoptArchiveRequest struct {
 
 func (x *AdoptArchiveRequest) Reset() {
 	*x = AdoptArchiveRequest{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -946,7 +1060,7 @@ func (x *AdoptArchiveRequest) String() string {
 func (*AdoptArchiveRequest) ProtoMessage() {}
 
 func (x *AdoptArchiveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -959,7 +1073,7 @@ func (x *AdoptArchiveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptArchiveRequest.ProtoReflect.Descriptor instead.
 func (*AdoptArchiveRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AdoptArchiveRequest) GetOwner() string {
@@ -977,7 +1091,7 @@ type AdoptArchiveResponse struct {
 
 func (x *AdoptArchiveResponse) Reset() {
 	*x = AdoptArchiveResponse{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -989,7 +1103,7 @@ func (x *AdoptArchiveResponse) String() string {
 func (*AdoptArchiveResponse) ProtoMessage() {}
 
 func (x *AdoptArchiveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1002,7 +1116,7 @@ func (x *AdoptArchiveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptArchiveResponse.ProtoReflect.Descriptor instead.
 func (*AdoptArchiveResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{15}
 }
 
 var File_rpc_tidemarkv1_archive_proto protoreflect.FileDescriptor
@@ -1077,7 +1191,15 @@ const file_rpc_tidemarkv1_archive_proto_rawDesc = "" +
 	"firstSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x16\n" +
 	"\x06object\x18\x04 \x01(\tR\x06object\x12\x18\n" +
-	"\aproblem\x18\x05 \x01(\tR\aproblem\"m\n" +
+	"\aproblem\x18\x05 \x01(\tR\aproblem\"*\n" +
+	"\x10GiveUpRunRequest\x12\x16\n" +
+	"\x06object\x18\x01 \x01(\tR\x06object\"\x8f\x01\n" +
+	"\x11GiveUpRunResponse\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
+	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
+	"firstSeqId\x12\x1e\n" +
+	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x1c\n" +
+	"\trecovered\x18\x04 \x01(\bR\trecovered\"m\n" +
 	"\x15CollectArchiveRequest\x12#\n" +
 	"\rcollection_id\x18\x01 \x01(\tR\fcollectionId\x12/\n" +
 	"\x05grace\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x05grace\"\xd8\x01\n" +
@@ -1090,13 +1212,14 @@ const file_rpc_tidemarkv1_archive_proto_rawDesc = "" +
 	"\anode_id\x18\x06 \x01(\tR\x06nodeId\"+\n" +
 	"\x13AdoptArchiveRequest\x12\x14\n" +
 	"\x05owner\x18\x01 \x01(\tR\x05owner\"\x16\n" +
-	"\x14AdoptArchiveResponse2\xcb\x03\n" +
+	"\x14AdoptArchiveResponse2\x97\x04\n" +
 	"\x0eArchiveService\x12_\n" +
 	"\x10GetArchiveStatus\x12$.tidemark.v1.GetArchiveStatusRequest\x1a%.tidemark.v1.GetArchiveStatusResponse\x12V\n" +
 	"\rVerifyArchive\x12!.tidemark.v1.VerifyArchiveRequest\x1a\".tidemark.v1.VerifyArchiveResponse\x12P\n" +
 	"\vThawArchive\x12\x1f.tidemark.v1.ThawArchiveRequest\x1a .tidemark.v1.ThawArchiveResponse\x12Y\n" +
 	"\x0eCollectArchive\x12\".tidemark.v1.CollectArchiveRequest\x1a#.tidemark.v1.CollectArchiveResponse\x12S\n" +
-	"\fAdoptArchive\x12 .tidemark.v1.AdoptArchiveRequest\x1a!.tidemark.v1.AdoptArchiveResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
+	"\fAdoptArchive\x12 .tidemark.v1.AdoptArchiveRequest\x1a!.tidemark.v1.AdoptArchiveResponse\x12J\n" +
+	"\tGiveUpRun\x12\x1d.tidemark.v1.GiveUpRunRequest\x1a\x1e.tidemark.v1.GiveUpRunResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
 var (
 	file_rpc_tidemarkv1_archive_proto_rawDescOnce sync.Once
@@ -1110,7 +1233,7 @@ func file_rpc_tidemarkv1_archive_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_archive_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_archive_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_rpc_tidemarkv1_archive_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_rpc_tidemarkv1_archive_proto_goTypes = []any{
 	(*GetArchiveStatusRequest)(nil),  // 0: tidemark.v1.GetArchiveStatusRequest
 	(*GetArchiveStatusResponse)(nil), // 1: tidemark.v1.GetArchiveStatusResponse
@@ -1122,39 +1245,43 @@ var file_rpc_tidemarkv1_archive_proto_goTypes = []any{
 	(*ThawArchiveResponse)(nil),      // 7: tidemark.v1.ThawArchiveResponse
 	(*ArchiveStep)(nil),              // 8: tidemark.v1.ArchiveStep
 	(*DamagedRun)(nil),               // 9: tidemark.v1.DamagedRun
-	(*CollectArchiveRequest)(nil),    // 10: tidemark.v1.CollectArchiveRequest
-	(*CollectArchiveResponse)(nil),   // 11: tidemark.v1.CollectArchiveResponse
-	(*AdoptArchiveRequest)(nil),      // 12: tidemark.v1.AdoptArchiveRequest
-	(*AdoptArchiveResponse)(nil),     // 13: tidemark.v1.AdoptArchiveResponse
-	(*timestamppb.Timestamp)(nil),    // 14: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 15: google.protobuf.Duration
+	(*GiveUpRunRequest)(nil),         // 10: tidemark.v1.GiveUpRunRequest
+	(*GiveUpRunResponse)(nil),        // 11: tidemark.v1.GiveUpRunResponse
+	(*CollectArchiveRequest)(nil),    // 12: tidemark.v1.CollectArchiveRequest
+	(*CollectArchiveResponse)(nil),   // 13: tidemark.v1.CollectArchiveResponse
+	(*AdoptArchiveRequest)(nil),      // 14: tidemark.v1.AdoptArchiveRequest
+	(*AdoptArchiveResponse)(nil),     // 15: tidemark.v1.AdoptArchiveResponse
+	(*timestamppb.Timestamp)(nil),    // 16: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 17: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_archive_proto_depIdxs = []int32{
 	2,  // 0: tidemark.v1.GetArchiveStatusResponse.owners:type_name -> tidemark.v1.ArchiveOwner
-	14, // 1: tidemark.v1.GetArchiveStatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	16, // 1: tidemark.v1.GetArchiveStatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	3,  // 2: tidemark.v1.GetArchiveStatusResponse.node:type_name -> tidemark.v1.ArchiveNode
-	14, // 3: tidemark.v1.ArchiveOwner.adopted_at:type_name -> google.protobuf.Timestamp
-	14, // 4: tidemark.v1.ArchiveOwner.garbage_since:type_name -> google.protobuf.Timestamp
-	14, // 5: tidemark.v1.ArchiveOwner.deletion_due_at:type_name -> google.protobuf.Timestamp
-	15, // 6: tidemark.v1.ArchiveNode.grace:type_name -> google.protobuf.Duration
-	14, // 7: tidemark.v1.ArchiveNode.failing_since:type_name -> google.protobuf.Timestamp
-	14, // 8: tidemark.v1.ArchiveNode.last_failed_at:type_name -> google.protobuf.Timestamp
+	16, // 3: tidemark.v1.ArchiveOwner.adopted_at:type_name -> google.protobuf.Timestamp
+	16, // 4: tidemark.v1.ArchiveOwner.garbage_since:type_name -> google.protobuf.Timestamp
+	16, // 5: tidemark.v1.ArchiveOwner.deletion_due_at:type_name -> google.protobuf.Timestamp
+	17, // 6: tidemark.v1.ArchiveNode.grace:type_name -> google.protobuf.Duration
+	16, // 7: tidemark.v1.ArchiveNode.failing_since:type_name -> google.protobuf.Timestamp
+	16, // 8: tidemark.v1.ArchiveNode.last_failed_at:type_name -> google.protobuf.Timestamp
 	8,  // 9: tidemark.v1.VerifyArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
 	8,  // 10: tidemark.v1.ThawArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
 	9,  // 11: tidemark.v1.ArchiveStep.damaged:type_name -> tidemark.v1.DamagedRun
-	15, // 12: tidemark.v1.CollectArchiveRequest.grace:type_name -> google.protobuf.Duration
+	17, // 12: tidemark.v1.CollectArchiveRequest.grace:type_name -> google.protobuf.Duration
 	0,  // 13: tidemark.v1.ArchiveService.GetArchiveStatus:input_type -> tidemark.v1.GetArchiveStatusRequest
 	4,  // 14: tidemark.v1.ArchiveService.VerifyArchive:input_type -> tidemark.v1.VerifyArchiveRequest
 	6,  // 15: tidemark.v1.ArchiveService.ThawArchive:input_type -> tidemark.v1.ThawArchiveRequest
-	10, // 16: tidemark.v1.ArchiveService.CollectArchive:input_type -> tidemark.v1.CollectArchiveRequest
-	12, // 17: tidemark.v1.ArchiveService.AdoptArchive:input_type -> tidemark.v1.AdoptArchiveRequest
-	1,  // 18: tidemark.v1.ArchiveService.GetArchiveStatus:output_type -> tidemark.v1.GetArchiveStatusResponse
-	5,  // 19: tidemark.v1.ArchiveService.VerifyArchive:output_type -> tidemark.v1.VerifyArchiveResponse
-	7,  // 20: tidemark.v1.ArchiveService.ThawArchive:output_type -> tidemark.v1.ThawArchiveResponse
-	11, // 21: tidemark.v1.ArchiveService.CollectArchive:output_type -> tidemark.v1.CollectArchiveResponse
-	13, // 22: tidemark.v1.ArchiveService.AdoptArchive:output_type -> tidemark.v1.AdoptArchiveResponse
-	18, // [18:23] is the sub-list for method output_type
-	13, // [13:18] is the sub-list for method input_type
+	12, // 16: tidemark.v1.ArchiveService.CollectArchive:input_type -> tidemark.v1.CollectArchiveRequest
+	14, // 17: tidemark.v1.ArchiveService.AdoptArchive:input_type -> tidemark.v1.AdoptArchiveRequest
+	10, // 18: tidemark.v1.ArchiveService.GiveUpRun:input_type -> tidemark.v1.GiveUpRunRequest
+	1,  // 19: tidemark.v1.ArchiveService.GetArchiveStatus:output_type -> tidemark.v1.GetArchiveStatusResponse
+	5,  // 20: tidemark.v1.ArchiveService.VerifyArchive:output_type -> tidemark.v1.VerifyArchiveResponse
+	7,  // 21: tidemark.v1.ArchiveService.ThawArchive:output_type -> tidemark.v1.ThawArchiveResponse
+	13, // 22: tidemark.v1.ArchiveService.CollectArchive:output_type -> tidemark.v1.CollectArchiveResponse
+	15, // 23: tidemark.v1.ArchiveService.AdoptArchive:output_type -> tidemark.v1.AdoptArchiveResponse
+	11, // 24: tidemark.v1.ArchiveService.GiveUpRun:output_type -> tidemark.v1.GiveUpRunResponse
+	19, // [19:25] is the sub-list for method output_type
+	13, // [13:19] is the sub-list for method input_type
 	13, // [13:13] is the sub-list for extension type_name
 	13, // [13:13] is the sub-list for extension extendee
 	0,  // [0:13] is the sub-list for field type_name
@@ -1171,7 +1298,7 @@ func file_rpc_tidemarkv1_archive_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_archive_proto_rawDesc), len(file_rpc_tidemarkv1_archive_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -24,6 +24,7 @@ const (
 	ArchiveService_ThawArchive_FullMethodName      = "/tidemark.v1.ArchiveService/ThawArchive"
 	ArchiveService_CollectArchive_FullMethodName   = "/tidemark.v1.ArchiveService/CollectArchive"
 	ArchiveService_AdoptArchive_FullMethodName     = "/tidemark.v1.ArchiveService/AdoptArchive"
+	ArchiveService_GiveUpRun_FullMethodName        = "/tidemark.v1.ArchiveService/GiveUpRun"
 )
 
 // ArchiveServiceClient is the client API for ArchiveService service.
@@ -49,6 +50,9 @@ type ArchiveServiceClient interface {
 	// Says that a cluster from which this one was restored or recovered is gone, so that this one deletes its garbage. It
 	// needs the verb admin.
 	AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error)
+	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
+	// refuses an intact object, and needs the verb admin and feature level 15.
+	GiveUpRun(ctx context.Context, in *GiveUpRunRequest, opts ...grpc.CallOption) (*GiveUpRunResponse, error)
 }
 
 type archiveServiceClient struct {
@@ -109,6 +113,16 @@ func (c *archiveServiceClient) AdoptArchive(ctx context.Context, in *AdoptArchiv
 	return out, nil
 }
 
+func (c *archiveServiceClient) GiveUpRun(ctx context.Context, in *GiveUpRunRequest, opts ...grpc.CallOption) (*GiveUpRunResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GiveUpRunResponse)
+	err := c.cc.Invoke(ctx, ArchiveService_GiveUpRun_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ArchiveServiceServer is the server API for ArchiveService service.
 // All implementations must embed UnimplementedArchiveServiceServer
 // for forward compatibility.
@@ -132,6 +146,9 @@ type ArchiveServiceServer interface {
 	// Says that a cluster from which this one was restored or recovered is gone, so that this one deletes its garbage. It
 	// needs the verb admin.
 	AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error)
+	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
+	// refuses an intact object, and needs the verb admin and feature level 15.
+	GiveUpRun(context.Context, *GiveUpRunRequest) (*GiveUpRunResponse, error)
 	mustEmbedUnimplementedArchiveServiceServer()
 }
 
@@ -156,6 +173,9 @@ func (UnimplementedArchiveServiceServer) CollectArchive(context.Context, *Collec
 }
 func (UnimplementedArchiveServiceServer) AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AdoptArchive not implemented")
+}
+func (UnimplementedArchiveServiceServer) GiveUpRun(context.Context, *GiveUpRunRequest) (*GiveUpRunResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GiveUpRun not implemented")
 }
 func (UnimplementedArchiveServiceServer) mustEmbedUnimplementedArchiveServiceServer() {}
 func (UnimplementedArchiveServiceServer) testEmbeddedByValue()                        {}
@@ -268,6 +288,24 @@ func _ArchiveService_AdoptArchive_Handler(srv interface{}, ctx context.Context, 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ArchiveService_GiveUpRun_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GiveUpRunRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ArchiveServiceServer).GiveUpRun(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ArchiveService_GiveUpRun_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ArchiveServiceServer).GiveUpRun(ctx, req.(*GiveUpRunRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ArchiveService_ServiceDesc is the grpc.ServiceDesc for ArchiveService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -294,6 +332,10 @@ var ArchiveService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "AdoptArchive",
 			Handler:    _ArchiveService_AdoptArchive_Handler,
+		},
+		{
+			MethodName: "GiveUpRun",
+			Handler:    _ArchiveService_GiveUpRun_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -610,7 +610,10 @@ type Revises struct {
 	// The entry is superseded and was compacted, as a policy may ask for: nothing else is known
 	// of it or here but seq_id, server_time and digest of the entry. The chain of digests goes on
 	// from that one, which cannot be computed any more.
-	Compacted     bool `protobuf:"varint,7,opt,name=compacted,proto3" json:"compacted,omitempty"`
+	Compacted bool `protobuf:"varint,7,opt,name=compacted,proto3" json:"compacted,omitempty"`
+	// The archived content of the entry was lost, and an operator has given it up. Whatever the
+	// entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
+	Lost          bool `protobuf:"varint,8,opt,name=lost,proto3" json:"lost,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -690,6 +693,13 @@ func (x *Revises) GetGone() bool {
 func (x *Revises) GetCompacted() bool {
 	if x != nil {
 		return x.Compacted
+	}
+	return false
+}
+
+func (x *Revises) GetLost() bool {
+	if x != nil {
+		return x.Lost
 	}
 	return false
 }
@@ -8573,7 +8583,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x15\n" +
 	"\x06seq_id\x18\x03 \x01(\x04R\x05seqId\x12\x1a\n" +
 	"\bredacted\x18\x04 \x01(\bR\bredacted\x122\n" +
-	"\x15original_content_hash\x18\x05 \x01(\fR\x13originalContentHash\"\xcd\x01\n" +
+	"\x15original_content_hash\x18\x05 \x01(\fR\x13originalContentHash\"\xe1\x01\n" +
 	"\aRevises\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x1a\n" +
@@ -8583,7 +8593,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"superseded\x18\x05 \x01(\bR\n" +
 	"superseded\x12\x12\n" +
 	"\x04gone\x18\x06 \x01(\bR\x04gone\x12\x1c\n" +
-	"\tcompacted\x18\a \x01(\bR\tcompacted\"g\n" +
+	"\tcompacted\x18\a \x01(\bR\tcompacted\x12\x12\n" +
+	"\x04lost\x18\b \x01(\bR\x04lost\"g\n" +
 	"\x06Source\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12\x16\n" +

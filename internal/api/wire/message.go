@@ -46,6 +46,7 @@ func messageFields(c *coder.Coder, m *tidemark.Message) {
 		coder.Flag(c, 5, &revises.Superseded)
 		coder.Flag(c, 6, &revises.Gone)
 		coder.Flag(c, 7, &revises.Compacted)
+		coder.Flag(c, 8, &revises.Lost)
 	}
 	coder.Flag(c, 14, &m.Silent)
 }

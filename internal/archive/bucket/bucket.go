@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"iter"
 	"time"
 )
@@ -37,3 +38,9 @@ type Object struct {
 // ErrNotFound says that the store answered, and does not have the object. A bucket that does not exist, and a refusal
 // of the credentials, are other errors.
 var ErrNotFound = errors.New("no such object")
+
+// ErrRefused says that the store answered, and that it would answer a retry in the same way.
+var ErrRefused = errors.New("refused")
+
+// IsRefusal reports whether a retry would fail as a request has.
+func IsRefusal(err error) bool { return errors.Is(err, ErrRefused) || errors.Is(err, fs.ErrPermission) }

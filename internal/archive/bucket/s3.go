@@ -192,5 +192,15 @@ func translate(err error) error {
 	if answer.Region != "" {
 		text += fmt.Sprintf(" (the bucket is in the region %.32q)", answer.Region)
 	}
+	if status := answer.StatusCode; status/100 == 4 && status != http.StatusRequestTimeout &&
+		status != http.StatusTooManyRequests {
+		return refusal(text)
+	}
 	return errors.New(text)
 }
+
+// refusal is an ErrRefused in the store's words.
+type refusal string
+
+func (r refusal) Error() string        { return string(r) }
+func (r refusal) Is(target error) bool { return target == ErrRefused }

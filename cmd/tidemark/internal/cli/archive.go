@@ -27,7 +27,7 @@ trimmed or deleted becomes garbage. The leader deletes it after a grace, because
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(archiveStatusCommand(a), archiveVerifyCommand(a), archiveThawCommand(a), archiveCollectCommand(a),
-		archiveAdoptCommand(a))
+		archiveAdoptCommand(a), archiveGiveUpCommand(a))
 	return cmd
 }
 

@@ -96,7 +96,7 @@ func TestArchiveVerifyListsWhatIsLost(t *testing.T) {
 	s.quiet("archive status", "`tidemark archive verify` lists")
 	s.want(0, "policy remove conv/")
 	s.want(exit.Failed, "archive thaw conv/ -o jsonl", `"complete":true,"runs":"1"`, lost)
-	// This is what the command advises.
+	// A trim drops whole runs unread.
 	s.want(0, "trim conv/2 --first 3")
 	s.quiet("archive verify", "intact")
 }

@@ -176,5 +176,5 @@ func (d *walkDocument) closingRows(t *table) {
 	t.row("")
 	t.row("These entries cannot be read. The nodes are intact: do not rebuild them.")
 	t.row("Put each object back under its name, from a copy of the bucket, and run the command again.")
-	t.row("Without a copy, `tidemark trim TIMELINE --first N` with N = LAST + 1 gives up a run and all before it.")
+	t.row("Without a copy, `tidemark archive give-up OBJECT` lets its entries read as lost, and all else go on.")
 }

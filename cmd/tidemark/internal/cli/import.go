@@ -270,6 +270,7 @@ type exportDocument struct {
 	// Trimmed and Deleted are timelines that lost messages during the export.
 	Trimmed        []beginningDocument   `json:"trimmed,omitempty"`
 	Deleted        []tidemark.TimelineID `json:"deleted,omitempty"`
+	Damaged        []tidemark.TimelineID `json:"damaged,omitempty"`
 	ElapsedSeconds float64               `json:"elapsed_seconds"`
 	Rate           float64               `json:"messages_per_second"`
 }
@@ -282,6 +283,7 @@ type beginningDocument struct {
 func exportDocumentOf(s transfer.Exported) exportDocument {
 	d := exportDocument{Messages: s.Messages, Deleted: s.Deleted, ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate()}
 	d.Participants = s.Participants
+	d.Damaged = s.Damaged
 	for _, trimmed := range s.Trimmed {
 		d.Trimmed = append(d.Trimmed, beginningDocument{trimmed.Timeline, exchange.Uint64(trimmed.First)})
 	}
@@ -299,6 +301,7 @@ one JSON object per line (see docs/format.md). A file name that ends in .gz mean
 The export shows each timeline as it was when the command listed the timelines. If messages were
 trimmed since then, the command reports where the timeline begins now. It verifies every digest.
 The file appears under its name only when it is complete. The summary goes to standard error.
+A timeline that needs a damaged object of the archive is named and left out, and the command then fails.
 
 An export has the participants, but no cursors, recipient sets, attributes of timelines or policies.`,
 		Example: `  tidemark export messages.jsonl.gz
@@ -372,7 +375,7 @@ func runExport(ctx context.Context, a *app, run *transfer.Export, name string) e
 	if bar != nil {
 		bar.close()
 	}
-	if err != nil {
+	if err != nil && len(summary.Damaged) == 0 {
 		return errors.Join(err, w.Abort())
 	}
 	if err := w.Close(); err != nil {
@@ -381,6 +384,10 @@ func runExport(ctx context.Context, a *app, run *transfer.Export, name string) e
 	if run.Prefix == "" && name != exchange.Stdin && isTimeline(ctx, c, name) {
 		a.warnf("the file %q has all timelines; to export only the timeline of that name, give --prefix %[1]s", name)
 	}
+	return errors.Join(err, printExported(a, summary))
+}
+
+func printExported(a *app, summary transfer.Exported) error {
 	// The messages may have gone to standard output, even with a file name such as /dev/stdout.
 	toErr := *a
 	toErr.Out = a.Err

@@ -28,6 +28,8 @@ func contentText(m *client.Message) string {
 		return "(redacted)"
 	case r == nil:
 		return payloadText(m.Payload)
+	case r.Lost:
+		return "(lost)"
 	case r.Compacted:
 		return "(an edit that has a newer one)"
 	case r.Gone:

@@ -99,7 +99,8 @@ var nextSteps = []struct {
 			"it is never done twice. After another command, look at its effect before you repeat it."},
 	{tidemark.ErrArchiveDamaged,
 		"Do not rebuild a node: its data is intact. `tidemark archive verify` lists the objects that are lost or " +
-			"damaged. Put them back from a copy of the bucket, then run the command again."},
+			"damaged. Put them back from a copy of the bucket, then run the command again. If no copy is left, see " +
+			"`tidemark archive give-up --help`."},
 	{tidemark.ErrArchiveUnavailable,
 		"Check the object store and the nodes' credentials for it; see `tidemark archive status` and the nodes' " +
 			"logs. Then run the command again."},

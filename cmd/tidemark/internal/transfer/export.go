@@ -30,6 +30,9 @@ type Exported struct {
 	// those that were deleted.
 	Trimmed []Beginning
 	Deleted []tidemark.TimelineID
+	// Damaged are left out, because they need a damaged object of the archive. If there are any, Run has written all
+	// other timelines, and its error says what is wrong with these.
+	Damaged []tidemark.TimelineID
 	Elapsed time.Duration
 }
 
@@ -61,6 +64,8 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	if e.Total != nil {
 		e.Total(total)
 	}
+	var damaged []tidemark.TimelineID
+	var damage error
 	var lines spool
 	defer func() { err = errors.Join(err, lines.close()) }()
 	for _, head := range heads {
@@ -73,6 +78,11 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 		case errors.Is(err, tidemark.ErrTimelineNotFound):
 			summary.Deleted = append(summary.Deleted, head.ID)
 			n, participants, err = 0, 0, lines.clear()
+		case errors.Is(err, tidemark.ErrArchiveDamaged):
+			damaged = append(damaged, head.ID)
+			damage = errors.Join(damage, fmt.Errorf("timeline %q is left out: %w", head.ID, err))
+			n, participants = 0, 0
+			err = lines.clear()
 		case first > head.First:
 			summary.Trimmed = append(summary.Trimmed, Beginning{head.ID, first})
 		}
@@ -86,7 +96,8 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 		}
 	}
 	summary.Elapsed = time.Since(begin)
-	return summary, nil
+	summary.Damaged = damaged
+	return summary, damage
 }
 
 // timeline collects the lines of one timeline, and returns the number of messages and the first
