@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -27,6 +28,10 @@ func (a Archive) Plan(
 		h, summary, _, err := v.storedHead(id)
 		if err != nil || h.Deleted || h.Last <= h.First || id.IsTrail() || p.ArchiveAfter == 0 {
 			return query.RunPlan{}, err
+		}
+		// A user's inbox may end with a join or a removal. Any other inbox is known by its last entry.
+		if strings.HasPrefix(string(id), tidemark.InboxPrefix) {
+			return query.RunPlan{}, nil
 		}
 		if last, err := v.record(h.Number, h.Last); err != nil || isReference(last) {
 			return query.RunPlan{}, err
