@@ -1,5 +1,12 @@
 # Tidemark. `make` prints the targets; `make demo` and `make test` need nothing but Go.
 
+# Everything is compiled as internal/recipe compiles the binary. So tests run the code that is shipped, and all
+# builds share one cache, in any directory.
+export CGO_ENABLED := 0
+export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+# What takes long to fetch or build is kept outside the clone. It may be deleted at any time.
+CACHE ?= $(or $(TIDEMARK_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tidemark)
+
 # Tools live in a module of their own, so that the product does not depend on them.
 TOOL := go tool -modfile=tools/go.mod
 # These two bring the libraries of Kubernetes and of three clouds, in versions of their own.
@@ -26,16 +33,17 @@ PLATFORMS ?=
 PEERS ?=
 GROWTH ?= --dimensions payloads,tails
 AGE ?=
+VULNDB ?= https://vuln.go.dev
 CHAT ?= $(CURDIR)/testdata/irc-sample.jsonl.gz
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo run test test-race test-e2e check fix-format fix-generated clean test-web test-deploy \
+.PHONY: help build demo run test test-race test-e2e lint check fix-format fix-generated clean test-web test-deploy \
 	test-install test-long coverage fuzz test-chat test-search test-packages test-console-scale \
 	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
-	verify-vet verify-staticcheck verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
+	verify-vet verify-staticcheck verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
 	test-archive bench-archive jepsen-archive
 
@@ -45,7 +53,7 @@ help:
 ##@ Every day
 
 build: ## build bin/tidemark
-	go build -ldflags "-X main.version=$(VERSION)" -o $(BIN) ./cmd/tidemark
+	go run ./internal/recipe/build -version $(VERSION) -o $(BIN)
 
 demo: build ## import real chat into three nodes, kill the leader in the middle, and compare: nothing is lost
 	go run -C bench ./cmd/demo --binary $(abspath $(BIN))
@@ -60,14 +68,17 @@ TEST := go test -vet=off
 test: ## run the quick tests: units, models, clusters in one process, the README's commands; needs only Go
 	$(TEST) -timeout 30m $(TESTFLAGS) ./...
 
-# Models and crash searches are left out: they run in one goroutine, and ten times slower with the detector.
-CONCURRENT := ./client ./gateway ./raftnode/... ./rpc/... ./search ./device/... ./housekeeping ./pebblestore/engine \
-	./cmd/tidemark/internal/server ./internal/auth/authn ./internal/overload ./internal/auth/pki ./internal/failstop/progress ./internal/testbed/load \
-	./internal/hooks/... ./internal/node ./internal/archive/... ./internal/testbed/bubble
+# The detector sees all packages but these: it cannot see into the processes that some start, and the others run in one
+# goroutine, or in clusters whose parts it sees elsewhere.
+NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|whole))
+# Models and crash searches run in one goroutine, and ten times slower with the detector.
+NOT_RACED_TESTS := TestSameAnswersAsWithoutAnArchive|TestCostsDoNotGrowWithTheStore|TestMetamorphic|TestSameLogSameBytes
+NOT_RACED_TESTS := $(NOT_RACED_TESTS)|TestSummariesChangeNoResult|TestCrashLeavesPrefix|TestImportOfRandomHistories
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
-test-race: ## run the tests of the concurrent packages with the race detector; needs a C compiler
-	$(RACE_GO) $(TEST) -race -timeout 30m -skip TestSameAnswersAsWithoutAnArchive $(TESTFLAGS) $(CONCURRENT)
+test-race: ## run the quick tests with the race detector; needs a C compiler
+	CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m -skip '$(NOT_RACED_TESTS)' $(TESTFLAGS) \
+		$$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
 
 # Clusters of processes have real timeouts, so their packages run one after the other.
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
@@ -76,7 +87,9 @@ tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(
 test-e2e: build ## run the tests on real processes; as root, also those with namespaces and failing disks
 	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) $(call tagged,e2e)
 
-check: verify-format verify-tidy verify-vet verify-staticcheck verify-generated verify-bench verify-deploy gates ## run the linters, and the gates that keep programs and data of releases working
+lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck ## run the linters, and compare the generated files
+
+check: lint verify-bench verify-deploy gates ## run the linters, and the gates that keep programs and data of releases working
 
 fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
@@ -153,15 +166,15 @@ test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its program
 	test -x "$(POSTGRES)/initdb"
 	TIDEMARK_POSTGRES=$(POSTGRES) $(E2E) -v -run 'TestMovingInFromPostgres$$' ./internal/e2e
 
-WEED ?= $(or $(shell command -v weed),build/seaweedfs/bin/weed)
+WEED ?= $(or $(shell command -v weed),$(CACHE)/seaweedfs/bin/weed)
 WITH_S3 = go run ./internal/testbed/withs3 -weed $(abspath $(WEED))
 test-archive: build $(WEED) ## test the archive and backups against a real SeaweedFS; needs micromamba, or WEED=its program
 	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
 		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./internal/e2e'
 
-build/seaweedfs/bin/weed:
+$(CACHE)/seaweedfs/bin/weed:
 	@command -v micromamba >/dev/null || { echo "install micromamba, or install SeaweedFS and set WEED=/path/to/weed"; exit 1; }
-	micromamba create --yes --quiet --prefix $(abspath build/seaweedfs) --override-channels --channel conda-forge seaweedfs=4.18
+	micromamba create --yes --quiet --prefix $(CACHE)/seaweedfs --override-channels --channel conda-forge seaweedfs=4.18
 
 test-search: build ## index DATA=file.jsonl.gz (default: the sample) while the leader and the search server are killed, and check the index
 	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) $(E2E) -v -timeout 20m -run TestSearchFailover ./internal/e2e
@@ -296,7 +309,7 @@ bench-devices: build ## measure a gateway with 18,000 devices, without and with 
 
 ##@ Releases
 
-release: ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.1.0
+release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.1.0
 	go run -C deploy ./cmd/release -module '$(MODULE)' -tag '$(TAG)'
 
 dist: ## build binaries, packages, images and their checksums into build/dist; PLATFORMS=linux/amd64
@@ -317,13 +330,19 @@ verify-tidy: ## fail if go mod tidy would change a module
 fix-tidy: ## run go mod tidy in all modules
 	@for module in $(MODULES); do go mod tidy -C $$module || exit 1; done
 
-TAGS := e2e,long,sdk
+TAGS := e2e,long,sdk,gates,fixtures
 verify-vet: ## run go vet, also on the build with planted bugs
 	go vet -tags $(TAGS) ./...
 	go vet -tags plantedbugs ./internal/planted
 
 verify-staticcheck: ## run staticcheck
 	$(TOOL) staticcheck -tags $(TAGS) ./...
+	staticcheck=$$($(TOOL) -n staticcheck) && for module in bench deploy; do (cd $$module && $$staticcheck ./...) || exit 1; done
+
+verify-vulnerabilities: ## run govulncheck, if its database can be reached
+	@if curl --silent --fail --max-time 10 --output /dev/null $(VULNDB)/index/db.json; then \
+		go run golang.org/x/vuln/cmd/govulncheck@latest -db $(VULNDB) ./cmd/tidemark ./client; \
+	else echo "NOT CHECKED for vulnerabilities: $(VULNDB) cannot be reached"; fi
 
 verify-generated: ## fail if a generated file differs from its source
 	$(TOOL) buf lint

@@ -2,13 +2,13 @@ module tidemark
 
 go 1.26.0
 
+// Some packages of npm bring Go source.
+ignore node_modules
+
 // raft v1.8.0 imports github.com/hashicorp/go-metrics v0.7.0, which dropped the
 // compat package that raft-boltdb/v2 v2.3.1 and raft-wal v0.4.2 import. The
 // releases before those use github.com/armon/go-metrics, which stands beside it.
 // raft-wal v0.4.0 breaks after a suffix truncation and a restart: never use it.
-// Some packages of npm bring Go source.
-ignore node_modules
-
 require (
 	github.com/hashicorp/raft v1.8.0
 	github.com/hashicorp/raft-boltdb/v2 v2.3.0

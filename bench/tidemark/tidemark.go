@@ -2,9 +2,11 @@ package tidemark
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"tidemark/bench/system"
+	"tidemark/internal/recipe"
 	"tidemark/internal/testbed/localcluster"
 )
 
@@ -54,8 +56,9 @@ func (s *System) Describe() system.Description {
 
 // Prepare implements system.System.
 func (s *System) Prepare(ctx context.Context, env system.Env) (version string, err error) {
-	s.binary, err = env.GoBuild(ctx, "..", "./cmd/tidemark", "tidemark", "-ldflags", "-X main.version="+s.version)
-	return s.version, err
+	s.binary = filepath.Join(env.Build, "tidemark")
+	binary := recipe.Binary{Path: s.binary, Source: filepath.Join(env.Module, ".."), Version: s.version}
+	return s.version, binary.Build(ctx)
 }
 
 // Start implements system.System.

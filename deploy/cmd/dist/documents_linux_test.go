@@ -14,7 +14,7 @@ import (
 func TestPackageHasItsDocuments(t *testing.T) {
 	r := open(t, repository)
 	binary := filepath.Join(t.TempDir(), "tidemark")
-	run(t, exec.Command("go", "build", "-C", repository, "-ldflags=-w", "-o", binary, "./cmd/tidemark"))
+	run(t, exec.Command("go", "run", "-C", repository, "./internal/recipe/build", "-o", binary))
 	documents := must(r.documents(binary))
 	named := regexp.MustCompile(`[ (]docs/([a-z]+\.md)`).FindAllSubmatch(must(os.ReadFile(binary)), -1)
 	if len(named) == 0 {

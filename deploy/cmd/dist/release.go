@@ -71,17 +71,14 @@ func (r *release) versionOf(hash string) (string, error) {
 
 func (r *release) close() error { return os.RemoveAll(r.scratch) }
 
-// build writes a static binary that says nothing of the machine or the directory where it was built.
+// build writes the binary by the recipe of the source, which its tests and benchmarks use too.
 func (r *release) build(binary string, p platform) error {
 	binary, err := filepath.Abs(binary)
 	if err != nil {
 		return err
 	}
-	settings := []string{
-		"GOOS=" + p.os(), "GOARCH=" + p.arch(), "CGO_ENABLED=0", "GOAMD64=v1", "GOARM64=v8.0", "GOFLAGS=-mod=readonly",
-	}
-	_, err = r.run(settings, "go", "build", "-trimpath", "-buildvcs=false",
-		"-ldflags=-s -w -X main.version="+r.version, "-o", binary, "./cmd/tidemark")
+	_, err = r.run([]string{"GOOS=", "GOARCH="}, "go", "run", "./internal/recipe/build",
+		"-os", p.os(), "-arch", p.arch(), "-version", r.version, "-o", binary)
 	return err
 }
 

@@ -34,7 +34,7 @@ func publish(t *testing.T) *gitHost {
 	owner := fmt.Sprintf("github.com/tidemark-test-%d", rand.Uint64())
 	h := &gitHost{t: t, module: owner + "/tidemark"}
 	h.environment = []string{
-		"GOPRIVATE=" + owner, "GOSUMDB=off", "GOFLAGS=-modcacherw -buildvcs=false", "GOWORK=off",
+		"GOPRIVATE=" + owner, "GOSUMDB=off", "GOFLAGS=-modcacherw -buildvcs=false -trimpath", "GOWORK=off",
 		"GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + dir + "/.insteadOf", "GIT_CONFIG_VALUE_0=https://" + owner + "/",
 	}

@@ -3,8 +3,6 @@ package lint
 import (
 	"go/scanner"
 	"go/token"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -19,23 +17,14 @@ var destructiveAdvice = regexp.MustCompile("(?i)(empty|wipe|delete|erase) (its|t
 
 func TestNoMessageAdvisesToDestroyData(t *testing.T) {
 	t.Chdir(root)
-	dirs := []string{
-		"cmd", "client", "fsm", "gateway", "housekeeping", "pebblestore", "raftnode", "rpc",
-		"internal/api", "internal/exchange", "internal/hooks", "internal/node",
-	}
-	for _, dir := range dirs {
-		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-				return err
-			}
-			source, err := os.ReadFile(path)
-			if advice := destructiveAdvice.FindString(textsOf(source)); advice != "" {
-				t.Errorf("%s has a message with %q", path, advice)
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
+	for _, path := range repositoryFiles(t) {
+		// The harness and the benchmarks talk to their developers, about data of their own.
+		if filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "jepsen/") ||
+			strings.HasPrefix(path, "bench/") {
+			continue
+		}
+		if advice := destructiveAdvice.FindString(textsOf([]byte(textOf(t, path)))); advice != "" {
+			t.Errorf("%s has a message with %q", path, advice)
 		}
 	}
 }

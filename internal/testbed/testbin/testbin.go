@@ -2,12 +2,15 @@
 package testbin
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
+
+	"tidemark/internal/recipe"
 )
 
 // Variable names a binary that is built already. `make test-e2e` sets it, so all packages share one build.
@@ -27,12 +30,7 @@ func Build(dir string) (string, error) {
 // BuildTagged builds the binary into dir with build tags, and returns its path.
 func BuildTagged(dir, tags string) (string, error) {
 	path := filepath.Join(dir, "tidemark")
-	// Without debug information the linker needs about half the time. Stack traces keep their names.
-	out, err := exec.Command("go", "build", "-ldflags=-w", "-tags", tags, "-o", path, mainPackage).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", mainPackage, err, out)
-	}
-	return path, nil
+	return path, recipe.Binary{Path: path, Tags: tags}.Build(context.Background())
 }
 
 // DependOnSources makes go test run the calling package again when a source of the binary changes.

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/internal/planted"
+	"tidemark/internal/recipe"
 	"tidemark/jepsen/hunt"
 	"tidemark/jepsen/run"
 )
@@ -84,12 +84,7 @@ func plantedBinary(ctx context.Context, folder string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	build := exec.CommandContext(ctx, "go", "build", "-tags", planted.Tag, "-o", path, "tidemark/cmd/tidemark")
-	build.Stdout, build.Stderr = os.Stderr, os.Stderr
-	if err := build.Run(); err != nil {
-		return "", fmt.Errorf("build tidemark with planted bugs: %w", err)
-	}
-	return path, nil
+	return path, recipe.Binary{Path: path, Tags: planted.Tag}.Build(ctx)
 }
 
 // search makes all searches and tells what came of them.

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark/internal/recipe"
 	"tidemark/jepsen/run"
 )
 
@@ -139,15 +140,8 @@ func binary(ctx context.Context, options run.Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	commit, err := exec.CommandContext(ctx, "git", "describe", "--tags", "--always", "--dirty").Output()
-	if err != nil {
-		commit = []byte("unknown")
-	}
-	build := exec.CommandContext(ctx, "go", "build", "-ldflags", "-X main.version="+strings.TrimSpace(string(commit)),
-		"-o", path, "tidemark/cmd/tidemark")
-	build.Stdout, build.Stderr = os.Stderr, os.Stderr
-	if err := build.Run(); err != nil {
-		return "", fmt.Errorf("build tidemark, for want of --binary: %w", err)
+	if err := (recipe.Binary{Path: path}).Build(ctx); err != nil {
+		return "", fmt.Errorf("no --binary is given: %w", err)
 	}
 	return path, nil
 }

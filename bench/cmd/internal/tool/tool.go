@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"tidemark/internal/recipe"
 )
 
 // Main runs a command until it ends or the process is asked to stop. It does not return.
@@ -84,15 +86,5 @@ func build(ctx context.Context, path string) error {
 	if _, err := os.Stat("../cmd/tidemark"); err != nil {
 		return errors.New("run it in the directory bench, or give it --binary")
 	}
-	version, err := exec.CommandContext(ctx, "git", "describe", "--tags", "--always", "--dirty").Output()
-	if err != nil {
-		version = []byte("unknown") // as of an archive without history
-	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", path, "-ldflags",
-		"-X main.version="+strings.TrimSpace(string(version)), "./cmd/tidemark")
-	cmd.Dir = ".."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build tidemark: %w\n%s", err, out)
-	}
-	return nil
+	return recipe.Binary{Path: path, Source: ".."}.Build(ctx)
 }

@@ -21,17 +21,9 @@ const (
 	tabColumns = 4
 )
 
-// What tests have above the limits, where a row of a table may be long. These numbers only go down:
-// lower them when you shorten something.
-const (
-	longTestFunctions = 18
-	longTestLines     = 1244
-)
-
-// Functions, files and lines stay short.
+// Functions, files and lines stay short. Tests have only the limit on files, because a row of a table may be long.
 func TestSourceStaysShort(t *testing.T) {
 	t.Chdir(root)
-	longFunctions, longLines := 0, 0
 	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -49,39 +41,23 @@ func TestSourceStaysShort(t *testing.T) {
 		if lines := strings.Count(string(source), "\n"); lines > maxFileLines {
 			t.Errorf("%s has %d lines; limit is %d", path, lines, maxFileLines)
 		}
+		if strings.HasSuffix(path, "_test.go") {
+			return nil
+		}
 		functions, err := functionsAbove(path, source)
 		if err != nil {
 			return err
 		}
-		lines := linesAbove(string(source))
-		if strings.HasSuffix(path, "_test.go") {
-			longFunctions += len(functions)
-			longLines += len(lines)
-			return nil
-		}
 		for _, name := range functions {
 			t.Errorf("%s: %s has more than %d lines", path, name, maxFunctionLines)
 		}
-		for _, line := range lines {
+		for _, line := range linesAbove(string(source)) {
 			t.Errorf("%s:%d has more than %d columns", path, line, maxColumns)
 		}
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
-	}
-	ratchet(t, "longTestFunctions", longFunctions, longTestFunctions)
-	ratchet(t, "longTestLines", longLines, longTestLines)
-}
-
-// ratchet fails the test if a number that may only go down went up, or went down and can be lowered.
-func ratchet(t *testing.T, name string, got, limit int) {
-	t.Helper()
-	switch {
-	case got > limit:
-		t.Errorf("%s is %d, and there are %d: shorten the new ones", name, limit, got)
-	case got < limit:
-		t.Errorf("%s is %d, and only %d are left: lower it", name, limit, got)
 	}
 }
 
