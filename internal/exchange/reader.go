@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"sync/atomic"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/exchange/timetext"
@@ -39,6 +40,8 @@ type Reader struct {
 	exported bool // that of Exported
 	dated    bool // that of Dated
 	omitted  Omitted
+	// serverTime is that of ServerTime.
+	serverTime time.Time
 }
 
 // Omitted counts the records of an export that Next leaves out or reduces.
@@ -116,8 +119,15 @@ func (r *Reader) Next() (tidemark.Draft, int, error) {
 	if err != nil {
 		return tidemark.Draft{}, line, &LineError{line, err}
 	}
+	r.serverTime = time.Time{}
+	if record.ServerTime != nil {
+		r.serverTime = *record.ServerTime
+	}
 	return draft, line, nil
 }
+
+// ServerTime returns the server time on the line of the draft that Next has returned last, or zero.
+func (r *Reader) ServerTime() time.Time { return r.serverTime }
 
 // NextRecord is like Next, but returns the whole record without validating it, and skips only empty
 // lines.

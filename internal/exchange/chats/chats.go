@@ -85,12 +85,12 @@ func listOf(attachments []attachment, room int) (list string, n int) {
 	return "[" + string(bytes.Join(items, []byte(","))) + "]", n
 }
 
-func addName(stage *staging.Stage, at staging.Place, timeline tidemark.TimelineID, name string) error {
-	if name == "" {
-		return nil
-	}
+// describe adds the source of a timeline, and its name unless that is empty.
+func describe(
+	stage *staging.Stage, at staging.Place, timeline tidemark.TimelineID, source staging.Source, name string,
+) error {
 	return stage.Add(staging.Entry{
-		Place: at, Kind: staging.Settings, Draft: tidemark.Draft{Timeline: timeline}, Name: name,
+		Place: at, Kind: staging.Settings, Draft: tidemark.Draft{Timeline: timeline}, Source: source, Name: name,
 	})
 }
 

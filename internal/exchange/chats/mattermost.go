@@ -126,7 +126,7 @@ func (l *mattermostLine) addTo(stage *staging.Stage, at staging.Place) error {
 	case l.Type == "version":
 		return nil
 	case l.Type == "channel" && l.Channel != nil:
-		return addName(stage, at, channelOf(l.Channel.Team, l.Channel.Name), l.Channel.DisplayName)
+		return describe(stage, at, channelOf(l.Channel.Team, l.Channel.Name), "mattermost", l.Channel.DisplayName)
 	case l.Type == "user" && l.User != nil:
 		return l.User.addTo(stage, at)
 	case l.Type == "post" && l.Post != nil:

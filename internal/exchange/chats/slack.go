@@ -153,7 +153,7 @@ func (r *slackReader) addConversation(at staging.Place, dir string, c *slackConv
 			return err
 		}
 	}
-	return addName(r.stage, at, timeline, c.Name)
+	return describe(r.stage, at, timeline, "slack", c.Name)
 }
 
 func readSlackFile[T any](r *slackReader, name string, visit func(staging.Place, *T) error) error {

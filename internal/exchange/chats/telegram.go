@@ -165,7 +165,7 @@ func (r *telegramReader) readChat(top bool) error {
 			return err
 		}
 	}
-	return addName(r.stage, chat.at, timeline, string(chat.name))
+	return describe(r.stage, chat.at, timeline, r.sourceOf(&chat), string(chat.name))
 }
 
 func (r *telegramReader) readList() error {
@@ -217,11 +217,36 @@ func (r *telegramReader) membersOf(chat *telegramChat) []string {
 	if chat.kind == "saved_messages" {
 		return []string{cmp.Or(r.owner, telegramPeer(chat.id))}
 	}
-	members := append(chat.senders, r.owner)
-	if len(chat.senders) < 2 {
-		members = append(members, telegramPeer(chat.id))
+	// In older exports, the ids of senders differ from those of their chats and accounts.
+	var members []string
+	for _, user := range append(chat.senders, r.owner, telegramPeer(chat.id)) {
+		if user != "" && len(members) < 2 && !slices.Contains(members, user) {
+			members = append(members, user)
+		}
 	}
-	return slices.DeleteFunc(members, func(user string) bool { return user == "" })
+	return members
+}
+
+// sourceOf tells the chat from others with its id. Each account has its own chat with a user or a service, and users,
+// basic groups and channels are numbered separately.
+func (r *telegramReader) sourceOf(chat *telegramChat) staging.Source {
+	peer := telegramPeer(chat.id)
+	switch chat.kind {
+	case "personal_chat", "bot_chat":
+		owner := r.owner
+		if i := slices.IndexFunc(chat.senders, func(user string) bool { return user != peer }); owner == "" && i >= 0 &&
+			(len(chat.senders) == 1 || slices.Contains(chat.senders, peer)) {
+			owner = chat.senders[i]
+		}
+		return staging.PrivateSource("telegram chat", owner, peer)
+	case "saved_messages":
+		return staging.PrivateSource("telegram notes", cmp.Or(r.owner, peer))
+	case "replies", "verification_codes":
+		return staging.PrivateSource("telegram service", r.owner)
+	case "private_group":
+		return "telegram group"
+	}
+	return "telegram channel"
 }
 
 func (r *telegramReader) readMessages(chat *telegramChat) error {
@@ -256,7 +281,7 @@ func (r *telegramReader) add(at staging.Place, chat *telegramChat, t *telegramMe
 		text:       cmp.Or(t.Text.plain, t.StickerEmoji, t.Poll.Question.plain),
 		attributes: map[string]string{staging.SenderName: t.From, "forwarded_from": t.ForwardedFrom},
 	}
-	if len(chat.senders) < 2 && !slices.Contains(chat.senders, m.sender) {
+	if len(chat.senders) < 2 && m.sender != "" && !slices.Contains(chat.senders, m.sender) {
 		chat.senders = append(chat.senders, m.sender)
 	}
 	if t.ReplyToPeer == "" {

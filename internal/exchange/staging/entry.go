@@ -30,7 +30,7 @@ type Kind byte
 const (
 	// earliest has the earliest time of a timeline's messages, or NoTime. It exists only between two passes.
 	earliest Kind = iota + 1
-	// Settings has Name, FanOut or PrivateReadMarks.
+	// Settings has Source, Name, FanOut or PrivateReadMarks.
 	Settings
 	// Message has Draft and Time.
 	Message
@@ -63,6 +63,7 @@ type Entry struct {
 
 	Join tidemark.Join
 
+	Source                   Source
 	Name                     string
 	FanOut, PrivateReadMarks *bool
 
@@ -79,7 +80,9 @@ func appendEntry(b []byte, e *Entry) []byte {
 	} {
 		b = binary.AppendUvarint(b, n)
 	}
-	for _, text := range [...]string{string(e.Timeline), string(e.ID), e.Sender, e.Type, string(e.Join.User), e.Name} {
+	for _, text := range [...]string{
+		string(e.Timeline), string(e.ID), e.Sender, e.Type, string(e.Join.User), e.Name, string(e.Source),
+	} {
 		b = appendText(b, text)
 	}
 	for _, attribute := range e.Attributes {
@@ -153,6 +156,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.Type = d.text()
 	e.Join.User = tidemark.Principal(d.text())
 	e.Name = d.text()
+	e.Source = Source(d.text())
 	for range attributes {
 		e.Attributes = append(e.Attributes, tidemark.Attribute{Key: d.text(), Value: d.text()})
 	}

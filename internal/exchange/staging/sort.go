@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"tidemark"
 	"tidemark/internal/exchange/sorter"
@@ -77,6 +78,9 @@ type deduplicator struct {
 	// next message of the same file has.
 	kept []kept
 	next int
+	// origin is the first entry of the timeline with a source. foreign has the files with another conversation.
+	origin  Entry
+	foreign []uint64
 }
 
 type kept struct {
@@ -92,7 +96,12 @@ func (d *deduplicator) visit(e *Entry) error {
 			return err
 		}
 		d.earliest = tidemark.NoTime
+		d.origin = Entry{}
+		d.foreign = nil
 		s.Timelines++
+	}
+	if foreign, err := d.isForeign(e); foreign {
+		return err
 	}
 	d.previous = *e
 	again := e.Timeline == before.Timeline && e.Kind == before.Kind && e.ID == before.ID &&
@@ -112,6 +121,26 @@ func (d *deduplicator) visit(e *Entry) error {
 		return d.message(e)
 	}
 	return s.put(s.entries, s.keyInOrder(e, false), e)
+}
+
+// isForeign reports whether the entry's file has another conversation than an earlier file under the same id. It
+// rejects the entry that shows it, and counts the messages.
+func (d *deduplicator) isForeign(e *Entry) (bool, error) {
+	switch {
+	case slices.Contains(d.foreign, e.file):
+		if e.Kind == Message {
+			d.stage.LeftOut.Add("messages of another conversation with the same id", 1)
+		}
+		return true, nil
+	case e.Source == "", d.origin.Source.Is(e.Source), d.origin.Source == e.Source && d.origin.file == e.file:
+		return false, nil
+	case d.origin.Source == "":
+		d.origin = *e
+		return false, nil
+	}
+	d.foreign = append(d.foreign, e.file)
+	return true, d.stage.Reject(e.Place, fmt.Errorf("%s would hold the conversation %q, and also %q from %s; "+
+		"import each account under a --prefix of its own", e.Timeline, e.Source, d.origin.Source, d.origin.File))
 }
 
 func (d *deduplicator) message(e *Entry) error {

@@ -129,7 +129,8 @@ func (s *Stage) check(e *Entry) error {
 	}
 	switch e.Kind {
 	case Settings:
-		return tidemark.Attributes{{Key: "name", Value: e.Name}}.Validate("name")
+		attributes := tidemark.Attributes{{Key: "name", Value: e.Name}, {Key: "source", Value: string(e.Source)}}
+		return attributes.Validate("name")
 	case Member:
 		if err := e.Join.User.ValidateUser("participant"); err != nil {
 			return err

@@ -16,6 +16,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
+	"tidemark/internal/exchange/staging"
 )
 
 type importDocument struct {
@@ -34,7 +35,8 @@ type importDocument struct {
 	Inboxes []tidemark.TimelineID `json:"inboxes,omitempty"`
 	// Failed says why timelines are missing or incomplete.
 	Failed []string `json:"failed,omitempty"`
-	// LeftOut and Remarks are those of a staging.Stage.
+	// Warnings are those of transfer.Kept. LeftOut has its counts, and those of a staging.Stage.
+	Warnings       []string       `json:"warnings,omitempty"`
 	LeftOut        map[string]int `json:"left_out,omitempty"`
 	Remarks        map[string]int `json:"remarks,omitempty"`
 	ElapsedSeconds float64        `json:"elapsed_seconds"`
@@ -46,7 +48,7 @@ func importDocumentOf(s transfer.Summary) importDocument {
 		Messages: s.Messages, Duplicates: s.Duplicates, Rejected: s.Rejected,
 		Participants: s.Participants, Narrowed: s.Narrowed,
 		InboxEntries: s.InboxEntries, RevisionEntries: s.RevisionEntries,
-		Redacted: s.Redacted, Edited: s.Edited, Inboxes: s.Inboxes,
+		Redacted: s.Redacted, Edited: s.Edited, Inboxes: s.Inboxes, LeftOut: s.LeftOut, Warnings: s.Warnings,
 		ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate(),
 	}
 	for _, err := range s.Failed {
@@ -62,7 +64,7 @@ const maxInFlight = 1 << 16
 const importHelp = `Import messages from files: JSON Lines as export writes them (see docs/format.md), or with
 --from the tables and exports of other systems (see docs/moving-in.md). Gzip is recognized by its
 content, and "-" is standard input. It is safe to repeat an import: messages that exist already count
-as duplicates.
+as duplicates. What was removed, changed, deleted or erased in the cluster since stays so, and is named.
 
 With --keep-times, messages keep their dates. The command sorts and numbers each timeline, in
 temporary files if need be, and marks the history as read for the participants. A history cannot go
@@ -101,7 +103,7 @@ func importCommand(a *app) *cobra.Command {
 			case f.history && f.dryRun:
 				return checkHistory(cmd.Context(), a, names, &f)
 			case f.history:
-				return runImport(cmd.Context(), a, names, &f, importHistory(f.run.SkipInvalid))
+				return runImport(cmd.Context(), a, names, &f, importHistory(&f.run))
 			case f.staged():
 				return runMove(cmd.Context(), a, names, &f)
 			}
@@ -138,10 +140,12 @@ func appendAll(a *app, run *transfer.Import) importFunc {
 }
 
 // importHistory imports the messages with their SeqIds.
-func importHistory(skipInvalid bool) importFunc {
+func importHistory(run *transfer.Import) importFunc {
 	return func(ctx context.Context, c *client.Client, lines *exchange.Reader,
 		imported func(int), rejected func(*exchange.LineError)) (transfer.Summary, error) {
-		history := transfer.History{SkipInvalid: skipInvalid, Imported: imported, Rejected: rejected}
+		history := transfer.History{
+			SkipInvalid: run.SkipInvalid, Overrule: run.Overrule, Imported: imported, Rejected: rejected,
+		}
 		return history.Run(ctx, c, lines)
 	}
 }
@@ -163,7 +167,10 @@ func runImport(ctx context.Context, a *app, names []string, f *importFlags, run 
 			return interrupted(ctx, err, total.Messages)
 		}
 	}
-	err = a.printOne(importDocumentOf(total), func(t *table) { t.row("imported " + total.String()) })
+	err = a.printOne(importDocumentOf(total), func(t *table) {
+		t.row("imported " + total.String())
+		addCounts(t, &staging.Totals{LeftOut: total.LeftOut})
+	})
 	if err != nil {
 		return err
 	}
@@ -229,13 +236,24 @@ func importFile(
 	})
 	bar.close()
 	nameInboxes(a, summary.Inboxes)
-	for _, err := range summary.Failed {
-		fmt.Fprintln(a.Err, printable(err.Error()))
-	}
+	nameTroubles(a, &summary)
 	if err != nil {
 		return summary, fmt.Errorf("%s: %w", name, err)
 	}
 	return summary, nil
+}
+
+// nameTroubles prints to standard error where the import has not followed its files.
+func nameTroubles(a *app, summary *transfer.Summary) {
+	for _, text := range summary.Warnings {
+		a.warnf("%s", text)
+	}
+	if summary.Unnamed > 0 {
+		a.warnf("%s not shown", countedWere(summary.Unnamed, "further warning"))
+	}
+	for _, err := range summary.Failed {
+		fmt.Fprintln(a.Err, printable(err.Error()))
+	}
 }
 
 // countedWere returns "1 line was" or "2 lines were".

@@ -42,6 +42,8 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.zone, "time-zone", "", "`zone` of times that name none, such as UTC, Europe/Berlin or +02:00")
 	flags.StringVar(&f.order, "date-order", "", "`order` of dates such as 05/03/2024: dmy or mdy")
 	flags.BoolVar(&f.run.SkipInvalid, "skip-invalid", false, "report lines that are invalid or rejected, and continue")
+	flags.BoolVar(&f.run.Overrule, "overrule", false,
+		"also import the timelines, messages and participants that were removed in the cluster")
 	flags.IntVar(&f.run.InFlight, "in-flight", transfer.DefaultInFlight,
 		"maximum number of messages that are sent but not acknowledged, 1 to 65536")
 }

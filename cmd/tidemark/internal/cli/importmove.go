@@ -41,7 +41,8 @@ func runMove(ctx context.Context, a *app, names []string, f *importFlags) error 
 	bar := a.progress("import", int64(stage.Messages), nil)
 	var summary transfer.Summary
 	err = a.watch(ctx, func(ctx context.Context, progress func()) (err error) {
-		move := transfer.Move{KeepTimes: f.keepTimes, Rejected: func(bad *staging.Error) { bar.say(skipped(bad)) }}
+		move := transfer.Move{KeepTimes: f.keepTimes, Overrule: f.run.Overrule}
+		move.Rejected = func(bad *staging.Error) { bar.say(skipped(bad)) }
 		move.Progress = func(messages int) {
 			bar.add(int64(messages))
 			progress()
@@ -50,14 +51,15 @@ func runMove(ctx context.Context, a *app, names []string, f *importFlags) error 
 		return err
 	})
 	bar.close()
-	for _, err := range summary.Failed {
-		fmt.Fprintln(a.Err, printable(err.Error()))
-	}
+	nameTroubles(a, &summary)
 	if err != nil {
 		return interrupted(ctx, err, summary.Messages)
 	}
 	summary.Rejected += stage.Bad
 	summary.Elapsed = time.Since(begin)
+	for what, n := range summary.LeftOut {
+		stage.LeftOut.Add(what, n)
+	}
 	document := importDocumentOf(summary)
 	document.LeftOut = stage.LeftOut
 	document.Remarks = stage.Remarks

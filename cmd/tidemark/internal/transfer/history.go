@@ -24,6 +24,8 @@ type History struct {
 	// SkipInvalid continues after a line that cannot be read. The rest of its timeline cannot be
 	// imported then.
 	SkipInvalid bool
+	// Overrule also imports the participants that the cluster has removed or changed.
+	Overrule bool
 	// Imported, if not nil, is called with the number of messages after each call to the cluster,
 	// and with 0 for each line that is left out.
 	Imported func(int)
@@ -95,6 +97,15 @@ func (p *part) explain(c *tidemark.SequenceConflictError) string {
 	return fmt.Sprintf("%s, and seq_id must be dense: %s; add those lines, or %s", holds, missing, otherwise)
 }
 
+// sizeOf returns about what a message takes in a call.
+func sizeOf(m *client.Message) int {
+	size := len(m.Payload) + len(m.ID) + len(m.Sender) + len(m.Type) + 256
+	for key, value := range m.Attributes {
+		size += len(key) + len(value) + 8
+	}
+	return size
+}
+
 func isCompacted(m *client.Message) bool { return m.Revises != nil && m.Revises.Compacted }
 
 // Run imports all lines. It can be repeated with the same lines. If a timeline cannot be imported,
@@ -103,22 +114,23 @@ func isCompacted(m *client.Message) bool { return m.Revises != nil && m.Revises.
 func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Reader) (summary Summary, err error) {
 	begin := time.Now()
 	var next part
-	var participants roster
+	past := newPast(c, h.Overrule, func() { h.report(0) })
+	participants := roster{past: past}
 	defer func() {
-		summary.Participants = participants.added
+		participants.addTo(&summary)
 		summary.Elapsed = time.Since(begin)
 	}()
 	for {
 		record, line, err := h.nextRecord(lines, &summary)
 		timeline := tidemark.TimelineID(record.Timeline)
 		if err != nil || timeline != next.timeline || record.OfParticipants() {
-			if err := h.send(ctx, c, &next, &summary); err != nil {
+			if err := h.send(ctx, past, &next, &summary); err != nil {
 				return summary, err
 			}
 			next = part{}
 		}
 		if err != nil || !record.OfParticipants() {
-			if err := participants.send(ctx, c); err != nil {
+			if err := participants.send(ctx); err != nil {
 				return summary, err
 			}
 		}
@@ -126,7 +138,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			return summary, nil
 		}
 		if err == nil && record.OfParticipants() && timeline != summary.failing {
-			err = participants.add(ctx, c, &record, line)
+			err = participants.add(ctx, &record, line)
 		}
 		if err != nil {
 			return summary, err
@@ -140,12 +152,9 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			summary.fail(timeline, &exchange.LineError{Line: line, Err: err})
 			continue
 		}
-		size := len(m.Payload) + len(m.ID) + len(m.Sender) + len(m.Type) + 256
-		for key, value := range m.Attributes {
-			size += len(key) + len(value) + 8
-		}
+		size := sizeOf(&m)
 		if record.Trimmed || !next.fits(&m, size) {
-			if err := h.send(ctx, c, &next, &summary); err != nil {
+			if err := h.send(ctx, past, &next, &summary); err != nil {
 				return summary, err
 			}
 			next = part{timeline: timeline, after: next.last()}
@@ -220,7 +229,14 @@ func (s *Summary) leavesOut(r *exchange.Record, next *part, line int) bool {
 }
 
 // send imports the part: in one call, unless it was undecided.
-func (h *History) send(ctx context.Context, c *client.Client, p *part, summary *Summary) error {
+func (h *History) send(ctx context.Context, past *past, p *part, summary *Summary) error {
+	if err := p.lookBack(ctx, past); errors.Is(err, errDeleted) {
+		summary.fail(p.timeline, err)
+		return nil
+	} else if err != nil {
+		return err
+	}
+	c := past.c
 	for messages := range slices.Chunk(p.messages, historyMessages) {
 		n, last := len(messages), &messages[len(messages)-1]
 		var imported client.Imported
@@ -243,12 +259,40 @@ func (h *History) send(ctx context.Context, c *client.Client, p *part, summary *
 			}
 			return err
 		}
+		for _, m := range messages[imported.Duplicates:] {
+			if m.Revises == nil && (m.Revision == nil || !m.Revision.Redacted) {
+				past.warnOfErased(m.Sender)
+			}
+		}
 		summary.Messages += n
 		summary.Duplicates += imported.Duplicates
 		h.report(n)
 		p.previous, p.line = last.Digest, p.line+n
 	}
 	return nil
+}
+
+// lookBack returns errDeleted if the part is the beginning of what the cluster has deleted. It looks at the senders.
+func (p *part) lookBack(ctx context.Context, past *past) error {
+	if len(p.messages) == 0 {
+		return nil
+	}
+	if err := past.lookAt(ctx, p.timeline); err != nil {
+		return err
+	}
+	if had, err := past.deletedWith(ctx, p.timeline, p.messages[0].SeqID); err != nil {
+		return err
+	} else if had {
+		return errDeleted
+	}
+	if past.of(p.timeline).deleted {
+		past.warnf("%s was deleted in the cluster, and later messages create it again", p.timeline)
+	}
+	senders := make([]string, len(p.messages))
+	for i := range p.messages {
+		senders[i] = p.messages[i].Sender
+	}
+	return past.lookAtUsers(ctx, senders)
 }
 
 func (h *History) report(imported int) {

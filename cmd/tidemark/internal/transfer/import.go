@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"tidemark"
@@ -23,6 +22,8 @@ type Import struct {
 	InFlight int
 	// SkipInvalid continues after a line that is invalid or rejected.
 	SkipInvalid bool
+	// Overrule also imports what the cluster has deleted, trimmed or removed.
+	Overrule bool
 	// Sending, if not nil, is called with each message before it is sent.
 	Sending func(tidemark.Draft)
 	// Acknowledged, if not nil, is called for each acknowledgement, in the order of the lines. If
@@ -44,12 +45,13 @@ type Summary struct {
 	Messages, Duplicates int
 	// Rejected lines were skipped.
 	Rejected int
-	// Participants were added. Narrowed are those of them who could see a part of the history, and now see none of it,
+	// Participants have joined. Narrowed are those of them who could see a part of the history, and now see none of it,
 	// because the messages got new SeqIDs.
 	Participants, Narrowed int
 	// Omitted counts what was not imported, or not in its original form. An import of history
 	// leaves out only inboxes, as a whole.
 	exchange.Omitted
+	Kept
 	// Inboxes are the inboxes that an import of history left out.
 	Inboxes []tidemark.TimelineID
 	// Failed says why timelines were not imported, or only up to some line.
@@ -80,6 +82,7 @@ func (s *Summary) Add(other Summary) {
 	s.RevisionEntries += other.RevisionEntries
 	s.Redacted += other.Redacted
 	s.Edited += other.Edited
+	s.Kept.add(other.Kept)
 	s.Inboxes = append(s.Inboxes, other.Inboxes...)
 	s.Failed = append(s.Failed, other.Failed...)
 	s.Elapsed += other.Elapsed
@@ -113,13 +116,18 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	feeding, stopFeeding := context.WithCancel(ctx)
 	defer stopFeeding()
 	fed := make(chan error, 1)
-	var broken int
-	participants := &roster{renumbered: true}
+	past := newPast(c, i.Overrule, func() {
+		if lines.Skipped != nil {
+			lines.Skipped()
+		}
+	})
+	f := &feeder{
+		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
+		timelines: map[tidemark.TimelineID]*repeats{},
+	}
 	go func() {
 		defer close(flight)
-		var err error
-		broken, err = i.feed(ctx, feeding, c, lines, participants, flight, slots)
-		fed <- err
+		fed <- f.run(ctx, feeding, lines)
 	}()
 
 	var summary Summary
@@ -142,65 +150,10 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			err = fmt.Errorf("%w; later lines were in flight, and %d of them are imported", err, later)
 		}
 	}
-	summary.Rejected += broken
-	summary.Participants, summary.Narrowed = participants.added, participants.narrowed
+	summary.Add(f.summary)
+	f.participants.addTo(&summary)
 	summary.Omitted, summary.Elapsed = lines.Omitted(), time.Since(begin)
 	return summary, err
-}
-
-// feed sends one line after the other until feeding ends. The appends themselves continue until ctx
-// ends.
-func (i *Import) feed(
-	ctx, feeding context.Context, c *client.Client, lines *exchange.Reader, participants *roster,
-	flight chan<- sent, slots chan<- struct{},
-) (broken int, err error) {
-	var last *client.Pending
-	lines.Participants = func(r *exchange.Record, line int) error {
-		if last != nil {
-			_, _ = last.Wait(ctx) // a join must follow the messages before it; collect reports their errors
-		}
-		return participants.add(ctx, c, r, line)
-	}
-	redated := i.Redated == nil
-	for reported := i.Renumbered == nil; ; {
-		draft, line, err := lines.Next()
-		if err := participants.send(ctx, c); err != nil {
-			return broken, err
-		}
-		if !reported && lines.Exported() {
-			i.Renumbered()
-			reported = true
-		}
-		if !redated && lines.Dated() {
-			i.Redated()
-			redated = true
-		}
-		if errors.Is(err, io.EOF) {
-			return broken, nil
-		}
-		if lineErr, ok := errors.AsType[*exchange.LineError](err); ok && i.SkipInvalid {
-			i.reject(lineErr)
-			broken++
-			continue
-		}
-		if err != nil {
-			return broken, err
-		}
-		select {
-		case slots <- struct{}{}:
-		case <-feeding.Done():
-		}
-		if feeding.Err() != nil {
-			return broken, feeding.Err()
-		}
-		if i.Sending != nil {
-			i.Sending(draft)
-		}
-		if last, err = c.AppendAsync(ctx, clientDraft(&draft)); err != nil {
-			return broken, &exchange.LineError{Line: line, Err: err}
-		}
-		flight <- sent{line, last} // never blocks: it has room for every slot
-	}
 }
 
 func (i *Import) collect(s sent, summary *Summary) error {

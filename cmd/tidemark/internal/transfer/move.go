@@ -25,6 +25,8 @@ type Move struct {
 	// KeepTimes makes the times of the messages their server times, and marks them as read. The stage must be
 	// ordered by time. Otherwise the messages are appended like new ones.
 	KeepTimes bool
+	// Overrule also imports what the cluster has deleted, trimmed or removed, as far as KeepTimes allows.
+	Overrule bool
 	// Progress is called after each call to the cluster, with the number of messages that it has dealt with.
 	Progress func(messages int)
 	// Rejected is called for each message that the cluster does not take. The calls do not overlap.
@@ -34,7 +36,8 @@ type Move struct {
 // mover is one run of a Move.
 type mover struct {
 	*Move
-	c *client.Client
+	c    *client.Client
+	past *past
 
 	// mu guards the rest, of stage only the counts.
 	mu      sync.Mutex
@@ -48,11 +51,12 @@ type mover struct {
 // others. Run can be repeated, also with a stage that overlaps the first: it skips what the cluster has.
 func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) (Summary, error) {
 	begin := time.Now()
-	run := &mover{Move: m, c: c, stage: stage}
+	run := &mover{Move: m, c: c, stage: stage, past: newPast(c, m.Overrule, func() { m.Progress(0) })}
 	err := run.timelines(ctx)
 	if err == nil {
 		err = run.markRead(ctx)
 	}
+	run.summary.Kept = run.past.kept
 	run.summary.Elapsed = time.Since(begin)
 	return run.summary, errors.Join(err, run.marks.Close())
 }

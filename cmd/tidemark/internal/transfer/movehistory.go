@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -29,7 +30,8 @@ func (t *movedTimeline) continueHistory(ctx context.Context, batch []*staging.En
 	if err != nil {
 		return err
 	}
-	missing = append(missing, batch[old:]...)
+	missing = slices.DeleteFunc(append(missing, batch[old:]...),
+		func(e *staging.Entry) bool { return t.past.leavesOutErased(t.id, e.Sender) })
 	err = t.importNew(ctx, missing)
 	if errors.Is(err, tidemark.ErrMessageIDConflict) {
 		// The timeline has one of the ids with an earlier time.
@@ -64,6 +66,8 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 			t.compare(e, &held)
 		case !errors.Is(err, tidemark.ErrMessageNotFound):
 			return nil, err
+		case t.past.erased(e.Sender):
+			missing = append(missing, e) // The caller leaves it out.
 		case sent.Before(t.lastTime) || emptied && sent.Equal(t.lastTime):
 			t.reject(e, fmt.Errorf("message %q of %s cannot go before the last one of %s, which is of %s",
 				e.ID, sent.Format(time.RFC3339Nano), t.id, t.lastTime.UTC().Format(time.RFC3339Nano)))
@@ -95,7 +99,7 @@ func (t *movedTimeline) withoutTrimmed(ctx context.Context, entries []*staging.E
 			}
 		}
 	}
-	t.count(func() { t.stage.LeftOut.Add("messages from before the start of a trimmed timeline", n) })
+	t.count(func() { t.stage.LeftOut.Add(beforeTheStart, n) })
 	return entries[n:], nil
 }
 
@@ -107,7 +111,14 @@ func (t *movedTimeline) readNear(
 	if t.ours >= t.found.First && t.ours > 0 {
 		start = client.From(t.ours + 1)
 	}
-	page, err := t.c.Read(ctx, t.id, start, client.Limit(len(entries)+readSlack))
+	return readByID(ctx, t.c, t.id, start, client.Limit(len(entries)+readSlack))
+}
+
+// readByID reads one page, and returns its messages by their ids.
+func readByID(
+	ctx context.Context, c *client.Client, id tidemark.TimelineID, options ...client.ReadOption,
+) (map[tidemark.MessageID]client.Message, error) {
+	page, err := c.Read(ctx, id, options...)
 	if err != nil {
 		return nil, err
 	}
@@ -118,17 +129,20 @@ func (t *movedTimeline) readNear(
 	return near, nil
 }
 
-// compare accounts for an entry whose id the timeline has. An edit or a redaction in the cluster wins.
-func (t *movedTimeline) compare(e *staging.Entry, held *client.Message) {
-	content := tidemark.Draft{
+func sameContent(held *client.Message, d *tidemark.Draft) bool {
+	return staging.Content(*d) == staging.Content(tidemark.Draft{
 		Sender: held.Sender, Type: held.Type, Payload: held.Payload,
 		Attributes: tidemark.AttributesFromMap(held.Attributes),
-	}
+	})
+}
+
+// compare accounts for an entry whose id the timeline has. An edit or a redaction in the cluster wins.
+func (t *movedTimeline) compare(e *staging.Entry, held *client.Message) {
 	switch {
 	case !e.Undated && !held.ServerTime.Equal(e.Time.Go()):
 		t.reject(e, fmt.Errorf("%s has message %q already, with the time %s, which stays",
 			t.id, e.ID, held.ServerTime.UTC().Format(time.RFC3339Nano)))
-	case held.Revision == nil && staging.Content(content) != staging.Content(e.Draft):
+	case held.Revision == nil && !sameContent(held, &e.Draft):
 		t.ours = max(t.ours, held.SeqID)
 		t.reject(e, fmt.Errorf("%s has message %q already, as number %d, with other content; "+
 			"tidemark revise changes it", t.id, e.ID, held.SeqID))

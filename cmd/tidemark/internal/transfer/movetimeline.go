@@ -24,9 +24,17 @@ type movedTimeline struct {
 	ours     tidemark.SeqID
 	rejected int
 
-	// name and change wait until the messages have shown that the timeline is the right one.
+	// source, name and change wait until the messages have shown that the timeline is the right one.
+	source staging.Source
 	name   string
 	change tidemark.ParticipantChange
+	// checked says that the source was compared, and labelled that it was written.
+	checked, labelled bool
+	// hasMessages says that the stage has some.
+	hasMessages bool
+
+	repeats    repeats
+	membership membership
 	// members counts those of the stage, and fanOutGiven says that the stage has that setting.
 	members     int
 	fanOutGiven bool
@@ -43,7 +51,7 @@ func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry
 		return nil
 	}
 	err = fmt.Errorf("timeline %q: %w", t.id, err)
-	if !refused(err) && !errors.Is(err, errTaken) {
+	if !refused(err) && !errors.Is(err, errTaken) && !errors.Is(err, errDeleted) && !errors.Is(err, errOtherSource) {
 		return err
 	}
 	t.count(func() { t.summary.Failed = append(t.summary.Failed, err) })
@@ -57,6 +65,14 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if t.found, err = t.c.Timeline(ctx, t.id); err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
 		return err
 	}
+	if err := t.past.lookAt(ctx, t.id); err != nil {
+		return err
+	}
+	if t.past.of(t.id).deleted {
+		return errDeleted
+	}
+	t.repeats = repeats{past: t.past, id: t.id}
+	t.membership = membership{past: t.past, id: t.id}
 	t.last = t.found.Last
 	t.lastTime = t.found.LastTime
 	for batch := range batches {
@@ -67,15 +83,16 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if t.taken() {
 		return errTaken
 	}
-	if t.name != "" && t.found.Attributes["name"] == "" {
-		if _, err := t.c.UpdateTimeline(ctx, t.id, map[string]string{"name": t.name}); err != nil {
-			return err
-		}
+	if err := t.begin(ctx, nil); err != nil {
+		return err
 	}
 	if t.change.FanOut != nil || t.change.PrivateReadMarks != nil {
 		if err := t.addMembers(ctx, nil); err != nil {
 			return err
 		}
+	}
+	if err := t.label(ctx); err != nil {
+		return err
 	}
 	return t.noteMarks(ctx)
 }
@@ -84,17 +101,28 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 func (t *movedTimeline) taken() bool { return t.KeepTimes && t.rejected > 0 && t.ours == 0 }
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
-	switch batch[0].Kind {
-	case staging.Settings:
+	if batch[0].Kind == staging.Settings {
 		for _, e := range batch {
 			t.takeSettings(e)
 		}
 		return nil
-	case staging.Member:
+	}
+	if err := t.begin(ctx, batch); err != nil {
+		return err
+	}
+	if batch[0].Kind == staging.Member {
 		if t.taken() {
 			return errTaken
 		}
 		return t.addMembers(ctx, batch)
+	}
+	t.hasMessages = true
+	senders := make([]string, len(batch))
+	for i, e := range batch {
+		senders[i] = e.Sender
+	}
+	if err := t.past.lookAtUsers(ctx, senders); err != nil {
+		return err
 	}
 	defer t.Progress(len(batch))
 	if t.KeepTimes {
@@ -103,7 +131,27 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	return t.appendAll(ctx, batch)
 }
 
+// begin checks the source before the first batch after the settings. A timeline without messages gets its source
+// before any, so that an interrupted import leaves none without it.
+func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) error {
+	if t.checked {
+		return nil
+	}
+	t.checked = true
+	if err := t.checkSource(ctx, batch); err != nil {
+		return err
+	}
+	t.membership.private = t.source.Private()
+	if t.found.Last == 0 && len(batch) > 0 && batch[0].Kind == staging.Message {
+		return t.label(ctx)
+	}
+	return nil
+}
+
 func (t *movedTimeline) takeSettings(e *staging.Entry) {
+	if e.Source != "" {
+		t.source = e.Source
+	}
 	if e.Name != "" {
 		t.name = e.Name
 	}
@@ -117,9 +165,23 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 }
 
 func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) error {
-	drafts := make([]client.Draft, len(batch))
-	for i, e := range batch {
-		drafts[i] = clientDraft(&e.Draft)
+	var drafts []client.Draft
+	var sent []*staging.Entry
+	for _, e := range batch {
+		switch fate, seq, err := t.repeats.fateOf(ctx, &e.Draft, e.Time.Go()); {
+		case refused(err):
+			t.reject(e, err)
+		case err != nil:
+			return err
+		case fate == isDuplicate:
+			t.accept(seq, true)
+		case fate == toAppend:
+			drafts = append(drafts, clientDraft(&e.Draft))
+			sent = append(sent, e)
+		}
+	}
+	if len(drafts) == 0 {
+		return nil
 	}
 	results, err := t.c.AppendBatch(ctx, drafts)
 	if results == nil {
@@ -130,7 +192,7 @@ func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) e
 		case result.Err == nil:
 			t.accept(result.SeqID, result.Duplicate)
 		case refused(result.Err):
-			t.reject(batch[i], result.Err)
+			t.reject(sent[i], result.Err)
 		default:
 			return result.Err
 		}
@@ -168,10 +230,12 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 		t.fanOutGiven = true
 		t.count(func() { t.stage.Remarks.Add("conversations with too many participants for fan-out", 1) })
 	}
-	if _, err := t.c.SetParticipants(ctx, t.id, change); err != nil {
+	t.membership.doubtful = t.doubtful()
+	joined, err := t.membership.apply(ctx, change)
+	if err != nil {
 		return err
 	}
-	t.count(func() { t.summary.Participants += len(batch) })
+	t.count(func() { t.summary.Participants += len(joined) })
 	t.Progress(0)
 	return nil
 }

@@ -2,7 +2,9 @@ package transfer
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"tidemark"
@@ -50,19 +52,44 @@ func (e *Export) participants(
 
 // roster imports consecutive lines of participants in few calls.
 type roster struct {
+	*past
 	// renumbered says that the messages get new SeqIDs, so only the first_seq_id 1 keeps its meaning.
 	renumbered bool
-	// added counts the participants that were imported, and narrowed those of them who have lost history.
+	// added counts the participants who have joined, and narrowed those of them who have lost history.
 	added, narrowed int
+	// deleted has the timelines that are left out, because the cluster has deleted them.
+	deleted map[tidemark.TimelineID]bool
+	// members is that of the timeline that was sent last.
+	members *membership
 
 	// The rest waits to be sent. line is the first of its lines, or 0 if nothing waits.
 	timeline tidemark.TimelineID
 	change   tidemark.ParticipantChange
 	line     int
+	// cut has the users of change who lose history.
+	cut []tidemark.Principal
+}
+
+// refuse records that a timeline is left out, because the cluster has deleted it.
+func (r *roster) refuse(id tidemark.TimelineID) {
+	if r.deleted == nil {
+		r.deleted = map[tidemark.TimelineID]bool{}
+	}
+	r.deleted[id] = true
+}
+
+// addTo completes the summary of an import.
+func (r *roster) addTo(s *Summary) {
+	s.Participants = r.added
+	s.Narrowed = r.narrowed
+	s.Kept = r.kept
+	for _, id := range slices.Sorted(maps.Keys(r.deleted)) {
+		s.fail(id, errDeleted)
+	}
 }
 
 // add takes a record of participants. For an invalid one it returns a *exchange.LineError.
-func (r *roster) add(ctx context.Context, c *client.Client, record *exchange.Record, line int) error {
+func (r *roster) add(ctx context.Context, record *exchange.Record, line int) error {
 	change, err := record.Change()
 	if err != nil {
 		return &exchange.LineError{Line: line, Err: err}
@@ -71,13 +98,13 @@ func (r *roster) add(ctx context.Context, c *client.Client, record *exchange.Rec
 		func(join tidemark.Join) bool { return join.User == change.Add[0].User })
 	if string(r.timeline) != record.Timeline || record.Conversation != nil || again ||
 		len(r.change.Add) == tidemark.MaxParticipantChanges {
-		if err := r.send(ctx, c); err != nil {
+		if err := r.send(ctx); err != nil {
 			return err
 		}
 	}
 	if r.renumbered && len(change.Add) > 0 && change.Add[0].First > 1 {
 		change.Add[0].First = 0
-		r.narrowed++
+		r.cut = append(r.cut, change.Add[0].User)
 	}
 	if r.line == 0 {
 		r.timeline = tidemark.TimelineID(record.Timeline)
@@ -90,14 +117,26 @@ func (r *roster) add(ctx context.Context, c *client.Client, record *exchange.Rec
 }
 
 // send imports what waits. Its error is no *exchange.LineError, because it is about many lines, which nobody may skip.
-func (r *roster) send(ctx context.Context, c *client.Client) error {
+func (r *roster) send(ctx context.Context) error {
 	if r.line == 0 {
 		return nil
 	}
-	if _, err := c.SetParticipants(ctx, r.timeline, r.change); err != nil {
+	if r.members == nil || r.members.id != r.timeline {
+		r.members = &membership{past: r.past, id: r.timeline}
+	}
+	joined, err := r.members.apply(ctx, r.change)
+	if errors.Is(err, errDeleted) {
+		r.refuse(r.timeline)
+	} else if err != nil {
 		return fmt.Errorf("participants of %q from line %d on: %w", r.timeline, r.line, err)
 	}
-	r.added += len(r.change.Add)
+	r.added += len(joined)
+	for _, join := range joined {
+		if slices.Contains(r.cut, join.User) {
+			r.narrowed++
+		}
+	}
+	r.cut = nil
 	r.change = tidemark.ParticipantChange{}
 	r.line = 0
 	return nil

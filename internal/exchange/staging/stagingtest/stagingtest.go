@@ -43,6 +43,9 @@ func describe(t *testing.T, name, stdin string, read Reader) string {
 		t.Fatal(err)
 	}
 	err = stage.Each(t.Context(), func(e *staging.Entry) error {
+		if e.Kind == staging.Settings && e.Name == "" && e.Source != "" {
+			return nil
+		}
 		_, err := fmt.Fprintln(&out, e.Timeline, lineOf(e))
 		return err
 	})

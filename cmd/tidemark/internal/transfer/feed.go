@@ -1,0 +1,194 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// parsed is a line of a file: a message, a record of participants, or an error.
+type parsed struct {
+	line  int
+	draft tidemark.Draft
+	// written is the server time of the message, if the line has one.
+	written      time.Time
+	participants *exchange.Record
+	err          error
+	// exported and dated are those of the exchange.Reader after the line.
+	exported, dated bool
+}
+
+// feeder sends the lines of an Import.
+type feeder struct {
+	*Import
+	past         *past
+	participants *roster
+	flight       chan<- sent
+	slots        chan<- struct{}
+
+	// timelines has those that existed before the import, or were deleted.
+	timelines map[tidemark.TimelineID]*repeats
+	last      *client.Pending
+	// exported and dated say that Renumbered and Redated were called.
+	exported, dated bool
+	// summary has the lines that were not sent.
+	summary Summary
+}
+
+// run sends one line after the other until feeding ends. The appends themselves continue until ctx ends. It reads
+// ahead, so that one call looks up the timelines and senders of many lines.
+func (f *feeder) run(ctx, feeding context.Context, lines *exchange.Reader) error {
+	reading, stop := context.WithCancel(feeding)
+	ahead := make(chan parsed, maxLookups)
+	go f.read(reading, lines, ahead)
+	defer func() {
+		stop()
+		for range ahead { // The caller goes on to use lines.
+		}
+	}()
+	for first := range ahead {
+		batch := []parsed{first}
+		for range len(ahead) {
+			batch = append(batch, <-ahead)
+		}
+		if err := f.lookAhead(feeding, batch); err != nil {
+			return err
+		}
+		for i := range batch {
+			if err := f.send(ctx, feeding, &batch[i]); errors.Is(err, io.EOF) && batch[i].err != nil {
+				return nil
+			} else if err != nil {
+				return err
+			}
+		}
+	}
+	return feeding.Err()
+}
+
+// read closes ahead after the line that ends the import, or when ctx ends.
+func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- parsed) {
+	defer close(ahead)
+	put := func(p parsed) error {
+		p.exported = lines.Exported()
+		p.dated = lines.Dated()
+		select {
+		case ahead <- p:
+		case <-ctx.Done():
+		}
+		return ctx.Err()
+	}
+	lines.Participants = func(r *exchange.Record, line int) error {
+		if _, err := r.Change(); err != nil {
+			return &exchange.LineError{Line: line, Err: err}
+		}
+		return put(parsed{line: line, participants: new(*r)})
+	}
+	for {
+		draft, line, err := lines.Next()
+		_, invalid := errors.AsType[*exchange.LineError](err)
+		if put(parsed{line: line, draft: draft, written: lines.ServerTime(), err: err}) != nil ||
+			err != nil && !(invalid && f.SkipInvalid) {
+			return
+		}
+	}
+}
+
+func (f *feeder) lookAhead(ctx context.Context, batch []parsed) error {
+	var timelines []tidemark.TimelineID
+	var senders []string
+	for i := range batch {
+		timelines = append(timelines, batch[i].draft.Timeline)
+		senders = append(senders, batch[i].draft.Sender)
+	}
+	if err := f.past.lookAt(ctx, timelines...); err != nil {
+		return err
+	}
+	return f.past.lookAtUsers(ctx, senders)
+}
+
+// send returns the error of a line that ends the import, which is io.EOF after the last one.
+func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
+	if p.participants != nil {
+		if f.last != nil {
+			_, _ = f.last.Wait(ctx) // A join must follow the messages before it. collect reports their errors.
+		}
+		return f.participants.add(ctx, p.participants, p.line)
+	}
+	if err := f.participants.send(ctx); err != nil {
+		return err
+	}
+	f.notify(p)
+	if invalid, ok := errors.AsType[*exchange.LineError](p.err); ok && f.SkipInvalid {
+		f.skip(invalid)
+		return nil
+	}
+	if p.err != nil {
+		return p.err
+	}
+	if appends, err := f.screen(feeding, p); err != nil || !appends {
+		f.past.progress()
+		return err
+	}
+	select {
+	case f.slots <- struct{}{}:
+	case <-feeding.Done():
+	}
+	if feeding.Err() != nil {
+		return feeding.Err()
+	}
+	if f.Sending != nil {
+		f.Sending(p.draft)
+	}
+	var err error
+	if f.last, err = f.past.c.AppendAsync(ctx, clientDraft(&p.draft)); err != nil {
+		return &exchange.LineError{Line: p.line, Err: err}
+	}
+	f.flight <- sent{p.line, f.last} // never blocks: it has room for every slot
+	return nil
+}
+
+func (f *feeder) notify(p *parsed) {
+	if p.exported && !f.exported && f.Renumbered != nil {
+		f.Renumbered()
+	}
+	if p.dated && !f.dated && f.Redated != nil {
+		f.Redated()
+	}
+	f.exported = p.exported
+	f.dated = p.dated
+}
+
+func (f *feeder) skip(err *exchange.LineError) {
+	f.reject(err)
+	f.summary.Rejected++
+}
+
+// screen reports whether to append a message, and accounts for the others.
+func (f *feeder) screen(ctx context.Context, p *parsed) (appends bool, err error) {
+	id := p.draft.Timeline
+	if was := f.past.of(id); was.last == 0 && !was.deleted {
+		f.past.warnOfErased(p.draft.Sender)
+		return true, nil
+	}
+	if f.timelines[id] == nil {
+		f.timelines[id] = &repeats{past: f.past, id: id}
+	}
+	fate, _, err := f.timelines[id].fateOf(ctx, &p.draft, p.written)
+	switch {
+	case errors.Is(err, errDeleted):
+		f.participants.refuse(id)
+	case refused(err) && f.SkipInvalid:
+		f.skip(&exchange.LineError{Line: p.line, Err: err})
+	case err != nil:
+		return false, &exchange.LineError{Line: p.line, Err: err}
+	case fate == isDuplicate:
+		f.summary.Messages++
+		f.summary.Duplicates++
+	}
+	return fate == toAppend && err == nil, nil
+}

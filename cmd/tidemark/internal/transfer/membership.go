@@ -1,0 +1,217 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"strconv"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// versionAttribute of a timeline has the version of the participants that an import has left. While that is their
+// version, only imports have changed them.
+const versionAttribute = "tidemark.import.version"
+
+// deletionWitnesses is how many members are asked whether a timeline without messages was deleted. A deletion tells
+// all participants.
+const deletionWitnesses = 3
+
+// membership applies the participants of a file to one timeline.
+//
+// While only imports have changed the participants, the file decides. After any other change the cluster does: the
+// import then changes no role and no setting, and adds only users whose inboxes show that they have never left.
+type membership struct {
+	*past
+	id tidemark.TimelineID
+	// private says that the timeline is a chat of two users at most. load sets it if the timeline says so.
+	private bool
+	// doubtful says that the timeline may be another conversation than that of the file.
+	doubtful bool
+
+	// The rest is set by load.
+	loaded       bool
+	conversation tidemark.Conversation
+	present      map[tidemark.Principal]tidemark.Participant
+	// absent says that there is no such timeline.
+	absent bool
+	// ours says that the file decides, and complete that nobody has ever left.
+	ours, complete bool
+}
+
+func (m *membership) load(ctx context.Context) error {
+	if err := m.lookAt(ctx, m.id); err != nil {
+		return err
+	}
+	head, err := m.c.Timeline(ctx, m.id, client.Linearizable())
+	m.absent = errors.Is(err, tidemark.ErrTimelineNotFound)
+	if err != nil && !m.absent && !errors.Is(err, tidemark.ErrPermissionDenied) {
+		return err
+	}
+	m.conversation = tidemark.Conversation{}
+	if !m.absent {
+		m.conversation, err = m.c.Conversation(ctx, m.id, client.Linearizable())
+		if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
+			return err
+		}
+	}
+	m.present = map[tidemark.Principal]tidemark.Participant{}
+	if m.conversation.Count > 0 {
+		for p, err := range m.c.Participants(ctx, m.id, client.Linearizable()) {
+			if err != nil {
+				return err
+			}
+			m.present[p.User] = p
+			m.progress()
+		}
+	}
+	// A deletion resets the version, and a timeline that was created again looks like a trimmed one.
+	was := m.of(m.id)
+	original := !was.deleted && was.first <= 1
+	version := m.conversation.Version
+	m.ours = head.Attributes[versionAttribute] == strconv.FormatUint(version, 10) || version == 0 && original
+	m.complete = m.ours || version == 1 && original
+	m.private = m.private || sourceOf(&head).Private()
+	m.loaded = true
+	return nil
+}
+
+// apply makes the part of a change that the cluster has not decided against, and returns the users who have joined.
+// The change must remove nobody.
+func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChange) (joined []tidemark.Join, err error) {
+	if !m.loaded {
+		if err := m.load(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := m.refuseDeleted(ctx, change.Add); err != nil {
+		return nil, err
+	}
+	if change.Add, joined, err = m.sift(ctx, change.Add); err != nil {
+		return nil, err
+	}
+	change.FanOut = m.setting("fan-out", change.FanOut, !m.conversation.WithoutFanOut)
+	change.PrivateReadMarks = m.setting("private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
+	if len(change.Add) == 0 && change.FanOut == nil && change.PrivateReadMarks == nil {
+		return nil, nil
+	}
+	set, err := m.c.SetParticipants(ctx, m.id, change)
+	if err != nil {
+		return nil, err
+	}
+	for _, join := range change.Add {
+		p := m.present[join.User]
+		p.Role = cmp.Or(join.Role, p.Role, tidemark.Writer)
+		p.First = cmp.Or(join.First, p.First, math.MaxInt64)
+		m.present[join.User] = p
+	}
+	m.loaded = set.Version == m.conversation.Version+1 // Otherwise somebody else has changed them meanwhile.
+	m.conversation = set.Conversation
+	m.absent = false
+	if m.loaded && m.ours {
+		_, err = m.c.UpdateTimeline(ctx, m.id, map[string]string{versionAttribute: strconv.FormatUint(set.Version, 10)})
+	}
+	if errors.Is(err, tidemark.ErrInvalid) {
+		err = nil // The attributes are full. Later imports take this change for one of the cluster.
+	}
+	return joined, err
+}
+
+// refuseDeleted returns errDeleted if the joins would create a deleted timeline again.
+func (m *membership) refuseDeleted(ctx context.Context, joins []tidemark.Join) error {
+	switch {
+	case !m.absent || m.overrule:
+		return nil
+	case m.of(m.id).deleted:
+		return errDeleted
+	}
+	// A timeline that never had a message leaves no SeqID behind.
+	for _, join := range joins[:min(len(joins), deletionWitnesses)] {
+		if err := m.lookAtUsers(ctx, []string{string(join.User)}); err != nil {
+			return err
+		}
+		event, _, err := m.departure(ctx, join.User, m.id, false)
+		if err != nil {
+			return err
+		}
+		if event != "" {
+			return errDeleted
+		}
+	}
+	return nil
+}
+
+// sift returns the joins to send, and those of them whose users are no participants yet.
+func (m *membership) sift(ctx context.Context, joins []tidemark.Join) (send, joining []tidemark.Join, err error) {
+	users := make([]string, len(joins))
+	for i, join := range joins {
+		users[i] = string(join.User)
+	}
+	if err := m.lookAtUsers(ctx, users); err != nil {
+		return nil, nil, err
+	}
+	for _, join := range joins {
+		p, present := m.present[join.User]
+		differs := join.Role != 0 && join.Role != p.Role || join.First != 0 && join.First < p.First
+		switch {
+		case present && !differs:
+		case present && (m.ours || m.overrule):
+			send = append(send, join)
+		case present:
+			m.leaveOut("roles and histories of participants, which the cluster has changed")
+			m.warnf("%s stays a %s of %s with its history, because the cluster has changed the participants",
+				join.User, p.Role, m.id)
+		default:
+			why, err := m.objection(ctx, join.User, len(m.present)+len(joining))
+			if err != nil {
+				return nil, nil, err
+			}
+			if why != "" {
+				m.leaveOut("participants " + why)
+				m.warnf("%s is not added to %s, as one of the participants %s; tidemark participants adds it",
+					join.User, m.id, why)
+				continue
+			}
+			send = append(send, join)
+			joining = append(joining, join)
+		}
+	}
+	return send, joining, nil
+}
+
+// objection says why a user must not join the others, or returns "".
+func (m *membership) objection(ctx context.Context, user tidemark.Principal, others int) (string, error) {
+	switch {
+	case m.private && others >= 2:
+		return "who would be the third in a personal chat", nil
+	case m.erased(string(user)):
+		return "who were erased", nil
+	case m.complete || m.overrule:
+		return "", nil
+	}
+	event, certain, err := m.departure(ctx, user, m.id, true)
+	switch {
+	case event != "":
+		return "who have left or were removed in the cluster", err
+	case !certain:
+		return "who may have left, which their trimmed or unreadable inboxes do not tell", err
+	case m.doubtful:
+		return "of a conversation that has no message in common with its timeline", err
+	}
+	return "", err
+}
+
+// setting returns the wanted value of a setting if it is to be sent, and otherwise nil.
+func (m *membership) setting(name string, wanted *bool, is bool) *bool {
+	switch {
+	case wanted == nil || *wanted == is:
+		return nil
+	case m.ours || m.overrule:
+		return wanted
+	}
+	m.leaveOut("settings of conversations, which the cluster has changed")
+	m.warnf("%s keeps its setting of %s, because its participants were changed in the cluster", m.id, name)
+	return nil
+}

@@ -1,0 +1,113 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange/staging"
+)
+
+// sourceAttribute of a timeline has the staging.Source of the conversation that was imported into it.
+const sourceAttribute = "tidemark.import.source"
+
+// errOtherSource ends the import of a timeline that holds another conversation.
+var errOtherSource = errors.New("import each account or system under a --prefix of its own")
+
+// maxProbes is how many messages are looked up to prove that a timeline holds a conversation.
+const maxProbes = 32
+
+func sourceOf(t *client.Timeline) staging.Source {
+	return staging.Source(t.Attributes[sourceAttribute])
+}
+
+// checkSource returns an error unless the timeline may take the conversation of the stage. batch is the first one after
+// the settings, or nil. A private conversation needs a proof: its users, or a message that the timeline has.
+func (t *movedTimeline) checkSource(ctx context.Context, batch []*staging.Entry) error {
+	held := sourceOf(&t.found)
+	switch {
+	case held != "" && t.source != "" && !held.MayBe(t.source):
+		return fmt.Errorf("it holds the conversation %q, and the file has %q; %w", held, t.source, errOtherSource)
+	case held.Is(t.source), !held.Private() && !t.source.Private():
+		return nil
+	case t.source == "" && (len(batch) == 0 || batch[0].Kind != staging.Message):
+		return nil // Members and settings come from the operator, and membership admits no third one.
+	}
+	// Earlier versions have recorded no source.
+	users, strangers := 0, 0
+	if t.source != "" && t.found.Participants > 0 {
+		for p, err := range t.c.Participants(ctx, t.id) {
+			if err != nil {
+				return err
+			}
+			if slices.Contains(t.source.Users(), string(p.User)) {
+				users++
+			} else {
+				strangers++
+			}
+		}
+	}
+	proven := strangers == 0 && (t.found.Last == 0 && held == "" || users == 2)
+	if !proven {
+		var err error
+		if proven, err = t.holdsAnyOf(ctx, batch); err != nil {
+			return err
+		}
+	}
+	if !proven {
+		return fmt.Errorf("it has other messages or participants, and nothing shows that it is the same "+
+			"personal chat; %w", errOtherSource)
+	}
+	if strangers > 0 && held == "" {
+		t.past.warnf("%s is a personal chat, and has participants whom the export does not name: check them", t.id)
+	}
+	return nil
+}
+
+// holdsAnyOf reports whether the timeline has one of the messages, from the same sender and time.
+func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) (bool, error) {
+	if len(batch) == 0 || batch[0].Kind != staging.Message || t.found.Last == 0 {
+		return false, nil
+	}
+	probes := min(len(batch), maxProbes)
+	for i := range probes {
+		e := batch[i*(len(batch)-1)/max(probes-1, 1)]
+		held, err := t.c.GetByID(ctx, t.id, e.ID)
+		if err != nil && !errors.Is(err, tidemark.ErrMessageNotFound) {
+			return false, err
+		}
+		if err == nil && held.Sender == e.Sender &&
+			(held.ClientTime.Equal(e.ClientTime.Go()) || held.ServerTime.Equal(e.Time.Go())) {
+			return true, nil
+		}
+		t.Progress(0)
+	}
+	return false, nil
+}
+
+// doubtful reports that all messages of the stage are older than a trimmed timeline, which does not name its source.
+// The timeline may then be another conversation that has got the id of a deleted one.
+func (t *movedTimeline) doubtful() bool {
+	return t.hasMessages && t.ours == 0 && t.found.First > 1 && sourceOf(&t.found) == ""
+}
+
+// label gives the timeline its source and its name. A name that is missing beside a source was removed in the cluster.
+func (t *movedTimeline) label(ctx context.Context) error {
+	attributes := map[string]string{}
+	held := sourceOf(&t.found)
+	if t.source != "" && t.source != held && !held.Certain() {
+		attributes[sourceAttribute] = string(t.source)
+	}
+	if t.name != "" && t.found.Attributes["name"] == "" && (held == "" || t.Overrule) {
+		attributes["name"] = t.name
+	}
+	if t.labelled || t.doubtful() || len(attributes) == 0 {
+		return nil
+	}
+	t.labelled = true
+	_, err := t.c.UpdateTimeline(ctx, t.id, attributes)
+	return err
+}
