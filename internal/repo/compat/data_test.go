@@ -40,6 +40,8 @@ var (
 	volatile = regexp.MustCompile(`\.(position|applied_index|staleness_millis)$`)
 	// recounted are the fields that the first release computed with revision entries, as the changelog says.
 	recounted = regexp.MustCompile(`^timelines.*\.(count|bytes)$|^cursors.*\.last_server_time$`)
+	// joinedAnew is the field of a participant that an export does not have.
+	joinedAnew = regexp.MustCompile(`\.joined_time$`)
 )
 
 // fixture is an unpacked fixture.
@@ -88,6 +90,7 @@ func (f *fixture) node(t *testing.T) *cluster {
 	t.Helper()
 	c := describeFor(t, today(t), f.release, f.logStore)
 	c.Nodes[0].DataDir = f.file(dataDirectory)
+	c.useArchive(f.release, f.dir)
 	return c
 }
 
@@ -112,6 +115,10 @@ func testDataDirectory(t *testing.T, f *fixture) {
 	c := f.node(t)
 	c.start()
 	f.wantAnswers(c, "")
+	if isMessenger(f.release) {
+		f.wantHookToContinue(c)
+		f.wantMessengerToContinue(c)
+	}
 	wantToContinue(c)
 	if secure(f.release, f.logStore) {
 		if who := c.cli("whoami --token-file %s", f.file(keyFile)); !strings.Contains(who, `"alice"`) {
@@ -136,8 +143,12 @@ func testBackup(t *testing.T, f *fixture) {
 	output(t, "", c.client, slices.Concat([]string{"backup", "verify"}, files)...)
 	output(t, "", c.client, slices.Concat([]string{"restore", "--node-id", node.ID, "--data-dir", node.DataDir,
 		"--log-store", f.logStore, "--initial-cluster", node.ID + "=" + node.RaftListen}, files)...)
+	c.useArchive(f.release, f.dir)
 	c.start()
 	f.wantAnswers(c, "")
+	if isMessenger(f.release) {
+		f.wantMessengerToContinue(c)
+	}
 	wantToContinue(c)
 }
 
@@ -147,6 +158,9 @@ func testExport(t *testing.T, f *fixture) {
 	c.start()
 	c.cli("import --history %s", f.file(export))
 	f.wantAnswers(c, "read conv/")
+	if isMessenger(f.release) {
+		f.wantAnswers(c, "participants conv/", joinedAnew)
+	}
 }
 
 // wantToContinue checks that the node knows the ids and the end of an old timeline.
@@ -169,8 +183,9 @@ func wantToContinue(c *cluster) {
 	c.cli("verify conv/replayed")
 }
 
-// wantAnswers compares the answers to the recorded commands that have the prefix.
-func (f *fixture) wantAnswers(c *cluster, prefix string) {
+// wantAnswers compares the answers to the recorded commands that have the prefix, except in the fields that
+// differ.
+func (f *fixture) wantAnswers(c *cluster, prefix string, differ ...*regexp.Regexp) {
 	c.t.Helper()
 	compared := 0
 	for command, answer := range f.answers {
@@ -179,7 +194,8 @@ func (f *fixture) wantAnswers(c *cluster, prefix string) {
 		}
 		got := must(documents(c.cli("%s", command)))(c.t)
 		compared += wantValues(c.t, command, must(documents(string(answer)))(c.t)[0], got, func(path string) bool {
-			return volatile.MatchString(path) || f.release == firstRelease && recounted.MatchString(path)
+			return volatile.MatchString(path) || f.release == firstRelease && recounted.MatchString(path) ||
+				slices.ContainsFunc(differ, func(field *regexp.Regexp) bool { return field.MatchString(path) })
 		})
 	}
 	if compared == 0 {

@@ -20,7 +20,8 @@ const deviceLogStore = "wal"
 var devicePrograms = map[string]func(t *testing.T, sources string) (command []string){
 	"bbolt": func(t *testing.T, sources string) []string {
 		binary := filepath.Join(t.TempDir(), "device")
-		output(t, sources, "go", "build", "-o", binary, inTree(t, "internal/repo/compat/testdata/device/main.go"))
+		output(t, sources, "go", "build", "-trimpath", "-o", binary,
+			inTree(t, "internal/repo/compat/testdata/device/main.go"))
 		return []string{binary}
 	},
 	"indexeddb": func(t *testing.T, sources string) []string {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -26,14 +27,27 @@ func TestWriteFixtures(t *testing.T) {
 // writeFixture leaves one half of the data in tables, and the other half only in the Raft log of a killed node.
 func writeFixture(t *testing.T, release Commit, logStore, archive string) {
 	c := describeFor(t, released(t, release), release, logStore)
+	if isMessenger(release) {
+		c.useArchive(release, c.dir)
+		c.Nodes[0].Args = append(c.Nodes[0].Args, "--retention-interval", "200ms")
+	}
 	c.start()
 	files := []string{dataDirectory, fullBackup, export, answersFile}
 	fill(c, release, "flushed")
+	if isMessenger(release) {
+		files = append(files, fillImports(c)...)
+		fillMessenger(c, "flushed")
+		fillHook(c)
+	}
 	if release != firstRelease {
 		c.cli("backup %s", fullBackup)
 	}
 	c.cli("snapshot")
 	fill(c, release, "replayed")
+	if isMessenger(release) {
+		fillMessenger(c, "replayed")
+		files = append(files, archiveDirectory)
+	}
 	if secure(release, logStore) {
 		fillAccess(c)
 		files = append(files, keyFile)
@@ -48,10 +62,17 @@ func writeFixture(t *testing.T, release Commit, logStore, archive string) {
 		files = append(files, increment)
 	}
 	c.cli("export %s --prefix conv/", export)
-	c.write(answersFile, must(json.Marshal(answers(c)))(t))
+	c.write(answersFile, must(json.Marshal(answers(c, release)))(t))
 	check(t, c.KillAll())
 	check(t, os.MkdirAll(filepath.Dir(archive), 0o755))
-	output(t, c.dir, "tar", append([]string{"--numeric-owner", "-czf", archive}, files...)...)
+	output(t, c.dir, "tar", append([]string{"--numeric-owner", "-cf", "fixture.tar"}, files...)...)
+	if isMessenger(release) {
+		// The release itself shows what its hook has yet to send. The data is packed already, without that.
+		c.start()
+		c.write(eventsFile, must(json.Marshal(c.pendingEvents()))(t))
+		output(t, c.dir, "tar", "--numeric-owner", "-rf", "fixture.tar", eventsFile)
+	}
+	check(t, os.WriteFile(archive, []byte(output(t, c.dir, "gzip", "-9c", "fixture.tar")), 0o644))
 }
 
 func (c *cluster) write(name string, content []byte) {
@@ -115,7 +136,7 @@ func fillDevices(c *cluster, release Commit) (files []string) {
 }
 
 // answers returns the output of commands that show all data, each as an array of its JSON values.
-func answers(c *cluster) map[string][]any {
+func answers(c *cluster, release Commit) map[string][]any {
 	commands := []string{"timelines", "policy list", "changes"}
 	for _, reader := range []string{"alice", "bob", "bob#phone", "carol"} {
 		commands = append(commands, "cursors --by-activity --reader "+reader)
@@ -123,6 +144,12 @@ func answers(c *cluster) map[string][]any {
 	for _, head := range must(documents(c.cli("timelines --output jsonl")))(c.t) {
 		id := head.(map[string]any)["timeline"].(string)
 		commands = append(commands, "read "+id+" --all", "cursors --timeline "+id, "recipients "+id)
+		if isMessenger(release) && strings.HasPrefix(id, "conv/") {
+			commands = append(commands, "participants "+id)
+		}
+	}
+	if isMessenger(release) {
+		commands = append(commands, "participants --user alice", "participants --user carol")
 	}
 	if c.Certificates != nil {
 		commands = append(commands, "grants", "grants --revoked", "role list", "read _audit/admin --from 1 --limit 5")

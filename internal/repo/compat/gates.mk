@@ -1,5 +1,5 @@
 # The gates compare the tree with the releases that internal/repo/compat/releases.go names. They need the history of the
-# clone, and npm. They keep what they build of a release in build/releases.
+# clone, and npm. They keep what they build of a release below TIDEMARK_CACHE, by default ~/.cache/tidemark.
 
 # GATES selects gates by the names of their tests, as in make gates GATES=GoAPI.
 GATES ?= .

@@ -18,12 +18,12 @@ import (
 var modules = []string{".", "bench"}
 
 // No exported name of an importable package of the latest release is gone or changed. In the main module, no name of
-// an earlier release is either, except those that the latest one had lost for good.
+// an earlier release is either, except those of the first one that are lost for good.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
 	tool := apidiff{t: t, program: tool(t, "apidiff"), dir: t.TempDir()}
-	accepted := acceptedDifferences(t)
-	moves := readMoves(t)
+	accepted := acceptedDifferences(t, "go-accepted.txt")
+	moves := readMoves(t, "go-moved.txt")
 
 	var found []string
 	for _, module := range modules {
@@ -35,16 +35,23 @@ func TestGoAPI(t *testing.T) {
 	found = slices.DeleteFunc(found, func(d string) bool { return onlyMoved(d, moves) })
 	wantExactly(t, Baseline(), found, accepted, "go-accepted.txt")
 
-	for _, release := range Releases[:len(Releases)-1] {
-		var names []string
+	// What was accepted since a release also differs from each release before it.
+	for _, release := range slices.Backward(Releases[:len(Releases)-1]) {
+		lost := "go-lost-" + release.Short() + ".txt"
+		var names, listed []string
+		if release == firstRelease {
+			listed = entries(t, lost)
+		} else {
+			accepted = append(accepted, acceptedDifferences(t, "go-accepted-"+release.Short()+".txt")...)
+			moves = append(moves, readMoves(t, "go-moved-"+release.Short()+".txt")...)
+		}
 		for _, difference := range tool.compareModule(release, ".") {
 			if !rose(difference) && !slices.Contains(accepted, difference) && !onlyMoved(difference, moves) {
 				name, _, _ := strings.Cut(difference, ": ")
 				names = append(names, name)
 			}
 		}
-		lost := "go-lost-" + release.Short() + ".txt"
-		wantExactly(t, release, slices.Compact(names), entries(t, lost), lost)
+		wantExactly(t, release, slices.Compact(names), listed, lost)
 	}
 }
 
@@ -106,8 +113,8 @@ func (m move) whole() bool {
 	return strings.HasPrefix(m.from, "tidemark/internal/") && path.Base(m.from) == path.Base(m.to)
 }
 
-func readMoves(t *testing.T) (moves []move) {
-	for _, line := range entries(t, "go-moved.txt") {
+func readMoves(t *testing.T, file string) (moves []move) {
+	for _, line := range entries(t, file) {
 		words := strings.Fields(line)
 		moves = append(moves, move{from: words[0], to: words[1], types: words[2:]})
 	}
@@ -171,16 +178,16 @@ func wantExactly(t *testing.T, release Commit, found, listed []string, file stri
 	}
 }
 
-// acceptedDifferences reads the list, and refuses an entry without a reason or of a kind that is never accepted.
-func acceptedDifferences(t *testing.T) (accepted []string) {
+// acceptedDifferences reads a list, and refuses an entry without a reason or of a kind that is never accepted.
+func acceptedDifferences(t *testing.T, file string) (accepted []string) {
 	t.Helper()
-	for _, line := range entries(t, "go-accepted.txt") {
+	for _, line := range entries(t, file) {
 		difference, reason, _ := strings.Cut(line, " | ")
 		switch {
 		case strings.TrimSpace(reason) == "":
-			t.Errorf("testdata/go-accepted.txt gives no reason for %q", line)
+			t.Errorf("testdata/%s gives no reason for %q", file, line)
 		case !rose(difference) && !addedMethod.MatchString(difference) && !removedExperiment.MatchString(difference):
-			t.Errorf("testdata/go-accepted.txt: %q is of no kind that can be accepted", difference)
+			t.Errorf("testdata/%s: %q is of no kind that can be accepted", file, difference)
 		default:
 			accepted = append(accepted, difference)
 		}

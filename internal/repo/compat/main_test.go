@@ -80,8 +80,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// sources returns a directory with the files of a release. Go compiles a package anew for each directory, so all
-// tests share this one and must not change it. It is not below build, where buf would find its .proto files.
+// sources returns a directory with the files of a release. All tests share it, and must not change it.
 func sources(t *testing.T, release Commit) string {
 	t.Helper()
 	return createOnce(t, filepath.Join(scratch, release.Short()), func(dir string) {
@@ -90,10 +89,10 @@ func sources(t *testing.T, release Commit) string {
 	})
 }
 
-// cached returns the path of a file below build/releases. Unless the file is there, it has create write it.
+// cached returns the path of a file in the release's cache. Unless the file is there, it has create write it.
 func cached(t *testing.T, release Commit, name string, create func(path string)) string {
 	t.Helper()
-	return createOnce(t, inTree(t, "build", "releases", release.Short(), name), create)
+	return createOnce(t, filepath.Join(must(release.Cache())(t), name), create)
 }
 
 // creating has a *sync.Mutex for each path that createOnce was asked for.

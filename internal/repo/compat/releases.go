@@ -1,8 +1,8 @@
 // Package compat names the released commits, and gets them from the history of the clone.
 //
 // Its tests with the build tag gates compare the tree with the releases: "make gates" runs them. After a release,
-// add its commit to Releases, run "make fix-fixtures", and remove the entries of testdata/go-accepted.txt
-// and testdata/go-moved.txt. The release before it then needs a list testdata/go-lost-COMMIT.txt, which may be empty.
+// add its commit to Releases, and run "make fix-fixtures". Then move the entries of testdata/go-accepted.txt and
+// testdata/go-moved.txt to go-accepted-COMMIT.txt and go-moved-COMMIT.txt, which are named after the release before it.
 package compat
 
 import (
@@ -22,6 +22,7 @@ type Commit string
 var Releases = []Commit{
 	"287ade45a08ad1852e8fc8b4f6e8a351e0cba8df",
 	"6e3360e7c56a88f0c48b0caac0fef4ce87af3653",
+	"418f1f6a7de1788da9fca1aa270e26684214de2a",
 }
 
 // OldestFormat has the oldest format of data and peers that a node can be upgraded from. It is no release.
@@ -78,8 +79,26 @@ func (c Commit) Build(ctx context.Context, binary string) error {
 
 // buildIn builds the program from the unpacked sources. The path of the binary must be absolute.
 func (c Commit) buildIn(ctx context.Context, sources, binary string) error {
-	return run(ctx, "go", "build", "-C", sources, "-buildvcs=false", "-ldflags", "-X main.version="+c.Short(),
-		"-o", binary, "./cmd/tidemark")
+	// Without -trimpath, Go compiles every package anew for each temporary directory.
+	return run(ctx, "go", "build", "-C", sources, "-trimpath", "-buildvcs=false",
+		"-ldflags", "-X main.version="+c.Short(), "-o", binary, "./cmd/tidemark")
+}
+
+// Cache returns the directory for what is built of the commit, and does not create it. It is below TIDEMARK_CACHE, or
+// else below the user's cache, so all clones share it. Anything in it may be deleted between two runs.
+func (c Commit) Cache() (string, error) {
+	root := os.Getenv("TIDEMARK_CACHE")
+	if root == "" {
+		user, err := os.UserCacheDir()
+		if err != nil {
+			return "", fmt.Errorf("%w; set TIDEMARK_CACHE to a directory for what is built of releases", err)
+		}
+		root = filepath.Join(user, "tidemark")
+	}
+	if !filepath.IsAbs(root) {
+		return "", fmt.Errorf("TIDEMARK_CACHE must be an absolute path; it is %q", root)
+	}
+	return filepath.Join(root, "releases", c.Short()), nil
 }
 
 func run(ctx context.Context, program string, args ...string) error {

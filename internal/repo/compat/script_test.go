@@ -26,12 +26,6 @@ import (
 // facts are what a run of the script has shown: "STEP: status 0", "STEP: .field is string", and so on.
 type facts map[string]bool
 
-// restored are facts of an earlier release that the latest one lacks.
-var restored = []string{
-	"0 backup full.tmb: .elapsed_seconds is number",
-	"200 GET $NODE/metrics: tidemark_store_memtables is a GAUGE",
-}
-
 // Everything that the script shows of the release is still there: in the tree alone, and when its client or its
 // servers meet those of the release.
 func TestCommandLineAndHTTP(t *testing.T) {
@@ -50,11 +44,7 @@ func TestCommandLineAndHTTP(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := runScript(t, programs.servers, programs.client)
-			wanted := slices.Sorted(maps.Keys(want))
-			if programs.servers != old && programs.client != old {
-				wanted = append(wanted, restored...)
-			}
-			for _, fact := range wanted {
+			for _, fact := range slices.Sorted(maps.Keys(want)) {
 				if !got[fact] {
 					t.Errorf("no longer true: %s", fact)
 				}
@@ -69,18 +59,22 @@ type scriptRun struct {
 	servers   string
 	variables map[string]string
 	facts     facts
+	hook      *hook
 	// step is the line that runs.
 	step string
 }
 
 func runScript(t *testing.T, servers, client string) facts {
-	r := &scriptRun{cluster: describe(t, servers, client, 1), servers: servers, facts: facts{}}
+	r := &scriptRun{servers: servers, facts: facts{}}
+	r.cluster = describe(t, servers, client, 1, "--retention-interval", "200ms")
+	r.useArchive(Baseline(), r.dir)
 	check(t, r.Secure())
 	r.start()
 	r.startCompanions()
 	for name, content := range map[string]string{
 		"in.jsonl":   `{"timeline":"imp/1","message_id":"i1","sender":"al","body":"x"}` + "\n",
 		"bad.jsonl":  "{\n",
+		"old.csv":    "timeline,id,sender,text,time\nold/1,1,al,x,1700000000\nold/1,2,bo,y,1700000001\n",
 		"peers.json": fmt.Sprintf(`[{"id":"n1","address":%q}]`, r.Nodes[0].RaftListen),
 	} {
 		check(t, os.WriteFile(filepath.Join(r.dir, name), []byte(content), 0o600))
@@ -101,6 +95,8 @@ func (r *scriptRun) startCompanions() {
 		"GATEWAY": gatewayURL, "GATEWAY_ADMIN": gateway.AdminListen,
 		"SEARCH": r.url(addresses[0]), "SEARCH_ADMIN": addresses[1], "UNUSED": addresses[2],
 	}
+	r.hook = r.startHook(r.servers, func([]byte) bool { return true })
+	r.variables["HOOKS_ADMIN"] = r.hook.admin
 }
 
 func (r *scriptRun) note(format string, args ...any) {
@@ -125,6 +121,7 @@ func (r *scriptRun) do(line string) {
 	case "halt":
 		check(r.t, r.Node(words[1]).Stop(within(r.t)))
 	case "stop":
+		check(r.t, r.hook.Stop(within(r.t)))
 		check(r.t, r.Stop(within(r.t)))
 		r.client = r.servers // the commands for a stopped node come with the node
 	default:
@@ -138,7 +135,7 @@ func (r *scriptRun) do(line string) {
 // join adds a node, and waits until it votes.
 func (r *scriptRun) join() {
 	node := must(r.Join())(r.t)
-	node.Args = append(node.Args, "--disk-reserve", diskReserve)
+	node.Args = append(node.Args, "--disk-reserve", diskReserve, "--archive", archiveIn(r.dir))
 	r.variables["RAFT_"+node.ID] = node.RaftListen
 	r.variables["LISTEN_"+node.ID] = node.Listen
 	r.variables["DATA_"+node.ID] = node.DataDir

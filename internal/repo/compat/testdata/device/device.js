@@ -33,7 +33,8 @@ async function dump() {
   for (const storeName of db.objectStoreNames) {
     const store = db.transaction(storeName).objectStore(storeName);
     const [keys, values] = await Promise.all([result(store.getAllKeys()), result(store.getAll())]);
-    if (store.keyPath !== null || store.indexNames.length > 0 || values.some((v) => typeof v !== "string")) {
+    const plain = (value) => typeof value === "string" || Number.isFinite(value);
+    if (store.keyPath !== null || store.indexNames.length > 0 || !values.every(plain)) {
       throw new Error(`the dump cannot describe the object store ${storeName}`);
     }
     stores[storeName] = keys.map((key, i) => [key, values[i]]);
