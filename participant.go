@@ -152,7 +152,8 @@ func (p Principal) ValidateUser(field string) error {
 }
 
 // ParticipationType is the type of the silent message that tells a user's inbox of a change of its participation.
-// Its attributes are "timeline" and "event", and for a participant "role" and "first_seq_id".
+// Its attributes are "timeline" and "event", and for a participant "role" and "first_seq_id". A removal may say
+// which redactions the inbox lacks: those up to the entry "missed_seq_id", or all later ones if "recalls" is "none".
 const ParticipationType = "tidemark.participation"
 
 // The values of the attribute "event" in a message of ParticipationType.

@@ -325,8 +325,10 @@ func (m *model) revise(c *Revise, now tidemark.Time) (result ReviseResult) {
 	target.content, target.uncounted = string(c.Draft.Payload), c.Redact
 	target.told = m.toTell(line, target, c.Redact)
 	for _, delivery := range target.delivered {
-		if inbox := m.there(delivery.Timeline); inbox != nil && c.Redact && int(delivery.SeqID) > inbox.trimmed {
-			inbox.messages[delivery.SeqID-1].uncounted = true
+		if inbox := m.there(delivery.Timeline); inbox != nil && int(delivery.SeqID) > inbox.trimmed {
+			reference := &inbox.messages[delivery.SeqID-1]
+			reference.uncounted = c.Redact
+			reference.gone = m.level >= LevelRecallReach && !target.told[delivery.Timeline]
 		}
 	}
 	for inbox := range target.told {

@@ -11,9 +11,10 @@ import (
 // A change of participants is told in two places. The user's inbox tells its devices, in order with its messages,
 // however long they are offline. The removal trail tells gateways, before any message that follows the change.
 
-// tell appends a message of tidemark.ParticipationType to the inbox of a user.
-func (t *transition) tell(p *tidemark.Participant, event string) error {
-	attributes := tidemark.Attributes{{Key: "event", Value: event}}
+// tell appends a message of tidemark.ParticipationType to the inbox of a user. The keys of more must keep the
+// attributes sorted.
+func (t *transition) tell(p *tidemark.Participant, event string, more ...tidemark.Attribute) error {
+	attributes := append(tidemark.Attributes{{Key: "event", Value: event}}, more...)
 	if p.Role != 0 {
 		attributes = append(attributes,
 			tidemark.Attribute{Key: "first_seq_id", Value: p.First.String()},
@@ -82,18 +83,23 @@ func (t *transition) recordRemoval(id tidemark.TimelineID, kind string, payload 
 	return err
 }
 
-// participantsToDismiss returns the participants of a timeline that is to be deleted. It returns a businessError if
-// there are more than one command can tell.
+// participantsToDismiss returns the participants of a timeline that is to be deleted, and the former ones, whose
+// devices no redaction could reach afterwards. It returns a businessError if there are more than one command can tell.
 func (t *transition) participantsToDismiss(head *tidemark.Head) ([]tidemark.Participant, error) {
 	c, err := t.batch.Conversation(head.Number)
-	if err != nil || c.Count == 0 {
+	if err != nil || c.Version == 0 {
 		return nil, err
 	}
 	if c.Count > rule3Recipients {
 		return nil, businessError{tidemark.Invalid("timeline",
 			"has %d participants; a deletion tells at most %d: remove the others first", c.Count, rule3Recipients)}
 	}
-	return t.batch.Participants(head, rule3Recipients)
+	present, err := t.batch.Participants(head, rule3Recipients)
+	if err != nil {
+		return nil, err
+	}
+	former, err := t.formerUsers(head)
+	return append(present, former...), err
 }
 
 // dismiss tells the participants of a timeline, and the gateways, that it was deleted.

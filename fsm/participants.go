@@ -251,7 +251,10 @@ func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit)
 	event, err := tidemark.EventChanged, error(nil)
 	switch {
 	case edit.after.Role == 0:
-		event, err = tidemark.EventRemoved, t.deleteCursorsOf(head, edit.after.User)
+		if err := t.deleteCursorsOf(head, edit.after.User); err != nil {
+			return err
+		}
+		return t.tellRemoval(head, edit)
 	case edit.before.Role == 0:
 		event, err = tidemark.EventJoined, t.setFloor(head, edit)
 	case edit.after.First != edit.before.First:

@@ -16,7 +16,7 @@ func (g generator) user() tidemark.Principal { return tidemark.Principal(fmt.Spr
 func (g generator) amongParticipants() []byte {
 	switch g.IntN(16) {
 	case 0:
-		return RaiseLevel{Level: LevelParticipants}.Encode()
+		return RaiseLevel{Level: []uint32{LevelParticipants, LevelRecallReach}[g.IntN(2)]}.Encode()
 	case 1, 2, 3:
 		return g.participants().Encode()
 	case 4, 5:

@@ -16,7 +16,7 @@ type holder struct {
 }
 
 // deliverRevision adds a reference to a revision entry to the inboxes that must learn of it, and returns their
-// number. It marks references to a redacted message as redacted.
+// number. It marks the references to the message as they are shown afterwards.
 func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemark.Message) (int, error) {
 	list, err := t.batch.Deliveries(head.Number, target.SeqID)
 	if err != nil {
@@ -28,7 +28,7 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 	}
 	var targets []tidemark.TimelineID
 	if t.batch.Level() >= LevelPresentRecipients {
-		targets, err = t.revisionTargets(head, entry.Revises, list, holders)
+		targets, err = t.revisionTargets(head, entry, list, holders)
 	} else {
 		for i := range holders {
 			targets = append(targets, holders[i].inbox)
@@ -38,11 +38,29 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 		err = t.deliverTo(targets, entry, head.Number, unrecorded)
 	}
 	for i := range holders {
-		if h := &holders[i]; err == nil && h.retained && entry.Revises.Redacted {
-			err = t.batch.PutRedacted(h.Inbox, h.SeqID, pebblestore.CountedUser(target))
+		if h := &holders[i]; err == nil && h.retained {
+			err = t.markRevised(h, target, targets)
 		}
 	}
 	return len(targets), err
+}
+
+// markRevised marks an inbox's reference to a message that was just revised. targets are the inboxes that have got
+// the revision. To any other one the message is gone, until a later revision reaches it.
+func (t *transition) markRevised(h *holder, m *tidemark.Message, targets []tidemark.TimelineID) error {
+	user := pebblestore.CountedUser(m)
+	if t.batch.Level() >= LevelRecallReach {
+		_, reached := slices.BinarySearch(targets, h.inbox)
+		if !reached || m.Revision.Number > 1 { // the first revision finds no mark
+			if err := t.batch.SetWithheld(h.Delivery, user, !reached); err != nil {
+				return err
+			}
+		}
+	}
+	if !m.Revision.Redacted {
+		return nil
+	}
+	return t.batch.PutRedacted(h.Inbox, h.SeqID, user)
 }
 
 func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
@@ -68,13 +86,14 @@ func (t *transition) holders(list []pebblestore.Delivery) ([]holder, error) {
 //   - those that the append listed;
 //   - the present recipient set, if the message went to the set or the timeline has participants. That leaves out
 //     the participants who joined after the message and may not see it;
-//   - for a redaction, also all others that have the message.
+//   - for a redaction, also all others that have the message, and those of all who could read it as participants.
 //
 // A delivery list without routes does not say whether the message went to the set. Of the present set, only the
 // inboxes that have the message then get the revision.
 func (t *transition) revisionTargets(
-	head *tidemark.Head, r *tidemark.Revises, list []pebblestore.Delivery, holders []holder,
+	head *tidemark.Head, entry *tidemark.Message, list []pebblestore.Delivery, holders []holder,
 ) ([]tidemark.TimelineID, error) {
+	r := entry.Revises
 	set, err := t.batch.Recipients(head.Number)
 	if err != nil {
 		return nil, err
@@ -85,6 +104,11 @@ func (t *transition) revisionTargets(
 	}
 	toSet := slices.ContainsFunc(list, func(d pebblestore.Delivery) bool { return d.Route == pebblestore.BySet })
 	var targets []tidemark.TimelineID
+	if r.Redacted && t.batch.Level() >= LevelRecallReach {
+		if targets, err = t.readersOf(head, entry); err != nil {
+			return nil, err
+		}
+	}
 	for _, inbox := range set.Inboxes {
 		if toSet && !late[inbox] || early[inbox] {
 			targets = append(targets, inbox)

@@ -77,6 +77,7 @@ func (s *Server) ListParticipants(
 			}
 			if req.GetUser() == "" {
 				reply.Conversation = toConversation(&list.Conversation)
+				reply.RecipientsVersion = list.RecipientsVersion
 			}
 			for i := range list.Participants {
 				reply.Participants = append(reply.Participants, toParticipant(&list.Participants[i]))

@@ -48,6 +48,8 @@ type ParticipantPage struct {
 	Participants []tidemark.Participant
 	// Conversation is that of the timeline. It is zero in the page of a user.
 	Conversation tidemark.Conversation
+	// RecipientsVersion is that of the timeline's recipient set, or 0.
+	RecipientsVersion uint64
 	// More reports that further participants follow.
 	More bool
 	// Applied is a log index that covers everything in the page.

@@ -5983,8 +5983,10 @@ type ListParticipantsResponse struct {
 	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Only with timeline: the version of its recipient set, which an append reports too.
+	RecipientsVersion uint64 `protobuf:"varint,6,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ListParticipantsResponse) Reset() {
@@ -6048,6 +6050,13 @@ func (x *ListParticipantsResponse) GetPosition() []byte {
 func (x *ListParticipantsResponse) GetAppliedIndex() uint64 {
 	if x != nil {
 		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *ListParticipantsResponse) GetRecipientsVersion() uint64 {
+	if x != nil {
+		return x.RecipientsVersion
 	}
 	return 0
 }
@@ -9033,13 +9042,14 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\n" +
 	"page_token\x18\x04 \x01(\tR\tpageToken\x12:\n" +
 	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistencyB\x04\n" +
-	"\x02by\"\x80\x02\n" +
+	"\x02by\"\xaf\x02\n" +
 	"\x18ListParticipantsResponse\x12<\n" +
 	"\fparticipants\x18\x01 \x03(\v2\x18.tidemark.v1.ParticipantR\fparticipants\x12=\n" +
 	"\fconversation\x18\x02 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x12&\n" +
 	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\"D\n" +
+	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12-\n" +
+	"\x12recipients_version\x18\x06 \x01(\x04R\x11recipientsVersion\"D\n" +
 	"\x0fFindUserRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1d\n" +
 	"\n" +
