@@ -49,6 +49,9 @@
 //	0x1c  object name                     time i64, since when the object is garbage
 //	0x1d  cluster id 16 bytes  epoch u32  time i64  object name
 //	                                      nothing: the garbage of an owner, by age
+//	0x1e  number u64                      how far the redactions of a conversation reach; see former.go
+//	0x1e  number u64  last seq u64  inbox number u64
+//	                                      first seq uvarint: a participation that has ended
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.

@@ -303,6 +303,9 @@ func (s sight) Participants(
 	if page.Conversation, err = v.conversation(h.Number); err != nil {
 		return page, err
 	}
+	if page.RecipientsVersion, _, err = v.recipientSet(h.Number); err != nil {
+		return page, err
+	}
 	page.Participants, err = v.participants(&h, after, limit+1)
 	cutParticipants(&page, limit)
 	return page, err

@@ -39,6 +39,7 @@ const (
 	tableArchive
 	tableGarbage
 	tableGarbageQueue
+	tableFormer
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -120,6 +121,9 @@ func tables() [tableEnd]table {
 		tableArchive:      {describe: always("state of the archive")},
 		tableGarbage:      {describe: named("garbage %q")},
 		tableGarbageQueue: {describe: describeGarbageQueueKey},
+		tableFormer: {
+			numbered: true, deleted: true, describe: describeFormerKey, check: (*checker).checkFormers,
+		},
 	}
 }
 

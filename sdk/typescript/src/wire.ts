@@ -495,6 +495,8 @@ export interface ListParticipantsResponse {
   next_page_token?: string;
   position?: string;
   applied_index?: string;
+  /** Only with timeline: the version of its recipient set, which an append reports too. */
+  recipients_version?: string;
 }
 
 export interface TailMessages {
