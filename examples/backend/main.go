@@ -31,6 +31,7 @@ func main() {
 	}
 	b := backend{db}
 	http.Handle("POST /rooms/{room}/join", handle(b.join))
+	http.Handle("POST /rooms/{room}/leave", handle(b.leave))
 	http.Handle("POST /rooms/{room}/messages", handle(b.send))
 	http.Handle("GET /rooms/{room}/messages", handle(b.newest))
 	http.Handle("DELETE /rooms/{room}/messages/{seq}", handle(b.recall))
@@ -59,12 +60,18 @@ type message struct {
 	Replaces tidemark.SeqID `json:"replaces,omitempty"`
 	// Room is set in an inbox.
 	Room tidemark.TimelineID `json:"room,omitempty"`
+	// Event is set in an inbox when its user has joined or left a room.
+	Event string `json:"event,omitempty"`
 }
 
 func messageOf(m client.Message) message {
 	out := message{Seq: m.SeqID, Sender: m.Sender, Text: string(m.Payload)}
 	if m.Source != nil {
 		out.Room = m.Source.Timeline
+	}
+	if m.Type == tidemark.ParticipationType {
+		out.Room = tidemark.TimelineID(m.Attributes["timeline"])
+		out.Event = m.Attributes["event"]
 	}
 	if m.Revises != nil {
 		out.Replaces = m.Revises.SeqID
@@ -73,12 +80,14 @@ func messageOf(m client.Message) message {
 }
 
 func (b backend) join(ctx context.Context, r request) (any, error) {
-	change := tidemark.RecipientChange{Add: []tidemark.TimelineID{r.inbox}}
-	set, err := b.db.SetRecipients(ctx, r.room, change)
-	if err != nil {
-		return nil, err
-	}
-	_, err = b.db.Ack(ctx, tidemark.ReaderID(r.user), client.AckItem{Timeline: r.room, Floor: 1})
+	user := tidemark.Join{User: tidemark.Principal(r.user), First: 1}
+	set, err := b.db.SetParticipants(ctx, r.room, tidemark.ParticipantChange{Add: []tidemark.Join{user}})
+	return map[string]any{"members": set.Count}, err
+}
+
+func (b backend) leave(ctx context.Context, r request) (any, error) {
+	user := tidemark.Principal(r.user)
+	set, err := b.db.SetParticipants(ctx, r.room, tidemark.ParticipantChange{Remove: []tidemark.Principal{user}})
 	return map[string]any{"members": set.Count}, err
 }
 
