@@ -32,8 +32,7 @@ func says(t *testing.T, got, want string) {
 	}
 }
 
-// zipOf writes a zip file, and returns its path.
-func zipOf(t *testing.T, files map[string]string) string {
+func zipped(t testing.TB, files map[string]string) []byte {
 	t.Helper()
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
@@ -46,8 +45,17 @@ func zipOf(t *testing.T, files map[string]string) string {
 			t.Fatal(err)
 		}
 	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return archive.Bytes()
+}
+
+// zipOf writes a zip file, and returns its path.
+func zipOf(t *testing.T, files map[string]string) string {
+	t.Helper()
 	path := filepath.Join(t.TempDir(), "export.zip")
-	if err := w.Close(); err != nil || os.WriteFile(path, archive.Bytes(), 0o600) != nil {
+	if err := os.WriteFile(path, zipped(t, files), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return path

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"tidemark"
 	"tidemark/internal/exchange/sorter"
@@ -78,6 +79,9 @@ type deduplicator struct {
 	// next message of the same file has.
 	kept []kept
 	next int
+	// suffixed has the ids that freeID has made. All begin with stem, and the messages with such ids are adjacent.
+	suffixed map[tidemark.MessageID]bool
+	stem     tidemark.MessageID
 	// origin is the first entry of the timeline with a source. foreign has the files with another conversation.
 	origin  Entry
 	foreign []uint64
@@ -98,6 +102,7 @@ func (d *deduplicator) visit(e *Entry) error {
 		d.earliest = tidemark.NoTime
 		d.origin = Entry{}
 		d.foreign = nil
+		d.suffixed = nil
 		s.Timelines++
 	}
 	if foreign, err := d.isForeign(e); foreign {
@@ -157,14 +162,39 @@ func (d *deduplicator) message(e *Entry) error {
 		return nil
 	}
 	d.kept = append(d.kept, this)
-	if index > 0 {
-		e.ID = tidemark.MessageID(fmt.Sprintf("%s-%d", e.ID, index+1))
+	if e.ID = d.freeID(e.ID, index); e.ID != d.previous.ID {
+		if err := e.Draft.Validate(""); err != nil {
+			return s.Reject(e.Place, err)
+		}
 	}
 	s.Messages++
 	d.earliest = earlier(d.earliest, e.Time)
 	s.First = earlier(s.First, e.Time)
 	s.Last = max(s.Last, e.Time)
 	return s.put(s.entries, s.keyInOrder(e, s.options.ByTime && !d.dating), e)
+}
+
+// freeID returns the id for the message that follows index others with its id. A suffix may give the id of a later
+// message, which then gets one too.
+func (d *deduplicator) freeID(id tidemark.MessageID, index int) tidemark.MessageID {
+	if len(d.suffixed) == 0 || !strings.HasPrefix(string(id), string(d.stem)) {
+		d.stem = id
+		d.suffixed = nil
+	}
+	free := id
+	if index > 0 {
+		free = tidemark.MessageID(fmt.Sprintf("%s-%d", id, index+1))
+	}
+	for d.suffixed[free] {
+		free += "-1"
+	}
+	if free != id {
+		if d.suffixed == nil {
+			d.suffixed = map[tidemark.MessageID]bool{}
+		}
+		d.suffixed[free] = true
+	}
+	return free
 }
 
 func (d *deduplicator) endTimeline() error {
