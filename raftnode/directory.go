@@ -25,7 +25,8 @@ var ErrRestoring = datadir.ErrRestoring
 // open anything in the directory.
 //
 // If Claim fails, no data was changed. The error wraps tidemark.ErrForeignData if the directory
-// belongs to another node, logstore.ErrOtherKind if it holds another kind of log store,
+// belongs to another node, or is new and has a data directory as its parent or child,
+// logstore.ErrOtherKind if it holds another kind of log store,
 // ErrRestoring if a restore into it was not finished, tidemark.ErrNewerFormat if a newer version
 // created it, and tidemark.ErrCorrupt if it holds data, but no file says which node it belongs to.
 func Claim(path, nodeID string, kind logstore.Kind) (*Directory, error) {

@@ -126,7 +126,7 @@ func (c *testCluster) serveLike(command, network, certs string) {
 	credentials := signin.Credentials{TLS: must(pki.Files{CA: certs + "ca.crt"}.ClientConfig())}
 	for i, node := range c.Nodes {
 		own := strings.NewReplacer(
-			"\\\n", " ", "--node-id n1", "--node-id "+node.ID, "/var/lib/tidemark", node.DataDir,
+			"\\\n", " ", "--node-id n1", "--node-id "+node.ID, "/var/lib/tidemark/data", node.DataDir,
 			"certs/node-n1", certs+"node-"+node.ID, "certs/", certs,
 			"listen 10.0.0.1:", fmt.Sprintf("listen %s%d:", network, i+1), "10.0.0.", network,
 		)

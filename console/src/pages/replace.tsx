@@ -22,7 +22,7 @@ function proposal({ raft_address: raft }: Member, members: Member[]): Params {
   const beside = (offset: number) => `${hostOf(raft)}:${Number(raft.split(":").at(-1)) + offset}`;
   let n = members.length + 1;
   while (members.some((m) => m.node_id === `n${n}`)) n++;
-  return { id: `n${n}`, dir: "/var/lib/tidemark", client: beside(-1), raft, http: beside(1) };
+  return { id: `n${n}`, dir: "/var/lib/tidemark/data", client: beside(-1), raft, http: beside(1) };
 }
 
 function commands(old: Member, members: Member[], secure: boolean, v: Params): string {

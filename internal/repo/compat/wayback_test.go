@@ -94,7 +94,7 @@ func runIndented(t *testing.T, page string, node *localcluster.Node, binary stri
 	if len(lines) == 0 {
 		t.Fatal("docs/upgrading.md has no commands where the test expects them")
 	}
-	script := strings.NewReplacer("/var/lib/tidemark", node.DataDir, "tidemark recover", binary+" recover",
+	script := strings.NewReplacer("/var/lib/tidemark/data", node.DataDir, "tidemark recover", binary+" recover",
 		`"n1"`, `"`+node.ID+`"`, "10.0.0.1:7401", node.RaftListen).Replace(strings.Join(lines, ""))
 	output(t, t.TempDir(), "sh", "-ec", script)
 }

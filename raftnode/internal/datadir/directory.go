@@ -143,6 +143,9 @@ func claimAfter(prepare func(*Directory) error, path, nodeID string, kind logsto
 		return nil, err
 	}
 	if create {
+		if err := refuseNested(path); err != nil {
+			return nil, err
+		}
 		if err := makeDurably(path); err != nil {
 			return nil, fmt.Errorf("make the data directory: %w", err)
 		}

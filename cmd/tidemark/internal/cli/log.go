@@ -30,7 +30,7 @@ an append that a crash cut short. If the log is damaged, it prints nothing.
 Entries with the same index and term are the same on all nodes, and so are all entries before them.
 The hash is the SHA-256 of the type (one byte), the size of the data (eight bytes, big-endian), the
 data and the extensions.`,
-		Example: `  tidemark log --data-dir /var/lib/tidemark --output jsonl`,
+		Example: `  tidemark log --data-dir /var/lib/tidemark/data --output jsonl`,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if dataDir == "" {

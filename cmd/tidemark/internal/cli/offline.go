@@ -32,7 +32,7 @@ func checkCommand(a *app) *cobra.Command {
 the store, and every entry of the Raft log. The command fails if it finds damage, and names the
 damaged file. It also works on a read-only mount; it then writes some files to $TMPDIR.
 It does not read the archive: "tidemark archive verify" does.`,
-		Example: `  tidemark check --data-dir /var/lib/tidemark`,
+		Example: `  tidemark check --data-dir /var/lib/tidemark/data`,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if dataDir == "" {
@@ -99,7 +99,7 @@ Then start the node with --join HOST:PORT instead of --initial-cluster: it copie
 the other members.
 
 The command deletes nothing. Delete the renamed directory when the node is a voter again.`,
-		Example: `  tidemark rebuild --data-dir /var/lib/tidemark --endpoints 10.0.0.2:7400,10.0.0.3:7400`,
+		Example: `  tidemark rebuild --data-dir /var/lib/tidemark/data --endpoints 10.0.0.2:7400,10.0.0.3:7400`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dataDir == "" {

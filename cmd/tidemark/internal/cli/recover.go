@@ -33,9 +33,9 @@ cluster to a file, usually that node alone:
     [{"id": "n1", "address": "10.0.0.1:7401"}]
 
 Run recover on that node, start it as usual, and join new nodes with empty directories.`,
-		Example: `  tidemark recover --data-dir /var/lib/tidemark \
+		Example: `  tidemark recover --data-dir /var/lib/tidemark/data \
       --address n1=10.1.0.1:7401,n2=10.1.0.2:7401,n3=10.1.0.3:7401
-  tidemark recover --data-dir /var/lib/tidemark --peers peers.json`,
+  tidemark recover --data-dir /var/lib/tidemark/data --peers peers.json`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if dataDir == "" || (peersFile == "") == (len(addresses) == 0) {

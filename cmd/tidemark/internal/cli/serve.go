@@ -37,7 +37,7 @@ func serveCommand(a *app) *cobra.Command {
 		Use:   "serve",
 		Short: "Run a node",
 		Long:  serveHelp,
-		Example: `  tidemark serve --node-id n1 --data-dir /var/lib/tidemark \
+		Example: `  tidemark serve --node-id n1 --data-dir /var/lib/tidemark/data \
       --listen 10.0.0.1:7400 --raft-listen 10.0.0.1:7401 \
       --tls-cert certs/node-n1.crt --tls-key certs/node-n1.key --tls-ca certs/ca.crt \
       --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
