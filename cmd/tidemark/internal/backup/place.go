@@ -32,6 +32,7 @@ func OpenPlace(location string, o bucket.Options) (*Place, error) {
 		location += "/"
 	}
 	end := strings.LastIndex(location, "/") + 1
+	o.Flat = true
 	folder, err := bucket.Open(location[:end], o)
 	if err != nil {
 		return nil, err
@@ -55,7 +56,8 @@ func (p *Place) locationOf(name string) string {
 // Object is a backup in a bucket. It is read with the context in which it was found.
 type Object struct {
 	bucket.Object
-	location string
+	// Location names the object in messages.
+	Location string
 	get      func() (io.ReadCloser, error)
 }
 
@@ -92,28 +94,49 @@ func (p *Place) list(ctx context.Context) (objects []*Object, err error) {
 
 // Newest returns the backups that an increment may continue, the best first: the newest increment, and then the newest
 // full backup if that ends later. Continuing the increment keeps every moment around the full backup restorable.
-func (p *Place) Newest(ctx context.Context) (files []File, err error) {
+//
+// It passes over the strays that it returns. An increment that continues an earlier backup covers what they held.
+// If there are only strays, the error wraps ErrEmpty.
+func (p *Place) Newest(ctx context.Context) (files []File, strays []Stray, err error) {
 	objects, err := p.Find(ctx)
 	if p.name == "" && errors.Is(err, fs.ErrNotExist) { // The first backup creates the directory.
 		err = fmt.Errorf("%w in %s", ErrEmpty, p)
 	}
+	if err != nil {
+		return nil, nil, err
+	}
+	unread := 0
 	for _, object := range slices.Backward(objects) {
 		f, err := object.Open()
 		switch {
+		case err != nil && (ctx.Err() != nil || p.name == object.Name):
+			return nil, nil, err
 		case err != nil:
-			return nil, err
+			stray := Stray{object.Location, object.Modified, err}
+			if strays = append(strays, stray); stray.MayBeBackup(files) {
+				unread++
+			}
 		case len(files) > 0 && f.History != files[0].History:
-			return files, nil
+			return files, strays, nil
 		case !f.Full && len(files) > 0 && files[0].To > f.To:
-			return []File{f, files[0]}, nil
+			return []File{f, files[0]}, strays, nil
 		case !f.Full:
-			return []File{f}, nil
+			return []File{f}, strays, nil
 		case len(files) == 0:
 			files = []File{f}
 		}
+		if unread == maxUnread {
+			break
+		}
 	}
-	return files, err
+	if len(files) == 0 {
+		err = fmt.Errorf("%w in %s that can be read", ErrEmpty, p)
+	}
+	return files, strays, err
 }
+
+// maxUnread is how many backups Newest passes over. All older ones may be in a cold class, or the store may be failing.
+const maxUnread = 8
 
 // Open reads the header of the backup, and ends the download.
 func (o *Object) Open() (File, error) {
@@ -122,7 +145,7 @@ func (o *Object) Open() (File, error) {
 		return File{}, err
 	}
 	defer content.Close()
-	f, err := read(o.location, content, readHeader)
+	f, err := read(o.Location, content, readHeader)
 	f.Bytes = o.Size
 	f.object = o
 	return f, err
@@ -135,5 +158,5 @@ func (o *Object) Verify(progress *atomic.Int64) (File, error) {
 		return File{}, err
 	}
 	defer content.Close()
-	return VerifyStream(o.location, content, progress)
+	return VerifyStream(o.Location, content, progress)
 }

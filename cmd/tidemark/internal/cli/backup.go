@@ -135,7 +135,7 @@ the backups in that folder.`,
 	cmd.Flags().StringVar(&flags.after, "after", "",
 		"write only what follows this earlier `backup`, full or an increment; - for standard input")
 	cmd.Flags().BoolVar(&flags.orFull, "or-full", false,
-		"write a full backup if the log no longer reaches back to --after")
+		"write a full backup if --after is damaged, or the log no longer reaches back to it")
 	cmd.Flags().BoolVar(&flags.allowStale, "allow-stale", false,
 		"if no node can confirm that it is up to date, back up what one of them holds")
 	cmd.Flags().Var(&partSize, "part-size",
@@ -186,16 +186,22 @@ func endsOfBackups(ctx context.Context, a *app, flags backupFlags) (ends []*tide
 	if err != nil {
 		return nil, err
 	}
+	var earlier []backup.File
 	if place == nil {
-		file, err := openBackup(a, flags.after)
-		if err != nil {
-			return nil, err
+		var file backup.File
+		if file, err = openBackup(a, flags.after); err == nil {
+			drainStdin(a, flags.after)
+			earlier, err = []backup.File{file}, file.Close()
 		}
-		drainStdin(a, flags.after)
-		return []*tidemarkv1.LogPlace{endOfBackup(file)}, file.Close()
+	} else {
+		var strays []backup.Stray
+		earlier, strays, err = place.Newest(ctx)
+		warnOfStrays(a, strays, earlier)
 	}
-	earlier, err := place.Newest(ctx)
-	if errors.Is(err, backup.ErrEmpty) && flags.orFull {
+	// A pipe that breaks says nothing about the backup behind it.
+	_, stored := backupSource{name: flags.after}.modified()
+	damaged := errors.Is(err, backup.ErrDamaged) && (stored || place != nil)
+	if flags.orFull && (damaged || errors.Is(err, backup.ErrEmpty)) {
 		fmt.Fprintln(a.Err, "writing a full backup instead:", err)
 		return nil, nil
 	}

@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -19,7 +23,7 @@ import (
 // standardInput is the name of the backup "-" in messages.
 const standardInput = "standard input"
 
-// backupSource is a backup to read: an object, or else the file, pipe or standard input with the name.
+// backupSource is a backup to read: an object, or else a file, a pipe or standard input.
 type backupSource struct {
 	name   string
 	object *backup.Object
@@ -56,7 +60,7 @@ func findBackups(ctx context.Context, names []string, s3 bucket.Options) (source
 			return nil, err
 		}
 		for _, object := range objects {
-			sources = append(sources, backupSource{object: object})
+			sources = append(sources, backupSource{name: object.Location, object: object})
 		}
 	}
 	return sources, nil
@@ -83,31 +87,102 @@ func (s backupSource) verify(a *app, progress *atomic.Int64) (backup.File, error
 	return backup.VerifyFile(s.name, progress)
 }
 
-// headerReads is how many objects are opened at a time. Two weeks of increments are thousands.
-const headerReads = 16
+// modified returns the time of an object, a file or a directory. Only these can be among backups by chance: a pipe and
+// a name that does not exist were meant.
+func (s backupSource) modified() (at time.Time, listed bool) {
+	if s.object != nil {
+		return s.object.Modified, true
+	}
+	info, err := os.Stat(s.name)
+	if err != nil {
+		info, err = os.Lstat(s.name)
+	}
+	if err != nil || s.name == exchange.Stdin || info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice) != 0 {
+		return time.Time{}, false
+	}
+	return info.ModTime(), true
+}
 
-// openBackups reads the headers of backups. The caller must close the files, also after an error.
-func openBackups(ctx context.Context, a *app, sources []backupSource) ([]backup.File, error) {
+// readBackups is the outcome of reading backups.
+type readBackups struct {
+	files  []backup.File
+	strays []backup.Stray
+	// failed has the errors that no other backup can make up for.
+	failed error
+}
+
+func (r *readBackups) add(source backupSource, file backup.File, err error) {
+	modified, listed := source.modified()
+	switch {
+	case err == nil:
+		file.Modified = modified
+		r.files = append(r.files, file)
+	case listed:
+		r.strays = append(r.strays, backup.Stray{Name: source.name, Modified: modified, Err: err})
+	default:
+		r.failed = errors.Join(r.failed, err)
+	}
+}
+
+// excuseStrays warns of the strays, or returns an error if a restore up to until may need one.
+func (r *readBackups) excuseStrays(a *app, until backup.Until) error {
+	err := backup.Needed(r.files, r.strays, until)
+	if err == nil {
+		warnOfStrays(a, r.strays, r.files)
+	}
+	return err
+}
+
+func warnOfStrays(a *app, strays []backup.Stray, files []backup.File) {
+	for _, stray := range strays[:min(len(strays), maxNamed)] {
+		a.warnf("left out: %s", stray.Describe(files))
+	}
+	if rest := len(strays) - maxNamed; rest > 0 {
+		a.warnf("left out: %s that cannot be read as backups", counted(rest, "further file"))
+	}
+}
+
+const (
+	// headerReads is how many objects are opened at a time. Two weeks of increments are thousands.
+	headerReads = 16
+	// outageAfter is how many of the newest objects must fail, and none succeed, for the store to count as failing.
+	outageAfter = 64
+)
+
+// openBackups reads the headers of backups, and leaves out the strays that a restore up to until does not need. The
+// caller must close the files, also after an error.
+func openBackups(ctx context.Context, a *app, sources []backupSource, until backup.Until) ([]backup.File, error) {
 	files := make([]backup.File, len(sources))
-	group, ctx := errgroup.WithContext(ctx)
+	errs := make([]error, len(sources))
+	var opened, failed atomic.Int64
+	group, reading := errgroup.WithContext(ctx)
 	group.SetLimit(headerReads)
+	for i, source := range slices.Backward(sources) {
+		if source.object == nil || reading.Err() != nil {
+			continue
+		}
+		group.Go(func() error {
+			if files[i], errs[i] = source.object.Open(); errs[i] == nil {
+				opened.Add(1)
+			} else if failed.Add(1) >= outageAfter && opened.Load() == 0 {
+				return errs[i]
+			}
+			return nil
+		})
+	}
+	if err := cmp.Or(group.Wait(), ctx.Err()); err != nil {
+		return nil, err
+	}
+	var read readBackups
 	for i, source := range sources {
-		if source.object != nil {
-			group.Go(func() (err error) {
-				if err = ctx.Err(); err == nil {
-					files[i], err = source.object.Open()
-				}
-				return err
-			})
+		if source.object == nil {
+			files[i], errs[i] = openBackup(a, source.name)
+		}
+		if read.add(source, files[i], errs[i]); read.failed != nil {
+			return read.files, read.failed
 		}
 	}
-	err := group.Wait()
-	for i, source := range sources {
-		if err == nil && source.object == nil {
-			files[i], err = openBackup(a, source.name)
-		}
-	}
-	return files, err
+	return read.files, read.excuseStrays(a, until)
 }
 
 func checkStdinOnce(names []string) error {

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
@@ -21,7 +22,10 @@ between the newest full backup and the increments after it. The files may be in 
 
 A file may be compressed with gzip, a pipe, - for standard input, s3://bucket/name or file:///path.
 Of these, the checksums of the backup are verified, which cover every byte, but not those inside the
-tables of a full backup. A location that ends with a slash, or has a *, stands for all that match.`,
+tables of a full backup. A location that ends with a slash, or has a *, stands for all that match.
+
+A damaged backup fails the command. A file that is no backup gets a warning, and so does a backup that
+is out of reach, as in a cold storage class, unless the newest state needs it.`,
 		Example: `  tidemark backup verify /backups/*.tmb
   tidemark backup verify s3://chat/backups/
   age -d -i key.txt monday.tmb.age | tidemark backup verify -`,
@@ -46,8 +50,20 @@ tables of a full backup. A location that ends with a slash, or has a *, stands f
 	return cmd
 }
 
-// verifyBackups returns the backups that are whole, and the errors of the others.
-func verifyBackups(ctx context.Context, a *app, sources []backupSource) (files []backup.File, failed error) {
+// verifyBackups returns the backups that are whole, and the errors of those that are damaged or needed.
+func verifyBackups(ctx context.Context, a *app, sources []backupSource) ([]backup.File, error) {
+	read := readWhole(ctx, a, sources)
+	read.strays = slices.DeleteFunc(read.strays, func(s backup.Stray) bool {
+		damaged := errors.Is(s.Err, backup.ErrDamaged) && s.MayBeBackup(read.files)
+		if damaged {
+			read.failed = errors.Join(read.failed, s.Err)
+		}
+		return damaged
+	})
+	return read.files, errors.Join(read.failed, read.excuseStrays(a, backup.Until{}))
+}
+
+func readWhole(ctx context.Context, a *app, sources []backupSource) (read readBackups) {
 	var progress atomic.Int64
 	var sizes []int64
 	for _, source := range sources {
@@ -56,15 +72,12 @@ func verifyBackups(ctx context.Context, a *app, sources []backupSource) (files [
 	bar := a.progressOfBytes("verify", totalOf(sizes), &progress)
 	defer bar.close()
 	for _, source := range sources {
-		if err := ctx.Err(); err != nil {
-			return files, errors.Join(failed, err)
-		}
 		file, err := source.verify(a, &progress)
-		if err != nil {
-			failed = errors.Join(failed, err)
-			continue
+		if ctx.Err() != nil {
+			read.failed = errors.Join(read.failed, ctx.Err())
+			break
 		}
-		files = append(files, file)
+		read.add(source, file, err)
 	}
-	return files, failed
+	return read
 }
