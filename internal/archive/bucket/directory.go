@@ -29,15 +29,16 @@ const (
 // directory keeps each object in a file. It sees the end of a context between system calls.
 type directory struct {
 	path string
+	flat bool
 	// seen is true once the root has existed. If it is missing after that, its volume is gone.
 	seen atomic.Bool
 }
 
-func openDirectory(name string) (Bucket, error) {
+func openDirectory(name string, flat bool) (Bucket, error) {
 	if !filepath.IsAbs(name) {
 		return nil, errors.New("the location of a directory has three slashes and an absolute path: file:///path")
 	}
-	return &directory{path: filepath.Clean(name)}, nil
+	return &directory{path: filepath.Clean(name), flat: flat}, nil
 }
 
 func (d *directory) String() string { return "file://" + d.path }
@@ -191,7 +192,7 @@ func (d *directory) List(ctx context.Context, prefix string) iter.Seq2[Object, e
 			err = d.in(ctx, func(root *os.Root) error {
 				// A reader may lack the right to remove. Put and Check report this error.
 				_ = removeAbandoned(root)
-				return walk(ctx, root, prefix, yield)
+				return d.walk(ctx, root, prefix, yield)
 			})
 		}
 		if err != nil {
@@ -200,7 +201,7 @@ func (d *directory) List(ctx context.Context, prefix string) iter.Seq2[Object, e
 	}
 }
 
-func walk(ctx context.Context, root *os.Root, prefix string, yield func(Object, error) bool) error {
+func (d *directory) walk(ctx context.Context, root *os.Root, prefix string, yield func(Object, error) bool) error {
 	start := path.Dir(prefix + "x")
 	return fs.WalkDir(root.FS(), start, func(name string, entry fs.DirEntry, err error) error {
 		switch err = cmp.Or(ctx.Err(), err); {
@@ -208,7 +209,7 @@ func walk(ctx context.Context, root *os.Root, prefix string, yield func(Object, 
 			return nil
 		case err != nil || name == start:
 			return err
-		case !strings.HasPrefix(name, prefix) || CheckName(name) != nil:
+		case !strings.HasPrefix(name, prefix) || CheckName(name) != nil || d.flat && entry.IsDir():
 			if entry.IsDir() {
 				return fs.SkipDir
 			}

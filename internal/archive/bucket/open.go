@@ -30,6 +30,8 @@ type Options struct {
 	AllowVersioning bool
 	// PartBytes is the size of the parts in which a large object is uploaded. 0 is DefaultPartBytes.
 	PartBytes int64
+	// Flat lets List leave out the folders below the location. One of them may be unreadable, as lost+found is.
+	Flat bool
 }
 
 var scheme = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*://`)
@@ -45,7 +47,7 @@ func Open(location string, o Options) (Bucket, error) {
 		return openS3(rest, o)
 	}
 	if rest, ok := strings.CutPrefix(location, "file://"); ok {
-		return openDirectory(rest)
+		return openDirectory(rest, o.Flat)
 	}
 	return nil, errors.New("a location must be s3://bucket/prefix or file:///path")
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/raftlog"
@@ -31,6 +32,8 @@ type File struct {
 	Time tidemark.Time
 	// Bytes is the size of the file. That of a pipe is 0 unless it was read to its end.
 	Bytes int64
+	// Modified is the time of the file or object, if the caller has set it.
+	Modified time.Time
 	// stream is the whole backup if it comes from a pipe, which cannot be opened again.
 	stream *readCloser
 	// object is not nil if the backup is in a bucket.
@@ -173,7 +176,7 @@ func open(name string) (*os.File, os.FileInfo, error) {
 	}
 	info, err := file.Stat()
 	if err == nil && info.IsDir() {
-		err = fmt.Errorf("%s is not a file", name)
+		err = foreignError{fmt.Errorf("%s is not a file", name)}
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, file.Close())
@@ -184,11 +187,15 @@ func open(name string) (*os.File, os.FileInfo, error) {
 // read calls parse with the first bytes of a backup, and with a reader at its start.
 func read(name string, from io.Reader, parse func(head string, from io.Reader) (File, error)) (f File, err error) {
 	head, backup, err := unwrap(from)
-	if err == nil {
-		f, err = parse(head, backup)
-	}
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", name, AsDamaged(err))
+	}
+	if f, err = parse(head, backup); err != nil {
+		err = fmt.Errorf("%s: %w", name, AsDamaged(err))
+		if !isBackup(head) {
+			err = foreignError{err}
+		}
+		return File{}, err
 	}
 	f.Name = name
 	return f, nil

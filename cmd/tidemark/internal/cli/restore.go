@@ -38,7 +38,7 @@ It may also be s3://bucket/name or file:///path. Such a location that ends with 
 stands for all backups that match.
 
 Flags that "tidemark serve" also has can be set in the environment and in the --config file too.`,
-		Example: `  tidemark restore /backups/*.tmb --to-time 2026-01-05T03:12:00Z --data-dir /var/lib/tidemark \
+		Example: `  tidemark restore /backups/*.tmb --to-time 2026-01-05T03:12:00Z --data-dir /var/lib/tidemark/data \
       --node-id n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -117,7 +117,7 @@ func (a *app) restore(
 	if err != nil {
 		return err
 	}
-	files, err := openBackups(ctx, a, sources)
+	files, err := openBackups(ctx, a, sources, until)
 	for _, file := range files {
 		defer file.Close()
 	}
