@@ -81,8 +81,9 @@ func (r *room) apply(w *Write) {
 	}
 	message := r.message(seq)
 	for _, g := range r.guests {
-		// A recall also reaches those who have left with the message.
-		if now := g.at(seq); now.role != 0 && now.first <= message || w.Kind == Recall && g.delivered[message] {
+		// A recall also reaches those who could read the message before they left.
+		couldRead := func(s state) bool { return s.role != 0 && s.first <= message && message < s.removal }
+		if couldRead(g.at(seq)) || w.Kind == Recall && slices.ContainsFunc(g.states, couldRead) {
 			g.inbox = append(g.inbox, due{seq: seq})
 			g.delivered[seq] = true
 		}
