@@ -18,6 +18,8 @@ export interface Hook {
   lag: number;
   lastError: string;
   lastErrorAt: string;
+  /** The oldest events on which the endpoint keeps failing. */
+  blocked: { id: string; type: string; timeline: string; held: boolean }[];
   refused: number;
   gaps: number;
   lastGapAt: string;
@@ -55,6 +57,8 @@ function hookOf(timeline: Timeline, nowMillis: number): Hook {
     lag: state.stopped || silent ? lag + Math.max(0, age) : lag,
     lastError: text(state.last_error),
     lastErrorAt: text(state.last_error_at),
+    blocked: (Array.isArray(state.blocked) ? state.blocked : []).map(fields)
+      .map((b) => ({ id: text(b.id), type: text(b.type), timeline: text(b.timeline), held: b.held === true })),
     refused: whole(state.refused),
     gaps: whole(state.gaps),
     lastGapAt: text(state.last_gap_at),

@@ -42,13 +42,7 @@ func isDamaged(err error) bool { return errors.Is(err, tidemark.ErrArchiveDamage
 // each log entry, because nothing else is certain to be a position.
 func (s *stream) afterDamage(ctx context.Context) (tidemark.ChangePosition, error) {
 	at := s.position
-	if at.IsZero() { // the start of the feed, whose id is not known yet
-		now, err := s.peek(ctx, client.ChangesFromNow())
-		if err != nil {
-			return at, err
-		}
-		at.Feed = now.Position.Feed
-	}
+	at.Feed = s.feed // the zero position has none
 	for range maxGapEntries {
 		at = tidemark.ChangePosition{Feed: at.Feed, Index: at.Index + 1}
 		_, err := s.peek(ctx, client.ChangesFrom(at))

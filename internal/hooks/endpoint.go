@@ -3,9 +3,11 @@ package hooks
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -39,6 +41,38 @@ func refusal(err error) *answerError {
 		return answer
 	}
 	return nil
+}
+
+// noAnswerError is a request that has ended without an answer.
+type noAnswerError struct{ cause error }
+
+func (e *noAnswerError) Error() string { return "no answer from the endpoint: " + e.cause.Error() }
+func (e *noAnswerError) Unwrap() error { return e.cause }
+
+// statusOf returns the status with which a request has failed, or 0.
+func statusOf(err error) int {
+	if answer, ok := errors.AsType[*answerError](err); ok {
+		return answer.status
+	}
+	return 0
+}
+
+func isTimeout(err error) bool {
+	timeout, ok := errors.AsType[net.Error](err)
+	return ok && timeout.Timeout() || statusOf(err) == http.StatusGatewayTimeout
+}
+
+// eventsMayCause reports whether a request might have passed with fewer or other events. It would not if the endpoint
+// was not reached, wants a pause, or objects to the address or the signature.
+func eventsMayCause(err error) bool {
+	if _, ok := errors.AsType[*noAnswerError](err); ok {
+		op, isOp := errors.AsType[*net.OpError](err)
+		_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+		return !untrusted && !(isOp && op.Op == "dial")
+	}
+	status := statusOf(err)
+	return status >= http.StatusBadRequest && status != http.StatusUnauthorized && status != http.StatusNotFound &&
+		status != http.StatusTooManyRequests
 }
 
 // endpoint posts requests for all streams of a server. It is safe for concurrent use.
@@ -127,7 +161,7 @@ func unreachable(err error) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
 	}
-	return fmt.Errorf("no answer from the endpoint: %w", err)
+	return &noAnswerError{err}
 }
 
 // retryAfter reads seconds or a date. It returns 0 for anything else.

@@ -49,10 +49,11 @@ type Event struct {
 	Badge   *uint64 `json:"badge,omitzero"`
 	Devices *int    `json:"devices,omitempty"`
 
-	Reason string `json:"reason,omitempty"`
-	Stream string `json:"stream,omitempty"`
-	From   string `json:"from,omitempty"`
-	To     string `json:"to,omitempty"`
+	Reason   string    `json:"reason,omitempty"`
+	Stream   string    `json:"stream,omitempty"`
+	From     string    `json:"from,omitempty"`
+	To       string    `json:"to,omitempty"`
+	Restored *Restored `json:"restored,omitempty"`
 
 	// refusedAs is the SeqID of the event among the refused ones, if it is sent again.
 	refusedAs tidemark.SeqID

@@ -38,6 +38,10 @@ func newMetrics(s *Server) *metrics {
 	})
 	gauge("refused_events", "Events that the endpoint has refused, and that are kept now.",
 		func(state State) float64 { return float64(state.Refused) })
+	gauge("blocked_events", "Events on which the endpoint keeps failing.",
+		func(state State) float64 { return float64(len(state.Blocked)) })
+	gauge("held_timelines", "Timelines whose events wait behind a bad one, while the others go on.",
+		func(state State) float64 { return float64(state.Held) })
 	for _, stream := range []string{StreamChanges, StreamUndelivered} {
 		with.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: prefix + "lag_seconds", Help: "How long the oldest event that is not sent yet may have been due.",

@@ -2,7 +2,8 @@
 //
 // A Server is a client of the cluster, and keeps nothing of its own. The change feed is its queue: what is pending is
 // what lies after a position, and that position moves only when the endpoint has answered. A failed attempt is
-// dropped, and the next one reads the feed again. That bounds memory, and keeps redacted text out of retries.
+// dropped, and the next one reads the feed again. That bounds memory, and keeps redacted text out of retries. Only the
+// events of a timeline on which the endpoint keeps failing wait in a queue of their own, without their content.
 //
 // Several servers may have one name. A lease lets one of them work, but safety does not rest on it: every position
 // that any of them stores is behind events that the endpoint has answered. Two active servers only repeat events.

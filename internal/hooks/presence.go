@@ -41,7 +41,7 @@ func (p *presence) sendChanged(ctx context.Context) error {
 	var events []Event
 	for _, user := range slices.Sorted(maps.Keys(now)) {
 		if devices := now[user]; devices > p.online[user] || complete && devices < p.online[user] {
-			id := idOf(TypePresence, p.number, p.sent, user, devices)
+			id := idOf(TypePresence, p.history, p.number, p.sent, user, devices)
 			events = append(events, Event{ID: id, Type: TypePresence, User: user, Devices: &devices})
 		}
 	}

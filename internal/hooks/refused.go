@@ -1,8 +1,8 @@
 package hooks
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -12,25 +12,33 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-// resendInterval is how often the active server counts the refused events, and looks for those to send again.
-const resendInterval = time.Second
+const (
+	// resendInterval is how often the active server counts the refused events, and looks for those to send again.
+	resendInterval = time.Second
+	// resendAttempts is how often a refused event may fail before it stays refused, and the next one has its turn.
+	resendAttempts = 5
+)
 
-// keepRefused appends an event to the refused ones. It leaves out the content, because no redaction would reach a copy.
-func (t *term) keepRefused(ctx context.Context, e *Event, answer *answerError) error {
-	payload, err := json.Marshal(e.withoutContent())
-	if err != nil {
-		return err
-	}
+// keepRefused appends events to the refused ones.
+func (t *term) keepRefused(ctx context.Context, events []Event, answer string) (err error) {
 	id := refusedOf(t.options.Name)
-	_, err = t.cluster.Append(ctx, client.Draft{
-		Timeline: id, ID: tidemark.MessageID(fmt.Sprint(e.ID, ".", e.refusedAs)),
-		Sender: t.principal, Type: e.Type, Payload: payload, Attributes: map[string]string{"answer": answer.text()},
-	})
-	if err != nil && !errors.Is(err, tidemark.ErrMessageIDConflict) { // an earlier attempt has kept it
+	drafts := make([]client.Draft, len(events))
+	for i := range events {
+		if drafts[i], err = t.draftOf(&events[i], id); err != nil {
+			return err
+		}
+		drafts[i].Attributes = map[string]string{"answer": answer}
+	}
+	if err := t.keep(ctx, drafts); err != nil {
 		return fmt.Errorf("cannot keep a refused event: %w", err)
 	}
-	t.metrics.refused.Inc()
-	t.noteError("refused", fmt.Errorf("%w to the event %s, which is kept in %s", answer, e.ID, id))
+	t.metrics.refused.Add(float64(len(events)))
+	if answer == skippedAnswer {
+		t.logger.Warn("an operator has given up an event", "event", events[0].ID, "kept_in", id)
+	} else {
+		t.noteError("refused",
+			fmt.Errorf("the endpoint answered %s to the event %s, which is kept in %s", answer, events[0].ID, id))
+	}
 	return nil
 }
 
@@ -66,43 +74,27 @@ func (s *stream) resend(ctx context.Context) error {
 		return nil
 	}
 	kept := &page.Messages[0]
-	e := Event{refusedAs: kept.SeqID}
-	if json.Unmarshal(kept.Payload, &e) != nil || e.ID == "" {
-		return fmt.Errorf("message %d of %s is no event; trim it", kept.SeqID, id)
-	}
-	if err := s.restoreContent(ctx, &e); err != nil {
+	e, err := eventIn(id, kept)
+	if err != nil {
 		return err
 	}
-	if err := s.sendAll(ctx, []Event{e}); err != nil {
+	e.refusedAs = kept.SeqID
+	events := []Event{e}
+	if _, err = s.sendKept(ctx, &s.size, events); eventsMayCause(err) && s.size.failures >= resendAttempts {
+		s.size.failures = 0
+		err = s.keepRefused(ctx, events, cmp.Or(answerText(err), "nothing"))
+	}
+	if err != nil {
 		return err
 	}
+	s.succeeded()
 	_, err = s.cluster.Trim(ctx, id, kept.SeqID+1)
 	return err
 }
 
-// restoreContent gives a refused event its message as that is now.
-func (s *stream) restoreContent(ctx context.Context, e *Event) error {
-	if e.Message == nil {
-		return nil
+func answerText(err error) string {
+	if answer, ok := errors.AsType[*answerError](err); ok {
+		return answer.text()
 	}
-	id, seq := e.Timeline, e.SeqID
-	if e.Inbox != "" { // the inbox shows no edit that its user must not see
-		id, seq = e.Inbox, e.InboxSeqID
-	}
-	m, err := s.cluster.Get(ctx, id, seq)
-	switch {
-	case isGone(err):
-		e.setMessage(nil, false)
-	case isDamaged(err): // it is not gone, so the event goes as it was kept, without content
-	case err != nil:
-		return err
-	default:
-		e.setMessage(&m, s.options.WithoutContent)
-	}
-	return nil
-}
-
-// isGone reports whether a call has failed because its message was trimmed, or its timeline deleted.
-func isGone(err error) bool {
-	return errors.Is(err, tidemark.ErrMessageNotFound) || errors.Is(err, tidemark.ErrTimelineNotFound)
+	return ""
 }

@@ -154,6 +154,8 @@ type standby struct {
 	since  time.Time
 	// own is the last term of this server.
 	own tidemark.SeqID
+	// state is the last one that this server has had or seen. It outlasts a restore of an older backup.
+	state State
 }
 
 // isFree reports whether no other server is active.
@@ -186,11 +188,12 @@ func (s *Server) leadIfFree(ctx context.Context, watch *standby) error {
 	}
 	if !watch.isFree(&head, &state, s.options.Lease) {
 		if state.Term > 0 {
+			watch.state = state
 			s.setReady(nil)
 		}
 		return nil
 	}
-	t, err := s.beginTerm(asking, &head, state)
+	t, err := s.beginTerm(asking, &head, state, watch.state)
 	if errors.Is(err, tidemark.ErrSequenceConflict) { // another server was faster
 		return nil
 	}
@@ -198,5 +201,6 @@ func (s *Server) leadIfFree(ctx context.Context, watch *standby) error {
 		return err
 	}
 	watch.own = t.number
+	defer func() { watch.state = t.currentState() }()
 	return t.lead(ctx)
 }

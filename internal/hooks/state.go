@@ -14,9 +14,10 @@ import (
 
 // Prefix begins the timelines in which hooks keep their state:
 //
-//	hooks/NAME          a message for each term, and the attributes "state" and "resend"
+//	hooks/NAME          a message for each term, and the attributes "state", "resend" and "skip"
 //	hooks/NAME/refused  the events that the endpoint has refused
 //	hooks/NAME/notices  the undelivered events that can still be withdrawn
+//	hooks/NAME/held/…   for each stream and timeline, the events that wait behind a bad one
 const Prefix = "hooks/"
 
 const (
@@ -24,11 +25,18 @@ const (
 	stateAttribute = "state"
 	// resendAttribute has the SeqID up to which refused events are to be sent again.
 	resendAttribute = "resend"
+	// skipAttribute has the ids of the events to give up, with spaces between them.
+	skipAttribute = "skip"
+
+	// maxBlocked bounds State.Blocked, and maxStateBytes leaves room for the other attributes.
+	maxBlocked    = 8
+	maxStateBytes = tidemark.MaxAttributesBytes - 512
 )
 
 func timelineOf(name string) tidemark.TimelineID { return tidemark.TimelineID(Prefix + name) }
 func refusedOf(name string) tidemark.TimelineID  { return timelineOf(name) + "/refused" }
 func noticesOf(name string) tidemark.TimelineID  { return timelineOf(name) + "/notices" }
+func heldPrefixOf(name string) string            { return Prefix + name + "/held/" }
 
 // State is what the active server of a hook reports to the cluster.
 type State struct {
@@ -44,6 +52,11 @@ type State struct {
 	Prefix   string              `json:"prefix,omitempty"`
 	Events   []string            `json:"events"`
 	Streams  map[string]Progress `json:"streams"`
+	// Paused has the streams that Events leaves out now. They continue when a server selects them again.
+	Paused map[string]Progress `json:"paused,omitempty"`
+	// Blocked has the oldest events on which the endpoint keeps failing. Held counts the timelines that wait for one.
+	Blocked []Blocked `json:"blocked,omitempty"`
+	Held    int       `json:"held"`
 	// Failing says that the last attempt of a stream has failed. LastError stays after that.
 	Failing     bool      `json:"failing,omitempty"`
 	LastError   string    `json:"last_error,omitempty"`
@@ -59,6 +72,21 @@ type Progress struct {
 	// Position is in the change feed. It is empty for the oldest retained change.
 	Position   string  `json:"position"`
 	LagSeconds float64 `json:"lag_seconds"`
+	// Feed is the id of the change feed if Position is empty. A position contains it.
+	Feed uint64 `json:"feed,omitzero,string"`
+	// Types are those that the stream has selected. Narrowed says that a gap must still tell of a smaller selection.
+	Types    []string `json:"types,omitempty"`
+	Narrowed bool     `json:"narrowed,omitempty"`
+}
+
+// encode returns the state with as many of the blocked events as fit.
+func (s State) encode() ([]byte, error) {
+	for n := min(len(s.Blocked), maxBlocked); ; n-- {
+		s.Blocked = s.Blocked[:n]
+		if text, err := json.Marshal(s); err != nil || len(text) <= maxStateBytes || n == 0 {
+			return text, err
+		}
+	}
 }
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }

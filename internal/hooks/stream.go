@@ -20,6 +20,7 @@ const (
 	StreamUndelivered = "undelivered"
 	streamPresence    = "presence"
 	streamResend      = "resend"
+	streamHeld        = "held"
 )
 
 const firstBackoff = 250 * time.Millisecond
@@ -30,32 +31,66 @@ var errFeedDamaged = errors.New("the change feed cannot continue")
 // stream sends events in order, one request at a time. One goroutine runs it, and others may ask how far it is.
 type stream struct {
 	*term
-	name string
-	// limit is the most events of the next request. It falls while the endpoint refuses.
-	limit      int
+	name       string
+	size       requestSize
 	backoff    time.Duration
 	exceptions []byte
+	// announced says that the gaps at the start of the term are sent.
+	announced bool
+	blocker   blocker
+	// probed has the ids of the events that were settled ahead of their turn.
+	probed map[string]bool
+	// unproven counts the events that were held since the endpoint last took a request.
+	unproven int
 
 	mu       sync.Mutex
 	position tidemark.ChangePosition
+	// feed is the one that the endpoint has heard of, also if the position is zero. It is 0 if that is not known.
+	feed uint64
+	// narrowed says that the endpoint has not yet heard that the stream selects fewer events than before.
+	narrowed bool
 	// complete is the earliest time at which an event that is not sent yet may have become due.
 	complete time.Time
 	failing  bool
+	blocked  []Blocked
 }
 
-// run repeats round until ctx ends, with a pause after each failure.
-func (s *stream) run(ctx context.Context, round func(context.Context) error) {
+func newStream(t *term, name string) *stream {
+	return &stream{
+		term: t, name: name, size: requestSize{limit: t.options.Batch}, probed: map[string]bool{}, complete: time.Now(),
+	}
+}
+
+func (s *stream) followsFeed() bool { return s.name == StreamChanges || s.name == StreamUndelivered }
+
+// run repeats round until ctx ends, with a pause after each failure. It returns errOtherFeed, or nil.
+func (s *stream) run(ctx context.Context, round func(context.Context) error) error {
 	for ctx.Err() == nil {
-		err := s.bridgeGap(ctx, round(ctx))
+		var err error
+		if s.followsFeed() && !s.announced {
+			err = s.announce(ctx)
+			s.announced = err == nil
+		} else {
+			err = s.bridgeGap(ctx, round(ctx))
+		}
+		if errors.Is(err, errOtherFeed) {
+			return err
+		}
 		if err == nil || ctx.Err() != nil {
 			continue
 		}
 		s.setFailing(true)
 		s.noteError(s.name, err)
-		s.backoff = min(max(2*s.backoff, firstBackoff), s.options.MaxBackoff)
-		asked, _ := s.endpoint.pause()
-		pause.For(ctx, max(asked, s.backoff/2+rand.N(s.backoff/2)))
+		pause.For(ctx, s.lengthen(&s.backoff))
 	}
+	return nil
+}
+
+// lengthen doubles a backoff, and returns how long to pause.
+func (s *Server) lengthen(backoff *time.Duration) time.Duration {
+	*backoff = min(max(2**backoff, firstBackoff), s.options.MaxBackoff)
+	asked, _ := s.endpoint.pause()
+	return max(asked, *backoff/2+rand.N(*backoff/2))
 }
 
 func (s *stream) setFailing(failing bool) {
@@ -64,10 +99,17 @@ func (s *stream) setFailing(failing bool) {
 	s.failing = failing
 }
 
-// succeeded ends a series of failures.
-func (s *stream) succeeded() {
+// recovered ends a series of failures.
+func (s *stream) recovered() {
 	s.backoff = 0
 	s.setFailing(false)
+}
+
+// succeeded says that all events which were due are settled, or need no request any more.
+func (s *stream) succeeded() {
+	s.recovered()
+	s.setBlocker(blocker{})
+	clear(s.probed)
 }
 
 // advance records that the endpoint has answered all events before a position.
@@ -83,12 +125,23 @@ func (s *stream) setComplete(at time.Time) {
 	s.complete = at
 }
 
-// progress returns how far the stream is, and whether its last attempt has failed.
-func (s *stream) progress() (p Progress, failing bool) {
+// addTo adds how far the stream is, whether its last attempt has failed, and on which events.
+func (s *stream) addTo(state *State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	lag := max(0, time.Since(s.complete)).Round(time.Millisecond)
-	return Progress{Position: s.position.String(), LagSeconds: lag.Seconds()}, s.failing
+	state.Failing = state.Failing || s.failing || len(s.blocked) > 0
+	state.Blocked = append(state.Blocked, s.blocked...)
+	if !s.followsFeed() {
+		return
+	}
+	p := Progress{
+		Position: s.position.String(), LagSeconds: max(0, time.Since(s.complete)).Round(time.Millisecond).Seconds(),
+		Types: typesOf(s.name, s.options.Events, s.options.Imported), Narrowed: s.narrowed,
+	}
+	if s.position.IsZero() {
+		p.Feed = s.feed
+	}
+	state.Streams[s.name] = p
 }
 
 // openFeed reads the change feed from the stream's position. It shows every redaction that was acknowledged before.
@@ -107,67 +160,15 @@ func (s *stream) next(ctx context.Context, feed *client.Changes) (client.ChangeB
 	if isDamaged(err) {
 		return batch, fmt.Errorf("%w: %w", errFeedDamaged, err)
 	}
+	if err == nil && batch.Position.Feed != s.feed {
+		return batch, errOtherFeed
+	}
 	if err == nil && !bytes.Equal(batch.Exceptions, s.exceptions) {
 		if s.exceptions = batch.Exceptions; len(s.exceptions) > 0 {
 			s.logger.Warn("a grant denies this server some timelines, and they send no events", "stream", s.name)
 		}
 	}
 	return batch, err
-}
-
-// bridgeGap returns cause, unless that says that the feed cannot continue from the position. It then sends a gap, and
-// continues at the oldest change that exists, or after the damaged messages.
-func (s *stream) bridgeGap(ctx context.Context, cause error) error {
-	gap := Event{Type: TypeGap, Stream: s.name, From: s.position.String()}
-	var to tidemark.ChangePosition
-	if trimmed, ok := errors.AsType[*tidemark.ChangesTrimmedError](cause); ok {
-		gap.Reason = "trimmed"
-		to = trimmed.First
-	} else if errors.Is(cause, tidemark.ErrHistoryChanged) && !s.position.IsZero() {
-		gap.Reason = "history_changed"
-	} else if errors.Is(cause, errFeedDamaged) {
-		gap.Reason = "archive_damaged"
-		var err error
-		if to, err = s.afterDamage(ctx); err != nil {
-			return err
-		}
-	} else {
-		return cause
-	}
-	gap.To = to.String()
-	gap.ID = idOf(gap.Type, gap.Stream, gap.From, gap.To)
-	s.noteGap(&gap)
-	if err := s.sendAll(ctx, []Event{gap}); err != nil {
-		return err
-	}
-	s.advance(to)
-	return nil
-}
-
-// send makes one request with the first events. It returns how many of them are settled: taken by the endpoint, or
-// refused and kept. That is none if the endpoint refused several; the next request is then half as large.
-func (s *stream) send(ctx context.Context, events []Event) (settled int, err error) {
-	body, n, err := encode(s.options.Name, events[:min(len(events), s.limit)])
-	if err != nil {
-		return 0, err
-	}
-	events = events[:n]
-	err = s.endpoint.post(ctx, requestID(events), body)
-	switch answer := refusal(err); {
-	case answer != nil && n > 1:
-		s.limit = n / 2
-		return 0, nil
-	case answer != nil:
-		err = s.keepRefused(ctx, &events[0], answer)
-	case err == nil:
-		s.limit = min(2*s.limit, s.options.Batch)
-		s.metrics.countTaken(events)
-	}
-	if err != nil {
-		return 0, err
-	}
-	s.succeeded()
-	return n, nil
 }
 
 // sendAll sends until all events are settled, or a request fails.

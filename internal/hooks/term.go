@@ -2,10 +2,11 @@ package hooks
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -32,35 +33,33 @@ var errReplaced = errors.New("another server has taken over")
 type term struct {
 	*Server
 	number  tidemark.SeqID
+	history tidemark.History
 	streams map[string]*stream
-	// resendThrough is the resendAttribute as of the last report.
+	held    *heldQueues
+	// resendThrough and skipped are the resendAttribute and the skipAttribute as of the last report.
 	resendThrough atomic.Uint64
+	skipped       atomic.Pointer[[]string]
 
 	stateMu sync.Mutex
 	// state lacks what the streams know.
 	state State
-	// gapsFrom has the position of each stream's last gap, which is counted once however often it is sent.
-	gapsFrom map[string]string
+	// lastGaps has the reason and start of each stream's last gap, which is counted once however often it is sent.
+	lastGaps map[string]string
 }
 
-// beginTerm takes over from the server that has reported the state. Its error wraps tidemark.ErrSequenceConflict if
-// another server has begun a term since head was read.
-func (s *Server) beginTerm(ctx context.Context, head *client.Timeline, former State) (*term, error) {
+// beginTerm takes over from the server that has reported the state. remembered is the last state that this server has
+// seen before. The error wraps tidemark.ErrSequenceConflict if another server has begun a term since head was read.
+func (s *Server) beginTerm(ctx context.Context, head *client.Timeline, former, remembered State) (t *term, err error) {
 	o := s.options
-	t := &term{Server: s, streams: map[string]*stream{}, gapsFrom: map[string]string{}, state: former}
+	t = &term{Server: s, streams: map[string]*stream{}, lastGaps: map[string]string{}, state: former}
 	// The positions come before the message. A server that stalls in between could otherwise store a later "now" than
 	// its successor has begun at.
-	for name, wanted := range map[string]bool{
-		StreamChanges: o.wantsChanges(), StreamUndelivered: o.wants(TypeUndelivered),
-		streamPresence: o.wants(TypePresence), streamResend: true,
-	} {
-		if !wanted {
-			continue
-		}
-		t.streams[name] = &stream{term: t, name: name, limit: o.Batch, complete: time.Now()}
-		if err := t.streams[name].resume(ctx, &former); err != nil {
-			return nil, err
-		}
+	if err := t.openStreams(ctx, &former, &remembered); err != nil {
+		return nil, err
+	}
+	// The queues come after the positions, so they have every held event that a position has passed.
+	if t.held, err = loadHeld(ctx, s.cluster, o.Name); err != nil {
+		return nil, err
 	}
 	draft := client.Draft{Timeline: head.ID, Sender: s.principal, Type: termType, Payload: []byte(o.Instance)}
 	appended, err := s.cluster.Append(ctx, draft, client.ExpectLastSeqID(head.Last))
@@ -68,42 +67,23 @@ func (s *Server) beginTerm(ctx context.Context, head *client.Timeline, former St
 		return nil, err
 	}
 	t.number = appended.SeqID
+	t.history = appended.Position.History
 	if head.Count > 2*keptTerms {
 		_, _ = s.cluster.TrimToNewest(ctx, head.ID, keptTerms) // the next term tries again
 	}
-	if former.Term > 0 && former.Prefix != o.Prefix {
-		s.logger.Warn("the hook continues with another prefix", "was", former.Prefix, "prefix", o.Prefix)
-	}
+	t.warnOfChanges(&former)
 	return t, nil
 }
 
-func (s *stream) followsFeed() bool { return s.name == StreamChanges || s.name == StreamUndelivered }
-
-// resume sets the position at which the stream begins.
-func (s *stream) resume(ctx context.Context, former *State) (err error) {
-	if p, known := former.Streams[s.name]; known {
-		s.complete = former.ReportedAt.Add(-seconds(p.LagSeconds))
-		s.position, err = tidemark.ParseChangePositionText("position of the stream "+s.name, p.Position)
-		return err
-	}
-	if !s.followsFeed() || s.options.FromStart && former.Term == 0 {
-		return nil
-	}
-	// Whatever the first batch has is younger than the hook, but the hook is not ready yet.
-	feed, err := s.cluster.Changes(client.ChangesFromNow(), client.ChangesOf(s.options.Prefix))
-	if err != nil {
-		return err
-	}
-	defer feed.Close()
-	batch, err := feed.Next(ctx)
-	s.position = batch.Position
-	return err
-}
-
-// lead runs the streams until ctx ends, another server takes over, or the cluster takes no report for a lease.
+// lead runs the streams until ctx ends, another server takes over, the cluster takes no report for a lease, or its
+// history changes.
 func (t *term) lead(ctx context.Context) error {
-	leading, end := context.WithCancel(ctx)
-	defer end()
+	// After a restore, the next term goes on from the restored positions, queues and notices. These fit together.
+	if !t.history.IsZero() {
+		ctx = client.IfHistoryOf(ctx, tidemark.Position{History: t.history})
+	}
+	leading, end := context.WithCancelCause(ctx)
+	defer end(nil)
 	if err := t.report(leading, false); err != nil {
 		return unlessReplaced(err)
 	}
@@ -113,18 +93,18 @@ func (t *term) lead(ctx context.Context) error {
 	t.setReady(nil)
 	var running sync.WaitGroup
 	for _, s := range t.streams {
-		running.Go(func() { s.run(leading, s.round()) })
+		running.Go(func() { end(s.run(leading, s.round())) })
 	}
-	var err error
-	for err == nil && pause.For(ctx, t.options.Lease/reportsPerLease) {
-		err = t.report(ctx, false)
+	for pause.For(leading, t.options.Lease/reportsPerLease) {
+		if err := t.report(leading, false); err != nil {
+			end(err)
+		}
 	}
-	end()
 	running.Wait()
 	t.metrics.notices.Set(0)
 	if ctx.Err() == nil {
-		t.logger.Warn("this server stands by", "cause", err)
-		return unlessReplaced(err)
+		t.logger.Warn("this server stands by", "cause", context.Cause(leading))
+		return unlessReplaced(context.Cause(leading))
 	}
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportTimeout)
 	defer cancel()
@@ -135,7 +115,7 @@ func (t *term) lead(ctx context.Context) error {
 }
 
 func unlessReplaced(err error) error {
-	if errors.Is(err, errReplaced) {
+	if errors.Is(err, errReplaced) || errors.Is(err, tidemark.ErrHistoryChanged) {
 		return nil
 	}
 	return err
@@ -150,6 +130,8 @@ func (s *stream) round() func(context.Context) error {
 		return (&undelivered{stream: s}).follow
 	case streamPresence:
 		return (&presence{stream: s, online: map[string]int{}}).sendChanged
+	case streamHeld:
+		return s.retryHeld
 	}
 	return s.resend
 }
@@ -161,7 +143,7 @@ func (t *term) report(ctx context.Context, stopped bool) error {
 	defer cancel()
 	state := t.currentState()
 	state.Stopped = stopped
-	text, err := json.Marshal(state)
+	text, err := state.encode()
 	if err != nil {
 		return err
 	}
@@ -175,6 +157,7 @@ func (t *term) report(ctx context.Context, stopped bool) error {
 	}
 	through, _ := strconv.ParseUint(head.Attributes[resendAttribute], 10, 64) // anything else asks for nothing
 	t.resendThrough.Store(through)
+	t.skipped.Store(new(strings.Fields(head.Attributes[skipAttribute])))
 	return nil
 }
 
@@ -192,14 +175,13 @@ func (t *term) currentState() State {
 	state.Prefix = o.Prefix
 	state.Events = o.Events
 	state.Streams = map[string]Progress{}
+	state.Held = t.held.count()
 	state.Failing = false
-	for name, s := range t.streams {
-		progress, failing := s.progress()
-		state.Failing = state.Failing || failing
-		if s.followsFeed() {
-			state.Streams[name] = progress
-		}
+	state.Blocked = nil
+	for _, s := range t.streams {
+		s.addTo(&state)
 	}
+	slices.SortFunc(state.Blocked, func(a, b Blocked) int { return a.Since.Compare(b.Since) })
 	return state
 }
 
@@ -220,14 +202,15 @@ func (t *term) noteError(stream string, err error) {
 // noteGap raises the alarm before the endpoint has heard of the gap: it may be down.
 func (t *term) noteGap(gap *Event) {
 	t.changeState(func(s *State) {
-		if from, noted := t.gapsFrom[gap.Stream]; noted && from == gap.From {
+		key := gap.Reason + " " + gap.From
+		if t.lastGaps[gap.Stream] == key {
 			return
 		}
-		t.gapsFrom[gap.Stream] = gap.From
+		t.lastGaps[gap.Stream] = key
 		s.Gaps++
 		s.LastGapAt = time.Now().UTC()
 		t.metrics.gaps.Inc()
-		t.logger.Error("the change feed no longer has the next events; they are lost to this hook",
+		t.logger.Error("the hook has a gap: its endpoint may lack events, or have some that the cluster has lost",
 			"stream", gap.Stream, "reason", gap.Reason, "from", gap.From)
 	})
 }

@@ -47,11 +47,6 @@ func (u *undelivered) follow(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	defer func() {
-		if errors.Is(err, tidemark.ErrHistoryChanged) { // the journal is another one too
-			u.notices = nil
-		}
-	}()
 	feed, err := u.openFeed()
 	if err != nil {
 		return err
@@ -181,7 +176,8 @@ func (u *undelivered) judgeDue(ctx context.Context, q *queue) error {
 		}
 		u.count(found)
 		u.advance(judged[len(judged)-1].position)
-		u.succeeded()
+		u.recovered()
+		clear(u.probed)
 		q.waiting = slices.Delete(q.waiting, 0, len(judged))
 	}
 	if len(q.waiting) == 0 && !q.end.IsZero() {

@@ -140,7 +140,7 @@ func (u *undelivered) checkRead(ctx context.Context, p place) (*Event, error) {
 
 func (u *undelivered) withdrawal(ctx context.Context, p place, seq tidemark.SeqID, reason string) (*Event, error) {
 	e := p.event(TypeWithdrawn, seq)
-	e.ID = idOf(e.Type, p.Inbox, p.Timeline, seq, reason)
+	e.ID = idOf(e.Type, u.history, p.Inbox, p.Timeline, seq, reason) // a restore gives a SeqID to another message
 	e.Reason = reason
 	muted, err := u.mutedBy(ctx, e.User)
 	if err != nil {

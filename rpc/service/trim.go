@@ -172,11 +172,13 @@ func (s *Service) UpdateTimeline(
 	if err := s.levels.need(ctx, fsm.LevelTrims); err != nil {
 		return w, err
 	}
-	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.UpdateTimelineResult], error) {
-		w, err := propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode())
-		if err == nil {
-			err = w.Result.Err
-		}
+	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.UpdateTimelineResult], err error) {
+		err = s.trail.recordHookRequest(ctx, command, func() (err error) {
+			if w, err = propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode()); err == nil {
+				err = w.Result.Err
+			}
+			return err
+		})
 		if err == nil {
 			s.trimmer.countMessages(&w.Result.Head)
 		}

@@ -67,6 +67,14 @@ function Details({ hook }: { hook: Hook }) {
             {alert.summary} <RunbookLink alert={alert.name} />
           </Note>
         ))}
+        {hook.blocked.map((event) => (
+          <Note tone="warn">
+            The endpoint keeps failing on an event of the type {event.type}
+            {event.timeline && <> in <TimelineLink id={event.timeline} /></>}.
+            {event.held ? " Only its timeline waits." : " Its whole stream waits."} To give it up,
+            run <code>{command("hooks", "skip", hook.name, event.id)}</code>.
+          </Note>
+        ))}
         <Facts of={{
           Endpoint: hook.endpoint,
           Events: hook.events.join(", "),

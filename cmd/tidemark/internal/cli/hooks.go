@@ -18,7 +18,7 @@ import (
 func hooksCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "hooks", Short: "Post the events of a cluster to your backend", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
-	cmd.AddCommand(hooksServeCommand(a), hooksStatusCommand(a), hooksResendCommand(a))
+	cmd.AddCommand(hooksServeCommand(a), hooksStatusCommand(a), hooksResendCommand(a), hooksSkipCommand(a))
 	return cmd
 }
 
@@ -32,10 +32,12 @@ in the order of its timeline, and signed as Standard Webhooks. The cluster keeps
 --name. Of several servers with one name, one is active and the others stand by.
 
 The endpoint takes a request with a status of 2xx. With 422 it refuses an event for good, which is
-then kept for "tidemark hooks resend". Everything else is retried.
+then kept for "tidemark hooks resend". Everything else is retried, in smaller requests if it fails
+again. An event that keeps failing holds up only its own timeline; see "tidemark hooks skip".
 
 --secret-file has one secret on each line, and each signs every request. Make one with
-echo "whsec_$(openssl rand -base64 32)". The server reads the file again when it changes.`,
+echo "whsec_$(openssl rand -base64 32)". The server reads that file, --url-ca and its
+credentials again when they change, and on SIGHUP.`,
 		Example: `  tidemark hooks serve --name backend --url https://example.com/hooks --secret-file hooks.secret
   tidemark hooks serve --name push --url https://example.com/push --secret-file hooks.secret \
       --events undelivered --prefix conv/ --hooks-admin-listen 127.0.0.1:7414`,
@@ -90,7 +92,8 @@ func hooksStatusCommand(a *app) *cobra.Command {
 		Use:   "status [NAME]",
 		Short: "Show the lag and the last error of each hook",
 		Long: `Show what the active server of each hook has last reported to the cluster. A hook is active, failing
-if its last attempt has failed, stopped, or silent if no server has reported within --lease.`,
+if its last attempt has failed, stopped, or silent if no server has reported within --lease. Events
+on which the endpoint keeps failing are listed below the hooks.`,
 		Example: "  tidemark hooks status\n  tidemark hooks status backend -o json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -125,6 +128,59 @@ func hookRows(t *table, all []hooks.Hook) {
 		}
 		t.row(h.Name, h.Status, fmt.Sprintf("%.1fs", lag), h.Refused, h.Gaps, h.Server, cmp.Or(lastError, "-"))
 	}
+	for _, h := range all {
+		for _, b := range h.Blocked {
+			waits := "its stream waits"
+			if b.Held {
+				waits = "its timeline waits"
+			}
+			t.row(fmt.Sprintf("%s keeps failing on %s; %s", h.Name, blockedText(b), waits))
+		}
+		if more := h.Held - len(h.Blocked); more > 0 {
+			t.row(fmt.Sprintf("%s holds the events of further timelines: %d", h.Name, more))
+		}
+	}
+}
+
+func blockedText(b hooks.Blocked) string {
+	if b.Timeline == "" {
+		return fmt.Sprintf("the event %s (%s)", b.ID, b.Type)
+	}
+	return fmt.Sprintf("the event %s (%s, %s, SeqId %d)", b.ID, b.Type, b.Timeline, b.SeqID)
+}
+
+func hooksSkipCommand(a *app) *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "skip NAME [EVENT...]",
+		Short: "Give up events on which an endpoint keeps failing",
+		Long: `Have the hook's server move events that "tidemark hooks status" lists to hooks/NAME/refused, and send
+those that wait behind them. "tidemark hooks resend" sends them later. The command does not wait, and
+the audit trail records it. Write "--" before an id that begins with "-".`,
+		Example: "  tidemark hooks skip backend AQJ2xPKfE0b7AAAAAAAAAAkAAAAAAAAAAA\n  tidemark hooks skip backend --all",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkHookName(args[0]); err != nil {
+				return err
+			}
+			if all == (len(args) > 1) {
+				return exit.Usagef("give either the ids of events, or --all")
+			}
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				skipped, err := hooks.Skip(ctx, c, args[0], args[1:])
+				if err != nil {
+					return err
+				}
+				return printList(a, map[string]any{"events": skipped}, skipped, func(t *table) {
+					for _, b := range skipped {
+						t.row("Giving up " + blockedText(b))
+					}
+				})
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "give up all events that the status lists")
+	return cmd
 }
 
 func hooksResendCommand(a *app) *cobra.Command {
