@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"tidemark"
@@ -56,6 +57,10 @@ func (s *Server) catchUp(ctx context.Context) error {
 		}
 		if err != nil {
 			return err
+		}
+		// The index has each message as it was when it was read. That may be after the backup, whatever the position.
+		if changes.Position.Feed != at.Position.Feed {
+			return fmt.Errorf("%w: the cluster was restored", tidemark.ErrHistoryChanged)
 		}
 		if !bytes.Equal(changes.Exceptions, at.Exceptions) {
 			return cmp.Or(s.adjust(ctx, changes.Exceptions), errAdjusted)

@@ -53,7 +53,7 @@ node. Each change is one line of JSON with -o json too.`,
 			if f.participants {
 				options = append(options, client.ChangesWithParticipants())
 			}
-			return a.changes(cmd.Context(), &f, options)
+			return a.changes(cmd.Context(), &f, from, options)
 		},
 	}
 	flags := cmd.Flags()
@@ -69,7 +69,9 @@ node. Each change is one line of JSON with -o json too.`,
 
 // changes prints the feed until ctx ends or a flag ends it. Without --follow each batch must arrive
 // within --timeout.
-func (a *app) changes(ctx context.Context, f *feedFlags, options []client.ChangesOption) error {
+func (a *app) changes(
+	ctx context.Context, f *feedFlags, from tidemark.ChangePosition, options []client.ChangesOption,
+) error {
 	c, err := a.client()
 	if err != nil {
 		return err
@@ -80,7 +82,7 @@ func (a *app) changes(ctx context.Context, f *feedFlags, options []client.Change
 		return err
 	}
 	defer feed.Close()
-	p := feedPrinter{app: a, left: f.limit}
+	p := feedPrinter{app: a, left: f.limit, feed: from.Feed}
 	print := func(ctx context.Context, progress func()) error {
 		for {
 			batch, err := feed.Next(ctx)
@@ -115,6 +117,8 @@ type feedPrinter struct {
 	left int
 	// at is the position after the last change that was printed.
 	at tidemark.ChangePosition
+	// feed is that of --from or of the last batch, or 0.
+	feed uint64
 	// exceptions are those of the last batch.
 	exceptions []byte
 }
@@ -135,6 +139,11 @@ type changeDocument struct {
 
 // print returns done after the last change that was asked for.
 func (p *feedPrinter) print(batch *client.ChangeBatch) (done bool, err error) {
+	if p.feed != 0 && p.feed != batch.Position.Feed {
+		p.app.warnf("the cluster was restored from a backup that is newer than the position; " +
+			"changes after the backup are lost, and their SeqIds may belong to other messages now")
+	}
+	p.feed = batch.Position.Feed
 	p.warnOfExceptions(batch.Exceptions)
 	t := newTable(p.app.Out)
 	for i := range batch.Changes {
