@@ -20,6 +20,7 @@ import (
 	"unicode/utf8"
 
 	"tidemark"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/ratelog"
@@ -33,6 +34,8 @@ type BeforeAppend struct {
 	Signer *signature.Signer
 	// Authorities verify the certificate of the backend; nil for those of the system.
 	Authorities *x509.CertPool
+	// CurrentAuthorities, if set, returns those for each request, and Authorities are ignored.
+	CurrentAuthorities func() *x509.CertPool
 	// Timeout bounds one request. It is positive, and at most MaxBeforeAppendTimeout.
 	Timeout time.Duration
 	// AllowUnanswered stores a message if the backend does not answer. Otherwise the device has to retry.
@@ -60,7 +63,7 @@ var errNoAnswer = errors.New("no answer")
 type backend struct {
 	BeforeAppend
 	// A transport follows no redirects.
-	transport *http.Transport
+	transport *pki.Transport
 	// Users take turns for inFlight, so one of them cannot use up the time of the others.
 	admitted, inFlight *overload.Pool
 	metrics            *metrics
@@ -76,21 +79,22 @@ func newBackend(o BeforeAppend, m *metrics, logger *slog.Logger) (*backend, erro
 		return nil, tidemark.Invalid("before_append", "needs a secret, and a timeout of up to %v",
 			MaxBeforeAppendTimeout)
 	}
-	b := &backend{
-		BeforeAppend: o, metrics: m, logger: logger,
-		admitted: overload.NewPool(maxCalls, overload.Caps{Principal: maxCallsOfToken}),
-		inFlight: overload.NewPool(maxQuestions, overload.Caps{}),
-		transport: &http.Transport{
-			DialContext: (&net.Dialer{Timeout: o.Timeout}).DialContext, TLSHandshakeTimeout: o.Timeout,
-			TLSClientConfig: &tls.Config{RootCAs: o.Authorities}, ForceAttemptHTTP2: true,
-			MaxConnsPerHost: maxQuestions, MaxIdleConnsPerHost: maxQuestions, IdleConnTimeout: time.Minute,
-			MaxResponseHeaderBytes: maxVerdictBytes, DisableCompression: true,
-		},
+	transport := &http.Transport{
+		DialContext: (&net.Dialer{Timeout: o.Timeout}).DialContext, TLSHandshakeTimeout: o.Timeout,
+		MaxConnsPerHost: maxQuestions, MaxIdleConnsPerHost: maxQuestions, IdleConnTimeout: time.Minute,
+		MaxResponseHeaderBytes: maxVerdictBytes, DisableCompression: true, ForceAttemptHTTP2: true,
 	}
 	if o.dial != nil {
-		b.transport.DialContext = o.dial
+		transport.DialContext = o.dial
 	}
-	return b, nil
+	if o.CurrentAuthorities == nil {
+		o.CurrentAuthorities = func() *x509.CertPool { return o.Authorities }
+	}
+	return &backend{
+		BeforeAppend: o, metrics: m, logger: logger, transport: pki.NewTransport(transport, o.CurrentAuthorities),
+		admitted: overload.NewPool(maxCalls, overload.Caps{Principal: maxCallsOfToken}),
+		inFlight: overload.NewPool(maxQuestions, overload.Caps{}),
+	}, nil
 }
 
 // judge returns nil if a write may be stored.

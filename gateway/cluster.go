@@ -39,7 +39,6 @@ type cluster struct {
 	// count is told of each call that was passed on.
 	count func(ctx context.Context, request proto.Message, err error, took time.Duration)
 	calls calls
-	// guard is nil if all writes go on.
 	guard *guard
 }
 
@@ -100,7 +99,12 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	if err := requests.CheckSize(request.(proto.Message)); err != nil {
 		return err
 	}
-	if c.guard == nil {
+	if signal, ok := request.(*pb.SignalRequest); ok {
+		if err := c.guard.judgeSignal(ctx, signal); err != nil {
+			return err
+		}
+	}
+	if !c.guard.checksWrites() {
 		return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
 	}
 	writes := writesOf(request.(proto.Message))

@@ -73,7 +73,10 @@ type Options struct {
 	// many of them may come at once.
 	AppendRate  float64
 	AppendBurst int
-	// UncheckedUsers are exempt from BeforeAppend and AppendRate.
+	// SignalRate and SignalBurst are the same for signals.
+	SignalRate  float64
+	SignalBurst int
+	// UncheckedUsers are exempt from BeforeAppend, AppendRate and SignalRate.
 	UncheckedUsers []string
 
 	// Registerer takes the metrics, and Logger what operators should know. Both may be nil.
@@ -96,6 +99,9 @@ func DefaultOptions() Options {
 		Heartbeat:    25 * time.Second,
 		BeforeAppend: BeforeAppend{Timeout: 2 * time.Second},
 		AppendBurst:  20,
+		// Typing takes a signal every few seconds, and the set-up of a call some dozens at once.
+		SignalRate:  5,
+		SignalBurst: 100,
 	}
 }
 

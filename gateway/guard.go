@@ -21,12 +21,11 @@ type guard struct {
 	cluster   *cluster
 	metrics   *metrics
 	unchecked []string
-	// Either may be nil.
-	rates   *appendRates
-	backend *backend
+	// Each may be nil.
+	rates, signals *appendRates
+	backend        *backend
 }
 
-// newGuard returns nil if the options ask for none.
 func newGuard(o Options, c *cluster, m *metrics) (_ *guard, err error) {
 	g := &guard{cluster: c, metrics: m, unchecked: o.UncheckedUsers}
 	switch {
@@ -35,16 +34,22 @@ func newGuard(o Options, c *cluster, m *metrics) (_ *guard, err error) {
 	case o.AppendRate != 0:
 		return nil, tidemark.Invalid("append_rate", "must be 0, or positive with a positive burst")
 	}
+	switch {
+	case o.SignalRate > 0 && o.SignalBurst > 0:
+		g.signals = newAppendRates(o.SignalRate, o.SignalBurst)
+	case o.SignalRate != 0:
+		return nil, tidemark.Invalid("signal_rate", "must be 0, or positive with a positive burst")
+	}
 	if o.BeforeAppend.URL != "" {
 		if g.backend, err = newBackend(o.BeforeAppend, m, o.Logger); err != nil {
 			return nil, err
 		}
 	}
-	if g.rates == nil && g.backend == nil {
-		return nil, nil
-	}
 	return g, nil
 }
+
+// checksWrites reports whether judge has anything to do. g may be nil.
+func (g *guard) checksWrites() bool { return g != nil && (g.rates != nil || g.backend != nil) }
 
 func (g *guard) close() {
 	if g != nil && g.backend != nil {
@@ -62,7 +67,7 @@ func (g *guard) judge(ctx context.Context, writes []*write) error {
 		return tidemark.Invalid("items", "has %d items; limit is %d", len(writes), tidemark.MaxBatchMessages)
 	}
 	s, _ := ctx.Value(sessionKey{}).(*session)
-	user, err := g.userOf(ctx, s, writes[0])
+	user, err := g.userOf(ctx, s, writes[0].draft.Sender)
 	if err != nil || slices.Contains(g.unchecked, user) {
 		return err
 	}
@@ -73,7 +78,7 @@ func (g *guard) judge(ctx context.Context, writes []*write) error {
 		}
 		if wait := g.rates.take(user, len(writes)); wait > 0 {
 			g.metrics.rateLimited.Add(float64(len(writes)))
-			postponed = rateLimited(wait)
+			postponed = rateLimited("messages", wait)
 		}
 	}
 	if postponed == nil && g.backend == nil {
@@ -94,12 +99,11 @@ func (g *guard) judge(ctx context.Context, writes []*write) error {
 }
 
 // userOf returns who writes. With certificates the cluster has confirmed that, so nobody uses up another's rate.
-func (g *guard) userOf(ctx context.Context, s *session, first *write) (user string, err error) {
+func (g *guard) userOf(ctx context.Context, s *session, sender string) (user string, err error) {
 	switch {
 	case s != nil:
 		return s.user, nil
 	case !g.cluster.secure:
-		sender := first.draft.Sender
 		return tidemark.UserOf(sender[:min(len(sender), tidemark.MaxSenderBytes)]), nil
 	}
 	err = g.cluster.admit(ctx, pb.TimelineService_Append_FullMethodName, func(ctx context.Context) error {

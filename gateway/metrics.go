@@ -32,7 +32,7 @@ type metrics struct {
 	delivery                               *delivery
 	checks                                 *prometheus.CounterVec
 	checkSeconds                           prometheus.Histogram
-	rateLimited                            prometheus.Counter
+	rateLimited, signalsLimited            prometheus.Counter
 }
 
 func newMetrics(g *Gateway) (*metrics, error) {
@@ -59,8 +59,9 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		heads:    counter("heads", "Times that a slow device was told the head of a timeline in place of messages."),
 		delivery: newDelivery(),
 
-		rateLimited: counter("rate_limited", "Appends and edits that were beyond the rate of their user."),
-		checks:      labelled("before_append", "Questions to the backend about appends and edits.", "outcome"),
+		rateLimited:    counter("rate_limited", "Appends and edits that were beyond the rate of their user."),
+		signalsLimited: counter("signals_limited", "Signals that were beyond the rate of their user."),
+		checks:         labelled("before_append", "Questions to the backend about appends and edits.", "outcome"),
 		checkSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "tidemark_gateway_before_append_seconds", Help: "Time until the backend has answered or failed.",
 		}),

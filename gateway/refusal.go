@@ -31,9 +31,9 @@ func refusedByBackend(d *tidemark.Draft, text string) *refusal {
 	}
 }
 
-func rateLimited(retry time.Duration) *refusal {
+func rateLimited(what string, retry time.Duration) *refusal {
 	return &refusal{
-		code: codes.ResourceExhausted, reason: "RATE_LIMITED", text: "the user sends too many messages", retry: retry,
+		code: codes.ResourceExhausted, reason: "RATE_LIMITED", text: "the user sends too many " + what, retry: retry,
 	}
 }
 

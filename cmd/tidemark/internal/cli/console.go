@@ -27,8 +27,9 @@ Each node serves the same page at /console. This one goes on when a node fails, 
 of all nodes, and can compare their data.
 
 You sign in on the page. The command uses --ca, but none of your credentials.`,
-		Example: "  tidemark console --ca certs/ca.crt --nodes https://10.0.0.1:7402,https://10.0.0.2:7402",
-		Args:    cobra.NoArgs,
+		Example:     "  tidemark console --ca certs/ca.crt --nodes https://10.0.0.1:7402,https://10.0.0.2:7402",
+		Args:        cobra.NoArgs,
+		Annotations: map[string]string{serverAnnotation: ""},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			credentials, err := a.global.credentials.read()
 			if err != nil {

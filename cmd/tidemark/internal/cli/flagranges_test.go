@@ -159,6 +159,8 @@ var gatewayRanges = map[string]ends{
 	"session-rate":    positiveCounts,
 
 	"append-burst":          {"0", "1", "10000", "10001"},
+	"signal-burst":          {"0", "1", "10000", "10001"},
+	"signal-rate":           {"0.009", "0.01", "1000000", "1000001"},
 	"append-rate":           {"0.009", "0.01", "1000000", "1000001"},
 	"before-append-timeout": {"999us", "1ms", "10s", "10001ms"},
 }

@@ -30,7 +30,8 @@ SIGTERM and Ctrl-C close the sessions evenly over --drain-time, and then end the
 its certificates, keys and token file again when they change, and on SIGHUP.`,
 		Example: `  tidemark gateway --endpoints 10.0.0.1:7400 --ca certs/ca.crt --token-file gateway.key \
       --device-listen :443 --device-cert chat.crt --device-key chat.key --origins https://chat.example.com`,
-		Args: cobra.NoArgs,
+		Args:        cobra.NoArgs,
+		Annotations: map[string]string{serverAnnotation: ""},
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			cfg.Endpoints, cfg.StartTimeout = a.global.endpoints, a.global.timeout
 			if cfg.Credentials, err = a.global.credentials.read(); err != nil {
@@ -90,8 +91,11 @@ func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
 		"most appends and edits of one user in a second; 0 for no limit")
 	flags.IntVar(&cfg.AppendBurst, "append-burst", cfg.AppendBurst,
 		"most appends and edits of one user at once, with --append-rate")
+	flags.Float64Var(&cfg.SignalRate, "signal-rate", cfg.SignalRate,
+		"most signals of one user in a second; 0 for no limit")
+	flags.IntVar(&cfg.SignalBurst, "signal-burst", cfg.SignalBurst, "most signals of one user at once")
 	flags.StringArrayVar(&cfg.UncheckedUsers, "unchecked-user", nil,
-		"`principal` that is exempt from --before-append and --append-rate; repeat it for more")
+		"`principal` that is exempt from --before-append, --append-rate and --signal-rate; repeat it for more")
 }
 
 const adminListenUsage = "`HOST:PORT` at which the gateway serves health checks, metrics and drain"

@@ -1,12 +1,18 @@
 package cli
 
-import "slices"
+import "github.com/spf13/cobra"
 
-// servers are the commands that run until they are stopped, and follow their credential files.
-var servers = []string{"tidemark serve", "tidemark gateway", "tidemark search serve", "tidemark console"}
+// serverAnnotation marks a command that runs a server, but is not named "serve".
+const serverAnnotation = "server"
+
+// isServer reports whether a command runs until it is stopped, and follows its credential files.
+func isServer(cmd *cobra.Command) bool {
+	_, marked := cmd.Annotations[serverAnnotation]
+	return marked || cmd.Name() == "serve"
+}
 
 // RunsServer reports whether a command line starts a server. SIGHUP reloads a server, and interrupts other commands.
 func RunsServer(args []string) bool {
 	cmd, _, err := new(app).root().Find(args)
-	return err == nil && slices.Contains(servers, cmd.CommandPath())
+	return err == nil && isServer(cmd)
 }

@@ -21,15 +21,25 @@ const (
 )
 
 // With these, the time until a retry fits into a frame.
-const minAppendRate, maxAppendBurst = 0.01, 10_000
+const minRate, maxBurst = 0.01, 10_000
+
+// checkRate checks the flags --KIND-rate and --KIND-burst.
+func checkRate(kind string, rate float64, burst int) error {
+	switch {
+	case rate != 0 && !(rate >= minRate && rate <= 1e6): // NaN fails both
+		return exit.Usagef("--%s-rate must be 0, or %v to 1000000; it is %v", kind, minRate, rate)
+	case burst < 1 || burst > maxBurst:
+		return exit.Usagef("--%s-burst must be 1 to %d; it is %d", kind, maxBurst, burst)
+	}
+	return nil
+}
 
 // checkGuard checks the flags about the writes of devices.
 func (c *GatewayConfig) checkGuard() error {
+	err := cmp.Or(checkRate("append", c.AppendRate, c.AppendBurst), checkRate("signal", c.SignalRate, c.SignalBurst))
 	switch timeout := c.BeforeAppend.Timeout; {
-	case c.AppendRate != 0 && !(c.AppendRate >= minAppendRate && c.AppendRate <= 1e6): // NaN fails both
-		return exit.Usagef("--append-rate must be 0, or %v to 1000000; it is %v", minAppendRate, c.AppendRate)
-	case c.AppendBurst < 1 || c.AppendBurst > maxAppendBurst:
-		return exit.Usagef("--append-burst must be 1 to %d; it is %d", maxAppendBurst, c.AppendBurst)
+	case err != nil:
+		return err
 	case timeout < time.Millisecond || timeout > gateway.MaxBeforeAppendTimeout:
 		return exit.Usagef("--before-append-timeout must be 1ms to %v; it is %v", gateway.MaxBeforeAppendTimeout,
 			timeout)
@@ -62,12 +72,14 @@ func (c *GatewayConfig) openBackend() (err error) {
 	if c.BeforeAppend.Signer, err = signature.Open(c.SecretFile); err != nil {
 		return startup.CredentialsError(fmt.Errorf("--before-append-secret-file: %w", err))
 	}
+	c.files = append(c.files, c.BeforeAppend.Signer)
 	if c.BackendCA != "" {
 		authorities, err := pki.OpenAuthorities(c.BackendCA)
 		if err != nil {
 			return startup.CredentialsError(fmt.Errorf("--before-append-ca: %w", err))
 		}
-		c.BeforeAppend.Authorities = authorities.Current()
+		c.BeforeAppend.CurrentAuthorities = authorities.Current
+		c.files = append(c.files, authorities)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/gateway"
+	"tidemark/internal/auth/reload"
 )
 
 // GatewayConfig holds the settings of a gateway. Start from DefaultGatewayConfig.
@@ -22,6 +23,9 @@ type GatewayConfig struct {
 	StartTimeout, DrainTime time.Duration
 	// SecretFile, BackendCA and Fallback complete Options.BeforeAppend.
 	SecretFile, BackendCA, Fallback string
+
+	// files are SecretFile and BackendCA, once they are read.
+	files []reload.Source
 }
 
 // DefaultGatewayConfig returns the defaults.
@@ -68,6 +72,7 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 		return err
 	}
 	defer ports.Close()
+	ports.Follow(cfg.files...)
 	cfg.Registerer, cfg.Logger = ports.Metrics, logger
 	starting, cancel := context.WithTimeout(ctx, cfg.StartTimeout)
 	defer cancel()
@@ -77,9 +82,6 @@ func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) err
 	}
 	defer g.Close()
 	go collectAhead(g.Failed())
-	if signer := cfg.BeforeAppend.Signer; signer != nil {
-		go startup.WatchSecrets(g.Failed(), signer, logger)
-	}
 	ports.Callers = g.Listener(ports.Callers)
 	disconnect := ports.Serve(g, gatewayAdmin(g, ports))
 	defer disconnect()

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -12,6 +11,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/auth/reload"
 	"tidemark/internal/hooks"
 	"tidemark/internal/hooks/signature"
 )
@@ -24,6 +24,9 @@ type HooksConfig struct {
 	AdminListen                string
 	// Insecure confirms that events may leave the machine without TLS.
 	Insecure bool
+
+	// files are SecretFile and URLAuthorities, once they are read.
+	files []reload.Source
 }
 
 // DefaultHooksConfig returns the defaults.
@@ -35,7 +38,7 @@ const (
 	// maxHookHeaderBytes bounds the headers of an endpoint's answer.
 	maxHookHeaderBytes = 64 << 10
 	// hookConnections is one for each stream of a hook.
-	hookConnections = 4
+	hookConnections = 5
 )
 
 // complete checks the settings, and reads their files.
@@ -57,17 +60,19 @@ func (c *HooksConfig) complete() (err error) {
 	if c.Signer, err = signature.Open(c.SecretFile); err != nil {
 		return startup.CredentialsError(fmt.Errorf("--secret-file: %w", err))
 	}
+	c.files = append(c.files, c.Signer)
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxResponseHeaderBytes = maxHookHeaderBytes
 	transport.MaxIdleConnsPerHost = hookConnections
+	c.Transport = transport
 	if c.URLAuthorities != "" {
 		authorities, err := pki.OpenAuthorities(c.URLAuthorities)
 		if err != nil {
 			return startup.CredentialsError(fmt.Errorf("--url-ca: %w", err))
 		}
-		transport.TLSClientConfig = &tls.Config{RootCAs: authorities.Current()}
+		c.Transport = pki.NewTransport(transport, authorities.Current)
+		c.files = append(c.files, authorities)
 	}
-	c.Transport = transport
 	host, _ := os.Hostname() // the name only tells operators where to look
 	c.Instance = fmt.Sprint(host, ":", os.Getpid())
 	return nil
@@ -83,6 +88,7 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 		return err
 	}
 	defer ports.Close()
+	ports.Follow(cfg.files...)
 	cfg.Registerer = ports.Metrics
 	s, err := hooks.New(cfg.Options)
 	if err != nil {
@@ -96,7 +102,6 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 	defer stop()
 	ended := make(chan error, 1)
 	go func() { ended <- ports.Explain(s.Run(running)) }()
-	go startup.WatchSecrets(running, cfg.Signer, cfg.Logger)
 	select {
 	case err = <-ended:
 	case err = <-ports.Failed:

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -52,7 +53,9 @@ type credentials struct {
 	broken     atomic.Bool
 	lines      ratelog.Lines[string]
 
-	mu      sync.Mutex
+	mu sync.Mutex
+	// further are the files with which the server calls a backend.
+	further []reload.Source
 	changes map[string]int
 	expiry  map[string]*pki.ExpiryLog
 }
@@ -78,18 +81,25 @@ func (c *credentials) sources() []reload.Source {
 	return append(c.own.Sources(), c.public)
 }
 
+// Follow adds files to those that the server reads again every second, and on SIGHUP.
+func (s *Server) Follow(files ...reload.Source) {
+	s.credentials.mu.Lock()
+	defer s.credentials.mu.Unlock()
+	s.credentials.further = append(s.credentials.further, files...)
+}
+
 func (c *credentials) reload() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	broken := false
-	for _, source := range c.sources() {
+	for _, source := range append(c.sources(), c.further...) {
 		state := source.Reload()
 		if state.Changes > c.changes[state.Names] {
 			c.changes[state.Names] = state.Changes
 			c.logger.Info("the new credential files are in force", "files", state.Names)
 		}
 		if state.Broken != nil {
-			broken = true
+			broken = broken || !slices.Contains(c.further, source)
 			c.lines.Warn(c.logger, state.Names, "the new credential files are not usable; the old ones stay in force",
 				"error", state.Broken)
 		}
