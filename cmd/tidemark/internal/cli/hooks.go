@@ -152,13 +152,14 @@ func blockedText(b hooks.Blocked) string {
 func hooksSkipCommand(a *app) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
-		Use:   "skip NAME [EVENT...]",
+		Use:   "skip NAME [EVENT…]",
 		Short: "Give up events on which an endpoint keeps failing",
 		Long: `Have the hook's server move events that "tidemark hooks status" lists to hooks/NAME/refused, and send
 those that wait behind them. "tidemark hooks resend" sends them later. The command does not wait, and
 the audit trail records it. Write "--" before an id that begins with "-".`,
-		Example: "  tidemark hooks skip backend AQJ2xPKfE0b7AAAAAAAAAAkAAAAAAAAAAA\n  tidemark hooks skip backend --all",
-		Args:    cobra.MinimumNArgs(1),
+		Example: `  tidemark hooks skip backend AQJ2xPKfE0b7AAAAAAAAAAkAAAAAAAAAAA
+  tidemark hooks skip backend --all`,
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkHookName(args[0]); err != nil {
 				return err
