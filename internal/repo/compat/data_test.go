@@ -41,7 +41,7 @@ var (
 	// recounted are the fields that the first release computed with revision entries, as the changelog says.
 	recounted = regexp.MustCompile(`^timelines.*\.(count|bytes)$|^cursors.*\.last_server_time$`)
 	// joinedAnew is the field of a participant that an export does not have.
-	joinedAnew = regexp.MustCompile(`\.joined_time$`)
+	joinedAnew = regexp.MustCompile(`\.joined_at$`)
 )
 
 // fixture is an unpacked fixture.

@@ -61,7 +61,8 @@ func (f *fixture) wantMessengerToContinue(c *cluster) {
 	}
 	c.cli("archive verify")
 	c.cli("redact conv/old/replayed 1")
-	if page := c.cli("read conv/old/replayed"); strings.Contains(page, "first") || !strings.Contains(page, "edited") {
+	page := c.cli("read conv/old/replayed --output jsonl")
+	if strings.Contains(page, `"body":"first"`) || !strings.Contains(page, `"body":"edited"`) {
 		c.t.Errorf("after the redaction of an archived message: %s", page)
 	}
 	c.cli("verify conv/old/replayed")
