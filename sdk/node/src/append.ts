@@ -1,8 +1,8 @@
 // One append: its id, its encoding and its result.
 
-import { randomUUID } from "node:crypto";
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
+import { clientTimeOf, newMessageId } from "./ids.js";
 import { type Count, toCount, toPayload, utf8 } from "./values.js";
 
 /** A message before it has a SeqId. AppendRequest in timeline.proto has the limits. */
@@ -15,6 +15,7 @@ export interface Draft {
   sender?: string;
   type?: string;
   attributes?: Readonly<Record<string, string>>;
+  /** By default the time in an id that the SDK has made. With an id of your own, a late retry needs one. */
   clientTime?: Date;
   expectedLastSeqId?: Count;
   /** Puts a reference into the inbox of each participant or recipient. */
@@ -38,26 +39,22 @@ export interface Appended {
   serverTime: Date;
 }
 
-/** Returns a UUIDv7 (RFC 9562). */
-export function newMessageId(): string {
-  const time = Date.now().toString(16).padStart(12, "0");
-  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
-}
-
 /**
  * Returns the append as every attempt sends it. Nodes check the fields. Only what would end the stream, which all
  * appends share, is refused here.
  */
 export function encode(draft: Draft): pb.FramedAppend {
+  const messageId = draft.messageId ?? newMessageId();
+  const clientTime = draft.clientTime ?? clientTimeOf(messageId);
   const append: pb.FramedAppend = {
     timeline: utf8("timeline", draft.timeline),
-    messageId: utf8("messageId", draft.messageId ?? newMessageId()),
+    messageId: utf8("messageId", messageId),
     sender: utf8("sender", draft.sender ?? ""),
     type: utf8("type", draft.type ?? ""),
     attributes: Object.entries(draft.attributes ?? {})
       .map(([key, value]) => ({ key: utf8("attributes", key), value: utf8(`attributes.${key}`, value) }))
       .sort((a, b) => a.key.compare(b.key)),
-    clientTime: draft.clientTime && nanoseconds(draft.clientTime),
+    clientTime: clientTime && nanoseconds(clientTime),
     expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
     payload: toPayload(draft.payload),
     fanOutRecipients: draft.fanOut || undefined,

@@ -3,6 +3,7 @@
 import type { Appended, Draft } from "./append.js";
 import * as is from "./checks.js";
 import type * as api from "./client.js";
+import { invalid } from "./failure.js";
 import type { After } from "./follow.js";
 import { messages } from "./generated/schema.js";
 import type { Tls } from "./nodes.js";
@@ -109,6 +110,18 @@ export const marks = is.shape<Parameters<api.Client["ack"]>[0]>(
   { timeline: is.text, reader: is.text, delivered: is.count, read: is.count },
   ["timeline", "reader"],
 );
+
+const target = is.shape<{ firstSeqId: never; keepMessages: never }>("a trim", {
+  firstSeqId: is.count,
+  keepMessages: is.count,
+});
+
+export const trimTarget: is.Check = (field, value) => {
+  target(field, value);
+  if (Object.values(value as api.TrimTarget).filter(is.isGiven).length !== 1) {
+    throw invalid("firstSeqId or keepMessages", "must be given, and not both");
+  }
+};
 
 const join = is.shape<api.Join>("a join", { user: is.text, role: is.text, firstSeqId: is.count }, ["user"]);
 

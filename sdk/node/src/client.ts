@@ -1,12 +1,14 @@
-import { type Appended, type Draft, encode, newMessageId, toRequest } from "./append.js";
+import { type Appended, type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import * as is from "./checks.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
 import * as pb from "./generated/timeline.js";
+import { newMessageId } from "./ids.js";
 import { type ConnectOptions, Nodes } from "./nodes.js";
 import { Pending, Pipeline } from "./pipeline.js";
 import { type Consistency, Session } from "./session.js";
+import { trim } from "./trim.js";
 import { call, type Method, type Reply, type Request } from "./unary.js";
 import { type Count, positive, toCount, toPayload } from "./values.js";
 
@@ -71,6 +73,9 @@ export interface Revision {
   expectedRevision?: Count;
 }
 
+/** What stays after a trim. */
+export type TrimTarget = { firstSeqId: Count } | { keepMessages: Count };
+
 export type Role = "reader" | "writer" | "moderator";
 
 export interface Join {
@@ -112,7 +117,7 @@ export class Client {
     this.#stallTimeoutMs = positive("stallTimeoutMs", options.stallTimeoutMs ?? 3000);
     this.#consistency = options.consistency ?? "linearizable";
     this.#session.consistency(this.#consistency);
-    this.#nodes = new Nodes({ ...options });
+    this.#nodes = new Nodes({ ...options }, this.#stallTimeoutMs);
     this.#appends = new Pipeline(this.#nodes, this.#session, maxInFlight, this.#stallTimeoutMs);
   }
 
@@ -150,7 +155,8 @@ export class Client {
   /** Calls any unary method of TimelineService with the retries that are safe for it: `call("sync", { reader })`. */
   async call<M extends Method>(method: M, request: Request<M>, options: ReadOptions = {}): Promise<Reply<M>> {
     shapes.readOptions("", options);
-    return this.#call(method, request, options);
+    if (method !== "trim") return this.#call(method, request, options);
+    return (await trim(request as Request<"trim">, (step) => this.#call("trim", step, options))) as Reply<M>;
   }
 
   async #write<M extends Method>(method: M, request: Request<M>, options: CallOptions = {}): Promise<Reply<M>> {
@@ -269,6 +275,16 @@ export class Client {
   async redact(message: Revision, options?: CallOptions): Promise<pb.ReviseResponse> {
     shapes.redaction("", message);
     return this.#write("revise", { ...revisionOf(message), redact: true }, options);
+  }
+
+  /**
+   * Removes the entries before `firstSeqId`, or all but the newest `keepMessages` messages. It makes as many calls as
+   * that takes, each with the whole timeout. After OutcomeUnknownError a part may be gone: repeat it.
+   */
+  async trim(timeline: string, to: TrimTarget, options: CallOptions = {}): Promise<pb.TrimResponse> {
+    is.text("timeline", timeline);
+    shapes.trimTarget("", to);
+    return trim({ timeline, ...to }, (step) => this.#write("trim", step, options));
   }
 
   /** Moves the reader's marks forward to these SeqIds. */

@@ -19,6 +19,8 @@ export class TidemarkError extends Error {
 export class OutcomeUnknownError extends TidemarkError {
   override reason = "OUTCOME_UNKNOWN";
   readonly messageId: string;
+  /** That of the append, if it has one. A retry by another client than these SDKs must send it too. */
+  clientTime?: Date;
 
   constructor(what: string, messageId: string, cause: unknown) {
     const advice = messageId && `; repeat it with the message id ${JSON.stringify(messageId)}`;

@@ -93,6 +93,13 @@ export class Failure extends Error {
   }
 }
 
+/** The token source has failed, which is not the fault of a node. */
+export class TokenFailure extends Failure {
+  constructor(error: errors.TidemarkError) {
+    super("refused", error);
+  }
+}
+
 /** Returns the failure of a node that the client has given up. */
 export function silence(address: string, what: string): Failure {
   return new Failure("unknown", new errors.UnavailableError(`${address}: ${what}`), true);
@@ -178,6 +185,15 @@ class Fields {
 export function timedOut(what: string, last: Failure | undefined): errors.TidemarkError {
   if (last?.verdict === "refused") return last.error;
   return new errors.DeadlineExceededError(`${what} timed out${last ? `; last attempt: ${last.message}` : ""}`);
+}
+
+/** Returns the error of a write that may have been applied, with what a retry of its message needs. */
+export function unknownOutcome(
+  what: string,
+  { messageId = "", clientTime }: { messageId?: string; clientTime?: Date },
+  cause: unknown,
+): errors.OutcomeUnknownError {
+  return Object.assign(new errors.OutcomeUnknownError(what, messageId, cause), { clientTime });
 }
 
 /** Returns the error that a node would give for the field. */

@@ -8,9 +8,7 @@ import { Backoff, type Node, type Nodes, onAbort, throwIfAborted } from "./nodes
 import type { Session } from "./session.js";
 import { type Count, toCount } from "./values.js";
 
-// Nodes send a heartbeat every two seconds.
-const maxSilenceMs = 7000;
-const maxStalenessMs = 5000n;
+const heartbeatMs = 2000;
 const subscriptionsPerRequest = 1024;
 
 /** Where a tail starts: after a SeqId; after a message, whose digest a node then compares; or at the end. */
@@ -35,6 +33,7 @@ async function* resume<R extends { stalenessMillis: bigint }, T>(
   take: (node: Node, response: R) => Iterable<T>,
 ): AsyncGenerator<T, never> {
   const signals = [signal, nodes.closed];
+  const maxSilenceMs = heartbeatMs + nodes.streamPatienceMs;
   for (let backoff = new Backoff(); ; ) {
     throwIfAborted(signals);
     const node = nodes.choose();
@@ -61,9 +60,7 @@ async function* resume<R extends { stalenessMillis: bigint }, T>(
           throwIfAborted(signals);
           yield item;
         }
-        if (response.stalenessMillis > maxStalenessMs && nodes.all.length > 1) {
-          throw silence(node.address, `last heard from a leader ${response.stalenessMillis} ms ago`);
-        }
+        await nodes.checkFresh(node, response.stalenessMillis, signals);
         timer = setTimeout(giveUp, maxSilenceMs);
       }
     } catch (thrown) {
@@ -72,12 +69,13 @@ async function* resume<R extends { stalenessMillis: bigint }, T>(
       clearTimeout(timer);
       stop();
       call?.cancel();
+      node.release();
     }
     throwIfAborted(signals);
     if (failure.verdict === "final") throw failure.error;
     nodes.blame(node, failure);
     if (performance.now() - opened > 2000) backoff = new Backoff();
-    await backoff.pause(failure, signals);
+    await Promise.all([backoff.pause(failure, signals), nodes.moved(signals)]);
   }
 }
 

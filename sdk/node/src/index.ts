@@ -1,11 +1,13 @@
 // The Node.js SDK of Tidemark. `pb` has the generated messages and stubs.
 
-export { type Appended, type Draft, newMessageId } from "./append.js";
+export type { Appended, Draft } from "./append.js";
 export * from "./client.js";
 export * from "./errors.js";
 export type { After, TailEvent } from "./follow.js";
 export * as pb from "./generated/timeline.js";
+export { newMessageId } from "./ids.js";
 export type { Tls } from "./nodes.js";
+export { salted } from "./salt.js";
 export type { Consistency } from "./session.js";
 export type { Method, Reply, Request } from "./unary.js";
 export type { Count } from "./values.js";

@@ -2,8 +2,9 @@
 
 import { setMaxListeners } from "node:events";
 import * as grpc from "@grpc/grpc-js";
+import { RetryBudget } from "./budget.js";
 import { ClosedError, type TidemarkError, UnauthenticatedError, UnavailableError } from "./errors.js";
-import { Failure, fromRpc, invalid } from "./failure.js";
+import { Failure, fromRpc, invalid, silence, TokenFailure } from "./failure.js";
 import { TimelineServiceClient } from "./generated/timeline.js";
 
 /** The contents of PEM files, as for node:tls. */
@@ -18,13 +19,13 @@ export interface Tls {
 }
 
 export interface ConnectOptions {
-  /** The HOST:PORT of several nodes, as an array or separated by commas. */
+  /** The HOST:PORT of several nodes or of a balancer, as an array or separated by commas. */
   endpoints: string | readonly string[];
   /** Encrypts all connections. */
   tls?: Tls;
   /**
    * An API key or a JSON Web Token, or a function that returns the current one. That is called for each attempt and
-   * each stream, so it should keep its token.
+   * each stream, so it should keep its token. If it throws, the client pauses and asks again.
    */
   token?: string | (() => string | Promise<string>);
   /** Receives each failure after which the client tries again. It is meant for logs, and must not throw. */
@@ -34,6 +35,15 @@ export interface ConnectOptions {
 const connectTimeoutMs = 2000;
 // A silent node comes last for this long, which covers an election.
 const silencePenaltyMs = 5000;
+// A balancer that checks nothing may choose a bad node again.
+const triesPerMove = 3;
+// The pause after a move, so that many calls that fail together cause few handshakes.
+const restMs = 1000;
+const healthCheck = "/grpc.health.v1.Health/Check";
+/** A HealthCheckResponse with the status SERVING. */
+const serving = Buffer.from([8, 1]);
+/** After these reasons, another node would do no better. */
+const reasonsToStay = ["OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED"];
 const channelOptions: grpc.ChannelOptions = {
   "grpc.primary_user_agent": "tidemark-node/1",
   "grpc.max_receive_message_length": 16 << 20,
@@ -44,6 +54,7 @@ const channelOptions: grpc.ChannelOptions = {
   "grpc.initial_reconnect_backoff_ms": 100,
   "grpc.max_reconnect_backoff_ms": 1000,
   "grpc.enable_retries": 0,
+  // Otherwise a new channel would share the connection of the one that it replaces.
   "grpc.use_local_subchannel_pool": 1,
 };
 
@@ -83,14 +94,32 @@ export class Backoff {
   }
 }
 
-/** One endpoint. */
+/** One connection to an endpoint. If that is a balancer, the next connection may reach another node. */
 export class Node {
   failedAt = -Infinity;
+  /** The search for a better connection, while it runs. */
+  move?: Promise<void>;
+  restsUntil = -Infinity;
+  /** The calls and streams on the connection, and the client until it has replaced the connection. */
+  private users = 1;
 
   constructor(
     readonly address: string,
     readonly stub: TimelineServiceClient,
   ) {}
+
+  acquire(): this {
+    this.users++;
+    return this;
+  }
+
+  release(): void {
+    if (--this.users === 0) this.stub.close();
+  }
+
+  isReady(): boolean {
+    return this.stub.getChannel().getConnectivityState(false) === grpc.connectivityState.READY;
+  }
 
   /** Makes one attempt of a unary call, and throws a Failure if it fails. */
   async request(path: string, body: Buffer, metadata: grpc.Metadata, ms: number, signals: Signals): Promise<Buffer> {
@@ -110,17 +139,26 @@ export class Node {
     }
   }
 
+  /** Connects, and reports whether the node is ready. A proxy may keep health checks from it, and then it counts. */
+  async serves(signals: Signals): Promise<boolean> {
+    try {
+      const reply = await this.request(healthCheck, Buffer.alloc(0), new grpc.Metadata(), connectTimeoutMs, signals);
+      return reply.equals(serving);
+    } catch (thrown) {
+      return fromRpc(this.address, thrown).verdict === "final";
+    }
+  }
+
   /** Waits for a connection. After this failure nothing was sent, which that of a call would not say. */
   async connect(ms: number, signals: Signals): Promise<void> {
-    const ready = () => this.stub.getChannel().getConnectivityState(false) === grpc.connectivityState.READY;
-    if (ready()) return;
+    if (this.isReady()) return;
     try {
       // Unlike the state of the channel, the error of a call says why there is no connection.
-      const path = "/grpc.health.v1.Health/Check";
-      await this.request(path, Buffer.alloc(0), new grpc.Metadata(), Math.min(ms, connectTimeoutMs), signals);
+      await this.request(healthCheck, Buffer.alloc(0), new grpc.Metadata(), Math.min(ms, connectTimeoutMs), signals);
     } catch (thrown) {
       const { silent, message } = fromRpc(this.address, thrown);
-      if (silent || !ready()) throw new Failure("refused", new UnavailableError(`not connected to ${message}`), silent);
+      if (!silent && this.isReady()) return;
+      throw new Failure("refused", new UnavailableError(`not connected to ${message}`), silent);
     }
   }
 }
@@ -128,11 +166,18 @@ export class Node {
 /** All endpoints of a client. It stays with one until that fails; followers forward writes to the leader. */
 export class Nodes {
   readonly all: Node[] = [];
+  readonly budget = new RetryBudget();
+  private readonly dial: (address: string) => Node;
+  /** How long the node of a stream may be without a leader, or late with a heartbeat. */
+  readonly streamPatienceMs: number;
   private readonly closer = new AbortController();
   /** Aborts with a ClosedError. */
   readonly closed: AbortSignal = this.closer.signal;
 
-  constructor(private readonly options: ConnectOptions) {
+  constructor(
+    private readonly options: ConnectOptions,
+    stallTimeoutMs: number,
+  ) {
     const { endpoints = [], tls, token } = options;
     const given = typeof endpoints === "string" ? endpoints.split(",") : endpoints;
     const addresses = [...new Set(given.map((address) => address.trim()))];
@@ -145,22 +190,80 @@ export class Nodes {
       ? grpc.credentials.createSsl(pem("ca", tls.ca), pem("key", tls.key), pem("cert", tls.cert))
       : grpc.credentials.createInsecure();
     const channel = { ...channelOptions, ...(tls?.serverName && { "grpc.ssl_target_name_override": tls.serverName }) };
+    this.dial = (address) => new Node(address, new TimelineServiceClient(`dns:${address}`, credentials, channel));
+    this.streamPatienceMs = Math.min(Math.max(stallTimeoutMs, 1000), 5000);
     for (const address of addresses) {
-      const node = new Node(address, new TimelineServiceClient(`dns:${address}`, credentials, channel));
-      this.all.splice(Math.floor(Math.random() * (this.all.length + 1)), 0, node);
+      this.all.splice(Math.floor(Math.random() * (this.all.length + 1)), 0, this.dial(address));
     }
     setMaxListeners(0, this.closed);
   }
 
-  /** Returns the node whose last failure is longest ago. */
+  /** Returns the node whose last failure is longest ago. The caller releases it. */
   choose(): Node {
-    return this.all.reduce((best, node) => (node.failedAt < best.failedAt ? node : best));
+    return this.all.reduce((best, node) => (node.failedAt < best.failedAt ? node : best)).acquire();
   }
 
-  /** Puts the node behind the others. */
+  /** Records a failure after which the client tries again. */
   blame(node: Node, failure: Failure): void {
-    node.failedAt = Math.max(node.failedAt, performance.now() + (failure.silent ? silencePenaltyMs : 0));
+    if (!(failure instanceof TokenFailure)) this.leave(node, failure);
     this.options.onRetry?.(failure.error);
+  }
+
+  /** Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells. */
+  answered(node: Node, stalenessMs: bigint): void {
+    this.budget.succeeded();
+    const stale = this.cutOff(node, stalenessMs);
+    if (stale) this.leave(node, stale);
+  }
+
+  /** Throws if a stream with this staleness should go on elsewhere. Without a better node, it stays. */
+  async checkFresh(node: Node, stalenessMs: bigint, signals: Signals): Promise<void> {
+    const stale = this.cutOff(node, stalenessMs);
+    if (!stale) return;
+    this.leave(node, stale);
+    await this.moved(signals);
+    if (this.all.some((other) => other !== node)) throw stale;
+  }
+
+  private cutOff(node: Node, stalenessMs: bigint): Failure | undefined {
+    if (stalenessMs <= this.streamPatienceMs) return undefined;
+    return silence(node.address, `last heard from a leader ${stalenessMs} ms ago`);
+  }
+
+  /** Waits until the search for a better connection has ended, if the client has no other endpoint to turn to. */
+  async moved(signals: Signals, limitMs = Infinity): Promise<void> {
+    const move = this.all.length === 1 ? this.all[0]?.move : undefined;
+    if (move) await within(Math.max(0, Math.min(limitMs, connectTimeoutMs)), signals, move);
+  }
+
+  /** Puts the endpoint behind the others, and looks for a better connection to it. */
+  private leave(node: Node, failure: Failure): void {
+    const present = this.all.find(({ address }) => address === node.address)!;
+    present.failedAt = Math.max(present.failedAt, performance.now() + (failure.silent ? silencePenaltyMs : 0));
+    if (present !== node || node.move || performance.now() < node.restsUntil) return;
+    // Without a connection, gRPC dials again by itself, unless it waits for a node that is frozen.
+    if (reasonsToStay.includes(failure.error.reason) || !(failure.silent || node.isReady())) return;
+    node.move = this.move(node).finally(() => {
+      node.move = undefined;
+      node.restsUntil = performance.now() + restMs;
+    });
+  }
+
+  /**
+   * Replaces a connection by a new one whose node is ready. Calls on the old one go on. While no node is ready the old
+   * one stays, because a balancer may refuse connections then, and local reads need one.
+   */
+  private async move(node: Node): Promise<void> {
+    for (let tries = 0; tries < triesPerMove && !this.closed.aborted; tries++) {
+      const next = this.dial(node.address);
+      if ((await next.serves([this.closed])) && !this.closed.aborted) {
+        next.failedAt = node.failedAt;
+        next.restsUntil = performance.now() + restMs;
+        this.all[this.all.indexOf(node)] = next;
+        return node.release();
+      }
+      next.release();
+    }
   }
 
   /** Connects to the node, and returns the metadata for one attempt or stream. */
@@ -170,7 +273,7 @@ export class Nodes {
     const source = this.options.token;
     if (source !== undefined) {
       const answer = await within(ms, signals, tokenOf(source));
-      if (answer === undefined) throw new Failure("refused", new UnavailableError("the token source did not answer"));
+      if (answer === undefined) throw new TokenFailure(new UnavailableError("the token source did not answer"));
       metadata.set("authorization", `Bearer ${answer}`);
     }
     return metadata;
@@ -187,7 +290,7 @@ async function tokenOf(source: NonNullable<ConnectOptions["token"]>): Promise<st
   try {
     token = typeof source === "function" ? await source() : source;
   } catch (cause) {
-    throw new Failure("final", new UnauthenticatedError(`the token source failed: ${String(cause)}`, { cause }));
+    throw new TokenFailure(new UnauthenticatedError(`the token source failed: ${String(cause)}`, { cause }));
   }
   if (typeof token !== "string" || !/^[!-~]+$/.test(token)) {
     throw new Failure("final", new UnauthenticatedError("the token must be ASCII text without spaces"));

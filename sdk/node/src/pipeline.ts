@@ -7,8 +7,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { type Appended, sizeOf, toRequest } from "./append.js";
-import { ClosedError, InvalidArgumentError, OutcomeUnknownError, OverloadedError, UnavailableError } from "./errors.js";
-import { Failure, fromItem, fromRpc, silence, timedOut } from "./failure.js";
+import { ClosedError, InvalidArgumentError, OverloadedError, UnavailableError } from "./errors.js";
+import { Failure, fromItem, fromRpc, silence, timedOut, unknownOutcome } from "./failure.js";
 import * as pb from "./generated/timeline.js";
 import { Backoff, type Node, type Nodes, onAbort } from "./nodes.js";
 import type { Session } from "./session.js";
@@ -46,7 +46,7 @@ export class Pending {
   fail(error: unknown): void {
     const what = `the append to ${JSON.stringify(this.append.timeline.toString())}`;
     this.done = true;
-    this.reject(this.carried > 0 ? new OutcomeUnknownError(what, this.append.messageId.toString(), error) : error);
+    this.reject(this.carried > 0 ? unknownOutcome(what, toRequest(this.append), error) : error);
   }
 }
 
@@ -141,7 +141,7 @@ export class Pipeline {
       if (stream.answered > 0) backoff = new Backoff();
       this.last = failure;
       this.nodes.blame(node, failure);
-      await backoff.pause(failure, signals);
+      await Promise.all([backoff.pause(failure, signals), this.nodes.moved(signals)]);
     }
     this.running = false;
   }
@@ -181,6 +181,7 @@ export class Pipeline {
       stop();
       stream.call?.cancel();
       stream.call = undefined;
+      node.release();
     }
   }
 

@@ -1,9 +1,10 @@
 // Unary calls and their retries.
 
-import { HistoryChangedError, OutcomeUnknownError } from "./errors.js";
-import { Failure, invalid, timedOut } from "./failure.js";
+import { HistoryChangedError, OverloadedError } from "./errors.js";
+import { Failure, invalid, timedOut, unknownOutcome } from "./failure.js";
 import * as pb from "./generated/timeline.js";
-import { Backoff, type Nodes, throwIfAborted } from "./nodes.js";
+import { clientTimeOf } from "./ids.js";
+import { Backoff, type Nodes, type Signals, throwIfAborted } from "./nodes.js";
 import { checkRequest } from "./requests.js";
 import type { Consistency, Session } from "./session.js";
 
@@ -20,14 +21,21 @@ interface Traits {
   acks?: unknown[];
   rewind?: boolean;
   expectedVersion?: bigint;
+  dryRun?: boolean;
   messageId?: string;
-  message?: { messageId: string };
+  message?: pb.AppendRequest;
+}
+
+function appendsOf(method: Method, request: Traits): pb.AppendRequest[] {
+  if (method === "append") return [request as pb.AppendRequest];
+  if (method === "appendBatch") return (request as pb.AppendBatchRequest).items;
+  return request.message ? [request.message] : [];
 }
 
 function writes(method: Method, request: Traits): boolean {
   if (method === "read") return request.ack !== undefined;
   if (method === "sync") return Boolean(request.acks?.length);
-  return !/^(get|list|verify|explain|findUser)/.test(method);
+  return !request.dryRun && !/^(get|list|verify|explain|findUser)/.test(method);
 }
 
 /** Whether a write may be sent again although an earlier attempt may have been applied. */
@@ -55,7 +63,16 @@ function encode<M extends Method>(method: M, partial: Request<M>, consistency: p
   const codec = pb[name as keyof typeof pb] as pb.MessageFns<Traits>;
   const request = codec.fromPartial(partial as pb.DeepPartial<Traits>);
   if ("consistency" in request) request.consistency ??= consistency;
+  for (const append of appendsOf(method, request)) append.clientTime ??= clientTimeOf(append.messageId);
   return [request, Buffer.from(codec.encode(request).finish())];
+}
+
+/** Waits until the next attempt may begin, or the call must end. */
+async function pause(nodes: Nodes, backoff: Backoff, failure: Failure, signals: Signals, deadline: number) {
+  const isOver = () => performance.now() >= deadline || signals.some((signal) => signal?.aborted);
+  await nodes.moved(signals, deadline - performance.now());
+  do await backoff.pause(failure, signals, deadline - performance.now());
+  while (failure.error instanceof OverloadedError && !isOver() && !nodes.budget.spend());
 }
 
 /** Repeats a call until it succeeds, fails for good, or the time is over. */
@@ -69,8 +86,7 @@ export async function call<M extends Method>(
   const [request, body] = encode(method, partial, session.consistency(settings.consistency));
   const { path, responseDeserialize } = pb.TimelineServiceService[method];
   const repeatable = isRepeatable(method, request);
-  const unknown = (cause: unknown) =>
-    new OutcomeUnknownError(method, request.messageId ?? request.message?.messageId ?? "", cause);
+  const unknown = (cause: unknown) => unknownOutcome(method, request.message ?? request, cause);
   const signals = [settings.signal, nodes.closed];
   const deadline = performance.now() + settings.timeoutMs;
   const backoff = new Backoff();
@@ -90,6 +106,7 @@ export async function call<M extends Method>(
       if (settings.ifHistoryOf?.length) metadata.set("tidemark-if-history-of-bin", Buffer.from(settings.ifHistoryOf));
       const reply = responseDeserialize(await node.request(path, body, metadata, end - performance.now(), signals));
       session.observe(reply.position);
+      nodes.answered(node, "stalenessMillis" in reply ? reply.stalenessMillis : 0n);
       return reply as Reply<M>;
     } catch (failure) {
       if (!(failure instanceof Failure)) throw failure;
@@ -107,7 +124,9 @@ export async function call<M extends Method>(
       nodes.blame(node, failure);
       if (maybeApplied && !repeatable) break;
       if (failure.silent) timeouts++;
-      await backoff.pause(failure, signals, deadline - performance.now());
+      await pause(nodes, backoff, failure, signals, deadline);
+    } finally {
+      node.release();
     }
   }
   if (maybeApplied) throw unknown(signals.find((signal) => signal?.aborted)?.reason ?? last?.error);

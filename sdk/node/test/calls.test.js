@@ -103,15 +103,15 @@ test("a session never goes back", () => {
   assert.throws(() => session.adopt(Buffer.from("garbage")), tidemark.InvalidArgumentError);
 });
 
-test("the token source is asked each time, and its failure is final", async (t) => {
+test("the token source is asked each time, and only a malformed token is final", async (t) => {
   const tokens = ["first", "second", "has space"];
   const token = async () => tokens.shift() ?? Promise.reject(new Error("none left"));
-  const nodes = new Nodes({ endpoints: "node:7400", tls: {}, token });
+  const nodes = new Nodes({ endpoints: "node:7400", tls: {}, token }, 3000);
   t.after(() => nodes.close());
   const signIn = async () => (await nodes.prepare({ connect() {} }, 60_000, [])).get("authorization");
   assert.deepEqual([await signIn(), await signIn()], [["Bearer first"], ["Bearer second"]]);
   await assert.rejects(signIn(), { verdict: "final", message: /without spaces/ });
-  await assert.rejects(signIn(), { verdict: "final", message: /none left/ });
+  await assert.rejects(signIn(), { verdict: "refused", message: /none left/ });
 });
 
 test("bad options are named", () => {

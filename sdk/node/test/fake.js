@@ -5,8 +5,11 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import * as grpc from "@grpc/grpc-js";
 import { Client, pb } from "../dist/index.js";
 
-/** Serves on two ports. The n-th call gets the n-th handler, and later calls the last one. */
-export async function start(t, handlers, options = {}) {
+/**
+ * Serves on two ports, or with `ports: 1` as a balancer does. The n-th call gets the n-th handler, and later calls the
+ * last one.
+ */
+export async function start(t, handlers, { ports = 2, ...options } = {}) {
   const server = new grpc.Server();
   const calls = [];
   const serve = (call, reply) => {
@@ -16,15 +19,22 @@ export async function start(t, handlers, options = {}) {
   };
   const service = pb.TimelineServiceService;
   server.addService(service, Object.fromEntries(Object.keys(service).map((method) => [method, serve])));
+  const health = { serves: true, checks: 0 };
+  const same = (bytes) => bytes;
+  const check = (_call, reply) => {
+    health.checks++;
+    reply(null, Buffer.from([8, health.serves ? 1 : 2]));
+  };
+  server.register("/grpc.health.v1.Health/Check", check, same, same, "unary");
   const bind = () => promisify(server.bindAsync).call(server, "127.0.0.1:0", grpc.ServerCredentials.createInsecure());
-  const endpoints = [`127.0.0.1:${await bind()}`, `127.0.0.1:${await bind()}`];
+  const endpoints = [`127.0.0.1:${await bind()}`, `127.0.0.1:${await bind()}`].slice(0, ports);
   // These times only bound a hang.
   const client = new Client({ endpoints, timeoutMs: 60_000, stallTimeoutMs: 60_000, ...options });
   t.after(async () => {
     await client.close();
     server.forceShutdown();
   });
-  return { client, calls, server };
+  return { client, calls, server, health };
 }
 
 function encode(...fields) {

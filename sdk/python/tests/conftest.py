@@ -27,7 +27,15 @@ class Fake:
         self.server = grpc.server(ThreadPoolExecutor(16))
         self.endpoints = [f"127.0.0.1:{self.server.add_insecure_port('127.0.0.1:0')}" for _ in range(2)]
         timeline_pb2_grpc.add_TimelineServiceServicer_to_server(self, self.server)
+        self.serves = True
+        self.health_checks = 0
+        health = {"Check": grpc.unary_unary_rpc_method_handler(self._check_health)}
+        self.server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("grpc.health.v1.Health", health)])
         self.server.start()
+
+    def _check_health(self, *_):
+        self.health_checks += 1
+        return b"\x08\x01" if self.serves else b"\x08\x02"
 
     def script(self, *handlers):
         self.handlers = list(handlers)

@@ -117,22 +117,22 @@ def test_a_session_never_goes_back():
         session.adopt(b"garbage")
 
 
-def test_the_token_source_is_asked_each_time_and_its_failure_is_final():
+def test_the_token_source_is_asked_each_time_and_only_a_malformed_token_is_final():
     tokens = iter(["first", "second", "has space"])
 
     async def source():
         return next(tokens)
 
     async def main():
-        nodes = Nodes("node:7400", tidemark.Tls(), source)
+        nodes = Nodes("node:7400", tidemark.Tls(), source, LONG)
         assert [await nodes._sign_in(LONG) for _ in range(2)] == [
             (("authorization", "Bearer first"),),
             (("authorization", "Bearer second"),),
         ]
-        for cause in "without spaces", "source failed":
+        for cause, verdict in ("without spaces", Verdict.FINAL), ("source failed", Verdict.REFUSED):
             with pytest.raises(Failure) as caught:
                 await nodes._sign_in(LONG)
-            assert caught.value.verdict is Verdict.FINAL
+            assert caught.value.verdict is verdict
             assert cause in str(caught.value.error)
 
     asyncio.run(main())

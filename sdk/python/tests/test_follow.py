@@ -47,7 +47,8 @@ def test_a_tail_resumes_after_its_last_message_with_its_digest(fake, client):
 
 
 def test_a_tail_leaves_a_node_without_heartbeats(fake, client, monkeypatch):
-    monkeypatch.setattr(_follow, "MAX_SILENCE", 0.5)
+    monkeypatch.setattr(_follow, "_HEARTBEAT", 0.25)
+    monkeypatch.setattr(client._client._nodes, "stream_patience", 0.25)
     fake.script(hang, tail([], messages(1)))
     assert seq_ids(client.follow("conv/1"), 1) == [1]
 

@@ -19,6 +19,7 @@ METHODS = {
     "changes": (),
     "edit": ("conv/1", 1, "x"),
     "redact": ("conv/1", 1),
+    "trim": ("conv/1",),
     "ack": ("conv/1", "bob"),
     "conversations": ("bob",),
     "set_participants": ("conv/1",),

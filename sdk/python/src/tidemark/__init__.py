@@ -1,10 +1,12 @@
 """The Python SDK of Tidemark: `Client` for threads, `AsyncClient` for asyncio, and `pb` for the generated messages."""
 
-from ._append import Appended, AppendOptions, new_message_id
+from ._append import Appended, AppendOptions
 from ._async_client import AsyncClient, CallOptions, ReadOptions, Role
 from ._client import Client, Stream
 from ._follow import After, TailEvent
+from ._ids import new_message_id
 from ._nodes import Tls, Token
+from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
 from ._webhook import WebhookVerifier
@@ -80,4 +82,5 @@ __all__ = [
     "WebhookVerifier",
     "new_message_id",
     "pb",
+    "salted",
 ]

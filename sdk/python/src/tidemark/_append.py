@@ -1,29 +1,15 @@
 """One append: its id, its encoding and its result."""
 
-import os
-import random
-import time
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple, TypedDict
 
 from ._checks import wrong_type
 from ._failure import invalid
+from ._ids import client_time_of, new_message_id
 from .v1 import timeline_pb2 as pb
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-
-# A generator of its own, because programs seed the shared one. os.urandom would give up the GIL for each id.
-_random = random.Random()
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_random.seed)
-
-
-def new_message_id() -> str:
-    """Returns a UUIDv7 (RFC 9562). Make the id yourself if another process may repeat the append."""
-    bits = _random.getrandbits(74)
-    text = f"{time.time_ns() // 1_000_000:012x}7{bits >> 62:03x}{2 << 62 | bits & ((1 << 62) - 1):016x}"
-    return f"{text[:8]}-{text[8:12]}-{text[12:16]}-{text[16:20]}-{text[20:]}"
 
 
 class AppendOptions(TypedDict, total=False):
@@ -33,6 +19,7 @@ class AppendOptions(TypedDict, total=False):
     sender: str
     type: str
     attributes: Mapping[str, str] | None
+    # By default the time in an id that the SDK has made. With an id of your own, a late retry needs one.
     client_time: datetime | None
     expected_last_seq_id: int | None
     # Puts a reference into the inbox of each participant or recipient, and into each of `inboxes`.
@@ -93,12 +80,15 @@ def encode(
     payload = to_bytes(payload)
     if len(payload) > 256 << 10:
         raise invalid("payload", f"must be at most 262144 bytes; it has {len(payload)}")
+    if message_id is None:
+        message_id = new_message_id()
     append = pb.FramedAppend(
         timeline=_utf8("timeline", timeline),
-        message_id=_utf8("message_id", new_message_id() if message_id is None else message_id),
+        message_id=_utf8("message_id", message_id),
         sender=_utf8("sender", sender),
         type=_utf8("type", type),
         payload=payload,
+        client_time=client_time_of(message_id),
         expected_last_seq_id=expected_last_seq_id,
     )
     if attributes:

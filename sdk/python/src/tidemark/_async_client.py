@@ -3,19 +3,21 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack
+from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, cast
 
 from google.protobuf.message import Message
 
 from . import _follow
-from ._append import Appended, AppendOptions, encode, new_message_id, to_bytes
+from ._append import Appended, AppendOptions, encode, to_bytes
 from ._checks import check_message, checked
 from ._failure import invalid
 from ._follow import After, TailEvent
+from ._ids import new_message_id
 from ._nodes import Nodes, Tls, Token
 from ._pipeline import Pending, Pipeline
 from ._session import Consistency, Session, at_least
 from ._stream import AsyncStream
+from ._trim import trim
 from ._unary import Call, method_of
 from .v1 import timeline_pb2 as pb
 
@@ -42,10 +44,11 @@ class ReadOptions(CallOptions, total=False):
 class AsyncClient:
     """A client of one cluster. Share it among the tasks of one event loop, and close it at the end.
 
-    `endpoints` are the HOST:PORT of several nodes. `token` is an API key or a JSON Web Token, or a function that
-    returns the current one; that is called for each attempt and each stream, so it should keep its token. `timeout`
-    is the default time in seconds for a call with all its retries. After `stall_timeout` without an answer, the client
-    turns to another node. At most `max_in_flight` appends are sent and unanswered.
+    `endpoints` are the HOST:PORT of several nodes or of a balancer. `token` is an API key or a JSON Web Token, or a
+    function that returns the current one. That is called for each attempt and each stream, so it should keep its
+    token. If it raises, the client pauses and asks again. `timeout` is the default time in seconds for a call with all
+    its retries. After `stall_timeout` without an answer, the client turns to another node. At most
+    `max_in_flight` appends are sent and unanswered.
     """
 
     @checked
@@ -63,7 +66,7 @@ class AsyncClient:
         self._timeout = _positive("timeout", timeout)
         self._stall_timeout = _positive("stall_timeout", stall_timeout)
         _positive("max_in_flight", max_in_flight)
-        self._nodes = Nodes(endpoints, tls, token)
+        self._nodes = Nodes(endpoints, tls, token, stall_timeout)
         self._session = Session()
         self._session.consistency(consistency)
         self._consistency = consistency
@@ -127,8 +130,9 @@ class AsyncClient:
         check_message(request)
         own = type(request)()
         own.CopyFrom(request)
-        reply: R = await self._call(own, options)
-        return reply
+        if isinstance(own, pb.TrimRequest):
+            return cast(R, await trim(own, lambda: self._call(own, options)))
+        return cast(R, await self._call(own, options))
 
     async def _call(self, request: Any, options: Mapping[str, Any]) -> Any:
         if hasattr(request, "consistency") and not request.HasField("consistency"):
@@ -281,6 +285,25 @@ class AsyncClient:
         request.message_id = new_message_id() if message_id is None else message_id
         reply: pb.ReviseResponse = await self._call(request, options)
         return reply
+
+    @checked
+    async def trim(
+        self,
+        timeline: str,
+        *,
+        first_seq_id: int | None = None,
+        keep_messages: int | None = None,
+        **options: Unpack[CallOptions],
+    ) -> pb.TrimResponse:
+        """Removes the entries before `first_seq_id`, or all but the newest `keep_messages` messages.
+
+        It makes as many calls as that takes, each with the whole timeout. After OutcomeUnknownError a part may be gone:
+        repeat it.
+        """
+        if (first_seq_id is None) == (keep_messages is None):
+            raise invalid("first_seq_id or keep_messages", "must be given, and not both")
+        request = pb.TrimRequest(timeline=timeline, first_seq_id=first_seq_id, keep_messages=keep_messages)
+        return await trim(request, lambda: self._call(request, options))
 
     @checked
     async def ack(

@@ -222,6 +222,7 @@ class Client:
     get = _blocking(AsyncClient.get)
     edit = _blocking(AsyncClient.edit)
     redact = _blocking(AsyncClient.redact)
+    trim = _blocking(AsyncClient.trim)
     ack = _blocking(AsyncClient.ack)
     set_participants = _blocking(AsyncClient.set_participants)
     call = _blocking(AsyncClient.call)

@@ -4,10 +4,11 @@ import copy
 import enum
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
+from datetime import UTC
 from typing import Any
 
 import grpc
-from google.protobuf.message import DecodeError
+from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
 from . import errors
@@ -76,6 +77,13 @@ class Failure(Exception):
             expected = int(numbers.get("expected_last_seq_id", 0))
             return int(numbers.get("last_seq_id", 0)) > expected >= int(numbers.get("first_seq_id", 1)) - 1
         return isinstance(self.error, errors.MessageIdConflictError)
+
+
+class TokenFailure(Failure):
+    """The token source has failed, which is not the fault of a node."""
+
+    def __init__(self, error: errors.TidemarkError) -> None:
+        super().__init__(Verdict.REFUSED, error)
 
 
 def silence(address: str, what: str) -> Failure:
@@ -151,14 +159,22 @@ def _understand(code: grpc.StatusCode, reason: str, text: str, metadata: Mapping
 def timed_out(what: str, last: Failure | None) -> errors.TidemarkError:
     """Returns the error of a call that changed nothing in its time: the last refusal, if there was one."""
     if last is not None and last.verdict is Verdict.REFUSED:
-        return copy.copy(last.error)
+        error = copy.copy(last.error)
+        error.__cause__ = last.__cause__
+        return error
     return errors.DeadlineExceededError(f"{what} timed out" + (f"; last attempt: {last.error}" if last else ""))
 
 
-def unknown(what: str, message_id: str, cause: object) -> errors.OutcomeUnknownError:
-    """Returns the error of a write that may have been applied."""
+def unknown(what: str, request: Message, cause: object) -> errors.OutcomeUnknownError:
+    """Returns the error of a write that may have been applied, with what a retry of its message needs."""
+    if isinstance(request, pb.SetParticipantsRequest):
+        request = request.message
+    message_id = request.message_id if isinstance(request, pb.AppendRequest | pb.ReviseRequest) else ""
     advice = f"; repeat it with the message id {message_id!r}" if message_id else ""
-    return errors.OutcomeUnknownError(f"the outcome of {what} is unknown ({cause}){advice}", message_id)
+    error = errors.OutcomeUnknownError(f"the outcome of {what} is unknown ({cause}){advice}", message_id)
+    if isinstance(request, pb.AppendRequest) and request.HasField("client_time"):
+        error.client_time = request.client_time.ToDatetime(UTC)
+    return error
 
 
 def invalid(field: str, rule: str) -> errors.InvalidArgumentError:

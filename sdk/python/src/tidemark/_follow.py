@@ -17,9 +17,7 @@ from .v1 import timeline_pb2 as pb
 
 T = TypeVar("T")
 
-# Nodes send a heartbeat every two seconds.
-MAX_SILENCE = 7.0
-_MAX_STALENESS_MILLIS = 5_000
+_HEARTBEAT = 2.0
 _SUBSCRIPTIONS_A_REQUEST = 1024
 
 # Where a tail starts: after a SeqId; after a SeqId and its digest, which a node then compares; or at the end.
@@ -40,12 +38,12 @@ class TailEvent:
     error: errors.TidemarkError | None = None
 
 
-async def _responses(node: Node, call: Any, has_others: bool) -> AsyncGenerator[Any, None]:
+async def _responses(nodes: Nodes, node: Node, call: Any) -> AsyncGenerator[Any, None]:
     """Yields the responses of one stream, until it fails or the node turns out to be silent or cut off."""
     loop = asyncio.get_running_loop()
     status = StreamStatus(call)
     while True:
-        timer = loop.call_later(MAX_SILENCE, call.cancel)
+        timer = loop.call_later(_HEARTBEAT + nodes.stream_patience, call.cancel)
         try:
             response = await call.read()
         except grpc.aio.AioRpcError as failed:
@@ -55,8 +53,7 @@ async def _responses(node: Node, call: Any, has_others: bool) -> AsyncGenerator[
         if response is grpc.aio.EOF:
             raise Failure(Verdict.REFUSED, errors.UnavailableError(f"{node.address}: the stream has ended"))
         yield response
-        if has_others and response.staleness_millis > _MAX_STALENESS_MILLIS:
-            raise silence(node.address, f"last heard from a leader {response.staleness_millis} ms ago")
+        await nodes.check_fresh(node, response.staleness_millis)
 
 
 async def _resume(
@@ -69,11 +66,12 @@ async def _resume(
         call = None
         began = time.monotonic()
         try:
-            call = start(node, await nodes.prepare(node, MAX_SILENCE))
-            async with contextlib.aclosing(_responses(node, call, len(nodes.addresses) > 1)) as responses:
-                async for response in responses:
-                    for items in take(node, response):
-                        yield items
+            with nodes.using(node):
+                call = start(node, await nodes.prepare(node, _HEARTBEAT + nodes.stream_patience))
+                async with contextlib.aclosing(_responses(nodes, node, call)) as responses:
+                    async for response in responses:
+                        for items in take(node, response):
+                            yield items
         except Failure as caught:
             failure = caught
         except asyncio.CancelledError:
@@ -86,7 +84,8 @@ async def _resume(
         if failure.verdict is Verdict.FINAL:
             raise failure.error from failure.__cause__
         nodes.check()
-        node.blame(failure)
+        nodes.blame(node, failure)
+        await nodes.moved()
         if call is not None and time.monotonic() - began > 2:
             backoff = Backoff()
         await asyncio.sleep(backoff.next(failure))

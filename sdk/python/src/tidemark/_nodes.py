@@ -1,13 +1,14 @@
 """The connections to the nodes: which node to ask, with which credentials, and when to ask again."""
 
 import asyncio
+import contextlib
 import inspect
 import logging
 import os
 import random
 import re
 import time
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -15,8 +16,9 @@ from typing import Any
 import grpc
 
 from . import errors
+from ._budget import RetryBudget
 from ._checks import check_fields
-from ._failure import Failure, Verdict, invalid
+from ._failure import Failure, TokenFailure, Verdict, from_rpc, invalid, silence
 from .v1.timeline_pb2_grpc import TimelineServiceStub
 
 log = logging.getLogger("tidemark")
@@ -28,6 +30,15 @@ Metadata = tuple[tuple[str, str | bytes], ...]
 _CONNECT_TIMEOUT = 2.0
 # A silent node comes last for this long, which covers an election.
 _SILENCE_PENALTY = 5.0
+# A balancer that checks nothing may choose a bad node again.
+_TRIES_PER_MOVE = 3
+# The pause after a move, so that many calls that fail together cause few handshakes.
+_REST = 1.0
+_HEALTH_CHECK = "/grpc.health.v1.Health/Check"
+# A HealthCheckResponse with the status SERVING.
+_SERVING = b"\x08\x01"
+# After these reasons, another node would do no better.
+_REASONS_TO_STAY = ("OVERLOADED", "ARCHIVE_UNAVAILABLE", "CREDENTIALS_ENDED")
 _CHANNEL_OPTIONS = (
     ("grpc.primary_user_agent", "tidemark-python/1"),
     ("grpc.max_receive_message_length", 16 << 20),
@@ -39,6 +50,7 @@ _CHANNEL_OPTIONS = (
     # By default gRPC finds a restarted node after up to two minutes.
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1_000),
+    # Otherwise a new channel would share the connection of the one that it replaces.
     ("grpc.use_local_subchannel_pool", 1),
 )
 
@@ -86,29 +98,44 @@ class Backoff:
 
 
 class Node:
-    """One endpoint. Its channel belongs to the event loop in which it is made."""
+    """One connection to an endpoint. If that is a balancer, the next connection may reach another node.
+
+    Its channel belongs to the event loop in which it is made.
+    """
 
     def __init__(self, address: str, channel: grpc.aio.Channel) -> None:
         self.address = address
         self.channel = channel
         self.stub: Any = TimelineServiceStub(channel)  # type: ignore[no-untyped-call]
         self.failed_at = float("-inf")
+        # The calls and streams on the connection.
+        self.users = 0
+        # The search for a better connection, while it runs.
+        self.move: asyncio.Task[None] | None = None
+        self.rests_until = float("-inf")
 
-    def blame(self, failure: Failure) -> None:
-        """Puts the node behind the others."""
-        self.failed_at = max(self.failed_at, time.monotonic() + (_SILENCE_PENALTY if failure.silent else 0))
+    def is_ready(self) -> bool:
+        return self.channel.get_state() is grpc.ChannelConnectivity.READY
+
+    async def serves(self) -> bool:
+        """Connects, and reports whether the node is ready. A proxy may keep health checks from it: it then counts."""
+        check: Any = self.channel.unary_unary(_HEALTH_CHECK)
+        try:
+            return bool(await check(b"", timeout=_CONNECT_TIMEOUT) == _SERVING)
+        except grpc.aio.AioRpcError as failed:
+            return from_rpc(self.address, failed).verdict is Verdict.FINAL
 
     async def connect(self, timeout: float) -> None:
         """Waits for a connection. After this failure nothing was sent, which that of a call would not say."""
-        if self.channel.get_state() is grpc.ChannelConnectivity.READY:
+        if self.is_ready():
             return
         # Unlike the state of the channel, the error of a call says why there is no connection.
-        check: Any = self.channel.unary_unary("/grpc.health.v1.Health/Check")
+        check: Any = self.channel.unary_unary(_HEALTH_CHECK)
         try:
             await check(b"", timeout=min(timeout, _CONNECT_TIMEOUT))
         except grpc.aio.AioRpcError as failed:
             silent = failed.code() is grpc.StatusCode.DEADLINE_EXCEEDED
-            if silent or self.channel.get_state() is not grpc.ChannelConnectivity.READY:
+            if silent or not self.is_ready():
                 error = errors.UnavailableError(f"{self.address}: not connected: {failed.details()}")
                 raise Failure(Verdict.REFUSED, error, silent=silent) from None
 
@@ -116,7 +143,9 @@ class Node:
 class Nodes:
     """All endpoints of a client. It stays with one until that fails; followers forward writes to the leader."""
 
-    def __init__(self, endpoints: str | Iterable[str], tls: Tls | None, token: Token | None) -> None:
+    def __init__(
+        self, endpoints: str | Iterable[str], tls: Tls | None, token: Token | None, stall_timeout: float
+    ) -> None:
         given = endpoints.split(",") if isinstance(endpoints, str) else endpoints
         self.addresses = list({str.strip(address) for address in given})
         if not self.addresses or not all(re.fullmatch(r"[^\s/]+:\d+", address) for address in self.addresses):
@@ -135,7 +164,13 @@ class Nodes:
             )
             if tls.server_name:
                 self._options.append(("grpc.ssl_target_name_override", tls.server_name))
-        self._nodes: list[Node] = []
+        self._nodes: dict[str, Node] = {}
+        # Connections that were replaced or are being tried. Each is closed after its last user.
+        self._spare: set[Node] = set()
+        self._tasks: set[asyncio.Task[None]] = set()
+        self.budget = RetryBudget()
+        # How long the node of a stream may be without a leader, or late with a heartbeat.
+        self.stream_patience = min(max(stall_timeout, 1.0), 5.0)
         self._loop: asyncio.AbstractEventLoop | None = None
         self.closed = False
 
@@ -153,13 +188,92 @@ class Nodes:
         """Returns the node whose last failure is longest ago."""
         self.check()
         if not self._nodes:
-            self._nodes = [Node(address, self._open(address)) for address in self.addresses]
-        return min(self._nodes, key=lambda node: node.failed_at)
+            self._nodes = {address: self._dial(address) for address in self.addresses}
+        return min(self._nodes.values(), key=lambda node: node.failed_at)
 
-    def _open(self, address: str) -> grpc.aio.Channel:
+    @contextlib.contextmanager
+    def using(self, node: Node) -> Iterator[None]:
+        """Keeps the connection open, even if it is replaced meanwhile."""
+        node.users += 1
+        try:
+            yield
+        finally:
+            node.users -= 1
+            self._close_if_unused(node)
+
+    def _close_if_unused(self, node: Node) -> None:
+        if node.users == 0 and node in self._spare and not self.closed:
+            self._spare.remove(node)
+            self._start(node.channel.close(None))
+
+    def answered(self, node: Node, staleness_millis: int) -> None:
+        """Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells."""
+        self.budget.succeeded()
+        if stale := self._cut_off(node, staleness_millis):
+            self.blame(node, stale)
+
+    async def check_fresh(self, node: Node, staleness_millis: int) -> None:
+        """Raises if a stream with this staleness should go on elsewhere. Without a better node, it stays."""
+        if stale := self._cut_off(node, staleness_millis):
+            self.blame(node, stale)
+            await self.moved()
+            if any(other is not node for other in self._nodes.values()):
+                raise stale
+
+    def _cut_off(self, node: Node, staleness_millis: int) -> Failure | None:
+        if staleness_millis <= self.stream_patience * 1000:
+            return None
+        return silence(node.address, f"last heard from a leader {staleness_millis} ms ago")
+
+    async def moved(self, timeout: float = _CONNECT_TIMEOUT) -> None:
+        """Waits until the search for a better connection has ended, if the client has no other endpoint to turn to."""
+        if len(self.addresses) == 1 and (move := self._nodes[self.addresses[0]].move):
+            await asyncio.wait([move], timeout=min(timeout, _CONNECT_TIMEOUT))
+
+    def blame(self, node: Node, failure: Failure) -> None:
+        """Puts the endpoint behind the others, and looks for a better connection to it."""
+        if isinstance(failure, TokenFailure) or self.closed:
+            return
+        present = self._nodes[node.address]
+        present.failed_at = max(present.failed_at, time.monotonic() + (_SILENCE_PENALTY if failure.silent else 0))
+        if present is not node or node.move or time.monotonic() < node.rests_until:
+            return
+        # Without a connection, gRPC dials again by itself, unless it waits for a node that is frozen.
+        if failure.error.reason not in _REASONS_TO_STAY and (failure.silent or node.is_ready()):
+            node.move = self._start(self._move(node))
+
+    async def _move(self, node: Node) -> None:
+        """Replaces a connection by a new one whose node is ready. Calls on the old one go on.
+
+        While no node is ready the old one stays, because a balancer may refuse connections then, and local reads need
+        one.
+        """
+        for _ in range(_TRIES_PER_MOVE):
+            if self.closed:
+                return
+            candidate = self._dial(node.address)
+            self._spare.add(candidate)
+            with self.using(candidate):
+                if await candidate.serves():
+                    candidate.failed_at = node.failed_at
+                    self._nodes[node.address] = candidate
+                    self._spare.remove(candidate)
+                    self._spare.add(node)
+                    self._close_if_unused(node)
+                    break
+        node.move = None
+        self._nodes[node.address].rests_until = time.monotonic() + _REST
+
+    def _start(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+        task = asyncio.create_task(work)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    def _dial(self, address: str) -> Node:
         if self._credentials is None:
-            return grpc.aio.insecure_channel(f"dns:///{address}", self._options)
-        return grpc.aio.secure_channel(f"dns:///{address}", self._credentials, self._options)
+            return Node(address, grpc.aio.insecure_channel(f"dns:///{address}", self._options))
+        return Node(address, grpc.aio.secure_channel(f"dns:///{address}", self._credentials, self._options))
 
     async def prepare(self, node: Node, timeout: float) -> Metadata:
         """Connects to the node, and returns the metadata for one attempt or stream."""
@@ -180,8 +294,8 @@ class Nodes:
                     token = await token
         except Exception as cause:
             if limit.expired():
-                raise Failure(Verdict.REFUSED, errors.UnavailableError("the token source did not answer")) from None
-            raise Failure(Verdict.FINAL, errors.UnauthenticatedError(f"the token source failed: {cause!r}")) from cause
+                raise TokenFailure(errors.UnavailableError("the token source did not answer")) from None
+            raise TokenFailure(errors.UnauthenticatedError(f"the token source failed: {cause!r}")) from cause
         if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
             raise Failure(Verdict.FINAL, errors.UnauthenticatedError("the token must be ASCII text without spaces"))
         return (("authorization", f"Bearer {token}"),)
@@ -189,8 +303,9 @@ class Nodes:
     async def close(self) -> None:
         """Cancels all calls and streams."""
         self.closed = True
-        for node in self._nodes:
+        for node in (*self._nodes.values(), *self._spare):
             await node.channel.close(None)
+        await asyncio.gather(*self._tasks, return_exceptions=True)
 
 
 def cancelled_by_caller() -> bool:

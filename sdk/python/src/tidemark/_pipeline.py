@@ -50,7 +50,7 @@ class Pending:
         """Ends the append with the error, or as unknown if it may have been applied."""
         if self.carried > 0:
             what = f"the append to {self.append.timeline.decode()!r}"
-            error = unknown(what, self.append.message_id.decode(), error)
+            error = unknown(what, to_request(self.append), error)
         if not self.future.done():
             self.future.set_exception(copy.copy(error))
 
@@ -133,7 +133,8 @@ class Pipeline:
             self._answered = 0
             self._framed = False
             try:
-                await self._serve(node, await self._nodes.prepare(node, self._stall_timeout))
+                with self._nodes.using(node):
+                    await self._serve(node, await self._nodes.prepare(node, self._stall_timeout))
             except Failure as failure:
                 self._take_back(failure)
                 if self._answered > 0:
@@ -141,8 +142,9 @@ class Pipeline:
                 if failure.verdict is Verdict.FINAL:
                     self._fail_all(failure.error)
                     continue
-                node.blame(failure)
+                self._nodes.blame(node, failure)
                 self._last = failure
+                await self._nodes.moved()
                 await asyncio.sleep(backoff.next(failure))
 
     def _take_back(self, failure: Failure) -> None:

@@ -9,6 +9,7 @@ from google.protobuf.message import Message
 
 from . import errors
 from ._failure import Failure, Verdict, from_rpc, invalid, timed_out, unknown
+from ._ids import client_time_of
 from ._nodes import Backoff, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
@@ -27,6 +28,8 @@ def _writes(method: str, request: Message) -> bool:
             return request.HasField("ack")
         case pb.SyncRequest():
             return bool(request.acks)
+        case pb.SetPolicyRequest():
+            return not request.dry_run
     return not method.startswith(_READS)
 
 
@@ -43,10 +46,17 @@ def _is_repeatable(request: Message) -> bool:
     return not isinstance(request, pb.DeleteTimelineRequest | pb.AppendBatchRequest)
 
 
-def _message_id(request: Message) -> str:
-    if isinstance(request, pb.SetParticipantsRequest):
-        return request.message.message_id
-    return request.message_id if isinstance(request, pb.AppendRequest | pb.ReviseRequest) else ""
+def _set_client_times(request: Message) -> None:
+    """Gives each append in the request the client time that `append` would."""
+    match request:
+        case pb.AppendBatchRequest():
+            for item in request.items:
+                _set_client_times(item)
+        case pb.SetParticipantsRequest():
+            _set_client_times(request.message)
+        case pb.AppendRequest() if not request.HasField("client_time"):
+            if (nanoseconds := client_time_of(request.message_id)) is not None:
+                request.client_time.FromNanoseconds(nanoseconds)
 
 
 def method_of(request: Message) -> str:
@@ -61,6 +71,7 @@ class Call:
     """One call across its attempts."""
 
     def __init__(self, nodes: Nodes, session: Session, request: Message, if_history_of: bytes | None) -> None:
+        _set_client_times(request)
         self._nodes = nodes
         self._session = session
         self._request = request
@@ -79,7 +90,8 @@ class Call:
         while (left := deadline - time.monotonic()) > 0:
             try:
                 node = self._nodes.choose()
-                return await self._attempt(node, self._patience(left, stall_timeout))
+                with self._nodes.using(node):
+                    return await self._attempt(node, self._patience(left, stall_timeout))
             except errors.ClosedError as closed:
                 if self._maybe_applied:
                     raise self._unknown(closed) from None
@@ -89,10 +101,18 @@ class Call:
                 # An attempt that the deadline cut short explains less than the refusal before it.
                 if last is None or not failure.silent or time.monotonic() < deadline:
                     last = failure
-                await asyncio.sleep(min(backoff.next(failure), deadline - time.monotonic()))
+                await self._pause(backoff, failure, deadline)
         if self._maybe_applied and last is not None:
             raise self._unknown(last.error)
         raise timed_out(self._method, last)
+
+    async def _pause(self, backoff: Backoff, failure: Failure, deadline: float) -> None:
+        """Waits until the next attempt may begin, or the call must end."""
+        await self._nodes.moved(deadline - time.monotonic())
+        while (left := deadline - time.monotonic()) > 0 and not self._nodes.closed:
+            await asyncio.sleep(min(backoff.next(failure), left))
+            if not isinstance(failure.error, errors.OverloadedError) or self._nodes.budget.spend():
+                return
 
     def _patience(self, left: float, stall_timeout: float) -> float:
         """Doubles with each timeout, so that a slow call succeeds in the end. The first leaves time for a second."""
@@ -121,6 +141,7 @@ class Call:
             self._maybe_applied |= sent and self._writes
             raise errors.ClosedError("the client is closed") from None
         self._session.observe(reply.position)
+        self._nodes.answered(node, getattr(reply, "staleness_millis", 0))
         return reply
 
     def _conclude(self, node: Node, failure: Failure) -> None:
@@ -133,7 +154,7 @@ class Call:
             if isinstance(failure.error, errors.HistoryChangedError) and position and not self._if_history_of:
                 self._session.refused(position)
             raise failure.error from failure.__cause__
-        node.blame(failure)
+        self._nodes.blame(node, failure)
         self._timeouts += failure.silent
         if failure.verdict is Verdict.UNKNOWN and self._writes:
             self._maybe_applied = True
@@ -141,4 +162,4 @@ class Call:
                 raise self._unknown(failure.error) from None
 
     def _unknown(self, cause: object) -> errors.OutcomeUnknownError:
-        return unknown(self._method, _message_id(self._request), cause)
+        return unknown(self._method, self._request, cause)

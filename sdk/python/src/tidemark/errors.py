@@ -1,6 +1,7 @@
 """The errors of the client: a class for each reason of docs/errors.md that a backend can meet."""
 
 from collections.abc import Mapping
+from datetime import datetime
 
 
 class TidemarkError(Exception):
@@ -19,9 +20,13 @@ class TidemarkError(Exception):
 
 
 class OutcomeUnknownError(TidemarkError):
-    """A write may have been applied, or may still be. Repeat it with `message_id`, if it has one."""
+    """A write may have been applied, or may still be. Repeat it with `message_id`, if it has one.
+
+    `client_time` is that of the append, if it has one. A retry by another client than these SDKs must send it too.
+    """
 
     reason = "OUTCOME_UNKNOWN"
+    client_time: datetime | None = None
 
     def __init__(self, message: str, message_id: str = "") -> None:
         super().__init__(message)

@@ -1,0 +1,151 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { RetryBudget } from "../dist/budget.js";
+import * as tidemark from "../dist/index.js";
+import { answer, hang, refuse, start, take } from "./fake.js";
+
+const { pb } = tidemark;
+const timeline = "conv/1";
+const draft = { timeline, payload: "x" };
+
+const appendStream = (seen) => (call) =>
+  call.on("data", ({ tag, append }) => {
+    seen.push(append);
+    call.write(pb.AppendStreamResponse.fromPartial({ tag, response: { seqId: 1 } }));
+  });
+
+const tail = (fields) => (call) => call.once("data", () => call.write(pb.TailResponse.fromPartial(fields)));
+const news = tail({ events: [{ tag: 1, messages: { messages: [{ seqId: 1 }] } }] });
+
+test("a retry that has only the id of the error sends the same client time, by any method", async (t) => {
+  const seen = [];
+  const lose = (call, fail) =>
+    call.once("data", ({ append }) => {
+      seen.push(append);
+      refuse("OUTCOME_UNKNOWN")(call, fail);
+    });
+  const denied = refuse("PERMISSION_DENIED");
+  const { client, calls } = await start(t, [lose, denied, appendStream(seen), denied]);
+  const before = new Date();
+  const { messageId, clientTime } = await client.append(draft).catch((thrown) => thrown);
+  assert.ok(before <= clientTime && clientTime <= new Date());
+  await client.append({ ...draft, messageId });
+  await assert.rejects(client.call("append", { messageId }));
+  await assert.rejects(client.call("appendBatch", { items: [{ messageId }] }));
+  await assert.rejects(client.setParticipants(timeline, { message: { payload: "x", messageId } }));
+  const [single, batch, change] = calls.slice(3).map((call) => call.request);
+  const sent = [...seen, single, batch.items[0], change.message];
+  assert.deepEqual(sent.map((append) => append.clientTime), Array(5).fill(clientTime));
+});
+
+test("only an id of the SDKs gives a client time, and only if the draft has none", async (t) => {
+  const seen = [];
+  const { client } = await start(t, [appendStream(seen)]);
+  for (const messageId of ["m1", "018bcfe5-6800-7abc-8def-0123456789ab", "018bcfe5-6800-7d1e-a3ef-0123456789ab"]) {
+    await client.append({ ...draft, messageId });
+  }
+  await client.append({ ...draft, clientTime: new Date(5) });
+  const expected = [undefined, undefined, new Date(1_700_000_000_000), new Date(5)];
+  assert.deepEqual(seen.map((append) => append.clientTime), expected);
+});
+
+const trimmed = (count, firstSeqId, lastSeqId) =>
+  answer(pb.TrimResponse, { trimmed: count, timeline: { firstSeqId, lastSeqId } });
+
+test("a trim goes on to its end, and does not chase new messages", async (t) => {
+  for (const trim of [
+    (client) => client.trim(timeline, { keepMessages: 100 }),
+    (client) => client.trim(timeline, { firstSeqId: 2401 }),
+    (client) => client.call("trim", { timeline, keepMessages: 100 }),
+  ]) {
+    const steps = [trimmed(1000, 1001, 2500), trimmed(1000, 2001, 2500), trimmed(400, 2401, 9000), refuse("REDACTED")];
+    const reply = await trim((await start(t, steps)).client);
+    assert.deepEqual([reply.trimmed, reply.timeline.firstSeqId], [2400n, 2401n]);
+  }
+});
+
+test("a trim that fails after a step does not say that nothing has changed", async (t) => {
+  const { client } = await start(t, [trimmed(1000, 1001, 2500), refuse("PERMISSION_DENIED")]);
+  await assert.rejects(client.trim(timeline, { keepMessages: 1 }), tidemark.OutcomeUnknownError);
+  await assert.rejects(client.trim(timeline, { keepMessages: 1 }), tidemark.PermissionDeniedError);
+});
+
+test("a dry run is never unknown", async (t) => {
+  const { client } = await start(t, [refuse("INTERNAL"), refuse("PERMISSION_DENIED")]);
+  await assert.rejects(client.call("setPolicy", { dryRun: true }), tidemark.PermissionDeniedError);
+});
+
+test("retries after an overload have a budget", (t) => {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  const budget = new RetryBudget();
+  const left = () => Array.from({ length: 200 }, () => budget.spend()).filter(Boolean).length;
+  assert.equal(left(), 100);
+  for (let n = 0; n < 25; n++) budget.succeeded();
+  now += 1000;
+  assert.equal(left(), 12);
+});
+
+test("each salt is new", () => {
+  assert.match(tidemark.salted({ k: "v" })["tidemark.salt"], /^[\w-]{22}$/);
+  assert.notDeepEqual(tidemark.salted(), tidemark.salted());
+});
+
+/** Serves one address. It returns the client, a count of the connections that calls have used, and the health. */
+async function balancer(t, handlers, options) {
+  const peers = new Set();
+  const noted = handlers.map((handler) => (call, ...rest) => {
+    peers.add(call.getPeer());
+    handler(call, ...rest);
+  });
+  const { client, health } = await start(t, noted, { ports: 1, ...options });
+  return [client, () => peers.size, health];
+}
+
+test("with one address, a bad node is left for a new connection", async (t) => {
+  const found = answer(pb.GetResponse, { message: {} });
+  const get = (client) => client.get(timeline, 1);
+  const append = (client) => client.append(draft);
+  const follow = (client) => take(client.follow(timeline), 1);
+  const cases = [
+    [get, refuse("NO_LEADER"), found],
+    [get, hang, found, { stallTimeoutMs: 1000 }],
+    [append, refuse("STOPPING"), appendStream([])],
+    [append, hang, appendStream([]), { stallTimeoutMs: 1000 }],
+    [follow, refuse("STOPPING"), news],
+    [follow, tail({ stalenessMillis: 6000 }), news],
+  ];
+  for (const [use, bad, good, options] of cases) {
+    const [client, connections] = await balancer(t, [bad, good], options);
+    await use(client);
+    assert.ok(connections() > 1, use.name);
+  }
+});
+
+test("stale reads stay on their connection until a new one has a node that is ready", async (t) => {
+  const [client, connections, health] = await balancer(t, [answer(pb.ReadResponse, { stalenessMillis: 6000 })]);
+  health.serves = false;
+  while (health.checks < 4) await client.call("read", {});
+  assert.equal(connections(), 1);
+  health.serves = true;
+  while (connections() === 1) await client.call("read", {});
+});
+
+test("an overload makes no new connection", async (t) => {
+  const [client, connections] = await balancer(t, [refuse("OVERLOADED"), answer(pb.GetResponse)]);
+  await client.get(timeline, 1);
+  assert.equal(connections(), 1);
+});
+
+test("a new connection does not end the calls on the old one", async (t) => {
+  let arrived;
+  const waiting = new Promise((resolve) => (arrived = resolve));
+  const hold = (_call, _fail, reply) => arrived(reply);
+  const [client, connections] = await balancer(t, [hold, refuse("NO_LEADER"), answer(pb.GetResponse)]);
+  const deletion = client.call("deleteTimeline", { timeline });
+  const reply = await waiting;
+  await client.get(timeline, 1);
+  reply(pb.DeleteTimelineResponse.create());
+  await deletion;
+  assert.equal(connections(), 2);
+});
