@@ -57,16 +57,19 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
     int timeouts = 0;
     try {
       while (queue.awaitWork(pause)) {
+        nodes.awaitMoved(Long.MAX_VALUE);
         Nodes.Node leader = nodes.findLeader().join();
         var stream = new AppendStream(queue, positions, leader == null ? nodes.current() : leader);
         TidemarkException failure = stream.serve(nodes, nodes.patience(timeouts));
+        if (failure != null && !failure.isFinal()) {
+          nodes.failed(stream.node, failure);
+        }
         synchronized (queue) {
           timeouts = (stream.answered ? 0 : timeouts) + (stream.silent ? 1 : 0);
           pause = 0;
           if (failure != null && failure.isFinal()) {
             queue.failAll(failure);
           } else if (failure != null) {
-            nodes.failed(stream.node);
             pause = queue.backoff.next(failure);
           }
         }
@@ -105,7 +108,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
 
   private void follow(Nodes.Node leader) {
     synchronized (queue) {
-      draining |= leader != null && leader != node;
+      draining |= leader != null && leader.endpoint() != node.endpoint();
       queue.notifyAll();
     }
   }

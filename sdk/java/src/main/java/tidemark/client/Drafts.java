@@ -1,12 +1,16 @@
 package tidemark.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.Comparator;
-import java.util.UUID;
+import tidemark.api.AppendBatchRequest;
 import tidemark.api.AppendRequest;
 import tidemark.api.FramedAppend;
 import tidemark.api.FramedAttribute;
+import tidemark.api.SetParticipantsRequest;
 
 /** Prepares appends. */
 final class Drafts {
@@ -15,20 +19,42 @@ final class Drafts {
   // No valid append is near these two. A node would end the stream of all callers for one far beyond them.
   private static final int MAX_ATTRIBUTES = 4 << 10;
   private static final int MAX_REQUEST_BYTES = 1 << 20;
+  private static final int SALT_BYTES = 16;
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   private Drafts() {
   }
 
-  /** Returns a UUIDv7 (RFC 9562). Ids that rise with time are cheaper to store than random ones. */
-  static String newId() {
-    UUID random = UUID.randomUUID();
-    long high = System.currentTimeMillis() << 16 | 0x7000 | random.getMostSignificantBits() & 0xfff;
-    return new UUID(high, random.getLeastSignificantBits()).toString();
+  /** Gives the append an id, unless it has one, and the client time of that id. This happens before any attempt. */
+  static AppendRequest withId(AppendRequest request) {
+    return withTime(
+        request.getMessageId().isEmpty() ? request.toBuilder().setMessageId(MessageIds.next()).build() : request);
   }
 
-  /** Gives the append an id, unless it has one. This happens once, before the first attempt. */
-  static AppendRequest withId(AppendRequest request) {
-    return request.getMessageId().isEmpty() ? request.toBuilder().setMessageId(newId()).build() : request;
+  private static AppendRequest withTime(AppendRequest request) {
+    Timestamp time = request.hasClientTime() ? null : MessageIds.clientTimeOf(request.getMessageId());
+    return time == null ? request : request.toBuilder().setClientTime(time).build();
+  }
+
+  /** Gives each append in a request of any type the client time of its id. */
+  @SuppressWarnings("unchecked") // each branch returns the type of the request
+  static <Q extends Message> Q withTimes(Q request) {
+    if (request instanceof AppendRequest append) {
+      return (Q) withTime(append);
+    } else if (request instanceof AppendBatchRequest batch) {
+      var items = batch.getItemsList().stream().map(Drafts::withTime).toList();
+      return (Q) batch.toBuilder().clearItems().addAllItems(items).build();
+    } else if (request instanceof SetParticipantsRequest change && change.hasMessage()) {
+      return (Q) change.toBuilder().setMessage(withTime(change.getMessage())).build();
+    }
+    return request;
+  }
+
+  /** Returns a value for the attribute {@link TidemarkClient#SALT_ATTRIBUTE}. */
+  static String newSalt() {
+    byte[] salt = new byte[SALT_BYTES];
+    RANDOM.nextBytes(salt);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(salt);
   }
 
   /** Returns the append as an item of a frame. The node checks all rules that this method does not. */

@@ -86,7 +86,7 @@ final class Failures {
    * Reports whether the failure proves that an earlier attempt was not applied, and never will be. That attempt may
    * still be on its way, so only what stays true in every later state counts.
    */
-  private static boolean settles(TidemarkException failure) {
+  static boolean settles(TidemarkException failure) {
     if (failure.reason() != Reason.SEQUENCE_CONFLICT) {
       return failure.reason() == Reason.MESSAGE_ID_CONFLICT;
     }

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -25,10 +26,8 @@ import java.util.function.ToLongFunction;
  * @param <E> an event
  */
 public abstract class Follower<E> implements Iterable<E>, AutoCloseable {
-  /** A node sends a heartbeat every two seconds. The stall timeout is added to this. */
-  private static final long TWO_HEARTBEATS = Duration.ofSeconds(4).toNanos();
-  /** Longer than an election, after which a node that is not cut off has heard from a leader. */
-  private static final long MAX_STALENESS_MILLIS = 5000;
+  private static final long HEARTBEAT = Duration.ofSeconds(2).toNanos();
+  private static final long MOVE_CHECK = Duration.ofMillis(20).toNanos();
   private static final int PREFETCHED_RESPONSES = 2;
 
   /** Guards all state, also that of subclasses. */
@@ -41,6 +40,8 @@ public abstract class Follower<E> implements Iterable<E>, AutoCloseable {
   private Stream<?, ?> stream;
   /** When the stream counts as silent; without a stream, when the next one is due. */
   private long due = System.nanoTime();
+  /** The search for a better connection that the next stream waits for. */
+  private CompletableFuture<Void> moving = CompletableFuture.completedFuture(null);
   private TidemarkException failure;
   private boolean closed;
 
@@ -82,19 +83,22 @@ public abstract class Follower<E> implements Iterable<E>, AutoCloseable {
       if (nodes.isClosed()) {
         throw Failures.closed();
       } else if (stream != null && stream.deliver()) {
-        due = System.nanoTime() + TWO_HEARTBEATS + nodes.patience(0);
+        due = System.nanoTime() + HEARTBEAT + nodes.streamPatience().toNanos();
       } else if (due - System.nanoTime() > 0) {
         return false;
       } else if (stream != null) {
         throw new TidemarkException(Reason.UNREACHABLE, stream.node.address() + " sends no heartbeats");
-      } else {
+      } else if (moving.isDone()) {
         resume();
+      } else {
+        due = System.nanoTime() + MOVE_CHECK;
       }
     } catch (TidemarkException e) {
       if (e.isFinal()) {
         failure = e;
       } else if (stream != null) {
-        nodes.failed(stream.node);
+        nodes.failed(stream.node, e);
+        moving = nodes.moved();
       }
       leave();
       due = System.nanoTime() + backoff.next(e);
@@ -112,7 +116,7 @@ public abstract class Follower<E> implements Iterable<E>, AutoCloseable {
       opened.call.start(opened, headers);
       opened.call.request(PREFETCHED_RESPONSES);
       stream = opened;
-      due = System.nanoTime() + TWO_HEARTBEATS + nodes.patience(0);
+      due = System.nanoTime() + HEARTBEAT + nodes.streamPatience().toNanos();
       return opened.call;
     } finally {
       Context.ROOT.detach(previous);
@@ -186,13 +190,26 @@ public abstract class Follower<E> implements Iterable<E>, AutoCloseable {
         }
         return false;
       }
-      long staleness = accept.applyAsLong(responses.remove());
-      if (Long.compareUnsigned(staleness, MAX_STALENESS_MILLIS) > 0 && nodes.hasOthers()) {
-        throw new TidemarkException(Reason.STALE, node.address() + " does not hear from a leader");
+      TidemarkException stale = nodes.cutOff(node, accept.applyAsLong(responses.remove()));
+      if (stale != null && (nodes.hasOthers() || nodes.current() != node)) {
+        throw stale;
+      } else if (stale != null) {
+        nodes.failed(node, stale);
+        nodes.moved().thenRun(() -> endIfMoved(stale));
       }
       backoff.reset();
       call.request(1);
       return true;
+    }
+
+    /** Without a better node, a stale stream stays. */
+    private void endIfMoved(TidemarkException stale) {
+      synchronized (lock) {
+        if (ended == null && nodes.current() != node) {
+          ended = stale;
+          lock.notifyAll();
+        }
+      }
     }
 
     @Override

@@ -13,8 +13,9 @@ import io.grpc.protobuf.ProtoUtils;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,8 +35,19 @@ final class Nodes {
       .build();
   static final int SERVING = 1;
 
-  /** One endpoint. */
-  record Node(String address, ManagedChannel channel) {
+  private static final Duration MIN_STREAM_PATIENCE = Duration.ofSeconds(1);
+  /** Longer than an election, after which a node that is not cut off has heard from a leader. */
+  private static final Duration MAX_STALENESS = Duration.ofSeconds(5);
+  /** After these reasons, another node would do no better. */
+  private static final Set<Reason> REASONS_TO_STAY =
+      Set.of(Reason.OVERLOADED, Reason.ARCHIVE_UNAVAILABLE, Reason.CREDENTIALS_ENDED);
+
+  /** One connection to an endpoint. */
+  record Node(Endpoint endpoint, ManagedChannel channel) {
+    String address() {
+      return endpoint.address();
+    }
+
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
       return connected().newCall(method, options);
     }
@@ -49,13 +61,15 @@ final class Nodes {
     }
   }
 
-  private final List<Node> all;
-  private final AtomicReference<Node> current;
+  final RetryBudget budget = new RetryBudget(System::nanoTime);
+
+  private final List<Endpoint> all;
+  private final AtomicReference<Endpoint> current;
   private final TokenSource tokens;
   private final Duration stallTimeout;
 
   /** The first node is tried first. {@code tokens} may be null. */
-  Nodes(List<Node> all, TokenSource tokens, Duration stallTimeout) {
+  Nodes(List<Endpoint> all, TokenSource tokens, Duration stallTimeout) {
     this.all = List.copyOf(all);
     this.current = new AtomicReference<>(all.get(0));
     this.tokens = tokens;
@@ -63,16 +77,55 @@ final class Nodes {
   }
 
   Node current() {
-    return current.get();
+    return current.get().node();
   }
 
   boolean hasOthers() {
     return all.size() > 1;
   }
 
-  /** Turns to the next node, unless another call has done so for the same failure. */
-  void failed(Node node) {
-    current.compareAndSet(node, all.get((all.indexOf(node) + 1) % all.size()));
+  /** Turns to the next endpoint, unless another call has done so, and looks for a better connection to this one. */
+  void failed(Node node, TidemarkException failure) {
+    if (failure instanceof TokenSourceException) {
+      return;
+    }
+    if (!REASONS_TO_STAY.contains(failure.reason())) {
+      node.endpoint().leave(node);
+    }
+    current.compareAndSet(node.endpoint(), all.get((all.indexOf(node.endpoint()) + 1) % all.size()));
+  }
+
+  /** Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells. */
+  void answered(Node node, long stalenessMillis) {
+    budget.succeeded();
+    TidemarkException stale = cutOff(node, stalenessMillis);
+    if (stale != null) {
+      failed(node, stale);
+    }
+  }
+
+  /** Returns a failure if the staleness in a reply shows that the node is cut off, or else null. */
+  TidemarkException cutOff(Node node, long stalenessMillis) {
+    long limit = Math.min(streamPatience().toMillis(), MAX_STALENESS.toMillis());
+    return Long.compareUnsigned(stalenessMillis, limit) > 0
+        ? new TidemarkException(Reason.STALE, node.address() + " does not hear from a leader") : null;
+  }
+
+  /** Returns how long the node of a stream may be late with a heartbeat. */
+  Duration streamPatience() {
+    return stallTimeout.compareTo(MIN_STREAM_PATIENCE) > 0 ? stallTimeout : MIN_STREAM_PATIENCE;
+  }
+
+  /** Returns the search for a better connection, which a retry waits for if the client has no other endpoint. */
+  CompletableFuture<Void> moved() {
+    return hasOthers() ? CompletableFuture.completedFuture(null) : all.get(0).move();
+  }
+
+  /** Waits for {@link #moved}, at most for the time of one connection and the given one. */
+  void awaitMoved(long nanos) throws InterruptedException {
+    var done = new CountDownLatch(1);
+    moved().thenRun(done::countDown);
+    done.await(Math.min(nanos, Endpoint.CONNECT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
   }
 
   /** Returns the nanoseconds that a node may be silent. They double with each timeout, so that slow calls succeed. */
@@ -90,7 +143,7 @@ final class Nodes {
     try {
       token = tokens.token();
     } catch (IOException | RuntimeException e) {
-      throw new TidemarkException(Reason.UNAUTHENTICATED, "the token source failed: " + e, Map.of(), Duration.ZERO, e);
+      throw new TokenSourceException(e);
     }
     if (token == null || token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
       throw new TidemarkException(
@@ -107,7 +160,8 @@ final class Nodes {
     }
     var leader = new CompletableFuture<Node>();
     var unanswered = new AtomicInteger(all.size());
-    for (Node node : all) {
+    for (Endpoint endpoint : all) {
+      Node node = endpoint.node();
       var call = node.newCall(HEALTH, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS));
       call.start(new ClientCall.Listener<Int32Value>() {
         @Override
@@ -132,11 +186,11 @@ final class Nodes {
   }
 
   boolean isClosed() {
-    return all.get(0).channel().isShutdown();
+    return all.get(0).isClosed();
   }
 
   /** Ends all calls and streams. */
   void close() {
-    all.forEach(node -> node.channel().shutdownNow());
+    all.forEach(Endpoint::close);
   }
 }

@@ -20,7 +20,7 @@ public final class OutcomeUnknownException extends TidemarkException {
     this.request = request;
   }
 
-  /** Returns the request with the ids that the client has made, as in {@code request(AppendRequest.class)}. */
+  /** Returns the request with the ids and client times that it was sent with: {@code request(AppendRequest.class)}. */
   public <T extends Message> T request(Class<T> type) {
     return type.cast(request);
   }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import tidemark.api.AckRequest;
 import tidemark.api.AckResponse;
@@ -44,6 +45,8 @@ import tidemark.api.SetParticipantsRequest;
 import tidemark.api.SetParticipantsResponse;
 import tidemark.api.Timeline;
 import tidemark.api.TimelineServiceGrpc;
+import tidemark.api.TrimRequest;
+import tidemark.api.TrimResponse;
 
 /**
  * A connection to a cluster. It is thread-safe, and a process usually needs one.
@@ -57,6 +60,12 @@ public final class TidemarkClient implements AutoCloseable {
    * default, which is linearizable. After a restore, one such read fails with {@link Reason#HISTORY_CHANGED}.
    */
   public static final Consistency SESSION = Positions.at(ByteString.EMPTY);
+
+  /**
+   * The attribute for {@link #newSalt}. Once a message with it is redacted, nobody can confirm a guess of its content
+   * from the hashes that remain. The salt is part of the content, so a retry needs the same one.
+   */
+  public static final String SALT_ATTRIBUTE = "tidemark.salt";
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
@@ -75,9 +84,22 @@ public final class TidemarkClient implements AutoCloseable {
     this.history = history;
   }
 
-  /** Begins a client of the nodes with these client addresses, as HOST:PORT. Name all: it uses no others. */
+  /** Begins a client of the nodes with these client addresses, as HOST:PORT, or of their balancer. */
   public static Builder builder(String... endpoints) {
     return new Builder(List.of(endpoints));
+  }
+
+  /**
+   * Returns a new message id, to store with a job that another process may repeat. An append with this id has its time
+   * as the client time, unless it has another.
+   */
+  public static String newMessageId() {
+    return MessageIds.next();
+  }
+
+  /** Returns a random value for {@link #SALT_ATTRIBUTE}. */
+  public static String newSalt() {
+    return Drafts.newSalt();
   }
 
   /** Returns a view of this client whose calls have another timeout. It shares everything else, also {@link #close}. */
@@ -134,7 +156,7 @@ public final class TidemarkClient implements AutoCloseable {
   /** Edits or redacts a message exactly once. Without an id for the revision, the client makes one. */
   public ReviseResponse revise(ReviseRequest request) {
     return call(TimelineServiceGrpc.getReviseMethod(),
-        request.getMessageId().isEmpty() ? request.toBuilder().setMessageId(Drafts.newId()).build() : request);
+        request.getMessageId().isEmpty() ? request.toBuilder().setMessageId(newMessageId()).build() : request);
   }
 
   /** Returns one message. */
@@ -166,6 +188,14 @@ public final class TidemarkClient implements AutoCloseable {
       next.setFromSeqId(page.getLastSeqId() + 1);
     }
     return new Pages.Page<>(messages, page.getHasMore() && !messages.isEmpty() ? () -> read(next.build()) : null);
+  }
+
+  /**
+   * Removes the entries before {@code first_seq_id}, or all but the newest {@code keep_messages} messages. It makes as
+   * many calls as that takes, each with the whole timeout. After {@link OutcomeUnknownException} a part may be gone.
+   */
+  public TrimResponse trim(TrimRequest request) {
+    return call(TimelineServiceGrpc.getTrimMethod(), request);
   }
 
   /** Moves a reader's cursors. */
@@ -215,6 +245,7 @@ public final class TidemarkClient implements AutoCloseable {
    * Calls any unary method of {@link TimelineServiceGrpc}, such as {@code getSyncMethod()}, with retries and the
    * session. It makes no ids. A write that is not idempotent is not repeated if it may have been applied.
    */
+  @SuppressWarnings("unchecked") // the method of a TrimRequest returns a TrimResponse
   public <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message> R call(
       MethodDescriptor<Q, R> method, Q request) {
     if (method.getType() != MethodDescriptor.MethodType.UNARY
@@ -227,7 +258,9 @@ public final class TidemarkClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "the request must be a " + expected + ", not a " + request.getDescriptorForType().getName());
     }
-    return new UnaryCall<>(nodes, positions, method, Requests.checked(request)).run(timeout, history);
+    Q complete = Drafts.withTimes(Requests.checked(request));
+    Supplier<R> step = () -> new UnaryCall<>(nodes, positions, method, complete).run(timeout, history);
+    return request instanceof TrimRequest trim ? (R) Trims.complete(trim, () -> (TrimResponse) step.get()) : step.get();
   }
 
   /** Opens a tail without subscriptions. Close it when done. */
@@ -342,17 +375,17 @@ public final class TidemarkClient implements AutoCloseable {
       if (tokens != null && tls == null) {
         throw new IllegalStateException("a token needs tls: it is never sent without encryption");
       }
-      List<Nodes.Node> all = new ArrayList<>();
+      ChannelCredentials credentials = tls == null ? InsecureChannelCredentials.create() : tls;
+      List<Endpoint> all = new ArrayList<>();
       for (String endpoint : endpoints) {
         // A node cuts off a client that pings more often than every five seconds. gRPC's own retries would hide
         // whether a write was sent.
-        ManagedChannelBuilder<?> channel = Grpc
-            .newChannelBuilder(endpoint, tls == null ? InsecureChannelCredentials.create() : tls)
+        ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(endpoint, credentials)
             .keepAliveTime(10, TimeUnit.SECONDS)
             .keepAliveTimeout(10, TimeUnit.SECONDS)
             .disableRetry();
         channels.accept(channel);
-        all.add(new Nodes.Node(endpoint, channel.build()));
+        all.add(new Endpoint(endpoint, channel::build));
       }
       Collections.shuffle(all); // spreads the reads and tails of many clients
       var nodes = new Nodes(all, tokens, stallTimeout);

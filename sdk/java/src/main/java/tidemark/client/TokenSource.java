@@ -7,7 +7,8 @@ import java.io.IOException;
 public interface TokenSource {
   /**
    * Returns the token. The client calls this concurrently, for each attempt of a call and each stream, so keep a token
-   * until shortly before it expires. An exception ends the call with {@link Reason#UNAUTHENTICATED}.
+   * until shortly before it expires. After an exception the client pauses and asks again. A call whose time ends
+   * meanwhile fails with {@link Reason#UNAUTHENTICATED}.
    */
   String token() throws IOException;
 }

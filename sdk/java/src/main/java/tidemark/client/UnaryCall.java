@@ -21,6 +21,7 @@ import tidemark.api.AppendBatchResponse;
 import tidemark.api.AppendBatchResult;
 import tidemark.api.ReadRequest;
 import tidemark.api.SetParticipantsRequest;
+import tidemark.api.SetPolicyRequest;
 import tidemark.api.SetRecipientsRequest;
 import tidemark.api.SyncRequest;
 
@@ -74,7 +75,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
       return set.hasExpectedVersion() ? Effect.ONCE : Effect.IDEMPOTENT;
     } else if (request instanceof SetParticipantsRequest set) {
       return set.hasExpectedVersion() && !set.hasMessage() ? Effect.ONCE : Effect.IDEMPOTENT;
-    } else if (READS.contains(method)) {
+    } else if (READS.contains(method) || request instanceof SetPolicyRequest set && set.getDryRun()) {
       return Effect.READ;
     }
     return IDEMPOTENT_WRITES.contains(method) ? Effect.IDEMPOTENT : Effect.ONCE;
@@ -102,13 +103,21 @@ final class UnaryCall<Q extends Message, R extends Message> {
           throw end(failure);
         }
         checkWanted();
-        nodes.failed(node);
+        nodes.failed(node, failure);
         if (maybe && effect == Effect.ONCE) {
           throw end(failure);
         }
-        sleep(Math.min(backoff.next(failure), deadline - System.nanoTime()));
+        pause(failure, deadline);
       }
     }
+  }
+
+  /** Waits until the next attempt may begin, or the call must end. */
+  private void pause(TidemarkException failure, long deadline) {
+    do {
+      sleep(backoff.next(failure), deadline);
+      checkWanted();
+    } while (failure.reason() == Reason.OVERLOADED && deadline - System.nanoTime() > 0 && !nodes.budget.spend());
   }
 
   private R attempt(Nodes.Node node, Q filled, ByteString history, long nanos) {
@@ -132,10 +141,24 @@ final class UnaryCall<Q extends Message, R extends Message> {
     if (position != null && reply.getField(position) instanceof ByteString token) {
       positions.observe(token);
     }
+    var staleness = reply.getDescriptorForType().findFieldByName("staleness_millis");
+    nodes.answered(node, staleness == null ? 0 : (Long) reply.getField(staleness));
     if (request instanceof AppendBatchRequest batch && batch.getAtomic()) {
       checkAtomic((AppendBatchResponse) reply);
+    } else if (maybe && reply instanceof AppendBatchResponse batch) {
+      checkSettled(batch);
     }
     return reply;
+  }
+
+  /** The error of an item in a repeated batch must not hide that an earlier attempt may have applied that item. */
+  private static void checkSettled(AppendBatchResponse reply) {
+    for (AppendBatchResult result : reply.getResultsList()) {
+      TidemarkException failure = result.hasError() ? Failures.of(result.getError()) : null;
+      if (failure != null && failure.reason() != Reason.INVALID_ARGUMENT && !Failures.settles(failure)) {
+        throw failure;
+      }
+    }
   }
 
   /** An atomic batch fails as a whole, for the reason of the item that has aborted it. */
@@ -174,9 +197,10 @@ final class UnaryCall<Q extends Message, R extends Message> {
     }
   }
 
-  private void sleep(long nanos) {
+  private void sleep(long nanos, long deadline) {
     try {
-      TimeUnit.NANOSECONDS.sleep(nanos);
+      TimeUnit.NANOSECONDS.sleep(Math.min(nanos, deadline - System.nanoTime()));
+      nodes.awaitMoved(deadline - System.nanoTime());
     } catch (InterruptedException e) {
       throw end(Failures.interrupted());
     }

@@ -9,6 +9,7 @@ import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tidemark.api.AppendRequest;
@@ -37,15 +38,30 @@ class BuilderTest {
 
   @Test
   void badTokenEndsTheCallAndIsNotQuoted() {
-    List<TokenSource> sources = List.of(() -> "secret\n", () -> null, () -> {
-      throw new IOException("the provider is down");
-    });
+    List<TokenSource> sources = List.of(() -> "secret\n", () -> null);
     for (TokenSource source : sources) {
       var builder = TidemarkClient.builder(cluster.endpoints[0]).tls(TlsChannelCredentials.create());
       try (TidemarkClient client = builder.tokenSource(source).build()) {
         assertFails(Reason.UNAUTHENTICATED, () -> client.append(AppendRequest.getDefaultInstance()));
         var failure = assertFails(Reason.UNAUTHENTICATED, () -> client.get(GetRequest.getDefaultInstance()));
         assertFalse(failure.getMessage().contains("secret"));
+      }
+    }
+  }
+
+  @Test
+  void failingTokenSourceIsAskedAgainUntilTheTimeout() {
+    var asked = new AtomicInteger();
+    var builder = TidemarkClient.builder(cluster.endpoints[0]).tls(TlsChannelCredentials.create());
+    builder.timeout(Duration.ofSeconds(1)).tokenSource(() -> {
+      asked.incrementAndGet();
+      throw new IOException("the provider is down");
+    });
+    try (TidemarkClient client = builder.build(); Tail tail = client.tail()) {
+      assertFails(Reason.UNAUTHENTICATED, () -> client.get(GetRequest.getDefaultInstance()));
+      assertFails(Reason.UNAUTHENTICATED, () -> client.append(AppendRequest.getDefaultInstance()));
+      for (int before = asked.get(); asked.get() < before + 3; ) {
+        assertFalse(tail.poll(Duration.ofMillis(100)).isPresent());
       }
     }
   }

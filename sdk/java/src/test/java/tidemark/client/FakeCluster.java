@@ -8,6 +8,7 @@ import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -20,6 +21,7 @@ import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -48,6 +51,11 @@ final class FakeCluster implements AfterEachCallback {
       this.node = node;
       this.call = call;
       this.headers = headers;
+    }
+
+    /** Tells one connection from another. */
+    SocketAddress peer() {
+      return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     }
 
     <T> T next(Class<T> type) throws InterruptedException {
@@ -90,6 +98,8 @@ final class FakeCluster implements AfterEachCallback {
 
   /** The node that says that it leads, or -1. */
   volatile int leader = -1;
+  volatile boolean serves = true;
+  final AtomicInteger healthChecks = new AtomicInteger();
 
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
   private final List<Server> servers = List.of(start(0), start(1));
@@ -101,7 +111,9 @@ final class FakeCluster implements AfterEachCallback {
     TimelineServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> add(timelines, method, node));
     var health = ServerServiceDefinition.builder(Nodes.HEALTH.getServiceName())
         .addMethod(Nodes.HEALTH, ServerCalls.asyncUnaryCall((request, reply) -> {
-          reply.onNext(Int32Value.of(leader == node ? Nodes.SERVING : Nodes.SERVING + 1));
+          healthChecks.incrementAndGet();
+          boolean yes = request.getValue().isEmpty() ? serves : leader == node;
+          reply.onNext(Int32Value.of(yes ? Nodes.SERVING : Nodes.SERVING + 1));
           reply.onCompleted();
         }));
     try {
@@ -133,7 +145,11 @@ final class FakeCluster implements AfterEachCallback {
   }
 
   TidemarkClient client(Duration stallTimeout) {
-    clients.add(TidemarkClient.builder(endpoints).timeout(Duration.ofMinutes(5)).stallTimeout(stallTimeout).build());
+    return client(stallTimeout, endpoints);
+  }
+
+  TidemarkClient client(Duration stallTimeout, String... given) {
+    clients.add(TidemarkClient.builder(given).timeout(Duration.ofMinutes(5)).stallTimeout(stallTimeout).build());
     return clients.get(clients.size() - 1);
   }
 

@@ -1,0 +1,204 @@
+package tidemark.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static tidemark.client.FakeCluster.assertFails;
+import static tidemark.client.FakeCluster.async;
+
+import com.google.protobuf.Timestamp;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tidemark.api.AppendBatchRequest;
+import tidemark.api.AppendBatchResponse;
+import tidemark.api.AppendBatchResult;
+import tidemark.api.AppendRequest;
+import tidemark.api.AppendStreamRequest;
+import tidemark.api.DeleteTimelineRequest;
+import tidemark.api.DeleteTimelineResponse;
+import tidemark.api.GetRequest;
+import tidemark.api.ReadRequest;
+import tidemark.api.ReadResponse;
+import tidemark.api.SetPolicyRequest;
+import tidemark.api.TailResponse;
+import tidemark.api.Timeline;
+import tidemark.api.TimelineServiceGrpc;
+import tidemark.api.TrimRequest;
+import tidemark.api.TrimResponse;
+import tidemark.client.FakeCluster.Call;
+
+class SafetyTest {
+  private static final Duration LONG = Duration.ofMinutes(5);
+  private static final TrimRequest KEEP_100 = TrimRequest.newBuilder().setKeepMessages(100).build();
+
+  @RegisterExtension
+  final FakeCluster cluster = new FakeCluster();
+
+  private static AppendRequest withId(String id) {
+    return AppendRequest.newBuilder().setMessageId(id).build();
+  }
+
+  @Test
+  void retryThatHasOnlyTheIdSendsTheSameClientTime() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    long before = System.currentTimeMillis() / 1000;
+    var future = client.appendAsync(AppendRequest.getDefaultInstance());
+    Call stream = cluster.accept();
+    AppendRequest sent = stream.next(AppendStreamRequest.class).getAppend();
+    assertTrue(sent.getClientTime().getSeconds() >= before);
+    stream.fail(Reason.OUTCOME_UNKNOWN);
+    cluster.accept().fail(Reason.PERMISSION_DENIED);
+    var unknown = (OutcomeUnknownException) assertFails(Reason.OUTCOME_UNKNOWN, future::join);
+    assertEquals(sent, unknown.request(AppendRequest.class));
+
+    AppendRequest again = withId(sent.getMessageId());
+    async(() -> client.call(TimelineServiceGrpc.getAppendMethod(), again));
+    assertEquals(sent, cluster.accept().next(AppendRequest.class));
+    var batch = AppendBatchRequest.newBuilder().addItems(again).build();
+    async(() -> client.call(TimelineServiceGrpc.getAppendBatchMethod(), batch));
+    assertEquals(sent, cluster.accept().next(AppendBatchRequest.class).getItems(0));
+    assertEquals(sent, Drafts.withId(again));
+  }
+
+  @Test
+  void onlyAnIdOfTheSdksGivesClientTime() {
+    assertFalse(Drafts.withId(withId("018bcfe5-6800-7abc-8def-0123456789ab")).hasClientTime());
+    AppendRequest marked = withId("018bcfe5-6800-7d1e-a3ef-0123456789ab");
+    assertEquals(1_700_000_000, Drafts.withId(marked).getClientTime().getSeconds());
+    AppendRequest timed = marked.toBuilder().setClientTime(Timestamp.newBuilder().setSeconds(5)).build();
+    assertEquals(timed, Drafts.withId(timed));
+  }
+
+  private static TrimResponse.Builder trimmed(long count, long first, long last) {
+    return TrimResponse.newBuilder().setTrimmed(count)
+        .setTimeline(Timeline.newBuilder().setFirstSeqId(first).setLastSeqId(last));
+  }
+
+  @Test
+  void trimGoesOnToItsEndAndDoesNotChaseNewMessages() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    for (TrimRequest request : List.of(KEEP_100, TrimRequest.newBuilder().setFirstSeqId(2401).build())) {
+      var future = async(() -> client.trim(request));
+      cluster.accept().reply(trimmed(1000, 1001, 2500));
+      cluster.accept().reply(trimmed(1000, 2001, 2500));
+      cluster.accept().reply(trimmed(400, 2401, 9000));
+      assertEquals(trimmed(2400, 2401, 9000).build(), future.join());
+    }
+  }
+
+  @Test
+  void trimThatFailsAfterOneStepIsUnknown() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    var future = async(() -> client.trim(KEEP_100));
+    cluster.accept().reply(trimmed(1000, 1001, 2500));
+    cluster.accept().fail(Reason.PERMISSION_DENIED);
+    assertFails(Reason.OUTCOME_UNKNOWN, future::join);
+  }
+
+  @Test
+  void dryRunIsNeverUnknown() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    var dry = SetPolicyRequest.newBuilder().setDryRun(true).build();
+    var future = async(() -> client.call(TimelineServiceGrpc.getSetPolicyMethod(), dry));
+    cluster.accept().fail(Reason.INTERNAL);
+    cluster.accept().fail(Reason.PERMISSION_DENIED);
+    assertFails(Reason.PERMISSION_DENIED, future::join);
+  }
+
+  @Test
+  void errorOfAnItemDoesNotHideAnEarlierAttempt() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    var batch = AppendBatchRequest.newBuilder().addItems(withId("m1")).build();
+    var future = async(() -> client.call(TimelineServiceGrpc.getAppendBatchMethod(), batch));
+    cluster.accept().fail(Reason.OUTCOME_UNKNOWN);
+    var denied = tidemark.api.Error.newBuilder().setReason("PERMISSION_DENIED");
+    var result = AppendBatchResult.newBuilder().setError(denied);
+    cluster.accept().reply(AppendBatchResponse.newBuilder().addResults(result));
+    assertFails(Reason.OUTCOME_UNKNOWN, future::join);
+  }
+
+  @Test
+  void retriesAfterAnOverloadHaveBudget() {
+    var now = new AtomicLong();
+    var budget = new RetryBudget(now::get);
+    assertEquals(100, IntStream.range(0, 200).filter(i -> budget.spend()).count());
+    IntStream.range(0, 25).forEach(i -> budget.succeeded());
+    now.set(Duration.ofSeconds(1).toNanos());
+    assertEquals(12, IntStream.range(0, 200).filter(i -> budget.spend()).count());
+  }
+
+  @Test
+  void eachSaltIsNew() {
+    assertTrue(TidemarkClient.newSalt().matches("[\\w-]{22}"));
+    assertNotEquals(TidemarkClient.newSalt(), TidemarkClient.newSalt());
+  }
+
+  /** Reports whether the call after a fault comes on a new connection, if the client has one address. */
+  private boolean reconnects(Consumer<TidemarkClient> use, Consumer<Call> fault) throws InterruptedException {
+    TidemarkClient client = cluster.client(LONG, cluster.endpoints[0]);
+    var done = async(() -> {
+      use.accept(client);
+      return null;
+    });
+    Call first = cluster.accept();
+    fault.accept(first);
+    Call second = cluster.accept();
+    second.fail(Reason.PERMISSION_DENIED);
+    done.exceptionally(failure -> null).join();
+    return !first.peer().equals(second.peer());
+  }
+
+  @Test
+  void leavesBadNodeBehindOneAddress() throws InterruptedException {
+    Consumer<TidemarkClient> get = client -> client.get(GetRequest.getDefaultInstance());
+    Consumer<TidemarkClient> tail = client -> client.tail().poll(LONG);
+    assertTrue(reconnects(get, call -> call.fail(Reason.NO_LEADER)));
+    assertTrue(reconnects(client -> client.append(withId("m1")), call -> call.fail(Reason.STOPPING)));
+    assertTrue(reconnects(tail, call -> call.fail(Reason.STOPPING)));
+    assertTrue(reconnects(tail, call -> call.send(TailResponse.newBuilder().setStalenessMillis(6000))));
+    assertFalse(reconnects(get, call -> call.fail(Reason.OVERLOADED)));
+  }
+
+  private SocketAddress readStale(TidemarkClient client) throws InterruptedException {
+    var read = async(() -> client.call(TimelineServiceGrpc.getReadMethod(), ReadRequest.getDefaultInstance()));
+    Call call = cluster.accept();
+    call.reply(ReadResponse.newBuilder().setStalenessMillis(6000));
+    read.join();
+    return call.peer();
+  }
+
+  @Test
+  void staleReadsStayOnTheirConnectionUntilAnotherIsReady() throws InterruptedException {
+    TidemarkClient client = cluster.client(LONG, cluster.endpoints[0]);
+    cluster.serves = false;
+    SocketAddress first = readStale(client);
+    while (cluster.healthChecks.get() < 3) {
+      assertEquals(first, readStale(client));
+    }
+    cluster.serves = true;
+    SocketAddress peer = first;
+    while (peer.equals(first)) {
+      peer = readStale(client);
+    }
+  }
+
+  @Test
+  void newConnectionDoesNotEndTheCallsOnTheOldOne() throws InterruptedException {
+    TidemarkClient client = cluster.client(LONG, cluster.endpoints[0]);
+    var deletion = async(
+        () -> client.call(TimelineServiceGrpc.getDeleteTimelineMethod(), DeleteTimelineRequest.getDefaultInstance()));
+    Call held = cluster.accept();
+    async(() -> client.get(GetRequest.getDefaultInstance()));
+    cluster.accept().fail(Reason.NO_LEADER);
+    assertNotEquals(held.peer(), cluster.accept().peer());
+    held.reply(DeleteTimelineResponse.newBuilder());
+    deletion.join();
+  }
+}
