@@ -1,16 +1,25 @@
 # The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need a JDK 17
-# with Maven, Python and Node. They install all else that they need, and keep Maven's downloads in CACHE.
+# with Maven, Python and Node. They install all else that they need. Maven keeps its downloads in CACHE, and pip and
+# npm in their own caches.
 
-CACHE ?= $(HOME)/.cache/tidemark
 SDK_BUILD := $(CURDIR)/build/sdk
 
 # SDKS selects languages, as in make test-sdks SDKS=java.
 SDKS ?= go java python node
 PACKAGED_SDKS = $(filter-out go,$(SDKS))
 
+# The gates compare each package with that of the latest release, whose files they take from the history of the clone.
+SDK_RELEASE := $(lastword $(shell sed -n '/^var Releases/,/^}/s/.*"\(.*\)",$$/\1/p' internal/repo/compat/releases.go))
+SDK_RELEASED := $(SDK_BUILD)/released/$(SDK_RELEASE)
+
+$(SDK_RELEASED)/sdk:
+	mkdir -p $(SDK_RELEASED)
+	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1/timeline.proto
+	tar -xf $(SDK_RELEASED).tar -C $(SDK_RELEASED)
+
 include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk
 
-.PHONY: test-sdks sdk-scenarios sdk-bugs bench-sdks sdk-go-driver sdk-go-bug
+.PHONY: test-sdks sdk-gates sdk-scenarios sdk-bugs bench-sdks sdk-go-driver sdk-go-bug
 
 # Python has a second driver, for asyncio.
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
@@ -21,9 +30,11 @@ QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
 
 ##@ SDKs
 
-test-sdks: build $(PACKAGED_SDKS:%=sdk-%-check) ## lint, test and install the SDKs, and run the scenarios on them; SDKS="go java python node"
+test-sdks: build $(PACKAGED_SDKS:%=sdk-%-check) sdk-gates ## lint, test and install the SDKs, and run the scenarios on them; SDKS="go java python node"
 	$(if $(PACKAGED_SDKS),$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) $(PACKAGED_SDKS:%=sdk-%-package))
 	@$(MAKE) --no-print-directory sdk-scenarios
+
+sdk-gates: $(PACKAGED_SDKS:%=sdk-%-gate) ## only compare the API of each package with that of the latest release
 
 # A scenario mostly waits for timeouts, so more of them run at a time than there are cores.
 sdk-scenarios: build $(SDKS:%=sdk-%-driver) ## only run the scenarios; TESTFLAGS="-run LeaderPaused"

@@ -5,7 +5,7 @@ MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.lo
 JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml rpc/tidemarkv1/timeline.proto \
 	docs/errors.md docs/format.md
 
-.PHONY: sdk-java-check sdk-java-package sdk-java-driver sdk-java-bug
+.PHONY: sdk-java-check sdk-java-gate sdk-java-package sdk-java-driver sdk-java-bug
 
 # Maven is slow to start, so one run lints, compiles, tests and installs.
 $(JAVA_BUILD)/classpath: $(JAVA_INPUTS)
@@ -15,8 +15,22 @@ $(JAVA_BUILD)/classpath: $(JAVA_INPUTS)
 
 sdk-java-check: $(JAVA_BUILD)/classpath
 
+# released-javac compiles sources of the release into the directory $(1), against the classes of the tree.
+released-javac = $(QUICK_JVM) javac -proc:none -encoding UTF-8 -d $(SDK_RELEASED)/$(1) \
+	-cp "$(JAVA_BUILD)/classes:$$(cat $(JAVA_BUILD)/classpath)"
+
+# The gate of the protocol covers the generated classes. The driver of the release is a program that must still compile.
+sdk-java-gate: $(JAVA_BUILD)/classpath | $(SDK_RELEASED)/sdk
+	$(call released-javac,java) $(SDK_RELEASED)/sdk/java/src/main/java/tidemark/client/*.java
+	sdk/java/list-api $(SDK_RELEASED)/java >$(SDK_RELEASED)/java.api
+	sdk/java/list-api $(JAVA_BUILD)/classes >$(SDK_BUILD)/java.api
+	sdk/compare-api $(SDK_RELEASED)/java.api $(SDK_BUILD)/java.api
+	$(call released-javac,java-driver) $(SDK_RELEASED)/sdk/java/src/test/java/tidemark/driver/Driver.java
+
+# Clones share Maven's repository, so another one may have installed its jar since this one did.
 sdk-java-package: $(JAVA_BUILD)/classpath
-	sdk/java/run-readme $(MAVEN)
+	sdk/java/run-readme $(MAVEN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file \
+		-Dfile=$$(ls $(JAVA_BUILD)/tidemark-client-*.jar) -DpomFile=$(CURDIR)/sdk/java/pom.xml
 
 # java_driver writes the script $(1), with the classes $(2) in front of all others.
 define java_driver

@@ -4,9 +4,9 @@ NODE_SDK := $(CURDIR)/sdk/node
 NODE_TOOLS := sdk/node/node_modules/.installed
 NODE_BUILT := sdk/node/dist/index.js
 
-.PHONY: test-node sdk-node-check sdk-node-package sdk-node-driver sdk-node-bug
+.PHONY: test-node sdk-node-check sdk-node-gate sdk-node-package sdk-node-driver sdk-node-bug
 
-test-node: build sdk-node-check ## check the Node.js SDK, and run its package against a cluster; needs Node
+test-node: build sdk-node-check sdk-node-gate ## check the Node.js SDK, and run its package against a cluster; needs Node
 	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
 
 $(NODE_TOOLS): sdk/node/package-lock.json
@@ -22,8 +22,21 @@ $(NODE_BUILT): $(NODE_TOOLS) $(wildcard sdk/node/src/*.ts) sdk/node/tsconfig.jso
 sdk-node-check: $(NODE_BUILT)
 	cd sdk/node && npm run --silent lint && npm run --silent test
 
-sdk-node-package: $(NODE_BUILT)
+# The release generates its code by its own options. Its dist is that of the tree, for its tests to import.
+$(SDK_RELEASED)/node.api: $(NODE_TOOLS) sdk/node/scripts/list-api.js | $(SDK_RELEASED)/sdk
+	ln -sf $(NODE_SDK)/node_modules $(NODE_SDK)/dist $(SDK_RELEASED)/sdk/node
+	cd $(SDK_RELEASED)/sdk/node && npm run --silent generate
+	node sdk/node/scripts/list-api.js $(SDK_RELEASED)/sdk/node >$@.new
+	mv $@.new $@
+
+sdk-node-gate: $(NODE_BUILT) $(SDK_RELEASED)/node.api
+	node sdk/node/scripts/list-api.js $(NODE_SDK) >$(SDK_BUILD)/node.api
+	sdk/compare-api $(SDK_RELEASED)/node.api $(SDK_BUILD)/node.api
+
+# The tests of the release against a cluster are a program that must keep working.
+sdk-node-package: $(NODE_BUILT) $(SDK_RELEASED)/node.api
 	cd sdk/node && scripts/check-package.sh && node --test scenarios/cluster.test.js
+	node --test $(SDK_RELEASED)/sdk/node/scenarios/cluster.test.js
 
 # node-driver writes the driver into the directory $1, for the SDK in $2.
 define node-driver

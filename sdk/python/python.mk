@@ -4,9 +4,9 @@ PYTHON ?= python3
 PYTHON_SDK := $(CURDIR)/sdk/python
 PYTHON_TOOLS := sdk/python/.venv/installed
 
-.PHONY: test-python fix-python sdk-python-check sdk-python-package sdk-python-driver sdk-python-bug
+.PHONY: test-python fix-python sdk-python-check sdk-python-gate sdk-python-package sdk-python-driver sdk-python-bug
 
-test-python: build sdk-python-check ## check the Python SDK, and run its package against a cluster; needs Python
+test-python: build sdk-python-check sdk-python-gate ## check the Python SDK, and run its package against a cluster; needs Python
 	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
 
 fix-python: $(PYTHON_TOOLS) ## format the Python SDK, and generate its code from timeline.proto
@@ -23,8 +23,15 @@ sdk-python-check: $(PYTHON_TOOLS)
 		{ echo "the generated Python code is stale; run make fix-python"; exit 1; }
 	cd sdk/python && .venv/bin/ruff check && .venv/bin/ruff format --check && .venv/bin/mypy && .venv/bin/pytest -q
 
-sdk-python-package: $(PYTHON_TOOLS)
+sdk-python-gate: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
+	cd sdk/python && PYTHONPATH=$(SDK_RELEASED)/sdk/python/src .venv/bin/python scripts/list_api.py >$(SDK_RELEASED)/python.api
+	cd sdk/python && PYTHONPATH=src .venv/bin/python scripts/list_api.py >$(SDK_BUILD)/python.api
+	sdk/compare-api $(SDK_RELEASED)/python.api $(SDK_BUILD)/python.api
+
+# The tests of the release against a cluster are a program that must keep working.
+sdk-python-package: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
 	cd sdk/python && scripts/check-package.sh && .venv/bin/pytest -q scenarios/test_cluster.py
+	cd sdk/python && .venv/bin/pytest -q -c pyproject.toml $(SDK_RELEASED)/sdk/python/scenarios/test_cluster.py
 
 # python-drivers writes the two drivers into the directory $1, for the SDK whose source is in $2.
 define python-drivers
