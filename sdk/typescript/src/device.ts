@@ -4,6 +4,7 @@ import type { Interval } from "./intervals.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
 import type { Dialer } from "./session.js";
+import { checkContent, checkInterval, checkNames, checkOptions, checkSubmission } from "./shapes.js";
 import type { Store } from "./store.js";
 import { silentAttribute } from "./timeline.js";
 import type { Config, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
@@ -72,16 +73,19 @@ export class Device {
 
   /** Reads the store, and connects in the background. It may fail with CORRUPT, NEWER or OTHER_ACCOUNT. */
   static async open(options: Options): Promise<Device> {
+    checkOptions(options);
     return new Device(options.user, await Runtime.open(options));
   }
 
   /** Appends a message to a timeline and the inboxes of its recipient set, and returns its id. */
-  send(timeline: string, content: Content): Promise<string> {
+  async send(timeline: string, content: Content): Promise<string> {
+    checkContent(content);
     return this.submit({ ...content, kind: "append", timeline });
   }
 
   /** Replaces the content of a message. It is rejected if the message was changed meanwhile. */
-  edit(timeline: string, seq: number, content: Content): Promise<string> {
+  async edit(timeline: string, seq: number, content: Content): Promise<string> {
+    checkContent(content);
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
   }
 
@@ -107,6 +111,7 @@ export class Device {
    * needs 35 of the 4,096 bytes for attributes, and is left out if they have no room. No Device shows salts to its app.
    */
   async submit(given: Submission): Promise<string> {
+    checkSubmission(given);
     const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const payload = toBase64(given.payload ?? "");
@@ -115,7 +120,7 @@ export class Device {
     return id;
   }
 
-  /** Sends an operation again that has a reason, with the same id. */
+  /** Sends an operation again that has a reason other than DIVERGED, with the same id. */
   retry(timeline: string, id: string): Promise<void> {
     return this.#engine.run("retry", timeline, id);
   }
@@ -131,7 +136,8 @@ export class Device {
   }
 
   /** Asks for older messages of a timeline that the device knows. */
-  load(timeline: string, wanted: Interval): Promise<void> {
+  async load(timeline: string, wanted: Interval): Promise<void> {
+    checkInterval(wanted);
     return this.#engine.run("load", timeline, wanted);
   }
 
@@ -164,7 +170,9 @@ export class Device {
   }
 
   /** Replaces the users whose presence, and the timelines whose receipts, come as events of the kind "news". */
-  watch(presence: string[], receipts: string[]): Promise<void> {
+  async watch(presence: string[], receipts: string[]): Promise<void> {
+    checkNames("presence", presence);
+    checkNames("receipts", receipts);
     return this.#engine.run("watch", presence, receipts);
   }
 
@@ -187,7 +195,8 @@ export class Device {
   }
 
   /** Returns the stored messages of a timeline in order, without revision entries. It fetches nothing. */
-  messages(timeline: string, within?: Interval): Promise<Message[]> {
+  async messages(timeline: string, within?: Interval): Promise<Message[]> {
+    if (within !== undefined) checkInterval(within);
     return this.#engine.run("messages", timeline, within);
   }
 

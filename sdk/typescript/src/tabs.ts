@@ -5,6 +5,7 @@ import { asDeviceError, closed, DeviceError, offline } from "./errors.js";
 import { failureOf, Holder, type Failure, type Note, type Request, type Wish } from "./holder.js";
 import { openForTerm, type Term } from "./indexeddb.js";
 import { need, randomId } from "./platform.js";
+import { checkSharedOptions } from "./shapes.js";
 import { type Store, wipe } from "./store.js";
 
 /** SharedOptions are the Options of a device that many tabs may open. */
@@ -27,6 +28,7 @@ export interface SharedOptions extends Omit<Options, "store"> {
 export async function openShared(options: SharedOptions): Promise<Device> {
   need(globalThis.navigator?.locks, "navigator.locks", "use Device.open");
   need(globalThis.BroadcastChannel, "BroadcastChannel", "use Device.open");
+  checkSharedOptions(options);
   const tab = new Tab(options);
   await tab.run("stats");
   return new Device(options.user, tab);

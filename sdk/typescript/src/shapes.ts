@@ -1,0 +1,83 @@
+// JavaScript has no compiler that finds a misspelt field, and a spread hides one in TypeScript. A device that ignored
+// `expected_revision` would overwrite another edit, so it refuses what it does not know.
+
+import type { Content, Submission } from "./device.js";
+import type { Interval } from "./intervals.js";
+import type { SharedOptions } from "./tabs.js";
+import { check } from "./validate.js";
+
+/** Rule is what a value must be, in words and as a test. */
+type Rule = [what: string, holds: (value: unknown) => boolean];
+
+/** Shape has a rule for each field of T, so the compiler notices a new one. */
+type Shape<T> = Record<keyof T, Rule>;
+
+/** Unlike instanceof, this also knows the objects of another frame. */
+const isA = (kind: string, value: unknown) => Object.prototype.toString.call(value) === `[object ${kind}]`;
+const isText = (value: unknown) => typeof value === "string";
+const isFunction = (value: unknown) => typeof value === "function";
+
+const text: Rule = ["a string", isText];
+const flag: Rule = ["true or false", (value) => typeof value === "boolean"];
+const amount: Rule = ["a number, and not negative", (value) => typeof value === "number" && value >= 0];
+const callback: Rule = ["a function", isFunction];
+
+const content: Shape<Content> = {
+  type: text,
+  payload: ["a string or a Uint8Array", (value) => isText(value) || isA("Uint8Array", value)],
+  attributes: ["a plain object of strings", (value) => isA("Object", value) && Object.values(value!).every(isText)],
+  silent: flag,
+};
+
+const submission: Shape<Submission> = {
+  ...content, kind: text, timeline: text, id: text, target: amount, clientTime: text, expectedRevision: amount,
+};
+
+const interval: Shape<Interval> = { first: amount, last: amount };
+
+const options: Shape<Omit<SharedOptions, "name" | "store">> = {
+  user: text, device: text, conversations: text, maxAttempts: amount, maxAgeMillis: amount, maxBehind: amount,
+  migrations: ["an array of functions", (value) => Array.isArray(value) && value.every(isFunction)],
+  overwritingEdits: flag, withoutPushes: flag, dial: callback, token: callback, appVersion: text, onEvent: callback,
+};
+
+/** Throws unless an object has only the fields of a shape. One that is null or undefined counts as absent. */
+function checkShape(name: string, given: unknown, shape: Record<string, Rule>, required: string[] = []): void {
+  check(isA("Object", given), name, "must be an object");
+  const fields = given as Record<string, unknown>;
+  const known = Object.keys(shape);
+  for (const field of Object.keys(fields)) {
+    check(known.includes(field), field, `is no field of ${name}, which has ${known.join(", ")}`);
+  }
+  for (const [field, [what, holds]] of Object.entries(shape)) {
+    const absent = fields[field] === undefined || fields[field] === null;
+    check(absent ? !required.includes(field) : holds(fields[field]), field, "must be " + what);
+  }
+}
+
+/** Throws unless it is the content of a message. It may have the other fields of a submission. */
+export const checkContent = (given: Content): void => checkShape("the content", given, submission);
+
+/** Throws unless it is a submission. */
+export function checkSubmission(given: Submission): void {
+  checkShape("the submission", given, submission, ["kind", "timeline"]);
+}
+
+/** Throws unless it is an interval. */
+export const checkInterval = (given: Interval): void => checkShape("the interval", given, interval, ["first", "last"]);
+
+/** Throws unless they are the options of `Device.open`. */
+export function checkOptions(given: unknown): void {
+  const isStore = (value: unknown) => ["scan", "commit"].every((method) => isFunction(Object(value)[method]));
+  checkShape("the options", given, { ...options, store: ["a Store", isStore] }, ["user", "device", "dial", "store"]);
+}
+
+/** Throws unless they are the options of `openShared`. */
+export function checkSharedOptions(given: unknown): void {
+  checkShape("the options", given, { ...options, name: text, store: callback }, ["user", "device", "dial"]);
+}
+
+/** Throws unless it is an array of strings. */
+export function checkNames(field: string, given: string[]): void {
+  check(Array.isArray(given) && given.every(isText), field, "must be an array of strings");
+}
