@@ -39,6 +39,9 @@ type modelLog struct {
 	// role is the user's. removed says that it has lost one, and may do nothing.
 	role    string
 	removed bool
+	// others are the participants beside the user, and version is that of the recipient set.
+	others  []*pb.Participant
+	version uint64
 }
 
 type modelCursor struct{ delivered, read, floor uint64 }
@@ -314,7 +317,15 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: &pb.SetParticipantsResponse{}}
 	case *pb.DeviceFrame_Append:
 		entry, reason = m.append(r.Append)
-		answer.Content = &pb.GatewayFrame_Append{Append: &pb.AppendResponse{SeqId: entry.GetSeqId()}}
+		appended := &pb.AppendResponse{SeqId: entry.GetSeqId()}
+		if l := m.logs[r.Append.Timeline]; l.version > 0 {
+			appended.Inboxes, appended.RecipientsVersion = uint32(len(l.others)+1), l.version
+		}
+		answer.Content = &pb.GatewayFrame_Append{Append: appended}
+	case *pb.DeviceFrame_ListParticipants:
+		listed := &pb.GatewayFrame_ListParticipants{}
+		listed.ListParticipants, reason = m.listParticipants(r.ListParticipants.GetTimeline())
+		answer.Content = listed
 	case *pb.DeviceFrame_Revise:
 		entry, reason = m.revise(r.Revise)
 		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{SeqId: entry.GetSeqId()}}

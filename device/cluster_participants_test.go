@@ -202,3 +202,28 @@ func TestClusterSkips(t *testing.T) {
 	bob.shows(room, numbers(0, 100)...)
 	bob.got("0")
 }
+
+func TestClusterRecallsReachThoseWhoHaveLeft(t *testing.T) {
+	m := newMessenger(t)
+	const history, channel = "conv/history", "conv/channel"
+	must(m.sdk.SetParticipants(within(t), channel, tidemark.ParticipantChange{FanOut: new(false)}))
+	for _, id := range []tidemark.TimelineID{history, channel} {
+		m.write(id, "before the removal", "after the removal", "kept")
+		m.add(id, tidemark.Join{User: "bob", First: 1})
+	}
+	bob := m.app("bob", "phone").start()
+	for _, id := range []string{history, channel} {
+		bob.shows(id, "before the removal", "after the removal", "kept")
+	}
+	bob.Close()
+	for _, id := range []tidemark.TimelineID{history, channel} {
+		must(m.sdk.Redact(within(t), id, 1))
+		m.remove(id, "bob")
+		must(m.sdk.Redact(within(t), id, 2))
+	}
+	bob.open().told(device.Left, 2)
+	bob.shows(history, "", "", "kept")
+	bob.shows(channel, "", "", "kept")
+	must(m.sdk.DeleteTimeline(within(t), history))
+	bob.shows(history)
+}

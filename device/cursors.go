@@ -16,6 +16,9 @@ func (r *Replica) takeCursor(t *timeline, c *pb.Cursor, had uint64) {
 	if t.probed = true; last < had {
 		t.Doubt = max(t.Doubt, Suspected)
 	}
+	if r.account.Missed && t.hasContent() && !r.isFeed(t.ID) {
+		t.mayMissRecalls(last)
+	}
 	if t.JoinedMillis != 0 && r.hasWholeInbox() {
 		r.placeJoined(t, t.joinedAfter(c))
 	}
@@ -118,6 +121,9 @@ func (r *Replica) takeListed(c *pb.Cursor) {
 func (r *Replica) endList() {
 	for _, id := range slices.Sorted(maps.Keys(r.link.unlisted)) {
 		t := r.change(id)
+		if t != nil && r.account.Missed && (t.Left || t.Role != "" || r.isConversation(id)) {
+			t.mayMissRecalls(t.Complete + 1)
+		}
 		if t == nil || t.Left || r.isFeed(id) {
 			continue
 		}
@@ -132,6 +138,7 @@ func (r *Replica) endList() {
 		}
 	}
 	if r.link.listed { // otherwise the list is read again
+		r.leaveAgain()
 		r.setMissed(false)
 	}
 }

@@ -63,7 +63,7 @@ func (r *postbox) rebase(applied *Operation) {
 		if applied.isConditionalLike(op) && op.ExpectedRevision != nil && op.Order > applied.Order &&
 			op.State == Queued && *op.ExpectedRevision == *applied.ExpectedRevision {
 			op.ExpectedRevision = new(*applied.ExpectedRevision + 1)
-			r.batch.Puts[outboxKey(op.Order)] = encode(op)
+			r.storeOperation(op)
 		}
 	}
 }

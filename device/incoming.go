@@ -133,6 +133,10 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 	case r.isParticipation(m.Message):
 		r.takeParticipation(m.Message)
 	default:
+		if m.GetRevises().GetRedacted() {
+			r.redactCopies(t, m.Message)
+		}
+		r.recallAgain(t, m.Message)
 		if !m.GetSilent() {
 			t.ActivityMillis = max(t.ActivityMillis, millisOf(m.GetServerTime()))
 		}
@@ -153,7 +157,11 @@ func (r *Replica) derive(entry *pb.Message) {
 	t := r.change(source.GetTimeline())
 	switch {
 	case source.GetGone():
-		if t != nil && !t.Left && source.GetSeqId() >= t.Floor {
+		if t == nil || source.GetSeqId() < t.Floor {
+			return
+		}
+		t.mayMissRecalls(source.GetSeqId()) // the entry may have been one
+		if !t.Left {
 			t.Doubt = max(t.Doubt, Suspected)
 		}
 		return
@@ -169,10 +177,13 @@ func (r *Replica) derive(entry *pb.Message) {
 	m := withContent(entry, entry)
 	m.Timeline, m.SeqId, m.Digest, m.Source = t.ID, source.GetSeqId(), source.GetDigest(), nil
 	r.take(t, parkedMessage{m, true})
-	// After a removal no pull closes the hole before a redaction, so it does not wait for one.
-	if redacts && t.Doubt != Restored && t.Complete < m.GetSeqId() &&
-		!r.shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted() {
-		r.revise(t, m)
+	switch {
+	case !redacts:
+	case t.Doubt == Restored && !t.Left: // the SeqId may be another message's; a verify and a pull tell
+		t.mayMissRecalls(t.Complete + 1)
+	case (t.Complete < m.GetSeqId() || t.Doubt == Restored) &&
+		!r.shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted():
+		r.revise(t, m) // after a removal no pull closes the hole before a redaction, so it does not wait for one
 	}
 }
 
@@ -265,7 +276,7 @@ func (r *ledger) fitsBetween(t *timeline, m *pb.Message, previous []byte) bool {
 }
 
 // takeHistory compares the history of an answer with the one that the store belongs to.
-func (r *postbox) takeHistory(h *pb.History) {
+func (r *Replica) takeHistory(h *pb.History) {
 	history := h.GetClusterId() + "/" + strconv.Itoa(int(h.GetEpoch()))
 	if history == r.account.History {
 		return
@@ -277,7 +288,11 @@ func (r *postbox) takeHistory(h *pb.History) {
 			t.Doubt = Restored
 			r.unpark(t, everything.Last)
 		}
+		r.doubtAudiences()
 		r.resendSent()
+		if r.account.Restored = len(r.account.Quit) > 0; r.account.Restored {
+			r.link.listed = false
+		}
 	}
 	r.account.History = history
 	r.batch.Puts[accountKey] = encode(r.account)

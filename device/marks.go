@@ -49,6 +49,7 @@ func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 		}
 		if floor := max(t.Complete, t.Newest.GetSeqId()) + 1; floor > t.Floor {
 			t.Cleared = floor
+			t.ClearedTo = floor
 			r.raiseFloor(t, floor)
 		}
 		if hide {

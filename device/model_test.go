@@ -50,6 +50,8 @@ func (d *dice) elsewhere() {
 	switch n := d.IntN(48); {
 	case n >= 44 && !d.harsh:
 		d.participate()
+	case n >= 47 && d.cluster.log(id) != nil:
+		d.invite(id, d.newID())
 	case n >= 42:
 		d.whisper(id)
 	case d.cluster.refuses(id) && n >= 30:

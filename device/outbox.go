@@ -82,15 +82,16 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 func (op *Operation) revises() bool { return op.Kind == Edit || op.Kind == Recall }
 
 // Retry sends an operation again that has a Reason, with the same id, in one step. After REVISION_CONFLICT it expects
-// the revision that the device has now.
+// the revision that the device has now. After DIVERGED it does nothing: the target is no longer the same message.
 func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
 	return r.step(now, func() {
-		if op := r.operation(timeline, id); op != nil && op.Reason != "" {
+		if op := r.operation(timeline, id); op != nil && op.Reason != "" && op.Reason != diverged {
 			if op.Reason == conflict {
 				op.ExpectedRevision = r.knownRevision(op)
 			}
 			op.Reason, op.Attempts, op.SinceMillis = "", 0, r.now.UnixMilli()
 			op.Detail = ""
+			op.Restored = false
 			r.requeue(op)
 		}
 	})
@@ -106,7 +107,7 @@ func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
 	})
 }
 
-func (r *postbox) enqueue(given Operation) {
+func (r *postbox) enqueue(given Operation) *Operation {
 	op := &Operation{
 		Kind: given.Kind, ID: given.ID, Timeline: given.Timeline, Target: given.Target, Type: given.Type,
 		Payload: given.Payload, Attributes: given.Attributes, ClientTime: given.ClientTime,
@@ -120,13 +121,16 @@ func (r *postbox) enqueue(given Operation) {
 	}
 	r.outbox = append(r.outbox, op)
 	r.setState(op, Queued)
+	return op
 }
+
+func (r *postbox) storeOperation(op *Operation) { r.batch.Puts[outboxKey(op.Order)] = encode(op) }
 
 func (r *postbox) setState(op *Operation, state State) {
 	if op.State = state; state == Sent {
 		r.rebase(op)
 	}
-	r.batch.Puts[outboxKey(op.Order)] = encode(op)
+	r.storeOperation(op)
 	r.emit(Event{Kind: Outbox, Timeline: op.Timeline, Operation: new(*op)})
 }
 
@@ -161,6 +165,7 @@ func (r *postbox) echo(t *timeline, m *pb.Message) {
 		op.Target == m.GetRevises().GetSeqId() && (op.Kind != Append || op.saysTheSame(m)) && !r.plantedDoubleEcho() {
 		op.SeqID, op.Reason = m.GetSeqId(), ""
 		op.Detail = ""
+		t.Audience.Outdated = t.Audience.Outdated || op.writes()
 		r.setState(op, Sent)
 	}
 	r.forgetSent(t)
@@ -200,47 +205,11 @@ func (r *postbox) resendSent() {
 	}
 }
 
-// rewindOutbox ends the operations about messages after equal, whose SeqIds are now those of others, and queues the
-// lost messages before all that waits in their timeline: the cluster had acknowledged them, and takes nothing twice.
-// With a reason, they wait for Retry.
-func (r *postbox) rewindOutbox(t *timeline, equal uint64, lost []*pb.Message, reason string) {
-	var later []*Operation
-	for _, op := range slices.Clone(r.outbox) {
-		switch {
-		case op.Timeline != t.ID || op.Reason != "" || op.State == Sending:
-		case op.State == Sent:
-			r.remove(op)
-		case op.Target > equal:
-			r.end(op, "DIVERGED")
-		case len(lost) > 0:
-			later = append(later, op)
-		}
-	}
-	for _, m := range lost {
-		op := Operation{
-			Kind: Append, ID: m.GetMessageId(), Timeline: t.ID, Type: m.GetType(), Payload: m.GetPayload(),
-			Attributes: m.GetAttributes(),
-		}
-		if m.GetClientTime() != nil {
-			op.ClientTime = m.GetClientTime().AsTime().Format(time.RFC3339Nano)
-		}
-		if r.operation(t.ID, op.ID) == nil {
-			r.enqueue(op)
-			again := r.outbox[len(r.outbox)-1]
-			again.Maybe, again.Reason = true, reason
-			r.requeue(again)
-		}
-	}
-	for _, op := range later {
-		last := r.outbox[len(r.outbox)-1].Order
-		r.remove(op)
-		op.Order, r.outbox = last+1, append(r.outbox, op)
-		r.requeue(op)
-	}
-}
-
 func (r *Replica) disconnect() {
 	r.link = nil
+	for _, t := range r.timelines {
+		t.writing = 0
+	}
 	for _, op := range r.outbox {
 		if op.State == Sending {
 			op.Maybe = true
@@ -288,14 +257,38 @@ func (r *Replica) sendOutbox() {
 			r.end(op, unsupported)
 			continue
 		}
+		if op.awaitsAudience() {
+			if t.Left || t.refused || !r.link.modern { // nobody would list the participants
+				r.end(op, participantsChanged)
+			} else {
+				blocked[t.ID] = true
+			}
+			continue
+		}
 		if sending >= maxSending || sending > 0 && size+len(op.Payload) > maxSendingBytes {
 			return
 		}
 		sending, size, blocked[t.ID] = sending+1, size+len(op.Payload), true
 		op.Attempts++
 		r.setState(op, Sending)
-		r.ask("", r.requestOf(op), func(f *pb.GatewayFrame) { r.answered(op, f) })
+		r.send(t, op)
 	}
+}
+
+func (r *Replica) send(t *timeline, op *Operation) {
+	if op.writes() {
+		t.writing++
+	}
+	r.ask("", r.requestOf(op), func(f *pb.GatewayFrame) {
+		if op.writes() && r.timelines[t.ID] == t { // unless it was forgotten
+			t.writing--
+			r.pending[t.ID] = t
+			if f.GetProblem() == nil {
+				r.wrote(t, f.GetAppend())
+			}
+		}
+		r.answered(op, f)
+	})
 }
 
 func (r *ledger) requestOf(op *Operation) *pb.DeviceFrame {
@@ -328,7 +321,10 @@ func (r *Replica) answered(op *Operation, f *pb.GatewayFrame) {
 	seq, p := max(f.GetAppend().GetSeqId(), f.GetRevise().GetSeqId()), f.GetProblem()
 	switch {
 	case f.GetSetParticipants() != nil:
+		r.setQuit(op.Timeline, true)
 		r.setState(op, Sent)
+		r.remove(op)
+	case op.isDone(p):
 		r.remove(op)
 	case seq > 0:
 		t := r.change(op.Timeline)

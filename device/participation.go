@@ -32,6 +32,7 @@ func (r *Replica) takeParticipation(m *pb.Message) {
 	}
 	switch t := r.change(id); said["event"] {
 	case tidemark.EventJoined:
+		r.setQuit(id, false)
 		r.takeJoin(Joined, t, m)
 	case tidemark.EventChanged:
 		r.takeJoin(Changed, t, m)
@@ -41,6 +42,7 @@ func (r *Replica) takeParticipation(m *pb.Message) {
 		}
 		if t != nil {
 			r.depart(t)
+			t.takeLacks(said)
 		}
 	case tidemark.EventDeleted:
 		if t == nil || t.Complete == 0 && !t.Left {
@@ -66,6 +68,7 @@ func (r *Replica) takeJoin(kind EventKind, t *timeline, m *pb.Message) {
 	r.readmit(t)
 	t.Role = said["role"]
 	t.Listed = true
+	t.returned = false
 	r.emit(Event{Kind: kind, Timeline: t.ID, Role: t.Role, To: first})
 	r.raiseFloor(t, first) // only the cursor can lower it: the user may have cleared the history
 }
@@ -91,13 +94,21 @@ func (r *Replica) readmit(t *timeline) {
 	r.unfollow(t)
 	t.turn++
 	t.access = access{}
+	if t.Left && t.Doubt == Restored {
+		t.returned = true
+		t.Audience.Exists = true // the role comes later
+	}
+	if t.Dropped { // the cursor tells the floor
+		t.Floor = 1
+		t.Dropped = false
+	}
 	t.Left = false
 	t.Stale = true
 	t.overtaken = true
 	t.unseen = true
 }
 
-// depart ends all requests about a conversation. Its messages stay.
+// depart ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them.
 func (r *Replica) depart(t *timeline) {
 	if t.Doubt == Suspected { // nobody would answer a verify
 		t.Doubt = NoDoubt
@@ -114,6 +125,11 @@ func (r *Replica) depart(t *timeline) {
 	t.Rewound = false
 	t.Cleared = 0
 	t.Hiding = false
+	t.ClearedTo = 0
+	t.Audience = Audience{} // the user's own removal has changed them
+	if r.account.Missed {
+		t.mayMissRecalls(t.Complete + 1)
+	}
 }
 
 // settleLeft gives up what only the cluster could bring.
@@ -145,9 +161,10 @@ func (r *Replica) takeRole(t *timeline, c *pb.Cursor) {
 		if t.Role == "" {
 			kind = Joined
 		}
-		if t.Role = role; r.account.Missed {
+		if t.Role = role; r.account.Missed || t.returned {
 			r.emit(Event{Kind: kind, Timeline: t.ID, Role: role, To: c.GetFirstSeqId()})
 		}
+		t.returned = false
 	}
 }
 

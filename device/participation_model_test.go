@@ -23,13 +23,14 @@ func denied(id string) *pb.Problem {
 // refusal returns why a request fails as a whole, or nil.
 func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
 	list := f.GetListCursors()
-	if m.old && (list.GetWithPreviews() || f.GetSetParticipants() != nil) {
+	if m.old && (list.GetWithPreviews() || f.GetSetParticipants() != nil || f.GetListParticipants() != nil) {
 		panic(violation(fmt.Sprint("an older gateway ends the connection after ", f)))
 	}
 	if list.GetWithPreviews() && m.previewRoom > 0 && len(list.Timelines) > m.previewRoom {
 		return &pb.Problem{Title: "INVALID_ARGUMENT", Status: 400}
 	}
 	ids := []string{f.GetAppend().GetTimeline(), f.GetRevise().GetTimeline(), f.GetVerify().GetTimeline()}
+	ids = append(ids, f.GetListParticipants().GetTimeline())
 	for _, have := range f.GetSync().GetHave() {
 		ids = append(ids, have.Timeline)
 	}

@@ -235,6 +235,7 @@ func (r *Replica) settle(t touch) {
 	if !t.Left && r.isFarBehind(t.timeline, t.Announced) {
 		r.skip(t.timeline)
 	}
+	r.dropUnreached(t.timeline)
 	if t.Newest.GetSeqId() < t.Floor {
 		t.Newest = nil
 	}

@@ -34,6 +34,8 @@ const (
 	pulling       = "pull"
 	ackingStored  = "ack stored"
 	ackingRead    = "ack read"
+
+	listingAudience = "audience"
 )
 
 // link is the state of one connection.
@@ -116,7 +118,7 @@ func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 
 // needs are the timelines that need each kind of request, by priority and then by id.
 type needs struct {
-	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, askHidden []*timeline
+	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, askHidden, audience []*timeline
 }
 
 func byPriority(a, b *timeline) int {
@@ -146,6 +148,7 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.ackRead, sure && t.hasUnsentMarks())
 		add(&n.hide, sure && !t.unackable && t.Hiding && t.Cleared == 0)
 		add(&n.askHidden, !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))
+		add(&n.audience, sure && r.needsAudience(t))
 		if !needed {
 			delete(r.pending, t.ID)
 		}
@@ -189,6 +192,9 @@ func (r *Replica) request() {
 		r.pull(n.pull)
 	}
 	r.sendOutbox()
+	if due(listingAudience, n.audience) {
+		r.askAudience(n.audience[0])
+	}
 	if due(ackingRead, n.ackRead) {
 		r.ack(ackingRead, n.ackRead)
 	}
@@ -201,7 +207,7 @@ func (r *Replica) request() {
 	if due(ackingStored, n.ackStored) && r.isAckDue() {
 		r.ack(ackingStored, n.ackStored)
 	}
-	if l.live && !l.busy[counting] && (!l.listed || l.pageToken != "") {
+	if l.live && !l.busy[counting] && (!l.listed || l.pageToken != "") && r.mayList() {
 		r.list()
 	}
 }

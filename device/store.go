@@ -58,6 +58,10 @@ type account struct {
 	SaltKey string `json:"salt_key,omitempty"`
 	// Missed says that a part of the inbox was skipped or trimmed, and the list has not been read since.
 	Missed bool `json:"missed,omitempty"`
+	// Quit has the conversations that the user has left by this device, the newest last. Restored says that the history
+	// has changed since the list was compared with them.
+	Quit     []string `json:"quit,omitempty"`
+	Restored bool     `json:"restored,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

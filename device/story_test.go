@@ -202,6 +202,8 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, participationStories)
 	maps.Copy(all, listStories)
 	maps.Copy(all, refusalStories)
+	maps.Copy(all, restoreStories)
+	maps.Copy(all, recallStories)
 	return all
 }
 

@@ -79,6 +79,16 @@ type Timeline struct {
 	Rewound bool   `json:"rewound,omitempty"`
 	Cleared uint64 `json:"cleared,omitempty"`
 	Hiding  bool   `json:"hiding,omitempty"`
+
+	// These are for a restore. ClearedTo is the floor of this device's last Clear. Recalled has the ids of recalled
+	// messages that the cluster has lost, and that their senders may send again. Nobody may change it.
+	Audience  Audience `json:"audience,omitzero"`
+	ClearedTo uint64   `json:"cleared_to,omitempty"`
+	Recalled  []string `json:"recalled,omitempty"`
+	// Unreached is the SeqId up to which the timeline may have recalls that the inbox does not bring, or 0. Dropped says
+	// that the device has raised Floor for that, after the user had left.
+	Unreached uint64 `json:"unreached,omitempty"`
+	Dropped   bool   `json:"dropped,omitempty"`
 }
 
 // timeline is a Timeline with what is not stored.
@@ -101,6 +111,12 @@ type timeline struct {
 	previewed uint64
 	// turn counts the changes that make the answers under way worthless.
 	turn int
+	// writing counts the appends and edits whose answers have yet to come.
+	writing int
+	// between are the entries among which the last verify has found the first difference, or zero.
+	between Interval
+	// returned says that a restore may have undone the user's removal, and the app has not been told.
+	returned bool
 	access
 }
 
@@ -191,7 +207,8 @@ type Operation struct {
 	State State  `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.
 	SeqID uint64 `json:"seq_id,omitempty"`
-	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway.
+	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway, or
+	// PARTICIPANTS_CHANGED after a restore.
 	Reason string `json:"reason,omitempty"`
 	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.
 	Detail string `json:"detail,omitempty"`
@@ -199,6 +216,9 @@ type Operation struct {
 	Attempts    int   `json:"attempts,omitempty"`
 	SinceMillis int64 `json:"since_millis,omitempty"`
 	Maybe       bool  `json:"maybe,omitempty"`
+	// Restored marks a recall that the device repeats after a restore, and an append or an edit that waits until the
+	// participants have been compared after one.
+	Restored bool `json:"restored,omitempty"`
 }
 
 // EventKind is what an Event is about.
@@ -235,7 +255,8 @@ const (
 	// a change of either.
 	Joined  EventKind = "joined"
 	Changed EventKind = "changed"
-	// Left says that the user has left or was removed. The device keeps the messages until Forget.
+	// Left says that the user has left or was removed. The device keeps the messages until Forget, unless it may
+	// miss a recall of them: Trimmed then follows.
 	Left EventKind = "left"
 	// Skipped says that the entries From to To do not arrive, by Config.MaxBehind. A window fetches them.
 	Skipped EventKind = "skipped"

@@ -1,28 +1,72 @@
 package device
 
 import (
+	"maps"
 	"slices"
 
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// verify compares a timeline with the cluster's, at distances from Complete that double. One request therefore
-// locates a difference, at the price of fetching up to twice as much again. The timeline is frozen meanwhile.
-func (r *Replica) verify(t *timeline) {
+// maxBetween bounds the points that narrow a difference down. A request may have 1,024.
+const maxBetween = 900
+
+// points returns those of a verify: at distances from Complete that double, and then also between the two of those
+// that have the first difference between them.
+func (r *ledger) points(t *timeline) []*pb.VerifyPoint {
 	// The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
-	points := []*pb.VerifyPoint{{SeqId: t.Complete + 1, Digest: initialDigest(t.ID)}}
+	digests := map[uint64][]byte{t.Complete + 1: initialDigest(t.ID)}
+	if t.ClearedTo > 0 && t.Complete > 0 && len(t.Digest) > 0 { // it may be all that is left to compare
+		digests[t.Complete] = t.Digest
+	}
 	if len(t.Intervals) > 0 {
 		lowest := t.Intervals[0].First
-		for back := uint64(0); points[0].GetSeqId() > lowest; back = max(1, 2*back) {
-			if m := r.get(t, t.Complete-min(back, t.Complete-lowest)); m != nil {
-				points = slices.Insert(points, 0, &pb.VerifyPoint{SeqId: m.GetSeqId(), Digest: m.GetDigest()})
-			} else if r.failed != nil {
-				return
+		for back, seq := uint64(0), t.Complete+1; seq > lowest; back = max(1, 2*back) {
+			seq = t.Complete - min(back, t.Complete-lowest)
+			if m := r.get(t, seq); m != nil {
+				digests[seq] = m.GetDigest()
 			}
 		}
 	}
+	if t.between.Last > 0 {
+		between := r.read(t, t.between)
+		for i, m := range between {
+			if i%(len(between)/maxBetween+1) == 0 || i == len(between)-1 {
+				digests[m.GetSeqId()] = m.GetDigest()
+			}
+		}
+	}
+	var points []*pb.VerifyPoint
+	for _, seq := range slices.Sorted(maps.Keys(digests)) {
+		points = append(points, &pb.VerifyPoint{SeqId: seq, Digest: digests[seq]})
+	}
+	return points
+}
+
+// differs reports whether the cluster lacks something that the device has come past.
+func (t *timeline) differs(answer *pb.VerifyResponse) bool {
+	at := answer.GetDiffersAtSeqId()
+	return at > 0 && at <= t.Complete || answer.GetTimeline().GetLastSeqId() < t.Complete
+}
+
+// narrows reports whether another verify has to tell of some stored entries if they are the cluster's. The device
+// repeats what the cluster has lost, and so needs the exact place.
+func (t *timeline) narrows(answer *pb.VerifyResponse) bool {
+	equal, first := answer.GetEqualToSeqId(), max(1, answer.GetTimeline().GetFirstSeqId())
+	before := t.between
+	t.between = Interval{max(equal, first), answer.GetDiffersAtSeqId()}
+	open := func(i Interval) bool { return max(i.First, equal+1, first) < min(i.Last+1, t.between.Last) }
+	if t.differs(answer) && t.between != before && slices.ContainsFunc(t.Intervals, open) {
+		return true
+	}
+	t.between = Interval{}
+	return false
+}
+
+// verify compares a timeline with the cluster's. One request finds whether there is a difference, and one more mostly
+// finds where. The timeline is frozen meanwhile.
+func (r *Replica) verify(t *timeline) {
 	had, complete, a := t.Announced, t.Complete, asked{t, t.turn}
-	request := &pb.VerifyRequest{Timeline: t.ID, Points: points}
+	request := &pb.VerifyRequest{Timeline: t.ID, Points: r.points(t)}
 	r.ask(verifying, &pb.DeviceFrame{Request: &pb.DeviceFrame_Verify{Verify: request}}, func(f *pb.GatewayFrame) {
 		switch p := f.GetProblem(); {
 		case !a.current() || r.change(t.ID).Complete != complete: // the floor has risen: ask again
@@ -41,6 +85,8 @@ func (r *Replica) verify(t *timeline) {
 		case f.GetVerify() == nil:
 			t.refused = r.failedFor(t, p)
 			return
+		case t.narrows(f.GetVerify()):
+			return
 		default:
 			r.compare(t, f.GetVerify(), had)
 		}
@@ -55,19 +101,23 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 	if t.FromNow {
 		return
 	}
-	if differs := answer.GetDiffersAtSeqId(); differs > 0 && differs <= t.Complete || last < t.Complete {
+	equal := answer.GetEqualToSeqId()
+	if t.differs(answer) {
 		// What the device never had before its newest interval is not fetched now either.
 		begin := t.Complete
 		if newest, stored := t.Intervals.Find(t.Complete); stored {
 			begin = newest.First - 1
 		}
-		to := min(max(answer.GetEqualToSeqId(), begin), last)
+		to := min(max(equal, begin), last)
 		r.stats.Differences++
 		r.emit(Event{Kind: Diverged, Timeline: t.ID, From: t.Complete, To: to})
 		// The cluster has forgotten the ids of what it has trimmed, and would take that twice.
-		lost := r.ownMessages(t, max(answer.GetEqualToSeqId()+1, first))
-		r.rewind(t, answer.GetEqualToSeqId(), to)
-		r.rewindOutbox(t, answer.GetEqualToSeqId(), lost, "")
+		lost := r.lostOperations(t, equal, first)
+		r.rewind(t, equal, to)
+		r.rewindOutbox(t, equal)
+		r.repeat(t, lost, "")
+	} else if t.Doubt == Restored { // a message may show a recall that is after Complete
+		r.repeat(t, r.lostOperations(t, t.Complete, first), "")
 	}
 	if t.Complete > 0 && !t.Intervals.Has(t.Complete) {
 		t.Digest = nil // it was not compared
@@ -76,12 +126,9 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 		r.unpark(t, everything.Last)
 		r.refetchRevised(t, t.Complete)
 		t.dropPreview()
-		t.hiddenAsked = false
-		if !t.Hiding {
-			t.HiddenAt = 0
-		}
+		t.restoreFloor(equal, first)
 		t.Read, t.ReadAcked, t.Delivered = min(t.Read, t.Complete), 0, 0
-		t.Floor, t.subscribed, t.unackable = min(t.Floor, max(1, first)), false, false
+		t.subscribed, t.unackable = false, false
 		t.Counted, t.uncounted, t.Stale = t.Complete, true, t.ID != r.inbox()
 	}
 	if t.Announced == had {
@@ -110,9 +157,9 @@ func (r *postbox) vanished(t *timeline, had uint64) {
 	if t.Complete > 0 {
 		r.emit(Event{Kind: Deleted, Timeline: t.ID, From: t.Complete})
 	}
-	var lost []*pb.Message
-	if t.Doubt == Restored { // it may as well have been deleted on purpose, so the user decides
-		lost = r.ownMessages(t, 1)
+	var lost []Operation
+	if t.Doubt == Restored && !t.Left { // it may as well have been deleted on purpose, so the user decides
+		lost = slices.DeleteFunc(r.lostOperations(t, 0, 1), func(op Operation) bool { return op.Kind != Append })
 	}
 	announced := t.Announced
 	t.Rewound = false
@@ -120,18 +167,13 @@ func (r *postbox) vanished(t *timeline, had uint64) {
 	t.HiddenAt = 0
 	t.JoinedMillis = 0
 	t.Attributes = nil
+	t.ClearedTo = 0
 	r.rewind(t, 0, 0)
-	r.rewindOutbox(t, 0, lost, "TIMELINE_NOT_FOUND")
+	r.rewindOutbox(t, 0)
+	r.repeat(t, lost, "TIMELINE_NOT_FOUND")
 	if t.Floor, t.Stale, t.Listed = 1, false, false; announced != had {
 		t.Announced = announced
 	}
-}
-
-// ownMessages returns what this device has appended from a SeqId on, as far as that is still what it says.
-func (r *ledger) ownMessages(t *timeline, from uint64) []*pb.Message {
-	return slices.DeleteFunc(r.read(t, Interval{from, everything.Last}), func(m *pb.Message) bool {
-		return m.GetSource() != nil || m.GetRevises() != nil || m.GetRevision() != nil || m.GetSender() != r.reader()
-	})
 }
 
 // rewind drops what is stored after equal, and has the stream of messages go on after to.

@@ -1,758 +1,836 @@
-var x=class extends Error{constructor(t,n,s){super(n,s);this.reason=t}reason;name="DeviceError"},ce=class extends x{constructor(e="\
-the user is signed out"){super("SIGNED_OUT",e)}};function q(i,e){return i instanceof x?i:new x(e,String(i),{cause:i})}var fe=()=>new x(
-"CLOSED","the device is closed"),D=(i="the device is not connected")=>new x("OFFLINE",i);var bt={};function N(i,e,t){if(i)return i;let n=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":"";
-throw new x("UNSUPPORTED",`${n}There is no ${e} here: ${t}`)}function mn(i,e,t){if(i?.byteLength===e)return new Uint8Array(
-i);throw new x("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function yt(i){return bt.randomBytes?
-mn(bt.randomBytes(i),i,"randomBytes"):(N(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes t\
-o setCryptography"),crypto.getRandomValues(new Uint8Array(i)))}function Pe(){let i=yt(16);return i[6]=i[6]&15|64,i[8]=i[8]&
-63|128,Array.from(i,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Me(i){
-if(bt.sha256)return mn(await bt.sha256(i),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
-hash)return e.hash("sha256",i,"buffer");let t=N(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograph\
-y");return new Uint8Array(await t.digest("SHA-256",i))}async function fn(){for(let i of["TextEncoder","atob","btoa"])N(globalThis[i],
-i,"add a polyfill");yt(1),await Me(new Uint8Array(1))}var pr,hn,z=i=>(pr??=new(N(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(i);function he(i){let e="";for(let t of typeof i==
-"string"?z(i):i)e+=String.fromCharCode(t);return btoa(e)}function pi(i=""){let e=atob(i),t=new Uint8Array(e.length);for(let n=0;n<
-t.length;n++)t[n]=e.charCodeAt(n);return t}function He(i){return i.length/4*3-(i.endsWith("==")?2:i.endsWith("=")?1:0)}var pn=i=>pi(
-i.payload),H=i=>(hn??=new(N(globalThis.TextDecoder,"TextDecoder","add a polyfill")),hn.decode(pn(i))),l=i=>Number(i??0),
-g=i=>l(i?.seq_id),pe=(i="")=>i.split("#",1)[0]||i;function Oe(i){let[e="",t=""]=/\.(\d+)/.exec(i)??[];return BigInt(Date.
-parse(i.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var Z=i=>i?Date.parse(i):0;function ge(i,e){for(let t=0,
-n=Math.min(i.length,e.length);t<n;t++)if(i.charCodeAt(t)!==e.charCodeAt(t))return i.codePointAt(t)-e.codePointAt(t);return i.
-length-e.length}var $e=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
-let n=atob(e??"");for(let s=0;s<t;s++)this.#e.push(n.charCodeAt(s)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
-16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=z(e);return this.u32(t.length).raw(t)}async hash(e){return he((await Me(new Uint8Array(this.#e))).
-subarray(0,e))}},Ge=i=>new $e(`tidemark timeline 1
-`).raw(z(i)).hash(16);async function Ee(i){if(i.revision)return i.revision.original_content_hash??"";let e=Object.entries(
-i.attributes??{}).sort(([n],[s])=>ge(n,s)),t=new $e(`tidemark content 1
-`).text(i.sender).text(i.type).u32(e.length);for(let[n,s]of e)t.text(n).text(s);return i.client_time?t.raw([1]).u64(Oe(i.
-client_time)):t.raw([0]),t.raw(await Me(pi(i.payload))).hash(32)}async function gr(i,e){let{source:t,revises:n}=e;if(!t&&
-n?.compacted)return e.digest??"";let s=new $e(`tidemark ${t?"reference":n?"revision":"message"} 1
-`);return s.fixed(i,16).u64(e.seq_id).u64(e.server_time?Oe(e.server_time):1n<<63n).text(e.message_id),t?s.text(t.timeline).
-u64(t.seq_id).fixed(t.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision).fixed(n.content_hash,32):s.fixed(await Ee(
-e),32).raw([0]),s.hash(16)}async function wt(i,e){let t=await gr(i,e).catch(()=>"");return!!t&&t===e.digest}var y=(i,e=Number.MAX_SAFE_INTEGER)=>({first:i,last:e});function _(i,e){for(let t=0,n=i.length;t<n;){let s=t+n>>>1,r=i[s];
-if(r.last<e)t=s+1;else if(r.first>e)n=s;else return r}}function kt(i,e){return e.last<e.first||(_(i,e.first)?.last??-1)>=
-e.last}function L(i,e){if(e.last<e.first)return i;let t=[],n=[];for(let s of i)s.last+1<e.first?t.push(s):s.first>e.last+
-1?n.push(s):e=y(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...t,e,...n]}function de(i,e){if(e.last<e.first)
-return i;let t=[];for(let n of i)n.first<e.first&&t.push(y(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&t.push(y(
-Math.max(n.first,e.last+1),n.last));return t}function gi(i,e){return i.map(t=>y(Math.max(t.first,e.first),Math.min(t.last,
-e.last))).filter(t=>t.first<=t.last)}var ee="a",xt=i=>"t"+i,ve=(i,e)=>`m${i}${gn(e)}`,Ke=i=>"p"+i,We=i=>"o"+gn(i),gn=i=>i.toString(16).padStart(16,"0");async function be(i,e,t){
-return(await i.scan(e,t)).map(([n,s])=>{try{let r=JSON.parse(s);if(r?.constructor!==Object)throw new TypeError("no objec\
-t");return r}catch(r){throw Ae(`the record ${JSON.stringify(n)} cannot be read`,r)}})}function Ae(i,e){return new x("COR\
-RUPT","the local store is damaged: "+i,{cause:e})}var St=()=>new x("NEWER","the local store was written by a newer versi\
-on");async function vn(i,e,t){let[n]=await be(i,ee,ee),s=n??{layout:t.length,reader:e,history:""},r=()=>({deletes:[],puts:new Map(
-[[ee,JSON.stringify(s)]])});if(n||await i.commit(r()),s.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs \
-to another account: "+s.reader);if(!(s.layout>=0&&s.layout<=t.length))throw St();for(let o of t.slice(s.layout)){s.layout++;
-let a=r();await o(i,a),await i.commit(a)}return s}var Tt=i=>i.commit({deletes:[["","\uFFFF"]],puts:new Map});var T={Background:0,Followed:1,OnScreen:2},P={NoDoubt:0,Suspected:1,Restored:2},bn=["newest","attributes","role","left",
-"joinedMillis","hidden","hiddenAt","rewound","cleared","hiding"],Pt="tidemark.silent";function te(i,e=0){return{id:i,priority:T.
-Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,
-consumed:e,activityMillis:0,doubt:P.NoDoubt,listed:!1,fromNow:!1}}var Ve={subscribed:!1,refused:!1,unfollowable:!1,unackable:!1,resubscribed:!1,probed:!1,hiddenAsked:!1,unaccounted:!1};function Ce(i){
-let e=new Map(i.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var ye="broadcas\
-t",J=-1/0;function Ot(i,e){return Object.assign(te(i.id),i,{saved:e,parked:new Map,holeSince:J,lastPush:J,wanted:[],revised:void 0,
-uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,...Ve})}var I=i=>i.doubt!==P.NoDoubt||i.fromNow||!!i.joinedMillis;
-function j(i){i.doubt||=P.Suspected}function ze(i,{type:e="",payload:t="",attributes:n={}}){return{...i,type:e,payload:t,
-attributes:n}}var vi=i=>!i.source&&!!i.revises,Je=i=>!i.revises&&!i.silent,Mt=class{constructor(e,t,n){this.config=e;this.
-store=t;this.account=n;this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={
+var x=class extends Error{constructor(i,n,s){super(n,s);this.reason=i}reason;name="DeviceError"},me=class extends x{constructor(e="\
+the user is signed out"){super("SIGNED_OUT",e)}};function j(t,e){return t instanceof x?t:new x(e,String(t),{cause:t})}var ke=()=>new x(
+"CLOSED","the device is closed"),I=(t="the device is not connected")=>new x("OFFLINE",t);var Dt={};function L(t,e,i){if(t)return t;let n=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":"";
+throw new x("UNSUPPORTED",`${n}There is no ${e} here: ${i}`)}function $n(t,e,i){if(t?.byteLength===e)return new Uint8Array(
+t);throw new x("INVALID_ARGUMENT",`${i} of setCryptography must return ${e} bytes`)}function Rt(t){return Dt.randomBytes?
+$n(Dt.randomBytes(t),t,"randomBytes"):(L(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes t\
+o setCryptography"),crypto.getRandomValues(new Uint8Array(t)))}function De(){let t=Rt(16);return t[6]=t[6]&15|64,t[8]=t[8]&
+63|128,Array.from(t,i=>i.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Re(t){
+if(Dt.sha256)return $n(await Dt.sha256(t),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+hash)return e.hash("sha256",t,"buffer");let i=L(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograph\
+y");return new Uint8Array(await i.digest("SHA-256",t))}async function Gn(){for(let t of["TextEncoder","atob","btoa"])L(globalThis[t],
+t,"add a polyfill");Rt(1),await Re(new Uint8Array(1))}var lo,Kn,K=t=>(lo??=new(L(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(t);function xe(t){let e="";for(let i of typeof t==
+"string"?K(t):t)e+=String.fromCharCode(i);return btoa(e)}function Ii(t=""){let e=atob(t),i=new Uint8Array(e.length);for(let n=0;n<
+i.length;n++)i[n]=e.charCodeAt(n);return i}function Xe(t){return t.length/4*3-(t.endsWith("==")?2:t.endsWith("=")?1:0)}var Wn=t=>Ii(
+t.payload),W=t=>(Kn??=new(L(globalThis.TextDecoder,"TextDecoder","add a polyfill")),Kn.decode(Wn(t))),l=t=>Number(t??0),
+u=t=>l(t?.seq_id),se=(t="")=>t.split("#",1)[0]||t;function Ie(t){let[e="",i=""]=/\.(\d+)/.exec(t)??[];return BigInt(Date.
+parse(t.replace(e,"")))*1000000n+BigInt(i.padEnd(9,"0").slice(0,9))}var V=t=>t?Date.parse(t):0;function Se(t,e){for(let i=0,
+n=Math.min(t.length,e.length);i<n;i++)if(t.charCodeAt(i)!==e.charCodeAt(i))return t.codePointAt(i)-e.codePointAt(i);return t.
+length-e.length}var qe=class{#e;constructor(e){this.#e=Array.from(e,i=>i.charCodeAt(0))}raw(e){for(let i of e)this.#e.push(i);return this}fixed(e,i){
+let n=atob(e??"");for(let s=0;s<i;s++)this.#e.push(n.charCodeAt(s)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
+16,e>>>8,e),this}u64(e=0n){let i=BigInt(e);return this.u32(Number(BigInt.asUintN(32,i>>32n))).u32(Number(BigInt.asUintN(
+32,i)))}text(e=""){let i=K(e);return this.u32(i.length).raw(i)}async hash(e){return xe((await Re(new Uint8Array(this.#e))).
+subarray(0,e))}},Ze=t=>new qe(`tidemark timeline 1
+`).raw(K(t)).hash(16),et=t=>new qe("").raw(K(t)).hash(18);async function fe(t){if(t.revision)return t.revision.original_content_hash??
+"";let e=Object.entries(t.attributes??{}).sort(([n],[s])=>Se(n,s)),i=new qe(`tidemark content 1
+`).text(t.sender).text(t.type).u32(e.length);for(let[n,s]of e)i.text(n).text(s);return t.client_time?i.raw([1]).u64(Ie(t.
+client_time)):i.raw([0]),i.raw(await Re(Ii(t.payload))).hash(32)}async function uo(t,e){let{source:i,revises:n}=e;if(!i&&
+n?.compacted)return e.digest??"";let s=new qe(`tidemark ${i?"reference":n?"revision":"message"} 1
+`);return s.fixed(t,16).u64(e.seq_id).u64(e.server_time?Ie(e.server_time):1n<<63n).text(e.message_id),i?s.text(i.timeline).
+u64(i.seq_id).fixed(i.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision).fixed(n.content_hash,32):s.fixed(await fe(
+e),32).raw([0]),s.hash(16)}async function It(t,e){let i=await uo(t,e).catch(()=>"");return!!i&&i===e.digest}var b=(t,e=Number.MAX_SAFE_INTEGER)=>({first:t,last:e});function C(t,e){for(let i=0,n=t.length;i<n;){let s=i+n>>>1,r=t[s];
+if(r.last<e)i=s+1;else if(r.first>e)n=s;else return r}}function qt(t,e){return e.last<e.first||(C(t,e.first)?.last??-1)>=
+e.last}function F(t,e){if(e.last<e.first)return t;let i=[],n=[];for(let s of t)s.last+1<e.first?i.push(s):s.first>e.last+
+1?n.push(s):e=b(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...i,e,...n]}function he(t,e){if(e.last<e.first)
+return t;let i=[];for(let n of t)n.first<e.first&&i.push(b(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&i.push(b(
+Math.max(n.first,e.last+1),n.last));return i}function tt(t,e){return t.map(i=>b(Math.max(i.first,e.first),Math.min(i.last,
+e.last))).filter(i=>i.first<=i.last)}var $="a",Nt=t=>"t"+t,Te=(t,e)=>`m${t}${Vn(e)}`,it=t=>"p"+t,nt=t=>"o"+Vn(t),Vn=t=>t.toString(16).padStart(16,"0");async function Pe(t,e,i){
+return(await t.scan(e,i)).map(([n,s])=>{try{let r=JSON.parse(s);if(r?.constructor!==Object)throw new TypeError("no objec\
+t");return r}catch(r){throw Ne(`the record ${JSON.stringify(n)} cannot be read`,r)}})}function Ne(t,e){return new x("COR\
+RUPT","the local store is damaged: "+t,{cause:e})}var jt=()=>new x("NEWER","the local store was written by a newer versi\
+on");async function zn(t,e,i){let[n]=await Pe(t,$,$),s=n??{layout:i.length,reader:e,history:""},r=()=>({deletes:[],puts:new Map(
+[[$,JSON.stringify(s)]])});if(n||await t.commit(r()),s.reader!==e)throw new x("OTHER_ACCOUNT","the local store belongs t\
+o another account: "+s.reader);if(!(s.layout>=0&&s.layout<=i.length))throw jt();for(let o of i.slice(s.layout)){s.layout++;
+let a=r();await o(t,a),await t.commit(a)}return s}var Lt=t=>t.commit({deletes:[["","\uFFFF"]],puts:new Map});var P={Background:0,Followed:1,OnScreen:2},S={NoDoubt:0,Suspected:1,Restored:2},Jn=["newest","attributes","role","left",
+"joinedMillis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped"],
+Ft="tidemark.silent";function re(t,e=0){return{id:t,priority:P.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,
+read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,consumed:e,activityMillis:0,doubt:S.NoDoubt,listed:!1,fromNow:!1}}var st={subscribed:!1,refused:!1,unfollowable:!1,unackable:!1,resubscribed:!1,probed:!1,hiddenAsked:!1,unaccounted:!1};function je(t){
+let e=new Map(t.map(i=>[i.id,{t:i,turn:i.turn}]));return(i="")=>e.has(i)&&e.get(i).turn===e.get(i).t.turn}var Me="broadc\
+ast",Z=-1/0;function Ut(t,e){return Object.assign(re(t.id),t,{saved:e,parked:new Map,holeSince:Z,lastPush:Z,wanted:[],revised:void 0,
+uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,writing:0,returned:!1,...st})}var q=t=>t.doubt!==S.NoDoubt||t.fromNow||
+!!t.joinedMillis;function B(t){t.doubt||=S.Suspected}function pe(t,{type:e="",payload:i="",attributes:n={}}){return{...t,
+type:e,payload:i,attributes:n}}var qi=t=>!t.source&&!!t.revises,rt=t=>!t.revises&&!t.silent,Bt=class{constructor(e,i,n){
+this.config=e;this.store=i;this.account=n;this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}config;store;account;stats={
 pulls:0,differences:0,strangers:0};timelines=new Map;pending=new Set;parked=0;outbox=[];link;gateway={modern:!1,previews:0,
 unfollowed:[]};inbox;deviceInbox;now=0;out;batch;touched=new Set;written=new Map;isFeed(e){return e===this.inbox||!this.
-config.withoutPushes&&(e===ye||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"c\
+config.withoutPushes&&(e===Me||e===this.deviceInbox)}isConversation(e){return e.startsWith(this.config.conversations||"c\
 onv/")}hasWholeInbox(){let e=this.timelines.get(this.inbox);return this.link.live&&(e.announced<=e.complete||e.refused)}get reader(){
-return this.account.reader}change(e=""){let t=this.timelines.get(e);return t&&this.touched.add(t),t}async create(e,t){let n=Ot(
-te(e,t));return n.stale=e!==this.inbox,n.unseen=!0,t===0&&(n.digest=await Ge(e)),this.timelines.set(e,n),this.touched.add(
+return this.account.reader}change(e=""){let i=this.timelines.get(e);return i&&this.touched.add(i),i}async create(e,i){let n=Ut(
+re(e,i));return n.stale=e!==this.inbox,n.unseen=!0,i===0&&(n.digest=await Ze(e)),this.timelines.set(e,n),this.touched.add(
 n),n}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.
-out.wake=Math.min(e,this.out.wake??e)}async read(e,t){let n=this.written.get(e.id),s=[],r;for(let o of gi(e.intervals,t))
-for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,t.last)).get(a);if(!c)throw Ae(`message ${a}\
- of ${e.id} is missing`);s.push(c)}return s}async#e(e,t,n){let s=await be(this.store,ve(e,t),ve(e,n));return new Map(s.map(
-r=>[g(r),r]))}async get(e,t){return _(e.intervals,t)&&(await this.read(e,y(t,t)))[0]}async shown(e,t){return await this.
-get(e,t)??(g(e.newest)===t?e.newest:void 0)}put(e,t){let n=g(t);this.written.has(e.id)||this.written.set(e.id,new Map);let s=vi(
-t)||this.refersToConversation(t)?ze(t,{}):t;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=L(e.intervals,y(n,n))}#t(e,t){
-let[n,s]=[g(t),g(e.newest)];!Je(t)||this.isFeed(e.id)||n<s||n===s&&l(t.revision?.revision)<l(e.newest?.revision?.revision)||
-(s>0||n===e.complete)&&(e.newest=t)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,t){
-if(gi(e.intervals,t).length===0)return;e.intervals=de(e.intervals,t),this.batch.deletes.push([ve(e.id,t.first),ve(e.id,t.
-last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>_(e.intervals,r)||n.delete(r))}};var De=1e3,Et=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=J;outboxPausedUntil;ackAt};
-function E(i,e,t,n){let s=i.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.busy.delete(e),n(r))),i.out.frames.push({id:String(
-s.lastId),...t})}function U(i,e){i.link.pausedUntil=Math.max(i.link.pausedUntil,i.now+(e?.retry_after_millis||De))}function yn(i,e){
-if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return U(i,e);let t=i.now+(e.retry_after_millis||De);i.link.
-outboxPausedUntil=Math.max(i.link.outboxPausedUntil??J,t)}function Q(i){return!i||i.retry_after_millis!==void 0||(i.status??
-0)>=500||i.status===401}function _e(i,e,t){if(t?.title==="DIVERGED")j(e);else if(t?.title==="HISTORY_CHANGED")i.link.greeted=
-!1,U(i,t);else if(Q(t))U(i,t);else return i.emit({kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}function Sn(i,e){let t=[i].flat(),n=o=>/^(https|wss):/.test(o),s=Math.floor(Math.random()*t.length),r;return o=>{let a=t[s++%
-t.length].replace(/\/$/,""),c=r&&(n(r)||!n(a))?r:a;return r=void 0,e(c,{frame(d){r=d.goodbye?.metadata?.elsewhere??r,o.frame(
-d)},closed:d=>o.closed(d)})}}var Ie=class extends x{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=
-t}problem},vr=3e4,wn=1e4,br=25e3,kn=8,xn=2**40,At=class{constructor(e,t){this.options=e;this.owner=t;this.#g(vr),this.#a().
-catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#s;#i=!1;#r=xn;#o=0;#d;#c;async#a(){let{user:e,device:t,
+out.wake=Math.min(e,this.out.wake??e)}async read(e,i){let n=this.written.get(e.id),s=[],r;for(let o of tt(e.intervals,i))
+for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,i.last)).get(a);if(!c)throw Ne(`message ${a}\
+ of ${e.id} is missing`);s.push(c)}return s}async#e(e,i,n){let s=await Pe(this.store,Te(e,i),Te(e,n));return new Map(s.map(
+r=>[u(r),r]))}async get(e,i){return C(e.intervals,i)&&(await this.read(e,b(i,i)))[0]}async shown(e,i){return await this.
+get(e,i)??(u(e.newest)===i?e.newest:void 0)}put(e,i){let n=u(i);this.written.has(e.id)||this.written.set(e.id,new Map);let s=qi(
+i)||this.refersToConversation(i)?pe(i,{}):i;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=F(e.intervals,b(n,n))}#t(e,i){
+let[n,s]=[u(i),u(e.newest)];!rt(i)||this.isFeed(e.id)||n<s||n===s&&l(i.revision?.revision)<l(e.newest?.revision?.revision)||
+(s>0||n===e.complete)&&(e.newest=i)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,i){
+if(tt(e.intervals,i).length===0)return;e.intervals=he(e.intervals,i),this.batch.deletes.push([Te(e.id,i.first),Te(e.id,i.
+last)]);let n=this.written.get(e.id);n?.forEach((s,r)=>C(e.intervals,r)||n.delete(r))}};var Le=1e3,Ht=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=Z;outboxPausedUntil;ackAt};
+function A(t,e,i,n){let s=t.link;s.busy.add(e),s.waiting.set(++s.lastId,r=>(s.busy.delete(e),n(r))),t.out.frames.push({id:String(
+s.lastId),...i})}function N(t,e){t.link.pausedUntil=Math.max(t.link.pausedUntil,t.now+(e?.retry_after_millis||Le))}function Qn(t,e){
+if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return N(t,e);let i=t.now+(e.retry_after_millis||Le);t.link.
+outboxPausedUntil=Math.max(t.link.outboxPausedUntil??Z,i)}function G(t){return!t||t.retry_after_millis!==void 0||(t.status??
+0)>=500||t.status===401}function Fe(t,e,i){if(i?.title==="DIVERGED")B(e);else if(i?.title==="HISTORY_CHANGED")t.link.greeted=
+!1,N(t,i);else if(G(i))N(t,i);else return t.emit({kind:"refused",timeline:e.id,reason:i?.title??""}),!0;return!1}function es(t,e){let i=[t].flat(),n=o=>/^(https|wss):/.test(o),s=Math.floor(Math.random()*i.length),r;return o=>{let a=i[s++%
+i.length].replace(/\/$/,""),c=r&&(n(r)||!n(a))?r:a;return r=void 0,e(c,{frame(d){r=d.goodbye?.metadata?.elsewhere??r,o.frame(
+d)},closed:d=>o.closed(d)})}}var Be=class extends x{constructor(i){super(i.title??"",`${i.title}: ${i.detail}`);this.problem=
+i}problem},mo=3e4,Yn=1e4,fo=25e3,Xn=8,Zn=2**40,$t=class{constructor(e,i){this.options=e;this.owner=i;this.#g(mo),this.#a().
+catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#n=[];#s;#i=!1;#r=Zn;#o=0;#d;#c;async#a(){let{user:e,device:i,
 appVersion:n,dial:s}=this.options,r=await this.options.token?.();this.#i||(this.#s=s({frame:o=>this.#h(o),closed:o=>this.
-end(o)}),this.#p({hello:{user:e,device:t,token:r,app_version:n}},o=>{if(!o.welcome)return this.end(D("the gateway has se\
-nt no welcome"));this.owner.welcomed(),this.#m(Math.min(Math.max(o.welcome.heartbeat_millis??0,100),br)),this.#y(o.welcome)}))}get dialled(){
-return!!this.#s}end(e){if(!this.#i){this.#i=!0,this.#e.forEach(clearTimeout),this.#s?.close();for(let t of this.#n.splice(
-0))t.answered();this.owner.ended(q(e,"OFFLINE"))}}send(e){this.#i||this.#s.send(e)}call(e){return new Promise((t,n)=>{if(this.#i)
-throw D();let s={request:e,answered:r=>r?t(r):n(D())};this.#n.push(s)<=kn&&this.#l(this.#n.length-1)})}#l(e){let t=this.#n[e];
-t&&this.#p(t.request,n=>{this.#n.splice(this.#n.indexOf(t),1),this.#l(kn-1),t.answered(n)})}watch(e){let t=this.#c;this.#c=
-e,t||this.#u()}#u(){let e=this.#c;this.#p({watch:e},({problem:t})=>{t&&Q(t)?this.#f(De,()=>this.#u()):this.#c!==e?this.#u():
-this.#c=void 0})}probe(){let e=Date.now(),t=this.#s.pongTime??wn;this.#g(t);let n=this.#p({ping:{}},({pong:s={}})=>this.#b(
-e,s));this.#f(t,()=>this.#t.delete(n))}#h(e){if(this.#i)return;if(this.#o++,e.goodbye)return this.end(new Ie(e.goodbye));
-let t=l(e.id);if(t<xn)return this.owner.frame(e);let n=this.#t.get(t);this.#t.delete(t),n?.(e)}#p(e,t){let n=++this.#r;return this.#t.
-set(n,t),this.send({...e,id:String(n)}),n}#f(e,t){if(this.#i)return;let n=setTimeout(()=>this.#e.delete(n)&&t(),Math.min(
-e,2**31-1));this.#e.add(n)}#g(e){let t=this.#o;this.#f(e,()=>this.#o===t&&this.end(D("the gateway is silent")))}#m(e){let t=Date.
-now()+e;this.probe(),this.#f(e,()=>{Date.now()>t+e+wn?this.end(D("the device has slept")):this.#m(e)})}#b(e,t){let n=Math.
-abs(Date.now()-e)/2,s=this.#s.clockStep??1,r=Math.round(l(t.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#d,c=a&&Math.
-abs(r-a.clockOffset)>o+a.clockError;l(t.clock_millis)&&(!a||o<=a.clockError||c)&&(this.#d={clockOffset:r,clockError:o}),
-this.owner.pong(!!t.cluster_available,this.#d)}#y({expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;
-let n=l(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#p({renew:await t()},s);this.#f(Math.
-max(n,100),()=>r().catch(()=>s()))}};var yr=1e3,Tn=3e4,Ct=class{constructor(e,t){this.options=e;this.subscriber=t;let{signal:n}=this.#o;globalThis.addEventListener?.(
+end(o)}),this.#p({hello:{user:e,device:i,token:r,app_version:n}},o=>{if(!o.welcome)return this.end(I("the gateway has se\
+nt no welcome"));this.owner.welcomed(),this.#m(Math.min(Math.max(o.welcome.heartbeat_millis??0,100),fo)),this.#y(o.welcome)}))}get dialled(){
+return!!this.#s}end(e){if(!this.#i){this.#i=!0,this.#e.forEach(clearTimeout),this.#s?.close();for(let i of this.#n.splice(
+0))i.answered();this.owner.ended(j(e,"OFFLINE"))}}send(e){this.#i||this.#s.send(e)}call(e){return new Promise((i,n)=>{if(this.#i)
+throw I();let s={request:e,answered:r=>r?i(r):n(I())};this.#n.push(s)<=Xn&&this.#l(this.#n.length-1)})}#l(e){let i=this.#n[e];
+i&&this.#p(i.request,n=>{this.#n.splice(this.#n.indexOf(i),1),this.#l(Xn-1),i.answered(n)})}watch(e){let i=this.#c;this.#c=
+e,i||this.#u()}#u(){let e=this.#c;this.#p({watch:e},({problem:i})=>{i&&G(i)?this.#f(Le,()=>this.#u()):this.#c!==e?this.#u():
+this.#c=void 0})}probe(){let e=Date.now(),i=this.#s.pongTime??Yn;this.#g(i);let n=this.#p({ping:{}},({pong:s={}})=>this.#b(
+e,s));this.#f(i,()=>this.#t.delete(n))}#h(e){if(this.#i)return;if(this.#o++,e.goodbye)return this.end(new Be(e.goodbye));
+let i=l(e.id);if(i<Zn)return this.owner.frame(e);let n=this.#t.get(i);this.#t.delete(i),n?.(e)}#p(e,i){let n=++this.#r;return this.#t.
+set(n,i),this.send({...e,id:String(n)}),n}#f(e,i){if(this.#i)return;let n=setTimeout(()=>this.#e.delete(n)&&i(),Math.min(
+e,2**31-1));this.#e.add(n)}#g(e){let i=this.#o;this.#f(e,()=>this.#o===i&&this.end(I("the gateway is silent")))}#m(e){let i=Date.
+now()+e;this.probe(),this.#f(e,()=>{Date.now()>i+e+Yn?this.end(I("the device has slept")):this.#m(e)})}#b(e,i){let n=Math.
+abs(Date.now()-e)/2,s=this.#s.clockStep??1,r=Math.round(l(i.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#d,c=a&&Math.
+abs(r-a.clockOffset)>o+a.clockError;l(i.clock_millis)&&(!a||o<=a.clockError||c)&&(this.#d={clockOffset:r,clockError:o}),
+this.owner.pong(!!i.cluster_available,this.#d)}#y({expires_in_millis:e}){let{token:i}=this.options;if(e===void 0||!i)return;
+let n=l(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#p({renew:await i()},s);this.#f(Math.
+max(n,100),()=>r().catch(()=>s()))}};var ho=1e3,ts=3e4,Gt=class{constructor(e,i){this.options=e;this.subscriber=i;let{signal:n}=this.#o;globalThis.addEventListener?.(
 "online",()=>this.#d(!0),{signal:n}),globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:n}),globalThis.document?.
 addEventListener("visibilitychange",()=>document.hidden||this.#c(),{signal:n}),this.#h()}options;subscriber;status={phase:"\
 connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#e;#t;#n=0;#s;#i=!0;#r=!1;#o=new AbortController;setOnline(e){
 this.#i=e,this.#a(e?"connecting":"offline")}fail(e){this.#o.abort(),this.#a("failed",e)}watch(e){this.#s=e,this.status.phase===
-"online"&&this.#e.watch(e)}async call(e){if(this.status.phase!=="online")throw D();return this.#e.call(e)}#d(e){this.#i&&
+"online"&&this.#e.watch(e)}async call(e){if(this.status.phase!=="online")throw I();return this.#e.call(e)}#d(e){this.#i&&
 this.status.phase!=="stopped"&&this.#a(e?"connecting":"offline")}#c(){this.status.phase==="online"?this.#e.probe():this.
-status.phase==="connecting"&&!this.#e&&this.#a("connecting")}#a(e,t){this.status.phase!=="failed"&&(this.#e?.end(D()),clearTimeout(
-this.#t),this.#n=0,this.#l(e,t),e==="connecting"&&this.#h())}#l(e,t){this.#u({phase:e,error:t&&{reason:t.reason,message:t.
-message}})}#u(e){this.status={...this.status,...e},this.subscriber.statusChanged()}#h(){let e=Date.now(),t=async()=>{try{
-return await this.options.token()}catch(s){throw s instanceof ce&&queueMicrotask(()=>n.end(s)),s}},n=new At({...this.options,
-token:this.options.token&&t},{welcomed:()=>{this.#u({phase:"online",error:void 0,clusterAvailable:!0}),this.subscriber.connected(
+status.phase==="connecting"&&!this.#e&&this.#a("connecting")}#a(e,i){this.status.phase!=="failed"&&(this.#e?.end(I()),clearTimeout(
+this.#t),this.#n=0,this.#l(e,i),e==="connecting"&&this.#h())}#l(e,i){this.#u({phase:e,error:i&&{reason:i.reason,message:i.
+message}})}#u(e){this.status={...this.status,...e},this.subscriber.statusChanged()}#h(){let e=Date.now(),i=async()=>{try{
+return await this.options.token()}catch(s){throw s instanceof me&&queueMicrotask(()=>n.end(s)),s}},n=new $t({...this.options,
+token:this.options.token&&i},{welcomed:()=>{this.#u({phase:"online",error:void 0,clusterAvailable:!0}),this.subscriber.connected(
 n),this.#s&&n.watch(this.#s)},frame:s=>this.subscriber.frame(s),pong:(s,r)=>this.#u({clusterAvailable:s,...r}),ended:s=>{
-this.#e=void 0,this.status.phase==="online"?this.subscriber.disconnected():this.#r||=n.dialled&&!(s instanceof Ie),Date.
-now()-e>Tn&&(this.#n=0),this.#p(s)}});this.#e=n}#p(e){if(e instanceof ce)return this.#l("stopped",e);let t=e instanceof Ie?
-e.problem:void 0;if(t?.title==="REPLACED"&&this.#r)this.#r=!1;else if(!Q(t)||t?.status===401&&!this.options.token)return this.#l(
-"stopped",e);let n=Math.random()*Math.min(yr*2**this.#n++,Tn);this.#l("connecting",e),this.#t=setTimeout(()=>this.#h(),t?.
-retry_after_millis??n)}};var Dt="REVISION_CONFLICT";async function Pn(i,e){let t={...e};return(await i.shown(i.timelines.get(t.timeline),t.target))?.
-silent&&(t.attributes={[Pt]:"",...t.attributes}),i.config.overwritingEdits||(t.expectedRevision??=await bi(i,t)),t}var Mn=(i,e)=>i.
-expectedRevision!==void 0&&i.timeline===e.timeline&&i.target===e.target;async function bi(i,e){let t=await i.shown(i.timelines.
-get(e.timeline),e.target),n=i.outbox.filter(s=>s.state==="sent"&&Mn(s,e));return t&&Math.max(l(t.revision?.revision),...n.
-map(s=>s.expectedRevision+1))}function On(i,e){for(let t of i.outbox)!Mn(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===
-e.expectedRevision&&(t.expectedRevision++,i.batch.puts.set(We(t.order),JSON.stringify(t)))}var wr=256,yi=i=>i.config.user+"#tidemark.hidden";function En(i,e){e>i.read||(i.read=e-1,i.readAcked=Math.min(i.readAcked,
-i.read),i.rewound=!0,i.uncounted=!0)}async function wi(i,e,t){let n=Math.max(e.complete,g(e.newest))+1;n>e.floor&&(e.cleared=
-n,await F(i,e,n)),t&&(e.hiddenAt=e.floor,e.hiding=!0)}var ki=i=>!i.unackable&&(i.read>i.readAcked||!!i.rewound||!!i.cleared);
-function An(i,e){if(!e&&i.announced>=i.floor)return!1;let t=!i.newest&&i.unread===0&&(i.floor>1||i.complete===0);return i.
-listed&&!i.hiddenAsked&&(i.hiddenAt??0)<i.floor&&t}function Cn(i,e){let t={reader:yi(i),timelines:e.map(n=>n.id)};E(i,"c\
-ount",{list_cursors:t},({list_cursors:n,problem:s})=>{if(!n&&Q(s))return U(i,s);for(let r of e)r.hiddenAsked=!0;for(let r of n?.
-cursors??[])Dn(i,r)})}function Dn(i,{timeline:e="",floor_seq_id:t}){let n=i.timelines.get(e);n&&l(t)>(n.hiddenAt??0)&&(i.
-change(e).hiddenAt=l(t))}async function _n(i,e){let t=e.receipt;if(t.reader===yi(i))return Dn(i,t);if(t.reader===i.config.
-user){let n=i.change(t.timeline);n&&l(t.read_seq_id)<n.readAcked&&(n.stale=!0,n.overtaken=!0),n?await xi(i,n,l(t.read_seq_id),
-l(t.floor_seq_id)):i.link.listed=!1}i.emit({kind:"news",frame:e})}async function xi(i,e,t,n){e.rewound||(e.readAcked=Math.
-max(e.readAcked,t),t>e.read&&(e.read=t,e.uncounted=!0,e.overtaken=!0)),await F(i,e,n)}function _t(i,e,t){let n={"ack sto\
-red":i.reader,"ack read":i.config.user,hide:yi(i)}[e],s=e==="ack read"&&!!t[0].rewound,r=t.filter(d=>e!=="ack read"||!!d.
-rewound===s).slice(0,wr),o=Ce(r),a=r.map(d=>kr(d,e)),c={reader:n,partial_success:!0,items:a,...s&&{rewind:s}};E(i,e==="h\
-ide"?"ack read":e,{ack:c},d=>{if(!d.ack&&(e!=="hide"||Q(d.problem)))return U(i,d.problem);let v=new Map(d.ack?.failed?.map(
-f=>[f.timeline,f.error?.reason]));for(let[f,w]of r.entries())o(w.id)&&(i.change(w.id),v.has(w.id)?(w.unackable=!0,v.get(
-w.id)!=="PERMISSION_DENIED"&&j(w)):w.unackable||xr(w,e,a[f],s))})}function kr(i,e){if(e==="ack stored")return{timeline:i.
-id,delivered_seq_id:String(i.complete)};if(e==="hide")return{timeline:i.id,floor_seq_id:String(i.hiddenAt)};let t={timeline:i.
-id};return(i.rewound||i.read>i.readAcked)&&(t.read_seq_id=String(i.read)),!i.rewound&&i.cleared&&(t.floor_seq_id=String(
-i.cleared)),t}function xr(i,e,t,n){let s=l(t.read_seq_id),r=l(t.floor_seq_id);e==="ack stored"?i.delivered=Math.max(i.delivered,
-Math.min(l(t.delivered_seq_id),i.complete)):e==="hide"?r>=(i.hiddenAt??0)&&(i.hiding=void 0):(i.readAcked=Math.max(i.readAcked,
-Math.min(s,i.read)),n&&s<=i.read&&(i.rewound=void 0,i.readAcked=s),r>=(i.cleared??0)&&(i.cleared=void 0))}var Sr=8,Tr=131072;function Re(i,e,t){return i.outbox.find(n=>n.timeline===e&&n.id===t)}var In=i=>(i.outbox.at(-1)?.order??
-0)+1;function Si(i,e){let{kind:t,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:c,clientTime:d=""}=e,v={kind:t,
-id:n,timeline:s,target:r,type:o,payload:a,attributes:{...c},clientTime:d,order:In(i),state:"queued",seqId:0,reason:"",attempts:0,
-sinceMillis:i.now,maybe:!1};return e.expectedRevision!==void 0&&(v.expectedRevision=e.expectedRevision),i.outbox.push(v),
-we(i,v,"queued"),v}function we(i,e,t){e.state=t,t==="sent"&&On(i,e),i.batch.puts.set(We(e.order),JSON.stringify(e)),i.emit(
-{kind:"outbox",timeline:e.timeline,operation:{...e}})}var ke=(i,e)=>we(i,e,e.maybe?"unknown":"queued");function It(i,e,t){
-e.reason=t,we(i,e,e.maybe?"unknown":"rejected")}function ie(i,e){i.outbox=i.outbox.filter(t=>t!==e),i.deleteKey(We(e.order)),
-i.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async function Rn(i,e,t){let n=Re(i,e.id,t.message_id);n&&
-n.state!=="sent"&&(n.maybe||n.state==="sending")&&t.sender===i.reader&&await Pr(n,t)&&(n.seqId=g(t),n.reason="",delete n.
-detail,we(i,n,"sent")),qe(i,e)}async function Pr(i,e){if(i.target!==g(e.revises))return!1;let t=ze({sender:e.sender,client_time:i.
-clientTime},i);return i.kind!=="append"||await Ee(e)===await Ee(t)}function qe(i,e){for(let t of i.outbox)t.timeline===e.
-id&&t.state==="sent"&&t.seqId<=e.complete&&ie(i,t)}function qn(i){for(let e of i.outbox)e.state==="sent"&&(e.seqId=0,e.maybe=
-!0,ke(i,e))}function Ti(i,e,t,n,s=""){let r=[];for(let o of i.outbox)o.timeline!==e.id||o.reason||o.state==="sending"||(o.
-state==="sent"?ie(i,o):o.target>t?It(i,o,"DIVERGED"):n.length>0&&r.push(o));for(let{message_id:o="",type:a,payload:c,attributes:d,
-client_time:v}of n){if(Re(i,e.id,o))continue;let f=Si(i,{kind:"append",id:o,timeline:e.id,type:a,payload:c,attributes:d,
-clientTime:v});f.maybe=!0,f.reason=s,ke(i,f)}for(let o of r){let a=In(i);ie(i,o),o.order=a,i.outbox.push(o),ke(i,o)}}function Pi(i){
-i.link=void 0;for(let e of i.outbox)e.state==="sending"&&(e.maybe=!0,ke(i,e))}var Nn=i=>!i.reason&&(i.state==="queued"||
-i.state==="unknown");function Ln(i){let{maxAttempts:e=0,maxAgeMillis:t=0}=i.config;for(let n of i.outbox.filter(Nn)){let s=n.
-sinceMillis+t;e>0&&n.attempts>=e||t>0&&i.now>=s?It(i,n,"GAVE_UP"):t>0&&i.wakeAt(s)}}function jn(i){let e=i.link.outboxPausedUntil;
-if(e!==void 0&&i.now<e)return i.wakeAt(e);let t=i.outbox.filter(n=>n.state==="sending");for(let n of i.outbox){let s=i.timelines.
-get(n.timeline),r=s.doubt!==P.NoDoubt&&!s.refused&&!s.left;if(!Nn(n)||r||t.some(a=>a.timeline===s.id))continue;if(n.kind===
-"leave"&&!i.gateway.modern){It(i,n,"UNSUPPORTED");continue}let o=t.reduce((a,c)=>a+He(c.payload),He(n.payload));if(t.length>=
-Sr||t.length>0&&o>Tr)return;t.push(n),n.attempts++,we(i,n,"sending"),E(i,"outbox",Mr(i,n),a=>Or(i,n,a))}}function Mr(i,e){
-if(e.kind==="leave")return{set_participants:{timeline:e.timeline,remove:[i.config.user]}};let t={timeline:e.timeline,message_id:e.
-id,sender:i.reader},n={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append")return{append:{...t,...n,
-client_time:e.clientTime||void 0,fan_out:{recipients:!0}}};let s=e.kind==="edit"?{content:n}:{redact:!0},r=e.expectedRevision!==
-void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...t,seq_id:String(e.target),...s,...r}}}function Or(i,e,{
-append:t,revise:n,set_participants:s,problem:r}){if(e.state!=="sending")return;let o=g(t??n);if(s)we(i,e,"sent"),ie(i,e);else if(o>
-0){let a=i.change(e.timeline);e.seqId=o,a.announced=Math.max(a.announced,o),we(i,e,"sent"),qe(i,a)}else Q(r)?(e.maybe||=
-r?.retry_after_millis===void 0||r.title==="OUTCOME_UNKNOWN",yn(i,r),ke(i,e)):(e.maybe&&=r?.title!=="MESSAGE_ID_CONFLICT"&&
-r?.title!==Dt,r?.detail&&(e.detail=r.detail),It(i,e,r?.title??""))}var Bn=64,Mi={with_previews:!0,max_bytes:262144};function Un(i,e){g(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.
-newest&&(e.newest?i.batch.puts.set(Ke(e.id),JSON.stringify(e.newest)):i.deleteKey(Ke(e.id)))}var Fn=(i,e)=>JSON.stringify(
-i)===JSON.stringify(e);async function Hn(i,e,t){if(!t.preview)return;let n=t.preview.newest??void 0,s=Object.keys(t.preview.
-attributes??{}).length>0?t.preview.attributes:void 0;Fn(e.attributes,s)||(e.attributes=s),e.unseen=e.overtaken||l(t.last_seq_id)<
-e.complete,!e.unseen&&(e.previewed=l(t.last_seq_id),e.activityMillis=Math.max(e.activityMillis,Z(n?.server_time)),Fn(e.newest,
-n)||(e.newest=n),await $n(i,e,t))}function Qe(i){i.newest=void 0,i.unseen=!0,i.stale=!0}var Ye=i=>i.gateway.modern&&i.gateway.
-previews>0;function Oi(i,e){i.gateway.modern||l(e.cursors?.[0]?.first_seq_id)===0||(i.gateway.modern=!0,i.link.listed=!1)}var Gn=(i,e)=>!!i.config.maxBehind&&(i.isConversation(e.id)||e.id===i.inbox);function Xe(i,e,t){return Gn(i,e)&&!I(e)&&t-
-e.complete>i.config.maxBehind}function Kn(i,e){return e.priority===T.Background||e.subscribed||e.probed||i.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Gn(i,e)}async function Wn(i,e){i.emit({kind:"skipped",timeline:e.id,from:e.complete+
-1,to:e.announced}),e.id===i.inbox?Le(i,!0):(i.drop(e,y(1)),e.stale||=e.counted<e.announced,e.previewed<e.announced&&Qe(e)),
-e.turn++,e.wanted=[],Ne(i,e),await Ei(i,e,e.announced)}async function Ei(i,e,t){t>e.complete&&(e.complete=t,e.delivered=
-t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest="",qe(i,e)),await ne(i,e)}function Vn(i,e,t){return Je(t)&&!t.revision?.redacted&&!t.source?.gone&&g(t)>e.read&&pe(t.sender)!==i.config.user}function zn(i,e,t){
-let n=g(t);if(!(n<=e.counted||i.isFeed(e.id))){if(n!==e.counted+1||t.revises?.redacted){e.uncounted=!0;return}Vn(i,e,t)&&
-e.unread++,e.counted=n}}async function Ai(i,e,t){let n=y(Math.max(e.read+1,e.floor),t);if(kt(e.intervals,n))return(await i.
-read(e,n)).filter(s=>Vn(i,e,s)).length}async function Jn(i,e){if(!e.uncounted||i.isFeed(e.id))return;let t=Math.max(e.complete,
-e.counted),n=await Ai(i,e,t);n===void 0?e.stale=!0:(e.unread=n,e.counted=t),e.uncounted=!1}var Rt=400;async function Qn(i,e,t,n=0){let s=l(t.last_seq_id);if(!e.left&&(e.probed=!0,s<n&&j(e),e.joinedMillis&&i.hasWholeInbox()&&
-await Ze(i,e,es(e,t)),!I(e))){if(i.isFeed(e.id)){await F(i,e,l(t.first_seq_id)),Xe(i,e,s)&&(e.announced=Math.max(e.announced,
-s));return}e.announced=Math.max(e.announced,s),(e.activityMillis===0||Xe(i,e,s))&&(e.activityMillis=Z(t.last_server_time)),
-await Hn(i,e,t),e.left||await Er(i,e,t)}}async function Er(i,e,t){let n=l(t.last_seq_id),s=l(t.read_seq_id),r=Math.max(l(
-t.first_seq_id),l(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&s<e.read&&(e.read=e.readAcked=s),!e.overtaken&&e.role&&
-!e.cleared&&r>0&&(e.floor=Math.min(e.floor,r));let o=s<e.read||!!e.rewound||!!e.cleared;if(e.stale=e.overtaken||n<e.complete||
-o&&!e.unackable,await xi(i,e,s,r),e.stale)return;let a=await Ai(i,e,n);a!==void 0&&a!==l(t.unread)&&!e.unackable&&j(e),e.
-unread=l(t.unread),e.counted=n,e.uncounted=!1}function Yn(i){for(let e of i)e.overtaken=!1;return new Map(i.map(e=>[e.id,
-e.announced]))}function Xn(i){let e=i.link;e.pageToken||(e.listed=!0,e.unlisted=Yn([...i.timelines.values()]));let t=Ye(
-i)&&Mi,n={reader:i.config.user,page_size:Rt,page_token:e.pageToken,...t};e.pageToken="",E(i,"count",{list_cursors:n},async({
-list_cursors:s,problem:r})=>{if(!s)return e.listed=!1,Zn(i,n,r);tt(i,s.history),Oi(i,s);for(let o of s.cursors??[])await Ar(
-i,o);e.pageToken=s.next_page_token??"",e.pageToken||Cr(i)})}async function Ar(i,e){let t=e.timeline??"",n=i.link.unlisted.
-get(t);i.link.unlisted.delete(t);let s=i.change(t);if(!(!s&&n!==void 0)){if(s??=await i.create(t,l(e.last_seq_id)),s.left){
-if(s.overtaken)return;et(i,s),s.overtaken=!1}s.listed=!0,await Qn(i,s,e,n)}}function Cr(i){for(let e of i.link.unlisted.
-keys()){let t=i.change(e);!t||t.left||i.isFeed(e)||(t.stale=!0,!(t.role&&t.overtaken)&&(t.listed=!1,(t.role||i.account.missed&&
-i.isConversation(e)&&t.announced>0)&&(t.unaccounted=!0,t.unseen=!0,t.refused=!1)))}i.link.listed&&Le(i,!1)}function Zn(i,e,t){
-if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return U(i,t);i.gateway.previews=Math.floor(((e.timelines?.length??0)+
-2)/4)}function Ci(i,e){let t=i.link,n=e.slice(0,Rt),s=t.greeted&&Ye(i),r=s&&n[0].unseen;s&&(n=n.filter(d=>d.unseen===r)),
-r&&(n=n.slice(0,i.gateway.previews));let o=Yn(n),a=Ce(n),c={reader:i.config.user,timelines:[...o.keys()],...r&&Mi};E(i,"\
-count",{list_cursors:c},async({list_cursors:d,problem:v})=>{if(!d)return Zn(i,c,v);tt(i,d.history),Oi(i,d),t.greeted=!0;
-for(let f of d.cursors??[])a(f.timeline)&&await Qn(i,i.change(f.timeline),f,o.get(f.timeline));for(let{timeline:f}of d.failed??
-[])a(f)&&await Dr(i,i.change(f),o.get(f))})}async function Dr(i,e,t){e.probed=!0,await Ze(i,e,0),t>0||e.unaccounted?j(e):
-e.stale=!1}var _r={quiet:100,age:1e3},Ir={quiet:500,age:5e3},Rr=256,qr=64,Nr=1e3,Lr=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
-NC_PRIORITY_HIGH"];function Di(i){return i.wanted.length>0&&(i.wanted=i.intervals.reduce(de,i.wanted)),i.wanted}function jr(i){
-let e=Di(i),t=i.complete+1;for(let[n,{derived:s}]of[...i.parked].sort(([r],[o])=>r-o))s||(e=L(e,y(t,n-1)),t=n+1);return L(
-e,y(t,i.announced)).slice(0,qr)}function Fr(i){let{quiet:e,age:t}=i.priority===T.OnScreen?_r:Ir;return i.wanted.length>0?
-J:Math.min(i.lastPush+e,i.holeSince+t)}function ts(i,e){let t=e.reduce((o,a)=>Math.min(o,Fr(a)),1/0);if(i.now<t)return i.
-wakeAt(t);let n=e.slice(0,Rr),s=n.map(o=>{let a=jr(o);return o.revised=void 0,{timeline:o.id,after_seq_id:String(a[0].first-
-1),priority:Lr[o.priority],only:a.map(c=>({first:String(c.first),last:String(c.last)}))}});i.stats.pulls++;let r=Ce(n);E(
-i,"pull",{sync:{reader:i.config.user,limit:Nr,have:s}},({sync:o,problem:a})=>{if(o)return Br(i,n,r,o);let c=n.find(({id:d})=>d===
-a?.metadata?.timeline);if(!c)return U(i,a);r(c.id)&&(c.refused=_e(i,i.change(c.id),a))})}async function Br(i,e,t,n){tt(i,
-n.history);let s=new Map(n.timelines?.map(r=>[r.timeline?.timeline,r]));for(let r of e){if(!t(r.id))continue;let o=s.get(
-r.id),a=i.change(r.id).floor;if(I(r))continue;await F(i,r,Math.max(l(o?.timeline?.first_seq_id),l(o?.cursor?.floor_seq_id)));
-let c=o?.messages??[];await is(i,r,c,o?.previous_digest);for(let d of c)await qt(i,r,{message:d});c.length===0&&r.floor===
-a&&!(o??n).has_more&&j(r)}}async function ns(i,e){let t=[{seq_id:String(e.complete+1),digest:await Ge(e.id)}],n=e.intervals[0]?.first??1/0;for(let a=0;g(
-t[0])>n;a=Math.max(1,2*a)){let c=await i.get(e,Math.max(e.complete-a,n));c&&t.unshift({seq_id:c.seq_id,digest:c.digest})}
-let{announced:s,complete:r,turn:o}=e;E(i,"verify",{verify:{timeline:e.id,points:t}},async a=>{if(!(e.turn!==o||i.change(
-e.id).complete!==r)&&!(a.problem?.title==="PERMISSION_DENIED"&&await Ii(i,e))){if(a.problem?.title==="TIMELINE_NOT_FOUND")
-await Hr(i,e,s);else if(a.problem?.title==="MESSAGE_NOT_FOUND")await F(i,e,e.complete+2);else if(a.verify)await Ur(i,e,a.
-verify,s);else return void(e.refused=_e(i,e,a.problem));e.doubt=P.NoDoubt,await ne(i,e)}})}async function Ur(i,e,t,n){if(e.
-fromNow)return;let s=l(t.timeline?.first_seq_id),r=l(t.timeline?.last_seq_id),o=l(t.equal_to_seq_id),a=l(t.differs_at_seq_id);
-if(a>0&&a<=e.complete||r<e.complete){let c=_(e.intervals,e.complete),d=Math.min(Math.max(o,c?c.first-1:e.complete),r);i.
-stats.differences++,i.emit({kind:"diverged",timeline:e.id,from:e.complete,to:d});let v=await os(i,e,Math.max(o+1,s));await as(
-i,e,o,d),Ti(i,e,o,v)}e.complete>0&&!_(e.intervals,e.complete)&&(e.digest=""),e.doubt===P.Restored&&(se(i,e),await rs(i,e,
-e.complete),Qe(e),e.hiddenAsked=!1,e.hiding||(e.hiddenAt=void 0),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=
-0,e.floor=Math.min(e.floor,Math.max(1,s)),ss(i,e)),e.announced===n&&(se(i,e),e.announced=e.complete),e.announced=Math.max(
-e.announced,r),await F(i,e,s)}function ss(i,e){e.counted=e.complete,e.uncounted=!0,e.stale=e.id!==i.inbox,e.subscribed=e.
-unackable=!1}async function Hr(i,e,t){e.complete===0&&e.role&&i.emit({kind:"deleted",timeline:e.id,from:0}),await _i(i,e,
-t),e.role&&await it(i,e)}async function _i(i,e,t){e.complete>0&&i.emit({kind:"deleted",timeline:e.id,from:e.complete});let n=e.
-announced;for(let r of["rewound","hiding","hiddenAt","joinedMillis","attributes"])e[r]=void 0;let s=e.doubt===P.Restored?
-await os(i,e,1):[];await as(i,e,0,0),Ti(i,e,0,s,"TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,n!==t&&(e.announced=
-n)}async function rs(i,e,t){if(e.id!==i.inbox)for(let n of await i.read(e,y(1))){if(n.source||g(n.revision)<=t)continue;
-let s=y(g(n),g(n));i.drop(e,s),e.wanted=L(e.wanted,s)}}async function os(i,e,t){return(await i.read(e,y(t))).filter(n=>!n.
-source&&!n.revises&&!n.revision&&n.sender===i.reader)}async function as(i,e,t,n){i.drop(e,y(t+1)),await rs(i,e,t),Qe(e),
-(e.cleared??0)>n+1&&(e.cleared=void 0),(e.hiddenAt??0)>n+1&&(e.hiddenAt=void 0,e.hiding=void 0),se(i,e),e.complete=e.announced=
-n,e.digest=n===0?await Ge(e.id):(await i.get(e,n))?.digest??"";for(let s of["read","readAcked","delivered","consumed"])e[s]=
-Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=de(e.wanted,y(n+1)),ss(i,e)}var $r=200,Gr=256;function Kr(i){let e=new Map;for(let t of[...i.pending].sort((n,s)=>s.priority-n.priority||ge(n.id,s.id))){
-let n=!1,s=(d,v)=>{!v||t.refused||t.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(t))},r=t.doubt===P.NoDoubt;s("verify",
-!r);let o=Kn(i,t);s("subscribe",r&&t.priority>T.Background&&!t.subscribed&&!t.unfollowable&&!o),s("unsubscribe",t.priority===
-T.Background&&t.subscribed);let a=r&&(o||t.stale&&!ki(t)||!!t.joinedMillis);n||=a,s("count",a&&(!t.joinedMillis||i.hasWholeInbox())),
-s("pull",!I(t)&&(t.announced>t.complete||Di(t).length>0));let c=t.id!==ye||!!i.config.withoutPushes;s("ack stored",c&&!I(
-t)&&!t.unackable&&t.complete>t.delivered),s("ack read",r&&ki(t)),s("hide",r&&!t.unackable&&!!t.hiding&&!t.cleared),s("as\
-k hidden",!I(t)&&!t.stale&&An(t,Ye(i))),n||i.pending.delete(t)}return e}async function cs(i){let e=i.link;if(i.now<e.pausedUntil)
-return i.wakeAt(e.pausedUntil);if(!e.greeted){e.busy.has("count")||Ci(i,[i.timelines.get(i.inbox)]);return}let t=Kr(i),n=(s,r,o=s)=>t.
-has(o)&&!e.busy.has(s)&&r(i,t.get(o));n("subscribe",Wr),e.busy.has("unsubscribe")||Vr(i,t.get("unsubscribe")?.[0]),n("co\
-unt",Ci),await n("verify",(s,[r])=>ns(s,r)),n("pull",ts),jn(i),n("ack read",(s,r)=>_t(s,"ack read",r)),n("ack read",(s,r)=>_t(
-s,"hide",r),"hide"),n("count",(s,r)=>Cn(s,r.slice(0,Rt)),"ask hidden"),n("ack stored",(s,r)=>zr(s)&&_t(s,"ack stored",r)),
-e.live&&!e.busy.has("count")&&(!e.listed||e.pageToken)&&Xn(i)}function Wr(i,e){let t=e.slice(0,Gr),n=t.map(s=>(s.subscribed=
-!0,{timeline:s.id,after_seq_id:String(s.complete),newest:s.fromNow,digest:s.complete?s.digest:""}));E(i,"subscribe",{subscribe:{
-timelines:n}},s=>{if(!s.done){U(i,s.problem);for(let r of t)r.subscribed=!1,i.change(r.id)}})}function Ne(i,e){e.subscribed&&
-i.link&&i.gateway.unfollowed.push(e.id),e.subscribed=!1}function Vr(i,e){let t=i.gateway;t.unfollowed=t.unfollowed.filter(
-n=>!i.timelines.get(n)?.subscribed),t.unfollowed.length===0&&e&&Ne(i,e),t.unfollowed.length>0&&E(i,"unsubscribe",{unsubscribe:t.
-unfollowed.shift()},()=>{})}function zr(i){let e=i.link;return e.ackAt??=i.now+$r,i.now<e.ackAt?(i.wakeAt(e.ackAt),!1):(e.
-ackAt=void 0,!0)}function R(i,e,t){if(!i)throw new x("INVALID_ARGUMENT",`${e} ${t}`)}function Ri(i,e,t){R(typeof e=="string"&&!/\p{Cs}/u.
-test(e),i,"must be valid Unicode"),R(z(e).length<=t,i,`must have at most ${t} bytes`)}function nt(i,e,t){R(/^\P{Cc}+$/u.
-test(e),i,"must not be empty, or contain control characters"),Ri(i,e,t)}var qi=i=>nt("timeline",i,320),ds=i=>/^[^\p{Cc}\p{Cs}]+$/u.
-test(i)&&z(i).length<=320;function $(i,e){R(Number.isSafeInteger(e)&&e>=0,i,"must be a whole number, and not negative")}
-function ls({user:i,device:e,maxBehind:t=0}){nt("user",i,255),R(!/#|^_|^role:/.test(i),"user",'must not contain "#", or \
-begin with "_" or "role:"'),nt("device",e,64),nt("user#device",`${i}#${e}`,255),$("maxBehind",t)}function us(i){let{kind:e,
-id:t,timeline:n,target:s=0,type:r,payload:o,attributes:a,clientTime:c,expectedRevision:d}=i;qi(n),nt("message_id",t,255),
-Ri("type",r??"",255),R(He(o??"")<=262144,"payload","must have at most 256 KiB");let v=Object.entries(a??{}).flat();for(let V of[
-...v,v.join("")])Ri("attributes",V,4096);R(a?.[""]===void 0,"attributes","must not have an empty key"),R(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
-test(c)&&!isNaN(Date.parse(c)),"client_time","must be in RFC 3339"),$("target",s);let w=e==="edit"||e==="recall",W=w?s>0:
-(e==="append"||e==="leave")&&s===0;R(W,"kind","must be append or leave without a target, or edit or recall with one"),d!==
-void 0&&(R(w,"expectedRevision","goes with an edit or a recall only"),$("expectedRevision",d))}var Jr=100;function Nt(i,e){return e.type==="tidemark.participation"&&e.timeline===i.inbox&&!e.source&&!e.sender}async function ms(i,e){
-let{timeline:t="",event:n}=e.attributes??{};if(!ds(t)||i.isFeed(t))return;let s=i.change(t);if(n==="joined"||n==="change\
-d")await Qr(i,n,e,s);else if(n==="removed")s?.left||i.emit({kind:"left",timeline:t}),s&&await it(i,s);else if(n==="delet\
-ed"){if((!s||s.complete===0&&!s.left)&&i.emit({kind:"deleted",timeline:t,from:0}),!s)return;await _i(i,s,s.announced),await it(
-i,s)}}async function Qr(i,e,t,n){let{timeline:s="",role:r,first_seq_id:o=""}=t.attributes??{},a=Math.max(1,/^\d{1,15}$/.
-test(o)?l(o):0);n||(n=await i.create(s,a-1),n.floor=a,n.joinedMillis=Z(t.server_time)),et(i,n),n.role=r,n.listed=!0,i.emit(
-{kind:e,timeline:s,role:n.role,to:a}),await F(i,n,a)}async function Ze(i,e,t){e.joinedMillis&&(e.joinedMillis=void 0,await Ei(
-i,e,t))}function es(i,e){let t=l(e.last_seq_id);return Z(e.last_server_time)<i.joinedMillis?t:Math.max(0,t-Jr)}function fs(i,e){
-Ne(i,e),e.turn++,Object.assign(e,Ve),e.overtaken=!0}function et(i,e){fs(i,e),e.left=void 0,e.stale=!0,e.unseen=!0}async function it(i,e){
-e.doubt===P.Suspected&&(e.doubt=P.NoDoubt),e.joinedMillis=void 0,await ne(i,e),fs(i,e),e.left=!0,e.listed=!1,e.role=void 0,
-e.rewound=void 0,e.cleared=void 0,e.hiding=void 0}function hs(i,e){se(i,e),e.announced=e.complete,e.wanted=[],e.unread=0,
-e.stale=!1;for(let t of i.outbox)t.timeline===e.id&&t.state==="sent"&&ie(i,t)}async function $n(i,e,t){let n=String(t.preview?.
-role??"").replace("PARTICIPANT_ROLE_","").toLowerCase(),s=n&&n!=="unspecified"?n:void 0;if(s===e.role)return;if(!s)return void await Ii(
-i,e);let r=e.role?"changed":"joined";e.role=s,i.account.missed&&i.emit({kind:r,timeline:e.id,role:s,to:l(t.first_seq_id)})}
-async function Ii(i,e){return e.unaccounted?(i.emit({kind:"left",timeline:e.id}),await it(i,e),!0):!1}function Le(i,e){e&&
-i.link&&(i.link.listed=!1),!!i.account.missed!==e&&(i.account.missed=e,i.batch.puts.set(ee,JSON.stringify(i.account)))}function ps(i,e,t){
-if(e.subscribed=!1,!e.left){if(e.role&&!e.resubscribed&&t.title==="PERMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=
-_e(i,e,t),i.link.live||=e.unfollowable&&e.id===i.inbox}}function gs(i,e){for(let t of i.outbox)t.timeline===e.id&&(t.state===
-"sending"&&(t.state="unknown"),ie(i,t));i.drop(e,y(1)),se(i,e),Ne(i,e),e.turn++,i.deleteKey(xt(e.id)),i.deleteKey(Ke(e.id)),
-i.timelines.delete(e.id),i.pending.delete(e)}var Yr=1024;async function vs(i,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)for(let n of e.messages.messages??
-[]){let s=Ni(i,n.timeline);s&&await qt(i,s,{message:n})}else if(t){let n=Ni(i,t.timeline);n&&await(e.head?Xr:e.caught_up?
-Zr:F)(i,n,g(t))}else if(e.ended){let n=Ni(i,e.ended.metadata?.timeline);n&&ps(i,n,e.ended)}else e.receipt?await _n(i,e):
-(e.signal||e.presence)&&i.emit({kind:"news",frame:e})}function Ni(i,e){let t=i.change(e);return!t&&e!==ye&&i.stats.strangers++,
-t}function Xr(i,e,t){e.announced=Math.max(e.announced,t),e.id===i.inbox&&(i.link.listed=!1)}async function Zr(i,e,t){e.resubscribed=
-!1,e.fromNow&&(e.fromNow=!1,e.complete=e.delivered=e.consumed=t,t>0&&(e.digest=""),await ne(i,e)),e.announced=Math.max(e.
-announced,t),e.id===i.inbox&&(i.link.live=!0)}async function qt(i,e,t){let n=g(t.message);if(n<=e.complete)return;if(e.announced=
-Math.max(e.announced,n),n===e.complete+1&&!I(e))return await bs(i,e,t),ne(i,e);e.lastPush=i.now;let s=e.parked.get(n);(s?
-s.derived:i.parked<Yr)&&(e.parked.set(n,t),s||i.parked++)}async function ne(i,e){for(let t;!I(e)&&(t=e.parked.get(e.complete+
-1));)e.parked.delete(e.complete+1),i.parked--,await bs(i,e,t);se(i,e,e.complete)}function se(i,e,t=1/0){for(let n of e.parked.
-keys())n<=t&&e.parked.delete(n)&&i.parked--}async function bs(i,e,{message:t,derived:n}){if(!(e.digest&&await wt(e.digest,
-t))){if(n)return;if(e.digest)return ys(i,e,g(t))}if(e.complete=g(t),e.digest=t.digest??"",i.put(e,t),zn(i,e,t),await Rn(
-i,e,t),i.refersToConversation(t))return eo(i,t);if(vi(t))return ws(i,e,t);if(Nt(i,t))return ms(i,t);t.silent||(e.activityMillis=
-Math.max(e.activityMillis,Z(t.server_time))),i.emit({kind:"arrived",timeline:e.id,new:t})}function ys(i,e,t){i.stats.differences++,
-i.emit({kind:"damaged",timeline:e.id,to:t}),j(e)}async function eo(i,{source:e={},...t}){let n=i.change(e.timeline),s=!!t.
-revises?.redacted,r=Math.max(1,g(e))-1;if(e.gone){n&&!n.left&&g(e)>=n.floor&&j(n);return}if(!n&&s)return;n??=await i.create(
-e.timeline,r),n.left&&!s&&et(i,n),n.refused=!1,await Ze(i,n,r);let o={...t,timeline:n.id,seq_id:e.seq_id,digest:e.digest};
-await qt(i,n,{message:o,derived:!0}),!(!s||n.doubt===P.Restored||n.complete>=g(o))&&((await i.shown(n,g(t.revises)))?.revision?.
-redacted||await ws(i,n,o))}var to=(i,e)=>i&&e?Oe(i)===Oe(e):!i&&!e;async function ws(i,e,t){let n=t.revises,s=await i.shown(
-e,g(n)),r=_(e.intervals,g(n));!r&&i.link.busy.has("pull")&&(e.revised??=new Set).add(g(n));let o=n.redacted||!(n.superseded||
-n.gone||n.compacted);if(!s||!o||l(s.revision?.revision)>l(n.revision))return;let a=l(s.revision?.revision)===l(n.revision);
-if(a&&to(s.revision?.time,t.server_time))return;let c=ze(s,t);if(c.revision={revision:n.revision,time:t.server_time,seq_id:t.
-seq_id,redacted:!!n.redacted,original_content_hash:await Ee(s)},!r)return void(e.newest=c);i.put(e,c),a||i.emit({kind:"r\
-evised",timeline:e.id,old:s,new:c})}async function F(i,e,t){if(t<=e.floor)return;i.emit({kind:"trimmed",timeline:e.id,from:e.
-floor,to:t});let n=y(1,t-1);i.drop(e,n),e.floor=t,e.wanted=de(e.wanted,n),e.uncounted=e.overtaken=!0,e.complete<n.last&&
-(e.id===i.inbox&&!e.fromNow&&Le(i,!0),e.complete=n.last,e.announced=Math.max(e.announced,n.last),e.digest="",qe(i,e),await ne(
-i,e))}async function is(i,e,t,n){let s=[];for(let[r,o]of t.entries()){let a=g(o);if(r>0&&(n=g(t[r-1])===a-1?t[r-1].digest:
-""),!(I(e)||!_(e.wanted,a)||_(e.intervals,a)||e.revised?.has(a))){if(!await io(i,e,o,n)){ys(i,e,a);break}i.put(e,o),a===
-e.complete&&(e.digest=o.digest??""),s=L(s,y(a,a))}}for(let r of s)i.emit({kind:"loaded",timeline:e.id,from:r.first,to:r.
-last})}async function io(i,e,t,n){let s=await i.get(e,g(t)-1),r=await i.get(e,g(t)+1);return s&&(n=s.digest),(!n||await wt(
-n,t))&&(!r||wt(t.digest??"",r))}function tt(i,{cluster_id:e="",epoch:t=0}={}){let n=`${e}/${t}`;if(n!==i.account.history){
-if(i.account.history){i.emit({kind:"history_changed"});for(let s of i.timelines.keys()){let r=i.change(s);r.doubt=P.Restored,
-se(i,r)}qn(i)}i.account.history=n,i.batch.puts.set(ee,JSON.stringify(i.account))}}var Lt="tidemark.salt",ks=16,no=/^[A-Za-z0-9_-]{22}$/,so=4096,xs=i=>he(i).replace(/\+/g,"-").replace(/\//g,"_").replace(
-/=/g,"");async function Ss(i,e){if(e.kind==="recall"||e.attributes?.[Lt]!==void 0)return e;i.account.saltKey||(i.account.
-saltKey=xs(yt(ks)),i.batch.puts.set(ee,JSON.stringify(i.account)));let t=await Me(z(`${i.account.saltKey}
+this.#e=void 0,this.status.phase==="online"?this.subscriber.disconnected():this.#r||=n.dialled&&!(s instanceof Be),Date.
+now()-e>ts&&(this.#n=0),this.#p(s)}});this.#e=n}#p(e){if(e instanceof me)return this.#l("stopped",e);let i=e instanceof Be?
+e.problem:void 0;if(i?.title==="REPLACED"&&this.#r)this.#r=!1;else if(!G(i)||i?.status===401&&!this.options.token)return this.#l(
+"stopped",e);let n=Math.random()*Math.min(ho*2**this.#n++,ts);this.#l("connecting",e),this.#t=setTimeout(()=>this.#h(),i?.
+retry_after_millis??n)}};var Kt="REVISION_CONFLICT";async function is(t,e){let i={...e};return(await t.shown(t.timelines.get(i.timeline),i.target))?.
+silent&&(i.attributes={[Ft]:"",...i.attributes}),t.config.overwritingEdits||(i.expectedRevision??=await Ni(t,i)),i}var ns=(t,e)=>t.
+expectedRevision!==void 0&&t.timeline===e.timeline&&t.target===e.target;async function Ni(t,e){let i=await t.shown(t.timelines.
+get(e.timeline),e.target),n=t.outbox.filter(s=>s.state==="sent"&&ns(s,e));return i&&Math.max(l(i.revision?.revision),...n.
+map(s=>s.expectedRevision+1))}function ss(t,e){for(let i of t.outbox)!ns(e,i)||i.order<=e.order||i.state!=="queued"||i.expectedRevision===
+e.expectedRevision&&(i.expectedRevision++,t.batch.puts.set(nt(i.order),JSON.stringify(i)))}var Ue="DIVERGED",po=256,Bi=(t=[],e)=>t.filter(i=>i!==e),rs=(t,e)=>[...Bi(t,e),e].slice(-po),ji=(t,e)=>se(e?.sender)===t.
+config.user,Li=class{constructor(e,i,n,s){this.r=e;this.t=i;this.equal=n;this.first=s}r;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){
+let{r:i,t:n}=this,s=u(e.revises);this.#e.set(u(e),e),this.#t.has(s)||this.#t.set(s,l(e.revises.revision)-1),!(!e.revises.
+redacted||!ji(i,e)||s<this.first||C(n.intervals,s))&&this.recalls.push({...await Fi(i,n,s),reason:s>this.equal?Ue:""})}async takeMessage(e){
+let{r:i,t:n,equal:s}=this,r=u(e),o=this.#e.get(u(e.revision));if(r<=s&&u(e.revision)<=s)return;if(e.revision?.redacted){
+if(!ji(i,e)&&!ji(i,o))return;r<=s?this.recalls.push(await Fi(i,n,r)):this.#n(e);return}let{type:a,payload:c,attributes:d}=e,
+v={timeline:n.id,type:a,payload:c,attributes:d,maybe:!0,restored:Vt(n)};if(r>s&&e.sender===i.reader)this.writes.push({...v,
+kind:"append",id:e.message_id,clientTime:e.client_time});else if(r<=s&&o?.sender===i.reader){let g=i.config.overwritingEdits?
+void 0:this.#t.get(r)??0;this.writes.push({...v,kind:"edit",id:o.message_id,target:r,expectedRevision:g})}}#n(e){this.writes=
+this.writes.filter(i=>i.id!==e.message_id),e.sender!==this.r.reader&&(this.t.recalled=rs(this.t.recalled,e.message_id))}async adapt(e){
+let{r:i,equal:n}=this,s=await i.get(this.t,e.target);if(!s||e.reason===Ue)return;if(e.target>n&&e.kind==="recall")return this.#n(
+s),U(i,e);if(e.reason)return;let r=this.writes.find(a=>a.target===e.target||a.kind==="append"&&a.id===s.message_id),o=this.#t.
+get(e.target);if(e.target>n&&r)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),U(i,e);else if(e.
+target<=n&&o!==void 0){if(this.writes=this.writes.filter(a=>a!==r),e.expectedRevision===void 0)return;e.expectedRevision=
+o+Math.max(0,e.expectedRevision-l(s.revision?.revision)),He(i,e)}}};async function Wt(t,e,i,n){let s=new Li(t,e,i,n),r=(await t.
+read(e,b(Math.max(1,n)))).filter(o=>!o.source);for(let o of r)u(o)>i&&u(o.revises)>0&&await s.takeEntry(o);for(let o of r)
+o.revises||await s.takeMessage(o);for(let o of t.outbox)o.timeline===e.id&&o.target>0&&o.state!=="sending"&&o.state!=="s\
+ent"&&await s.adapt(o);return[...s.recalls,...s.writes]}async function Fi(t,e,i){return{kind:"recall",id:await et(`${t.reader}\
+ ${t.account.history} ${i}
+`),timeline:e.id,target:i,restored:!0}}function Ui(t,e,i){for(let n of t.outbox)n.timeline!==e.id||n.state==="sending"||
+n.reason===Ue||(n.state==="sent"?U(t,n):n.target>i&&oe(t,n,Ue))}function ot(t,e,i,n=""){let s=t.outbox.filter(r=>r.timeline===
+e.id&&$e(r)&&i.length>0);for(let r of i){if(ve(t,e.id,r.id))continue;let o=ct(t,r);o.maybe=!!r.maybe,r.restored&&(o.restored=
+!0),r.reason||n?oe(t,o,r.reason||n):ge(t,o)}for(let r of s){let o=Hi(t);U(t,r),r.order=o,t.outbox.push(r),ge(t,r)}}async function os(t,e,i){
+e.recalled?.includes(i.message_id)&&(e.recalled=Bi(e.recalled,i.message_id),i.revision?.redacted||ot(t,e,[await Fi(t,e,u(
+i))]))}function as(t,e){return!!t.restored&&t.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function cs(t,e,i){
+t.floor=Math.min(t.floor,Math.max(1,i)),t.clearedTo&&t.clearedTo<=e+1?(t.cleared=t.clearedTo,t.floor=Math.max(t.floor,t.
+clearedTo),t.hiddenAt===t.clearedTo&&(t.hiding=!0)):t.clearedTo=void 0,t.hiddenAsked=!1,t.hiding||(t.hiddenAt=void 0)}function at(t,e,i){
+!i&&!t.account.quit?.includes(e)||(t.account.quit=(i?rs:Bi)(t.account.quit,e),t.batch.puts.set($,JSON.stringify(t.account)))}
+async function ds(t){for(let e of t.account.quit??[])if(t.timelines.get(e)?.listed){if(t.account.missed)at(t,e,!1);else if(t.
+account.restored){let i=await et(`${t.reader} ${t.account.history}
+`);ve(t,e,i)||ct(t,{kind:"leave",id:i,timeline:e})}}t.account.restored&&(t.account.restored=void 0,t.batch.puts.set($,JSON.
+stringify(t.account)))}function ls(t){let e=t.timelines.get(t.inbox);return!t.account.restored||t.hasWholeInbox()&&(e.doubt===
+S.NoDoubt||e.refused)}var go=8,vo=131072;function ve(t,e,i){return t.outbox.find(n=>n.timeline===e&&n.id===i)}var Hi=t=>(t.outbox.at(-1)?.order??
+0)+1;function ct(t,e){let{kind:i,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:c,clientTime:d=""}=e,v={kind:i,
+id:n,timeline:s,target:r,type:o,payload:a,attributes:{...c},clientTime:d,order:Hi(t),state:"queued",seqId:0,reason:"",attempts:0,
+sinceMillis:t.now,maybe:!1};return e.expectedRevision!==void 0&&(v.expectedRevision=e.expectedRevision),t.outbox.push(v),
+Oe(t,v,"queued"),v}function He(t,e){t.batch.puts.set(nt(e.order),JSON.stringify(e))}function Oe(t,e,i){e.state=i,i==="se\
+nt"&&ss(t,e),He(t,e),t.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}var ge=(t,e)=>Oe(t,e,e.maybe?"unknown":
+"queued");function oe(t,e,i){e.reason=i,Oe(t,e,e.maybe?"unknown":"rejected")}function U(t,e){t.outbox=t.outbox.filter(i=>i!==
+e),t.deleteKey(nt(e.order)),t.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async function us(t,e,i){let n=ve(
+t,e.id,i.message_id);n&&n.state!=="sent"&&(n.maybe||n.state==="sending")&&i.sender===t.reader&&await bo(n,i)&&(n.seqId=u(
+i),n.reason="",delete n.detail,Ge(n)&&Ki(e),Oe(t,n,"sent")),Ke(t,e)}async function bo(t,e){if(t.target!==u(e.revises))return!1;
+let i=pe({sender:e.sender,client_time:t.clientTime},t);return t.kind!=="append"||await fe(e)===await fe(i)}function Ke(t,e){
+for(let i of t.outbox)i.timeline===e.id&&i.state==="sent"&&i.seqId<=e.complete&&U(t,i)}function ms(t){for(let e of t.outbox)
+e.state==="sent"&&(e.seqId=0,e.maybe=!0,ge(t,e))}function $i(t){t.link=void 0;for(let e of t.timelines.values())e.writing=
+0;for(let e of t.outbox)e.state==="sending"&&(e.maybe=!0,ge(t,e))}var $e=t=>!t.reason&&(t.state==="queued"||t.state==="u\
+nknown");function fs(t){let{maxAttempts:e=0,maxAgeMillis:i=0}=t.config;for(let n of t.outbox.filter($e)){let s=n.sinceMillis+
+i;e>0&&n.attempts>=e||i>0&&t.now>=s?oe(t,n,"GAVE_UP"):i>0&&t.wakeAt(s)}}function hs(t){let e=t.link.outboxPausedUntil;if(e!==
+void 0&&t.now<e)return t.wakeAt(e);let i=t.outbox.filter(s=>s.state==="sending"),n=new Set(i.map(s=>s.timeline));for(let s of t.
+outbox){let r=t.timelines.get(s.timeline),o=r.doubt!==S.NoDoubt&&!r.refused&&!r.left;if(!$e(s)||o||n.has(r.id))continue;
+if(s.kind==="leave"&&!t.gateway.modern){oe(t,s,"UNSUPPORTED");continue}if(zt(s)){r.left||r.refused||!t.gateway.modern?oe(
+t,s,Gi):n.add(r.id);continue}let a=i.reduce((c,d)=>c+Xe(d.payload),Xe(s.payload));if(i.length>=go||i.length>0&&a>vo)return;
+i.push(s),n.add(r.id),s.attempts++,Oe(t,s,"sending"),yo(t,r,s)}}function yo(t,e,i){Ge(i)&&e.writing++,A(t,"outbox",wo(t,
+i),n=>{let s=t.timelines.get(e.id)!==e;Ge(i)&&!s&&(e.writing--,t.pending.add(e),n.problem||ps(t,e,n.append)),ko(t,i,n)})}
+function wo(t,e){if(e.kind==="leave")return{set_participants:{timeline:e.timeline,remove:[t.config.user]}};let i={timeline:e.
+timeline,message_id:e.id,sender:t.reader},n={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append")
+return{append:{...i,...n,client_time:e.clientTime||void 0,fan_out:{recipients:!0}}};let s=e.kind==="edit"?{content:n}:{redact:!0},
+r=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...i,seq_id:String(e.target),
+...s,...r}}}function ko(t,e,{append:i,revise:n,set_participants:s,problem:r}){if(e.state!=="sending")return;let o=u(i??n);
+if(s)at(t,e.timeline,!0),Oe(t,e,"sent"),U(t,e);else if(as(e,r))U(t,e);else if(o>0){let a=t.change(e.timeline);e.seqId=o,
+a.announced=Math.max(a.announced,o),Oe(t,e,"sent"),Ke(t,a)}else G(r)?(e.maybe||=r?.retry_after_millis===void 0||r.title===
+"OUTCOME_UNKNOWN",Qn(t,r),ge(t,e)):(e.maybe&&=r?.title!=="MESSAGE_ID_CONFLICT"&&r?.title!==Kt,r?.detail&&(e.detail=r.detail),
+oe(t,e,r?.title??""))}var Gi="PARTICIPANTS_CHANGED",xo=400,Ge=t=>t.kind==="append"||t.kind==="edit",zt=t=>!!t.restored&&Ge(t)&&$e(t),Vt=t=>!!(t.
+role||t.left||t.audience?.exists);function Ki(t){t.audience?.outdated||(t.audience={...t.audience,outdated:!0})}function ps(t,e,i){
+let n=e.audience??{},s=i?.inboxes?l(i.recipients_version):0;if(s>0&&s!==n.version){t.change(e.id).audience={exists:!0,version:s,
+outdated:!0};return}let r=s===0||!n.hash;r!==!!n.outdated&&(t.change(e.id).audience={...n,outdated:r})}function gs(t,e){
+return t.gateway.modern?Vt(e)&&e.audience?.outdated&&!e.audience.tooMany&&e.writing===0?!0:t.outbox.some(i=>i.timeline===
+e.id&&zt(i)):!1}function vs(t,e){let{turn:i}=e,n={timeline:e.id,page_size:xo};A(t,"audience",{list_participants:n},async({
+list_participants:s,problem:r})=>{!s&&G(r)?(t.link.greeted=!1,N(t,r)):e.turn===i&&e.doubt!==S.Restored&&await So(t,t.change(
+e.id),s)})}async function So(t,e,i){let n=await To(i),s=t.outbox.filter(o=>o.timeline===e.id&&zt(o)),r=e.audience?.hash?
+e.audience.hash===n:!s.some(o=>o.maybe);for(let o of s)delete o.restored,r?He(t,o):oe(t,o,Gi);e.audience={...e.audience,
+hash:n,tooMany:!n,outdated:e.writing>0},l(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=void 0)}
+async function To(t){if(!t||t.next_page_token)return"";let e=(t.participants??[]).map(i=>`${i.user} ${l(i.first_seq_id)}\
+ ${V(i.joined_at)}
+`);return et(e.join("")||String(l(t.recipients_version)))}function bs(t){for(let e of t.outbox){let i=t.timelines.get(e.
+timeline);!Ge(e)||e.reason||!Vt(i)||((e.maybe||e.state==="sending")&&Ki(i),e.restored=!0,He(t,e))}for(let e of t.timelines.
+values())e.audience&&={exists:e.audience.exists,hash:e.audience.outdated?"":e.audience.hash}}var Po=256,Wi=t=>t.config.user+"#tidemark.hidden";function ys(t,e){e>t.read||(t.read=e-1,t.readAcked=Math.min(t.readAcked,
+t.read),t.rewound=!0,t.uncounted=!0)}async function Vi(t,e,i){let n=Math.max(e.complete,u(e.newest))+1;n>e.floor&&(e.cleared=
+n,e.clearedTo=n,await _(t,e,n)),i&&(e.hiddenAt=e.floor,e.hiding=!0)}var zi=t=>!t.unackable&&(t.read>t.readAcked||!!t.rewound||
+!!t.cleared);function ws(t,e){if(!e&&t.announced>=t.floor)return!1;let i=!t.newest&&t.unread===0&&(t.floor>1||t.complete===
+0);return t.listed&&!t.hiddenAsked&&(t.hiddenAt??0)<t.floor&&i}function ks(t,e){let i={reader:Wi(t),timelines:e.map(n=>n.
+id)};A(t,"count",{list_cursors:i},({list_cursors:n,problem:s})=>{if(!n&&G(s))return N(t,s);for(let r of e)r.hiddenAsked=
+!0;for(let r of n?.cursors??[])xs(t,r)})}function xs(t,{timeline:e="",floor_seq_id:i}){let n=t.timelines.get(e);n&&l(i)>
+(n.hiddenAt??0)&&(t.change(e).hiddenAt=l(i))}async function Ss(t,e){let i=e.receipt;if(i.reader===Wi(t))return xs(t,i);if(i.
+reader===t.config.user){let n=t.change(i.timeline);n&&l(i.read_seq_id)<n.readAcked&&(n.stale=!0,n.overtaken=!0),n?await Ji(
+t,n,l(i.read_seq_id),l(i.floor_seq_id)):t.link.listed=!1}t.emit({kind:"news",frame:e})}async function Ji(t,e,i,n){e.rewound||
+(e.readAcked=Math.max(e.readAcked,i),i>e.read&&(e.read=i,e.uncounted=!0,e.overtaken=!0)),await _(t,e,n)}function Jt(t,e,i){
+let n={"ack stored":t.reader,"ack read":t.config.user,hide:Wi(t)}[e],s=e==="ack read"&&!!i[0].rewound,r=i.filter(d=>e!==
+"ack read"||!!d.rewound===s).slice(0,Po),o=je(r),a=r.map(d=>Mo(d,e)),c={reader:n,partial_success:!0,items:a,...s&&{rewind:s}};
+A(t,e==="hide"?"ack read":e,{ack:c},d=>{if(!d.ack&&(e!=="hide"||G(d.problem)))return N(t,d.problem);let v=new Map(d.ack?.
+failed?.map(g=>[g.timeline,g.error?.reason]));for(let[g,w]of r.entries())o(w.id)&&(t.change(w.id),v.has(w.id)?(w.unackable=
+!0,v.get(w.id)!=="PERMISSION_DENIED"&&B(w)):w.unackable||Oo(w,e,a[g],s))})}function Mo(t,e){if(e==="ack stored")return{timeline:t.
+id,delivered_seq_id:String(t.complete)};if(e==="hide")return{timeline:t.id,floor_seq_id:String(t.hiddenAt)};let i={timeline:t.
+id};return(t.rewound||t.read>t.readAcked)&&(i.read_seq_id=String(t.read)),!t.rewound&&t.cleared&&(i.floor_seq_id=String(
+t.cleared)),i}function Oo(t,e,i,n){let s=l(i.read_seq_id),r=l(i.floor_seq_id);e==="ack stored"?t.delivered=Math.max(t.delivered,
+Math.min(l(i.delivered_seq_id),t.complete)):e==="hide"?r>=(t.hiddenAt??0)&&(t.hiding=void 0):(t.readAcked=Math.max(t.readAcked,
+Math.min(s,t.read)),n&&s<=t.read&&(t.rewound=void 0,t.readAcked=s),r>=(t.cleared??0)&&(t.cleared=void 0))}var Ts=256,Qi=t=>t.intervals.length>0||!!t.newest;function ee(t,e){e>t.complete&&(t.unreached=Math.max(t.unreached??0,e))}
+function Ps(t,{missed_seq_id:e="",recalls:i}={}){/^\d{1,15}$/.test(e)&&ee(t,l(e)),i==="none"&&ee(t,t.complete+1)}async function Ms(t,e){
+let i=(e.unreached??0)>e.complete;e.left&&i&&Qi(e)&&(e.dropped=!0,await _(t,e,Math.max(e.complete,u(e.newest))+1)),(e.left||
+!i)&&(e.unreached=void 0)}async function Os(t,e,i){let{source:n,revises:s}=i,r=!1;for(let o=u(i)-1;!r&&o>=(e.intervals[0]?.
+first??1/0);o-=Ts)for(let a of await t.read(e,b(Math.max(1,o-Ts+1),o)))if(a.source?.timeline===n?.timeline){if(r||=u(a.source)<=
+u(s),u(a.revises)===u(s))t.put(e,pe(a,{}));else if(u(a.source)===u(s)&&!a.revision?.redacted){let c=pe(a,{});c.revision=
+{revision:s?.revision,time:i.server_time,seq_id:n?.seq_id,redacted:!0,original_content_hash:await fe(a)},t.put(e,c),t.emit(
+{kind:"revised",timeline:e.id,old:a,new:c})}}}var Es=64,Yi={with_previews:!0,max_bytes:262144};function Cs(t,e){u(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.
+newest&&(e.newest?t.batch.puts.set(it(e.id),JSON.stringify(e.newest)):t.deleteKey(it(e.id)))}var As=(t,e)=>JSON.stringify(
+t)===JSON.stringify(e);async function _s(t,e,i){if(!i.preview)return;let n=i.preview.newest??void 0,s=Object.keys(i.preview.
+attributes??{}).length>0?i.preview.attributes:void 0;As(e.attributes,s)||(e.attributes=s),e.unseen=e.overtaken||l(i.last_seq_id)<
+e.complete,!e.unseen&&(e.previewed=l(i.last_seq_id),e.activityMillis=Math.max(e.activityMillis,V(n?.server_time)),As(e.newest,
+n)||(e.newest=n),await Ds(t,e,i))}function dt(t){t.newest=void 0,t.unseen=!0,t.stale=!0}var lt=t=>t.gateway.modern&&t.gateway.
+previews>0;function Xi(t,e){t.gateway.modern||l(e.cursors?.[0]?.first_seq_id)===0||(t.gateway.modern=!0,t.link.listed=!1)}var Rs=(t,e)=>!!t.config.maxBehind&&(t.isConversation(e.id)||e.id===t.inbox);function ut(t,e,i){return Rs(t,e)&&!q(e)&&i-
+e.complete>t.config.maxBehind}function Is(t,e){return e.priority===P.Background||e.subscribed||e.probed||t.isFeed(e.id)?
+!1:e.complete===0||!!e.joinedMillis||Rs(t,e)}async function qs(t,e){t.emit({kind:"skipped",timeline:e.id,from:e.complete+
+1,to:e.announced}),e.id===t.inbox?Ve(t,!0):(t.drop(e,b(1)),e.stale||=e.counted<e.announced,e.previewed<e.announced&&dt(e)),
+e.turn++,e.wanted=[],We(t,e),await Zi(t,e,e.announced)}async function Zi(t,e,i){i>e.complete&&(e.complete=i,e.delivered=
+i,e.consumed=i,e.announced=Math.max(e.announced,i),e.counted=Math.max(e.counted,i),e.digest="",Ke(t,e)),await ae(t,e)}function Ns(t,e,i){return rt(i)&&!i.revision?.redacted&&!i.source?.gone&&u(i)>e.read&&se(i.sender)!==t.config.user}function js(t,e,i){
+let n=u(i);if(!(n<=e.counted||t.isFeed(e.id))){if(n!==e.counted+1||i.revises?.redacted){e.uncounted=!0;return}Ns(t,e,i)&&
+e.unread++,e.counted=n}}async function en(t,e,i){let n=b(Math.max(e.read+1,e.floor),i);if(qt(e.intervals,n))return(await t.
+read(e,n)).filter(s=>Ns(t,e,s)).length}async function Ls(t,e){if(!e.uncounted||t.isFeed(e.id))return;let i=Math.max(e.complete,
+e.counted),n=await en(t,e,i);n===void 0?e.stale=!0:(e.unread=n,e.counted=i),e.uncounted=!1}var Qt=400;async function Fs(t,e,i,n=0){let s=l(i.last_seq_id);if(!e.left&&(e.probed=!0,s<n&&B(e),t.account.missed&&Qi(e)&&
+!t.isFeed(e.id)&&ee(e,s),e.joinedMillis&&t.hasWholeInbox()&&await mt(t,e,$s(e,i)),!q(e))){if(t.isFeed(e.id)){await _(t,e,
+l(i.first_seq_id)),ut(t,e,s)&&(e.announced=Math.max(e.announced,s));return}e.announced=Math.max(e.announced,s),(e.activityMillis===
+0||ut(t,e,s))&&(e.activityMillis=V(i.last_server_time)),await _s(t,e,i),e.left||await Ao(t,e,i)}}async function Ao(t,e,i){
+let n=l(i.last_seq_id),s=l(i.read_seq_id),r=Math.max(l(i.first_seq_id),l(i.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&
+s<e.read&&(e.read=e.readAcked=s),!e.overtaken&&e.role&&!e.cleared&&r>0&&(e.floor=Math.min(e.floor,r));let o=s<e.read||!!e.
+rewound||!!e.cleared;if(e.stale=e.overtaken||n<e.complete||o&&!e.unackable,await Ji(t,e,s,r),e.stale)return;let a=await en(
+t,e,n);a!==void 0&&a!==l(i.unread)&&!e.unackable&&B(e),e.unread=l(i.unread),e.counted=n,e.uncounted=!1}function Bs(t){for(let e of t)
+e.overtaken=!1;return new Map(t.map(e=>[e.id,e.announced]))}function Us(t){let e=t.link;e.pageToken||(e.listed=!0,e.unlisted=
+Bs([...t.timelines.values()]));let i=lt(t)&&Yi,n={reader:t.config.user,page_size:Qt,page_token:e.pageToken,...i};e.pageToken=
+"",A(t,"count",{list_cursors:n},async({list_cursors:s,problem:r})=>{if(!s)return e.listed=!1,Hs(t,n,r);ht(t,s.history),Xi(
+t,s);for(let o of s.cursors??[])await Eo(t,o);e.pageToken=s.next_page_token??"",e.pageToken||await Co(t)})}async function Eo(t,e){
+let i=e.timeline??"",n=t.link.unlisted.get(i);t.link.unlisted.delete(i);let s=t.change(i);if(!(!s&&n!==void 0)){if(s??=await t.
+create(i,l(e.last_seq_id)),s.left){if(s.overtaken)return;ft(t,s),s.overtaken=!1}s.listed=!0,await Fs(t,s,e,n)}}async function Co(t){
+for(let e of t.link.unlisted.keys()){let i=t.change(e);i&&t.account.missed&&(i.left||i.role||t.isConversation(e))&&ee(i,
+i.complete+1),!(!i||i.left||t.isFeed(e))&&(i.stale=!0,!(i.role&&i.overtaken)&&(i.listed=!1,(i.role||t.account.missed&&t.
+isConversation(e)&&i.announced>0)&&(i.unaccounted=!0,i.unseen=!0,i.refused=!1)))}t.link.listed&&(await ds(t),Ve(t,!1))}function Hs(t,e,i){
+if(!e.with_previews||i?.title!=="INVALID_ARGUMENT")return N(t,i);t.gateway.previews=Math.floor(((e.timelines?.length??0)+
+2)/4)}function tn(t,e){let i=t.link,n=e.slice(0,Qt),s=i.greeted&&lt(t),r=s&&n[0].unseen;s&&(n=n.filter(d=>d.unseen===r)),
+r&&(n=n.slice(0,t.gateway.previews));let o=Bs(n),a=je(n),c={reader:t.config.user,timelines:[...o.keys()],...r&&Yi};A(t,"\
+count",{list_cursors:c},async({list_cursors:d,problem:v})=>{if(!d)return Hs(t,c,v);ht(t,d.history),Xi(t,d),i.greeted=!0;
+for(let g of d.cursors??[])a(g.timeline)&&await Fs(t,t.change(g.timeline),g,o.get(g.timeline));for(let{timeline:g}of d.failed??
+[])a(g)&&await _o(t,t.change(g),o.get(g))})}async function _o(t,e,i){e.probed=!0,await mt(t,e,0),i>0||e.unaccounted?B(e):
+e.stale=!1}var Do={quiet:100,age:1e3},Ro={quiet:500,age:5e3},Io=256,qo=64,No=1e3,jo=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
+NC_PRIORITY_HIGH"];function nn(t){return t.wanted.length>0&&(t.wanted=t.intervals.reduce(he,t.wanted)),t.wanted}function Lo(t){
+let e=nn(t),i=t.complete+1;for(let[n,{derived:s}]of[...t.parked].sort(([r],[o])=>r-o))s||(e=F(e,b(i,n-1)),i=n+1);return F(
+e,b(i,t.announced)).slice(0,qo)}function Fo(t){let{quiet:e,age:i}=t.priority===P.OnScreen?Do:Ro;return t.wanted.length>0?
+Z:Math.min(t.lastPush+e,t.holeSince+i)}function Gs(t,e){let i=e.reduce((o,a)=>Math.min(o,Fo(a)),1/0);if(t.now<i)return t.
+wakeAt(i);let n=e.slice(0,Io),s=n.map(o=>{let a=Lo(o);return o.revised=void 0,{timeline:o.id,after_seq_id:String(a[0].first-
+1),priority:jo[o.priority],only:a.map(c=>({first:String(c.first),last:String(c.last)}))}});t.stats.pulls++;let r=je(n);A(
+t,"pull",{sync:{reader:t.config.user,limit:No,have:s}},({sync:o,problem:a})=>{if(o)return Bo(t,n,r,o);let c=n.find(({id:d})=>d===
+a?.metadata?.timeline);if(!c)return N(t,a);r(c.id)&&(c.refused=Fe(t,t.change(c.id),a))})}async function Bo(t,e,i,n){ht(t,
+n.history);let s=new Map(n.timelines?.map(r=>[r.timeline?.timeline,r]));for(let r of e){if(!i(r.id))continue;let o=s.get(
+r.id),a=t.change(r.id).floor;if(q(r))continue;await _(t,r,Math.max(l(o?.timeline?.first_seq_id),l(o?.cursor?.floor_seq_id)));
+let c=o?.messages??[];await Ks(t,r,c,o?.previous_digest);for(let d of c)await Yt(t,r,{message:d});c.length===0&&r.floor===
+a&&!(o??n).has_more&&B(r)}}var Uo=900;async function Ho(t,e){let i=new Map([[e.complete+1,await Ze(e.id)]]);e.clearedTo&&e.complete>0&&e.digest&&i.
+set(e.complete,e.digest);let n=e.intervals[0]?.first??1/0;for(let o=0,a=e.complete+1;a>n;o=Math.max(1,2*o)){a=Math.max(e.
+complete-o,n);let c=await t.get(e,a);c&&i.set(a,c.digest)}let s=e.between?await t.read(e,e.between):[],r=Math.floor(s.length/
+Uo)+1;for(let[o,a]of s.entries())(o%r===0||o===s.length-1)&&i.set(u(a),a.digest);return[...i].sort(([o],[a])=>o-a).map(([
+o,a])=>({seq_id:String(o),digest:a}))}function Ws(t,e){let i=l(e.differs_at_seq_id);return i>0&&i<=t.complete||l(e.timeline?.
+last_seq_id)<t.complete}function $o(t,e){let i=l(e.equal_to_seq_id),n=Math.max(1,l(e.timeline?.first_seq_id)),s={first:Math.
+max(i,n),last:l(e.differs_at_seq_id)},r=s.first!==t.between?.first||s.last!==t.between.last,o=tt(t.intervals,{first:Math.
+max(i+1,n),last:s.last-1});return t.between=Ws(t,e)&&r&&o.length>0?s:void 0,!!t.between}async function Vs(t,e){let i=await Ho(
+t,e),{announced:n,complete:s,turn:r}=e;A(t,"verify",{verify:{timeline:e.id,points:i}},async o=>{if(!(e.turn!==r||t.change(
+e.id).complete!==s)&&!(o.problem?.title==="PERMISSION_DENIED"&&await rn(t,e))&&!(o.verify&&$o(e,o.verify))){if(o.problem?.
+title==="TIMELINE_NOT_FOUND")await Ko(t,e,n);else if(o.problem?.title==="MESSAGE_NOT_FOUND")await _(t,e,e.complete+2);else if(o.
+verify)await Go(t,e,o.verify,n);else return void(e.refused=Fe(t,e,o.problem));e.doubt=S.NoDoubt,await ae(t,e)}})}async function Go(t,e,i,n){
+if(e.fromNow)return;let s=l(i.timeline?.first_seq_id),r=l(i.timeline?.last_seq_id),o=l(i.equal_to_seq_id);if(Ws(e,i)){let a=C(
+e.intervals,e.complete),c=Math.min(Math.max(o,a?a.first-1:e.complete),r);t.stats.differences++,t.emit({kind:"diverged",timeline:e.
+id,from:e.complete,to:c});let d=await Wt(t,e,o,s);await Qs(t,e,o,c),Ui(t,e,o),ot(t,e,d)}else e.doubt===S.Restored&&ot(t,
+e,await Wt(t,e,e.complete,s));e.complete>0&&!C(e.intervals,e.complete)&&(e.digest=""),e.doubt===S.Restored&&(ce(t,e),await Js(
+t,e,e.complete),dt(e),cs(e,o,s),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,zs(t,e)),e.announced===n&&(ce(
+t,e),e.announced=e.complete),e.announced=Math.max(e.announced,r),await _(t,e,s)}function zs(t,e){e.counted=e.complete,e.
+uncounted=!0,e.stale=e.id!==t.inbox,e.subscribed=e.unackable=!1}async function Ko(t,e,i){e.complete===0&&e.role&&t.emit(
+{kind:"deleted",timeline:e.id,from:0}),await sn(t,e,i),e.role&&await pt(t,e)}async function sn(t,e,i){e.complete>0&&t.emit(
+{kind:"deleted",timeline:e.id,from:e.complete});let n=e.announced;for(let r of["rewound","hiding","hiddenAt","joinedMill\
+is","attributes"])e[r]=void 0;e.clearedTo=void 0;let s=e.doubt===S.Restored&&!e.left?await Wt(t,e,0,1):[];await Qs(t,e,0,
+0),Ui(t,e,0),ot(t,e,s.filter(r=>r.kind==="append"),"TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,n!==i&&(e.announced=
+n)}async function Js(t,e,i){if(e.id!==t.inbox)for(let n of await t.read(e,b(1))){if(n.source||u(n.revision)<=i)continue;
+let s=b(u(n),u(n));t.drop(e,s),e.wanted=F(e.wanted,s)}}async function Qs(t,e,i,n){t.drop(e,b(i+1)),await Js(t,e,i),dt(e),
+(e.cleared??0)>n+1&&(e.cleared=void 0),(e.hiddenAt??0)>n+1&&(e.hiddenAt=void 0,e.hiding=void 0),ce(t,e),e.complete=e.announced=
+n,e.digest=n===0?await Ze(e.id):(await t.get(e,n))?.digest??"";for(let s of["read","readAcked","delivered","consumed"])e[s]=
+Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=he(e.wanted,b(n+1)),zs(t,e)}var Wo=200,Vo=256;function zo(t){let e=new Map;for(let i of[...t.pending].sort((n,s)=>s.priority-n.priority||Se(n.id,s.id))){
+let n=!1,s=(d,v)=>{!v||i.refused||i.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(i))},r=i.doubt===S.NoDoubt;s("verify",
+!r);let o=Is(t,i);s("subscribe",r&&i.priority>P.Background&&!i.subscribed&&!i.unfollowable&&!o),s("unsubscribe",i.priority===
+P.Background&&i.subscribed);let a=r&&(o||i.stale&&!zi(i)||!!i.joinedMillis);n||=a,s("count",a&&(!i.joinedMillis||t.hasWholeInbox())),
+s("pull",!q(i)&&(i.announced>i.complete||nn(i).length>0));let c=i.id!==Me||!!t.config.withoutPushes;s("ack stored",c&&!q(
+i)&&!i.unackable&&i.complete>i.delivered),s("ack read",r&&zi(i)),s("hide",r&&!i.unackable&&!!i.hiding&&!i.cleared),s("as\
+k hidden",!q(i)&&!i.stale&&ws(i,lt(t))),s("audience",r&&gs(t,i)),n||t.pending.delete(i)}return e}async function Ys(t){let e=t.
+link;if(t.now<e.pausedUntil)return t.wakeAt(e.pausedUntil);if(!e.greeted){e.busy.has("count")||tn(t,[t.timelines.get(t.inbox)]);
+return}let i=zo(t),n=(s,r,o=s)=>i.has(o)&&!e.busy.has(s)&&r(t,i.get(o));n("subscribe",Jo),e.busy.has("unsubscribe")||Qo(
+t,i.get("unsubscribe")?.[0]),n("count",tn),await n("verify",(s,[r])=>Vs(s,r)),n("pull",Gs),hs(t),n("audience",(s,[r])=>vs(
+s,r)),n("ack read",(s,r)=>Jt(s,"ack read",r)),n("ack read",(s,r)=>Jt(s,"hide",r),"hide"),n("count",(s,r)=>ks(s,r.slice(0,
+Qt)),"ask hidden"),n("ack stored",(s,r)=>Yo(s)&&Jt(s,"ack stored",r)),e.live&&!e.busy.has("count")&&(!e.listed||e.pageToken)&&
+ls(t)&&Us(t)}function Jo(t,e){let i=e.slice(0,Vo),n=i.map(s=>(s.subscribed=!0,{timeline:s.id,after_seq_id:String(s.complete),
+newest:s.fromNow,digest:s.complete?s.digest:""}));A(t,"subscribe",{subscribe:{timelines:n}},s=>{if(!s.done){N(t,s.problem);
+for(let r of i)r.subscribed=!1,t.change(r.id)}})}function We(t,e){e.subscribed&&t.link&&t.gateway.unfollowed.push(e.id),
+e.subscribed=!1}function Qo(t,e){let i=t.gateway;i.unfollowed=i.unfollowed.filter(n=>!t.timelines.get(n)?.subscribed),i.
+unfollowed.length===0&&e&&We(t,e),i.unfollowed.length>0&&A(t,"unsubscribe",{unsubscribe:i.unfollowed.shift()},()=>{})}function Yo(t){
+let e=t.link;return e.ackAt??=t.now+Wo,t.now<e.ackAt?(t.wakeAt(e.ackAt),!1):(e.ackAt=void 0,!0)}function M(t,e,i){if(!t)throw new x("INVALID_ARGUMENT",`${e} ${i}`)}function on(t,e,i){M(typeof e=="string"&&!/\p{Cs}/u.
+test(e),t,"must be valid Unicode"),M(K(e).length<=i,t,`must have at most ${i} bytes`)}function gt(t,e,i){M(/^\P{Cc}+$/u.
+test(e),t,"must not be empty, or contain control characters"),on(t,e,i)}var an=t=>gt("timeline",t,320),Xs=t=>/^[^\p{Cc}\p{Cs}]+$/u.
+test(t)&&K(t).length<=320;function z(t,e){M(Number.isSafeInteger(e)&&e>=0,t,"must be a whole number, and not negative")}
+function Zs({user:t,device:e,maxBehind:i=0}){gt("user",t,255),M(!/#|^_|^role:/.test(t),"user",'must not contain "#", or \
+begin with "_" or "role:"'),gt("device",e,64),gt("user#device",`${t}#${e}`,255),z("maxBehind",i)}function er(t){let{kind:e,
+id:i,timeline:n,target:s=0,type:r,payload:o,attributes:a,clientTime:c,expectedRevision:d}=t;an(n),gt("message_id",i,255),
+on("type",r??"",255),M(Xe(o??"")<=262144,"payload","must have at most 256 KiB");let v=Object.entries(a??{}).flat();for(let X of[
+...v,v.join("")])on("attributes",X,4096);M(a?.[""]===void 0,"attributes","must not have an empty key"),M(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
+test(c)&&!isNaN(Date.parse(c)),"client_time","must be in RFC 3339"),z("target",s);let w=e==="edit"||e==="recall",Y=w?s>0:
+(e==="append"||e==="leave")&&s===0;M(Y,"kind","must be append or leave without a target, or edit or recall with one"),d!==
+void 0&&(M(w,"expectedRevision","goes with an edit or a recall only"),z("expectedRevision",d))}var Xo=100;function Xt(t,e){return e.type==="tidemark.participation"&&e.timeline===t.inbox&&!e.source&&!e.sender}async function tr(t,e){
+let{timeline:i="",event:n}=e.attributes??{};if(!Xs(i)||t.isFeed(i))return;let s=t.change(i);if(n==="joined"||n==="change\
+d")n==="joined"&&at(t,i,!1),await Zo(t,n,e,s);else if(n==="removed"){if(s?.left||t.emit({kind:"left",timeline:i}),!s)return;
+await pt(t,s),Ps(s,e.attributes)}else if(n==="deleted"){if((!s||s.complete===0&&!s.left)&&t.emit({kind:"deleted",timeline:i,
+from:0}),!s)return;await sn(t,s,s.announced),await pt(t,s)}}async function Zo(t,e,i,n){let{timeline:s="",role:r,first_seq_id:o=""}=i.
+attributes??{},a=Math.max(1,/^\d{1,15}$/.test(o)?l(o):0);n||(n=await t.create(s,a-1),n.floor=a,n.joinedMillis=V(i.server_time)),
+ft(t,n),n.role=r,n.listed=!0,n.returned=!1,t.emit({kind:e,timeline:s,role:n.role,to:a}),await _(t,n,a)}async function mt(t,e,i){
+e.joinedMillis&&(e.joinedMillis=void 0,await Zi(t,e,i))}function $s(t,e){let i=l(e.last_seq_id);return V(e.last_server_time)<
+t.joinedMillis?i:Math.max(0,i-Xo)}function ir(t,e){We(t,e),e.turn++,Object.assign(e,st),e.overtaken=!0}function ft(t,e){
+ir(t,e),e.left&&e.doubt===S.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=
+void 0,e.left=void 0,e.stale=!0,e.unseen=!0}async function pt(t,e){e.doubt===S.Suspected&&(e.doubt=S.NoDoubt),e.joinedMillis=
+void 0,await ae(t,e),ir(t,e),e.left=!0,e.listed=!1,e.role=void 0,e.rewound=void 0,e.cleared=void 0,e.hiding=void 0,e.clearedTo=
+void 0,e.audience=void 0,t.account.missed&&ee(e,e.complete+1)}function nr(t,e){ce(t,e),e.announced=e.complete,e.wanted=[],
+e.unread=0,e.stale=!1;for(let i of t.outbox)i.timeline===e.id&&i.state==="sent"&&U(t,i)}async function Ds(t,e,i){let n=String(
+i.preview?.role??"").replace("PARTICIPANT_ROLE_","").toLowerCase(),s=n&&n!=="unspecified"?n:void 0;if(s===e.role)return;
+if(!s)return void await rn(t,e);let r=e.role?"changed":"joined";e.role=s,(t.account.missed||e.returned)&&t.emit({kind:r,
+timeline:e.id,role:s,to:l(i.first_seq_id)}),e.returned=!1}async function rn(t,e){return e.unaccounted?(t.emit({kind:"lef\
+t",timeline:e.id}),await pt(t,e),!0):!1}function Ve(t,e){e&&t.link&&(t.link.listed=!1),!!t.account.missed!==e&&(t.account.
+missed=e,t.batch.puts.set($,JSON.stringify(t.account)))}function sr(t,e,i){if(e.subscribed=!1,!e.left){if(e.role&&!e.resubscribed&&
+i.title==="PERMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=Fe(t,e,i),t.link.live||=e.unfollowable&&e.id===t.
+inbox}}function rr(t,e){for(let i of t.outbox)i.timeline===e.id&&(i.state==="sending"&&(i.state="unknown"),U(t,i));t.drop(
+e,b(1)),ce(t,e),We(t,e),e.turn++,t.deleteKey(Nt(e.id)),t.deleteKey(it(e.id)),t.timelines.delete(e.id),t.pending.delete(e)}var ea=1024;async function or(t,e){let i=e.head??e.caught_up??e.trimmed;if(e.messages)for(let n of e.messages.messages??
+[]){let s=cn(t,n.timeline);s&&await Yt(t,s,{message:n})}else if(i){let n=cn(t,i.timeline);n&&await(e.head?ta:e.caught_up?
+ia:_)(t,n,u(i))}else if(e.ended){let n=cn(t,e.ended.metadata?.timeline);n&&sr(t,n,e.ended)}else e.receipt?await Ss(t,e):
+(e.signal||e.presence)&&t.emit({kind:"news",frame:e})}function cn(t,e){let i=t.change(e);return!i&&e!==Me&&t.stats.strangers++,
+i}function ta(t,e,i){e.announced=Math.max(e.announced,i),e.id===t.inbox&&(t.link.listed=!1)}async function ia(t,e,i){e.resubscribed=
+!1,e.fromNow&&(e.fromNow=!1,e.complete=e.delivered=e.consumed=i,i>0&&(e.digest=""),await ae(t,e)),e.announced=Math.max(e.
+announced,i),e.id===t.inbox&&(t.link.live=!0)}async function Yt(t,e,i){let n=u(i.message);if(n<=e.complete)return;if(e.announced=
+Math.max(e.announced,n),n===e.complete+1&&!q(e))return await ar(t,e,i),ae(t,e);e.lastPush=t.now;let s=e.parked.get(n);(s?
+s.derived:t.parked<ea)&&(e.parked.set(n,i),s||t.parked++)}async function ae(t,e){for(let i;!q(e)&&(i=e.parked.get(e.complete+
+1));)e.parked.delete(e.complete+1),t.parked--,await ar(t,e,i);ce(t,e,e.complete)}function ce(t,e,i=1/0){for(let n of e.parked.
+keys())n<=i&&e.parked.delete(n)&&t.parked--}async function ar(t,e,{message:i,derived:n}){if(!(e.digest&&await It(e.digest,
+i))){if(n)return;if(e.digest)return cr(t,e,u(i))}if(e.complete=u(i),e.digest=i.digest??"",t.put(e,i),js(t,e,i),await us(
+t,e,i),t.refersToConversation(i))return na(t,i);if(qi(i))return dr(t,e,i);if(Xt(t,i))return tr(t,i);i.revises?.redacted&&
+await Os(t,e,i),await os(t,e,i),i.silent||(e.activityMillis=Math.max(e.activityMillis,V(i.server_time))),t.emit({kind:"a\
+rrived",timeline:e.id,new:i})}function cr(t,e,i){t.stats.differences++,t.emit({kind:"damaged",timeline:e.id,to:i}),B(e)}
+async function na(t,{source:e={},...i}){let n=t.change(e.timeline),s=!!i.revises?.redacted,r=Math.max(1,u(e))-1;if(e.gone){
+if(!n||u(e)<n.floor)return;ee(n,u(e)),n.left||B(n);return}if(!n&&s)return;n??=await t.create(e.timeline,r),n.left&&!s&&ft(
+t,n),n.refused=!1,await mt(t,n,r);let o={...i,timeline:n.id,seq_id:e.seq_id,digest:e.digest};if(await Yt(t,n,{message:o,
+derived:!0}),!s)return;let a=n.doubt===S.Restored;if(a&&!n.left)return ee(n,n.complete+1);n.complete>=u(o)&&!a||(await t.
+shown(n,u(i.revises)))?.revision?.redacted||await dr(t,n,o)}var sa=(t,e)=>t&&e?Ie(t)===Ie(e):!t&&!e;async function dr(t,e,i){
+let n=i.revises,s=await t.shown(e,u(n)),r=C(e.intervals,u(n));!r&&t.link.busy.has("pull")&&(e.revised??=new Set).add(u(n));
+let o=n.redacted||!(n.superseded||n.gone||n.compacted);if(!s||!o||l(s.revision?.revision)>l(n.revision))return;let a=l(s.
+revision?.revision)===l(n.revision);if(a&&sa(s.revision?.time,i.server_time))return;let c=pe(s,i);if(c.revision={revision:n.
+revision,time:i.server_time,seq_id:i.seq_id,redacted:!!n.redacted,original_content_hash:await fe(s)},!r)return void(e.newest=
+c);t.put(e,c),a||t.emit({kind:"revised",timeline:e.id,old:s,new:c})}async function _(t,e,i){if(i<=e.floor)return;t.emit(
+{kind:"trimmed",timeline:e.id,from:e.floor,to:i});let n=b(1,i-1);t.drop(e,n),e.floor=i,e.wanted=he(e.wanted,n),e.uncounted=
+e.overtaken=!0,e.complete<n.last&&(e.id===t.inbox&&!e.fromNow&&Ve(t,!0),e.complete=n.last,e.announced=Math.max(e.announced,
+n.last),e.digest="",Ke(t,e),await ae(t,e))}async function Ks(t,e,i,n){let s=[];for(let[r,o]of i.entries()){let a=u(o);if(r>
+0&&(n=u(i[r-1])===a-1?i[r-1].digest:""),!(q(e)||!C(e.wanted,a)||C(e.intervals,a)||e.revised?.has(a))){if(!await ra(t,e,o,
+n)){cr(t,e,a);break}t.put(e,o),a===e.complete&&(e.digest=o.digest??""),s=F(s,b(a,a))}}for(let r of s)t.emit({kind:"loade\
+d",timeline:e.id,from:r.first,to:r.last})}async function ra(t,e,i,n){let s=await t.get(e,u(i)-1),r=await t.get(e,u(i)+1);
+return s&&(n=s.digest),(!n||await It(n,i))&&(!r||It(i.digest??"",r))}function ht(t,{cluster_id:e="",epoch:i=0}={}){let n=`${e}\
+/${i}`;if(n!==t.account.history){if(t.account.history){t.emit({kind:"history_changed"});for(let s of t.timelines.keys()){
+let r=t.change(s);r.doubt=S.Restored,ce(t,r)}bs(t),ms(t),t.account.restored=!!t.account.quit?.length||void 0,t.account.restored&&
+(t.link.listed=!1)}t.account.history=n,t.batch.puts.set($,JSON.stringify(t.account))}}var Zt="tidemark.salt",lr=16,oa=/^[A-Za-z0-9_-]{22}$/,aa=4096,ur=t=>xe(t).replace(/\+/g,"-").replace(/\//g,"_").replace(
+/=/g,"");async function mr(t,e){if(e.kind==="recall"||e.attributes?.[Zt]!==void 0)return e;t.account.saltKey||(t.account.
+saltKey=ur(Rt(lr)),t.batch.puts.set($,JSON.stringify(t.account)));let i=await Re(K(`${t.account.saltKey}
 ${e.timeline}
-${e.id}`)),n={...e.attributes,[Lt]:xs(t.subarray(0,ks))};return z(Object.entries(n).flat().join("")).length>so?e:{...e,attributes:n}}
-function G(i){if(!no.test(i.attributes?.[Lt]??""))return i;let e={...i.attributes};return delete e[Lt],{...i,attributes:e}}
-function Ts(i){return i.kind==="arrived"?{...i,new:G(i.new)}:i.kind==="revised"?{...i,old:G(i.old),new:G(i.new)}:"operat\
-ion"in i?{...i,operation:G(i.operation)}:i}var Li=(i,e)=>!e.revises&&!Nt(i,e);async function Ps(i,e,t,n){t=Math.min(t||e.complete,e.complete);let[s,r]=await ro(i,e,
-t,Math.max(0,n)),o=t+1-s.length,a=r>0&&o>e.floor&&!e.left,c=s.length-(n-r),d=a?Math.max(e.floor,o-Math.max(r,c)):o,v={timeline:e.
-saved,messages:s.filter(w=>Li(i,w)),pending:i.outbox.filter(w=>w.timeline===e.id).map(w=>({...w})),loading:a,older:d>e.floor&&
-(!e.left||!!_(e.intervals,d-1))},f=y(d,o-1);return kt(e.intervals.reduce(L,e.wanted),f)?[v]:[v,f]}async function ro(i,e,t,n){
-let s=_(e.intervals,t)?.first??1/0,r=[],o=0;for(;o<n&&t>=s;){let a=Math.min(Math.max(n-o,r.length-o),t+1-s),c=await i.read(
-e,y(t+1-a,t)),d=c.length;for(;d>0&&o<n;)Je(c[--d])&&o++;r=c.slice(d).concat(r),t-=a}return[r,n-o]}var Os=te(""),Es=Object.keys(Os),Ms=[...Es,...bn],jt=class i{failed;#e;constructor(e){this.#e=e}static async open(e,t){ls(
-t);let n=await vn(e,`${t.user}#${t.device}`,t.migrations??[]),s=new Mt(t,e,n),r=new Map((await be(e,"p","q")).map(o=>[o.
-timeline,o]));for(let o of await be(e,"t","u")){if(Es.some(a=>typeof o[a]!=typeof Os[a]))throw Ae("a timeline lacks a fi\
-eld");r.has(o.id)&&(o.newest=r.get(o.id)),s.timelines.set(o.id,Ot(o,o))}s.outbox=await be(e,"o","p");for(let o of s.outbox){
-if(!s.timelines.has(o.timeline))throw Ae("an operation lacks its timeline");o.state==="sending"&&Object.assign(o,{state:"\
-unknown",maybe:!0})}return new i(s)}get inbox(){return this.#e.inbox}isFeed(e){return this.#e.isFeed(e)}isMessage(e){return Li(
+${e.id}`)),n={...e.attributes,[Zt]:ur(i.subarray(0,lr))};return K(Object.entries(n).flat().join("")).length>aa?e:{...e,attributes:n}}
+function J(t){if(!oa.test(t.attributes?.[Zt]??""))return t;let e={...t.attributes};return delete e[Zt],{...t,attributes:e}}
+function fr(t){return t.kind==="arrived"?{...t,new:J(t.new)}:t.kind==="revised"?{...t,old:J(t.old),new:J(t.new)}:"operat\
+ion"in t?{...t,operation:J(t.operation)}:t}var dn=(t,e)=>!e.revises&&!Xt(t,e);async function hr(t,e,i,n){i=Math.min(i||e.complete,e.complete);let[s,r]=await ca(t,e,
+i,Math.max(0,n)),o=i+1-s.length,a=r>0&&o>e.floor&&!e.left,c=s.length-(n-r),d=a?Math.max(e.floor,o-Math.max(r,c)):o,v={timeline:e.
+saved,messages:s.filter(w=>dn(t,w)),pending:t.outbox.filter(w=>w.timeline===e.id).map(w=>({...w})),loading:a,older:d>e.floor&&
+(!e.left||!!C(e.intervals,d-1))},g=b(d,o-1);return qt(e.intervals.reduce(F,e.wanted),g)?[v]:[v,g]}async function ca(t,e,i,n){
+let s=C(e.intervals,i)?.first??1/0,r=[],o=0;for(;o<n&&i>=s;){let a=Math.min(Math.max(n-o,r.length-o),i+1-s),c=await t.read(
+e,b(i+1-a,i)),d=c.length;for(;d>0&&o<n;)rt(c[--d])&&o++;r=c.slice(d).concat(r),i-=a}return[r,n-o]}var gr=re(""),vr=Object.keys(gr),pr=[...vr,...Jn],ei=class t{failed;#e;constructor(e){this.#e=e}static async open(e,i){Zs(
+i);let n=await zn(e,`${i.user}#${i.device}`,i.migrations??[]),s=new Bt(i,e,n),r=new Map((await Pe(e,"p","q")).map(o=>[o.
+timeline,o]));for(let o of await Pe(e,"t","u")){if(vr.some(a=>typeof o[a]!=typeof gr[a]))throw Ne("a timeline lacks a fi\
+eld");r.has(o.id)&&(o.newest=r.get(o.id)),s.timelines.set(o.id,Ut(o,o))}s.outbox=await Pe(e,"o","p");for(let o of s.outbox){
+if(!s.timelines.has(o.timeline))throw Ne("an operation lacks its timeline");o.state==="sending"&&Object.assign(o,{state:"\
+unknown",maybe:!0})}return new t(s)}get inbox(){return this.#e.inbox}isFeed(e){return this.#e.isFeed(e)}isMessage(e){return dn(
 this.#e,e)}stats(){return{...this.#e.stats}}timeline(e){return this.#e.timelines.get(e)?.saved}timelines(){return Array.
-from(this.#e.timelines.values(),t=>t.saved).sort((t,n)=>n.activityMillis-t.activityMillis||ge(t.id,n.id))}outbox(){return this.#e.
-outbox.map(e=>({...e}))}messages(e,t=y(1)){let n=this.#e.timelines.get(e);return this.#s(async()=>n?this.#e.read(n,t):[])}async window(e,t,n){
-let s=this.#e.timelines.get(e)??Ot(te(e),te(e));return this.#s(()=>Ps(this.#e,s,t,n))}tick(e){return this.#i(e,()=>{})}connected(e){
-return this.#i(e,async t=>{Pi(t),t.link=new Et,t.gateway={modern:!1,previews:Bn,unfollowed:[]},await ji(t,t.inbox,!0),t.
-config.withoutPushes||(await ji(t,t.deviceInbox,!1),await ji(t,ye,!0));for(let n of t.timelines.values())Object.assign(n,
-Ve),n.revised=void 0,t.pending.add(n)})}disconnected(e){return this.#i(e,Pi)}receive(e,...t){return this.#i(e,async n=>{
-if(n.link)for(let s of t){let r=l(s.id),o=n.link.waiting.get(r);n.link.waiting.delete(r),await(r===0?vs(n,s):o?.(s))}})}async follow(e,t,n){
-qi(t);let s=Object.values(T).includes(n)&&t!==this.inbox;return R(s,"priority","must be 0 to 2, and not be given for the\
- inbox"),this.#i(e,async r=>{let o=r.change(t)??await r.create(t,0);n===T.OnScreen&&o.priority!==n&&(o.stale=!0,o.unseen=
-!0),o.probed&&=o.priority>T.Background,o.priority=n,o.refused=o.unfollowable=!1})}async load(e,t,{first:n,last:s}){return $(
-"first",n),$("last",s),this.#t(e,t,r=>{r.wanted=L(r.wanted,y(Math.max(n,r.floor),Math.min(s,r.complete)))})}async markRead(e,t,n){
-return $("seq",n),this.#t(e,t,s=>{Math.min(n,s.complete)<=s.read||(s.read=Math.min(n,s.complete),s.uncounted=!0)})}async markUnread(e,t,n){
-return $("seq",n),R(n>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,s=>En(s,n))}clear(e,t){
-return this.#n(e,t,n=>wi(this.#e,n,!1))}hide(e,t){return this.#n(e,t,n=>wi(this.#e,n,!0))}forget(e,t){return this.#n(e,t,
-n=>gs(this.#e,n))}markConsumed(e,t,n,s){return this.#t(e,t,r=>{r.consumed===n&&(r.consumed=Math.min(s,r.complete))})}async submit(e,t,{
-salted:n=!1}={}){if(us(t),Re(this.#e,t.timeline,t.id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
-t.id)} already`);return this.#i(e,async s=>{s.timelines.has(t.timeline)||await s.create(t.timeline,0);let r=t.kind==="ed\
-it"?await Pn(s,t):t;Si(s,n&&t.kind!=="leave"?await Ss(s,r):r)})}retry(e,t,n){return this.#i(e,async s=>{let r=Re(s,t,n);
-r?.reason===Dt&&(r.expectedRevision=await bi(s,r)),delete r?.detail,r?.reason&&ke(s,Object.assign(r,{reason:"",attempts:0,
-sinceMillis:e}))})}discard(e,t,n){return this.#i(e,s=>{let r=Re(s,t,n);r&&r.state!=="sending"&&ie(s,r)})}#t(e,t,n){return this.#i(
-e,s=>{let r=s.change(t);return r&&n(r)})}async#n(e,t,n){return R(!this.isFeed(t),"timeline","must not be one that the de\
-vice always follows"),this.#t(e,t,n)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(t){throw this.
-failed=q(t,"STORE")}}#i(e,t){let n=this.#e;return this.#s(async()=>{n.now=e,n.out={frames:[],events:[],changed:[]},n.batch=
-{deletes:[],puts:new Map},await t(n);for(let s of[...n.touched].sort((r,o)=>ge(r.id,o.id)))await oo(n,s);Ln(n),n.link&&await cs(
-n);for(let[s,r]of n.written)for(let[o,a]of r)n.batch.puts.set(ve(s,o),JSON.stringify(a));return n.touched.clear(),n.written.
-clear(),n.batch.puts.size+n.batch.deletes.length>0&&await n.store.commit(n.batch),n.out})}};async function ji(i,e,t){i.timelines.
-has(e)||((await i.create(e,0)).fromNow=t),i.timelines.get(e).priority===T.Background&&(i.change(e).priority=T.Followed)}
-async function oo(i,e){if(i.out.changed.push(e.id),!i.timelines.has(e.id))return;!e.left&&Xe(i,e,e.announced)&&await Wn(
-i,e),Un(i,e),await Jn(i,e),e.left&&hs(i,e),e.stale&&=!i.isFeed(e.id),e.hidden=(e.hiddenAt??0)>=e.floor&&!e.newest&&e.unread===
-0||void 0;let t=e.saved?.unread??0;if(e.unread!==t&&i.emit({kind:"unread",timeline:e.id,from:t,to:e.unread}),e.announced<=
-e.complete?e.holeSince=J:e.holeSince===J&&(e.holeSince=e.lastPush=i.now),Ms.some(n=>e[n]!==e.saved?.[n])){let n=Ms.filter(
-s=>e[s]!==void 0);e.saved=Object.fromEntries(n.map(s=>[s,e[s]])),i.batch.puts.set(xt(e.id),JSON.stringify({...e.saved,newest:void 0}))}
-i.pending.add(e)}var ao=256,co=256,je=class i{constructor(e,t){this.options=e;this.#e=t,this.#t=new Ct(e,{connected:n=>this.#b((s,r)=>(this.#d=
+from(this.#e.timelines.values(),i=>i.saved).sort((i,n)=>n.activityMillis-i.activityMillis||Se(i.id,n.id))}outbox(){return this.#e.
+outbox.map(e=>({...e}))}messages(e,i=b(1)){let n=this.#e.timelines.get(e);return this.#s(async()=>n?this.#e.read(n,i):[])}async window(e,i,n){
+let s=this.#e.timelines.get(e)??Ut(re(e),re(e));return this.#s(()=>hr(this.#e,s,i,n))}tick(e){return this.#i(e,()=>{})}connected(e){
+return this.#i(e,async i=>{$i(i),i.link=new Ht,i.gateway={modern:!1,previews:Es,unfollowed:[]},await ln(i,i.inbox,!0),i.
+config.withoutPushes||(await ln(i,i.deviceInbox,!1),await ln(i,Me,!0));for(let n of i.timelines.values())Object.assign(n,
+st),n.revised=void 0,i.pending.add(n)})}disconnected(e){return this.#i(e,$i)}receive(e,...i){return this.#i(e,async n=>{
+if(n.link)for(let s of i){let r=l(s.id),o=n.link.waiting.get(r);n.link.waiting.delete(r),await(r===0?or(n,s):o?.(s))}})}async follow(e,i,n){
+an(i);let s=Object.values(P).includes(n)&&i!==this.inbox;return M(s,"priority","must be 0 to 2, and not be given for the\
+ inbox"),this.#i(e,async r=>{let o=r.change(i)??await r.create(i,0);n===P.OnScreen&&o.priority!==n&&(o.stale=!0,o.unseen=
+!0),o.probed&&=o.priority>P.Background,o.priority=n,o.refused=o.unfollowable=!1})}async load(e,i,{first:n,last:s}){return z(
+"first",n),z("last",s),this.#t(e,i,r=>{r.wanted=F(r.wanted,b(Math.max(n,r.floor),Math.min(s,r.complete)))})}async markRead(e,i,n){
+return z("seq",n),this.#t(e,i,s=>{Math.min(n,s.complete)<=s.read||(s.read=Math.min(n,s.complete),s.uncounted=!0)})}async markUnread(e,i,n){
+return z("seq",n),M(n>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,i,s=>ys(s,n))}clear(e,i){
+return this.#n(e,i,n=>Vi(this.#e,n,!1))}hide(e,i){return this.#n(e,i,n=>Vi(this.#e,n,!0))}forget(e,i){return this.#n(e,i,
+n=>rr(this.#e,n))}markConsumed(e,i,n,s){return this.#t(e,i,r=>{r.consumed===n&&(r.consumed=Math.min(s,r.complete))})}async submit(e,i,{
+salted:n=!1}={}){if(er(i),ve(this.#e,i.timeline,i.id))throw new x("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
+i.id)} already`);return this.#i(e,async s=>{s.timelines.has(i.timeline)||await s.create(i.timeline,0);let r=i.kind==="ed\
+it"?await is(s,i):i;ct(s,n&&i.kind!=="leave"?await mr(s,r):r)})}retry(e,i,n){return this.#i(e,async s=>{let r=ve(s,i,n);
+!r?.reason||r.reason===Ue||(r.reason===Kt&&(r.expectedRevision=await Ni(s,r)),delete r.detail,delete r.restored,ge(s,Object.
+assign(r,{reason:"",attempts:0,sinceMillis:e})))})}discard(e,i,n){return this.#i(e,s=>{let r=ve(s,i,n);r&&r.state!=="sen\
+ding"&&U(s,r)})}#t(e,i,n){return this.#i(e,s=>{let r=s.change(i);return r&&n(r)})}async#n(e,i,n){return M(!this.isFeed(i),
+"timeline","must not be one that the device always follows"),this.#t(e,i,n)}async#s(e){if(this.failed)throw this.failed;
+try{return await e()}catch(i){throw this.failed=j(i,"STORE")}}#i(e,i){let n=this.#e;return this.#s(async()=>{n.now=e,n.out=
+{frames:[],events:[],changed:[]},n.batch={deletes:[],puts:new Map},await i(n);for(let s of[...n.touched].sort((r,o)=>Se(
+r.id,o.id)))await da(n,s);fs(n),n.link&&await Ys(n);for(let[s,r]of n.written)for(let[o,a]of r)n.batch.puts.set(Te(s,o),JSON.
+stringify(a));return n.touched.clear(),n.written.clear(),n.batch.puts.size+n.batch.deletes.length>0&&await n.store.commit(
+n.batch),n.out})}};async function ln(t,e,i){t.timelines.has(e)||((await t.create(e,0)).fromNow=i),t.timelines.get(e).priority===
+P.Background&&(t.change(e).priority=P.Followed)}async function da(t,e){if(t.out.changed.push(e.id),!t.timelines.has(e.id))
+return;!e.left&&ut(t,e,e.announced)&&await qs(t,e),await Ms(t,e),Cs(t,e),await Ls(t,e),e.left&&nr(t,e),e.stale&&=!t.isFeed(
+e.id),e.hidden=(e.hiddenAt??0)>=e.floor&&!e.newest&&e.unread===0||void 0;let i=e.saved?.unread??0;if(e.unread!==i&&t.emit(
+{kind:"unread",timeline:e.id,from:i,to:e.unread}),e.announced<=e.complete?e.holeSince=Z:e.holeSince===Z&&(e.holeSince=e.
+lastPush=t.now),pr.some(n=>e[n]!==e.saved?.[n])){let n=pr.filter(s=>e[s]!==void 0);e.saved=Object.fromEntries(n.map(s=>[
+s,e[s]])),t.batch.puts.set(Nt(e.id),JSON.stringify({...e.saved,newest:void 0}))}t.pending.add(e)}var la=256,ua=256,ze=class t{constructor(e,i){this.options=e;this.#e=i,this.#t=new Gt(e,{connected:n=>this.#b((s,r)=>(this.#d=
 n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#c=void 0,this.#b((n,s)=>n.disconnected(s))},statusChanged:()=>this.#k(
 n=>n.of==="status")}),this.#b((n,s)=>n.tick(s))}options;#e;#t;#n=new Set;#s=new Map;#i=new Set;#r=Promise.resolve();#o;#d;#c;#a;#l=0;#u=0;static async open(e){
-await fn();let t=await jt.open(e.store,e).catch(n=>Promise.reject(q(n,"STORE")));return new i(e,t)}get clockOffset(){return this.#t.
-status.clockOffset}#h={submit:e=>this.#m((t,n)=>t.submit(n,e,{salted:!0})),retry:(e,t)=>this.#m((n,s)=>n.retry(s,e,t)),discard:(e,t)=>this.#m(
-(n,s)=>n.discard(s,e,t)),follow:(e,t)=>this.#m((n,s)=>n.follow(s,e,t)),load:(e,t)=>this.#m((n,s)=>n.load(s,e,t)),markRead:(e,t)=>this.#m(
-(n,s)=>n.markRead(s,e,t)),markUnread:(e,t)=>this.#m((n,s)=>n.markUnread(s,e,t)),clear:e=>this.#m((t,n)=>t.clear(n,e)),hide:e=>this.#m(
-(t,n)=>t.hide(n,e)),forget:e=>this.#m((t,n)=>t.forget(n,e)),watch:async(e,t)=>this.#t.watch({presence:e,receipts:t}),call:e=>this.#t.
-call(e),setOnline:async e=>this.#t.setOnline(e),stats:async()=>this.#e.stats(),messages:(e,t)=>this.#g(()=>this.#e.messages(
-e,t)).then(n=>n.filter(s=>this.#e.isMessage(s)).map(G)),logout:()=>this.close().then(()=>Tt(this.options.store))};run(e,...t){
-return this.#h[e](...t)}observe(e,t){let n={query:e,observer:t,due:!1};return this.#n.add(n),this.#T(n),()=>{this.#n.delete(
-n)}}consume(e,t){this.#s.set(e,t),this.#g(async()=>this.#e.timelines().forEach(n=>this.#w(n.id))).catch(st)}close(){return this.#g(
-async()=>this.#p(fe())).catch(st)}#p(e){this.#o??=e,clearTimeout(this.#a),this.#t.fail(e)}#f(){return this.#u=Math.max(this.#u,
-this.#l-Date.now()),this.#l=Date.now()+this.#u}#g(e){let t=this.#r.then(()=>this.#o?Promise.reject(this.#o):e());return this.#r=
-t.catch(()=>this.#e.failed&&this.#p(this.#e.failed)),t}#m(e){return this.#g(async()=>this.#v(await e(this.#e,this.#f())))}#b(e){
-this.#m(e).catch(st)}#y(e){if(this.#c&&this.#c.length<ao)return void this.#c.push(e);let t=this.#c=[e];this.#b((n,s)=>(this.#c===
-t&&(this.#c=void 0),n.receive(s,...t)))}#v({frames:e,events:t,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
+await Gn();let i=await ei.open(e.store,e).catch(n=>Promise.reject(j(n,"STORE")));return new t(e,i)}get clockOffset(){return this.#t.
+status.clockOffset}#h={submit:e=>this.#m((i,n)=>i.submit(n,e,{salted:!0})),retry:(e,i)=>this.#m((n,s)=>n.retry(s,e,i)),discard:(e,i)=>this.#m(
+(n,s)=>n.discard(s,e,i)),follow:(e,i)=>this.#m((n,s)=>n.follow(s,e,i)),load:(e,i)=>this.#m((n,s)=>n.load(s,e,i)),markRead:(e,i)=>this.#m(
+(n,s)=>n.markRead(s,e,i)),markUnread:(e,i)=>this.#m((n,s)=>n.markUnread(s,e,i)),clear:e=>this.#m((i,n)=>i.clear(n,e)),hide:e=>this.#m(
+(i,n)=>i.hide(n,e)),forget:e=>this.#m((i,n)=>i.forget(n,e)),watch:async(e,i)=>this.#t.watch({presence:e,receipts:i}),call:e=>this.#t.
+call(e),setOnline:async e=>this.#t.setOnline(e),stats:async()=>this.#e.stats(),messages:(e,i)=>this.#g(()=>this.#e.messages(
+e,i)).then(n=>n.filter(s=>this.#e.isMessage(s)).map(J)),logout:()=>this.close().then(()=>Lt(this.options.store))};run(e,...i){
+return this.#h[e](...i)}observe(e,i){let n={query:e,observer:i,due:!1};return this.#n.add(n),this.#T(n),()=>{this.#n.delete(
+n)}}consume(e,i){this.#s.set(e,i),this.#g(async()=>this.#e.timelines().forEach(n=>this.#w(n.id))).catch(vt)}close(){return this.#g(
+async()=>this.#p(ke())).catch(vt)}#p(e){this.#o??=e,clearTimeout(this.#a),this.#t.fail(e)}#f(){return this.#u=Math.max(this.#u,
+this.#l-Date.now()),this.#l=Date.now()+this.#u}#g(e){let i=this.#r.then(()=>this.#o?Promise.reject(this.#o):e());return this.#r=
+i.catch(()=>this.#e.failed&&this.#p(this.#e.failed)),i}#m(e){return this.#g(async()=>this.#v(await e(this.#e,this.#f())))}#b(e){
+this.#m(e).catch(vt)}#y(e){if(this.#c&&this.#c.length<la)return void this.#c.push(e);let i=this.#c=[e];this.#b((n,s)=>(this.#c===
+i&&(this.#c=void 0),n.receive(s,...i)))}#v({frames:e,events:i,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
 min(Math.max(0,s-this.#f()),2147483647);this.#a=setTimeout(()=>this.#b((c,d)=>c.tick(d)),a)}for(let a of e)this.#d.send(
-a);let r=new Set(t.flatMap(a=>"operation"in a?[a.timeline]:[]));this.#k(a=>a.of==="window"?n.includes(a.timeline)||r.has(
-a.timeline):a.of==="outbox"?r.size>0:a.of==="timelines"&&n.length>0);let{onEvent:o}=this.options;if(o)for(let a of t)queueMicrotask(
-()=>o(Ts(a)));for(let a of n)this.#w(a)}#k(e){for(let t of this.#n)e(t.query)&&this.#T(t)}#T(e){if(e.due)return;e.due=!0;
-let t=n=>queueMicrotask(()=>this.#n.has(e)&&e.observer(n()));if(e.query.of==="status")return t(()=>(e.due=!1,this.#t.status));
-this.#g(async()=>{e.due=!1;let n=this.#n.has(e)&&await this.#x(e.query);t(()=>n)}).catch(st)}async#x(e){let t=this.#e;if(e.
-of==="outbox")return t.outbox().map(G);if(e.of!=="window")return t.timelines().filter(c=>!c.hidden&&!t.isFeed(c.id)).map(
-As);let[n,s]=await t.window(e.timeline,e.last,e.count);s&&this.#v(await t.load(this.#f(),e.timeline,s));let{timeline:r,messages:o,
-pending:a}=n;return{...n,timeline:As(r),messages:o.map(G),pending:a.map(G)}}#w(e){for(let[t,n]of this.#s){let s=this.#e.
-timeline(e);!s||!e.startsWith(t)||s.consumed>=s.complete||this.#i.has(e)||(this.#i.add(e),this.#S(e,n).catch(st))}}async#S(e,t){
-let[n,s,r]=await this.#g(async()=>{let o=this.#e.timeline(e)??te(e),a=Math.min(Math.max(o.consumed,o.floor-1)+co,o.complete);
-return[o.consumed,a,await this.#e.messages(e,y(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await lo(t,o);)await new Promise(
-a=>setTimeout(a,De));await this.#m((o,a)=>(this.#i.delete(e),o.markConsumed(a,e,n,s)))}};function As(i){let e=i.newest&&
-G(i.newest);return e===i.newest?i:{...i,newest:e}}function st(){}async function lo(i,e){try{return await i(G(e)),!0}catch{
-return!1}}var Ft=class i{inbox;settings;#e;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=t}static async open(e){
-return new i(e.user,await je.open(e))}send(e,t){return this.submit({...t,kind:"append",timeline:e})}edit(e,t,n){return this.
-submit({...n,kind:"edit",timeline:e,target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}leave(e){
-return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}async submit(e){
-let t=e.id||Pe(),n=e.kind==="append"?new Date(Date.now()+this.#e.clockOffset).toISOString():"",s=he(e.payload??""),r=e.silent?
-{[Pt]:"",...e.attributes}:e.attributes;return await this.#e.run("submit",{...e,id:t,payload:s,attributes:r,clientTime:e.
-clientTime||n}),t}retry(e,t){return this.#e.run("retry",e,t)}discard(e,t){return this.#e.run("discard",e,t)}follow(e,t){
-return this.#e.run("follow",e,t)}load(e,t){return this.#e.run("load",e,t)}markRead(e,t){return this.#e.run("markRead",e,
-t)}markUnread(e,t){return this.#e.run("markUnread",e,t)}clear(e){return this.#e.run("clear",e)}hide(e){return this.#e.run(
-"hide",e)}forget(e){return this.#e.run("forget",e)}watch(e,t){return this.#e.run("watch",e,t)}call(e){return this.#e.run(
-"call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){return this.#e.run("stats")}messages(e,t){return this.#e.
-run("messages",e,t)}status(e){return this.#e.observe({of:"status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){
-return this.#e.observe({of:"timelines"},e)}window(e,t,n,s){return $("last",t),$("count",n),this.#e.observe({of:"window",
-timeline:e,last:t,count:n},s)}consume(e,t){this.#e.consume(e,t)}close(){return this.#e.close()}logout(){return this.#e.run(
-"logout")}};function Bt(i){return new Promise(e=>i.aborted?e(0):i.addEventListener("abort",e))}var Ut=class{constructor(e,t,n,s){this.
-name=e;this.fenced=t;this.ended=n;this.hold=s;this.#i=e+`
+a);let r=new Set(i.flatMap(a=>"operation"in a?[a.timeline]:[]));this.#k(a=>a.of==="window"?n.includes(a.timeline)||r.has(
+a.timeline):a.of==="outbox"?r.size>0:a.of==="timelines"&&n.length>0);let{onEvent:o}=this.options;if(o)for(let a of i)queueMicrotask(
+()=>o(fr(a)));for(let a of n)this.#w(a)}#k(e){for(let i of this.#n)e(i.query)&&this.#T(i)}#T(e){if(e.due)return;e.due=!0;
+let i=n=>queueMicrotask(()=>this.#n.has(e)&&e.observer(n()));if(e.query.of==="status")return i(()=>(e.due=!1,this.#t.status));
+this.#g(async()=>{e.due=!1;let n=this.#n.has(e)&&await this.#x(e.query);i(()=>n)}).catch(vt)}async#x(e){let i=this.#e;if(e.
+of==="outbox")return i.outbox().map(J);if(e.of!=="window")return i.timelines().filter(c=>!c.hidden&&!i.isFeed(c.id)).map(
+br);let[n,s]=await i.window(e.timeline,e.last,e.count);s&&this.#v(await i.load(this.#f(),e.timeline,s));let{timeline:r,messages:o,
+pending:a}=n;return{...n,timeline:br(r),messages:o.map(J),pending:a.map(J)}}#w(e){for(let[i,n]of this.#s){let s=this.#e.
+timeline(e);!s||!e.startsWith(i)||s.consumed>=s.complete||this.#i.has(e)||(this.#i.add(e),this.#S(e,n).catch(vt))}}async#S(e,i){
+let[n,s,r]=await this.#g(async()=>{let o=this.#e.timeline(e)??re(e),a=Math.min(Math.max(o.consumed,o.floor-1)+ua,o.complete);
+return[o.consumed,a,await this.#e.messages(e,b(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await ma(i,o);)await new Promise(
+a=>setTimeout(a,Le));await this.#m((o,a)=>(this.#i.delete(e),o.markConsumed(a,e,n,s)))}};function br(t){let e=t.newest&&
+J(t.newest);return e===t.newest?t:{...t,newest:e}}function vt(){}async function ma(t,e){try{return await t(J(e)),!0}catch{
+return!1}}var un=(t,e)=>Object.prototype.toString.call(e)===`[object ${t}]`,ii=t=>typeof t=="string",fn=t=>typeof t=="function",te=[
+"a string",ii],mn=["true or false",t=>typeof t=="boolean"],Ae=["a number, and not negative",t=>typeof t=="number"&&t>=0],
+ti=["a function",fn],fa={type:te,payload:["a string or a Uint8Array",t=>ii(t)||un("Uint8Array",t)],attributes:["a plain \
+object of strings",t=>un("Object",t)&&Object.values(t).every(ii)],silent:mn},yr={...fa,kind:te,timeline:te,id:te,target:Ae,
+clientTime:te,expectedRevision:Ae},ha={first:Ae,last:Ae},wr={user:te,device:te,conversations:te,maxAttempts:Ae,maxAgeMillis:Ae,
+maxBehind:Ae,migrations:["an array of functions",t=>Array.isArray(t)&&t.every(fn)],overwritingEdits:mn,withoutPushes:mn,
+dial:ti,token:ti,appVersion:te,onEvent:ti};function bt(t,e,i,n=[]){M(un("Object",e),t,"must be an object");let s=e,r=Object.
+keys(i);for(let o of Object.keys(s))M(r.includes(o),o,`is no field of ${t}, which has ${r.join(", ")}`);for(let[o,[a,c]]of Object.
+entries(i)){let d=s[o]===void 0||s[o]===null;M(d?!n.includes(o):c(s[o]),o,"must be "+a)}}var hn=t=>bt("the content",t,yr);
+function kr(t){bt("the submission",t,yr,["kind","timeline"])}var pn=t=>bt("the interval",t,ha,["first","last"]);function xr(t){
+bt("the options",t,{...wr,store:["a Store",i=>["scan","commit"].every(n=>fn(Object(i)[n]))]},["user","device","dial","st\
+ore"])}function Sr(t){bt("the options",t,{...wr,name:te,store:ti},["user","device","dial"])}function gn(t,e){M(Array.isArray(
+e)&&e.every(ii),t,"must be an array of strings")}var ni=class t{inbox;settings;#e;constructor(e,i){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=i}static async open(e){
+return xr(e),new t(e.user,await ze.open(e))}async send(e,i){return hn(i),this.submit({...i,kind:"append",timeline:e})}async edit(e,i,n){
+return hn(n),this.submit({...n,kind:"edit",timeline:e,target:i})}recall(e,i){return this.submit({kind:"recall",timeline:e,
+target:i})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,i){return this.send(this.settings,{type:e,payload:i})}async submit(e){
+kr(e);let i=e.id||De(),n=e.kind==="append"?new Date(Date.now()+this.#e.clockOffset).toISOString():"",s=xe(e.payload??""),
+r=e.silent?{[Ft]:"",...e.attributes}:e.attributes;return await this.#e.run("submit",{...e,id:i,payload:s,attributes:r,clientTime:e.
+clientTime||n}),i}retry(e,i){return this.#e.run("retry",e,i)}discard(e,i){return this.#e.run("discard",e,i)}follow(e,i){
+return this.#e.run("follow",e,i)}async load(e,i){return pn(i),this.#e.run("load",e,i)}markRead(e,i){return this.#e.run("\
+markRead",e,i)}markUnread(e,i){return this.#e.run("markUnread",e,i)}clear(e){return this.#e.run("clear",e)}hide(e){return this.#e.
+run("hide",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return gn("presence",e),gn("receipts",i),this.#e.
+run("watch",e,i)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){return this.#e.
+run("stats")}async messages(e,i){return i!==void 0&&pn(i),this.#e.run("messages",e,i)}status(e){return this.#e.observe({
+of:"status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){return this.#e.observe({of:"timelines"},e)}window(e,i,n,s){
+return z("last",i),z("count",n),this.#e.observe({of:"window",timeline:e,last:i,count:n},s)}consume(e,i){this.#e.consume(
+e,i)}close(){return this.#e.close()}logout(){return this.#e.run("logout")}};function si(t){return new Promise(e=>t.aborted?e(0):t.addEventListener("abort",e))}var ri=class{constructor(e,i,n,s){this.
+name=e;this.fenced=i;this.ended=n;this.hold=s;this.#i=e+`
 fenced`,this.#r=e+`
 term `;let r={signal:n};n.addEventListener("abort",()=>this.#e.abort()),globalThis.document?.addEventListener("freeze",()=>this.#o(
 !0),r),globalThis.document?.addEventListener("resume",()=>this.#o(!1),r),globalThis.addEventListener?.("pagehide",o=>o.persisted&&
 this.#o(!0),r),globalThis.addEventListener?.("pageshow",()=>this.#o(!1),r)}name;fenced;ended;hold;#e=new AbortController;#t=!1;#n=!1;#s=Promise.
 resolve();#i;#r;run(){let e=()=>this.#d().finally(()=>this.#s);return this.fenced?navigator.locks.request(this.#i,{mode:"\
-shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),n=t.find(r=>r.name===this.name)?.clientId;
-!(this.fenced&&t.some(r=>r.name===this.#i&&r.clientId===n))||this.#t||!e()||(this.#n=!0,this.#e.abort())}#o(e){e!==this.#t&&
-(this.#t=e,this.#e.abort())}async#d(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#n?{steal:!0}:
-{signal:e.signal};this.#n=!1;try{this.#t?await Bt(e.signal):await navigator.locks.request(this.name,t,()=>this.#c(e))}catch(n){
-if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#c(e){if(e.signal.aborted)return;let t=Pe(),n=navigator.locks.
-request(this.#r+t,async()=>{let{held:s=[]}=await navigator.locks.query(),o=s.filter(a=>a.name.startsWith(this.#r)).map(a=>a.
-name.slice(this.#r.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,n]),await Promise.race([Bt(e.signal),n]),this.fenced&&this.#t||await n}};var uo=5e3,Ht=class{constructor(e,t){this.host=e;this.term=t}host;term;#e=new Map;#t=[];#n;#s=Promise.resolve();async run(){
-let{id:e,over:t}=this.term,n;this.#r();try{n=await this.host.openStore();let o=c=>this.#i({is:"event",from:e,event:c}),a=this.#n=
-await je.open({...this.host.options,store:n,onEvent:o});a.observe({of:"status"},({phase:c,error:d})=>{c==="failed"&&d.reason!==
-"CLOSED"&&this.#o(d)}),this.host.consumers.forEach((c,d)=>a.consume(d,c)),this.#r()}catch(o){this.#o(Fe(o))}await Bt(t),
+shared"},e):e()}async takeOver(e){let{held:i=[]}=await navigator.locks.query(),n=i.find(r=>r.name===this.name)?.clientId;
+!(this.fenced&&i.some(r=>r.name===this.#i&&r.clientId===n))||this.#t||!e()||(this.#n=!0,this.#e.abort())}#o(e){e!==this.#t&&
+(this.#t=e,this.#e.abort())}async#d(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,i=this.#n?{steal:!0}:
+{signal:e.signal};this.#n=!1;try{this.#t?await si(e.signal):await navigator.locks.request(this.name,i,()=>this.#c(e))}catch(n){
+if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#c(e){if(e.signal.aborted)return;let i=De(),n=navigator.locks.
+request(this.#r+i,async()=>{let{held:s=[]}=await navigator.locks.query(),o=s.filter(a=>a.name.startsWith(this.#r)).map(a=>a.
+name.slice(this.#r.length)).filter(a=>a!==i);e.signal.aborted||await this.hold({id:i,rivals:o,over:e.signal,end:()=>e.abort()})});
+this.#s=Promise.allSettled([this.#s,n]),await Promise.race([si(e.signal),n]),this.fenced&&this.#t||await n}};var pa=5e3,oi=class{constructor(e,i){this.host=e;this.term=i}host;term;#e=new Map;#t=[];#n;#s=Promise.resolve();async run(){
+let{id:e,over:i}=this.term,n;this.#r();try{n=await this.host.openStore();let o=c=>this.#i({is:"event",from:e,event:c}),a=this.#n=
+await ze.open({...this.host.options,store:n,onEvent:o});a.observe({of:"status"},({phase:c,error:d})=>{c==="failed"&&d.reason!==
+"CLOSED"&&this.#o(d)}),this.host.consumers.forEach((c,d)=>a.consume(d,c)),this.#r()}catch(o){this.#o(Je(o))}await si(i),
 this.host.say({is:"resigned",from:e}),await Promise.all([this.#n?.close(),this.#n?.run("setOnline",!1)]),n?.close?.();let s=new AbortController,
-r=setTimeout(()=>s.abort(),uo);await Promise.allSettled(this.#t.map(o=>this.#l(o,s.signal,()=>{}))),clearTimeout(r)}consume(e,t){
-this.#n?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==this.term.id))switch(e.is){case"who":return this.#r(
+r=setTimeout(()=>s.abort(),pa);await Promise.allSettled(this.#t.map(o=>this.#l(o,s.signal,()=>{}))),clearTimeout(r)}consume(e,i){
+this.#n?.consume(e,i)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==this.term.id))switch(e.is){case"who":return this.#r(
 e.from);case"resigned":return this.#r();case"request":return this.#d(e.from,e.id,e.request);case"unsubscribe":return this.#e.
 get(e.from)?.observations.get(e.id)?.(),void this.#e.get(e.from)?.observations.delete(e.id)}}#i(e){this.term.over.aborted||
 this.host.say(e)}#r(e){this.#i({is:this.#n?"holder":"opening",from:this.term.id,to:e})}#o(e){this.term.over.aborted||(this.#t=
-[...this.#e.keys()].filter(t=>t!==this.host.id),this.#i({is:"failed",from:this.term.id,error:e}))}#d(e,t,n){let s=this.#n,
-r=this.#a(e),o=this.term.id,a=f=>this.#i({is:"result",from:o,to:e,id:t,result:f});if("query"in n){let f=W=>this.#c(W,a),
-w=n.query.of==="status"?f:a;return void r.observations.set(t,s.observe(n.query,w))}let{command:c,args:d}=n;c==="watch"&&
-(r.watch=d),c==="setOnline"&&this.#i({is:"online",from:o,online:!!d[0]}),(c==="watch"?this.#u():s.run(c,...d)).then(a,f=>this.#i(
-{is:"result",from:o,to:e,id:t,error:Fe(f)})).then(()=>c==="logout"&&this.#o(Fe(fe())))}#c(e,t){let n=async()=>{e.phase===
-"stopped"&&await this.#n.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(n).then(()=>t(e))}#a(e){let t=this.#e.
-get(e);if(t)return t;let n={observations:new Map,watch:[[],[]]};this.#e.set(e,n);let s=()=>(this.#e.delete(e),n.observations.
-forEach(r=>r()),this.#u());return this.#l(e,this.term.over,s).catch(()=>{}),n}#l(e,t,n){return navigator.locks.request(`${this.
-host.name}/${e}`,{signal:t},n)}#u(){let e=t=>[...new Set([...this.#e.values()].flatMap(n=>n.watch[t]))];return this.#n.run(
-"watch",e(0),e(1))}};function Fe(i){let{reason:e,message:t}=q(i,"STORE");return{reason:e,message:t}}var Ui="records",Cs=0,Ds=i=>[i];async function $i(i,e){let t=new Hi(i,e);return await t.open(),{async scan(n,s){if(s<n)return[];let r=IDBKeyRange.bound(
-n,s),[o,a]=await t.transact("readonly",d=>[d.getAllKeys(r),d.getAll(r)]),c=a.result;return o.result.map((d,v)=>[d,c[v]])},
-commit:n=>t.transact("readwrite",s=>{for(let[r,o]of n.deletes)r<=o&&s.delete(IDBKeyRange.bound(r,o));for(let[r,o]of n.puts)
-s.put(o,r)}),close:()=>t.end()}}var Fi=()=>new x("STORE","the browser has cleared the local store"),mo=["InvalidStateErr\
-or","AbortError","UnknownError"],Hi=class{constructor(e,t){this.name=e;this.term=t}name;term;#e;#t;#n;#s;async open(){try{
-if(this.#t=await this.#r(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",t=>{t.delete(IDBKeyRange.
-lowerBound([]));for(let n of e)t.put("",Ds(n))})}catch(e){throw this.end(q(e,"STORE"))}}end(e=new x("STORE","the local s\
-tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async n=>{if(this.#s||!mo.
-includes(n?.name))throw n;return await(this.#n??=this.#i().finally(()=>this.#n=void 0)),this.#o(e,t)}).catch(n=>Promise.
-reject(this.#s??q(n,"STORE")))}async#i(){this.#e.close(),await this.#r()!==this.#t&&this.end(Fi())}async#r(){let e=N(globalThis.
-indexedDB,"IndexedDB","pass a store of your own").open(this.name,1),t=await new Promise((n,s)=>{e.onupgradeneeded=()=>{if(!this.#e)
-return void e.result.createObjectStore(Ui).put(Math.random(),Cs);this.end(Fi()),e.transaction.abort()},e.onsuccess=()=>n(
-e.result),e.onerror=()=>s(e.error?.name==="VersionError"?this.end(St()):e.error)});t.onversionchange=({newVersion:n})=>this.
-end(n===null?Fi():St());try{return(await Bi(t,"readonly",n=>n.get(Cs))).result}finally{this.#e=t,this.#s&&t.close()}}async#o(e,t){
-let{term:n}=this;if(this.#s||n?.over.aborted)throw this.end();if(!n)return Bi(this.#e,e,t);let s=Ds(n.id),r;try{let o=await Bi(
-this.#e,e,a=>(e==="readonly"?r=a.count(s):(a.add("",s),a.delete(s)),t(a)));if(!r?.result)return o}catch(o){if(o.name!=="\
-ConstraintError")throw o}throw n.end(),this.end()}};function Bi(i,e,t){return new Promise((n,s)=>{let r=i.transaction(Ui,
-e,{durability:"strict"});r.onabort=()=>s(r.error??"the transaction was aborted");try{let o=t(r.objectStore(Ui));r.oncomplete=
-()=>n(o),r.commit?.()}catch(o){s(o),r.abort()}})}async function Wi(i){N(globalThis.navigator?.locks,"navigator.locks","use Device.open"),N(globalThis.BroadcastChannel,"B\
-roadcastChannel","use Device.open");let e=new Ki(i);return await e.run("stats"),new Ft(i.user,e)}var _s=1e3,fo=2,Gi=6,Ki=class{constructor(e){
-this.options=e;this.#t=e.name??`tidemark/${e.user}#${e.device}`,this.#n=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
-this.#d=new Ut(this.#t,!e.store,t,n=>this.#M(n)),this.#i=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#n.onmessage=
-({data:s})=>this.#k(s),this.#v({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),_s);return this.#d.run().finally(
-()=>clearInterval(n))}).catch(n=>this.#S(q(n,"STORE"))),this.observe({of:"status"},n=>this.#f=n)}options;#e=Pe();#t;#n;#s=new AbortController;#i;#r=new Map;#o=new Map;#d;#c=0;#a;#l;#u=0;#h=!1;#p=Date.
-now();#f={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#g;#m=!1;get clockOffset(){return this.#f.clockOffset}run(e,...t){
-return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="watch"&&(this.#g=t),e==="setOnline"&&(this.#m=!t[0]),new Promise(
-(n,s)=>{this.#s.signal.throwIfAborted(),this.#y({request:{command:e,args:structuredClone(t)},resolve:n,reject:s})}))}observe(e,t){
-let n=this.#y({request:{query:e},resolve:t});return this.#s.signal.aborted?this.#P(n):this.#h&&e.of==="status"&&queueMicrotask(
-()=>this.#w(n,this.#f)),()=>{this.#r.delete(n),this.#a&&this.#v({is:"unsubscribe",from:this.#e,to:this.#a,id:n})}}consume(e,t){
-this.#o.set(e,t),this.#l?.consume(e,t)}async close(){this.#a&&await this.run("markRead","",0).catch(()=>{}),this.#S(fe()),
-await this.#i}async#b(){await this.#i,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw fe();
-let t=await(this.options.store??$i)(this.#t);await Tt(t).finally(()=>t.close?.())})}#y(e){let t=++this.#c;return this.#r.
-set(t,e),this.#a&&this.#v({is:"request",from:this.#e,to:this.#a,id:t,request:e.request}),t}#v(e){this.#s.signal.aborted||
+[...this.#e.keys()].filter(i=>i!==this.host.id),this.#i({is:"failed",from:this.term.id,error:e}))}#d(e,i,n){let s=this.#n,
+r=this.#a(e),o=this.term.id,a=g=>this.#i({is:"result",from:o,to:e,id:i,result:g});if("query"in n){let g=Y=>this.#c(Y,a),
+w=n.query.of==="status"?g:a;return void r.observations.set(i,s.observe(n.query,w))}let{command:c,args:d}=n;c==="watch"&&
+(r.watch=d),c==="setOnline"&&this.#i({is:"online",from:o,online:!!d[0]}),(c==="watch"?this.#u():s.run(c,...d)).then(a,g=>this.#i(
+{is:"result",from:o,to:e,id:i,error:Je(g)})).then(()=>c==="logout"&&this.#o(Je(ke())))}#c(e,i){let n=async()=>{e.phase===
+"stopped"&&await this.#n.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(n).then(()=>i(e))}#a(e){let i=this.#e.
+get(e);if(i)return i;let n={observations:new Map,watch:[[],[]]};this.#e.set(e,n);let s=()=>(this.#e.delete(e),n.observations.
+forEach(r=>r()),this.#u());return this.#l(e,this.term.over,s).catch(()=>{}),n}#l(e,i,n){return navigator.locks.request(`${this.
+host.name}/${e}`,{signal:i},n)}#u(){let e=i=>[...new Set([...this.#e.values()].flatMap(n=>n.watch[i]))];return this.#n.run(
+"watch",e(0),e(1))}};function Je(t){let{reason:e,message:i}=j(t,"STORE");return{reason:e,message:i}}var yn="records",Tr=0,Pr=t=>[t];async function kn(t,e){let i=new wn(t,e);return await i.open(),{async scan(n,s){if(s<n)return[];let r=IDBKeyRange.bound(
+n,s),[o,a]=await i.transact("readonly",d=>[d.getAllKeys(r),d.getAll(r)]),c=a.result;return o.result.map((d,v)=>[d,c[v]])},
+commit:n=>i.transact("readwrite",s=>{for(let[r,o]of n.deletes)r<=o&&s.delete(IDBKeyRange.bound(r,o));for(let[r,o]of n.puts)
+s.put(o,r)}),close:()=>i.end()}}var vn=()=>new x("STORE","the browser has cleared the local store"),ga=["InvalidStateErr\
+or","AbortError","UnknownError"],wn=class{constructor(e,i){this.name=e;this.term=i}name;term;#e;#t;#n;#s;async open(){try{
+if(this.#t=await this.#r(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",i=>{i.delete(IDBKeyRange.
+lowerBound([]));for(let n of e)i.put("",Pr(n))})}catch(e){throw this.end(j(e,"STORE"))}}end(e=new x("STORE","the local s\
+tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,i){return this.#o(e,i).catch(async n=>{if(this.#s||!ga.
+includes(n?.name))throw n;return await(this.#n??=this.#i().finally(()=>this.#n=void 0)),this.#o(e,i)}).catch(n=>Promise.
+reject(this.#s??j(n,"STORE")))}async#i(){this.#e.close(),await this.#r()!==this.#t&&this.end(vn())}async#r(){let e=L(globalThis.
+indexedDB,"IndexedDB","pass a store of your own").open(this.name,1),i=await new Promise((n,s)=>{e.onupgradeneeded=()=>{if(!this.#e)
+return void e.result.createObjectStore(yn).put(Math.random(),Tr);this.end(vn()),e.transaction.abort()},e.onsuccess=()=>n(
+e.result),e.onerror=()=>s(e.error?.name==="VersionError"?this.end(jt()):e.error)});i.onversionchange=({newVersion:n})=>this.
+end(n===null?vn():jt());try{return(await bn(i,"readonly",n=>n.get(Tr))).result}finally{this.#e=i,this.#s&&i.close()}}async#o(e,i){
+let{term:n}=this;if(this.#s||n?.over.aborted)throw this.end();if(!n)return bn(this.#e,e,i);let s=Pr(n.id),r;try{let o=await bn(
+this.#e,e,a=>(e==="readonly"?r=a.count(s):(a.add("",s),a.delete(s)),i(a)));if(!r?.result)return o}catch(o){if(o.name!=="\
+ConstraintError")throw o}throw n.end(),this.end()}};function bn(t,e,i){return new Promise((n,s)=>{let r=t.transaction(yn,
+e,{durability:"strict"});r.onabort=()=>s(r.error??"the transaction was aborted");try{let o=i(r.objectStore(yn));r.oncomplete=
+()=>n(o),r.commit?.()}catch(o){s(o),r.abort()}})}async function Tn(t){L(globalThis.navigator?.locks,"navigator.locks","use Device.open"),L(globalThis.BroadcastChannel,"B\
+roadcastChannel","use Device.open"),Sr(t);let e=new Sn(t);return await e.run("stats"),new ni(t.user,e)}var Mr=1e3,va=2,xn=6,
+Sn=class{constructor(e){this.options=e;this.#t=e.name??`tidemark/${e.user}#${e.device}`,this.#n=new BroadcastChannel(this.#t);
+let{signal:i}=this.#s;this.#d=new ri(this.#t,!e.store,i,n=>this.#M(n)),this.#i=navigator.locks.request(`${this.#t}/${this.#e}`,
+()=>{this.#n.onmessage=({data:s})=>this.#k(s),this.#v({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),Mr);return this.#d.
+run().finally(()=>clearInterval(n))}).catch(n=>this.#S(j(n,"STORE"))),this.observe({of:"status"},n=>this.#f=n)}options;#e=De();#t;#n;#s=new AbortController;#i;#r=new Map;#o=new Map;#d;#c=0;#a;#l;#u=0;#h=!1;#p=Date.
+now();#f={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#g;#m=!1;get clockOffset(){return this.#f.clockOffset}run(e,...i){
+return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="watch"&&(this.#g=i),e==="setOnline"&&(this.#m=!i[0]),new Promise(
+(n,s)=>{this.#s.signal.throwIfAborted(),this.#y({request:{command:e,args:structuredClone(i)},resolve:n,reject:s})}))}observe(e,i){
+let n=this.#y({request:{query:e},resolve:i});return this.#s.signal.aborted?this.#P(n):this.#h&&e.of==="status"&&queueMicrotask(
+()=>this.#w(n,this.#f)),()=>{this.#r.delete(n),this.#a&&this.#v({is:"unsubscribe",from:this.#e,to:this.#a,id:n})}}consume(e,i){
+this.#o.set(e,i),this.#l?.consume(e,i)}async close(){this.#a&&await this.run("markRead","",0).catch(()=>{}),this.#S(ke()),
+await this.#i}async#b(){await this.#i,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();
+let i=await(this.options.store??kn)(this.#t);await Lt(i).finally(()=>i.close?.())})}#y(e){let i=++this.#c;return this.#r.
+set(i,e),this.#a&&this.#v({is:"request",from:this.#e,to:this.#a,id:i,request:e.request}),i}#v(e){this.#s.signal.aborted||
 ((!e.to||e.to!==this.#e&&e.to!==this.#l?.term.id)&&this.#n.postMessage(e),queueMicrotask(()=>this.#k(e)))}#k(e){if(!this.#s.
 signal.aborted&&(this.#l?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&
-this.#E(e.from),e.is){case"holder":return this.#T(e.from);case"result":return e.from===this.#a?this.#w(e.id,e.result,e.error):
+this.#A(e.from),e.is){case"holder":return this.#T(e.from);case"result":return e.from===this.#a?this.#w(e.id,e.result,e.error):
 void 0;case"online":return void(this.#m=!e.online);case"event":return this.options.onEvent?.(e.event);case"failed":return this.#S(
-new x(e.error.reason,e.error.message))}}#T(e){if(e===this.#a)return;let t=!!this.#a;this.#a=e,this.#h=!1,this.#x(e,t),this.#m&&
+new x(e.error.reason,e.error.message))}}#T(e){if(e===this.#a)return;let i=!!this.#a;this.#a=e,this.#h=!1,this.#x(e,i),this.#m&&
 this.#y({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#g&&this.#y({request:{command:"watch",args:this.#g},
-resolve(){}})}#x(e,t=!0){let n=this.#e;for(let[s,r]of this.#r)r.repeated=t,t&&"query"in r.request&&this.#v({is:"unsubscr\
-ibe",from:n,to:e,id:s}),this.#v({is:"request",from:n,to:e,id:s,request:r.request})}#w(e,t,n){let s=this.#r.get(e);s&&"co\
-mmand"in s.request&&this.#r.delete(e),!n||s?.repeated&&n.reason==="MESSAGE_ID_CONFLICT"?s?.resolve(t):s?.reject?.(new x(
-n.reason,n.message))}#S(e){if(!this.#s.signal.aborted){this.#s.abort(e),this.#n.close();for(let t of this.#r.keys())this.#P(
-t)}}#P(e){let{request:t,reject:n}=this.#r.get(e),s=this.#s.signal.reason,r={...this.#f,phase:"failed",error:Fe(s)};"quer\
-y"in t&&t.query.of==="status"&&queueMicrotask(()=>this.#w(e,r)),n?.(s)}async#M(e){let{options:t}=this,n=this.#t,s=()=>t.
-store?.(n)??$i(n,e),r={id:this.#e,name:n,options:t,consumers:this.#o,openStore:s,say:this.#v.bind(this)};this.#l=new Ht(
-r,e),await this.#l.run()}#O(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#p>Gi*_s;if(this.#p=Date.now(),e&&this.#a&&
-this.#a!==this.#l?.term.id&&this.#x(this.#a),++this.#u%fo===0&&this.#v({is:"who",from:this.#e}),!(this.#u<Gi)){if(!this.#h){
-this.#h=!0;let t=Fe(D("the tab that holds the store does not answer"));this.#A({...this.#f,phase:"connecting",error:t})}
-this.#d.takeOver(()=>this.#u>=Gi).catch(()=>{})}}#E(e){this.#u=0,!(e!==this.#a||!this.#h)&&(this.#h=!1,this.#x(e))}#A(e){
-for(let[t,{request:n}]of this.#r)"query"in n&&n.query.of==="status"&&queueMicrotask(()=>this.#w(t,e))}};function zi(i,e){let t=e.filter(n=>n.unread>0);return{unread:t.reduce((n,s)=>Vi(i,s,!0)?n+s.unread:n,0),dot:t.some(n=>Vi(
-i,n,!1))}}function Vi(i,e,t){return t&&i.muted?!1:!!(i.timelines?.includes(e.id)||i.match?.(e)||i.children?.some(n=>Vi(n,
-e,t)))}function Ji(i,e=N(globalThis.WebSocket,"WebSocket","pass one")){return Sn(i,(t,n)=>{let s=new e(t.replace(/^http/,"ws")+
+resolve(){}})}#x(e,i=!0){let n=this.#e;for(let[s,r]of this.#r)r.repeated=i,i&&"query"in r.request&&this.#v({is:"unsubscr\
+ibe",from:n,to:e,id:s}),this.#v({is:"request",from:n,to:e,id:s,request:r.request})}#w(e,i,n){let s=this.#r.get(e);s&&"co\
+mmand"in s.request&&this.#r.delete(e),!n||s?.repeated&&n.reason==="MESSAGE_ID_CONFLICT"?s?.resolve(i):s?.reject?.(new x(
+n.reason,n.message))}#S(e){if(!this.#s.signal.aborted){this.#s.abort(e),this.#n.close();for(let i of this.#r.keys())this.#P(
+i)}}#P(e){let{request:i,reject:n}=this.#r.get(e),s=this.#s.signal.reason,r={...this.#f,phase:"failed",error:Je(s)};"quer\
+y"in i&&i.query.of==="status"&&queueMicrotask(()=>this.#w(e,r)),n?.(s)}async#M(e){let{options:i}=this,n=this.#t,s=()=>i.
+store?.(n)??kn(n,e),r={id:this.#e,name:n,options:i,consumers:this.#o,openStore:s,say:this.#v.bind(this)};this.#l=new oi(
+r,e),await this.#l.run()}#O(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#p>xn*Mr;if(this.#p=Date.now(),e&&this.#a&&
+this.#a!==this.#l?.term.id&&this.#x(this.#a),++this.#u%va===0&&this.#v({is:"who",from:this.#e}),!(this.#u<xn)){if(!this.#h){
+this.#h=!0;let i=Je(I("the tab that holds the store does not answer"));this.#E({...this.#f,phase:"connecting",error:i})}
+this.#d.takeOver(()=>this.#u>=xn).catch(()=>{})}}#A(e){this.#u=0,!(e!==this.#a||!this.#h)&&(this.#h=!1,this.#x(e))}#E(e){
+for(let[i,{request:n}]of this.#r)"query"in n&&n.query.of==="status"&&queueMicrotask(()=>this.#w(i,e))}};function Mn(t,e){let i=e.filter(n=>n.unread>0);return{unread:i.reduce((n,s)=>Pn(t,s,!0)?n+s.unread:n,0),dot:i.some(n=>Pn(
+t,n,!1))}}function Pn(t,e,i){return i&&t.muted?!1:!!(t.timelines?.includes(e.id)||t.match?.(e)||t.children?.some(n=>Pn(n,
+e,i)))}function On(t,e=L(globalThis.WebSocket,"WebSocket","pass one")){return es(t,(i,n)=>{let s=new e(i.replace(/^http/,"ws")+
 "/v1/connect","tidemark.v1.json"),r=[];return s.addEventListener("open",()=>{r?.forEach(o=>s.send(o)),r=void 0}),s.addEventListener(
 "message",({data:o})=>{try{n.frame(JSON.parse(String(o)))}catch(a){n.closed(a)}}),s.addEventListener("error",()=>n.closed(
-D("the WebSocket has failed"))),s.addEventListener("close",()=>n.closed(D("the WebSocket was closed"))),{send:o=>r?r.push(
-JSON.stringify(o)):s.send(JSON.stringify(o)),close:()=>s.close()}})}async function rt(i,e,t){let n=t?{Authorization:"Bearer "+t}:void 0,s=await fetch("api/"+i,e&&{method:"POST",headers:n,body:JSON.
-stringify(e)});if(s.status===401)throw new ce("This device was signed out. Wipe it, and sign in again.");if(!s.ok)throw new Error(
-await s.text());return s.json()}var Is=async()=>(await rt("gateways")).map(i=>i.startsWith("/")?location.origin+i:i),Rs=()=>rt(
-"search-server"),Gt=(i,e)=>rt("sign-in",{user:i,device:e}),$t=class{constructor(e){this.session=e}session;token=()=>rt("\
+I("the WebSocket has failed"))),s.addEventListener("close",()=>n.closed(I("the WebSocket was closed"))),{send:o=>r?r.push(
+JSON.stringify(o)):s.send(JSON.stringify(o)),close:()=>s.close()}})}async function yt(t,e,i){let n=i?{Authorization:"Bearer "+i}:void 0,s=await fetch("api/"+t,e&&{method:"POST",headers:n,body:JSON.
+stringify(e)});if(s.status===401)throw new me("This device was signed out. Wipe it, and sign in again.");if(!s.ok)throw new Error(
+await s.text());return s.json()}var Or=async()=>(await yt("gateways")).map(t=>t.startsWith("/")?location.origin+t:t),Ar=()=>yt(
+"search-server"),ci=(t,e)=>yt("sign-in",{user:t,device:e}),ai=class{constructor(e){this.session=e}session;token=()=>yt("\
 token",{},this.session);create(e){return this.#e("conversations",e)}openGroups(){return this.#e("open-groups",{})}join(e){
-return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{conversation:e})}add(e,t){return this.#e("membe\
-rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversation:e,user:t})}pushKey(){return this.#e("p\
-ush-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,t){return rt(e,t,await this.token())}};var Ns=11;function ho(i,e){var t=e.attributes,n,s,r,o,a;if(!(e.nodeType===Ns||i.nodeType===Ns)){for(var c=t.length-1;c>=
-0;c--)n=t[c],s=n.name,r=n.namespaceURI,o=n.value,r?(s=n.localName||s,a=i.getAttributeNS(r,s),a!==o&&(n.prefix==="xmlns"&&
-(s=n.name),i.setAttributeNS(r,s,o))):(a=i.getAttribute(s),a!==o&&i.setAttribute(s,o));for(var d=i.attributes,v=d.length-
-1;v>=0;v--)n=d[v],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||i.removeAttributeNS(r,s)):e.hasAttribute(
-s)||i.removeAttribute(s)}}var Kt,po="http://www.w3.org/1999/xhtml",A=typeof document>"u"?void 0:document,go=!!A&&"conten\
-t"in A.createElement("template"),vo=!!A&&A.createRange&&"createContextualFragment"in A.createRange();function bo(i){var e=A.
-createElement("template");return e.innerHTML=i,e.content.childNodes[0]}function yo(i){Kt||(Kt=A.createRange(),Kt.selectNode(
-A.body));var e=Kt.createContextualFragment(i);return e.childNodes[0]}function wo(i){var e=A.createElement("body");return e.
-innerHTML=i,e.childNodes[0]}function ko(i){return i=i.trim(),go?bo(i):vo?yo(i):wo(i)}function Wt(i,e){var t=i.nodeName,n=e.
-nodeName,s,r;return t===n?!0:(s=t.charCodeAt(0),r=n.charCodeAt(0),s<=90&&r>=97?t===n.toUpperCase():r<=90&&s>=97?n===t.toUpperCase():
-!1)}function xo(i,e){return!e||e===po?A.createElement(i):A.createElementNS(e,i)}function So(i,e){for(var t=i.firstChild;t;){
-var n=t.nextSibling;e.appendChild(t),t=n}return e}function Qi(i,e,t){i[t]!==e[t]&&(i[t]=e[t],i[t]?i.setAttribute(t,""):i.
-removeAttribute(t))}var Ls={OPTION:function(i,e){var t=i.parentNode;if(t){var n=t.nodeName.toUpperCase();n==="OPTGROUP"&&
-(t=t.parentNode,n=t&&t.nodeName.toUpperCase()),n==="SELECT"&&!t.hasAttribute("multiple")&&(i.hasAttribute("selected")&&!e.
-selected&&(i.setAttribute("selected","selected"),i.removeAttribute("selected")),t.selectedIndex=-1)}Qi(i,e,"selected")},
-INPUT:function(i,e){Qi(i,e,"checked"),Qi(i,e,"disabled"),i.value!==e.value&&(i.value=e.value),e.hasAttribute("value")||i.
-removeAttribute("value")},TEXTAREA:function(i,e){var t=e.value;i.value!==t&&(i.value=t);var n=i.firstChild;if(n){var s=n.
-nodeValue;if(s==t||!t&&s==i.placeholder)return;n.nodeValue=t}},SELECT:function(i,e){if(!e.hasAttribute("multiple")){for(var t=-1,
-n=0,s=i.firstChild,r,o;s;)if(o=s.nodeName&&s.nodeName.toUpperCase(),o==="OPTGROUP")r=s,s=r.firstChild,s||(s=r.nextSibling,
-r=null);else{if(o==="OPTION"){if(s.hasAttribute("selected")){t=n;break}n++}s=s.nextSibling,!s&&r&&(s=r.nextSibling,r=null)}
-i.selectedIndex=t}}},ot=1,js=11,Fs=3,Bs=8;function le(){}function To(i){if(i)return i.getAttribute&&i.getAttribute("id")||
-i.id}function Po(i){return function(t,n,s){if(s||(s={}),typeof n=="string")if(t.nodeName==="#document"||t.nodeName==="HT\
-ML"){var r=n;n=A.createElement("html"),n.innerHTML=r}else if(t.nodeName==="BODY"){var o=n;n=A.createElement("html"),n.innerHTML=
-o;var a=n.querySelector("body");a&&(n=a)}else n=ko(n);else n.nodeType===js&&(n=n.firstElementChild);var c=s.getNodeKey||
-To,d=s.onBeforeNodeAdded||le,v=s.onNodeAdded||le,f=s.onBeforeElUpdated||le,w=s.onElUpdated||le,W=s.onBeforeNodeDiscarded||
-le,V=s.onNodeDiscarded||le,ci=s.onBeforeElChildrenUpdated||le,di=s.skipFromChildren||le,lt=s.addChild||function(h,p){return h.
-appendChild(p)},Ue=s.childrenOnly===!0,re=Object.create(null),ut=[];function mt(h){ut.push(h)}function dn(h,p){if(h.nodeType===
-ot)for(var S=h.firstChild;S;){var b=void 0;p&&(b=c(S))?mt(b):(V(S),S.firstChild&&dn(S,p)),S=S.nextSibling}}function ft(h,p,S){
-W(h)!==!1&&(p&&p.removeChild(h),V(h),dn(h,S))}function li(h){if(h.nodeType===ot||h.nodeType===js)for(var p=h.firstChild;p;){
-var S=c(p);S&&(re[S]=p),li(p),p=p.nextSibling}}li(t);function ui(h){v(h);for(var p=h.firstChild;p;){var S=p.nextSibling,
-b=c(p);if(b){var k=re[b];k&&Wt(p,k)?(p.parentNode.replaceChild(k,p),ht(k,p)):ui(p)}else ui(p);p=S}}function mr(h,p,S){for(;p;){
-var b=p.nextSibling;(S=c(p))?mt(S):ft(p,h,!0),p=b}}function ht(h,p,S){var b=c(p);if(b&&delete re[b],!S){var k=f(h,p);if(k===
-!1||(k instanceof HTMLElement&&(h=k,li(h)),i(h,p),w(h),ci(h,p)===!1))return}h.nodeName!=="TEXTAREA"?fr(h,p):Ls.TEXTAREA(
-h,p)}function fr(h,p){var S=di(h,p),b=p.firstChild,k=h.firstChild,Se,X,Te,gt,oe;e:for(;b;){for(gt=b.nextSibling,Se=c(b);!S&&
-k;){if(Te=k.nextSibling,b.isSameNode&&b.isSameNode(k)){b=gt,k=Te;continue e}X=c(k);var vt=k.nodeType,ae=void 0;if(vt===b.
-nodeType&&(vt===ot?(Se?Se!==X&&((oe=re[Se])?Te===oe?ae=!1:(h.insertBefore(oe,k),X?mt(X):ft(k,h,!0),k=oe,X=c(k)):ae=!1):X&&
-(ae=!1),ae=ae!==!1&&Wt(k,b),ae&&ht(k,b)):(vt===Fs||vt==Bs)&&(ae=!0,k.nodeValue!==b.nodeValue&&(k.nodeValue=b.nodeValue))),
-ae){b=gt,k=Te;continue e}X?mt(X):ft(k,h,!0),k=Te}if(Se&&(oe=re[Se])&&Wt(oe,b))S||lt(h,oe),ht(oe,b);else{var hi=d(b);hi!==
-!1&&(hi&&(b=hi),b.actualize&&(b=b.actualize(h.ownerDocument||A)),lt(h,b),ui(b))}b=gt,k=Te}mr(h,k,X);var un=Ls[h.nodeName];
-un&&un(h,p)}var O=t,pt=O.nodeType,ln=n.nodeType;if(!Ue){if(pt===ot)ln===ot?Wt(t,n)||(V(t),O=So(t,xo(n.nodeName,n.namespaceURI))):
-O=n;else if(pt===Fs||pt===Bs){if(ln===pt)return O.nodeValue!==n.nodeValue&&(O.nodeValue=n.nodeValue),O;O=n}}if(O===n)V(t);else{
-if(n.isSameNode&&n.isSameNode(O))return;if(ht(O,n,Ue),ut)for(var mi=0,hr=ut.length;mi<hr;mi++){var fi=re[ut[mi]];fi&&ft(
-fi,fi.parentNode,!1)}}return!Ue&&O!==t&&t.parentNode&&(O.actualize&&(O=O.actualize(t.ownerDocument||A)),t.parentNode.replaceChild(
-O,t)),O}}var Mo=Po(ho),Us=Mo;function u(i,e={},...t){let n=document.createElement(i);for(let[s,r]of Object.entries(e))r!==!1&&r!==void 0&&n.setAttribute(
-s,String(r));return n.append(...t.filter(s=>!!s)),n}var ue=i=>Object.keys(i).filter(e=>i[e]).join(" "),m=(i,e)=>i.querySelector(
-e),Vt=i=>document.importNode(m(document,"#"+i).content.firstElementChild,!0);function me(i,e){Us(i,u(i.localName,{},...e),
-{childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,n){return n.toggleAttribute(
-"open",t.hasAttribute("open")),!t.isEqualNode(n)}})}function C(i,e){i.textContent!==e&&(i.textContent=e)}function xe(i,e){
-i.addEventListener("click",t=>{let n=t.target.closest("button");n&&e(n.dataset)})}async function at(i,e){let t=i.querySelectorAll(
-"button");t.forEach(n=>n.disabled=!0);try{await e(),m(i,".error").textContent=""}catch(n){m(i,".error").textContent=n.message}
-t.forEach(n=>n.disabled=!1)}function zt(i,e){i.onsubmit=t=>{t.preventDefault(),at(i,()=>e(n=>String(new FormData(i).get(
-n)??"").trim()))}}function Jt(i,e){return e.dataset.colour=String([...i].reduce((t,n)=>(t*31+n.codePointAt(0))%1009,0)%6),
-e}var Qt="service:chat",M=i=>pe(i).replace(/^user:/,"");var ct=50,Yt=class{constructor(e,t){this.account=e;this.timeline=t}account;timeline;window;members=[];count=0;#e;#t=0;get id(){
+return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{conversation:e})}add(e,i){return this.#e("membe\
+rs",{conversation:e,members:i})}remove(e,i){return this.#e("remove",{conversation:e,user:i})}pushKey(){return this.#e("p\
+ush-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,i){return yt(e,i,await this.token())}};var Cr=11;function ba(t,e){var i=e.attributes,n,s,r,o,a;if(!(e.nodeType===Cr||t.nodeType===Cr)){for(var c=i.length-1;c>=
+0;c--)n=i[c],s=n.name,r=n.namespaceURI,o=n.value,r?(s=n.localName||s,a=t.getAttributeNS(r,s),a!==o&&(n.prefix==="xmlns"&&
+(s=n.name),t.setAttributeNS(r,s,o))):(a=t.getAttribute(s),a!==o&&t.setAttribute(s,o));for(var d=t.attributes,v=d.length-
+1;v>=0;v--)n=d[v],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||t.removeAttributeNS(r,s)):e.hasAttribute(
+s)||t.removeAttribute(s)}}var di,ya="http://www.w3.org/1999/xhtml",D=typeof document>"u"?void 0:document,wa=!!D&&"conten\
+t"in D.createElement("template"),ka=!!D&&D.createRange&&"createContextualFragment"in D.createRange();function xa(t){var e=D.
+createElement("template");return e.innerHTML=t,e.content.childNodes[0]}function Sa(t){di||(di=D.createRange(),di.selectNode(
+D.body));var e=di.createContextualFragment(t);return e.childNodes[0]}function Ta(t){var e=D.createElement("body");return e.
+innerHTML=t,e.childNodes[0]}function Pa(t){return t=t.trim(),wa?xa(t):ka?Sa(t):Ta(t)}function li(t,e){var i=t.nodeName,n=e.
+nodeName,s,r;return i===n?!0:(s=i.charCodeAt(0),r=n.charCodeAt(0),s<=90&&r>=97?i===n.toUpperCase():r<=90&&s>=97?n===i.toUpperCase():
+!1)}function Ma(t,e){return!e||e===ya?D.createElement(t):D.createElementNS(e,t)}function Oa(t,e){for(var i=t.firstChild;i;){
+var n=i.nextSibling;e.appendChild(i),i=n}return e}function An(t,e,i){t[i]!==e[i]&&(t[i]=e[i],t[i]?t.setAttribute(i,""):t.
+removeAttribute(i))}var _r={OPTION:function(t,e){var i=t.parentNode;if(i){var n=i.nodeName.toUpperCase();n==="OPTGROUP"&&
+(i=i.parentNode,n=i&&i.nodeName.toUpperCase()),n==="SELECT"&&!i.hasAttribute("multiple")&&(t.hasAttribute("selected")&&!e.
+selected&&(t.setAttribute("selected","selected"),t.removeAttribute("selected")),i.selectedIndex=-1)}An(t,e,"selected")},
+INPUT:function(t,e){An(t,e,"checked"),An(t,e,"disabled"),t.value!==e.value&&(t.value=e.value),e.hasAttribute("value")||t.
+removeAttribute("value")},TEXTAREA:function(t,e){var i=e.value;t.value!==i&&(t.value=i);var n=t.firstChild;if(n){var s=n.
+nodeValue;if(s==i||!i&&s==t.placeholder)return;n.nodeValue=i}},SELECT:function(t,e){if(!e.hasAttribute("multiple")){for(var i=-1,
+n=0,s=t.firstChild,r,o;s;)if(o=s.nodeName&&s.nodeName.toUpperCase(),o==="OPTGROUP")r=s,s=r.firstChild,s||(s=r.nextSibling,
+r=null);else{if(o==="OPTION"){if(s.hasAttribute("selected")){i=n;break}n++}s=s.nextSibling,!s&&r&&(s=r.nextSibling,r=null)}
+t.selectedIndex=i}}},wt=1,Dr=11,Rr=3,Ir=8;function be(){}function Aa(t){if(t)return t.getAttribute&&t.getAttribute("id")||
+t.id}function Ea(t){return function(i,n,s){if(s||(s={}),typeof n=="string")if(i.nodeName==="#document"||i.nodeName==="HT\
+ML"){var r=n;n=D.createElement("html"),n.innerHTML=r}else if(i.nodeName==="BODY"){var o=n;n=D.createElement("html"),n.innerHTML=
+o;var a=n.querySelector("body");a&&(n=a)}else n=Pa(n);else n.nodeType===Dr&&(n=n.firstElementChild);var c=s.getNodeKey||
+Aa,d=s.onBeforeNodeAdded||be,v=s.onNodeAdded||be,g=s.onBeforeElUpdated||be,w=s.onElUpdated||be,Y=s.onBeforeNodeDiscarded||
+be,X=s.onNodeDiscarded||be,Oi=s.onBeforeElChildrenUpdated||be,Ai=s.skipFromChildren||be,Tt=s.addChild||function(h,p){return h.
+appendChild(p)},Ye=s.childrenOnly===!0,de=Object.create(null),Pt=[];function Mt(h){Pt.push(h)}function Bn(h,p){if(h.nodeType===
+wt)for(var T=h.firstChild;T;){var y=void 0;p&&(y=c(T))?Mt(y):(X(T),T.firstChild&&Bn(T,p)),T=T.nextSibling}}function Ot(h,p,T){
+Y(h)!==!1&&(p&&p.removeChild(h),X(h),Bn(h,T))}function Ei(h){if(h.nodeType===wt||h.nodeType===Dr)for(var p=h.firstChild;p;){
+var T=c(p);T&&(de[T]=p),Ei(p),p=p.nextSibling}}Ei(i);function Ci(h){v(h);for(var p=h.firstChild;p;){var T=p.nextSibling,
+y=c(p);if(y){var k=de[y];k&&li(p,k)?(p.parentNode.replaceChild(k,p),At(k,p)):Ci(p)}else Ci(p);p=T}}function oo(h,p,T){for(;p;){
+var y=p.nextSibling;(T=c(p))?Mt(T):Ot(p,h,!0),p=y}}function At(h,p,T){var y=c(p);if(y&&delete de[y],!T){var k=g(h,p);if(k===
+!1||(k instanceof HTMLElement&&(h=k,Ei(h)),t(h,p),w(h),Oi(h,p)===!1))return}h.nodeName!=="TEXTAREA"?ao(h,p):_r.TEXTAREA(
+h,p)}function ao(h,p){var T=Ai(h,p),y=p.firstChild,k=h.firstChild,Ce,ne,_e,Ct,le;e:for(;y;){for(Ct=y.nextSibling,Ce=c(y);!T&&
+k;){if(_e=k.nextSibling,y.isSameNode&&y.isSameNode(k)){y=Ct,k=_e;continue e}ne=c(k);var _t=k.nodeType,ue=void 0;if(_t===
+y.nodeType&&(_t===wt?(Ce?Ce!==ne&&((le=de[Ce])?_e===le?ue=!1:(h.insertBefore(le,k),ne?Mt(ne):Ot(k,h,!0),k=le,ne=c(k)):ue=
+!1):ne&&(ue=!1),ue=ue!==!1&&li(k,y),ue&&At(k,y)):(_t===Rr||_t==Ir)&&(ue=!0,k.nodeValue!==y.nodeValue&&(k.nodeValue=y.nodeValue))),
+ue){y=Ct,k=_e;continue e}ne?Mt(ne):Ot(k,h,!0),k=_e}if(Ce&&(le=de[Ce])&&li(le,y))T||Tt(h,le),At(le,y);else{var Ri=d(y);Ri!==
+!1&&(Ri&&(y=Ri),y.actualize&&(y=y.actualize(h.ownerDocument||D)),Tt(h,y),Ci(y))}y=Ct,k=_e}oo(h,k,ne);var Hn=_r[h.nodeName];
+Hn&&Hn(h,p)}var E=i,Et=E.nodeType,Un=n.nodeType;if(!Ye){if(Et===wt)Un===wt?li(i,n)||(X(i),E=Oa(i,Ma(n.nodeName,n.namespaceURI))):
+E=n;else if(Et===Rr||Et===Ir){if(Un===Et)return E.nodeValue!==n.nodeValue&&(E.nodeValue=n.nodeValue),E;E=n}}if(E===n)X(i);else{
+if(n.isSameNode&&n.isSameNode(E))return;if(At(E,n,Ye),Pt)for(var _i=0,co=Pt.length;_i<co;_i++){var Di=de[Pt[_i]];Di&&Ot(
+Di,Di.parentNode,!1)}}return!Ye&&E!==i&&i.parentNode&&(E.actualize&&(E=E.actualize(i.ownerDocument||D)),i.parentNode.replaceChild(
+E,i)),E}}var Ca=Ea(ba),qr=Ca;function m(t,e={},...i){let n=document.createElement(t);for(let[s,r]of Object.entries(e))r!==!1&&r!==void 0&&n.setAttribute(
+s,String(r));return n.append(...i.filter(s=>!!s)),n}var ye=t=>Object.keys(t).filter(e=>t[e]).join(" "),f=(t,e)=>t.querySelector(
+e),ui=t=>document.importNode(f(document,"#"+t).content.firstElementChild,!0);function we(t,e){qr(t,m(t.localName,{},...e),
+{childrenOnly:!0,getNodeKey:i=>i instanceof HTMLElement?i.dataset.key:void 0,onBeforeElUpdated(i,n){return n.toggleAttribute(
+"open",i.hasAttribute("open")),!i.isEqualNode(n)}})}function R(t,e){t.textContent!==e&&(t.textContent=e)}function Ee(t,e){
+t.addEventListener("click",i=>{let n=i.target.closest("button");n&&e(n.dataset)})}async function kt(t,e){let i=t.querySelectorAll(
+"button");i.forEach(n=>n.disabled=!0);try{await e(),f(t,".error").textContent=""}catch(n){f(t,".error").textContent=n.message}
+i.forEach(n=>n.disabled=!1)}function mi(t,e){t.onsubmit=i=>{i.preventDefault(),kt(t,()=>e(n=>String(new FormData(t).get(
+n)??"").trim()))}}function fi(t,e){return e.dataset.colour=String([...t].reduce((i,n)=>(i*31+n.codePointAt(0))%1009,0)%6),
+e}var hi="service:chat",O=t=>se(t).replace(/^user:/,"");var xt=50,pi=class{constructor(e,i){this.account=e;this.timeline=i}account;timeline;window;members=[];count=0;#e;#t=0;get id(){
 return this.timeline.id}get isGroup(){return!!this.timeline.attributes?.title}get partner(){return this.timeline.attributes?.
-between?.split(" ").find(e=>e!==this.account.principal)}get title(){return this.timeline.attributes?.title??M(this.partner)}get moderates(){
-return this.timeline.role==="moderator"}get others(){return this.partner?[M(this.partner)]:this.members.filter(e=>e.principal!==
+between?.split(" ").find(e=>e!==this.account.principal)}get title(){return this.timeline.attributes?.title??O(this.partner)}get moderates(){
+return this.timeline.role==="moderator"}get others(){return this.partner?[O(this.partner)]:this.members.filter(e=>e.principal!==
 this.account.principal).map(e=>e.name)}show(e){e<=this.count||(this.count=e,this.#e?.(),this.#e=this.account.device.window(
-this.id,0,e,t=>{this.window=t,this.account.changed()}))}async readMembers(){let e=++this.#t,t={list_participants:{timeline:this.
-id,page_size:1e3}},n=await this.account.device.call(t).catch(()=>{});!n?.list_participants||e!==this.#t||(this.members=(n.
-list_participants.participants??[]).map(({user:s,role:r})=>({principal:s,name:M(s),moderator:r==="PARTICIPANT_ROLE_MODER\
-ATOR"})),this.account.changed())}close(){this.#e?.(),this.window=void 0,this.count=0}};var Hs=2e3,Xt=class{constructor(e,t,n){this.principal=e;this.device=t;this.changed=n}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#s=-1/0;async watch(e,t){
-let n=JSON.stringify([e,t]);n!==this.#n&&(this.#n=n,t!==this.#t&&(this.#t=t,this.#e.clear(),this.typing.clear()),await this.
-device.watch(e,t?[t]:[]),await this.readCursors())}async readCursors(){if(!this.#t)return;let e={list_cursors:{timeline:this.#t,
+this.id,0,e,i=>{this.window=i,this.account.changed()}))}async readMembers(){let e=++this.#t,i={list_participants:{timeline:this.
+id,page_size:1e3}},n=await this.account.device.call(i).catch(()=>{});!n?.list_participants||e!==this.#t||(this.members=(n.
+list_participants.participants??[]).map(({user:s,role:r})=>({principal:s,name:O(s),moderator:r==="PARTICIPANT_ROLE_MODER\
+ATOR"})),this.account.changed())}close(){this.#e?.(),this.window=void 0,this.count=0}};var Nr=2e3,gi=class{constructor(e,i,n){this.principal=e;this.device=i;this.changed=n}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#s=-1/0;async watch(e,i){
+let n=JSON.stringify([e,i]);n!==this.#n&&(this.#n=n,i!==this.#t&&(this.#t=i,this.#e.clear(),this.typing.clear()),await this.
+device.watch(e,i?[i]:[]),await this.readCursors())}async readCursors(){if(!this.#t)return;let e={list_cursors:{timeline:this.#t,
 page_size:1e3}};(await this.device.call(e).catch(()=>{}))?.list_cursors?.cursors?.forEach(n=>this.#i(n)),this.changed()}take({
-presence:e,receipt:t,signal:n}){if(e&&this.online.set(M(e.user),!!e.devices),t&&this.#i(t),n?.type==="typing"&&n.timelines?.
-includes(this.#t)&&n.sender!==this.principal){let r=M(n.sender);clearTimeout(this.typing.get(r)),this.typing.set(r,setTimeout(
-()=>this.stopTyping(r),2*Hs))}this.changed()}stopTyping(e){clearTimeout(this.typing.get(e)),this.typing.delete(e)&&this.
-changed()}signalTyping(){if(performance.now()-this.#s<Hs)return;this.#s=performance.now();let e={timelines:[this.#t],sender:this.
-principal,type:"typing"};this.device.call({signal:e}).catch(()=>{})}reached(e,t,n){return e.filter(s=>(this.#e.get(s)?.[t]??
-0)>=n)}#i(e){if(e.timeline!==this.#t)return;let t=M(e.reader),{delivered:n=0,read:s=0}=this.#e.get(t)??{};this.#e.set(t,
-{delivered:Math.max(n,Number(e.delivered_seq_id??0)),read:Math.max(s,pe(e.reader)===e.reader?Number(e.read_seq_id??0):0)})}};var Zt=class{constructor(e,t,n,s){this.principal=e;this.device=t;this.backend=n;this.changed=s;this.user=M(e),this.live=
-new Xt(e,t,s),t.status(r=>{let o=r.phase==="online"&&this.status?.phase!=="online";this.status=r,r.phase==="online"?this.
-live.readCursors():this.live.online.clear(),(o||this.current?.members.length===0)&&this.current?.readMembers(),s()}),t.outbox(
-r=>{this.outbox=r,s()}),t.timelines(r=>this.#i(r.filter(o=>o.id.startsWith("conv/")))),t.follow(t.settings,T.Followed),t.
-window(t.settings,0,1e3,({messages:r,pending:o})=>{let a=[...r,...o.filter(c=>!c.reason)];this.#t=new Map(a.map(c=>[c.type,
-H(c)])),s()})}principal;device;backend;changed;user;live;status;outbox=[];openId="";#e=new Map;#t=new Map;#n=new Set;get conversations(){
+presence:e,receipt:i,signal:n}){if(e&&this.online.set(O(e.user),!!e.devices),i&&this.#i(i),n?.type==="typing"&&n.timelines?.
+includes(this.#t)&&n.sender!==this.principal){let r=O(n.sender);clearTimeout(this.typing.get(r)),this.typing.set(r,setTimeout(
+()=>this.stopTyping(r),2*Nr))}this.changed()}stopTyping(e){clearTimeout(this.typing.get(e)),this.typing.delete(e)&&this.
+changed()}signalTyping(){if(performance.now()-this.#s<Nr)return;this.#s=performance.now();let e={timelines:[this.#t],sender:this.
+principal,type:"typing"};this.device.call({signal:e}).catch(()=>{})}reached(e,i,n){return e.filter(s=>(this.#e.get(s)?.[i]??
+0)>=n)}#i(e){if(e.timeline!==this.#t)return;let i=O(e.reader),{delivered:n=0,read:s=0}=this.#e.get(i)??{};this.#e.set(i,
+{delivered:Math.max(n,Number(e.delivered_seq_id??0)),read:Math.max(s,se(e.reader)===e.reader?Number(e.read_seq_id??0):0)})}};var vi=class{constructor(e,i,n,s){this.principal=e;this.device=i;this.backend=n;this.changed=s;this.user=O(e),this.live=
+new gi(e,i,s),i.status(r=>{let o=r.phase==="online"&&this.status?.phase!=="online";this.status=r,r.phase==="online"?this.
+live.readCursors():this.live.online.clear(),(o||this.current?.members.length===0)&&this.current?.readMembers(),s()}),i.outbox(
+r=>{this.outbox=r,s()}),i.timelines(r=>this.#i(r.filter(o=>o.id.startsWith("conv/")))),i.follow(i.settings,P.Followed),i.
+window(i.settings,0,1e3,({messages:r,pending:o})=>{let a=[...r,...o.filter(c=>!c.reason)];this.#t=new Map(a.map(c=>[c.type,
+W(c)])),s()})}principal;device;backend;changed;user;live;status;outbox=[];openId="";#e=new Map;#t=new Map;#n=new Set;get conversations(){
 return[...this.#e.values()].filter(e=>e.title)}get current(){let e=this.#e.get(this.openId);return e?.title?e:void 0}open(e){
-let t=this.#e.get(this.openId);t&&t.id!==e&&(t.close(),this.device.follow(t.id,T.Background)),this.openId=e,this.#s(),this.
-changed()}async leave(e){this.#n.add(e);try{await this.backend.leave(e)}catch(t){throw this.#n.delete(e),t}}forget(e){return e===
-this.openId&&(this.openId=""),this.device.forget(e)}watch(){let e=this.current?.timeline.left?void 0:this.current,t=e?.members.
-map(s=>s.principal)??[],n=new Set([...t,...this.conversations.flatMap(s=>s.partner??[])]);n.delete(this.principal),this.
+let i=this.#e.get(this.openId);i&&i.id!==e&&(i.close(),this.device.follow(i.id,P.Background)),this.openId=e,this.#s(),this.
+changed()}async leave(e){this.#n.add(e);try{await this.backend.leave(e)}catch(i){throw this.#n.delete(e),i}}forget(e){return e===
+this.openId&&(this.openId=""),this.device.forget(e)}watch(){let e=this.current?.timeline.left?void 0:this.current,i=e?.members.
+map(s=>s.principal)??[],n=new Set([...i,...this.conversations.flatMap(s=>s.partner??[])]);n.delete(this.principal),this.
 live.watch([...n].slice(0,1024).sort(),e?.id??"")}isMuted(e){return this.#t.get("mute/"+e)==="true"}toggleMute(e){return this.
 device.set("mute/"+e,String(!this.isMuted(e)))}take(e){e.kind==="news"&&this.live.take(e.frame),!(e.kind!=="arrived"||e.
-timeline!==this.openId)&&(this.live.stopTyping(M(e.new.sender)),e.new.sender===Qt&&this.current?.readMembers())}#s(){let e=this.
-current;!e||e.count>0||(this.device.follow(e.id,T.OnScreen),e.show(ct),e.readMembers())}#i(e){let t=this.#e;this.#e=new Map;
-for(let n of e){if(n.left&&this.#n.delete(n.id)){this.forget(n.id);continue}let s=t.get(n.id)??new Yt(this,n);s.timeline=
-n,this.#e.set(n.id,s),t.delete(n.id)}t.forEach(n=>n.close()),this.#s(),this.changed()}};function $s(i,e){let t=document.body.appendChild(Vt(i)),n=m(t,"form");return zt(n,s=>e(s).then(()=>t.close())),m(t,".dis\
-miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:n,run:s=>at(n,()=>s().then(()=>t.close()))}}var Gs=i=>i.
-split(/[\s,]+/).filter(Boolean);async function Ks({backend:i,conversations:e},t){let{form:n,run:s}=$s("create",c=>i.create(
-{title:c("title"),members:Gs(c("members")),open:!!c("open"),hide_history:!!c("hide")}).then(t));xe(n,({join:c})=>c&&s(()=>i.
-join(c).then(t)));let r=new Set(e.filter(c=>!c.timeline.left).map(c=>c.id)),a=(await i.openGroups().catch(()=>[])).filter(
-({id:c})=>!r.has(c)).map(({id:c,title:d})=>u("li",{},u("span",{},d),u("button",{type:"button",class:"plain","data-join":c,
-"aria-label":"Join "+d},"Join")));me(m(n,".people"),a),m(n,".directory").hidden=a.length===0}async function Ws(i){let{account:e,
-id:t}=i,{form:n,run:s}=$s("members",o=>e.backend.add(t,Gs(o("members"))));m(n,".leave").onclick=()=>s(()=>e.leave(t)),xe(
-n,({remove:o})=>o&&s(()=>e.backend.remove(t,o)));let r=()=>me(m(n,".people"),i.members.map(o=>Oo(i,o)));r(),await i.readMembers(),
-r()}function Oo({account:i,moderates:e},{name:t,moderator:n}){let s=t===i.user,r=s||i.live.online.get(t),o=[s&&"you",n&&
-"moderator",r&&!s&&"online"].filter(Boolean).join(", "),a={type:"button",class:"plain danger","data-remove":t,"aria-labe\
-l":"Remove "+t};return u("li",{class:ue({online:r}),"data-key":t},u("span",{},t,o&&u("small",{}," "+o)),e&&!s&&u("button",
-a,"Remove"))}var zs="chat.devices",Vs=["laptop","phone","tablet"],Js=()=>{},K=()=>JSON.parse(localStorage.getItem(zs)??"[]");function Qs(i){
-addEventListener("storage",Js=i),i()}function Yi(i){localStorage.setItem(zs,JSON.stringify(i)),Js()}var Ys=()=>`${Vs[K().
-length%Vs.length]}-${crypto.randomUUID().slice(0,8)}`;function Be(i){let e=K(),t=e.findIndex(n=>n.device===i.device);Yi(
-t<0?[...e,i]:e.with(t,i))}var Xs=i=>Yi(K().filter(e=>e.device!==i)),Zs=(i,e)=>Yi(K().map(t=>t.device===i?{...t,cut:e}:t)),
-Xi=i=>K().some(e=>e.device===i&&e.cut);var Zi="service-worker.js",Eo=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>Zi});async function er(i){
-await navigator.serviceWorker.register(Eo?.createScriptURL(Zi)??Zi);let{pushManager:e}=await navigator.serviceWorker.ready,
-t={userVisibleOnly:!0,applicationServerKey:i};try{return await e.subscribe(t)}catch(n){if(n.name!=="InvalidStateError")throw n;
-return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var ei=class{constructor(e,t){this.device=e;this.
-backend=t}device;backend;#e="";get on(){return K().some(e=>e.device===this.device&&e.push)}async arePossible(){return"Pu\
+timeline!==this.openId)&&(this.live.stopTyping(O(e.new.sender)),e.new.sender===hi&&this.current?.readMembers())}#s(){let e=this.
+current;!e||e.count>0||(this.device.follow(e.id,P.OnScreen),e.show(xt),e.readMembers())}#i(e){let i=this.#e;this.#e=new Map;
+for(let n of e){if(n.left&&this.#n.delete(n.id)){this.forget(n.id);continue}let s=i.get(n.id)??new pi(this,n);s.timeline=
+n,this.#e.set(n.id,s),i.delete(n.id)}i.forEach(n=>n.close()),this.#s(),this.changed()}};function jr(t,e){let i=document.body.appendChild(ui(t)),n=f(i,"form");return mi(n,s=>e(s).then(()=>i.close())),f(i,".dis\
+miss").onclick=()=>i.close(),i.onclose=()=>i.remove(),i.showModal(),{form:n,run:s=>kt(n,()=>s().then(()=>i.close()))}}var Lr=t=>t.
+split(/[\s,]+/).filter(Boolean);async function Fr({backend:t,conversations:e},i){let{form:n,run:s}=jr("create",c=>t.create(
+{title:c("title"),members:Lr(c("members")),open:!!c("open"),hide_history:!!c("hide")}).then(i));Ee(n,({join:c})=>c&&s(()=>t.
+join(c).then(i)));let r=new Set(e.filter(c=>!c.timeline.left).map(c=>c.id)),a=(await t.openGroups().catch(()=>[])).filter(
+({id:c})=>!r.has(c)).map(({id:c,title:d})=>m("li",{},m("span",{},d),m("button",{type:"button",class:"plain","data-join":c,
+"aria-label":"Join "+d},"Join")));we(f(n,".people"),a),f(n,".directory").hidden=a.length===0}async function Br(t){let{account:e,
+id:i}=t,{form:n,run:s}=jr("members",o=>e.backend.add(i,Lr(o("members"))));f(n,".leave").onclick=()=>s(()=>e.leave(i)),Ee(
+n,({remove:o})=>o&&s(()=>e.backend.remove(i,o)));let r=()=>we(f(n,".people"),t.members.map(o=>_a(t,o)));r(),await t.readMembers(),
+r()}function _a({account:t,moderates:e},{name:i,moderator:n}){let s=i===t.user,r=s||t.live.online.get(i),o=[s&&"you",n&&
+"moderator",r&&!s&&"online"].filter(Boolean).join(", "),a={type:"button",class:"plain danger","data-remove":i,"aria-labe\
+l":"Remove "+i};return m("li",{class:ye({online:r}),"data-key":i},m("span",{},i,o&&m("small",{}," "+o)),e&&!s&&m("button",
+a,"Remove"))}var Hr="chat.devices",Ur=["laptop","phone","tablet"],$r=()=>{},Q=()=>JSON.parse(localStorage.getItem(Hr)??"[]");function Gr(t){
+addEventListener("storage",$r=t),t()}function En(t){localStorage.setItem(Hr,JSON.stringify(t)),$r()}var Kr=()=>`${Ur[Q().
+length%Ur.length]}-${crypto.randomUUID().slice(0,8)}`;function Qe(t){let e=Q(),i=e.findIndex(n=>n.device===t.device);En(
+i<0?[...e,t]:e.with(i,t))}var Wr=t=>En(Q().filter(e=>e.device!==t)),Vr=(t,e)=>En(Q().map(i=>i.device===t?{...i,cut:e}:i)),
+Cn=t=>Q().some(e=>e.device===t&&e.cut);var _n="service-worker.js",Da=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>_n});async function zr(t){
+await navigator.serviceWorker.register(Da?.createScriptURL(_n)??_n);let{pushManager:e}=await navigator.serviceWorker.ready,
+i={userVisibleOnly:!0,applicationServerKey:t};try{return await e.subscribe(i)}catch(n){if(n.name!=="InvalidStateError")throw n;
+return await(await e.getSubscription())?.unsubscribe(),e.subscribe(i)}}var bi=class{constructor(e,i){this.device=e;this.
+backend=i}device;backend;#e="";get on(){return Q().some(e=>e.device===this.device&&e.push)}async arePossible(){return"Pu\
 shManager"in globalThis&&(this.#e=await this.backend.pushKey()),!!this.#e}async renew(){this.on&&Notification.permission===
-"granted"?await this.backend.subscribe(await er(this.#e)):this.on&&await this.turnOff()}async turnOn(){if(await Notification.
+"granted"?await this.backend.subscribe(await zr(this.#e)):this.on&&await this.turnOff()}async turnOn(){if(await Notification.
 requestPermission()!=="granted")throw new Error("The browser blocks the notifications of this site.");await this.backend.
-subscribe(await er(this.#e)),this.#t(!0)}async turnOff(){!K().some(t=>t.push&&t.device!==this.device)&&(await(await(await navigator.
+subscribe(await zr(this.#e)),this.#t(!0)}async turnOff(){!Q().some(i=>i.push&&i.device!==this.device)&&(await(await(await navigator.
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
-this.#t(!1)}#t(e){let t=K().find(n=>n.device===this.device);t&&Be({...t,push:e})}};function tr(i){let e=()=>{let t=new URLSearchParams(
-location.hash.slice(1)),[n,s]=[t.get("device"),t.get("conversation")];!n||!s||(history.replaceState(null,"",location.pathname+
-location.search),i(n,s))};addEventListener("hashchange",e),e()}var en=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]);function ir(i,e,t){return{type:"rea\
-ction",payload:e,attributes:{target:String(i),on:String(t)},silent:!0}}function nr(i,e,t){let n=H(t);if(!en.has(n))return;
-let s=i.get(n)??new Set;t.attributes?.on==="true"?s.add(e):s.delete(e),s.size>0?i.set(n,s):i.delete(n)}var sr={recalled:!0,text:"Message removed",replyTo:0},dt=({type:i})=>i!=="reaction"&&i!=="about";function ti(i){return{id:i.
-message_id,seq:g(i),sender:M(i.sender),text:H(i),reactions:new Map,time:new Date(i.client_time??i.server_time),replyTo:Number(
-i.attributes?.reply_to)||0,edited:!!i.revision,notice:i.sender===Qt,...i.revision?.redacted&&sr}}function tn(i,e){return{
-id:i.id,seq:0,sender:e,text:H(i),reactions:new Map,time:new Date(i.clientTime),replyTo:Number(i.attributes.reply_to)||0,
-pending:i}}function rr(i,e){let t=i?.messages??[],n=t.filter(dt).map(ti),s=new Map(n.map(o=>[o.seq,o])),r=(o,a)=>{let c=a.
-type==="reaction"&&s.get(Number(a.attributes?.target));c&&nr(c.reactions,o,a)};t.forEach(o=>r(M(o.sender),o));for(let o of i?.
-pending??[]){if(o.kind==="append"){dt(o)?n.push(tn(o,e)):o.reason?Object.assign(s.get(Number(o.attributes.target))??{},{
-pending:o}):r(e,o);continue}let a=o.kind==="recall"?sr:{text:H(o),edited:!0},c=s.get(o.target);c&&Object.assign(c,{pending:o},
-!o.reason&&a)}return n}var nn=i=>new Intl.DateTimeFormat(void 0,i).format,or=i=>i.toDateString()===new Date().toDateString(),
-Ao=nn({dateStyle:"long"}),Co=nn({dateStyle:"medium"}),sn=nn({timeStyle:"short"}),rn=i=>or(i)?"Today":Ao(i),ar=i=>or(i)?sn(
-i):Co(i);var cr=await Rs(),Do=200,ii=class{constructor(e){this.account=e}account;#e="";#t;#n;get answered(){return!!this.#t}ask(e,t){
-let n=JSON.stringify([e,[...t].sort()]);if(!cr||n===this.#e)return;this.#n?.abort(),[this.#e,this.#t,this.#n]=[n,void 0,
-new AbortController];let{signal:s}=this.#n;e&&setTimeout(async()=>{let r=await this.#s(e,t,s).catch(()=>{});!r||s.aborted||
-(this.#t=r,this.account.changed())},Do)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),
-sender:M(t.sender),time:new Date(t.server_time),excerpt:(t.snippet??[]).map(({text:n,match:s})=>s?u("mark",{},n):n)}))}async#s(e,t,n){
-n.throwIfAborted();let{backend:s,principal:r,user:o}=this.account,a=await s.token(),c=r===o?t.map(d=>({timeline:d})):[{prefix:"\
-conv/"}];return(await Promise.all(c.map(d=>_o({query:e,...d},a,n)))).flat()}};async function _o(i,e,t){let n=await fetch(
-cr+"/tidemark.v1.SearchService/Search",{method:"POST",headers:{"Content-Type":"application/json",Authorization:"Bearer "+
-e},signal:t,body:JSON.stringify({...i,type:"text",page_size:50})});if(!n.ok)throw new Error(await n.text());return(await n.
-json()).hits??[]}var on={All:()=>!0,Groups:i=>i.isGroup,People:i=>!i.isGroup},an=50,ni=class{constructor(e,t,n){this.root=e;this.account=
-t;this.#e=m(e,".search"),this.#t=new ii(t),this.#e.oninput=t.changed,xe(e,({folder:s,conversation:r,seq:o})=>{r&&n(r,Number(
-o??0)),this.#n=s??this.#n,t.changed()})}root;account;#e;#t;#n="All";#s=0;focus(e){(this.root.querySelector(`[data-conver\
-sation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;me(m(this.root,".folders"),Object.keys(on).
-map(a=>this.#r(a)));let t=this.#e.value.trim(),n=this.account.conversations.filter(on[this.#n]);this.#t.ask(this.account.
-status?.phase==="online"?t:"",n.map(a=>a.id));let s=t?await this.#a(n,t):n.map(a=>this.#d(a));if(e!==this.#s)return;me(m(
-this.root,".list"),s.slice(0,t?an:void 0));let r=this.#t.answered?"here and on the server":"on this device",o=`${s.length}\
- found ${r}${s.length>an?`, ${an} shown`:""}`;C(m(this.root,".note"),t?o:s.length?"":"No conversations yet")}#i(e){let t=e.
-map(n=>({timelines:[n.id],muted:this.account.isMuted(n.id)}));return Io(zi({children:t},e.map(n=>n.timeline)))}#r(e){let t={
-"data-folder":e,"aria-pressed":String(e===this.#n)};return u("button",t,e,this.#i(this.account.conversations.filter(on[e])))}#o(e){
-let{outbox:t,user:n}=this.account,s=t.findLast(o=>o.timeline===e.id&&o.kind==="append"&&dt(o)),{newest:r}=e.timeline;return s?
-tn(s,n):r&&dt(r)?ti(r):void 0}#d(e){let t=this.#o(e),n=t?.sender===this.account.user?"You: ":e.isGroup?`${t?.sender}: `:
-"",s=e.timeline.left?"You are no longer a member":t?n+t.text:"No messages yet",r=e.id===this.account.openId&&"true";return u(
-"li",{"data-key":e.id},u("button",{class:"row","data-conversation":e.id,"aria-current":r},...this.#c(e,t),u("span",{class:"\
-preview"},s),this.#i([e])))}#c(e,t){let n=!e.isGroup&&this.account.live.online.get(e.title),s=u("span",{class:ue({avatar:!0,
-group:e.isGroup,online:n}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[Jt(e.title,s),u("strong",{},e.title),
-n&&u("span",{class:"unseen"},"online"),t&&u("time",{},ar(t.time))]}async#a(e,t){let n=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
-"\\$&"),"iu");return(await Promise.all(e.map(async r=>{let o=(await this.account.device.messages(r.id)).filter(d=>d.type===
-"text").map(ti),a=o.filter(d=>!d.recalled&&n.test(d.text)),c=new Set([...a,...o.filter(d=>d.recalled)].map(d=>d.seq));return[
-...a.map(d=>({c:r,...d,excerpt:Ro(d.text,n)})),...this.#t.hits(r.id).filter(d=>!c.has(d.seq)).map(d=>({c:r,...d}))]}))).
-flat().sort((r,o)=>+o.time-+r.time).map(r=>u("li",{"data-key":`${r.c.id} ${r.seq}`},u("button",{class:"row found","data-\
-conversation":r.c.id,"data-seq":r.seq},...this.#c(r.c,r),u("span",{class:"preview"},`${r.sender}: `,...r.excerpt))))}};function Io({
-unread:i,dot:e}){return e&&u("span",{class:ue({badge:!0,dot:!i})},i>0&&String(i),u("span",{class:"unseen"},i?" unread":"\
-unread, muted"))}function Ro(i,e){let{index:n,0:s}=e.exec(i),r=n+s.length;return[n>30&&"\u2026",i.slice(Math.max(0,n-30),
-n),u("mark",{},s),i.slice(r,r+30),i.length>r+30&&"\u2026"]}var si=class{constructor(e,t){this.account=t;let n=m(e,".composer");this.#e=m(n,"textarea"),this.#t=m(e,".context"),m(this.#t,
-"button").onclick=()=>this.#r(),n.onsubmit=s=>{s.preventDefault(),this.#o()},this.#e.oninput=()=>{this.#n.set(t.openId,{
-...this.#s,text:this.#e.value}),t.live.signalTyping()},this.#e.onkeydown=s=>{s.key==="Escape"&&this.#r(),!(s.key!=="Ente\
+this.#t(!1)}#t(e){let i=Q().find(n=>n.device===this.device);i&&Qe({...i,push:e})}};function Jr(t){let e=()=>{let i=new URLSearchParams(
+location.hash.slice(1)),[n,s]=[i.get("device"),i.get("conversation")];!n||!s||(history.replaceState(null,"",location.pathname+
+location.search),t(n,s))};addEventListener("hashchange",e),e()}var Dn=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]);function Qr(t,e,i){return{type:"rea\
+ction",payload:e,attributes:{target:String(t),on:String(i)},silent:!0}}function Yr(t,e,i){let n=W(i);if(!Dn.has(n))return;
+let s=t.get(n)??new Set;i.attributes?.on==="true"?s.add(e):s.delete(e),s.size>0?t.set(n,s):t.delete(n)}var Xr={recalled:!0,text:"Message removed",replyTo:0},St=({type:t})=>t!=="reaction"&&t!=="about",Rn=({reason:t})=>t==="P\
+ARTICIPANTS_CHANGED"||t==="DIVERGED";function wi(t){return{id:t.message_id,seq:u(t),sender:O(t.sender),text:W(t),reactions:new Map,
+time:new Date(t.client_time??t.server_time),replyTo:Number(t.attributes?.reply_to)||0,edited:!!t.revision,notice:t.sender===
+hi,...t.revision?.redacted&&Xr}}function yi(t,e){return{id:t.id,seq:0,sender:e,text:W(t),reactions:new Map,time:new Date(
+t.clientTime||t.sinceMillis),replyTo:Number(t.attributes.reply_to)||0,pending:t}}function Zr(t,e){let i=t?.messages??[],
+n=i.filter(St).map(wi),s=new Map(n.map(o=>[o.seq,o])),r=(o,a)=>{let c=a.type==="reaction"&&s.get(Number(a.attributes?.target));
+c&&Yr(c.reactions,o,a)};i.forEach(o=>r(O(o.sender),o));for(let o of t?.pending??[]){if(o.kind==="append"){St(o)?n.push(yi(
+o,e)):o.reason?Object.assign(s.get(Number(o.attributes.target))??{},{pending:o}):r(e,o);continue}let a=o.kind==="recall"?
+Xr:{text:W(o),edited:!0},c=s.get(o.target);Rn(o)?n.push({...yi(o,e),...a}):c&&Object.assign(c,{pending:o},!o.reason&&a)}
+return n}var In=t=>new Intl.DateTimeFormat(void 0,t).format,eo=t=>t.toDateString()===new Date().toDateString(),Ra=In({dateStyle:"\
+long"}),Ia=In({dateStyle:"medium"}),qn=In({timeStyle:"short"}),Nn=t=>eo(t)?"Today":Ra(t),to=t=>eo(t)?qn(t):Ia(t);var io=await Ar(),qa=200,ki=class{constructor(e){this.account=e}account;#e="";#t;#n;get answered(){return!!this.#t}ask(e,i){
+let n=JSON.stringify([e,[...i].sort()]);if(!io||n===this.#e)return;this.#n?.abort(),[this.#e,this.#t,this.#n]=[n,void 0,
+new AbortController];let{signal:s}=this.#n;e&&setTimeout(async()=>{let r=await this.#s(e,i,s).catch(()=>{});!r||s.aborted||
+(this.#t=r,this.account.changed())},qa)}hits(e){return(this.#t??[]).filter(i=>i.timeline===e).map(i=>({seq:Number(i.seq_id),
+sender:O(i.sender),time:new Date(i.server_time),excerpt:(i.snippet??[]).map(({text:n,match:s})=>s?m("mark",{},n):n)}))}async#s(e,i,n){
+n.throwIfAborted();let{backend:s,principal:r,user:o}=this.account,a=await s.token(),c=r===o?i.map(d=>({timeline:d})):[{prefix:"\
+conv/"}];return(await Promise.all(c.map(d=>Na({query:e,...d},a,n)))).flat()}};async function Na(t,e,i){let n=await fetch(
+io+"/tidemark.v1.SearchService/Search",{method:"POST",headers:{"Content-Type":"application/json",Authorization:"Bearer "+
+e},signal:i,body:JSON.stringify({...t,type:"text",page_size:50})});if(!n.ok)throw new Error(await n.text());return(await n.
+json()).hits??[]}var jn={All:()=>!0,Groups:t=>t.isGroup,People:t=>!t.isGroup},Ln=50,xi=class{constructor(e,i,n){this.root=e;this.account=
+i;this.#e=f(e,".search"),this.#t=new ki(i),this.#e.oninput=i.changed,Ee(e,({folder:s,conversation:r,seq:o})=>{r&&n(r,Number(
+o??0)),this.#n=s??this.#n,i.changed()})}root;account;#e;#t;#n="All";#s=0;focus(e){(this.root.querySelector(`[data-conver\
+sation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;we(f(this.root,".folders"),Object.keys(jn).
+map(a=>this.#r(a)));let i=this.#e.value.trim(),n=this.account.conversations.filter(jn[this.#n]);this.#t.ask(this.account.
+status?.phase==="online"?i:"",n.map(a=>a.id));let s=i?await this.#a(n,i):n.map(a=>this.#d(a));if(e!==this.#s)return;we(f(
+this.root,".list"),s.slice(0,i?Ln:void 0));let r=this.#t.answered?"here and on the server":"on this device",o=`${s.length}\
+ found ${r}${s.length>Ln?`, ${Ln} shown`:""}`;R(f(this.root,".note"),i?o:s.length?"":"No conversations yet")}#i(e){let i=e.
+map(n=>({timelines:[n.id],muted:this.account.isMuted(n.id)}));return ja(Mn({children:i},e.map(n=>n.timeline)))}#r(e){let i={
+"data-folder":e,"aria-pressed":String(e===this.#n)};return m("button",i,e,this.#i(this.account.conversations.filter(jn[e])))}#o(e){
+let{outbox:i,user:n}=this.account,s=i.findLast(o=>o.timeline===e.id&&o.kind==="append"&&St(o)),{newest:r}=e.timeline;return s?
+yi(s,n):r&&St(r)?wi(r):void 0}#d(e){let i=this.#o(e),n=i?.sender===this.account.user?"You: ":e.isGroup?`${i?.sender}: `:
+"",r=this.account.outbox.some(c=>c.timeline===e.id&&Rn(c))?"Not sent: open to decide":i?n+i.text:"No messages yet",o=e.timeline.
+left?"You are no longer a member":r,a=e.id===this.account.openId&&"true";return m("li",{"data-key":e.id},m("button",{class:"\
+row","data-conversation":e.id,"aria-current":a},...this.#c(e,i),m("span",{class:"preview"},o),this.#i([e])))}#c(e,i){let n=!e.
+isGroup&&this.account.live.online.get(e.title),s=m("span",{class:ye({avatar:!0,group:e.isGroup,online:n}),"aria-hidden":"\
+true"},[...e.title][0].toUpperCase());return[fi(e.title,s),m("strong",{},e.title),n&&m("span",{class:"unseen"},"online"),
+i&&m("time",{},to(i.time))]}async#a(e,i){let n=new RegExp(i.replace(/[\\^$.*+?()[\]{}|]/g,"\\$&"),"iu");return(await Promise.
+all(e.map(async r=>{let o=(await this.account.device.messages(r.id)).filter(d=>d.type==="text").map(wi),a=o.filter(d=>!d.
+recalled&&n.test(d.text)),c=new Set([...a,...o.filter(d=>d.recalled)].map(d=>d.seq));return[...a.map(d=>({c:r,...d,excerpt:La(
+d.text,n)})),...this.#t.hits(r.id).filter(d=>!c.has(d.seq)).map(d=>({c:r,...d}))]}))).flat().sort((r,o)=>+o.time-+r.time).
+map(r=>m("li",{"data-key":`${r.c.id} ${r.seq}`},m("button",{class:"row found","data-conversation":r.c.id,"data-seq":r.seq},
+...this.#c(r.c,r),m("span",{class:"preview"},`${r.sender}: `,...r.excerpt))))}};function ja({unread:t,dot:e}){return e&&
+m("span",{class:ye({badge:!0,dot:!t})},t>0&&String(t),m("span",{class:"unseen"},t?" unread":"unread, muted"))}function La(t,e){
+let{index:n,0:s}=e.exec(t),r=n+s.length;return[n>30&&"\u2026",t.slice(Math.max(0,n-30),n),m("mark",{},s),t.slice(r,r+30),
+t.length>r+30&&"\u2026"]}var Si=class{constructor(e,i){this.account=i;let n=f(e,".composer");this.#e=f(n,"textarea"),this.#t=f(e,".context"),f(this.#t,
+"button").onclick=()=>this.#r(),n.onsubmit=s=>{s.preventDefault(),this.#o()},this.#e.oninput=()=>{this.#n.set(i.openId,{
+...this.#s,text:this.#e.value}),i.live.signalTyping()},this.#e.onkeydown=s=>{s.key==="Escape"&&this.#r(),!(s.key!=="Ente\
 r"||s.shiftKey||s.isComposing)&&(s.preventDefault(),n.requestSubmit())}}account;#e;#t;#n=new Map;get#s(){return this.#n.
 get(this.account.openId)??{text:""}}reply(e){this.#i({text:this.#s.about?.edit?"":this.#s.text,about:{line:e,edit:!1}})}edit(e){
-this.#i({text:e.text,about:{line:e,edit:!0}})}focus(){this.#e.focus()}render(){let{text:e,about:t}=this.#s;this.#e.value!==
-e&&(this.#e.value=e),this.#t.hidden=!t,m(this.#t,"p").textContent=t?`${t.edit?"Editing":"Replying to "+t.line.sender}: ${t.
+this.#i({text:e.text,about:{line:e,edit:!0}})}focus(){this.#e.focus()}render(){let{text:e,about:i}=this.#s;this.#e.value!==
+e&&(this.#e.value=e),this.#t.hidden=!i,f(this.#t,"p").textContent=i?`${i.edit?"Editing":"Replying to "+i.line.sender}: ${i.
 line.text}`:""}#i(e){this.#n.set(this.account.openId,e),this.render(),this.focus()}#r(){this.#i({text:this.#s.about?.edit?
-"":this.#s.text})}async#o(){let{device:e,openId:t}=this.account,n=this.#s,{about:s}=n,r=n.text.trim();if(!r)return;let o=s?.
+"":this.#s.text})}async#o(){let{device:e,openId:i}=this.account,n=this.#s,{about:s}=n,r=n.text.trim();if(!r)return;let o=s?.
 edit?s.line.replyTo:s?.line.seq,a={type:"text",payload:r,attributes:o?{reply_to:String(o)}:void 0};this.#i({text:""});try{
-await(s?.edit?e.edit(t,s.line.seq,a):e.send(t,a))}catch{this.#n.set(t,n),this.render()}}};var qo=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function dr(i){return i.split(qo).flatMap((e,t)=>{if(t%2===0)return[e];let n=No(
-e),s=URL.canParse(n)?new URL(n):void 0;return!s||s.username||s.password?[e]:[u("a",{href:s.href,target:"_blank",rel:"noo\
-pener noreferrer"},n),e.slice(n.length)]})}function No(i){let e=i.split(")").length-i.split("(").length,t=i.length;for(;"\
-.,;:!?'".includes(i[t-1])||i[t-1]===")"&&e-- >0;)t--;return i.slice(0,t)}var Lo={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
-ice",rejected:"Not sent"};function lr(i,e,t){let n=s=>s.sender===i.account.user;return e.flatMap((s,r)=>{let[o,a]=[e[r-1],
-e[r+1]],c=rn(s.time),d=!o||rn(o.time)!==c,v=d&&u("li",{class:"day"},c);if(s.notice)return[v,u("li",{class:"notice","data\
--key":s.id},s.text)];let f=d||o.sender!==s.sender,{pending:w,recalled:W}=s,V=n(s),ci=!a||!n(a)||!a.seq,di=w?.state==="qu\
-eued"||w?.state==="unknown",lt=ue({message:!0,own:V,first:f,recalled:W,waiting:di,failed:w?.reason}),Ue=u("strong",{class:ue(
-{sender:!0,unseen:V||!f||!i.isGroup})},s.sender);return[v,u("li",{class:lt,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
-u("div",{class:"bubble"},Jt(s.sender,Ue),s.replyTo>0&&jo(e.find(re=>re.seq===s.replyTo)),u("span",{class:"text"},...dr(s.
-text)),u("time",{},s.edited&&!W&&"edited \xB7 ",sn(s.time)),s.seq>0&&!W&&!i.timeline.left&&Fo(i,s,s.id===t)),!W&&s.reactions.
-size>0&&Bo(i,s,s.id===t),w?Uo(w):V&&ci&&!i.timeline.left&&Ho(i,s.seq))]})}function jo(i){return u("span",{class:"quote"},
-u("span",{class:"unseen"},"In reply to "),i?`${i.sender}: ${i.text}`:"an earlier message")}function Fo(i,e,t){let n=e.sender===
-i.account.user,s={"data-id":e.id,tabindex:!t&&-1},r=a=>u("button",{...s,"data-do":a},a),o=[...en].map(([a,c])=>u("button",
-{...s,class:"emoji","data-do":"React","data-emoji":a,"aria-label":c},a));return u("div",{class:"actions"},r("Reply"),n&&
-r("Edit"),n?r("Recall"):i.moderates&&r("Remove"),...o)}function Bo(i,e,t){return u("div",{class:"reactions"},...[...e.reactions].
-map(([n,s])=>u("button",{"data-do":"React","data-id":e.id,"data-emoji":n,title:[...s].join(", "),"aria-pressed":String(s.
-has(i.account.user)),tabindex:!t&&-1,disabled:!!i.timeline.left&&""},`${n} ${s.size}`)))}function Uo({id:i,state:e,reason:t,
-detail:n}){let s=o=>!!t&&u("button",{"data-do":o,"data-id":i},o),r=t==="REFUSED"&&n?`: ${n}`:t&&` (${t})`;return u("p",{
-class:"state"},Lo[e],r,s("Retry"),s("Discard"))}function Ho(i,e){let t=i.account.live.reached(i.others,"read",e),n=i.account.
-live.reached(i.others,"delivered",e);if(!i.isGroup||!t.length)return u("p",{class:"state"},t.length?"Read":n.length?"Del\
-ivered":"Sent");let s=u("summary",{},`Read by ${t.length} of ${i.others.length}`);return u("details",{class:"receipt"},s,
-t.join(", "))}var $o=40,ri=class{constructor(e,t){this.root=e;this.account=t;this.#e=new si(e,t),this.#t=m(e,".scroll"),this.#n=m(e,".\
-messages"),m(e,".mute").onclick=()=>t.toggleMute(t.openId),m(e,".forget").onclick=()=>t.forget(t.openId),m(e,".older").onclick=
-()=>t.current?.show(t.current.count+ct),m(e,".composer").addEventListener("submit",()=>this.#t.scrollTop=0),xe(this.#n,n=>this.#a(
-n.do,n.id,n.emoji)),this.#t.onscroll=()=>this.#d(),this.#t.onkeydown=n=>this.#c(n),this.#t.addEventListener("focusin",t.
-changed),this.#t.addEventListener("focusout",t.changed)}root;account;#e;#t;#n;#s=[];#i;open(e,t){this.account.open(e);let n=this.
-account.current;t&&n?.show(n.timeline.complete-t+ct/2),this.#i=t,this.#t.scrollTop=0,this.#e.render()}render(e){let{account:t,
-root:n}=this;C(m(n,"h3"),e.title),C(m(n,".presence"),Go(e)),m(n,".mute").ariaPressed=String(t.isMuted(e.id));let s=!!e.timeline.
-left;m(n,".members").hidden=!e.isGroup||s,m(n,".mute").hidden=s,m(n,".composer").hidden=s,m(n,".gone").hidden=!s,C(m(n,"\
-.gone p"),s?"You were removed from this group, or left it on another device.":""),m(n,".older").hidden=!e.window?.older;
-let r=[...t.live.typing.keys()],o=r.length?`${r.join(", ")} ${r.length>1?"are":"is"} typing\u2026`:"";C(m(n,".typing"),o),
-this.#s=rr(e.window,t.user),me(this.#n,lr(e,this.#s,this.#r()?.dataset.key)),this.#e.render(),this.#o(),this.#d()}#r(){return this.#n.
+await(s?.edit?e.edit(i,s.line.seq,a):e.send(i,a))}catch{this.#n.set(i,n),this.render()}}};var Fa=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function no(t){return t.split(Fa).flatMap((e,i)=>{if(i%2===0)return[e];let n=Ba(
+e),s=URL.canParse(n)?new URL(n):void 0;return!s||s.username||s.password?[e]:[m("a",{href:s.href,target:"_blank",rel:"noo\
+pener noreferrer"},n),e.slice(n.length)]})}function Ba(t){let e=t.split(")").length-t.split("(").length,i=t.length;for(;"\
+.,;:!?'".includes(t[i-1])||t[i-1]===")"&&e-- >0;)i--;return t.slice(0,i)}var Ua={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
+ice",rejected:"Not sent"};function so(t,e,i){let n=s=>s.sender===t.account.user;return e.flatMap((s,r)=>{let[o,a]=[e[r-1],
+e[r+1]],c=Nn(s.time),d=!o||Nn(o.time)!==c,v=d&&m("li",{class:"day"},c);if(s.notice)return[v,m("li",{class:"notice","data\
+-key":s.id},s.text)];let g=d||o.sender!==s.sender,{pending:w,recalled:Y}=s,X=n(s),Oi=!a||!n(a)||!a.seq,Ai=w?.state==="qu\
+eued"||w?.state==="unknown",Tt=ye({message:!0,own:X,first:g,recalled:Y,waiting:Ai,failed:w?.reason}),Ye=m("strong",{class:ye(
+{sender:!0,unseen:X||!g||!t.isGroup})},s.sender);return[v,m("li",{class:Tt,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
+m("div",{class:"bubble"},fi(s.sender,Ye),s.replyTo>0&&Ha(e.find(de=>de.seq===s.replyTo)),m("span",{class:"text"},...no(s.
+text)),m("time",{},s.edited&&!Y&&"edited \xB7 ",qn(s.time)),s.seq>0&&!Y&&!t.timeline.left&&$a(t,s,s.id===i)),!Y&&s.reactions.
+size>0&&Ga(t,s,s.id===i),w?Ka(w):X&&Oi&&!t.timeline.left&&Wa(t,s.seq))]})}function Ha(t){return m("span",{class:"quote"},
+m("span",{class:"unseen"},"In reply to "),t?`${t.sender}: ${t.text}`:"an earlier message")}function $a(t,e,i){let n=e.sender===
+t.account.user,s={"data-id":e.id,tabindex:!i&&-1},r=a=>m("button",{...s,"data-do":a},a),o=[...Dn].map(([a,c])=>m("button",
+{...s,class:"emoji","data-do":"React","data-emoji":a,"aria-label":c},a));return m("div",{class:"actions"},r("Reply"),n&&
+r("Edit"),n?r("Recall"):t.moderates&&r("Remove"),...o)}function Ga(t,e,i){return m("div",{class:"reactions"},...[...e.reactions].
+map(([n,s])=>m("button",{"data-do":"React","data-id":e.id,"data-emoji":n,title:[...s].join(", "),"aria-pressed":String(s.
+has(t.account.user)),tabindex:!i&&-1,disabled:!!t.timeline.left&&""},`${n} ${s.size}`)))}function Ka({id:t,state:e,reason:i,
+detail:n}){let s=(o,a=o)=>!!i&&m("button",{"data-do":o,"data-id":t},a);if(i==="PARTICIPANTS_CHANGED")return m("p",{class:"\
+state"},"The server was restored, and the members may have changed. Send this to those who are here now?",s("Retry","Sen\
+d"),s("Discard"));if(i==="DIVERGED")return m("p",{class:"state"},"Not applied: the server has lost the message",s("Disca\
+rd"));let r=i==="REFUSED"&&n?`: ${n}`:i&&` (${i})`;return m("p",{class:"state"},Ua[e],r,s("Retry"),s("Discard"))}function Wa(t,e){
+let i=t.account.live.reached(t.others,"read",e),n=t.account.live.reached(t.others,"delivered",e);if(!t.isGroup||!i.length)
+return m("p",{class:"state"},i.length?"Read":n.length?"Delivered":"Sent");let s=m("summary",{},`Read by ${i.length} of ${t.
+others.length}`);return m("details",{class:"receipt"},s,i.join(", "))}var Va=40,Ti=class{constructor(e,i){this.root=e;this.account=i;this.#e=new Si(e,i),this.#t=f(e,".scroll"),this.#n=f(e,".\
+messages"),f(e,".mute").onclick=()=>i.toggleMute(i.openId),f(e,".forget").onclick=()=>i.forget(i.openId),f(e,".older").onclick=
+()=>i.current?.show(i.current.count+xt),f(e,".composer").addEventListener("submit",()=>this.#t.scrollTop=0),Ee(this.#n,n=>this.#a(
+n.do,n.id,n.emoji)),this.#t.onscroll=()=>this.#d(),this.#t.onkeydown=n=>this.#c(n),this.#t.addEventListener("focusin",i.
+changed),this.#t.addEventListener("focusout",i.changed)}root;account;#e;#t;#n;#s=[];#i;open(e,i){this.account.open(e);let n=this.
+account.current;i&&n?.show(n.timeline.complete-i+xt/2),this.#i=i,this.#t.scrollTop=0,this.#e.render()}render(e){let{account:i,
+root:n}=this;R(f(n,"h3"),e.title),R(f(n,".presence"),za(e)),f(n,".mute").ariaPressed=String(i.isMuted(e.id));let s=!!e.timeline.
+left;f(n,".members").hidden=!e.isGroup||s,f(n,".mute").hidden=s,f(n,".composer").hidden=s,f(n,".gone").hidden=!s,R(f(n,"\
+.gone p"),s?"You were removed from this group, or left it on another device.":""),f(n,".older").hidden=!e.window?.older;
+let r=[...i.live.typing.keys()],o=r.length?`${r.join(", ")} ${r.length>1?"are":"is"} typing\u2026`:"";R(f(n,".typing"),o),
+this.#s=Zr(e.window,i.user),we(this.#n,so(e,this.#s,this.#r()?.dataset.key)),this.#e.render(),this.#o(),this.#d()}#r(){return this.#n.
 querySelector(".message:focus-within")}#o(){if(this.#i===void 0)return;let e=matchMedia("(pointer: coarse)").matches?this.#t:
-this.#e,t=this.#i?this.#n.querySelector(`[data-seq="${this.#i}"]`):e;t?.focus(),t&&(this.#i=void 0)}#d(){let e=this.account.
-current?.window?.timeline;!e||e.left||e.read<e.complete&&!document.hidden&&this.#t.scrollTop>-$o&&this.account.device.markRead(
-e.id,e.complete)}#c(e){let t={ArrowUp:-1,ArrowDown:1}[e.key];if(!t)return;e.preventDefault();let n=[...this.#n.querySelectorAll(
-".message")],s=this.#r();(s?n[n.indexOf(s)+t]:n.at(-1))?.focus()}#a(e,t,n){let{device:s,openId:r,user:o}=this.account,a=this.#s.
-find(c=>c.id===t);switch(this.#e.focus(),e){case"Reply":return this.#e.reply(a);case"Edit":return this.#e.edit(a);case"R\
-ecall":case"Remove":return s.recall(r,a.seq);case"React":return s.send(r,ir(a.seq,n,!a.reactions.get(n)?.has(o)));case"R\
-etry":return s.retry(r,t);case"Discard":return s.discard(r,t)}}};function Go({account:i,others:e,members:t,isGroup:n,timeline:s}){
-if(s.left||n&&t.length===0)return"";let r=e.some(c=>i.live.online.has(c)),o=e.filter(c=>i.live.online.get(c)).length,a=t.
-length===1?"1 member":`${t.length} members`;return n?r?`${a}, ${o+1} online`:a:r?o?"online":"offline":""}var Ko={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},oi=class{constructor(e,t){
+this.#e,i=this.#i?this.#n.querySelector(`[data-seq="${this.#i}"]`):e;i?.focus(),i&&(this.#i=void 0)}#d(){let e=this.account.
+current?.window?.timeline;!e||e.left||e.read<e.complete&&!document.hidden&&this.#t.scrollTop>-Va&&this.account.device.markRead(
+e.id,e.complete)}#c(e){let i={ArrowUp:-1,ArrowDown:1}[e.key];if(!i)return;e.preventDefault();let n=[...this.#n.querySelectorAll(
+".message")],s=this.#r();(s?n[n.indexOf(s)+i]:n.at(-1))?.focus()}#a(e,i,n){let{device:s,openId:r,user:o}=this.account,a=this.#s.
+find(c=>c.id===i);switch(this.#e.focus(),e){case"Reply":return this.#e.reply(a);case"Edit":return this.#e.edit(a);case"R\
+ecall":case"Remove":return s.recall(r,a.seq);case"React":return s.send(r,Qr(a.seq,n,!a.reactions.get(n)?.has(o)));case"R\
+etry":return s.retry(r,i);case"Discard":return s.discard(r,i)}}};function za({account:t,others:e,members:i,isGroup:n,timeline:s}){
+if(s.left||n&&i.length===0)return"";let r=e.some(c=>t.live.online.has(c)),o=e.filter(c=>t.live.online.get(c)).length,a=i.
+length===1?"1 member":`${i.length} members`;return n?r?`${a}, ${o+1} online`:a:r?o?"online":"offline":""}var Ja={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Pi=class{constructor(e,i){
 this.seat=e;let n=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=this.#i("h2").textContent=n;let s=this.#i(
-".network");s.onchange=()=>Zs(e.device,!s.checked),this.#i(".sign-out").onclick=()=>this.#a(),this.#r(Ji(t)).catch(r=>C(
-this.#i(".trouble"),r.message))}seat;element=Vt("device");#e;#t;#n=!1;#s=0;followSwitch(){this.#i(".notify").ariaPressed=
-String(!!this.#t?.on);let e=Xi(this.seat.device);this.#i(".network").checked=!e,!(!this.#e||e===this.#n)&&(this.#n=e,C(this.#i(
+".network");s.onchange=()=>Vr(e.device,!s.checked),this.#i(".sign-out").onclick=()=>this.#a(),this.#r(On(i)).catch(r=>R(
+this.#i(".trouble"),r.message))}seat;element=ui("device");#e;#t;#n=!1;#s=0;followSwitch(){this.#i(".notify").ariaPressed=
+String(!!this.#t?.on);let e=Cn(this.seat.device);this.#i(".network").checked=!e,!(!this.#e||e===this.#n)&&(this.#n=e,R(this.#i(
 ".trouble"),""),this.#e.account.device.setOnline(!e))}changed=()=>{this.#s||=requestAnimationFrame(()=>{this.#s=0,this.#c()})};show(e){
 sessionStorage.setItem(this.seat.device,e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.
-remove(),sessionStorage.removeItem(this.seat.device),this.#e?.account.device.close()}#i(e){return m(this.element,e)}async#r(e){
-let{user:t,device:n}=this.seat;this.seat.credentials||(this.seat.credentials=await Gt(t,n),Be(this.seat));let{principal:s,
-session:r}=this.seat.credentials,o=new $t(r),a=await Wi({user:s,device:n,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,
-dial:f=>Xi(n)?{send(){},close(){}}:e(f),onEvent:f=>this.#d(f)}),c=new Zt(s,a,o,this.changed),d=new ri(this.#i(".thread"),
-c),v=new ni(this.#i(".side"),c,(f,w)=>d.open(f,w));this.#e={account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Ks(
-c,f=>d.open(f,0)),this.#i(".members").onclick=()=>Ws(c.current),this.#i(".back").onclick=()=>{let f=c.openId;c.open(""),
-this.#c(),v.focus(f)},c.open(sessionStorage.getItem(n)??""),this.#o(new ei(n,o)),this.followSwitch()}async#o(e){if(this.#t=
-e,!await e.arePossible().catch(()=>!1))return;let[t,n]=[this.#i(".notify"),this.#i(".trouble")],s=r=>C(n,r.message);t.hidden=
-!1,t.onclick=()=>{C(n,""),(e.on?e.turnOff():e.turnOn()).catch(s)},await e.renew().catch(s)}#d(e){let t=this.#e?.account;
-if(t?.take(e),e.kind==="history_changed"&&C(this.#i(".trouble"),"The cluster was restored or replaced. This device now f\
-ollows its history."),e.kind!=="arrived"||e.timeline!==t?.openId||e.new.type!=="text")return;let[n,s]=[this.#i(".announc\
-er"),M(e.new.sender)];s!==t.user&&n.append(u("span",{},`${s}: ${H(e.new)} `)),n.childElementCount>10&&n.firstElementChild.
-remove()}#c(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:t,thread:n}=this.#e,{status:s,outbox:r,
+remove(),sessionStorage.removeItem(this.seat.device),this.#e?.account.device.close()}#i(e){return f(this.element,e)}async#r(e){
+let{user:i,device:n}=this.seat;this.seat.credentials||(this.seat.credentials=await ci(i,n),Qe(this.seat));let{principal:s,
+session:r}=this.seat.credentials,o=new ai(r),a=await Tn({user:s,device:n,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,
+dial:g=>Cn(n)?{send(){},close(){}}:e(g),onEvent:g=>this.#d(g)}),c=new vi(s,a,o,this.changed),d=new Ti(this.#i(".thread"),
+c),v=new xi(this.#i(".side"),c,(g,w)=>d.open(g,w));this.#e={account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Fr(
+c,g=>d.open(g,0)),this.#i(".members").onclick=()=>Br(c.current),this.#i(".back").onclick=()=>{let g=c.openId;c.open(""),
+this.#c(),v.focus(g)},c.open(sessionStorage.getItem(n)??""),this.#o(new bi(n,o)),this.followSwitch()}async#o(e){if(this.#t=
+e,!await e.arePossible().catch(()=>!1))return;let[i,n]=[this.#i(".notify"),this.#i(".trouble")],s=r=>R(n,r.message);i.hidden=
+!1,i.onclick=()=>{R(n,""),(e.on?e.turnOff():e.turnOn()).catch(s)},await e.renew().catch(s)}#d(e){let i=this.#e?.account;
+if(i?.take(e),e.kind==="history_changed"&&R(this.#i(".trouble"),"The cluster was restored or replaced. This device now f\
+ollows its history."),e.kind!=="arrived"||e.timeline!==i?.openId||e.new.type!=="text")return;let[n,s]=[this.#i(".announc\
+er"),O(e.new.sender)];s!==i.user&&n.append(m("span",{},`${s}: ${W(e.new)} `)),n.childElementCount>10&&n.firstElementChild.
+remove()}#c(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:i,thread:n}=this.#e,{status:s,outbox:r,
 current:o}=e,a=s?.phase??"connecting";this.element.dataset.phase=a;let c=a!=="online"&&r.length?` \xB7 ${r.length} to se\
-nd`:"",d=a==="online"&&!s?.clusterAvailable;if(C(this.#i(".phase"),d?"Waiting for the cluster":Ko[a]+c),(a==="failed"||a===
-"stopped")&&C(this.#i(".trouble"),s?.error?.message??""),a!=="failed"){for(let v of[".new",".members"])this.#i(v).disabled=
-this.#n;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.device,e.openId),e.watch(),t.render(),
-o&&n.render(o)}}async#a(){let e=this.#e?.account,t=e?.outbox.length;if(t&&!confirm(`Sign out, and lose what this device \
-has not sent (${t})?`))return;let{user:n,device:s,credentials:r}=this.seat;this.#t?.on&&await this.#t.turnOff().catch(console.
-warn),await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${r?.principal??n}#${s}`),Xs(s)}};var Wo=await Is(),Y=new Map,B=m(document,"#sign-in"),cn=m(document,"#add");function ai(i){B.hidden=!i&&Y.size>0,cn.hidden=
-!B.hidden,m(B,"#three").hidden=Y.size>0,m(B,"#cancel").hidden=Y.size===0,B.hidden||m(B,"input").focus()}async function ur(...i){
-for(let e of i){let t=Ys();Be({user:e,device:t,credentials:await Gt(e,t)})}B.reset(),ai(!1)}cn.onclick=()=>ai(!0);m(B,"#\
-cancel").onclick=()=>{ai(!1),cn.focus()};m(B,"#three").onclick=()=>at(B,()=>ur("histo","ronin","sydney"));zt(B,async i=>{
-await ur(i("user")),m(B.previousElementSibling,".network").focus()});Qs(()=>{let i=K();for(let[e,t]of Y)i.some(n=>n.device===
-e)||(t.close(),Y.delete(e));for(let e of i){if(!Y.has(e.device)){let t=new oi(e,Wo);Y.set(e.device,t),B.before(t.element)}
-Y.get(e.device).followSwitch()}ai(!1)});tr((i,e)=>Y.get(i)?.show(e));document.addEventListener("visibilitychange",()=>Y.
-forEach(i=>i.changed()));
+nd`:"",d=a==="online"&&!s?.clusterAvailable;if(R(this.#i(".phase"),d?"Waiting for the cluster":Ja[a]+c),(a==="failed"||a===
+"stopped")&&R(this.#i(".trouble"),s?.error?.message??""),a!=="failed"){for(let v of[".new",".members"])this.#i(v).disabled=
+this.#n;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.device,e.openId),e.watch(),i.render(),
+o&&n.render(o)}}async#a(){let e=this.#e?.account,i=e?.outbox.length;if(i&&!confirm(`Sign out, and lose what this device \
+has not sent (${i})?`))return;let{user:n,device:s,credentials:r}=this.seat;this.#t?.on&&await this.#t.turnOff().catch(console.
+warn),await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${r?.principal??n}#${s}`),Wr(s)}};var Qa=await Or(),ie=new Map,H=f(document,"#sign-in"),Fn=f(document,"#add");function Mi(t){H.hidden=!t&&ie.size>0,Fn.hidden=
+!H.hidden,f(H,"#three").hidden=ie.size>0,f(H,"#cancel").hidden=ie.size===0,H.hidden||f(H,"input").focus()}async function ro(...t){
+for(let e of t){let i=Kr();Qe({user:e,device:i,credentials:await ci(e,i)})}H.reset(),Mi(!1)}Fn.onclick=()=>Mi(!0);f(H,"#\
+cancel").onclick=()=>{Mi(!1),Fn.focus()};f(H,"#three").onclick=()=>kt(H,()=>ro("histo","ronin","sydney"));mi(H,async t=>{
+await ro(t("user")),f(H.previousElementSibling,".network").focus()});Gr(()=>{let t=Q();for(let[e,i]of ie)t.some(n=>n.device===
+e)||(i.close(),ie.delete(e));for(let e of t){if(!ie.has(e.device)){let i=new Pi(e,Qa);ie.set(e.device,i),H.before(i.element)}
+ie.get(e.device).followSwitch()}Mi(!1)});Jr((t,e)=>ie.get(t)?.show(e));document.addEventListener("visibilitychange",()=>ie.
+forEach(t=>t.changed()));
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */

@@ -27,6 +27,10 @@ const recalled = { recalled: true, text: "Message removed", replyTo: 0 };
 /** Reports whether a message has a line. In conversations of earlier releases, "about" has the title. */
 export const hasLine = ({ type }: Message | Operation): boolean => type !== "reaction" && type !== "about";
 
+/** Reports whether the device has kept an operation back after a restore. */
+export const awaitsUser = ({ reason }: Operation): boolean =>
+  reason === "PARTICIPANTS_CHANGED" || reason === "DIVERGED";
+
 /** Returns the line of a stored message. */
 export function lineOf(m: Message): Line {
   return {
@@ -40,7 +44,8 @@ export function lineOf(m: Message): Line {
 export function pendingLine(pending: Operation, user: string): Line {
   return {
     id: pending.id, seq: 0, sender: user, text: textOf(pending), reactions: new Map(),
-    time: new Date(pending.clientTime), replyTo: Number(pending.attributes.reply_to) || 0, pending,
+    time: new Date(pending.clientTime || pending.sinceMillis), replyTo: Number(pending.attributes.reply_to) || 0,
+    pending,
   };
 }
 
@@ -63,7 +68,9 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
     }
     const change = pending.kind === "recall" ? recalled : { text: textOf(pending), edited: true };
     const target = bySeq.get(pending.target);
-    if (target) Object.assign(target, { pending }, !pending.reason && change);
+    // The user decides on what a restore has left in the outbox, and must see its text for that.
+    if (awaitsUser(pending)) lines.push({ ...pendingLine(pending, user), ...change });
+    else if (target) Object.assign(target, { pending }, !pending.reason && change);
   }
   return lines;
 }

@@ -69,7 +69,14 @@ function reactions(c: Conversation, line: Line, focused: boolean): HTMLElement {
 }
 
 function state({ id, state, reason, detail }: Operation): HTMLElement {
-  const button = (name: string) => !!reason && h("button", { "data-do": name, "data-id": id }, name);
+  const button = (name: string, text = name) => !!reason && h("button", { "data-do": name, "data-id": id }, text);
+  if (reason === "PARTICIPANTS_CHANGED") {
+    const question = "The server was restored, and the members may have changed. Send this to those who are here now?";
+    return h("p", { class: "state" }, question, button("Retry", "Send"), button("Discard"));
+  }
+  if (reason === "DIVERGED") {
+    return h("p", { class: "state" }, "Not applied: the server has lost the message", button("Discard"));
+  }
   // Only the backend's text is written for users.
   const why = reason === "REFUSED" && detail ? `: ${detail}` : reason && ` (${reason})`;
   return h("p", { class: "state" }, states[state], why, button("Retry"), button("Discard"));

@@ -2,7 +2,7 @@ import { badge, type Badge } from "@tidemark/device";
 import type { Account } from "./account.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
+import { awaitsUser, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
 import { ServerSearch } from "./search.js";
 
 const folders: Record<string, (c: Conversation) => boolean> = {
@@ -71,7 +71,9 @@ export class Sidebar {
   #row(c: Conversation): HTMLElement {
     const last = this.#last(c);
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
-    const preview = c.timeline.left ? "You are no longer a member" : last ? sender + last.text : "No messages yet";
+    const asks = this.account.outbox.some((op) => op.timeline === c.id && awaitsUser(op));
+    const newest = asks ? "Not sent: open to decide" : last ? sender + last.text : "No messages yet";
+    const preview = c.timeline.left ? "You are no longer a member" : newest;
     const current = c.id === this.account.openId && "true";
     return h("li", { "data-key": c.id },
       h("button", { class: "row", "data-conversation": c.id, "aria-current": current },

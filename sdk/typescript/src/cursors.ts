@@ -4,6 +4,8 @@ import { ask, pause } from "./link.js";
 import { takeMarks } from "./marks.js";
 import { joinedAfter, placeJoined, readmit, setMissed } from "./participation.js";
 import { hasPreviews, learnVersion, takePreview, withPreviews } from "./preview.js";
+import { hasContent, mayMissRecalls } from "./recalls.js";
+import { leaveAgain } from "./restore.js";
 import { isFarBehind } from "./skip.js";
 import { askedOf, frozen, suspect, type State, type Tracked } from "./state.js";
 import { countStored } from "./unread.js";
@@ -18,6 +20,7 @@ async function takeCursor(r: State, t: Tracked, c: Cursor, had = 0): Promise<voi
   if (t.left) return;
   t.probed = true;
   if (last < had) suspect(t);
+  if (r.account.missed && hasContent(t) && !r.isFeed(t.id)) mayMissRecalls(t, last);
   if (t.joinedMillis && r.hasWholeInbox()) await placeJoined(r, t, joinedAfter(t, c));
   if (frozen(t)) return;
   if (r.isFeed(t.id)) {
@@ -76,7 +79,7 @@ export function list(r: State): void {
     learnVersion(r, page);
     for (const c of page.cursors ?? []) await takeListed(r, c);
     l.pageToken = page.next_page_token ?? "";
-    if (!l.pageToken) endList(r);
+    if (!l.pageToken) await endList(r);
   });
 }
 
@@ -97,9 +100,10 @@ async function takeListed(r: State, c: Cursor): Promise<void> {
 }
 
 /** Asks about each timeline that has left the list. It may have been deleted, or the user removed. */
-function endList(r: State): void {
+async function endList(r: State): Promise<void> {
   for (const id of r.link!.unlisted.keys()) {
     const t = r.change(id);
+    if (t && r.account.missed && (t.left || t.role || r.isConversation(id))) mayMissRecalls(t, t.complete + 1);
     if (!t || t.left || r.isFeed(id)) continue;
     t.stale = true;
     if (t.role && t.overtaken) continue; // the answer may be older than the join
@@ -111,7 +115,9 @@ function endList(r: State): void {
       t.refused = false;
     }
   }
-  if (r.link!.listed) setMissed(r, false); // otherwise the list is read again
+  if (!r.link!.listed) return; // the list is read again
+  await leaveAgain(r);
+  setMissed(r, false);
 }
 
 /** Asks for fewer previews if they did not fit, and for none if a node does not know them. */

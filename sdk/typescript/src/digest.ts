@@ -49,6 +49,9 @@ class Input {
 export const initialDigest = (id: string): Promise<string> =>
   new Input("tidemark timeline 1\n").raw(utf8(id)).hash(16);
 
+/** Returns a hash of a text that is short enough for an id. */
+export const shortHash = (text: string): Promise<string> => new Input("").raw(utf8(text)).hash(18);
+
 /** Returns the content hash of what was appended, whatever became of it. */
 export async function contentHash(m: Message): Promise<string> {
   if (m.revision) return m.revision.original_content_hash ?? "";

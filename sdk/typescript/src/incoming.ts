@@ -1,9 +1,12 @@
+import { doubtAudiences } from "./audience.js";
 import { contentHash, follows } from "./digest.js";
 import { millisOf, nanosOf, num, seqOf } from "./encoding.js";
 import { find, span, union, without, type Intervals } from "./intervals.js";
 import { takeReceipt } from "./marks.js";
 import { echo, forgetSent, resendSent } from "./outbox.js";
 import { ended, isParticipation, placeJoined, readmit, setMissed, takeParticipation } from "./participation.js";
+import { mayMissRecalls, redactCopies } from "./recalls.js";
+import { recallAgain } from "./restore.js";
 import { broadcast, frozen, isOwnRevision, suspect, withContent } from "./state.js";
 import type { Parked, State, Tracked } from "./state.js";
 import { accountKey } from "./store.js";
@@ -107,6 +110,8 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   if (r.refersToConversation(m)) return derive(r, m);
   if (isOwnRevision(m)) return revise(r, t, m);
   if (isParticipation(r, m)) return takeParticipation(r, m);
+  if (m.revises?.redacted) await redactCopies(r, t, m);
+  await recallAgain(r, t, m);
   if (!m.silent) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
   r.emit({ kind: "arrived", timeline: t.id, new: m });
 }
@@ -126,7 +131,9 @@ async function derive(r: State, { source = {}, ...entry }: Message): Promise<voi
   const redacts = !!entry.revises?.redacted;
   const before = Math.max(1, seqOf(source)) - 1;
   if (source.gone) {
-    if (t && !t.left && seqOf(source) >= t.floor) suspect(t);
+    if (!t || seqOf(source) < t.floor) return;
+    mayMissRecalls(t, seqOf(source)); // the entry may have been one
+    if (!t.left) suspect(t);
     return;
   }
   if (!t && redacts) return; // that also reaches a user who has left, and forgotten the conversation
@@ -136,8 +143,12 @@ async function derive(r: State, { source = {}, ...entry }: Message): Promise<voi
   await placeJoined(r, t, before);
   const message = { ...entry, timeline: t.id, seq_id: source.seq_id, digest: source.digest };
   await take(r, t, { message, derived: true });
+  if (!redacts) return;
+  const restored = t.doubt === Doubt.Restored;
+  // The SeqId may be another message's. A verify and a pull tell.
+  if (restored && !t.left) return mayMissRecalls(t, t.complete + 1);
   // After a removal no pull closes the hole before a redaction, so it does not wait for one.
-  if (!redacts || t.doubt === Doubt.Restored || t.complete >= seqOf(message)) return;
+  if (t.complete >= seqOf(message) && !restored) return;
   if (!(await r.shown(t, seqOf(entry.revises)))?.revision?.redacted) await revise(r, t, message);
 }
 
@@ -222,7 +233,10 @@ export function takeHistory(r: State, { cluster_id = "", epoch = 0 }: History = 
       t.doubt = Doubt.Restored;
       unpark(r, t);
     }
+    doubtAudiences(r);
     resendSent(r);
+    r.account.restored = !!r.account.quit?.length || undefined;
+    if (r.account.restored) r.link!.listed = false;
   }
   r.account.history = history;
   r.batch.puts.set(accountKey, JSON.stringify(r.account));

@@ -4,7 +4,7 @@ export type { Phase, Status, Unsubscribe, Window } from "./engine.js";
 export { DeviceError, SignedOut } from "./errors.js";
 export { setCryptography, type Cryptography } from "./platform.js";
 export { Priority, Doubt } from "./timeline.js";
-export type { Config, Event, EventKind, Kind, Operation, Role, State, Stats, Timeline } from "./timeline.js";
+export type { Audience, Config, Event, EventKind, Kind, Operation, Role, State, Stats, Timeline } from "./timeline.js";
 export type { Interval } from "./intervals.js";
 export { badge, interleave, type Badge, type Folder } from "./views.js";
 export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";

@@ -6,7 +6,7 @@ export const defaultPause = 1000;
 
 /** One request of each kind is under way at a time, except those of the outbox. */
 export type RequestKind =
-  | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "outbox";
+  | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox";
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 

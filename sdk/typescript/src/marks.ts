@@ -27,6 +27,7 @@ export async function clear(r: State, t: Tracked, hide: boolean): Promise<void> 
   const floor = Math.max(t.complete, seqOf(t.newest)) + 1;
   if (floor > t.floor) {
     t.cleared = floor;
+    t.clearedTo = floor;
     await raiseFloor(r, t, floor);
   }
   if (hide) {

@@ -1,7 +1,9 @@
+import { awaitsAudience, outdate, participantsChanged, writes, wrote } from "./audience.js";
 import { contentHash } from "./digest.js";
 import { conflict, rebase } from "./edits.js";
 import { seqOf, sizeOf } from "./encoding.js";
 import { ask, mayPass, pauseOutbox } from "./link.js";
+import { isDone, setQuit } from "./restore.js";
 import { withContent, type State, type Tracked } from "./state.js";
 import { outboxKey } from "./store.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
@@ -16,7 +18,8 @@ export function operation(r: State, timeline: string, id?: string): Operation | 
   return r.outbox.find((op) => op.timeline === timeline && op.id === id);
 }
 
-const nextOrder = (r: State) => (r.outbox.at(-1)?.order ?? 0) + 1;
+/** Returns the place after the last operation. */
+export const nextOrder = (r: State): number => (r.outbox.at(-1)?.order ?? 0) + 1;
 
 /** Adds an operation at the end. */
 export function enqueue(r: State, draft: ConditionalDraft): Operation {
@@ -31,10 +34,15 @@ export function enqueue(r: State, draft: ConditionalDraft): Operation {
   return op;
 }
 
+/** Stores a change of an operation that the app need not be told of. */
+export function storeOperation(r: State, op: Operation): void {
+  r.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+}
+
 function setState(r: State, op: Operation, state: Operation["state"]): void {
   op.state = state;
   if (state === "sent") rebase(r, op);
-  r.batch.puts.set(outboxKey(op.order), JSON.stringify(op));
+  storeOperation(r, op);
   r.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
 }
 
@@ -42,7 +50,7 @@ function setState(r: State, op: Operation, state: Operation["state"]): void {
 export const requeue = (r: State, op: Operation): void => setState(r, op, op.maybe ? "unknown" : "queued");
 
 /** Stops the sending of an operation. It is rejected only if it was certainly not applied. */
-function end(r: State, op: Operation, reason: string): void {
+export function end(r: State, op: Operation, reason: string): void {
   op.reason = reason;
   setState(r, op, op.maybe ? "unknown" : "rejected");
 }
@@ -65,6 +73,7 @@ export async function echo(r: State, t: Tracked, m: Message): Promise<void> {
     op.seqId = seqOf(m);
     op.reason = "";
     delete op.detail;
+    if (writes(op)) outdate(t);
     setState(r, op, "sent");
   }
   forgetSent(r, t);
@@ -94,38 +103,10 @@ export function resendSent(r: State): void {
   }
 }
 
-/**
- * Ends the operations about messages after equal, whose SeqIds are now those of others, and queues the lost messages
- * before all that waits in their timeline: the cluster had acknowledged them, and takes nothing twice. With a reason,
- * they wait for retry.
- */
-export function rewindOutbox(r: State, t: Tracked, equal: number, lost: Message[], reason = ""): void {
-  const later: Operation[] = [];
-  for (const op of r.outbox) {
-    if (op.timeline !== t.id || op.reason || op.state === "sending") continue;
-    if (op.state === "sent") remove(r, op);
-    else if (op.target > equal) end(r, op, "DIVERGED");
-    else if (lost.length > 0) later.push(op);
-  }
-  for (const { message_id: id = "", type, payload, attributes, client_time: clientTime } of lost) {
-    if (operation(r, t.id, id)) continue;
-    const op = enqueue(r, { kind: "append", id, timeline: t.id, type, payload, attributes, clientTime });
-    op.maybe = true;
-    op.reason = reason;
-    requeue(r, op);
-  }
-  for (const op of later) {
-    const order = nextOrder(r);
-    remove(r, op);
-    op.order = order;
-    r.outbox.push(op);
-    requeue(r, op);
-  }
-}
-
 /** Ends the link. What was under way may have been applied. */
 export function disconnect(r: State): void {
   r.link = undefined;
+  for (const t of r.timelines.values()) t.writing = 0;
   for (const op of r.outbox) {
     if (op.state !== "sending") continue;
     op.maybe = true;
@@ -133,7 +114,8 @@ export function disconnect(r: State): void {
   }
 }
 
-const waits = (op: Operation) => !op.reason && (op.state === "queued" || op.state === "unknown");
+/** Reports whether an operation is to be sent. */
+export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");
 
 /** Applies the policy of attempts and time. */
 export function expire(r: State): void {
@@ -150,21 +132,41 @@ export function sendOutbox(r: State): void {
   const until = r.link!.outboxPausedUntil;
   if (until !== undefined && r.now < until) return r.wakeAt(until);
   const sending = r.outbox.filter((op) => op.state === "sending");
+  const blocked = new Set(sending.map((op) => op.timeline));
   for (const op of r.outbox) {
     const t = r.timelines.get(op.timeline)!;
     const doubted = t.doubt !== Doubt.NoDoubt && !t.refused && !t.left;
-    if (!waits(op) || doubted || sending.some((other) => other.timeline === t.id)) continue;
+    if (!waits(op) || doubted || blocked.has(t.id)) continue;
     if (op.kind === "leave" && !r.gateway.modern) {
       end(r, op, "UNSUPPORTED"); // an older gateway would end each connection
+      continue;
+    }
+    if (awaitsAudience(op)) {
+      if (t.left || t.refused || !r.gateway.modern) end(r, op, participantsChanged); // nobody would list them
+      else blocked.add(t.id);
       continue;
     }
     const bytes = sending.reduce((sum, other) => sum + sizeOf(other.payload), sizeOf(op.payload));
     if (sending.length >= maxSending || (sending.length > 0 && bytes > maxSendingBytes)) return;
     sending.push(op);
+    blocked.add(t.id);
     op.attempts++;
     setState(r, op, "sending");
-    ask(r, "outbox", requestOf(r, op), (f) => answered(r, op, f));
+    send(r, t, op);
   }
+}
+
+function send(r: State, t: Tracked, op: Operation): void {
+  if (writes(op)) t.writing++;
+  ask(r, "outbox", requestOf(r, op), (f) => {
+    const forgotten = r.timelines.get(t.id) !== t;
+    if (writes(op) && !forgotten) {
+      t.writing--;
+      r.pending.add(t);
+      if (!f.problem) wrote(r, t, f.append);
+    }
+    answered(r, op, f);
+  });
 }
 
 function requestOf(r: State, op: Operation): DeviceFrame {
@@ -183,7 +185,10 @@ function answered(r: State, op: Operation, { append, revise, set_participants, p
   if (op.state !== "sending") return; // its echo came first
   const seq = seqOf(append ?? revise);
   if (set_participants) {
+    setQuit(r, op.timeline, true);
     setState(r, op, "sent");
+    remove(r, op);
+  } else if (isDone(op, p)) {
     remove(r, op);
   } else if (seq > 0) {
     const t = r.change(op.timeline)!;

@@ -6,7 +6,9 @@ import { drain, raiseFloor, unpark } from "./incoming.js";
 import { span } from "./intervals.js";
 import { failedFor } from "./link.js";
 import { remove } from "./outbox.js";
+import { mayMissRecalls, takeLacks } from "./recalls.js";
 import { unfollow } from "./requests.js";
+import { setQuit } from "./restore.js";
 import { jump } from "./skip.js";
 import { noAccess, type State, type Tracked } from "./state.js";
 import { accountKey, previewKey, timelineKey } from "./store.js";
@@ -32,10 +34,13 @@ export async function takeParticipation(r: State, m: Message): Promise<void> {
   if (!isTimeline(timeline) || r.isFeed(timeline)) return;
   const t = r.change(timeline);
   if (event === "joined" || event === "changed") {
+    if (event === "joined") setQuit(r, timeline, false);
     await takeJoin(r, event, m, t);
   } else if (event === "removed") {
     if (!t?.left) r.emit({ kind: "left", timeline });
-    if (t) await depart(r, t);
+    if (!t) return;
+    await depart(r, t);
+    takeLacks(t, m.attributes);
   } else if (event === "deleted") {
     if (!t || (t.complete === 0 && !t.left)) r.emit({ kind: "deleted", timeline, from: 0 });
     if (!t) return;
@@ -56,6 +61,7 @@ async function takeJoin(r: State, kind: "joined" | "changed", m: Message, t?: Tr
   readmit(r, t);
   t.role = role as Role;
   t.listed = true;
+  t.returned = false;
   r.emit({ kind, timeline, role: t.role, to: first });
   await raiseFloor(r, t, first); // only the cursor can lower it: the user may have cleared the history
 }
@@ -84,12 +90,18 @@ function beginTurn(r: State, t: Tracked): void {
 /** Forgets what the cluster has refused, and has the timeline counted and followed again. */
 export function readmit(r: State, t: Tracked): void {
   beginTurn(r, t);
+  if (t.left && t.doubt === Doubt.Restored) {
+    t.returned = true;
+    t.audience = { ...t.audience, exists: true }; // the role comes later
+  }
+  if (t.dropped) t.floor = 1; // the cursor tells the floor
+  t.dropped = undefined;
   t.left = undefined;
   t.stale = true;
   t.unseen = true;
 }
 
-/** Ends all requests about a conversation. Its messages stay. */
+/** Ends all requests about a conversation. Its messages stay, as far as dropUnreached leaves them. */
 export async function depart(r: State, t: Tracked): Promise<void> {
   if (t.doubt === Doubt.Suspected) t.doubt = Doubt.NoDoubt; // nobody would answer a verify
   t.joinedMillis = undefined;
@@ -101,6 +113,9 @@ export async function depart(r: State, t: Tracked): Promise<void> {
   t.rewound = undefined;
   t.cleared = undefined;
   t.hiding = undefined;
+  t.clearedTo = undefined;
+  t.audience = undefined; // the user's own removal has changed them
+  if (r.account.missed) mayMissRecalls(t, t.complete + 1);
 }
 
 /** Gives up what only the cluster could bring. */
@@ -121,7 +136,8 @@ export async function takeRole(r: State, t: Tracked, c: Cursor): Promise<void> {
   if (!role) return void (await concludeRemoval(r, t));
   const kind = t.role ? "changed" : "joined";
   t.role = role;
-  if (r.account.missed) r.emit({ kind, timeline: t.id, role, to: num(c.first_seq_id) });
+  if (r.account.missed || t.returned) r.emit({ kind, timeline: t.id, role, to: num(c.first_seq_id) });
+  t.returned = false;
 }
 
 /**

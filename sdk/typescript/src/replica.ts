@@ -9,7 +9,9 @@ import { clear, markUnread } from "./marks.js";
 import { disconnect, enqueue, expire, operation, remove, requeue } from "./outbox.js";
 import { forget, settleLeft } from "./participation.js";
 import { maxPreviews, storePreview } from "./preview.js";
+import { dropUnreached } from "./recalls.js";
 import { request } from "./requests.js";
+import { diverged } from "./restore.js";
 import { addSalt } from "./salt.js";
 import { isFarBehind, skip } from "./skip.js";
 import { broadcast, longAgo, noAccess, State, track, type Output, type Tracked } from "./state.js";
@@ -234,13 +236,18 @@ export class Replica {
     });
   }
 
-  /** Sends an operation again that has a reason, with the same id. After a conflict it expects the present revision. */
+  /**
+   * Sends an operation again that has a reason, with the same id. After a conflict it expects the present revision.
+   * After DIVERGED it does nothing: the target is no longer the same message.
+   */
   retry(now: number, timeline: string, id: string): Promise<Output> {
     return this.#step(now, async (r) => {
       const op = operation(r, timeline, id);
-      if (op?.reason === conflict) op.expectedRevision = await knownRevision(r, op);
-      delete op?.detail;
-      if (op?.reason) requeue(r, Object.assign(op, { reason: "", attempts: 0, sinceMillis: now }));
+      if (!op?.reason || op.reason === diverged) return;
+      if (op.reason === conflict) op.expectedRevision = await knownRevision(r, op);
+      delete op.detail;
+      delete op.restored;
+      requeue(r, Object.assign(op, { reason: "", attempts: 0, sinceMillis: now }));
     });
   }
 
@@ -306,6 +313,7 @@ async function settle(r: State, t: Tracked): Promise<void> {
   r.out.changed.push(t.id);
   if (!r.timelines.has(t.id)) return; // it was forgotten
   if (!t.left && isFarBehind(r, t, t.announced)) await skip(r, t);
+  await dropUnreached(r, t);
   storePreview(r, t);
   await recount(r, t);
   if (t.left) settleLeft(r, t);

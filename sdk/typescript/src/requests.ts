@@ -1,3 +1,4 @@
+import { askAudience, needsAudience } from "./audience.js";
 import { askCursors, list, maxCursors } from "./cursors.js";
 import { compareText } from "./encoding.js";
 import { ask, pause, type RequestKind } from "./link.js";
@@ -5,6 +6,7 @@ import { ack, askHidden, hasUnsentMarks, mayBeHidden } from "./marks.js";
 import { sendOutbox } from "./outbox.js";
 import { hasPreviews } from "./preview.js";
 import { history, pull } from "./pull.js";
+import { mayList } from "./restore.js";
 import { mustProbe } from "./skip.js";
 import { broadcast, frozen, type State, type Tracked } from "./state.js";
 import { Doubt, Priority } from "./timeline.js";
@@ -47,6 +49,7 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
     add("ack read", sure && hasUnsentMarks(t));
     add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
     add("ask hidden", !frozen(t) && !t.stale && mayBeHidden(t, hasPreviews(r)));
+    add("audience", sure && needsAudience(r, t));
     if (!needed) r.pending.delete(t);
   }
   return needs;
@@ -69,11 +72,12 @@ export async function request(r: State): Promise<void> {
   await ifDue("verify", (r, [t]) => verify(r, t!));
   ifDue("pull", pull);
   sendOutbox(r);
+  ifDue("audience", (r, [t]) => askAudience(r, t!));
   ifDue("ack read", (r, timelines) => ack(r, "ack read", timelines));
   ifDue("ack read", (r, timelines) => ack(r, "hide", timelines), "hide");
   ifDue("count", (r, timelines) => askHidden(r, timelines.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (r, timelines) => isAckDue(r) && ack(r, "ack stored", timelines));
-  if (l.live && !l.busy.has("count") && (!l.listed || l.pageToken)) list(r);
+  if (l.live && !l.busy.has("count") && (!l.listed || l.pageToken) && mayList(r)) list(r);
 }
 
 function subscribe(r: State, all: Tracked[]): void {

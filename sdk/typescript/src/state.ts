@@ -45,6 +45,12 @@ export interface Tracked extends Timeline, Access {
   previewed: number;
   /** Counts the changes that make the answers under way worthless. */
   turn: number;
+  /** Counts the appends and edits whose answers have yet to come. */
+  writing: number;
+  /** The entries among which the last verify has found the first difference. */
+  between?: Interval;
+  /** A restore may have undone the user's removal, and the app has not been told. */
+  returned: boolean;
 }
 
 /** Access holds for one connection and one participation. */
@@ -85,7 +91,7 @@ export const longAgo = -Infinity;
 export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, parked: new Map(), holeSince: longAgo, lastPush: longAgo, wanted: [], revised: undefined, uncounted: false,
-    overtaken: false, unseen: false, previewed: 0, turn: 0, ...noAccess,
+    overtaken: false, unseen: false, previewed: 0, turn: 0, writing: 0, returned: false, ...noAccess,
   });
 }
 

@@ -58,6 +58,10 @@ export interface Account {
   saltKey?: string;
   /** A part of the inbox was skipped or trimmed, and the list has not been read since. */
   missed?: boolean;
+  /** The conversations that the user has left by this device, the newest last. */
+  quit?: string[];
+  /** The history has changed since the list was compared with them. */
+  restored?: boolean;
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */

@@ -110,11 +110,37 @@ export interface Timeline {
   rewound?: boolean;
   cleared?: number;
   hiding?: boolean;
+  /**
+   * These are for a restore. clearedTo is the floor of this device's last clear. recalled has the ids of recalled
+   * messages that the cluster has lost, and that their senders may send again.
+   */
+  audience?: Audience;
+  clearedTo?: number;
+  recalled?: string[];
+  /** The SeqId up to which the timeline may have recalls that the inbox does not bring. */
+  unreached?: number;
+  /** The device has raised the floor for those, after the user had left. */
+  dropped?: boolean;
+}
+
+/** Audience is what a device knows of those who could read what it has written in a timeline. */
+export interface Audience {
+  /** That of the participants, if they are known. */
+  hash?: string;
+  /** The device has written since it listed them. */
+  outdated?: boolean;
+  /** It cannot list them. */
+  tooMany?: boolean;
+  /** The timeline has had participants or a recipient set. */
+  exists?: boolean;
+  /** That of the set. While appends report the same one, the participants need not be listed again. */
+  version?: number;
 }
 
 /** The fields of a Timeline that may be absent. */
 export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
+  "audience", "clearedTo", "recalled", "unreached", "dropped",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -169,7 +195,10 @@ export interface Operation {
   state: State;
   /** That of its entry once it is sent, or 0. */
   seqId: number;
-  /** Why it is not sent again: a reason of docs/errors.md, GAVE_UP, or UNSUPPORTED by an older gateway; or empty. */
+  /**
+   * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway, or
+   * PARTICIPANTS_CHANGED after a restore; or empty.
+   */
   reason: string;
   /** The text that came with the reason, if any. That of REFUSED is the backend's, and is meant for the user. */
   detail?: string;
@@ -178,6 +207,11 @@ export interface Operation {
   sinceMillis: number;
   /** One of the attempts may have been applied. */
   maybe: boolean;
+  /**
+   * Marks a recall that the device repeats after a restore, and an append or an edit that waits until the participants
+   * have been compared after one.
+   */
+  restored?: boolean;
 }
 
 /** Draft is the part of an operation that the app decides. */
@@ -213,7 +247,7 @@ export type Event =
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */
   | { kind: "joined" | "changed"; timeline: string; role: Role; to: number }
-  /** The user has left or was removed. The device keeps the messages until forget. */
+  /** The user has left or was removed. The device keeps the messages until forget, or until "trimmed" follows. */
   | { kind: "left"; timeline: string }
   /** These entries do not arrive, by maxBehind. A window fetches them. */
   | { kind: "skipped"; timeline: string; from: number; to: number }

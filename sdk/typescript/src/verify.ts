@@ -1,31 +1,72 @@
 import { initialDigest } from "./digest.js";
 import { num, seqOf } from "./encoding.js";
 import { drain, raiseFloor, unpark } from "./incoming.js";
-import { find, span, union, without } from "./intervals.js";
+import { find, span, union, within, without } from "./intervals.js";
 import { ask, failedFor } from "./link.js";
-import { rewindOutbox } from "./outbox.js";
 import { concludeRemoval, depart } from "./participation.js";
 import { dropPreview } from "./preview.js";
+import { lostOperations, repeat, restoreFloor, rewindOutbox } from "./restore.js";
 import type { State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
-import type { Message, VerifyPoint, VerifyResponse } from "./wire.js";
+import type { VerifyPoint, VerifyResponse } from "./wire.js";
+
+/** Bounds the points that narrow a difference down. A request may have 1,024. */
+const maxBetween = 900;
 
 /**
- * Compares a timeline with the cluster's, at distances from complete that double. One request therefore locates a
- * difference, at the price of fetching up to twice as much again. The timeline is frozen meanwhile.
+ * Returns the points of a verify: at distances from complete that double, and then also between the two of those that
+ * have the first difference between them.
+ */
+async function pointsOf(r: State, t: Tracked): Promise<VerifyPoint[]> {
+  // The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
+  const digests = new Map<number, string | undefined>([[t.complete + 1, await initialDigest(t.id)]]);
+  // After a clear it may be all that is left to compare.
+  if (t.clearedTo && t.complete > 0 && t.digest) digests.set(t.complete, t.digest);
+  const lowest = t.intervals[0]?.first ?? Infinity;
+  for (let back = 0, seq = t.complete + 1; seq > lowest; back = Math.max(1, 2 * back)) {
+    seq = Math.max(t.complete - back, lowest);
+    const m = await r.get(t, seq);
+    if (m) digests.set(seq, m.digest);
+  }
+  const between = t.between ? await r.read(t, t.between) : [];
+  const stride = Math.floor(between.length / maxBetween) + 1;
+  for (const [i, m] of between.entries()) {
+    if (i % stride === 0 || i === between.length - 1) digests.set(seqOf(m), m.digest);
+  }
+  return [...digests].sort(([a], [b]) => a - b).map(([seq, digest]) => ({ seq_id: String(seq), digest }));
+}
+
+/** Reports whether the cluster lacks something that the device has come past. */
+function differs(t: Tracked, answer: VerifyResponse): boolean {
+  const at = num(answer.differs_at_seq_id);
+  return (at > 0 && at <= t.complete) || num(answer.timeline?.last_seq_id) < t.complete;
+}
+
+/**
+ * Reports whether another verify has to tell of some stored entries if they are the cluster's. The device repeats what
+ * the cluster has lost, and so needs the exact place.
+ */
+function narrows(t: Tracked, answer: VerifyResponse): boolean {
+  const equal = num(answer.equal_to_seq_id);
+  const first = Math.max(1, num(answer.timeline?.first_seq_id));
+  const between = { first: Math.max(equal, first), last: num(answer.differs_at_seq_id) };
+  const narrower = between.first !== t.between?.first || between.last !== t.between.last;
+  const open = within(t.intervals, { first: Math.max(equal + 1, first), last: between.last - 1 });
+  t.between = differs(t, answer) && narrower && open.length > 0 ? between : undefined;
+  return !!t.between;
+}
+
+/**
+ * Compares a timeline with the cluster's. One request finds whether there is a difference, and one more mostly finds
+ * where. The timeline is frozen meanwhile.
  */
 export async function verify(r: State, t: Tracked): Promise<void> {
-  // The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
-  const points: VerifyPoint[] = [{ seq_id: String(t.complete + 1), digest: await initialDigest(t.id) }];
-  const lowest = t.intervals[0]?.first ?? Infinity;
-  for (let back = 0; seqOf(points[0]) > lowest; back = Math.max(1, 2 * back)) {
-    const m = await r.get(t, Math.max(t.complete - back, lowest));
-    if (m) points.unshift({ seq_id: m.seq_id, digest: m.digest });
-  }
+  const points = await pointsOf(r, t);
   const { announced: had, complete: asked, turn } = t;
   ask(r, "verify", { verify: { timeline: t.id, points } }, async (f) => {
     if (t.turn !== turn || r.change(t.id)!.complete !== asked) return; // the floor has risen: ask again
     if (f.problem?.title === "PERMISSION_DENIED" && (await concludeRemoval(r, t))) return;
+    if (f.verify && narrows(t, f.verify)) return;
     if (f.problem?.title === "TIMELINE_NOT_FOUND") await notFound(r, t, had);
     else if (f.problem?.title === "MESSAGE_NOT_FOUND") await raiseFloor(r, t, t.complete + 2);
     else if (f.verify) await compare(r, t, f.verify, had);
@@ -41,17 +82,19 @@ async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number
   const first = num(answer.timeline?.first_seq_id);
   const last = num(answer.timeline?.last_seq_id);
   const equal = num(answer.equal_to_seq_id);
-  const differs = num(answer.differs_at_seq_id);
-  if ((differs > 0 && differs <= t.complete) || last < t.complete) {
+  if (differs(t, answer)) {
     // What the device never had before its newest interval is not fetched now either.
     const newest = find(t.intervals, t.complete);
     const to = Math.min(Math.max(equal, newest ? newest.first - 1 : t.complete), last);
     r.stats.differences++;
     r.emit({ kind: "diverged", timeline: t.id, from: t.complete, to });
     // The cluster has forgotten the ids of what it has trimmed, and would take that twice.
-    const lost = await ownMessages(r, t, Math.max(equal + 1, first));
+    const lost = await lostOperations(r, t, equal, first);
     await rewind(r, t, equal, to);
-    rewindOutbox(r, t, equal, lost);
+    rewindOutbox(r, t, equal);
+    repeat(r, t, lost);
+  } else if (t.doubt === Doubt.Restored) {
+    repeat(r, t, await lostOperations(r, t, t.complete, first)); // a message may show a recall that is after complete
   }
   if (t.complete > 0 && !find(t.intervals, t.complete)) t.digest = ""; // it was not compared
   if (t.doubt === Doubt.Restored) {
@@ -59,11 +102,9 @@ async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number
     unpark(r, t);
     await refetchRevised(r, t, t.complete);
     dropPreview(t);
-    t.hiddenAsked = false;
-    if (!t.hiding) t.hiddenAt = undefined;
+    restoreFloor(t, equal, first);
     t.read = Math.min(t.read, t.complete);
     t.readAcked = t.delivered = 0;
-    t.floor = Math.min(t.floor, Math.max(1, first));
     beginAnew(r, t);
   }
   if (t.announced === had) {
@@ -93,10 +134,12 @@ export async function vanished(r: State, t: Tracked, had: number): Promise<void>
   if (t.complete > 0) r.emit({ kind: "deleted", timeline: t.id, from: t.complete });
   const announced = t.announced;
   for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
+  t.clearedTo = undefined;
   // It may as well have been deleted on purpose, so the user decides.
-  const lost = t.doubt === Doubt.Restored ? await ownMessages(r, t, 1) : [];
+  const lost = t.doubt === Doubt.Restored && !t.left ? await lostOperations(r, t, 0, 1) : [];
   await rewind(r, t, 0, 0);
-  rewindOutbox(r, t, 0, lost, "TIMELINE_NOT_FOUND");
+  rewindOutbox(r, t, 0);
+  repeat(r, t, lost.filter((op) => op.kind === "append"), "TIMELINE_NOT_FOUND");
   t.floor = 1;
   t.stale = t.listed = false;
   if (announced !== had) t.announced = announced;
@@ -111,11 +154,6 @@ async function refetchRevised(r: State, t: Tracked, equal: number): Promise<void
     r.drop(t, one);
     t.wanted = union(t.wanted, one);
   }
-}
-
-/** Returns what this device has appended from a SeqId on, as far as that is still what it says. */
-async function ownMessages(r: State, t: Tracked, from: number): Promise<Message[]> {
-  return (await r.read(t, span(from))).filter((m) => !m.source && !m.revises && !m.revision && m.sender === r.reader);
 }
 
 /** Drops what is stored after equal, and has the stream of messages go on after to. */
