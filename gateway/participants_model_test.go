@@ -24,6 +24,13 @@ type room struct {
 	first           uint64
 	members         map[string]*member
 	private, unsent bool
+	formers         []former
+}
+
+// former is a participation that has ended. Its user could read the entries from first to last.
+type former struct {
+	user        string
+	first, last uint64
 }
 
 type member struct {
@@ -129,6 +136,9 @@ func (c *chat) join(id, user string, role tidemark.ParticipantRole, history bool
 
 func (c *chat) remove(id, user, event string) {
 	if r := c.rooms[id]; r.members[user] != nil {
+		if first := max(r.members[user].first, r.first); first <= r.last() {
+			r.formers = append(r.formers, former{user, first, r.last()})
+		}
 		delete(r.members, user)
 		c.inboxes[user] = append(c.inboxes[user], inboxEntry{room: id, event: event})
 	}
@@ -136,9 +146,19 @@ func (c *chat) remove(id, user, event string) {
 
 func (c *chat) delete(id string) {
 	r := c.rooms[id]
+	left := map[string]bool{}
+	for _, f := range r.formers {
+		if r.members[f.user] == nil {
+			left[f.user] = true
+		}
+	}
+	for user := range left {
+		c.inboxes[user] = append(c.inboxes[user], inboxEntry{room: id, event: tidemark.EventDeleted})
+	}
 	for user := range r.members {
 		c.remove(id, user, tidemark.EventDeleted)
 	}
+	r.formers = nil
 	r.first = r.last() + 1
 	c.starts[fmt.Sprint(id, " ", r.first)] = true
 	r.private = false
@@ -160,12 +180,29 @@ func (c *chat) add(id string, e roomEntry, about uint64, others []string) {
 	}
 }
 
+// readers returns all who could read a message, now or before they left.
+func (r *room) readers(seq uint64) []string {
+	users := slices.Clone(r.entries[seq-1].delivered)
+	for user, m := range r.members {
+		if m.first <= seq {
+			users = append(users, user)
+		}
+	}
+	for _, f := range r.formers {
+		if f.first <= seq && seq <= f.last {
+			users = append(users, f.user)
+		}
+	}
+	slices.Sort(users)
+	return slices.Compact(users)
+}
+
 // revise edits a message, or redacts it if the text is empty.
 func (c *chat) revise(id string, seq uint64, text string) {
 	r := c.rooms[id]
 	var holders []string
 	if text == "" {
-		holders = r.entries[seq-1].delivered
+		holders = r.readers(seq)
 	}
 	c.add(id, roomEntry{revises: seq}, seq, holders)
 	target := &r.entries[seq-1]
