@@ -85,8 +85,8 @@ type Timeline struct {
 	Audience  Audience `json:"audience,omitzero"`
 	ClearedTo uint64   `json:"cleared_to,omitempty"`
 	Recalled  []string `json:"recalled,omitempty"`
-	// Unreached is the SeqId up to which the timeline may have recalls that the inbox does not bring, or 0. Dropped says
-	// that the device has raised Floor for that, after the user had left.
+	// Unreached is the SeqId up to which the timeline may have recalls that the inbox does not bring, or 0. Dropped
+	// says that the device has raised Floor for that, after the user had left.
 	Unreached uint64 `json:"unreached,omitempty"`
 	Dropped   bool   `json:"dropped,omitempty"`
 }
