@@ -69,6 +69,9 @@ const (
 	MaxParticipantChanges = 1000
 	// MaxDeleteCursors bounds the cursors that one call or command deletes.
 	MaxDeleteCursors = 1024
+	// MaxDeviceCursors is how many devices of an end user have a cursor in one timeline. A further one takes the place
+	// of the one that was idle for the longest time.
+	MaxDeviceCursors = 100
 	// MaxPolicies bounds the retention policies of a cluster, because each is checked for each
 	// timeline. MaxPolicyReaders bounds the readers that one policy names.
 	MaxPolicies      = 256

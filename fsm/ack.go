@@ -105,6 +105,11 @@ func (t *transition) move(a *Ack, item *AckItem, head *tidemark.Head) (tidemark.
 	if delivered == cursor.Delivered && read == cursor.Read && floor == cursor.Floor && !alive {
 		return cursor, nil
 	}
+	if !found && item.BoundCursors {
+		if err := t.makeRoomFor(a.Reader, head); err != nil {
+			return cursor, err
+		}
+	}
 	cursor.Delivered, cursor.Read, cursor.Floor = delivered, read, floor
 	// A leader whose clock is behind never takes the time of a cursor back. NoTime is the lowest
 	// Time, so this also works for a new cursor.

@@ -145,7 +145,7 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	var err error
 	result.Inboxes, result.RecipientsVersion, err = t.deliver(&a.FanOut, &message, head.Number)
 	if err == nil && a.AdvanceSender {
-		err = t.advance(head, &message)
+		err = t.advance(head, &message, a.BoundCursors)
 	}
 	return result, err
 }

@@ -123,6 +123,8 @@ var (
 	}
 	participantAppend = Append{Draft: fannedAppend.Draft, FanOut: tidemark.FanOut{Recipients: true}, Participant: true}
 	participantAck    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), Participant: true}}}
+	boundAppend       = Append{Draft: fannedAppend.Draft, AdvanceSender: true, BoundCursors: true}
+	boundAck          = Ack{Reader: "bob#a", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), BoundCursors: true}}}
 	participantRecall = Revise{Draft: someRecall.Draft, SeqID: 301, Redact: true, Participant: true}
 	participantGrant  = ChangeAccess{AccessChange: tidemark.AccessChange{
 		Action: tidemark.GrantVerbs,
@@ -178,6 +180,8 @@ var golden = []struct {
 	{"set-participants-removal", someRemoval.Encode(), command{kind: kindParticipants, participants: &someRemoval}},
 	{"append-participant", participantAppend.Encode(), command{kind: kindAppend, append: participantAppend}},
 	{"ack-participant", participantAck.Encode(), command{kind: kindAck, ack: participantAck}},
+	{"append-bound", boundAppend.Encode(), command{kind: kindAppend, append: boundAppend}},
+	{"ack-bound", boundAck.Encode(), command{kind: kindAck, ack: boundAck}},
 	{"revise-participant", participantRecall.Encode(), command{kind: kindRevise, revise: participantRecall}},
 	{"change-access-participants", participantGrant.Encode(),
 		command{kind: kindChangeAccess, changeAccess: &participantGrant}},

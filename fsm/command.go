@@ -19,6 +19,8 @@ type Append struct {
 	// Participant refuses the append unless the sender's user is a participant who may write. A retry of an append
 	// that was applied still gets its first result. It needs LevelParticipants.
 	Participant bool
+	// BoundCursors is that of AckItem, for AdvanceSender.
+	BoundCursors bool
 }
 
 // AppendBatch appends all of its items, or none. Items take effect in order, and each one sees the
@@ -49,6 +51,8 @@ type AckItem struct {
 	Floor *tidemark.SeqID
 	// Participant fails the item unless the reader's user is a participant. It needs LevelParticipants.
 	Participant bool
+	// BoundCursors has a new cursor displace another if the user has too many devices. It needs LevelDeviceCursors.
+	BoundCursors bool
 }
 
 // NameCluster names a cluster that was formed without a name or restored from a backup. A cluster

@@ -108,9 +108,9 @@ func (t *transition) targets(
 }
 
 // advance moves the sender's own cursor to its message.
-func (t *transition) advance(head *tidemark.Head, message *tidemark.Message) error {
+func (t *transition) advance(head *tidemark.Head, message *tidemark.Message, boundCursors bool) error {
 	move := Ack{Reader: tidemark.ReaderID(message.Sender)}
-	_, err := t.move(&move, &AckItem{Read: &message.SeqID}, head)
+	_, err := t.move(&move, &AckItem{Read: &message.SeqID, BoundCursors: boundCursors}, head)
 	return err
 }
 

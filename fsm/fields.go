@@ -200,6 +200,7 @@ func (a *Append) fields(c *coder.Coder) {
 	coder.Texts(c, 10, &a.FanOut.Inboxes)
 	coder.Flag(c, 11, &a.AdvanceSender)
 	coder.Flag(c, 12, &a.Participant)
+	coder.Flag(c, 13, &a.BoundCursors)
 }
 
 func attributes(c *coder.Coder, n protowire.Number, values *tidemark.Attributes) {
@@ -223,6 +224,7 @@ func (a *Ack) fields(c *coder.Coder) {
 		coder.Optional(c, 3, &item.Read)
 		coder.Optional(c, 4, &item.Floor)
 		coder.Flag(c, 5, &item.Participant)
+		coder.Flag(c, 6, &item.BoundCursors)
 	}
 	coder.Flag(c, 3, &a.Rewind)
 	coder.Flag(c, 4, &a.Partial)
@@ -318,7 +320,7 @@ func (r *Revise) fields(c *coder.Coder) {
 		r.Draft.ClientTime = tidemark.NoTime // also if there is no draft
 	}
 	a := draftField(c, &r.Draft)
-	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant ||
+	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant || a.BoundCursors ||
 		a.Draft.ClientTime != tidemark.NoTime {
 		c.Fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}

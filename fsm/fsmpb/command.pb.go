@@ -540,7 +540,9 @@ type Append struct {
 	// Absent, or 1: the read mark of the sender's own cursor moves to the message.
 	AdvanceSender *bool `protobuf:"varint,11,opt,name=advance_sender,json=advanceSender,proto3,oneof" json:"advance_sender,omitempty"`
 	// The sender's user must be a participant who may write. Only a leader sets this, never a client's frame.
-	Participant   bool `protobuf:"varint,12,opt,name=participant,proto3" json:"participant,omitempty"`
+	Participant bool `protobuf:"varint,12,opt,name=participant,proto3" json:"participant,omitempty"`
+	// As in AckItem, for advance_sender. Only a leader sets this.
+	BoundCursors  bool `protobuf:"varint,13,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -655,6 +657,13 @@ func (x *Append) GetAdvanceSender() bool {
 func (x *Append) GetParticipant() bool {
 	if x != nil {
 		return x.Participant
+	}
+	return false
+}
+
+func (x *Append) GetBoundCursors() bool {
+	if x != nil {
+		return x.BoundCursors
 	}
 	return false
 }
@@ -837,7 +846,9 @@ type AckItem struct {
 	// The first message that the reader may see.
 	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
 	// The reader's user must be a participant.
-	Participant   bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
+	Participant bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
+	// A new cursor displaces another one if the user has too many devices.
+	BoundCursors  bool `protobuf:"varint,6,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -903,6 +914,13 @@ func (x *AckItem) GetFloorSeqId() uint64 {
 func (x *AckItem) GetParticipant() bool {
 	if x != nil {
 		return x.Participant
+	}
+	return false
+}
+
+func (x *AckItem) GetBoundCursors() bool {
+	if x != nil {
+		return x.BoundCursors
 	}
 	return false
 }
@@ -2813,7 +2831,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aarchive\x18\x16 \x01(\v2\x18.tidemark.fsm.v1.ArchiveH\x00R\aarchive\x12+\n" +
 	"\x04thaw\x18\x17 \x01(\v2\x15.tidemark.fsm.v1.ThawH\x00R\x04thaw\x12A\n" +
 	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchiveB\x06\n" +
-	"\x04kind\"\x9d\x04\n" +
+	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -2831,7 +2849,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0ffan_out_inboxes\x18\n" +
 	" \x03(\fR\rfanOutInboxes\x12*\n" +
 	"\x0eadvance_sender\x18\v \x01(\bH\x03R\radvanceSender\x88\x01\x01\x12 \n" +
-	"\vparticipant\x18\f \x01(\bR\vparticipantB\x0e\n" +
+	"\vparticipant\x18\f \x01(\bR\vparticipant\x12#\n" +
+	"\rbound_cursors\x18\r \x01(\bR\fboundCursorsB\x0e\n" +
 	"\f_client_timeB\x17\n" +
 	"\x15_expected_last_seq_idB\x15\n" +
 	"\x13_fan_out_recipientsB\x11\n" +
@@ -2848,14 +2867,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bH\x01R\apartial\x88\x01\x01B\t\n" +
 	"\a_rewindB\n" +
 	"\n" +
-	"\b_partial\"\xf8\x01\n" +
+	"\b_partial\"\x9d\x02\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
 	"\vread_seq_id\x18\x03 \x01(\x04H\x01R\treadSeqId\x88\x01\x01\x12%\n" +
 	"\ffloor_seq_id\x18\x04 \x01(\x04H\x02R\n" +
 	"floorSeqId\x88\x01\x01\x12 \n" +
-	"\vparticipant\x18\x05 \x01(\bR\vparticipantB\x13\n" +
+	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12#\n" +
+	"\rbound_cursors\x18\x06 \x01(\bR\fboundCursorsB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x06\n" +

@@ -54,7 +54,7 @@ func (ap *appender) prepare(ctx context.Context, a *fsm.Append) error {
 	if err := validateAppend(a); err != nil {
 		return err
 	}
-	if err := ap.guard.authorize(ctx, appends(a)); err != nil {
+	if err := ap.guard.authorizeAppend(ctx, a); err != nil {
 		return err
 	}
 	if !needsFanOut(a) {

@@ -137,7 +137,7 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		err = Within("append", validateAppend(received.Append))
 	}
 	if err == nil {
-		err = Within("append", a.service.guard.authorize(a.ctx, appends(received.Append)))
+		err = Within("append", a.service.guard.authorizeAppend(a.ctx, received.Append))
 		if err != nil && !IsFinal(err) {
 			return a.endAfter(err)
 		}
@@ -186,7 +186,7 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 }
 
 func (r *StreamedAppend) command() []byte {
-	if r.Command != nil && !r.Append.Participant { // authorization changes the append of a participant
+	if r.Command != nil && !r.Append.Participant && !r.Append.BoundCursors { // authorization has changed those
 		return r.Command
 	}
 	return r.Append.Encode()

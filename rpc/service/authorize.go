@@ -123,7 +123,7 @@ func (g *guard) authorizeBatch(ctx context.Context, b *Batch, errs []error) erro
 		if errs[i] != nil {
 			continue
 		}
-		if err := g.authorize(ctx, appends(&b.Items[i])); err != nil {
+		if err := g.authorizeAppend(ctx, &b.Items[i]); err != nil {
 			if errs[i] = Within(fmt.Sprintf("items[%d]", i), err); b.Atomic || !IsFinal(err) {
 				return errs[i]
 			}
@@ -145,6 +145,7 @@ func (g *guard) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark.T
 		switch denied, ok := errors.AsType[*tidemark.TimelineError](err); {
 		case err == nil:
 			item.Participant = p.On(item.Timeline)&(tidemark.VerbAck|tidemark.VerbAckAny) == 0
+			item.BoundCursors = g.boundsCursors(ctx, p, item.Timeline)
 			allowed = append(allowed, item)
 		case ok && a.Partial:
 			failed = append(failed, denied)

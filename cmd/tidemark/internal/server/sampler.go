@@ -6,7 +6,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
 
-	"tidemark"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 )
 
@@ -31,10 +31,6 @@ func (s askedSampler) ShouldSample(p sdktrace.SamplingParameters) sdktrace.Sampl
 // Description implements sdktrace.Sampler.
 func (askedSampler) Description() string { return "AlwaysOnExceptForDevices" }
 
-// backendVerbs are those that end users do not have.
-const backendVerbs = tidemark.VerbAppendAs | tidemark.VerbAckAny | tidemark.VerbChanges | tidemark.VerbImport |
-	tidemark.VerbInspect | tidemark.ClusterVerbs
-
 // isDevice reports whether a caller has a JSON Web Token and only the verbs of an end user. For a forwarded call, the
 // node that received it has decided already.
 func isDevice(caller *authn.Caller) bool {
@@ -42,5 +38,5 @@ func isDevice(caller *authn.Caller) bool {
 		return false
 	}
 	p, err := caller.Permissions()
-	return err != nil || p.Somewhere()&backendVerbs == 0
+	return err != nil || p.Somewhere()&access.BackendVerbs == 0
 }
