@@ -241,6 +241,8 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.tidy(&c.tidy))
 	case kindSettle:
 		return boxed(t.settle(&c.settle))
+	case kindCleanUp:
+		return boxed(t.cleanUp(c.cleanUp))
 	case kindChangeAccess:
 		return boxed(t.changeAccess(c.changeAccess))
 	case kindAct:
@@ -271,8 +273,8 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 				return RaiseLevelResult{}, err
 			}
 		}
-		if before < LevelSettle {
-			// Nothing says what earlier deletions have left.
+		if before < LevelSettle || before < LevelCleanUp && c.Level >= LevelCleanUp {
+			// Nothing says what earlier deletions and edits have left.
 			if err := t.unsettle(); err != nil {
 				return RaiseLevelResult{}, err
 			}

@@ -169,6 +169,8 @@ var golden = []struct {
 	{"delete-cursors", someLeave.Encode(), command{kind: kindDeleteCursors, deleteCursors: someLeave}},
 	{"delete-cursors-idle", someIdle.Encode(), command{kind: kindDeleteCursors, deleteCursors: someIdle}},
 	{"settle", Settle{Index: 4711}.Encode(), command{kind: kindSettle, settle: Settle{Index: 4711}}},
+	{"settle-partly", someSettling.Encode(), command{kind: kindSettle, settle: someSettling}},
+	{"clean-up", someCleanUp.Encode(), command{kind: kindCleanUp, cleanUp: &someCleanUp}},
 	{"tidy", someTidy.Encode(), command{kind: kindTidy, tidy: someTidy}},
 	{"change-access-grant", someGrant.Encode(), command{kind: kindChangeAccess, changeAccess: &someGrant}},
 	{"change-access-key", someKey.Encode(), command{kind: kindChangeAccess, changeAccess: &someKey}},

@@ -103,7 +103,13 @@ type TidyResult struct{ Err error }
 
 // Settle records that Tidy has marked all references whose messages were gone at a log index. The leader proposes
 // it after it has looked through all inboxes. It needs LevelSettle. Its result is a SettleResult.
-type Settle struct{ Index uint64 }
+type Settle struct {
+	Index uint64
+	// Timeline, if not empty, says that the search has come only so far; see query.Search. It needs
+	// LevelCleanUp.
+	Timeline tidemark.TimelineID
+	Next     tidemark.SeqID
+}
 
 // SettleResult is the outcome of a Settle.
 type SettleResult struct{}
@@ -208,8 +214,8 @@ type DeleteTimeline struct {
 type DeleteTimelineResult struct {
 	// Head is the timeline's head before the command.
 	Head tidemark.Head
-	// Left reports that inboxes may hold more references to deleted messages than one command can
-	// mark as gone. Tidy marks the rest.
+	// Left reports that the deletion has left more work than one command can do, such as references
+	// to mark as gone. CleanUp does the rest, or below LevelCleanUp, Tidy.
 	Left bool
 	// Err is nil, or wraps tidemark.ErrInvalid, ErrTimelineNotFound or ErrSequenceConflict.
 	Err error

@@ -37,6 +37,7 @@ const (
 	kindArchive       = 22
 	kindThaw          = 23
 	kindTendArchive   = 24
+	kindCleanUp       = 25
 )
 
 // kindNames has the name of each kind, for errors.
@@ -64,6 +65,7 @@ var kindNames = [...]string{
 	kindArchive:       "archive",
 	kindThaw:          "thaw",
 	kindTendArchive:   "tend_archive",
+	kindCleanUp:       "clean_up",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -98,6 +100,7 @@ func (a Act) Encode() []byte         { return encode(&command{kind: kindAct, act
 func (a Archive) Encode() []byte     { return encode(&command{kind: kindArchive, archive: &a}) }
 func (t Thaw) Encode() []byte        { return encode(&command{kind: kindThaw, thaw: &t}) }
 func (t TendArchive) Encode() []byte { return encode(&command{kind: kindTendArchive, tendArchive: &t}) }
+func (c CleanUp) Encode() []byte     { return encode(&command{kind: kindCleanUp, cleanUp: &c}) }
 
 // command is one command. Only the field that kind names is set. Decoded texts and payloads share
 // memory with the encoded command. Whoever keeps one for long must copy it, or it keeps the whole
@@ -127,6 +130,7 @@ type command struct {
 	archive      *Archive
 	thaw         *Thaw
 	tendArchive  *TendArchive
+	cleanUp      *CleanUp
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -162,7 +166,9 @@ func (cmd *command) fields(c *coder.Coder) {
 	case kindTidy:
 		cmd.tidy.fields(c)
 	case kindSettle:
-		coder.Number(c, 1, &cmd.settle.Index)
+		cmd.settle.fields(c)
+	case kindCleanUp:
+		allocated(&cmd.cleanUp).fields(c)
 	case kindChangeAccess:
 		allocated(&cmd.changeAccess).fields(c)
 	case kindAct:
@@ -368,6 +374,22 @@ func (t *Tidy) fields(c *coder.Coder) {
 	coder.Number(c, 2, &t.First)
 	coder.Number(c, 3, &t.Last)
 	coder.Flag(c, 4, &t.Compact)
+}
+
+func (s *Settle) fields(c *coder.Coder) {
+	coder.Number(c, 1, &s.Index)
+	coder.Text(c, 2, &s.Timeline)
+	coder.Number(c, 3, &s.Next)
+}
+
+func (u *CleanUp) fields(c *coder.Coder) {
+	coder.Number(c, 1, &u.Number)
+	for reference := range coder.Messages(c, 2, "reference", &u.References) {
+		coder.Number(c, 1, &reference.Inbox)
+		coder.Number(c, 2, &reference.SeqID)
+	}
+	coder.Number(c, 3, &u.Run)
+	coder.Flag(c, 4, &u.Search)
 }
 
 func (a *ChangeAccess) fields(c *coder.Coder) {

@@ -27,6 +27,8 @@ type bench struct {
 	fs      *crashfs.FS
 	store   *pebblestore.Store
 	machine *Machine
+	// roomy gives the store the memory for tens of thousands of keys, which would be slow in tiny tables.
+	roomy bool
 }
 
 // newBench opens a machine on the file system, and checks the whole store when the test ends.
@@ -46,6 +48,10 @@ func (b *bench) open() {
 	options.FS = b.fs
 	options.BlockCacheBytes = 1 << 20
 	options.MemtableBytes = 256 << 10
+	if b.roomy {
+		options.BlockCacheBytes = 64 << 20
+		options.MemtableBytes = 16 << 20
+	}
 	options.Fatal = func(message string) { panic(stopped{fmt.Errorf("store: %s", message)}) }
 	store, err := pebblestore.Open(storeDir, options)
 	if err != nil {

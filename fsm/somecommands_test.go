@@ -8,6 +8,12 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/internal/query"
+)
+
+var (
+	someSettling = Settle{Index: 4711, Timeline: "inbox/bob", Next: 1001}
+	someCleanUp  = CleanUp{Number: 7, References: []query.Reference{{Inbox: 8, SeqID: 9}}, Run: 1000, Search: true}
 )
 
 // step makes one command of a random entry, and applies it to the model.

@@ -12,12 +12,13 @@ import (
 	"tidemark/internal/testbed/crashfs"
 )
 
-// A deletion marks a limited number of references as gone, and Tidy marks the others. A trim stops
+// Below LevelCleanUp a deletion marks a limited number of references as gone, and Tidy marks the others. A trim stops
 // at the limit.
 func TestReferencesAreCountedOutInSteps(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, crashfs.New())
-	b.next(RaiseLevel{Level: Level}.Encode())
+	b.makeRoom()
+	b.next(RaiseLevel{Level: LevelCleanUp - 1}.Encode())
 	var inboxes []tidemark.TimelineID
 	for i := range 1000 {
 		inboxes = append(inboxes, tidemark.TimelineID(fmt.Sprintf("inbox/%03d", i)))

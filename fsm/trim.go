@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // trim applies one Trim.
@@ -65,7 +66,7 @@ func (t *transition) deleteTimeline(c *DeleteTimeline) (DeleteTimelineResult, er
 		return DeleteTimelineResult{}, err
 	}
 	t.delivered += writes
-	if result.Left = left; left {
+	if result.Left = left; left && t.batch.Level() < LevelCleanUp {
 		if err := t.unsettle(); err != nil {
 			return DeleteTimelineResult{}, err
 		}
@@ -105,7 +106,7 @@ func (t *transition) tidy(c *Tidy) (TidyResult, error) {
 	return TidyResult{}, nil
 }
 
-// unsettle records that inboxes may have references that are not marked although their messages are gone.
+// unsettle begins a search of all inboxes for references that are not marked although their messages are gone.
 func (t *transition) unsettle() error {
 	if t.batch.Level() < LevelSettle {
 		return nil
@@ -117,11 +118,15 @@ func (t *transition) unsettle() error {
 	return err
 }
 
-// settle applies one Settle. A deletion after its index keeps the references unsettled.
+// settle applies one Settle. It changes nothing if the search was begun anew after its index.
 func (t *transition) settle(c *Settle) (SettleResult, error) {
 	unsettled, err := t.batch.Unsettled()
-	if err == nil && unsettled != 0 && unsettled <= c.Index {
+	switch {
+	case err != nil || unsettled == 0 || unsettled > c.Index:
+	case c.Timeline == "":
 		t.batch.SetUnsettled(0)
+	default:
+		t.batch.SetSearch(query.Search{Index: unsettled, Timeline: c.Timeline, Next: c.Next})
 	}
 	return SettleResult{}, err
 }

@@ -88,6 +88,7 @@ type Keeper struct {
 	revisionsImported atomic.Bool
 	trims             trims
 	mover             *mover
+	fetch             func(context.Context, *query.Run) (*query.RunContent, error)
 }
 
 // New returns a Keeper that does nothing until Start.
@@ -106,10 +107,12 @@ func New(o Options) *Keeper {
 	}
 	k := &Keeper{Options: o}
 	k.trims.keeper, k.mover = k, newMover(k)
+	k.fetch = k.fetchFromArchive
 	return k
 }
 
-// ReferencesLeft has the next round look through all inboxes for references to messages that are gone.
+// ReferencesLeft has the next round look through all inboxes for references to messages that are gone. From
+// fsm.LevelSettle on the state says what is left, and the call has no effect.
 func (k *Keeper) ReferencesLeft() { k.referencesLeft.Store(true) }
 
 // RevisionsImported has the next round look at all revision entries again.
@@ -125,6 +128,8 @@ type memory struct {
 	schedule *schedule
 	// inboxes says that all inboxes were looked through.
 	inboxes bool
+	// failedFetches counts the rounds in a row that could not read a dropped run.
+	failedFetches int
 	// held says that the clocks keep it from deleting what is old.
 	held bool
 }
@@ -165,6 +170,8 @@ func (k *Keeper) round(ctx context.Context, last *memory) {
 	last.held = k.reportClocks(last.held)
 	k.trims.begin()
 	k.report(ctx, "trimming the change feed was given up for now", k.trimChanges(ctx))
+	// This comes first, because policies count the references that are not marked yet as messages.
+	k.report(ctx, "cleaning up after deletions was given up for now", k.cleanUp(ctx, last))
 	k.report(ctx, "trimming by the retention policies was given up for now", k.retain(ctx, last))
 	k.trims.begin() // what a round left that was given up must not come later
 	k.report(ctx, "looking for references to what is gone was given up for now", k.settle(ctx, last))

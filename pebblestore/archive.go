@@ -66,25 +66,28 @@ func (a Archive) Garbage(owner tidemark.History, limit int) ([]query.Garbage, er
 const maxRunSteps = 4096
 
 // Runs lists up to limit runs of the timelines with a prefix, in the order of the timelines' numbers. It leaves out
-// those that were given up.
+// those that were given up, and the remains of deletions.
 func (a Archive) Runs(prefix string, from query.RunPosition, limit int) (query.RunPage, error) {
 	return viewed(a.store, func(v *view) (page query.RunPage, err error) {
 		names := rows{iter: v.iter.Clone()}
 		defer names.iter.Close()
 		var number uint64
 		var id tidemark.TimelineID
+		var left remains
 		first := appendRunKey(nil, from.Number, from.Seq)
 		err = v.scan(first[:1], first, func(key, record []byte) (bool, error) {
 			run, err := decodeRun(key, record)
 			if err == nil && run.Object.Number != number {
 				number = run.Object.Number
-				id, err = names.timelineID(number)
+				if id, err = names.timelineID(number); err == nil {
+					left, err = names.remains(number)
+				}
 			}
 			if page.More = len(page.Runs) >= limit || page.Passed == maxRunSteps; page.More || err != nil {
 				return false, err
 			}
 			run.Timeline = id
-			if !run.lost && strings.HasPrefix(string(id), prefix) {
+			if !run.lost && run.First >= left.first && strings.HasPrefix(string(id), prefix) {
 				page.Runs = append(page.Runs, run.Run)
 			}
 			page.Passed++

@@ -319,11 +319,13 @@ func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
 	if b.err != nil {
 		return
 	}
+	left, err := b.view.remains(number)
+	b.fail(err)
 	found := b.hasCursor(number, c.Reader)
 	if b.err != nil {
 		return
 	}
-	b.value = appendCursor(b.value[:0], &c)
+	b.value = appendStampedCursor(b.value[:0], &c, left.stamp(c.Reader))
 	b.engine.Set(b.key, b.value)
 	if !found {
 		b.engine.Set(appendReaderKey(b.key[:0], c.Reader, number), nil)

@@ -50,6 +50,7 @@ type CheckReport struct {
 //     the redacted messages and no others, and that of gone references none whose message is there;
 //   - recipient sets, attributes, policies and access records are well formed, and a timeline that was
 //     deleted has none, and no cursors;
+//   - cursors, runs and delivery lists of deleted entries exist only as the remains that their timeline records;
 //   - the change feed holds entries from its start to the applied index alone, and what
 //     they name is there or was;
 //   - each recipient set has as many inboxes as it says;
@@ -85,6 +86,9 @@ type checker struct {
 	sent, own uint64
 	// summary is that of its head.
 	summary summary
+	// remains are what its deletions have left, and deletedCursors counts those of all timelines so far.
+	remains        remains
+	deletedCursors uint64
 	// participants counts those of all timelines so far.
 	participants uint64
 	// archived counts the entries in the runs of the timeline, and archive has the sums of all timelines so far.
@@ -145,7 +149,7 @@ func (c *checker) checkSingles() (err error) {
 		case key[0] == tableLevel:
 			_, err = decodeLevel(value)
 		case key[0] == tableSettled:
-			_, err = c.look.unsettled()
+			_, err = c.look.search()
 		}
 		if err != nil {
 			return err
@@ -227,6 +231,9 @@ func (c *checker) checkTimeline(number uint64, id tidemark.TimelineID) error {
 	if !found || h.Number != number {
 		return damaged(appendNumberKey(nil, number), "timeline %q has no head with this number", id)
 	}
+	if err := c.passRemains(&h); err != nil {
+		return err
+	}
 	for _, table := range c.tables {
 		if table.check == nil {
 			continue
@@ -300,7 +307,7 @@ func (c *checker) checkDescriptions() error {
 // the counts are equal.
 func (c *checker) checkReaders() error {
 	key := []byte{tableReader}
-	p := CheckProgress{Step: "readers", Total: c.report.Cursors}
+	p := CheckProgress{Step: "readers", Total: c.report.Cursors + c.deletedCursors}
 	err := c.look.scan(key, key, func(key, value []byte) (bool, error) {
 		if _, _, ok := splitReaderKey(key); !ok || len(value) != 0 {
 			return false, damaged(key, "entry is malformed")
@@ -309,8 +316,8 @@ func (c *checker) checkReaders() error {
 		c.progress(p)
 		return true, nil
 	})
-	if err == nil && p.Done != c.report.Cursors {
-		err = damaged(key, "there are %d entries in the readers' indexes and %d cursors", p.Done, c.report.Cursors)
+	if err == nil && p.Done != p.Total {
+		err = damaged(key, "there are %d entries in the readers' indexes and %d cursors", p.Done, p.Total)
 	}
 	return err
 }

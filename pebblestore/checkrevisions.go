@@ -55,7 +55,7 @@ func (c *checker) checkDeliveries(h *tidemark.Head) error {
 	for ; w.at(h.Number); w.next() {
 		key := slices.Clone(w.iter.Key())
 		_, seq, ok := splitMessageKey(key)
-		if !ok || seq < h.First || seq > h.Last {
+		if !ok || seq < h.First && seq >= c.remains.first || seq > h.Last {
 			return damaged(key, "there is no such message")
 		}
 		record, err := w.value()
@@ -65,6 +65,9 @@ func (c *checker) checkDeliveries(h *tidemark.Head) error {
 		list, err := decodeDeliveries(key, record)
 		if err != nil {
 			return err
+		}
+		if seq < h.First {
+			continue
 		}
 		source, err := c.look.message(h.Timeline, h.Number, seq)
 		if isArchived(err) && source.SeqID == 0 {

@@ -60,7 +60,7 @@ func FuzzRecordsRoundTrip(f *testing.F) {
 			reader = reader[:tidemark.MaxReaderIDBytes]
 		}
 		c := tidemark.Cursor{Reader: tidemark.ReaderID(reader), Delivered: tidemark.SeqID(last), Read: tidemark.SeqID(min(first, last)), UpdatedTime: tidemark.Time(at)}
-		if got, err := decodeCursor(appendCursorKey(nil, number, c.Reader), appendCursor(nil, &c)); err != nil || got != c {
+		if got, err := decodeCursor(appendCursorKey(nil, number, c.Reader), appendCursor(nil, &c)); err != nil || got.Cursor != c {
 			t.Errorf("cursor: got %+v, %v; want %+v", got, err, c)
 		}
 		if r, n, ok := splitReaderKey(appendReaderKey(nil, c.Reader, number)); !ok || r != c.Reader || n != number {
@@ -115,7 +115,7 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("the digest alone is %s, and with the message %s", digest, m.Digest)
 		}
 		c, err := decodeCursor(appendCursorKey(nil, 1, ""), record)
-		check("cursor", err, appendCursor(nil, &c))
+		check("cursor", err, appendStampedCursor(nil, &c.Cursor, c.deletions))
 		_, _ = decodeCursor(key, record)
 		a, err := decodeApplied(record)
 		check("applied", err, appendApplied(nil, &a))
@@ -164,7 +164,7 @@ func TestNewerRecords(t *testing.T) {
 		"message": second(decodeMessage("a", key, message)),
 		"head":    second(decodeHead(appendHeadKey(nil, "a"), head)),
 		"applied": second(decodeApplied([]byte{3})),
-		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{3})),
+		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{4})),
 	} {
 		if !errors.Is(err, tidemark.ErrNewerFormat) {
 			t.Errorf("%s: got %v, want ErrNewerFormat", name, err)

@@ -155,9 +155,17 @@ func (b *Batch) Tidy(h *tidemark.Head, first, last tidemark.SeqID, compact bool)
 // tidyReference marks a reference to a message that is gone, if it is not marked yet.
 func (b *Batch) tidyReference(number uint64, seq tidemark.SeqID, r *reference) error {
 	source, err := b.headOf(r.number)
-	if err != nil || r.seq >= source.First {
+	if err != nil {
 		return err
 	}
+	if gone, err := b.view.isGone(number, r, source.First, b.Level()); err != nil || !gone {
+		return err
+	}
+	return b.markOnce(number, seq, r)
+}
+
+// markOnce marks a reference as gone, unless it is marked already.
+func (b *Batch) markOnce(number uint64, seq tidemark.SeqID, r *reference) error {
 	marked, err := b.view.isMarked(tableGone, number, seq)
 	if err != nil || marked {
 		return err

@@ -119,7 +119,7 @@ func (s *Store) CountDeliveries(id tidemark.TimelineID, seq tidemark.SeqID) (int
 	}
 	defer v.close()
 	h, found, err := v.head(id)
-	if err != nil || !found {
+	if err != nil || !found || seq < h.First {
 		return 0, err
 	}
 	list, err := v.storedDeliveries(h.Number, seq)
@@ -134,7 +134,7 @@ func (s sight) ListedInboxes(id tidemark.TimelineID, seq tidemark.SeqID) (inboxe
 	}
 	defer v.close()
 	h, found, err := v.head(id)
-	if err != nil || !found {
+	if err != nil || !found || seq < h.First {
 		return nil, err
 	}
 	list, err := v.deliveries(h.Number, seq)

@@ -39,7 +39,8 @@
 //	                                      count uvarint of redacted messages in the block
 //	0x13  …                               the same of references whose message is gone
 //	0x14  name, see access.NameOf         access record, see access.go
-//	0x15                                  log index u64, if references are unsettled; see settled.go
+//	0x15                                  log index u64, if references are unsettled; see settled.go. Then, if
+//	                                      the search has begun: next seq uvarint  timeline id text
 //	0x16  number u64  user                participant record
 //	0x17  length u8  user  timeline id    the same record again: the timelines of a user
 //	0x18  number u64                      conversation record, of a timeline that has or had participants
@@ -52,6 +53,8 @@
 //	0x1e  number u64                      how far the redactions of a conversation reach; see former.go
 //	0x1e  number u64  last seq u64  inbox number u64
 //	                                      first seq uvarint: a participation that has ended
+//	0x1f  number u64                      remains of a deleted timeline; see remains.go
+//	0x20  number u64  last seq u64        run without users and ids: it was dropped, and references to it may count
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -155,7 +158,13 @@
 // Cursor record:
 //
 //	version u8  delivered uvarint  read uvarint  updated time i64
-//	floor uvarint       only in version 2, and not 0
+//	floor uvarint       from version 2, where it is not 0
+//	deletions uvarint   only in version 3: the count in the remains of its timeline
+//
+// Remains of a deleted timeline:
+//
+//	version u8  first seq uvarint, before which its runs and delivery lists are remains
+//	deletions uvarint, or 0 if no cursors are left  reader text, from which on they are
 //
 // Recipient set, of a timeline that has or had one:
 //

@@ -80,13 +80,11 @@ func (s *dueSearch) entry(seq tidemark.SeqID, age time.Duration) error {
 func (s *dueSearch) cursors(idle, grace time.Duration) error {
 	// The last signs of life of the readers that wait at each entry.
 	waiting := make(map[tidemark.SeqID][]tidemark.Time)
-	prefix := appendNumberPrefix(nil, tableCursor, s.head.Number)
-	err := s.view.scan(prefix, prefix, func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
-		if next := max(c.Delivered+1, s.head.First); err == nil && next <= s.head.Last {
+	err := s.view.cursors(s.head.Number, "", "", func(c *tidemark.Cursor) bool {
+		if next := max(c.Delivered+1, s.head.First); next <= s.head.Last {
 			waiting[next] = append(waiting[next], c.UpdatedTime)
 		}
-		return true, err
+		return true
 	})
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package pebblestore
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 	"strings"
 
@@ -73,15 +72,6 @@ func (s sight) eachCursor(
 	}
 	*applied = v.index
 	return v.scanCursors(&h, after, func(c *tidemark.Cursor) bool { return c.Read < readAtLeast || visit(&h, *c) })
-}
-
-// cursorsAfter returns the lowest key that a reader after the given one can have.
-func cursorsAfter(number uint64, after tidemark.ReaderID) []byte {
-	key := appendCursorKey(nil, number, after)
-	if after != "" {
-		key = append(key, 0)
-	}
-	return key
 }
 
 // CursorsByReader lists the cursors of a reader in the order of their timelines' numbers, with unread counts. The
@@ -233,22 +223,6 @@ func (v *view) lastMessageTime(h *tidemark.Head) (tidemark.Time, error) {
 	return v.timeOf(h.Number, seq, func(run *query.Run) (tidemark.Time, bool) {
 		return run.FirstTime, seq == run.First
 	})
-}
-
-// timelinesOf returns up to limit numbers, from a given one on, of timelines in which the reader has a cursor.
-func (v *view) timelinesOf(reader tidemark.ReaderID, from uint64, limit int) ([]uint64, error) {
-	var numbers []uint64
-	prefix := appendReaderPrefix(nil, reader)
-	err := v.scan(prefix, binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)],
-		from), func(key, _ []byte) (bool, error) {
-		_, number, ok := splitReaderKey(key)
-		if !ok {
-			return false, damaged(key, "key is malformed")
-		}
-		numbers = append(numbers, number)
-		return len(numbers) < limit, nil
-	})
-	return numbers, err
 }
 
 func (v *view) addReaderCursor(page *query.CursorPage, reader tidemark.ReaderID, number uint64) error {

@@ -253,10 +253,10 @@ func (v *view) readersOfUser(number uint64, user tidemark.Principal) (readers []
 	case found:
 		readers = append(readers, tidemark.ReaderID(user))
 	}
-	devices := appendCursorKey(nil, number, tidemark.ReaderID(user+"#"))
-	err = v.scan(devices, devices, func(key, _ []byte) (bool, error) {
-		readers = append(readers, tidemark.ReaderID(key[numberPrefixBytes:]))
-		return true, nil
+	devices := tidemark.ReaderID(user + "#")
+	err = v.cursors(number, devices, devices, func(c *tidemark.Cursor) bool {
+		readers = append(readers, c.Reader)
+		return true
 	})
 	return readers, err
 }

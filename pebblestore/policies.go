@@ -200,12 +200,10 @@ func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy) (tidemark.SeqID, er
 		return acked, nil
 	}
 	cursors := 0
-	prefix := appendNumberPrefix(nil, tableCursor, h.Number)
-	err := v.scan(prefix, prefix, func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
+	err := v.cursors(h.Number, "", "", func(c *tidemark.Cursor) bool {
 		cursors++
 		acked = min(acked, c.Delivered)
-		return err == nil && acked >= h.First, err
+		return acked >= h.First
 	})
 	if cursors == 0 {
 		acked = 0
@@ -255,13 +253,11 @@ func (s *Store) IdleCursors(
 	if err != nil || young == h.First {
 		return nil, err
 	}
-	prefix := appendNumberPrefix(nil, tableCursor, h.Number)
-	err = v.scan(prefix, prefix, func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
-		if err == nil && c.UpdatedTime < before && c.Delivered+1 < young {
+	err = v.cursors(h.Number, "", "", func(c *tidemark.Cursor) bool {
+		if c.UpdatedTime < before && c.Delivered+1 < young {
 			readers = append(readers, c.Reader)
 		}
-		return len(readers) < limit, err
+		return len(readers) < limit
 	})
 	return readers, err
 }

@@ -12,9 +12,6 @@ import (
 const (
 	storeFormat   = 2
 	recordVersion = 1
-	// cursorVersion is the version of a cursor with a floor. A cursor without one has recordVersion, which older
-	// programs can read.
-	cursorVersion = 2
 	// appliedVersion is the version of an applied record that names a history.
 	appliedVersion = 2
 
@@ -192,49 +189,6 @@ func (d *decoder) history() (h tidemark.History) {
 	h.Epoch = d.u32()
 	d.bad = d.bad || h.Cluster.IsZero() != (h.Epoch == 0)
 	return h
-}
-
-func appendCursor(b []byte, c *tidemark.Cursor) []byte {
-	version := byte(recordVersion)
-	if c.Floor > 0 {
-		version = cursorVersion
-	}
-	b = append(b, version)
-	b = binary.AppendUvarint(b, uint64(c.Delivered))
-	b = binary.AppendUvarint(b, uint64(c.Read))
-	b = appendTime(b, c.UpdatedTime)
-	if c.Floor > 0 {
-		b = binary.AppendUvarint(b, uint64(c.Floor))
-	}
-	return b
-}
-
-// decodeCursor leaves Timeline empty, because the key has only its number.
-func decodeCursor(key, record []byte) (tidemark.Cursor, error) {
-	_, reader, ok := splitNumber(key)
-	if !ok {
-		return tidemark.Cursor{}, damaged(key, "key is malformed")
-	}
-	d := decoder{rest: record}
-	version, err := d.versionUpTo(cursorVersion, key)
-	if err != nil {
-		return tidemark.Cursor{}, err
-	}
-	c := tidemark.Cursor{
-		Reader:    tidemark.ReaderID(reader),
-		Delivered: tidemark.SeqID(d.uvarint()), Read: tidemark.SeqID(d.uvarint()), UpdatedTime: d.time(),
-	}
-	if version == cursorVersion {
-		c.Floor = tidemark.SeqID(d.uvarint())
-		d.bad = d.bad || c.Floor == 0
-	}
-	if err := d.finish(key); err != nil {
-		return tidemark.Cursor{}, err
-	}
-	if c.Read > c.Delivered {
-		return tidemark.Cursor{}, damaged(key, "read %d is past delivered %d", c.Read, c.Delivered)
-	}
-	return c, nil
 }
 
 // DedupeEntry is what the store keeps for a message id.

@@ -128,8 +128,11 @@ func (v *rows) runHere(positioned bool, sought []byte) (r runRecord, found bool,
 	return r, err == nil, err
 }
 
-// runAt returns the run that has an entry.
+// runAt returns the run that has an entry. Like runBefore and scanRuns, it passes over the remains of a deletion.
 func (v *rows) runAt(number uint64, seq tidemark.SeqID) (r runRecord, found bool, err error) {
+	if left, err := v.remains(number); err != nil || seq < left.first {
+		return r, false, err
+	}
 	key := appendRunKey(nil, number, seq)
 	r, found, err = v.runHere(v.iter.SeekGE(key, engine.SameSeries), key)
 	return r, found && r.First <= seq, err
@@ -137,8 +140,13 @@ func (v *rows) runAt(number uint64, seq tidemark.SeqID) (r runRecord, found bool
 
 // runBefore returns the last run of a timeline that ends before a SeqID.
 func (v *rows) runBefore(number uint64, seq tidemark.SeqID) (r runRecord, found bool, err error) {
+	left, err := v.remains(number)
+	if err != nil {
+		return r, false, err
+	}
 	key := appendRunKey(nil, number, seq)
-	return v.runHere(v.iter.SeekLT(key, engine.SameSeries), key)
+	r, found, err = v.runHere(v.iter.SeekLT(key, engine.SameSeries), key)
+	return r, found && r.First >= left.first, err
 }
 
 // runOf returns the run that has an object. A run that was given up has none.
@@ -149,7 +157,11 @@ func (v *rows) runOf(o query.Object) (r runRecord, found bool, err error) {
 
 // scanRuns visits the runs of a timeline that end at a SeqID or later, until visit returns false.
 func (v *rows) scanRuns(number uint64, from tidemark.SeqID, visit func(*runRecord) bool) error {
-	return v.scanSeries(appendRunKey(nil, number, from), func(key, record []byte) (bool, error) {
+	left, err := v.remains(number)
+	if err != nil {
+		return err
+	}
+	return v.scanSeries(appendRunKey(nil, number, max(from, left.first)), func(key, record []byte) (bool, error) {
 		r, err := decodeRun(key, record)
 		return err == nil && visit(&r), err
 	})

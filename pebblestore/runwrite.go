@@ -237,7 +237,7 @@ func (a ArchiveBatch) CheckID(
 	v, print, key := &b.view, idPrint(id), appendRunKey(nil, h.Number, h.Last)
 	for ok := v.iter.SeekLT(key, engine.SameSeries); ; ok = v.iter.Prev() {
 		run, found, err := v.runHere(ok, key)
-		if !found || run.Object.Last < from || later(run.LastTime, clientTimeAhead) < written {
+		if !found || run.Object.Last < max(from, h.First) || later(run.LastTime, clientTimeAhead) < written {
 			return err
 		}
 		if written <= run.until && run.mayHave(print) {

@@ -1,16 +1,28 @@
 package pebblestore
 
-import "encoding/binary"
+import (
+	"encoding/binary"
 
-// A deletion may leave references in inboxes that still count although their messages are gone. The leader then looks
-// through all inboxes. The store says whether that is still to be done, so that a new leader need not do it again.
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// Inboxes may have references that still count although their messages are gone, with nothing to say where they are:
+// after an upgrade, and when the delivery lists of a run are lost. The leader then looks through all timelines. The
+// store says whether that is still to be done and how far it has come, so that a new leader continues there.
 
 var keySettled = []byte{tableSettled}
 
-// Unsettled returns the index of the last log entry that may have left such references, or 0 if all were marked.
+// Search returns the state of the search.
+func (s *Store) Search() (query.Search, error) {
+	search, _, err := readUpkeep(s, &s.upkeep.search, (*view).search)
+	return search, err
+}
+
+// Unsettled returns the Index of the search.
 func (s *Store) Unsettled() (uint64, error) {
-	index, _, err := readUpkeep(s, &s.upkeep.unsettled, (*view).unsettled)
-	return index, err
+	search, err := s.Search()
+	return search.Index, err
 }
 
 // Unsettled is Store.Unsettled as this batch leaves it.
@@ -18,18 +30,26 @@ func (b *Batch) Unsettled() (uint64, error) {
 	if b.err != nil {
 		return 0, b.err
 	}
-	return b.view.unsettled()
+	search, err := b.view.search()
+	return search.Index, err
 }
 
-// SetUnsettled sets what Unsettled returns. Nodes below SummaryLevel do not know the record.
-func (b *Batch) SetUnsettled(index uint64) {
+// SetUnsettled begins the search anew, or ends it with the index 0. Nodes below SummaryLevel do not know the record.
+func (b *Batch) SetUnsettled(index uint64) { b.SetSearch(query.Search{Index: index}) }
+
+// SetSearch sets the state of the search. One with a Timeline needs RemainsLevel.
+func (b *Batch) SetSearch(s query.Search) {
 	b.changesUpkeep = true
+	record := binary.BigEndian.AppendUint64(nil, s.Index)
+	if s.Timeline != "" {
+		record = appendText(binary.AppendUvarint(record, uint64(s.Next)), s.Timeline)
+	}
 	switch {
 	case b.err != nil:
-	case index == 0:
+	case s.Index == 0:
 		b.engine.Delete(keySettled)
 	default:
-		b.engine.Set(keySettled, binary.BigEndian.AppendUint64(nil, index))
+		b.engine.Set(keySettled, record)
 	}
 }
 
@@ -42,13 +62,16 @@ func (b *Batch) HasTimelines() (bool, error) {
 	return next > 1, err
 }
 
-func (v *view) unsettled() (uint64, error) {
+func (v *view) search() (s query.Search, err error) {
 	record, found, err := v.find(keySettled)
 	if err != nil || !found {
-		return 0, err
+		return s, err
 	}
-	if len(record) != 8 || binary.BigEndian.Uint64(record) == 0 {
-		return 0, damaged(keySettled, "record is malformed")
+	d := decoder{rest: record}
+	if s.Index = d.u64(); len(d.rest) > 0 {
+		s.Next = tidemark.SeqID(d.uvarint())
+		s.Timeline = tidemark.TimelineID(d.text())
 	}
-	return binary.BigEndian.Uint64(record), nil
+	d.bad = d.bad || s.Index == 0
+	return s, d.finish(keySettled)
 }

@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -110,20 +111,16 @@ func (v *view) scanCursors(h *tidemark.Head, after tidemark.ReaderID, visit func
 	if err != nil {
 		return err
 	}
-	prefix := appendCursorKey(nil, h.Number, tidemark.ReaderID(only))
+	prefix := tidemark.ReaderID(only)
 	from := prefix
-	if after != "" && string(after) >= only {
-		from = cursorsAfter(h.Number, after)
+	if after != "" && after >= prefix {
+		from = after + "\x00"
 	}
-	if len(from) < len(prefix) || string(from[:len(prefix)]) != string(prefix) {
+	if !strings.HasPrefix(string(from), only) {
 		return nil // all of them come before it
 	}
-	return v.scan(prefix, from, func(key, record []byte) (bool, error) {
-		c, err := decodeCursor(key, record)
-		if err != nil || only != "" && c.Reader.User() != only {
-			return true, err
-		}
+	return v.cursors(h.Number, prefix, from, func(c *tidemark.Cursor) bool {
 		c.Timeline = h.Timeline
-		return visit(&c), nil
+		return only != "" && c.Reader.User() != only || visit(c)
 	})
 }

@@ -40,6 +40,8 @@ const (
 	tableGarbage
 	tableGarbageQueue
 	tableFormer
+	tableRemains
+	tableDroppedRun
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -47,8 +49,8 @@ const (
 type table struct {
 	engine.Table
 	// numbered says that the keys begin with the number of a timeline, and deleted that a range deletion
-	// removes them with the timeline.
-	numbered, deleted bool
+	// removes them with the timeline. With remains, steps do that from RemainsLevel on.
+	numbered, deleted, remains bool
 	// describe renders a key for errors. It returns "" for a malformed one.
 	describe func(key []byte) string
 	// check checks the keys of a timeline, where the table's walker stands, and moves the walker past them.
@@ -77,7 +79,7 @@ func tables() [tableEnd]table {
 			check: (*checker).countDedupe,
 		},
 		tableCursor: {
-			numbered: true, deleted: true, describe: numberedName("cursor of reader %q in"),
+			numbered: true, deleted: true, remains: true, describe: numberedName("cursor of reader %q in"),
 			check: (*checker).checkCursors,
 		},
 		tableReader: {describe: describeReaderKey},
@@ -95,8 +97,8 @@ func tables() [tableEnd]table {
 		tableFeed:         {describe: always("start of the change feed")},
 		tableChange:       {Table: series, describe: describeChangeKey},
 		tableDelivery: {
-			Table: series, numbered: true, deleted: true, describe: sequenced("delivery list of message %d"),
-			check: (*checker).checkDeliveries,
+			Table: series, numbered: true, deleted: true, remains: true,
+			describe: sequenced("delivery list of message %d"), check: (*checker).checkDeliveries,
 		},
 		tableRedacted: {
 			Table: filtered, numbered: true, deleted: true, describe: describeMarkKey, check: (*checker).checkRedacted,
@@ -123,6 +125,10 @@ func tables() [tableEnd]table {
 		tableGarbageQueue: {describe: describeGarbageQueueKey},
 		tableFormer: {
 			numbered: true, deleted: true, describe: describeFormerKey, check: (*checker).checkFormers,
+		},
+		tableRemains: {Table: hashed, numbered: true, describe: numbered("remains"), check: (*checker).checkRemains},
+		tableDroppedRun: {
+			numbered: true, describe: sequenced("dropped run up to entry %d"), check: (*checker).checkDroppedRuns,
 		},
 	}
 }

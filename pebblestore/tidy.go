@@ -1,6 +1,8 @@
 package pebblestore
 
 import (
+	"cmp"
+
 	"tidemark"
 	"tidemark/internal/raftlog"
 )
@@ -8,9 +10,9 @@ import (
 // tidyEntries is the number of entries that one search for work for Tidy reads in a timeline.
 const tidyEntries = raftlog.MaxTidyEntries
 
-// Unmarked searches an inbox, from a given entry on, for references whose message is gone and that are not marked
-// as such. Tidy marks those from first to last, which are 0 if there are none. The next search starts at next,
-// which is 0 at the end. A timeline that does not exist or is no inbox has none.
+// Unmarked searches a timeline, from a given entry on, for references that are gone and not marked as such. Tidy marks
+// those from first to last, which are 0 if there are none. The next search starts at next, which is 0 at the end. Any
+// timeline can have references, at any place. One that does not exist has none.
 func (s *Store) Unmarked(id tidemark.TimelineID, from tidemark.SeqID) (first, last, next tidemark.SeqID, err error) {
 	v, err := s.view()
 	if err != nil {
@@ -21,53 +23,61 @@ func (s *Store) Unmarked(id tidemark.TimelineID, from tidemark.SeqID) (first, la
 	if err != nil || !found || h.Entries() == 0 {
 		return 0, 0, 0, err
 	}
-	if inbox, err := v.isInbox(&h); err != nil || !inbox {
-		return 0, 0, 0, err
-	}
-	from = max(from, h.First)
-	end := min(h.Last, from+tidyEntries-1)
-	sources := make(map[uint64]tidemark.SeqID) // the first retained entry of each
-	for seq := from; seq <= end; seq++ {
-		unmarked, err := v.isUnmarked(&h, seq, sources)
-		if err != nil {
-			return 0, 0, 0, err
-		}
-		if unmarked {
-			if last = seq; first == 0 {
-				first = seq
-			}
+	entries, next, err := v.referencesFrom(h.Number, max(from, h.First))
+	search := goneSearch{view: v, level: s.Level(), sources: make(map[uint64]tidemark.SeqID)}
+	for i := 0; i < len(entries) && err == nil; i++ {
+		var unmarked bool
+		if unmarked, err = search.isUnmarked(h.Number, &entries[i]); unmarked {
+			last = entries[i].at
+			first = cmp.Or(first, last)
 		}
 	}
-	if end < h.Last {
-		next = end + 1
-	}
-	return first, last, next, nil
+	return first, last, next, err
 }
 
-// isInbox reports whether a timeline has references. It reads only the first and the last entry.
-func (v *view) isInbox(h *tidemark.Head) (bool, error) {
-	for _, seq := range []tidemark.SeqID{h.First, h.Last} {
-		record, _, err := v.recordOrRun(h.Number, seq)
-		if err != nil || isReference(record) {
-			return err == nil, err
-		}
-	}
-	return h.Bytes == 0, nil
+// inboxEntry is a reference to a message with its own SeqID.
+type inboxEntry struct {
+	reference
+	at tidemark.SeqID
 }
 
-// isUnmarked reports whether an entry refers to a message that is gone, and is not marked as such.
-func (v *view) isUnmarked(h *tidemark.Head, seq tidemark.SeqID, sources map[uint64]tidemark.SeqID) (bool, error) {
-	record, _, err := v.recordOrRun(h.Number, seq)
-	if err != nil || record == nil {
-		return false, err
-	}
-	_, r, err := decodeRecord(h.Timeline, v.key, record)
-	if err != nil || r.number == 0 || r.revision {
-		return false, err
-	}
-	first, known := sources[r.number]
+// referencesFrom returns the references to messages among tidyEntries entries, and the entry after them or 0. It
+// begins with the first one from a SeqID on that is not archived: no run has a reference.
+func (v *rows) referencesFrom(
+	number uint64, from tidemark.SeqID,
+) (entries []inboxEntry, next tidemark.SeqID, err error) {
+	var end tidemark.SeqID
+	err = v.scanSeries(appendMessageKey(nil, number, from), func(key, record []byte) (bool, error) {
+		_, seq, _ := splitMessageKey(key)
+		if end = cmp.Or(end, seq+tidyEntries); seq >= end {
+			next = seq
+			return false, nil
+		}
+		if !isReference(record) {
+			return true, nil
+		}
+		_, r, err := decodeRecord("", key, record)
+		if !r.revision {
+			entries = append(entries, inboxEntry{r, seq})
+		}
+		return true, err
+	})
+	return entries, next, err
+}
+
+// goneSearch judges the references of one inbox.
+type goneSearch struct {
+	view  *view
+	level uint32
+	// sources has the first retained entry of the timelines that they refer to.
+	sources map[uint64]tidemark.SeqID
+}
+
+func (s *goneSearch) isUnmarked(inbox uint64, e *inboxEntry) (bool, error) {
+	v := s.view
+	first, known := s.sources[e.number]
 	if !known {
-		id, err := v.timelineID(r.number)
+		id, err := v.timelineID(e.number)
 		if err != nil {
 			return false, err
 		}
@@ -76,13 +86,25 @@ func (v *view) isUnmarked(h *tidemark.Head, seq tidemark.SeqID, sources map[uint
 			return false, err
 		}
 		first = source.First
-		sources[r.number] = first
+		s.sources[e.number] = first
 	}
-	if r.seq >= first {
-		return false, nil
+	if gone, err := v.isGone(inbox, &e.reference, first, s.level); err != nil || !gone {
+		return false, err
 	}
-	marked, err := v.isMarked(tableGone, h.Number, seq)
+	marked, err := v.isMarked(tableGone, inbox, e.at)
 	return !marked, err
+}
+
+// isGone reports whether an inbox's reference to a message is to be marked as gone. first is that of the message's
+// timeline.
+func (v *view) isGone(inbox uint64, r *reference, first tidemark.SeqID, level uint32) (bool, error) {
+	if r.seq < first || level < RemainsLevel {
+		return r.seq < first, nil
+	}
+	if lost, err := v.isLost(r.number, r.seq); err != nil || lost {
+		return lost, err
+	}
+	return v.isWithheld(inbox, r)
 }
 
 // Superseded searches a timeline, from a given entry on, for superseded revision entries and references to them,

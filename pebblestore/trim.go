@@ -224,12 +224,51 @@ func (b *Batch) markAllGone(h *tidemark.Head, references int) (all bool, err err
 }
 
 // DeleteTimeline deletes everything of a timeline except its head, which it changes and the caller puts.
-// It returns how many writes that took. It marks references to the messages as gone until it has met
-// references of them; left reports that there may be more (see Tidy). If references is 0, it marks none.
+// It returns how many writes that took. left reports that it has left remains.
+//
+// Below RemainsLevel it marks references to the messages as gone until it has met references of them, and left reports
+// that there may be more (see Tidy). If references is 0, it marks none.
 func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, left bool, err error) {
 	if b.err != nil {
 		return 0, false, b.err
 	}
+	stepwise := b.Level() >= RemainsLevel
+	if stepwise {
+		writes, left, err = b.leaveRemains(h)
+	} else {
+		writes, left, err = b.deleteAtOnce(h, references)
+	}
+	if err == nil {
+		err = b.deleteConversation(h)
+	}
+	if err != nil {
+		return 0, false, err
+	}
+	b.engine.Free(tableRange(tableMessage, h.Number))
+	b.engine.PurgeRange(tableRange(tableMessage, h.Number), h.Bytes+h.Entries()*entryOverhead)
+	for i, table := range tables() {
+		if !table.deleted {
+			continue
+		}
+		if !stepwise || !table.remains {
+			b.engine.DeleteRange(tableRange(byte(i), h.Number))
+		}
+		b.engine.PurgeRange(tableRange(byte(i), h.Number), 0)
+	}
+	b.engine.Purge(appendAttributesKey(b.key[:0], h.Number))
+	b.resetSummary(h.Number)
+	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
+	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
+	b.store.writer.forgetTimeline(h.Number)
+	b.store.writer.recipients.changed(h.Timeline, h.Number)
+	b.cursor = b.cursor[:0]
+	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
+	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
+	return deleteWrites + writes, left, nil
+}
+
+// deleteAtOnce takes the place of leaveRemains below RemainsLevel.
+func (b *Batch) deleteAtOnce(h *tidemark.Head, references int) (writes int, left bool, err error) {
 	if references > 0 {
 		all, err := b.markAllGone(h, references)
 		if err != nil {
@@ -241,34 +280,11 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	if err != nil {
 		return 0, false, err
 	}
-	if err := b.deleteConversation(h); err != nil {
-		return 0, false, err
-	}
 	readers, err := b.readersOf(h.Number)
-	if err != nil {
-		return 0, false, err
-	}
 	for _, reader := range readers {
 		b.engine.Delete(appendReaderKey(b.key[:0], reader, h.Number))
 	}
-	b.engine.Free(tableRange(tableMessage, h.Number))
-	b.engine.PurgeRange(tableRange(tableMessage, h.Number), h.Bytes+h.Entries()*entryOverhead)
-	for i, table := range tables() {
-		if table.deleted {
-			b.engine.DeleteRange(tableRange(byte(i), h.Number))
-			b.engine.PurgeRange(tableRange(byte(i), h.Number), 0)
-		}
-	}
-	b.engine.Purge(appendAttributesKey(b.key[:0], h.Number))
-	b.resetSummary(h.Number)
-	b.engine.Delete(appendRecipientSetKey(b.key[:0], h.Number))
-	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
-	b.store.writer.forgetTimeline(h.Number)
-	b.store.writer.recipients.changed(h.Timeline, h.Number)
-	b.cursor = b.cursor[:0]
-	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
-	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
-	return deleteWrites + len(readers) + 4*runs, left || referenced, nil
+	return len(readers) + 4*runs, left || referenced, err
 }
 
 // deleteWrites is about what a deletion costs without its cursors: range deletions cost more than other

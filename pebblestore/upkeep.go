@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // upkeep remembers the records that each round of housekeeping reads, and that seldom change. To read them again would
@@ -12,7 +13,8 @@ type upkeep struct {
 	// begun and ended count the commits and installs that may change the records.
 	begun, ended atomic.Uint64
 	policies     atomic.Pointer[remembered[[]tidemark.Policy]]
-	unsettled    atomic.Pointer[remembered[uint64]]
+	search       atomic.Pointer[remembered[query.Search]]
+	remains      atomic.Pointer[remembered[query.Remains]]
 }
 
 // remembered is what the records were after so many changes.

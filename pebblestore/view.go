@@ -176,17 +176,6 @@ func (v *rows) dedupe(number uint64, id tidemark.MessageID) (e DedupeEntry, foun
 	return e, err == nil, err
 }
 
-// cursor leaves the key of the cursor in v.key.
-func (v *rows) cursor(number uint64, reader tidemark.ReaderID) (c tidemark.Cursor, found bool, err error) {
-	v.key = appendCursorKey(v.key[:0], number, reader)
-	record, found, err := v.find(v.key)
-	if err != nil || !found {
-		return tidemark.Cursor{}, false, err
-	}
-	c, err = decodeCursor(v.key, record)
-	return c, err == nil, err
-}
-
 // timelineID returns the id of a number that must exist.
 func (v *rows) timelineID(number uint64) (tidemark.TimelineID, error) {
 	v.key = appendNumberKey(v.key[:0], number)

@@ -265,17 +265,23 @@ func (c *checker) countDedupe(h *tidemark.Head) error {
 func (c *checker) checkCursors(h *tidemark.Head) error {
 	w := c.walkers[tableCursor]
 	for ; w.at(h.Number); w.next() {
-		if h.Deleted {
-			return damaged(w.iter.Key(), "its timeline was deleted")
-		}
 		key := w.iter.Key()
 		record, err := w.value()
 		if err != nil {
 			return err
 		}
 		cursor, err := decodeCursor(key, record)
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
+		case cursor.deletions > c.remains.stamp(cursor.Reader):
+			return damaged(key, "it follows deletion %d, which has left no cursors there", cursor.deletions)
+		case c.remains.hides(&cursor):
+			c.deletedCursors++
+		case h.Deleted:
+			return damaged(key, "its timeline was deleted")
+		default:
+			c.report.Cursors++
 		}
 		if cursor.Delivered > h.Last || cursor.Floor > h.Last+1 {
 			return damaged(key, "delivered %d or floor %d is past the last message %d", cursor.Delivered, cursor.Floor,
@@ -288,7 +294,6 @@ func (c *checker) checkCursors(h *tidemark.Head) error {
 		if !found {
 			return damaged(appendReaderKey(nil, cursor.Reader, h.Number), "entry is missing")
 		}
-		c.report.Cursors++
 	}
 	return w.ended()
 }

@@ -127,6 +127,7 @@ type Command struct {
 	//	*Command_Archive
 	//	*Command_Thaw
 	//	*Command_TendArchive
+	//	*Command_CleanUp
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -376,6 +377,15 @@ func (x *Command) GetTendArchive() *TendArchive {
 	return nil
 }
 
+func (x *Command) GetCleanUp() *CleanUp {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_CleanUp); ok {
+			return x.CleanUp
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -472,6 +482,10 @@ type Command_TendArchive struct {
 	TendArchive *TendArchive `protobuf:"bytes,24,opt,name=tend_archive,json=tendArchive,proto3,oneof"`
 }
 
+type Command_CleanUp struct {
+	CleanUp *CleanUp `protobuf:"bytes,25,opt,name=clean_up,json=cleanUp,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -517,6 +531,8 @@ func (*Command_Archive) isCommand_Kind() {}
 func (*Command_Thaw) isCommand_Kind() {}
 
 func (*Command_TendArchive) isCommand_Kind() {}
+
+func (*Command_CleanUp) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -2221,8 +2237,12 @@ func (x *Tidy) GetCompact() bool {
 
 // Settle records that all references are marked whose messages were gone at a log index.
 type Settle struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Index uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// If present, only those in the timelines up to this one are.
+	Timeline []byte `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// If present, only those before this SeqId are in that timeline.
+	NextSeqId     uint64 `protobuf:"varint,3,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2264,6 +2284,147 @@ func (x *Settle) GetIndex() uint64 {
 	return 0
 }
 
+func (x *Settle) GetTimeline() []byte {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *Settle) GetNextSeqId() uint64 {
+	if x != nil {
+		return x.NextSeqId
+	}
+	return 0
+}
+
+// CleanUp does a bounded part of the work that deletions have left.
+type CleanUp struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of a timeline. Without any other field, the next of its remains are removed.
+	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	// Each is marked if its message is gone.
+	References []*Reference `protobuf:"bytes,2,rep,name=references,proto3" json:"references,omitempty"`
+	// The last SeqId of a dropped run to which no more references are left to mark.
+	Run uint64 `protobuf:"varint,3,opt,name=run,proto3" json:"run,omitempty"`
+	// Give up reading the dropped runs, and search all inboxes instead.
+	Search        bool `protobuf:"varint,4,opt,name=search,proto3" json:"search,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CleanUp) Reset() {
+	*x = CleanUp{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CleanUp) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CleanUp) ProtoMessage() {}
+
+func (x *CleanUp) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CleanUp.ProtoReflect.Descriptor instead.
+func (*CleanUp) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *CleanUp) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *CleanUp) GetReferences() []*Reference {
+	if x != nil {
+		return x.References
+	}
+	return nil
+}
+
+func (x *CleanUp) GetRun() uint64 {
+	if x != nil {
+		return x.Run
+	}
+	return 0
+}
+
+func (x *CleanUp) GetSearch() bool {
+	if x != nil {
+		return x.Search
+	}
+	return false
+}
+
+// Reference names an entry of an inbox.
+type Reference struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of the inbox.
+	Inbox         uint64 `protobuf:"varint,1,opt,name=inbox,proto3" json:"inbox,omitempty"`
+	SeqId         uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reference) Reset() {
+	*x = Reference{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reference) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reference) ProtoMessage() {}
+
+func (x *Reference) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reference.ProtoReflect.Descriptor instead.
+func (*Reference) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *Reference) GetInbox() uint64 {
+	if x != nil {
+		return x.Inbox
+	}
+	return 0
+}
+
+func (x *Reference) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
 // ChangeAccess changes who may do what. The action says which other fields count.
 type ChangeAccess struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2301,7 +2462,7 @@ type ChangeAccess struct {
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2313,7 +2474,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2326,7 +2487,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ChangeAccess) GetAction() uint32 {
@@ -2468,7 +2629,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2480,7 +2641,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2654,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Act) GetMessageId() []byte {
@@ -2577,7 +2738,7 @@ type Archive struct {
 
 func (x *Archive) Reset() {
 	*x = Archive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2589,7 +2750,7 @@ func (x *Archive) String() string {
 func (*Archive) ProtoMessage() {}
 
 func (x *Archive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2602,7 +2763,7 @@ func (x *Archive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Archive.ProtoReflect.Descriptor instead.
 func (*Archive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Archive) GetObject() []byte {
@@ -2653,7 +2814,7 @@ type Thaw struct {
 
 func (x *Thaw) Reset() {
 	*x = Thaw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2665,7 +2826,7 @@ func (x *Thaw) String() string {
 func (*Thaw) ProtoMessage() {}
 
 func (x *Thaw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2678,7 +2839,7 @@ func (x *Thaw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thaw.ProtoReflect.Descriptor instead.
 func (*Thaw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Thaw) GetObject() []byte {
@@ -2723,7 +2884,7 @@ type TendArchive struct {
 
 func (x *TendArchive) Reset() {
 	*x = TendArchive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2735,7 +2896,7 @@ func (x *TendArchive) String() string {
 func (*TendArchive) ProtoMessage() {}
 
 func (x *TendArchive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2748,7 +2909,7 @@ func (x *TendArchive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendArchive.ProtoReflect.Descriptor instead.
 func (*TendArchive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TendArchive) GetBegin() bool {
@@ -2802,8 +2963,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xe3\n" +
-	"\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\x9a\v\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -2830,7 +2990,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10set_participants\x18\x15 \x01(\v2 .tidemark.fsm.v1.SetParticipantsH\x00R\x0fsetParticipants\x124\n" +
 	"\aarchive\x18\x16 \x01(\v2\x18.tidemark.fsm.v1.ArchiveH\x00R\aarchive\x12+\n" +
 	"\x04thaw\x18\x17 \x01(\v2\x15.tidemark.fsm.v1.ThawH\x00R\x04thaw\x12A\n" +
-	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchiveB\x06\n" +
+	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchive\x125\n" +
+	"\bclean_up\x18\x19 \x01(\v2\x18.tidemark.fsm.v1.CleanUpH\x00R\acleanUpB\x06\n" +
 	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -2999,9 +3160,21 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
 	"firstSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x18\n" +
-	"\acompact\x18\x04 \x01(\bR\acompact\"\x1e\n" +
+	"\acompact\x18\x04 \x01(\bR\acompact\"Z\n" +
 	"\x06Settle\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xd0\x03\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x1a\n" +
+	"\btimeline\x18\x02 \x01(\fR\btimeline\x12\x1e\n" +
+	"\vnext_seq_id\x18\x03 \x01(\x04R\tnextSeqId\"\x87\x01\n" +
+	"\aCleanUp\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12:\n" +
+	"\n" +
+	"references\x18\x02 \x03(\v2\x1a.tidemark.fsm.v1.ReferenceR\n" +
+	"references\x12\x10\n" +
+	"\x03run\x18\x03 \x01(\x04R\x03run\x12\x16\n" +
+	"\x06search\x18\x04 \x01(\bR\x06search\"8\n" +
+	"\tReference\x12\x14\n" +
+	"\x05inbox\x18\x01 \x01(\x04R\x05inbox\x12\x15\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xd0\x03\n" +
 	"\fChangeAccess\x12\x16\n" +
 	"\x06action\x18\x01 \x01(\rR\x06action\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\fR\asubject\x12\x14\n" +
@@ -3068,7 +3241,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -3097,11 +3270,13 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*CursorName)(nil),      // 24: tidemark.fsm.v1.CursorName
 	(*Tidy)(nil),            // 25: tidemark.fsm.v1.Tidy
 	(*Settle)(nil),          // 26: tidemark.fsm.v1.Settle
-	(*ChangeAccess)(nil),    // 27: tidemark.fsm.v1.ChangeAccess
-	(*Act)(nil),             // 28: tidemark.fsm.v1.Act
-	(*Archive)(nil),         // 29: tidemark.fsm.v1.Archive
-	(*Thaw)(nil),            // 30: tidemark.fsm.v1.Thaw
-	(*TendArchive)(nil),     // 31: tidemark.fsm.v1.TendArchive
+	(*CleanUp)(nil),         // 27: tidemark.fsm.v1.CleanUp
+	(*Reference)(nil),       // 28: tidemark.fsm.v1.Reference
+	(*ChangeAccess)(nil),    // 29: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),             // 30: tidemark.fsm.v1.Act
+	(*Archive)(nil),         // 31: tidemark.fsm.v1.Archive
+	(*Thaw)(nil),            // 32: tidemark.fsm.v1.Thaw
+	(*TendArchive)(nil),     // 33: tidemark.fsm.v1.TendArchive
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -3120,30 +3295,32 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	22, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
 	23, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
 	25, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	27, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
-	28, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	29, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	30, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
 	26, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
 	10, // 19: tidemark.fsm.v1.Command.set_participants:type_name -> tidemark.fsm.v1.SetParticipants
-	29, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
-	30, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
-	31, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
-	3,  // 23: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 24: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 25: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 26: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 27: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 28: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 29: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 30: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 31: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 32: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 33: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 34: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	35, // [35:35] is the sub-list for method output_type
-	35, // [35:35] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	31, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
+	32, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
+	33, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
+	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
+	3,  // 24: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 25: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 26: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 27: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 28: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 29: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 30: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 31: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 32: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 33: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 34: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 35: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 36: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	37, // [37:37] is the sub-list for method output_type
+	37, // [37:37] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -3175,6 +3352,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_Archive)(nil),
 		(*Command_Thaw)(nil),
 		(*Command_TendArchive)(nil),
+		(*Command_CleanUp)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -3194,7 +3372,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   32,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,52 @@
+package fsm
+
+import (
+	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/pebblestore"
+)
+
+// LevelCleanUp adds CleanUp, lets a deletion leave remains, and records how far the search of a Settle has come. The
+// entry that raises the level begins a search, because earlier ones have passed over some inboxes.
+const LevelCleanUp uint32 = pebblestore.RemainsLevel
+
+// MaxCleanUpReferences bounds CleanUp.References.
+const MaxCleanUpReferences = rule9GoneReferences
+
+// CleanUp does a bounded part of the work that deletions have left; see query.Remains. The leader proposes it.
+// It needs LevelCleanUp. Its result is a CleanUpResult.
+type CleanUp struct {
+	// Number is that of a timeline. Without any other field, the command removes the next of its remains.
+	Number uint64
+	// References are entries of inboxes, from the delivery lists of a dropped run. Each is marked if its message is
+	// gone.
+	References []query.Reference
+	// Run is the last SeqID of a dropped run of the timeline, to which no more references are left to mark.
+	Run tidemark.SeqID
+	// Search gives up reading the dropped runs of all timelines, and begins a search of all inboxes instead.
+	Search bool
+}
+
+// CleanUpResult is the outcome of a CleanUp. Err is nil, or wraps tidemark.ErrInvalid; then nothing changed.
+type CleanUpResult struct{ Err error }
+
+// cleanUp applies one CleanUp.
+func (t *transition) cleanUp(c *CleanUp) (CleanUpResult, error) {
+	switch n := len(c.References); {
+	case n > MaxCleanUpReferences:
+		err := tidemark.Invalid("references", "has %d entries; limit is %d", n, MaxCleanUpReferences)
+		return CleanUpResult{err}, nil
+	case c.Search:
+		t.batch.ForgetRuns()
+		return CleanUpResult{}, t.unsettle()
+	case n == 0 && c.Run == 0:
+		writes, err := t.batch.CleanUp(c.Number)
+		t.delivered += writes
+		return CleanUpResult{}, err
+	}
+	if c.Run != 0 {
+		t.batch.ForgetRun(c.Number, c.Run)
+	}
+	t.delivered += len(c.References)
+	return CleanUpResult{}, t.batch.MarkGone(c.References)
+}

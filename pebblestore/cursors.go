@@ -1,0 +1,151 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+
+	"tidemark"
+)
+
+const (
+	// cursorVersion is the version of a cursor with a floor. A cursor without one has recordVersion, which older
+	// programs can read.
+	cursorVersion = 2
+	// stampedVersion is that of a cursor that lies among those of a deleted timeline.
+	stampedVersion = 3
+)
+
+// cursorRecord is a cursor as it is stored. It may be among the remains of a deletion.
+type cursorRecord struct {
+	tidemark.Cursor
+	// deletions is what remains.stamp returned when the cursor was written.
+	deletions uint64
+}
+
+func appendCursor(b []byte, c *tidemark.Cursor) []byte { return appendStampedCursor(b, c, 0) }
+
+func appendStampedCursor(b []byte, c *tidemark.Cursor, deletions uint64) []byte {
+	version := byte(recordVersion)
+	switch {
+	case deletions > 0:
+		version = stampedVersion
+	case c.Floor > 0:
+		version = cursorVersion
+	}
+	b = append(b, version)
+	b = binary.AppendUvarint(b, uint64(c.Delivered))
+	b = binary.AppendUvarint(b, uint64(c.Read))
+	b = appendTime(b, c.UpdatedTime)
+	if version >= cursorVersion {
+		b = binary.AppendUvarint(b, uint64(c.Floor))
+	}
+	if version == stampedVersion {
+		b = binary.AppendUvarint(b, deletions)
+	}
+	return b
+}
+
+// decodeCursor leaves Timeline empty, because the key has only its number.
+func decodeCursor(key, record []byte) (cursorRecord, error) {
+	_, reader, ok := splitNumber(key)
+	if !ok {
+		return cursorRecord{}, damaged(key, "key is malformed")
+	}
+	d := decoder{rest: record}
+	version, err := d.versionUpTo(stampedVersion, key)
+	if err != nil {
+		return cursorRecord{}, err
+	}
+	c := cursorRecord{Cursor: tidemark.Cursor{
+		Reader:    tidemark.ReaderID(reader),
+		Delivered: tidemark.SeqID(d.uvarint()), Read: tidemark.SeqID(d.uvarint()), UpdatedTime: d.time(),
+	}}
+	if version >= cursorVersion {
+		c.Floor = tidemark.SeqID(d.uvarint())
+	}
+	if version == stampedVersion {
+		c.deletions = d.uvarint()
+	}
+	d.bad = d.bad || version == cursorVersion && c.Floor == 0 || version == stampedVersion && c.deletions == 0
+	if err := d.finish(key); err != nil {
+		return cursorRecord{}, err
+	}
+	if c.Read > c.Delivered {
+		return cursorRecord{}, damaged(key, "read %d is past delivered %d", c.Read, c.Delivered)
+	}
+	return c, nil
+}
+
+// cursor leaves the key of the cursor in v.key.
+func (v *rows) cursor(number uint64, reader tidemark.ReaderID) (_ tidemark.Cursor, found bool, err error) {
+	left, err := v.remains(number)
+	if err != nil {
+		return tidemark.Cursor{}, false, err
+	}
+	v.key = appendCursorKey(v.key[:0], number, reader)
+	record, found, err := v.find(v.key)
+	if err != nil || !found {
+		return tidemark.Cursor{}, false, err
+	}
+	c, err := decodeCursor(v.key, record)
+	if err != nil || left.hides(&c) {
+		return tidemark.Cursor{}, false, err
+	}
+	return c.Cursor, true, nil
+}
+
+// cursors visits those of a timeline whose readers begin with a prefix, from the reader from on, until visit returns
+// false. from begins with the prefix too. visit must not move the view.
+func (v *rows) cursors(number uint64, prefix, from tidemark.ReaderID, visit func(*tidemark.Cursor) bool) error {
+	left, err := v.remains(number)
+	if err != nil {
+		return err
+	}
+	var c cursorRecord
+	scope, first := appendCursorKey(nil, number, prefix), appendCursorKey(nil, number, from)
+	return v.scan(scope, first, func(key, record []byte) (more bool, err error) {
+		c, err = decodeCursor(key, record)
+		return err == nil && (left.hides(&c) || visit(&c.Cursor)), err
+	})
+}
+
+// timelinesOf returns up to limit numbers, from a given one on, of timelines in which the reader has a cursor.
+func (v *rows) timelinesOf(reader tidemark.ReaderID, from uint64, limit int) (numbers []uint64, err error) {
+	for {
+		wanted := limit - len(numbers)
+		indexed, err := v.indexOfReader(reader, from, wanted)
+		if err != nil {
+			return nil, err
+		}
+		for _, number := range indexed {
+			left, err := v.remains(number)
+			exists := true
+			if err == nil && left.deletions > 0 {
+				_, exists, err = v.cursor(number, reader)
+			}
+			if err != nil {
+				return nil, err
+			}
+			if exists {
+				numbers = append(numbers, number)
+			}
+			from = number + 1
+		}
+		if len(indexed) < wanted || len(numbers) == limit {
+			return numbers, nil
+		}
+	}
+}
+
+// indexOfReader is timelinesOf with the cursors that are remains.
+func (v *rows) indexOfReader(reader tidemark.ReaderID, from uint64, limit int) (numbers []uint64, err error) {
+	prefix := appendReaderPrefix(nil, reader)
+	err = v.scan(prefix, appendReaderKey(nil, reader, from), func(key, _ []byte) (bool, error) {
+		_, number, ok := splitReaderKey(key)
+		if !ok {
+			return false, damaged(key, "key is malformed")
+		}
+		numbers = append(numbers, number)
+		return len(numbers) < limit, nil
+	})
+	return numbers, err
+}
