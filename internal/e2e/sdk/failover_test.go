@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"tidemark"
 	"tidemark/internal/testbed/localcluster"
 )
 
@@ -76,19 +77,25 @@ func TestLeaderPaused(t *testing.T) {
 	})
 }
 
+// proxyPeers puts a proxy before the Raft port of each node, which has not started yet.
+func (s *stage) proxyPeers() map[*localcluster.Node]*proxy {
+	backs := map[*localcluster.Node]*proxy{}
+	var members []string
+	for _, node := range s.Nodes {
+		backs[node] = startProxy(s.tb, node.RaftListen, true)
+		node.Args = append(node.Args, "--raft-advertise", backs[node].address)
+		members = append(members, node.ID+"="+backs[node].address)
+	}
+	for _, node := range s.Nodes {
+		node.Args[slices.Index(node.Args, "--initial-cluster")+1] = strings.Join(members, ",")
+	}
+	return backs
+}
+
 // A follower that is cut off from its peers still answers clients, and sends heartbeats. Only its staleness tells.
 func TestFollowerCutOff(t *testing.T) {
 	failoverScenario(t, func(s *stage) {
-		backs := map[*localcluster.Node]*proxy{}
-		var members []string
-		for _, node := range s.Nodes {
-			backs[node] = startProxy(t, node.RaftListen, true)
-			node.Args = append(node.Args, "--raft-advertise", backs[node].address)
-			members = append(members, node.ID+"="+backs[node].address)
-		}
-		for _, node := range s.Nodes {
-			node.Args[slices.Index(node.Args, "--initial-cluster")+1] = strings.Join(members, ",")
-		}
+		backs := s.proxyPeers()
 		s.start()
 		follower := s.Nodes[(slices.Index(s.Nodes, s.leader())+1)%len(s.Nodes)]
 		setCalls := func(f flow) {
@@ -130,6 +137,20 @@ func TestReplyLost(t *testing.T) {
 			d.record(result)
 			return err
 		})
+		s.each(s.hasClientTimes)
 		s.each(s.goOn)
 	})
+}
+
+// hasClientTimes expects a client time in each message of the driver. Without one, a retry doubles an archived message.
+func (s *stage) hasClientTimes(d *driver) error {
+	for m, err := range s.admin.Messages(s.context(), tidemark.TimelineID(d.timeline())) {
+		if err != nil {
+			return err
+		}
+		if m.ClientTime.IsZero() {
+			return fmt.Errorf("message %d has no client time", m.SeqID)
+		}
+	}
+	return nil
 }

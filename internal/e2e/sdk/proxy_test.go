@@ -25,12 +25,13 @@ const (
 
 // proxy stands in front of one port of a node.
 type proxy struct {
-	address, target string
+	address string
 	// peers says that connections begin with the hello of package peer, without TLS.
 	peers bool
 
 	mu      sync.Mutex
 	changed *sync.Cond
+	target  string
 	// rule gets the id of the node that has dialed, which is empty for a client.
 	rule func(dialer string) flow
 }
@@ -55,6 +56,13 @@ func startProxy(tb testing.TB, target string, peers bool) *proxy {
 		}
 	}()
 	return p
+}
+
+// setTarget applies to new connections only, as the choice of a balancer does.
+func (p *proxy) setTarget(target string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.target = target
 }
 
 // set applies to all connections, also to those that are open.
@@ -92,7 +100,10 @@ func (p *proxy) serve(caller net.Conn) {
 	if p.peers {
 		l.dialer = dialerOf(requests)
 	}
-	node, err := net.Dial("tcp", p.target)
+	p.mu.Lock()
+	target := p.target
+	p.mu.Unlock()
+	node, err := net.Dial("tcp", target)
 	if err != nil {
 		return
 	}

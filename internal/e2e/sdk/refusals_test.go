@@ -172,6 +172,19 @@ func TestTokenExpired(t *testing.T) {
 			return s.goOn(d)
 		})
 		stopRenewing()
+		// The token source fails when the streams need it, and recovers.
+		s.each(func(d *driver) error {
+			if err := os.Remove(s.tokenFile(d)); err != nil {
+				return err
+			}
+			if err := s.awaitExpiry(token(d, tokenLifetime+time.Second)); err != nil {
+				return err
+			}
+			if err := s.giveToken(d, 2*patience); err != nil {
+				return err
+			}
+			return s.goOn(d)
+		})
 		s.each(func(d *driver) error {
 			if err := s.giveToken(d, -time.Second); err != nil {
 				return err
