@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"strings"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
@@ -11,6 +12,9 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // WithTLS encrypts all connections. Set RootCAs of the configuration to the authorities of the cluster,
@@ -30,7 +34,8 @@ func WithToken(token string) Option {
 
 // TokenSource returns the current API key or JSON Web Token. It is called concurrently, for each attempt
 // of a call and each stream, so it should keep a token until shortly before it expires. Its error ends
-// the call with [tidemark.ErrUnauthenticated].
+// a call with [tidemark.ErrUnauthenticated]. Tails, change feeds and appends, which share a stream, pause and ask
+// again instead. An append has that error if its context ends first.
 type TokenSource func(context.Context) (string, error)
 
 // WithTokenSource is [WithToken] for tokens that change. When the token of a stream expires, the client
@@ -60,18 +65,36 @@ func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string
 	token, err := b.source(ctx)
 	switch {
 	case err != nil:
-		return nil, unauthenticated("the token source failed: " + err.Error())
+		return nil, sourceFailed(ctx, err)
 	case token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }):
-		return nil, unauthenticated("the token is empty, or has spaces or characters that are not ASCII")
+		return nil, unauthenticated("UNAUTHENTICATED", nil,
+			"the token is empty, or has spaces or characters that are not ASCII")
 	}
 	return map[string]string{"authorization": "Bearer " + token}, nil
 }
 
-// unauthenticated returns the status that a node would: the call was not sent, and is not repeated.
-func unauthenticated(message string) error {
+// tokenSourceKey marks the metadata of a CREDENTIALS_ENDED that stands for errNoToken.
+const tokenSourceKey = "token_source"
+
+// errNoToken is the failure of a stream whose token source has failed. That may pass.
+var errNoToken = errors.Join(tidemark.ErrUnauthenticated, tidemark.ErrCredentialsEnded)
+
+// sourceFailed returns the status of the call or stream for which the token source has failed.
+func sourceFailed(ctx context.Context, err error) error {
+	message := "the token source failed: " + err.Error()
+	switch request, _ := credentials.RequestInfoFromContext(ctx); request.Method {
+	case pb.TimelineService_Tail_FullMethodName, pb.TimelineService_Changes_FullMethodName,
+		pb.TimelineService_AppendStream_FullMethodName:
+		return unauthenticated("CREDENTIALS_ENDED", errorMetadata{tokenSourceKey: "failed"}, message)
+	}
+	return unauthenticated("UNAUTHENTICATED", nil, message)
+}
+
+// unauthenticated returns the status that a node would. The call was not sent.
+func unauthenticated(reason string, metadata errorMetadata, message string) error {
 	plain := status.New(codes.Unauthenticated, message)
-	if full, err := plain.WithDetails(&errdetails.ErrorInfo{Reason: "UNAUTHENTICATED",
-		Domain: errorDomain}); err == nil {
+	info := &errdetails.ErrorInfo{Reason: reason, Domain: errorDomain, Metadata: metadata}
+	if full, err := plain.WithDetails(info); err == nil {
 		return full.Err()
 	}
 	return plain.Err()

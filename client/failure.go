@@ -237,6 +237,10 @@ func (m errorMetadata) detailed(reason string) error {
 		if m["field"] != "" {
 			return &tidemark.InvalidError{Field: m["field"], Rule: m["rule"]}
 		}
+	case "CREDENTIALS_ENDED":
+		if m[tokenSourceKey] != "" {
+			return errNoToken
+		}
 	case "SEQUENCE_CONFLICT":
 		if n, ok := m.numbers("expected_last_seq_id", "last_seq_id"); ok {
 			first, ok := m.numbers("first_seq_id")
