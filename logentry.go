@@ -1,6 +1,9 @@
 package tidemark
 
-import "io"
+import (
+	"io"
+	"time"
+)
 
 // These types pass between the Raft node and the state machine. Programs that use the SDK do not need them.
 // They are here so that programs that embed raftnode or fsm can name them; package internal/raftlog has aliases.
@@ -56,6 +59,9 @@ type Applied struct {
 	// Parent is the position in another cluster's history from which this cluster was restored;
 	// zero if it was not restored.
 	Parent Position
+	// ArchiveGrace is how long the leader keeps objects of the archive that the cluster no longer needs; 0 if that is
+	// not known. It is here so that the header of a backup has it.
+	ArchiveGrace time.Duration
 }
 
 // Position returns the position of the state in the log of its cluster.

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"errors"
+	"time"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -52,6 +53,26 @@ type TendArchive struct {
 	SweptOwner string
 	// Collected is garbage that was deleted.
 	Collected []string
+
+	// The fields below need LevelArchiveClaims. Claim, Homes and Intend take effect before Begin.
+
+	// Claim is the owner as which this history writes from now on. It ends the adoptions that others have made.
+	Claim string
+	// Homes replace those of the state, unless there are none. Grace does the same in the applied record.
+	Homes []string
+	Grace time.Duration
+	// Intend is the seal of the next generation, unless that has one.
+	Intend uint64
+	// Seal and Location go with Begin. The command is stale unless the seal is the intended one.
+	Seal, Location uint64
+	// Foreign goes with Adopt. It allows an owner that this cluster does not descend from.
+	Foreign bool
+	// Listed is the generation whose sweep is complete, or 0.
+	Listed uint64
+	// ComparedIn, unless it is 0, is a location that was compared with all runs. It lacks the objects of Missing ones.
+	ComparedIn, Missing uint64
+	// Remove names a foreign owner that has no objects left.
+	Remove string
 }
 
 // ArchiveResult is the outcome of an Archive, a Thaw or a TendArchive.
@@ -105,7 +126,7 @@ func (a archiving) archive(c *Archive) (ArchiveResult, error) {
 }
 
 func (a archiving) mayBecomeRun(state *query.ArchiveState, o query.Object) bool {
-	return o.Owner == a.applied.History && o.Generation == state.Generation && state.Owner(o.Owner) != nil
+	return o.Owner == state.Own(a.applied.History) && o.Generation == state.Generation && state.Owner(o.Owner) != nil
 }
 
 // thaw applies one Thaw.
@@ -140,15 +161,21 @@ func (a archiving) tend(c *TendArchive) (ArchiveResult, error) {
 	if err != nil {
 		return ArchiveResult{}, err
 	}
+	if c.Seal != 0 && c.Seal != state.NextSeal {
+		return ArchiveResult{Stale: true}, nil
+	}
 	orphans, badOrphans := parseObjects("orphans", c.Orphans...)
 	collected, badCollected := parseObjects("collected", c.Collected...)
 	if err := errors.Join(badOrphans, badCollected, a.changeState(&state, c)); err != nil {
 		return ArchiveResult{Err: err}, nil
 	}
 	a.store.SetState(&state)
+	if c.Grace > 0 {
+		a.applied.ArchiveGrace = c.Grace
+	}
 	for _, o := range orphans {
 		owner := state.Owner(o.Owner)
-		closed := o.Owner == a.applied.History && o.Generation < state.Generation
+		closed := o.Owner == state.Own(a.applied.History) && o.Generation < state.Generation
 		if err == nil && (closed || owner != nil && owner.Adopted != 0) {
 			err = a.store.Discard(o)
 		}
@@ -158,38 +185,4 @@ func (a archiving) tend(c *TendArchive) (ArchiveResult, error) {
 	}
 	a.delivered += len(orphans) + len(collected)
 	return ArchiveResult{}, err
-}
-
-// changeState returns a business error.
-func (a archiving) changeState(state *query.ArchiveState, c *TendArchive) error {
-	own := a.applied.History
-	if own.Cluster.IsZero() {
-		return tidemark.Invalid("cluster", "has no name yet")
-	}
-	if c.Begin {
-		state.Generation++
-		state.Begun = a.time
-		if state.Owner(own) == nil {
-			state.Owners = append(state.Owners, query.ArchiveOwner{History: own})
-			state.Swept = state.Generation
-		}
-	}
-	former := func(name string) *query.ArchiveOwner {
-		if history, ok := query.ParseOwner(name); ok && history != own {
-			return state.Owner(history)
-		}
-		return nil
-	}
-	if c.Adopt != "" {
-		owner := former(c.Adopt)
-		if owner == nil {
-			return tidemark.Invalid("owner", "is no cluster that this one was restored or recovered from")
-		}
-		owner.Adopted, owner.Swept = a.time, false
-	}
-	state.Swept = max(state.Swept, min(c.Swept, state.Generation))
-	if owner := former(c.SweptOwner); owner != nil {
-		owner.Swept = true
-	}
-	return nil
 }

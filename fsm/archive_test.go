@@ -22,6 +22,10 @@ var (
 		Begin: true, Adopt: "a", Orphans: []string{someObject}, Swept: 2, SweptOwner: "b",
 		Collected: []string{"c", "d"},
 	}
+	someClaim = TendArchive{
+		Claim: "a", Homes: []string{"b/1", "c/2"}, Grace: 3e9, Intend: 4, Seal: 5, Location: 6, Foreign: true,
+		Listed: 7, ComparedIn: 8, Missing: 9, Remove: "d",
+	}
 	someArchiving = SetPolicy{Policy: tidemark.Policy{Prefix: "conv/", ArchiveAfter: 720 * 3600e9, KeepHot: 50}}
 )
 

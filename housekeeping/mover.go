@@ -77,7 +77,7 @@ func (m *mover) run(ctx context.Context) {
 		case <-m.wake:
 		}
 		m.Archive.Watch(ctx)
-		if !m.Node.IsLeader() || m.Store.Level() < fsm.LevelArchive {
+		if !m.Node.IsLeader() || m.Store.Level() < fsm.LevelArchiveClaims {
 			m.Archive.SetWaiting(0)
 			continue
 		}

@@ -48,9 +48,18 @@ func (a Archive) HasRun(o query.Object) (bool, error) {
 
 // Garbage returns the oldest garbage of an owner, up to limit objects.
 func (a Archive) Garbage(owner tidemark.History, limit int) ([]query.Garbage, error) {
+	return a.GarbageAfter(owner, nil, limit)
+}
+
+// GarbageAfter is Garbage from behind an object of an earlier answer, or from the start for nil.
+func (a Archive) GarbageAfter(owner tidemark.History, after *query.Garbage, limit int) ([]query.Garbage, error) {
 	return viewed(a.store, func(v *view) (oldest []query.Garbage, err error) {
 		prefix := appendGarbageQueuePrefix(nil, owner)
-		err = v.scan(prefix, prefix, func(key, _ []byte) (bool, error) {
+		first := prefix
+		if after != nil {
+			first = append(appendGarbageQueueKey(nil, *after), 0)
+		}
+		err = v.scan(prefix, first, func(key, _ []byte) (bool, error) {
 			g, ok := splitGarbageQueueKey(key)
 			if !ok {
 				return false, damaged(key, "key is malformed")

@@ -12,15 +12,49 @@ import (
 
 var keyArchive = []byte{tableArchive}
 
+// claimVersion is the version of a state of the archive that has a claim, or a comparison.
+const claimVersion = 2
+
 func appendArchiveState(b []byte, s *query.ArchiveState) []byte {
-	b = appendTime(append(b, recordVersion), s.Begun)
+	version := byte(recordVersion)
+	if !s.NamedIn.IsZero() || s.Compared != 0 {
+		version = claimVersion
+	}
+	b = appendTime(append(b, version), s.Begun)
 	for _, n := range [...]uint64{s.Generation, s.Swept, s.Runs, s.Entries, s.Stored, s.Garbage} {
 		b = binary.AppendUvarint(b, n)
 	}
+	if version == claimVersion {
+		b = appendClaim(b, s)
+	}
 	for _, owner := range s.Owners {
 		b = appendBool(appendTime(appendHistory(b, owner.History), owner.Adopted), owner.Swept)
+		if version == claimVersion {
+			b = appendBool(b, owner.Foreign)
+		}
 	}
 	return b
+}
+
+func appendClaim(b []byte, s *query.ArchiveState) []byte {
+	b = appendTime(appendHistory(appendHistory(b, s.Name), s.NamedIn), s.Compared)
+	for _, n := range [...]uint64{s.Seal, s.NextSeal, s.Location, s.Listed, s.ComparedIn, s.Missing} {
+		b = binary.AppendUvarint(b, n)
+	}
+	b = binary.AppendUvarint(b, uint64(len(s.Homes)))
+	for _, home := range s.Homes {
+		b = appendText(b, home)
+	}
+	return b
+}
+
+func (d *decoder) claim(s *query.ArchiveState) {
+	s.Name, s.NamedIn, s.Compared = d.history(), d.history(), d.time()
+	s.Seal, s.NextSeal, s.Location = d.uvarint(), d.uvarint(), d.uvarint()
+	s.Listed, s.ComparedIn, s.Missing = d.uvarint(), d.uvarint(), d.uvarint()
+	for homes := d.uvarint(); homes > 0 && !d.bad; homes-- {
+		s.Homes = append(s.Homes, string(d.text()))
+	}
 }
 
 // archiveState is zero if nothing was ever archived.
@@ -30,13 +64,19 @@ func (v *rows) archiveState() (s query.ArchiveState, err error) {
 		return s, err
 	}
 	d := decoder{rest: record}
-	if err := d.version(keyArchive); err != nil {
+	version, err := d.versionUpTo(claimVersion, keyArchive)
+	if err != nil {
 		return s, err
 	}
 	s.Begun, s.Generation, s.Swept = d.time(), d.uvarint(), d.uvarint()
 	s.Runs, s.Entries, s.Stored, s.Garbage = d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
+	if version == claimVersion {
+		d.claim(&s)
+	}
 	for len(d.rest) > 0 && !d.bad {
-		s.Owners = append(s.Owners, query.ArchiveOwner{History: d.history(), Adopted: d.time(), Swept: d.boolean()})
+		owner := query.ArchiveOwner{History: d.history(), Adopted: d.time(), Swept: d.boolean()}
+		owner.Foreign = version == claimVersion && d.boolean()
+		s.Owners = append(s.Owners, owner)
 	}
 	return s, d.finish(keyArchive)
 }

@@ -141,6 +141,9 @@ type Config struct {
 	Watched                            []progress.Meter
 	Steps                              func() uint64
 
+	// Answer answers Node.Consult of other members, concurrently and from the start of Open. It may be nil.
+	Answer func(ctx context.Context, question []byte) ([]byte, error)
+
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 	// Fatal ends the process because continuing would do harm. It must not return. If nil, the node

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tidemark"
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
 	"tidemark/rpc/service"
@@ -39,9 +40,18 @@ func toArchiveStatus(s service.ArchiveStatus) *tidemarkv1.GetArchiveStatusRespon
 		Runs: s.State.Runs, Entries: s.State.Entries, StoredBytes: s.State.Stored, GarbageObjects: s.State.Garbage,
 		Policies: uint32(s.Policies), ClusterTime: timestamppb.New(s.Now), Node: toArchiveNode(&s),
 	}
+	if s.State.Compared != 0 {
+		reply.ComparedAt = timestamppb.New(s.State.Compared.Go())
+	}
+	reply.Unclaimed, reply.MissingObjects, reply.Owners = s.Unclaimed, s.State.Missing, toArchiveOwners(&s.Status)
+	return reply
+}
+
+func toArchiveOwners(s *archive.Status) (owners []*tidemarkv1.ArchiveOwner) {
+	known := make(map[tidemark.History]*tidemarkv1.ArchiveOwner)
 	for i, owner := range s.State.Owners {
 		converted := &tidemarkv1.ArchiveOwner{
-			Id: strings.TrimSuffix(query.OwnerPrefix(owner.History), "/"), Own: owner.History == s.Own,
+			Id: query.OwnerName(owner.History), Own: owner.History == s.Own, Foreign: owner.Foreign,
 		}
 		if owner.Adopted != 0 {
 			converted.AdoptedAt = timestamppb.New(owner.Adopted.Go())
@@ -52,9 +62,19 @@ func toArchiveStatus(s service.ArchiveStatus) *tidemarkv1.GetArchiveStatusRespon
 				converted.DeletionDueAt = timestamppb.New(since.Go().Add(s.Grace))
 			}
 		}
-		reply.Owners = append(reply.Owners, converted)
+		owners, known[owner.History] = append(owners, converted), converted
 	}
-	return reply
+	for _, neighbor := range s.Neighbors {
+		converted := known[neighbor.History]
+		if converted == nil {
+			converted = &tidemarkv1.ArchiveOwner{Id: query.OwnerName(neighbor.History), Foreign: true}
+			owners = append(owners, converted)
+		}
+		if converted.Silent = neighbor.Silent; !neighbor.Written.IsZero() {
+			converted.WrittenAt = timestamppb.New(neighbor.Written)
+		}
+	}
+	return owners
 }
 
 func toArchiveNode(s *service.ArchiveStatus) *tidemarkv1.ArchiveNode {
@@ -150,6 +170,16 @@ func toCollected(c service.Collected) *tidemarkv1.CollectArchiveResponse {
 		Done: c.Done, ListedObjects: c.Listed, Orphans: c.Orphans, DeletedObjects: c.Deleted, GarbageObjects: c.Garbage,
 		NodeId: c.NodeID,
 	}
+}
+
+// ClaimArchive implements tidemarkv1.ArchiveServiceServer.
+func (a archiveServer) ClaimArchive(
+	ctx context.Context, req *tidemarkv1.ClaimArchiveRequest,
+) (*tidemarkv1.ClaimArchiveResponse, error) {
+	return write(ctx, a.server, req, parseNothing, ofArchive((*service.ArchiveOperator).Claim),
+		func(name tidemark.History) *tidemarkv1.ClaimArchiveResponse {
+			return &tidemarkv1.ClaimArchiveResponse{Owner: query.OwnerName(name)}
+		}, (*leaderConnection).ClaimArchive)
 }
 
 // AdoptArchive implements tidemarkv1.ArchiveServiceServer.

@@ -245,6 +245,7 @@ func (c *largeCluster) archive() {
 		"VerifyArchive":    &pb.VerifyArchiveRequest{},
 		"ThawArchive":      &pb.ThawArchiveRequest{},
 		"CollectArchive":   &pb.CollectArchiveRequest{CollectionId: "c"},
+		"ClaimArchive":     &pb.ClaimArchiveRequest{},
 		"AdoptArchive":     &pb.AdoptArchiveRequest{Owner: fmt.Sprint(status.GetClusterId(), ".", status.GetEpoch())},
 	}
 	methods := pb.File_rpc_tidemarkv1_archive_proto.Services().ByName("ArchiveService").Methods()

@@ -115,6 +115,7 @@ var callRules = []callRule{
 
 	{"GetArchiveStatus", `{}`, ""},
 	{"VerifyArchive", `{"prefix": "conv/"}`, "audit"},
+	{"ClaimArchive", `{}`, "admin"},
 	{"ThawArchive", `{"prefix": "conv/"}`, "admin"},
 	{"CollectArchive", `{"collection_id": "c"}`, "admin"},
 	{"GiveUpRun", `{"object": "5f0c1e9a-7b3d-4c28-a6e1-f04b9d72c835.1/1/1-9-0000000000000001"}`, "admin"},

@@ -2877,7 +2877,27 @@ type TendArchive struct {
 	// An adopted owner that has no orphans left.
 	SweptOwner []byte `protobuf:"bytes,5,opt,name=swept_owner,json=sweptOwner,proto3" json:"swept_owner,omitempty"`
 	// Garbage that was deleted.
-	Collected     [][]byte `protobuf:"bytes,6,rep,name=collected,proto3" json:"collected,omitempty"`
+	Collected [][]byte `protobuf:"bytes,6,rep,name=collected,proto3" json:"collected,omitempty"`
+	// The owner as which this history writes from now on.
+	Claim []byte `protobuf:"bytes,7,opt,name=claim,proto3" json:"claim,omitempty"`
+	// Identify the data directories of the voters.
+	Homes [][]byte `protobuf:"bytes,8,rep,name=homes,proto3" json:"homes,omitempty"`
+	// How long the leader keeps garbage, in nanoseconds.
+	Grace uint64 `protobuf:"varint,9,opt,name=grace,proto3" json:"grace,omitempty"`
+	// The seal of the next generation, unless that has one.
+	Intend uint64 `protobuf:"varint,10,opt,name=intend,proto3" json:"intend,omitempty"`
+	// With begin: the intended seal, and a hash of the location.
+	Seal     uint64 `protobuf:"varint,11,opt,name=seal,proto3" json:"seal,omitempty"`
+	Location uint64 `protobuf:"varint,12,opt,name=location,proto3" json:"location,omitempty"`
+	// With adopt: the cluster need not descend from the owner.
+	Foreign bool `protobuf:"varint,13,opt,name=foreign,proto3" json:"foreign,omitempty"`
+	// The generation whose sweep is complete.
+	Listed uint64 `protobuf:"varint,14,opt,name=listed,proto3" json:"listed,omitempty"`
+	// A hash of a location that was compared with all runs, and how many of their objects it lacks.
+	ComparedIn uint64 `protobuf:"varint,15,opt,name=compared_in,json=comparedIn,proto3" json:"compared_in,omitempty"`
+	Missing    uint64 `protobuf:"varint,16,opt,name=missing,proto3" json:"missing,omitempty"`
+	// A foreign owner that has no objects left.
+	Remove        []byte `protobuf:"bytes,17,opt,name=remove,proto3" json:"remove,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2950,6 +2970,83 @@ func (x *TendArchive) GetSweptOwner() []byte {
 func (x *TendArchive) GetCollected() [][]byte {
 	if x != nil {
 		return x.Collected
+	}
+	return nil
+}
+
+func (x *TendArchive) GetClaim() []byte {
+	if x != nil {
+		return x.Claim
+	}
+	return nil
+}
+
+func (x *TendArchive) GetHomes() [][]byte {
+	if x != nil {
+		return x.Homes
+	}
+	return nil
+}
+
+func (x *TendArchive) GetGrace() uint64 {
+	if x != nil {
+		return x.Grace
+	}
+	return 0
+}
+
+func (x *TendArchive) GetIntend() uint64 {
+	if x != nil {
+		return x.Intend
+	}
+	return 0
+}
+
+func (x *TendArchive) GetSeal() uint64 {
+	if x != nil {
+		return x.Seal
+	}
+	return 0
+}
+
+func (x *TendArchive) GetLocation() uint64 {
+	if x != nil {
+		return x.Location
+	}
+	return 0
+}
+
+func (x *TendArchive) GetForeign() bool {
+	if x != nil {
+		return x.Foreign
+	}
+	return false
+}
+
+func (x *TendArchive) GetListed() uint64 {
+	if x != nil {
+		return x.Listed
+	}
+	return 0
+}
+
+func (x *TendArchive) GetComparedIn() uint64 {
+	if x != nil {
+		return x.ComparedIn
+	}
+	return 0
+}
+
+func (x *TendArchive) GetMissing() uint64 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
+}
+
+func (x *TendArchive) GetRemove() []byte {
+	if x != nil {
+		return x.Remove
 	}
 	return nil
 }
@@ -3219,7 +3316,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04Thaw\x12\x16\n" +
 	"\x06object\x18\x01 \x01(\fR\x06object\x12\x18\n" +
 	"\acontent\x18\x02 \x01(\fR\acontent\x12\x12\n" +
-	"\x04lost\x18\x03 \x01(\bR\x04lost\"\xa8\x01\n" +
+	"\x04lost\x18\x03 \x01(\bR\x04lost\"\xb7\x03\n" +
 	"\vTendArchive\x12\x14\n" +
 	"\x05begin\x18\x01 \x01(\bR\x05begin\x12\x14\n" +
 	"\x05adopt\x18\x02 \x01(\fR\x05adopt\x12\x18\n" +
@@ -3227,7 +3324,20 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05swept\x18\x04 \x01(\x04R\x05swept\x12\x1f\n" +
 	"\vswept_owner\x18\x05 \x01(\fR\n" +
 	"sweptOwner\x12\x1c\n" +
-	"\tcollected\x18\x06 \x03(\fR\tcollectedB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\tcollected\x18\x06 \x03(\fR\tcollected\x12\x14\n" +
+	"\x05claim\x18\a \x01(\fR\x05claim\x12\x14\n" +
+	"\x05homes\x18\b \x03(\fR\x05homes\x12\x14\n" +
+	"\x05grace\x18\t \x01(\x04R\x05grace\x12\x16\n" +
+	"\x06intend\x18\n" +
+	" \x01(\x04R\x06intend\x12\x12\n" +
+	"\x04seal\x18\v \x01(\x04R\x04seal\x12\x1a\n" +
+	"\blocation\x18\f \x01(\x04R\blocation\x12\x18\n" +
+	"\aforeign\x18\r \x01(\bR\aforeign\x12\x16\n" +
+	"\x06listed\x18\x0e \x01(\x04R\x06listed\x12\x1f\n" +
+	"\vcompared_in\x18\x0f \x01(\x04R\n" +
+	"comparedIn\x12\x18\n" +
+	"\amissing\x18\x10 \x01(\x04R\amissing\x12\x16\n" +
+	"\x06remove\x18\x11 \x01(\fR\x06removeB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once

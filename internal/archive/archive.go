@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/fsm"
 	"tidemark/internal/archive/bucket"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -43,6 +45,12 @@ type Config struct {
 	Grace time.Duration
 	// CacheBytes bounds the contents of runs that stay in memory; 0 is DefaultCacheBytes.
 	CacheBytes int64
+
+	// Voters are asked whether they see the same bucket. It is nil for a node that is alone.
+	Voters Voters
+	// Home identifies the node's data directory, as ID/PLACE. A copy of the directory has the same ID and another PLACE.
+	// It is empty if that is not known.
+	Home string
 }
 
 // Archive is the archive as one node uses it. All methods are safe for concurrent use.
@@ -53,12 +61,18 @@ type Archive struct {
 	logger  *slog.Logger
 	objects *objects
 	fetcher *fetcher
-	// found says that the bucket was seen to be that of this cluster.
-	found atomic.Bool
-	// tending is held by the one who sweeps and collects. claiming guards checked, which says that the bucket does not
-	// keep deleted objects.
-	tending, claiming chan struct{}
-	checked           bool
+	opened  time.Time
+	// found is the generation in which Watch last saw that the bucket is that of this cluster.
+	found atomic.Uint64
+	// tending is held by the one who sweeps and collects.
+	tending chan struct{}
+	// claiming is held to change the name or the marker. It guards cleared, when the leader last found that it may write.
+	claiming chan struct{}
+	cleared  time.Time
+	// beside says that the location has objects of an ancestor, although the state knows of none.
+	beside atomic.Bool
+	// neighbors are the owners in the location, as the leader has last listed them, or nil.
+	neighbors atomic.Pointer[census]
 	// thawing is held by the one who proposes a thaw.
 	thawing chan struct{}
 	// These are for Status.
@@ -71,7 +85,7 @@ type Archive struct {
 func New(cfg Config, store *pebblestore.Store, node Node, logger *slog.Logger) *Archive {
 	cfg.Grace = cmp.Or(cfg.Grace, DefaultGrace)
 	cfg.CacheBytes = cmp.Or(cfg.CacheBytes, DefaultCacheBytes)
-	a := &Archive{Config: cfg, store: store, node: node, logger: logger}
+	a := &Archive{Config: cfg, store: store, node: node, logger: logger, opened: time.Now()}
 	a.tending, a.claiming = make(chan struct{}, 1), make(chan struct{}, 1)
 	a.thawing = make(chan struct{}, 1)
 	a.failures.logger = logger
@@ -87,3 +101,20 @@ func (a *Archive) Close() { a.fetcher.cancel() }
 func (a *Archive) Configured() bool { return a.Bucket != nil }
 
 func (a *Archive) history() tidemark.History { return a.store.Applied().History }
+
+// state returns the state of the archive, with only those adoptions that hold for this cluster.
+func (a *Archive) state() (query.ArchiveState, error) {
+	applied := a.store.Applied()
+	state, err := a.store.Archive().State()
+	state.DropInheritedAdoptions(&applied)
+	return state, err
+}
+
+// own returns the name under which this cluster writes, if it may.
+func (a *Archive) own(state *query.ArchiveState) tidemark.History { return state.Own(a.history()) }
+
+// record has the cluster apply a TendArchive.
+func (a *Archive) record(ctx context.Context, command fsm.TendArchive) error {
+	_, err := propose(ctx, a.node, command.Encode())
+	return err
+}

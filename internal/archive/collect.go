@@ -1,14 +1,17 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/archive/bucket"
 	"tidemark/internal/query"
 )
 
@@ -17,6 +20,8 @@ const (
 	batchObjects = 256
 	// parallelRequests is how many requests a long job makes at a time.
 	parallelRequests = 8
+	// outageFailures is how many deletions fail without a refusal before the bucket counts as down.
+	outageFailures = 2 * parallelRequests
 )
 
 // Collection counts what a sweep and a collection have done so far.
@@ -28,187 +33,196 @@ type Collection struct {
 // collector is one sweep and collection.
 type collector struct {
 	*Archive
-	grace    time.Duration
-	progress func(Collection)
+	grace time.Duration
+	// everything asks for a comparison now. No deletion begins after until.
+	everything bool
+	until      time.Time
+	progress   func(Collection)
+
+	// readOnly says that the cluster has not claimed the archive.
+	readOnly bool
 	done     Collection
+	// mu guards the failures of deletions: the first one, and the number of those that were no refusals.
+	mu        sync.Mutex
+	undeleted error
+	failed    int
 }
 
-// sweepEvery is the length of a generation.
-func (a *Archive) sweepEvery() time.Duration { return min(24*time.Hour, a.Grace/2) }
-
-// Tend is the leader's share of each round: it looks for orphans if that is due, and deletes garbage after its grace.
-// It lists only the last generations, so its cost does not grow with the archive. It stops after a time, and goes on at
-// the next call.
+// Tend is the leader's share of each round: it sweeps and compares if that is due, and deletes garbage after its grace.
+// It stops deleting after a time, and goes on at the next call.
 func (a *Archive) Tend(ctx context.Context, budget time.Duration) error {
-	c := collector{Archive: a, grace: a.Grace, progress: func(Collection) {}}
-	return a.failures.outcome(ctx, tending, c.run(ctx, false, time.Now().Add(budget)))
+	c := collector{Archive: a, grace: a.Grace, until: time.Now().Add(budget), progress: func(Collection) {}}
+	return a.failures.outcome(ctx, tending, c.run(ctx))
 }
 
-// Collect is Tend for an operator: it lists all objects of the cluster now, and deletes the garbage that is older than
-// a grace. Backups from before that lose archived messages.
+// Collect is Tend for an operator: it compares now, and deletes the garbage that is older than a grace. Backups from
+// before that lose archived messages.
 func (a *Archive) Collect(ctx context.Context, grace time.Duration, progress func(Collection)) (Collection, error) {
-	c := collector{Archive: a, grace: grace, progress: progress}
-	err := a.failures.outcome(ctx, tending, c.run(ctx, true, tidemark.MaxTime))
+	c := collector{Archive: a, grace: grace, everything: true, until: tidemark.MaxTime, progress: progress}
+	err := a.failures.outcome(ctx, tending, c.run(ctx))
 	return c.done, err
 }
 
-func (c *collector) run(ctx context.Context, everything bool, until time.Time) error {
+func (c *collector) run(ctx context.Context) error {
 	if !take(ctx, c.tending) {
 		return ctx.Err()
 	}
 	defer func() { <-c.tending }()
-	if err := c.claim(ctx); err != nil {
-		return err
-	}
 	now, err := c.node.AgreedTime()
 	if err != nil {
 		return errClocks
 	}
-	state, err := c.store.Archive().State()
-	if err == nil && (everything || now.Sub(time.Unix(0, int64(state.Begun))) >= c.sweepEvery()) {
-		err = c.sweep(ctx, everything)
+	aged := false
+	err = c.exclusively(ctx, func(ctx context.Context) (err error) {
+		aged, err = c.renew(ctx, now)
+		return err
+	})
+	if c.readOnly = err == errUnclaimed; c.readOnly {
+		return c.observe(ctx, now)
 	}
-	// The cluster itself is the last owner. A former one that is alive must not hold up its garbage.
+	if err != nil {
+		return err
+	}
+	// Known garbage is deleted although a listing fails.
+	unlisted := c.survey(ctx, now, aged)
+	return cmp.Or(unlisted, c.collectAll(ctx), c.undeleted)
+}
+
+// renew inspects the location, and begins a generation if that is due. It reports whether the last one had its full
+// length.
+func (c *collector) renew(ctx context.Context, now time.Time) (aged bool, err error) {
+	if err := c.inspect(ctx); err != nil {
+		return false, err
+	}
+	state, err := c.state()
+	if aged = now.Sub(state.Begun.Go()) >= c.sweepEvery(); err == nil && (aged || c.everything) {
+		err = c.begin(ctx)
+	}
+	return aged, err
+}
+
+// observe is run for a cluster that may only read.
+func (c *collector) observe(ctx context.Context, now time.Time) error {
+	state, err := c.state()
+	if err == nil && state.Runs > 0 {
+		err = c.find(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return c.survey(ctx, now, false)
+}
+
+// collectAll collects the garbage of the cluster, which is the last owner, and of each owner that it has adopted. One
+// that is alive does not hold up the others.
+func (c *collector) collectAll(ctx context.Context) error {
+	state, err := c.state()
+	if err == nil {
+		err = c.refuseDisputed(ctx, c.own(&state))
+	}
+	if err != nil {
+		return err
+	}
 	for _, owner := range slices.Backward(state.Owners) {
 		switch {
-		case err != nil:
-		case owner.History == c.history():
-			err = c.collect(ctx, owner.History, until)
+		case owner.History == c.own(&state):
+			err = cmp.Or(err, c.collect(ctx, owner.History))
 		case owner.Adopted != 0:
-			err = c.inherit(ctx, &owner, now, until)
+			err = cmp.Or(err, c.inherit(ctx, &state, &owner))
 		}
 	}
 	return err
-}
-
-// sweep begins a generation, and makes the orphans of those before it garbage. The last of them is listed again by the
-// next sweep, since a request that was given up may still arrive.
-func (c *collector) sweep(ctx context.Context, everything bool) error {
-	if err := c.begin(ctx); err != nil {
-		return err
-	}
-	state, err := c.store.Archive().State()
-	if everything && err == nil {
-		err = c.discard(ctx, query.OwnerPrefix(c.history()))
-	}
-	for generation := state.Swept; !everything && generation < state.Generation && err == nil; generation++ {
-		err = c.discard(ctx, query.GenerationPrefix(c.history(), generation))
-	}
-	if err == nil && !everything {
-		_, err = propose(ctx, c.node, fsm.TendArchive{Swept: state.Generation - 1}.Encode())
-	}
-	return err
-}
-
-// discard makes the orphans with a prefix garbage. The state machine judges each one again. Names that are not those
-// of runs are left alone.
-func (c *collector) discard(ctx context.Context, prefix string) error {
-	var command fsm.TendArchive
-	flush := func() (err error) {
-		if len(command.Orphans) > 0 {
-			_, err = propose(ctx, c.node, command.Encode())
-		}
-		c.done.Orphans += uint64(len(command.Orphans))
-		command.Orphans = nil
-		c.progress(c.done)
-		return err
-	}
-	c.objects.lists.Add(1)
-	for listed, err := range c.Bucket.List(ctx, prefix) {
-		if err != nil {
-			c.objects.failed.Add(1)
-			return bucketError{err}
-		}
-		object, orphan := query.ParseObject(listed.Name)
-		if orphan {
-			orphan, err = c.store.Archive().IsOrphan(object)
-		}
-		if orphan {
-			command.Orphans = append(command.Orphans, listed.Name)
-		}
-		c.done.Listed++
-		if err == nil && c.done.Listed%batchObjects == 0 {
-			err = flush()
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return flush()
 }
 
 // inherit sweeps the objects of an adopted owner once, and collects its garbage, as soon as it is surely gone.
-func (c *collector) inherit(ctx context.Context, owner *query.ArchiveOwner, now, until time.Time) error {
-	if due, err := c.due(owner.History); err != nil || len(due) == 0 && owner.Swept {
+func (c *collector) inherit(ctx context.Context, state *query.ArchiveState, owner *query.ArchiveOwner) error {
+	if due, err := c.due(owner.History, nil); err != nil || len(due) == 0 && owner.Swept && !owner.Foreign {
 		return err
 	}
-	if gone, err := c.isGone(ctx, owner, now); !gone {
+	if gone, err := c.isGone(ctx, state, owner); !gone {
 		return err
 	}
 	if prefix := query.OwnerPrefix(owner.History); !owner.Swept {
-		if err := c.discard(ctx, prefix); err != nil {
+		state.Owner(owner.History).Swept = true // so that scan discards
+		if err := c.scan(ctx, state, owner.History, prefix, nil); err != nil {
 			return err
 		}
-		if _, err := propose(ctx, c.node, fsm.TendArchive{SweptOwner: prefix}.Encode()); err != nil {
+		if err := c.record(ctx, fsm.TendArchive{SweptOwner: prefix}); err != nil {
 			return err
 		}
 	}
-	return c.collect(ctx, owner.History, until)
+	if err := c.collect(ctx, owner.History); err != nil || !owner.Foreign {
+		return err
+	}
+	if left, err := c.store.Archive().Garbage(owner.History, 1); err != nil || len(left) > 0 {
+		return err
+	}
+	return c.remove(ctx, owner.History)
 }
 
 // due returns the next objects of an owner whose grace is over.
-func (c *collector) due(owner tidemark.History) (names []string, err error) {
+func (c *collector) due(owner tidemark.History, after *query.Garbage) ([]query.Garbage, error) {
 	now, err := c.node.AgreedTime()
 	if err != nil {
 		return nil, nil
 	}
-	oldest, err := c.store.Archive().Garbage(owner, batchObjects)
-	for _, g := range oldest {
-		if c.grace == 0 || now.Sub(time.Unix(0, int64(g.Since))) >= plantedEarly(c.grace) {
-			names = append(names, g.Object.String())
-		}
-	}
-	return names, err
+	oldest, err := c.store.Archive().GarbageAfter(owner, after, batchObjects)
+	return slices.DeleteFunc(oldest, func(g query.Garbage) bool {
+		return c.grace != 0 && now.Sub(g.Since.Go()) < plantedEarly(c.grace)
+	}), err
 }
 
-// collect deletes garbage, and then has the cluster forget it. Garbage never counts again, so a node that no longer
-// leads does no harm here.
-func (c *collector) collect(ctx context.Context, owner tidemark.History, until time.Time) error {
-	for {
-		names, err := c.due(owner)
-		if err != nil || len(names) == 0 {
+// collect deletes garbage, and then has the cluster forget it. It goes past objects that it cannot delete. Garbage
+// never counts again, so a node that no longer leads does no harm here.
+func (c *collector) collect(ctx context.Context, owner tidemark.History) error {
+	var after *query.Garbage
+	for !c.down() {
+		due, err := c.due(owner, after)
+		if err != nil || len(due) == 0 {
 			return err
 		}
-		deleted, failure := c.delete(ctx, names)
+		if err := c.exclusively(ctx, c.clear); err != nil {
+			return err
+		}
+		deleted := c.delete(ctx, due)
 		if len(deleted) > 0 {
-			if _, err := propose(ctx, c.node, fsm.TendArchive{Collected: deleted}.Encode()); err != nil {
+			if err := c.record(ctx, fsm.TendArchive{Collected: deleted}); err != nil {
 				return err
 			}
 		}
 		c.done.Deleted += uint64(len(deleted))
 		c.progress(c.done)
-		if failure != nil || time.Now().After(until) {
-			return failure
+		if after = &due[len(due)-1]; ctx.Err() != nil || time.Now().After(c.until) {
+			return ctx.Err()
 		}
 	}
+	return nil
 }
 
-// delete returns the objects that are certainly gone. It begins no request after one has failed.
-func (c *collector) delete(ctx context.Context, names []string) (deleted []string, err error) {
-	group, going := errgroup.WithContext(ctx)
+// delete returns the objects that are certainly gone.
+func (c *collector) delete(ctx context.Context, due []query.Garbage) (deleted []string) {
+	var group errgroup.Group
 	group.SetLimit(parallelRequests)
-	deleted = make([]string, len(names))
-	for i := 0; i < len(names) && going.Err() == nil; i++ {
+	for i := 0; i < len(due) && ctx.Err() == nil && !c.down(); i++ {
 		group.Go(func() error {
-			err := c.objects.delete(ctx, names[i])
-			if err == nil {
-				deleted[i] = names[i]
+			name := due[i].Object.String()
+			err := c.objects.delete(ctx, name)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if c.undeleted = cmp.Or(c.undeleted, err); err == nil {
+				deleted = append(deleted, name)
+			} else if !bucket.IsRefusal(err) {
+				c.failed++
 			}
-			return err
+			return nil
 		})
 	}
-	if err = group.Wait(); err == nil {
-		err = ctx.Err()
-	}
-	return slices.DeleteFunc(deleted, func(name string) bool { return name == "" }), err
+	_ = group.Wait() // the failures are in c
+	return deleted
+}
+
+func (c *collector) down() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.failed >= outageFailures
 }

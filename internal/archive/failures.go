@@ -15,10 +15,11 @@ const (
 	reading job = iota
 	moving
 	tending
+	finding
 	jobs
 )
 
-var jobNames = [jobs]string{"reading", "archiving", "collecting"}
+var jobNames = [jobs]string{"reading", "archiving", "collecting", "checking the location"}
 
 // Failure is what goes wrong at present. It is zero if nothing does.
 type Failure struct {

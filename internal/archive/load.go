@@ -79,7 +79,6 @@ func (a *Archive) answers(ctx context.Context, owner tidemark.History) bool {
 // and if the cluster still needs the object: this node may lag behind the one that has collected it.
 func (a *Archive) judge(ctx context.Context, run *query.Run, cause error) error {
 	if cause == errMissing {
-		a.found.Store(false) // a directory may have lost its volume since
 		if err := a.find(ctx); err != nil {
 			return a.failures.outcome(ctx, reading, err)
 		}

@@ -2,8 +2,6 @@ package archive
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"fmt"
 	"time"
 
@@ -33,13 +31,11 @@ func (a *Archive) Move(ctx context.Context, plan *query.RunPlan) (moved bool, er
 	if err != nil {
 		return false, err
 	}
-	var random [8]byte
-	rand.Read(random[:])
 	run, data := plan.Run, a.objects.encoder().EncodeAll(plan.Content, nil)
-	run.Object.Owner, run.Object.Generation = a.history(), state.Generation
-	run.Object.Random, run.Stored = binary.BigEndian.Uint64(random[:]), uint64(len(data))
+	run.Object.Owner, run.Object.Generation = a.own(&state), state.Generation
+	run.Object.Random, run.Stored = random64(), uint64(len(data))
 	if err = a.objects.put(ctx, run.Object.String(), data); err == nil && !plantedUnverified() {
-		err = a.readBack(ctx, &run)
+		err = a.readBack(ctx, &run, data)
 	}
 	if err := a.failures.outcome(ctx, moving, err); err != nil {
 		return false, err
@@ -53,7 +49,8 @@ func (a *Archive) Move(ctx context.Context, plan *query.RunPlan) (moved bool, er
 	return moved, err
 }
 
-func (a *Archive) readBack(ctx context.Context, run *query.Run) error {
+// readBack returns an error unless this node and a majority of the voters find the object in their own locations.
+func (a *Archive) readBack(ctx context.Context, run *query.Run, written []byte) error {
 	content, err := a.objects.read(ctx, run)
 	if err == nil {
 		err = pebblestore.VerifyRun(content)
@@ -61,7 +58,7 @@ func (a *Archive) readBack(ctx context.Context, run *query.Run) error {
 	if err != nil {
 		return bucketError{fmt.Errorf("read back %s: %w", run.Object, err)}
 	}
-	return nil
+	return a.witness(ctx, run.Object.String(), written)
 }
 
 // propose has a command of the archive applied, and returns false if it was stale.

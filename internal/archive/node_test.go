@@ -42,6 +42,9 @@ type node struct {
 	archive *archive.Archive
 	bucket  *buckettest.Faulty
 	stop    func()
+	// voters and home go into the next start.
+	voters archive.Voters
+	home   string
 
 	mu sync.Mutex
 	// index is the least one of the next entry.
@@ -71,7 +74,7 @@ func (n *node) start(b bucket.Bucket) {
 	if n.stop != nil {
 		n.stop()
 	}
-	cfg := archive.Config{Grace: grace, CacheBytes: 1}
+	cfg := archive.Config{Grace: grace, CacheBytes: 1, Voters: n.voters, Home: n.home}
 	if b != nil {
 		n.bucket = buckettest.NewFaulty(b)
 		cfg.Bucket = n.bucket

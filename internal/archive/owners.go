@@ -1,218 +1,181 @@
 package archive
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive/bucket"
 	"tidemark/internal/query"
 )
 
-// Names begin with the cluster that wrote them. A restore or a recovery makes another owner, which reads the objects of
-// the former ones, and deletes none of them before an operator has said that their cluster is gone.
+// Names begin with the cluster that wrote them. A cluster reads the objects of the owners that it descends from, and
+// deletes no object of another owner before an operator has adopted that one in this very cluster.
 
-// marker is the content of the object by which an owner says that this is its bucket, and that it is alive.
-type marker struct {
-	Generation uint64    `json:"generation"`
-	Written    time.Time `json:"written"`
-	// Expires is well after the owner would have written the next one.
-	Expires time.Time `json:"expires"`
+// Neighbor is an owner that has objects in the location.
+type Neighbor struct {
+	History tidemark.History
+	// Written is the time of its marker, or zero. Silent says that it would have written another one if it were alive.
+	Written time.Time
+	Silent  bool
+	// reads is marker.Reads.
+	reads []string
 }
 
-const maxMarkerBytes = 1 << 10
-
-func markerName(owner tidemark.History) string { return query.OwnerPrefix(owner) + "owner.json" }
-
-func (a *Archive) readMarker(ctx context.Context, owner tidemark.History) (m marker, err error) {
-	data, err := a.objects.get(ctx, markerName(owner), maxMarkerBytes)
-	if err == nil && json.Unmarshal(data, &m) != nil {
-		return marker{}, bucketError{fmt.Errorf("%s is malformed: %w", markerName(owner), bucket.ErrNotFound)}
-	}
-	return m, err
+// census is one listing of the owners.
+type census struct {
+	owners []Neighbor
+	taken  time.Time
 }
 
-// begin writes the marker, and then begins the generation that it names.
-func (a *Archive) begin(ctx context.Context) error {
-	now, err := a.node.AgreedTime()
+// listOwners returns the owners in the location, without this cluster, and keeps them for the status.
+func (a *Archive) listOwners(ctx context.Context) (owners []Neighbor, err error) {
+	state, err := a.state()
 	if err != nil {
-		return errClocks
+		return nil, err
 	}
-	state, err := a.store.Archive().State()
-	if err != nil {
+	var folders []string
+	err = a.objects.request(ctx, &a.objects.lists, func(ctx context.Context) (err error) {
+		if folders, err = a.Bucket.Folders(ctx); isAbsent(err) {
+			return nil
+		}
 		return err
+	})
+	if err != nil {
+		return nil, err
 	}
-	m := marker{Generation: state.Generation + 1, Written: now.UTC(), Expires: now.Add(2 * a.sweepEvery()).UTC()}
-	data, err := json.Marshal(m)
+	for _, folder := range folders {
+		owner, ok := query.ParseOwner(folder)
+		if !ok || owner == state.Name && state.NamedIn == a.history() {
+			continue
+		}
+		if n, err := a.neighbor(ctx, owner); err != nil {
+			return nil, err
+		} else if n != nil {
+			owners = append(owners, *n)
+		}
+	}
+	a.neighbors.Store(&census{owners: owners, taken: time.Now()})
+	return owners, nil
+}
+
+// neighbor returns nil for an owner without objects.
+func (a *Archive) neighbor(ctx context.Context, owner tidemark.History) (*Neighbor, error) {
+	m, err := a.readMarker(ctx, owner)
 	if err == nil {
-		err = a.objects.put(ctx, markerName(a.history()), data)
-	}
-	if err == nil {
-		m, err = a.readMarker(ctx, a.history())
-	}
-	if err == nil && m.Generation <= state.Generation {
-		err = bucketError{errors.New("the object store has not kept what was written")}
-	}
-	if err == nil {
-		_, err = propose(ctx, a.node, fsm.TendArchive{Begin: true}.Encode())
-	}
-	return err
-}
-
-// find returns errOtherPlace unless the bucket is the one that the cluster has used last. A node with another bucket
-// would call objects lost, put new ones where no other node looks, and forget garbage that still exists.
-func (a *Archive) find(ctx context.Context) error {
-	if a.found.Load() {
-		return nil
-	}
-	state, err := a.store.Archive().State()
-	if err != nil || len(state.Owners) == 0 {
-		return cmp.Or(err, errOtherPlace)
-	}
-	m, err := a.readMarker(ctx, state.Owners[len(state.Owners)-1].History)
-	if errors.Is(err, bucket.ErrNotFound) || err == nil && m.Generation < state.Generation {
-		err = a.findObject(ctx, &state)
-	}
-	// While nothing is archived, the next leader may still take another bucket.
-	a.found.Store(err == nil && state.Runs+state.Garbage > 0)
-	return err
-}
-
-// findObject is find by the first few runs, and the oldest garbage.
-func (a *Archive) findObject(ctx context.Context, state *query.ArchiveState) error {
-	var some []query.Object
-	runs, err := Sample(a.store)
-	for _, run := range runs {
-		some = append(some, run.Object)
-	}
-	for i := 0; i < len(state.Owners) && err == nil; i++ {
-		var garbage []query.Garbage
-		garbage, err = a.store.Archive().Garbage(state.Owners[i].History, parallelRequests)
-		for _, g := range garbage {
-			some = append(some, g.Object)
+		now, err := a.node.AgreedTime()
+		if err != nil {
+			return nil, errClocks
 		}
+		return &Neighbor{History: owner, Written: m.Written, Silent: now.After(m.Expires), reads: m.Reads}, nil
 	}
-	if err != nil {
-		return err
+	if !isAbsent(err) {
+		return nil, err
 	}
-	for _, object := range some {
-		if _, err := a.objects.get(ctx, object.String(), 0); !errors.Is(err, bucket.ErrNotFound) {
-			return err
-		}
+	for _, err := range a.list(ctx, query.OwnerPrefix(owner)) {
+		return &Neighbor{History: owner, Silent: true}, err
 	}
-	return errOtherPlace
+	return nil, nil
 }
 
-// Watch is called now and then on every node. It makes a request only until the bucket is found, and after a failure,
-// so that the status of a node is right although nobody reads old messages from it.
-func (a *Archive) Watch(ctx context.Context) {
-	if !a.node.IsLeader() {
-		a.failures.clear(tending)
-	}
-	switch state, err := a.store.Archive().State(); {
-	case err != nil:
-	case state.Runs == 0:
-		a.failures.clear(reading)
-	case !a.found.Load():
-		a.failures.outcome(ctx, reading, a.find(ctx))
-	case a.failures.has(reading):
-		if err = a.findObject(ctx, &state); err == errOtherPlace {
-			err = nil // the bucket answers, and has lost those
-		}
-		a.failures.outcome(ctx, reading, err)
-	}
-}
-
-// Claim makes sure that the leader may write to the bucket, and makes the cluster an owner.
-func (a *Archive) Claim(ctx context.Context) error {
-	if err := a.claim(ctx); err != nil {
-		return a.failures.outcome(ctx, moving, err)
-	}
-	return nil
-}
-
-func (a *Archive) claim(ctx context.Context) error {
-	if err := a.usable(); err != nil {
-		return err
-	}
-	if !take(ctx, a.claiming) {
-		return ctx.Err()
-	}
-	defer func() { <-a.claiming }()
-	if !a.checked {
-		if err := a.objects.request(ctx, &a.objects.gets, a.Bucket.Check); err != nil {
-			return err
-		}
-		a.checked = true
-	}
-	state, err := a.store.Archive().State()
-	if err != nil {
-		return err
-	}
-	switch err := a.find(ctx); {
-	case err != nil && (err != errOtherPlace || state.Runs+state.Garbage > 0):
-		return err
-	case err != nil || state.Owner(a.history()) == nil:
-		return a.begin(ctx)
-	}
-	return nil
-}
-
-// take takes a lock that is a channel with room for one, unless ctx ends first.
-func take(ctx context.Context, lock chan struct{}) bool {
-	select {
-	case lock <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-func (a *Archive) usable() error {
-	switch {
-	case !a.Configured():
-		return ErrNotConfigured
-	case a.store.Level() < fsm.LevelArchive || a.history().Cluster.IsZero():
-		return tidemark.ErrUpgradeIncomplete
-	}
-	return nil
-}
-
-// Adopt has the cluster collect the garbage of a former owner, which is named as in the status. Given the cluster
-// itself, it takes the node's bucket for the right one although the marker is missing.
-func (a *Archive) Adopt(ctx context.Context, owner string) error {
-	if err := a.usable(); err != nil {
-		return err
-	}
-	history, ok := query.ParseOwner(owner)
+// Adopt has the cluster delete the objects of another owner that it does not need. It includes Allow. The owner is
+// named as in the status. Given the cluster itself, it takes the node's location for the right one, whatever its marker
+// says.
+func (a *Archive) Adopt(ctx context.Context, name string) error {
+	owner, ok := query.ParseOwner(name)
 	if !ok {
-		return tidemark.Invalid("owner", "is %q; want one that the status of the archive lists", owner)
+		return tidemark.Invalid("owner", "is %q; want one that the status of the archive lists", name)
 	}
-	if history != a.history() {
-		_, err := propose(ctx, a.node, fsm.TendArchive{Adopt: owner}.Encode())
-		return err
-	}
-	return a.failures.outcome(ctx, tending, a.begin(ctx))
+	return a.failures.outcome(ctx, tending, a.exclusively(ctx, func(ctx context.Context) error {
+		state, err := a.state()
+		if err != nil {
+			return err
+		}
+		known := state.Owner(owner) != nil
+		if owner == a.own(&state) || owner == a.history() && !known {
+			if err := a.allow(ctx); err != errStale && err != errOtherPlace && !isAbsent(err) {
+				return err
+			}
+			return a.begin(ctx)
+		}
+		if !known {
+			err = a.refuseLiving(ctx, owner)
+		}
+		if err == nil {
+			err = a.allow(ctx)
+		}
+		if err != nil {
+			return err
+		}
+		return a.record(ctx, fsm.TendArchive{Adopt: name, Foreign: !known})
+	}))
 }
 
-// isGone reports whether an adopted owner has been silent for longer than it would be if it were alive. It returns an
-// error if the owner has written since its adoption.
-func (a *Archive) isGone(ctx context.Context, owner *query.ArchiveOwner, now time.Time) (bool, error) {
-	m, err := a.readMarker(ctx, owner.History)
-	if errors.Is(err, bucket.ErrNotFound) {
-		return true, nil
+// refuseLiving returns an error unless the location has an owner, and that one is silent.
+func (a *Archive) refuseLiving(ctx context.Context, owner tidemark.History) error {
+	n, err := a.neighbor(ctx, owner)
+	switch {
+	case err != nil:
+		return err
+	case n == nil:
+		return tidemark.Invalid("owner", "has no objects in the location, and this cluster does not descend from it")
+	case !n.Silent:
+		return tidemark.Invalid("owner", "has written at %s, and may be alive; adopt it when the status calls it silent",
+			n.Written.UTC().Format(time.RFC3339))
 	}
-	if err == nil && m.Written.UnixNano() > int64(owner.Adopted) {
-		err = unavailable(fmt.Sprintf("cluster %s has used it since it was adopted, so none of its objects is deleted",
-			owner.History))
-	}
+	return nil
+}
+
+// isGone reports whether the objects of an adopted owner may be deleted: it is silent, and so is each other cluster
+// that reads them. It returns an error if only an operator can bring that about.
+func (a *Archive) isGone(ctx context.Context, state *query.ArchiveState, owner *query.ArchiveOwner) (bool, error) {
+	neighbors, err := a.listOwners(ctx)
 	if err != nil {
 		return false, err
 	}
-	return now.After(m.Expires), nil
+	gone := true
+	for _, n := range neighbors {
+		known := state.Owner(n.History)
+		switch {
+		case n.History == owner.History && n.Written.After(owner.Adopted.Go()):
+			return false, unavailable(fmt.Sprintf(
+				"cluster %s has used it since it was adopted, so none of its objects is deleted", owner.History))
+		case n.Silent || n.History != owner.History && !n.readsFrom(owner, state):
+		case known == nil || known.Adopted == 0:
+			return false, unavailable(fmt.Sprintf("the owner %s is alive and may need the objects of %s, "+
+				"so none of them is deleted", query.OwnerName(n.History), query.OwnerName(owner.History)))
+		default:
+			gone = false
+		}
+	}
+	return gone, nil
+}
+
+// readsFrom reports whether a neighbor descends from an owner. A marker without a seal does not say so, but the state
+// has this cluster's own ancestors in their order.
+func (n *Neighbor) readsFrom(owner *query.ArchiveOwner, state *query.ArchiveState) bool {
+	place := func(h tidemark.History) int {
+		return slices.IndexFunc(state.Owners, func(o query.ArchiveOwner) bool { return o.History == h })
+	}
+	return slices.Contains(n.reads, query.OwnerName(owner.History)) ||
+		!owner.Foreign && place(n.History) > place(owner.History)
+}
+
+// remove deletes the markers of a foreign owner whose garbage is gone, and forgets the owner.
+func (a *Archive) remove(ctx context.Context, owner tidemark.History) error {
+	for listed, err := range a.list(ctx, query.OwnerPrefix(owner)) {
+		if err == nil && isMarker(listed.Name) {
+			err = a.objects.delete(ctx, listed.Name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := a.record(ctx, fsm.TendArchive{Remove: query.OwnerName(owner)}); err != nil {
+		return err
+	}
+	_, err := a.listOwners(ctx)
+	return err
 }

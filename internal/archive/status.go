@@ -14,6 +14,13 @@ type Status struct {
 	Own   tidemark.History
 	// OldestGarbage has, for each owner of State, since when its oldest garbage waits, or 0.
 	OldestGarbage []tidemark.Time
+	// Unclaimed says that the cluster was restored or recovered, and only reads the archive until Allow is called.
+	Unclaimed bool
+	// Neighbors are the other owners in the location. Only the leader knows them.
+	Neighbors []Neighbor
+	// CompareEvery is how often the leader compares all runs with a listing. Uncompared is the time since the last
+	// complete comparison, or since the node's start if there was none.
+	CompareEvery, Uncompared time.Duration
 
 	// Location is that of the node's bucket, or empty.
 	Location string
@@ -31,7 +38,7 @@ type Status struct {
 func (a *Archive) Status() (s Status, err error) {
 	o := a.objects
 	s = Status{
-		Own: a.history(), Grace: a.Grace, Failure: a.failures.oldest(),
+		Grace: a.Grace, CompareEvery: a.compareEvery(), Failure: a.failures.oldest(),
 		Waiting: a.waiting.Load(), CacheBytes: a.fetcher.cacheBytes(),
 		Moved: a.moved.Load(), Thawed: a.thawed.Load(), Damages: a.damages.Load(),
 		Puts: o.puts.Load(), Gets: o.gets.Load(), Lists: o.lists.Load(), Deletes: o.deletes.Load(),
@@ -40,7 +47,14 @@ func (a *Archive) Status() (s Status, err error) {
 	if a.Configured() {
 		s.Location = a.Bucket.String()
 	}
-	s.State, err = a.store.Archive().State()
+	s.State, err = a.state()
+	s.Own, s.Unclaimed = a.own(&s.State), a.inherited(&s.State) || a.beside.Load() && s.State.NamedIn != a.history()
+	if s.Uncompared = time.Since(a.opened); s.State.Compared != 0 {
+		s.Uncompared = time.Since(s.State.Compared.Go())
+	}
+	if listed := a.neighbors.Load(); listed != nil {
+		s.Neighbors = listed.owners
+	}
 	s.OldestGarbage = make([]tidemark.Time, len(s.State.Owners))
 	for i := 0; i < len(s.State.Owners) && err == nil; i++ {
 		var oldest []query.Garbage

@@ -25,6 +25,9 @@ func OwnerPrefix(owner tidemark.History) string {
 	return fmt.Sprintf("%s.%d/", owner.Cluster, owner.Epoch)
 }
 
+// OwnerName returns the name by which operators know an owner.
+func OwnerName(owner tidemark.History) string { return strings.TrimSuffix(OwnerPrefix(owner), "/") }
+
 // ParseOwner is the inverse of OwnerPrefix. The slash may be missing.
 func ParseOwner(text string) (owner tidemark.History, ok bool) {
 	text = strings.TrimSuffix(text, "/")
@@ -158,8 +161,52 @@ type ArchiveState struct {
 	Begun             tidemark.Time
 	// Runs have Entries together, in objects of Stored bytes. Garbage counts objects that wait for their deletion.
 	Runs, Entries, Stored, Garbage uint64
-	// Owners are this cluster, and those that it was restored or recovered from, if they had an archive.
+	// Owners are this cluster, and those that it was restored or recovered from, if they had an archive. The last
+	// one has begun the present generation.
 	Owners []ArchiveOwner
+
+	// Name is the owner as which the history NamedIn may write and delete. Any other history has this state from a
+	// restore or a recovery. Both are zero before the first claim.
+	Name, NamedIn tidemark.History
+	// Homes identify the data directories of the voters, and differ in a copy of them.
+	Homes []string
+	// Seal is a random number in the marker of the present generation, and NextSeal that of the next one, or 0.
+	Seal, NextSeal uint64
+	// Location is a hash of the location in which the present generation began.
+	Location uint64
+	// Listed is the latest generation whose sweep was completed.
+	Listed uint64
+	// Compared is when all runs were last compared with a listing, and ComparedIn a hash of that location. The objects
+	// of Missing runs were not there.
+	Compared            tidemark.Time
+	ComparedIn, Missing uint64
+}
+
+// Own returns the name under which a history writes, if it may.
+func (s *ArchiveState) Own(h tidemark.History) tidemark.History {
+	if s.NamedIn == h {
+		return s.Name
+	}
+	return h
+}
+
+// DropInheritedAdoptions removes the adoptions that the history of an applied record may not have made itself.
+//
+// A state that was never claimed does not say who adopted. But no cluster adopts itself, so only this one can have
+// adopted its direct predecessor.
+func (s *ArchiveState) DropInheritedAdoptions(a *tidemark.Applied) {
+	if s.NamedIn == a.History {
+		return
+	}
+	predecessor := a.Parent.History
+	if a.History.Epoch > 1 {
+		predecessor = tidemark.History{Cluster: a.History.Cluster, Epoch: a.History.Epoch - 1}
+	}
+	for i := range s.Owners {
+		if owner := &s.Owners[i]; !s.NamedIn.IsZero() || owner.History != predecessor {
+			owner.Adopted, owner.Swept = 0, false
+		}
+	}
 }
 
 // ArchiveOwner is a cluster that has written objects.
@@ -168,6 +215,8 @@ type ArchiveOwner struct {
 	// Adopted is when an operator said that it is gone, or 0. Swept says that its orphans were found since.
 	Adopted tidemark.Time
 	Swept   bool
+	// Foreign says that no run of this cluster has its objects. It was adopted to remove them.
+	Foreign bool
 }
 
 // Owner returns the entry of a cluster, or nil.

@@ -42,7 +42,7 @@ type ArchiveStatus struct {
 }
 
 // Status describes the archive as this node knows it. The location and the object store's own words may name hosts,
-// paths and accounts, so only operators get them.
+// paths and accounts, so only operators get them, and the other owners in the location.
 func (o *ArchiveOperator) Status(ctx context.Context, _ struct{}) (status ArchiveStatus, err error) {
 	status = ArchiveStatus{NodeID: o.nodeID, Leader: o.node.IsLeader(), Configured: o.configured(), Now: o.node.Now()}
 	policies, _, err := o.store.Policies()
@@ -55,7 +55,7 @@ func (o *ArchiveOperator) Status(ctx context.Context, _ struct{}) (status Archiv
 		status.Status, err = o.archive.Status()
 	}
 	if !o.guard.allows(ctx, operates) {
-		status.Location, status.Failure.Text = "", ""
+		status.Location, status.Failure.Text, status.Neighbors = "", "", nil
 	}
 	return status, err
 }
@@ -190,7 +190,26 @@ func (o *ArchiveOperator) step(ctx context.Context, c *runCursor, do runStepper)
 	return step, nil
 }
 
-// Adopt has the cluster collect the garbage of a former owner; see archive.Archive.Adopt.
+// Claim allows the cluster to write to its archive, and returns its name there; see archive.Archive.Allow.
+func (o *ArchiveOperator) Claim(ctx context.Context, _ struct{}) (tidemark.History, error) {
+	if err := o.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
+		return tidemark.History{}, err
+	}
+	return onLeader(ctx, o.leader, func(ctx context.Context) (name tidemark.History, err error) {
+		if !o.configured() {
+			return name, archive.ErrNotConfigured
+		}
+		err = o.trail.recorded(ctx, "archive.claim", "the leader's location", func() (err error) {
+			ctx, cancel := beforeDeadline(ctx)
+			defer cancel()
+			name, err = o.archive.Allow(ctx)
+			return err
+		})
+		return name, err
+	})
+}
+
+// Adopt has the cluster collect the garbage of another owner; see archive.Archive.Adopt.
 func (o *ArchiveOperator) Adopt(ctx context.Context, owner string) (struct{}, error) {
 	if _, ok := query.ParseOwner(owner); !ok {
 		return struct{}{}, tidemark.Invalid("owner", "must be CLUSTER_ID.EPOCH, as the status of the archive lists it")

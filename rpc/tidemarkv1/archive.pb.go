@@ -67,14 +67,20 @@ type GetArchiveStatusResponse struct {
 	StoredBytes uint64 `protobuf:"varint,3,opt,name=stored_bytes,json=storedBytes,proto3" json:"stored_bytes,omitempty"`
 	// Objects that no run has any more, and that wait for their deletion.
 	GarbageObjects uint64 `protobuf:"varint,4,opt,name=garbage_objects,json=garbageObjects,proto3" json:"garbage_objects,omitempty"`
-	// The clusters that have written objects, the oldest first.
+	// The clusters that have written objects, the oldest first. The leader adds all others that it finds in its location.
 	Owners []*ArchiveOwner `protobuf:"bytes,5,rep,name=owners,proto3" json:"owners,omitempty"`
 	// How many policies have archive_after.
-	Policies      uint32                 `protobuf:"varint,6,opt,name=policies,proto3" json:"policies,omitempty"`
-	ClusterTime   *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
-	Node          *ArchiveNode           `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Policies    uint32                 `protobuf:"varint,6,opt,name=policies,proto3" json:"policies,omitempty"`
+	ClusterTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
+	Node        *ArchiveNode           `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
+	// The cluster was restored or recovered, and only reads the archive until ClaimArchive or AdoptArchive.
+	Unclaimed bool `protobuf:"varint,9,opt,name=unclaimed,proto3" json:"unclaimed,omitempty"`
+	// When all runs were last compared with a listing of the location; absent if never.
+	ComparedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=compared_at,json=comparedAt,proto3" json:"compared_at,omitempty"`
+	// The runs whose objects that listing lacked, or had with another size.
+	MissingObjects uint64 `protobuf:"varint,11,opt,name=missing_objects,json=missingObjects,proto3" json:"missing_objects,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *GetArchiveStatusResponse) Reset() {
@@ -163,10 +169,32 @@ func (x *GetArchiveStatusResponse) GetNode() *ArchiveNode {
 	return nil
 }
 
+func (x *GetArchiveStatusResponse) GetUnclaimed() bool {
+	if x != nil {
+		return x.Unclaimed
+	}
+	return false
+}
+
+func (x *GetArchiveStatusResponse) GetComparedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ComparedAt
+	}
+	return nil
+}
+
+func (x *GetArchiveStatusResponse) GetMissingObjects() uint64 {
+	if x != nil {
+		return x.MissingObjects
+	}
+	return 0
+}
+
 // ArchiveOwner is a cluster that has written objects. A restore or a recovery makes another one.
 type ArchiveOwner struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// CLUSTER_ID.EPOCH, with which the names of its objects begin.
+	// CLUSTER_ID.NUMBER, with which the names of its objects begin. The number is the epoch, or random for a recovered or
+	// copied cluster.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// It is the cluster that answers.
 	Own bool `protobuf:"varint,2,opt,name=own,proto3" json:"own,omitempty"`
@@ -176,6 +204,11 @@ type ArchiveOwner struct {
 	GarbageSince *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=garbage_since,json=garbageSince,proto3" json:"garbage_since,omitempty"`
 	// When that is due for deletion, by the grace of the node that is asked. Absent for an owner that must be adopted.
 	DeletionDueAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=deletion_due_at,json=deletionDueAt,proto3" json:"deletion_due_at,omitempty"`
+	// This cluster does not descend from it, and needs none of its objects.
+	Foreign bool `protobuf:"varint,6,opt,name=foreign,proto3" json:"foreign,omitempty"`
+	// Of the leader, for other owners: when it last wrote its marker, and whether the next one is overdue.
+	WrittenAt     *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
+	Silent        bool                   `protobuf:"varint,8,opt,name=silent,proto3" json:"silent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -243,6 +276,27 @@ func (x *ArchiveOwner) GetDeletionDueAt() *timestamppb.Timestamp {
 		return x.DeletionDueAt
 	}
 	return nil
+}
+
+func (x *ArchiveOwner) GetForeign() bool {
+	if x != nil {
+		return x.Foreign
+	}
+	return false
+}
+
+func (x *ArchiveOwner) GetWrittenAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.WrittenAt
+	}
+	return nil
+}
+
+func (x *ArchiveOwner) GetSilent() bool {
+	if x != nil {
+		return x.Silent
+	}
+	return false
 }
 
 // ArchiveNode is how the archive works for one node.
@@ -1037,10 +1091,91 @@ func (x *CollectArchiveResponse) GetNodeId() string {
 	return ""
 }
 
+type ClaimArchiveRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClaimArchiveRequest) Reset() {
+	*x = ClaimArchiveRequest{}
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClaimArchiveRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClaimArchiveRequest) ProtoMessage() {}
+
+func (x *ClaimArchiveRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClaimArchiveRequest.ProtoReflect.Descriptor instead.
+func (*ClaimArchiveRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{14}
+}
+
+type ClaimArchiveResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the ArchiveOwner as which the cluster writes.
+	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClaimArchiveResponse) Reset() {
+	*x = ClaimArchiveResponse{}
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClaimArchiveResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClaimArchiveResponse) ProtoMessage() {}
+
+func (x *ClaimArchiveResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClaimArchiveResponse.ProtoReflect.Descriptor instead.
+func (*ClaimArchiveResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *ClaimArchiveResponse) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
 type AdoptArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of an ArchiveOwner. That of the cluster itself says that the leader's archive is the right one, although the
-	// cluster's marker is missing there.
+	// cluster's marker is missing or old there.
 	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1048,7 +1183,7 @@ type AdoptArchiveRequest struct {
 
 func (x *AdoptArchiveRequest) Reset() {
 	*x = AdoptArchiveRequest{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1060,7 +1195,7 @@ func (x *AdoptArchiveRequest) String() string {
 func (*AdoptArchiveRequest) ProtoMessage() {}
 
 func (x *AdoptArchiveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1073,7 +1208,7 @@ func (x *AdoptArchiveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptArchiveRequest.ProtoReflect.Descriptor instead.
 func (*AdoptArchiveRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AdoptArchiveRequest) GetOwner() string {
@@ -1091,7 +1226,7 @@ type AdoptArchiveResponse struct {
 
 func (x *AdoptArchiveResponse) Reset() {
 	*x = AdoptArchiveResponse{}
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1238,7 @@ func (x *AdoptArchiveResponse) String() string {
 func (*AdoptArchiveResponse) ProtoMessage() {}
 
 func (x *AdoptArchiveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_archive_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1251,7 @@ func (x *AdoptArchiveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptArchiveResponse.ProtoReflect.Descriptor instead.
 func (*AdoptArchiveResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_archive_proto_rawDescGZIP(), []int{17}
 }
 
 var File_rpc_tidemarkv1_archive_proto protoreflect.FileDescriptor
@@ -1124,7 +1259,7 @@ var File_rpc_tidemarkv1_archive_proto protoreflect.FileDescriptor
 const file_rpc_tidemarkv1_archive_proto_rawDesc = "" +
 	"\n" +
 	"\x1crpc/tidemarkv1/archive.proto\x12\vtidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x19\n" +
-	"\x17GetArchiveStatusRequest\"\xd0\x02\n" +
+	"\x17GetArchiveStatusRequest\"\xd4\x03\n" +
 	"\x18GetArchiveStatusResponse\x12\x12\n" +
 	"\x04runs\x18\x01 \x01(\x04R\x04runs\x12\x18\n" +
 	"\aentries\x18\x02 \x01(\x04R\aentries\x12!\n" +
@@ -1133,14 +1268,23 @@ const file_rpc_tidemarkv1_archive_proto_rawDesc = "" +
 	"\x06owners\x18\x05 \x03(\v2\x19.tidemark.v1.ArchiveOwnerR\x06owners\x12\x1a\n" +
 	"\bpolicies\x18\x06 \x01(\rR\bpolicies\x12=\n" +
 	"\fcluster_time\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\vclusterTime\x12,\n" +
-	"\x04node\x18\b \x01(\v2\x18.tidemark.v1.ArchiveNodeR\x04node\"\xf0\x01\n" +
+	"\x04node\x18\b \x01(\v2\x18.tidemark.v1.ArchiveNodeR\x04node\x12\x1c\n" +
+	"\tunclaimed\x18\t \x01(\bR\tunclaimed\x12;\n" +
+	"\vcompared_at\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"comparedAt\x12'\n" +
+	"\x0fmissing_objects\x18\v \x01(\x04R\x0emissingObjects\"\xdd\x02\n" +
 	"\fArchiveOwner\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\bR\x03own\x129\n" +
 	"\n" +
 	"adopted_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tadoptedAt\x12?\n" +
 	"\rgarbage_since\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\fgarbageSince\x12B\n" +
-	"\x0fdeletion_due_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\rdeletionDueAt\"\xc6\x04\n" +
+	"\x0fdeletion_due_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\rdeletionDueAt\x12\x18\n" +
+	"\aforeign\x18\x06 \x01(\bR\aforeign\x129\n" +
+	"\n" +
+	"written_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x12\x16\n" +
+	"\x06silent\x18\b \x01(\bR\x06silent\"\xc6\x04\n" +
 	"\vArchiveNode\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\bR\x06leader\x12\x1e\n" +
@@ -1209,15 +1353,19 @@ const file_rpc_tidemarkv1_archive_proto_rawDesc = "" +
 	"\aorphans\x18\x03 \x01(\x04R\aorphans\x12'\n" +
 	"\x0fdeleted_objects\x18\x04 \x01(\x04R\x0edeletedObjects\x12'\n" +
 	"\x0fgarbage_objects\x18\x05 \x01(\x04R\x0egarbageObjects\x12\x17\n" +
-	"\anode_id\x18\x06 \x01(\tR\x06nodeId\"+\n" +
+	"\anode_id\x18\x06 \x01(\tR\x06nodeId\"\x15\n" +
+	"\x13ClaimArchiveRequest\",\n" +
+	"\x14ClaimArchiveResponse\x12\x14\n" +
+	"\x05owner\x18\x01 \x01(\tR\x05owner\"+\n" +
 	"\x13AdoptArchiveRequest\x12\x14\n" +
 	"\x05owner\x18\x01 \x01(\tR\x05owner\"\x16\n" +
-	"\x14AdoptArchiveResponse2\x97\x04\n" +
+	"\x14AdoptArchiveResponse2\xec\x04\n" +
 	"\x0eArchiveService\x12_\n" +
 	"\x10GetArchiveStatus\x12$.tidemark.v1.GetArchiveStatusRequest\x1a%.tidemark.v1.GetArchiveStatusResponse\x12V\n" +
 	"\rVerifyArchive\x12!.tidemark.v1.VerifyArchiveRequest\x1a\".tidemark.v1.VerifyArchiveResponse\x12P\n" +
 	"\vThawArchive\x12\x1f.tidemark.v1.ThawArchiveRequest\x1a .tidemark.v1.ThawArchiveResponse\x12Y\n" +
 	"\x0eCollectArchive\x12\".tidemark.v1.CollectArchiveRequest\x1a#.tidemark.v1.CollectArchiveResponse\x12S\n" +
+	"\fClaimArchive\x12 .tidemark.v1.ClaimArchiveRequest\x1a!.tidemark.v1.ClaimArchiveResponse\x12S\n" +
 	"\fAdoptArchive\x12 .tidemark.v1.AdoptArchiveRequest\x1a!.tidemark.v1.AdoptArchiveResponse\x12J\n" +
 	"\tGiveUpRun\x12\x1d.tidemark.v1.GiveUpRunRequest\x1a\x1e.tidemark.v1.GiveUpRunResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3"
 
@@ -1233,7 +1381,7 @@ func file_rpc_tidemarkv1_archive_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_archive_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_archive_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_rpc_tidemarkv1_archive_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_rpc_tidemarkv1_archive_proto_goTypes = []any{
 	(*GetArchiveStatusRequest)(nil),  // 0: tidemark.v1.GetArchiveStatusRequest
 	(*GetArchiveStatusResponse)(nil), // 1: tidemark.v1.GetArchiveStatusResponse
@@ -1249,42 +1397,48 @@ var file_rpc_tidemarkv1_archive_proto_goTypes = []any{
 	(*GiveUpRunResponse)(nil),        // 11: tidemark.v1.GiveUpRunResponse
 	(*CollectArchiveRequest)(nil),    // 12: tidemark.v1.CollectArchiveRequest
 	(*CollectArchiveResponse)(nil),   // 13: tidemark.v1.CollectArchiveResponse
-	(*AdoptArchiveRequest)(nil),      // 14: tidemark.v1.AdoptArchiveRequest
-	(*AdoptArchiveResponse)(nil),     // 15: tidemark.v1.AdoptArchiveResponse
-	(*timestamppb.Timestamp)(nil),    // 16: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 17: google.protobuf.Duration
+	(*ClaimArchiveRequest)(nil),      // 14: tidemark.v1.ClaimArchiveRequest
+	(*ClaimArchiveResponse)(nil),     // 15: tidemark.v1.ClaimArchiveResponse
+	(*AdoptArchiveRequest)(nil),      // 16: tidemark.v1.AdoptArchiveRequest
+	(*AdoptArchiveResponse)(nil),     // 17: tidemark.v1.AdoptArchiveResponse
+	(*timestamppb.Timestamp)(nil),    // 18: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 19: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_archive_proto_depIdxs = []int32{
 	2,  // 0: tidemark.v1.GetArchiveStatusResponse.owners:type_name -> tidemark.v1.ArchiveOwner
-	16, // 1: tidemark.v1.GetArchiveStatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	18, // 1: tidemark.v1.GetArchiveStatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	3,  // 2: tidemark.v1.GetArchiveStatusResponse.node:type_name -> tidemark.v1.ArchiveNode
-	16, // 3: tidemark.v1.ArchiveOwner.adopted_at:type_name -> google.protobuf.Timestamp
-	16, // 4: tidemark.v1.ArchiveOwner.garbage_since:type_name -> google.protobuf.Timestamp
-	16, // 5: tidemark.v1.ArchiveOwner.deletion_due_at:type_name -> google.protobuf.Timestamp
-	17, // 6: tidemark.v1.ArchiveNode.grace:type_name -> google.protobuf.Duration
-	16, // 7: tidemark.v1.ArchiveNode.failing_since:type_name -> google.protobuf.Timestamp
-	16, // 8: tidemark.v1.ArchiveNode.last_failed_at:type_name -> google.protobuf.Timestamp
-	8,  // 9: tidemark.v1.VerifyArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
-	8,  // 10: tidemark.v1.ThawArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
-	9,  // 11: tidemark.v1.ArchiveStep.damaged:type_name -> tidemark.v1.DamagedRun
-	17, // 12: tidemark.v1.CollectArchiveRequest.grace:type_name -> google.protobuf.Duration
-	0,  // 13: tidemark.v1.ArchiveService.GetArchiveStatus:input_type -> tidemark.v1.GetArchiveStatusRequest
-	4,  // 14: tidemark.v1.ArchiveService.VerifyArchive:input_type -> tidemark.v1.VerifyArchiveRequest
-	6,  // 15: tidemark.v1.ArchiveService.ThawArchive:input_type -> tidemark.v1.ThawArchiveRequest
-	12, // 16: tidemark.v1.ArchiveService.CollectArchive:input_type -> tidemark.v1.CollectArchiveRequest
-	14, // 17: tidemark.v1.ArchiveService.AdoptArchive:input_type -> tidemark.v1.AdoptArchiveRequest
-	10, // 18: tidemark.v1.ArchiveService.GiveUpRun:input_type -> tidemark.v1.GiveUpRunRequest
-	1,  // 19: tidemark.v1.ArchiveService.GetArchiveStatus:output_type -> tidemark.v1.GetArchiveStatusResponse
-	5,  // 20: tidemark.v1.ArchiveService.VerifyArchive:output_type -> tidemark.v1.VerifyArchiveResponse
-	7,  // 21: tidemark.v1.ArchiveService.ThawArchive:output_type -> tidemark.v1.ThawArchiveResponse
-	13, // 22: tidemark.v1.ArchiveService.CollectArchive:output_type -> tidemark.v1.CollectArchiveResponse
-	15, // 23: tidemark.v1.ArchiveService.AdoptArchive:output_type -> tidemark.v1.AdoptArchiveResponse
-	11, // 24: tidemark.v1.ArchiveService.GiveUpRun:output_type -> tidemark.v1.GiveUpRunResponse
-	19, // [19:25] is the sub-list for method output_type
-	13, // [13:19] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	18, // 3: tidemark.v1.GetArchiveStatusResponse.compared_at:type_name -> google.protobuf.Timestamp
+	18, // 4: tidemark.v1.ArchiveOwner.adopted_at:type_name -> google.protobuf.Timestamp
+	18, // 5: tidemark.v1.ArchiveOwner.garbage_since:type_name -> google.protobuf.Timestamp
+	18, // 6: tidemark.v1.ArchiveOwner.deletion_due_at:type_name -> google.protobuf.Timestamp
+	18, // 7: tidemark.v1.ArchiveOwner.written_at:type_name -> google.protobuf.Timestamp
+	19, // 8: tidemark.v1.ArchiveNode.grace:type_name -> google.protobuf.Duration
+	18, // 9: tidemark.v1.ArchiveNode.failing_since:type_name -> google.protobuf.Timestamp
+	18, // 10: tidemark.v1.ArchiveNode.last_failed_at:type_name -> google.protobuf.Timestamp
+	8,  // 11: tidemark.v1.VerifyArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
+	8,  // 12: tidemark.v1.ThawArchiveResponse.step:type_name -> tidemark.v1.ArchiveStep
+	9,  // 13: tidemark.v1.ArchiveStep.damaged:type_name -> tidemark.v1.DamagedRun
+	19, // 14: tidemark.v1.CollectArchiveRequest.grace:type_name -> google.protobuf.Duration
+	0,  // 15: tidemark.v1.ArchiveService.GetArchiveStatus:input_type -> tidemark.v1.GetArchiveStatusRequest
+	4,  // 16: tidemark.v1.ArchiveService.VerifyArchive:input_type -> tidemark.v1.VerifyArchiveRequest
+	6,  // 17: tidemark.v1.ArchiveService.ThawArchive:input_type -> tidemark.v1.ThawArchiveRequest
+	12, // 18: tidemark.v1.ArchiveService.CollectArchive:input_type -> tidemark.v1.CollectArchiveRequest
+	14, // 19: tidemark.v1.ArchiveService.ClaimArchive:input_type -> tidemark.v1.ClaimArchiveRequest
+	16, // 20: tidemark.v1.ArchiveService.AdoptArchive:input_type -> tidemark.v1.AdoptArchiveRequest
+	10, // 21: tidemark.v1.ArchiveService.GiveUpRun:input_type -> tidemark.v1.GiveUpRunRequest
+	1,  // 22: tidemark.v1.ArchiveService.GetArchiveStatus:output_type -> tidemark.v1.GetArchiveStatusResponse
+	5,  // 23: tidemark.v1.ArchiveService.VerifyArchive:output_type -> tidemark.v1.VerifyArchiveResponse
+	7,  // 24: tidemark.v1.ArchiveService.ThawArchive:output_type -> tidemark.v1.ThawArchiveResponse
+	13, // 25: tidemark.v1.ArchiveService.CollectArchive:output_type -> tidemark.v1.CollectArchiveResponse
+	15, // 26: tidemark.v1.ArchiveService.ClaimArchive:output_type -> tidemark.v1.ClaimArchiveResponse
+	17, // 27: tidemark.v1.ArchiveService.AdoptArchive:output_type -> tidemark.v1.AdoptArchiveResponse
+	11, // 28: tidemark.v1.ArchiveService.GiveUpRun:output_type -> tidemark.v1.GiveUpRunResponse
+	22, // [22:29] is the sub-list for method output_type
+	15, // [15:22] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_archive_proto_init() }
@@ -1298,7 +1452,7 @@ func file_rpc_tidemarkv1_archive_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_archive_proto_rawDesc), len(file_rpc_tidemarkv1_archive_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -23,6 +23,7 @@ const (
 	ArchiveService_VerifyArchive_FullMethodName    = "/tidemark.v1.ArchiveService/VerifyArchive"
 	ArchiveService_ThawArchive_FullMethodName      = "/tidemark.v1.ArchiveService/ThawArchive"
 	ArchiveService_CollectArchive_FullMethodName   = "/tidemark.v1.ArchiveService/CollectArchive"
+	ArchiveService_ClaimArchive_FullMethodName     = "/tidemark.v1.ArchiveService/ClaimArchive"
 	ArchiveService_AdoptArchive_FullMethodName     = "/tidemark.v1.ArchiveService/AdoptArchive"
 	ArchiveService_GiveUpRun_FullMethodName        = "/tidemark.v1.ArchiveService/GiveUpRun"
 )
@@ -43,12 +44,15 @@ type ArchiveServiceClient interface {
 	// Brings the next runs back into the nodes' stores. Their objects become garbage. It refuses a timeline that a
 	// policy would archive again, and needs the verb admin.
 	ThawArchive(ctx context.Context, in *ThawArchiveRequest, opts ...grpc.CallOption) (*ThawArchiveResponse, error)
-	// Lists all objects of the cluster, makes those garbage that no run has, and deletes the garbage that is older than a
-	// grace. The answer comes when that is done, or after a second: repeat the call until it is done. It needs the verb
-	// admin.
-	CollectArchive(ctx context.Context, in *CollectArchiveRequest, opts ...grpc.CallOption) (*CollectArchiveResponse, error)
-	// Says that a cluster from which this one was restored or recovered is gone, so that this one deletes its garbage. It
+	// Compares all objects of the cluster with its runs, makes those garbage that no run has, and deletes the garbage that
+	// is older than a grace. The answer comes when that is done, or after a second: repeat the call until it is done. It
 	// needs the verb admin.
+	CollectArchive(ctx context.Context, in *CollectArchiveRequest, opts ...grpc.CallOption) (*CollectArchiveResponse, error)
+	// Allows a restored, recovered or copied cluster to write to its archive, under a name of its own. Until then it only
+	// reads. It needs the verb admin.
+	ClaimArchive(ctx context.Context, in *ClaimArchiveRequest, opts ...grpc.CallOption) (*ClaimArchiveResponse, error)
+	// Says that another owner is gone, so that this cluster deletes those of its objects that it does not need. It
+	// includes ClaimArchive, and needs the verb admin.
 	AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error)
 	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
 	// refuses an intact object, and needs the verb admin and feature level 15.
@@ -103,6 +107,16 @@ func (c *archiveServiceClient) CollectArchive(ctx context.Context, in *CollectAr
 	return out, nil
 }
 
+func (c *archiveServiceClient) ClaimArchive(ctx context.Context, in *ClaimArchiveRequest, opts ...grpc.CallOption) (*ClaimArchiveResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ClaimArchiveResponse)
+	err := c.cc.Invoke(ctx, ArchiveService_ClaimArchive_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *archiveServiceClient) AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(AdoptArchiveResponse)
@@ -139,12 +153,15 @@ type ArchiveServiceServer interface {
 	// Brings the next runs back into the nodes' stores. Their objects become garbage. It refuses a timeline that a
 	// policy would archive again, and needs the verb admin.
 	ThawArchive(context.Context, *ThawArchiveRequest) (*ThawArchiveResponse, error)
-	// Lists all objects of the cluster, makes those garbage that no run has, and deletes the garbage that is older than a
-	// grace. The answer comes when that is done, or after a second: repeat the call until it is done. It needs the verb
-	// admin.
-	CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error)
-	// Says that a cluster from which this one was restored or recovered is gone, so that this one deletes its garbage. It
+	// Compares all objects of the cluster with its runs, makes those garbage that no run has, and deletes the garbage that
+	// is older than a grace. The answer comes when that is done, or after a second: repeat the call until it is done. It
 	// needs the verb admin.
+	CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error)
+	// Allows a restored, recovered or copied cluster to write to its archive, under a name of its own. Until then it only
+	// reads. It needs the verb admin.
+	ClaimArchive(context.Context, *ClaimArchiveRequest) (*ClaimArchiveResponse, error)
+	// Says that another owner is gone, so that this cluster deletes those of its objects that it does not need. It
+	// includes ClaimArchive, and needs the verb admin.
 	AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error)
 	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
 	// refuses an intact object, and needs the verb admin and feature level 15.
@@ -170,6 +187,9 @@ func (UnimplementedArchiveServiceServer) ThawArchive(context.Context, *ThawArchi
 }
 func (UnimplementedArchiveServiceServer) CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CollectArchive not implemented")
+}
+func (UnimplementedArchiveServiceServer) ClaimArchive(context.Context, *ClaimArchiveRequest) (*ClaimArchiveResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ClaimArchive not implemented")
 }
 func (UnimplementedArchiveServiceServer) AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AdoptArchive not implemented")
@@ -270,6 +290,24 @@ func _ArchiveService_CollectArchive_Handler(srv interface{}, ctx context.Context
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ArchiveService_ClaimArchive_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ClaimArchiveRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ArchiveServiceServer).ClaimArchive(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ArchiveService_ClaimArchive_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ArchiveServiceServer).ClaimArchive(ctx, req.(*ClaimArchiveRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ArchiveService_AdoptArchive_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AdoptArchiveRequest)
 	if err := dec(in); err != nil {
@@ -328,6 +366,10 @@ var ArchiveService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CollectArchive",
 			Handler:    _ArchiveService_CollectArchive_Handler,
+		},
+		{
+			MethodName: "ClaimArchive",
+			Handler:    _ArchiveService_ClaimArchive_Handler,
 		},
 		{
 			MethodName: "AdoptArchive",

@@ -11,7 +11,7 @@ var classes = map[overload.Class][]string{
 	overload.Cluster: {
 		"Status", "AddMember", "RemoveMember", "PromoteMember", "TransferLeadership", "ResetClock", "TakeSnapshot",
 		"Drain", "Erase", "ChangeAccess", "Record", "CloseSession", "GetArchiveStatus", "CollectArchive",
-		"AdoptArchive", "GiveUpRun",
+		"ClaimArchive", "AdoptArchive", "GiveUpRun",
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",

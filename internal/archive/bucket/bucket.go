@@ -20,6 +20,8 @@ type Bucket interface {
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 	// List yields the objects whose names begin with a prefix, in any order. An error ends it.
 	List(ctx context.Context, prefix string) iter.Seq2[Object, error]
+	// Folders returns the first parts of the names that have several, sorted. A folder may have no objects left.
+	Folders(ctx context.Context) ([]string, error)
 	// Delete removes an object, which need not exist.
 	Delete(ctx context.Context, name string) error
 	// Check returns an error if the store would keep deleted objects, unless that was allowed.

@@ -141,6 +141,9 @@ func (s *s3) Check(ctx context.Context) error {
 	switch {
 	case minio.ToErrorResponse(err).StatusCode == http.StatusNotImplemented: // The store has no versioning.
 		return nil
+	case minio.ToErrorResponse(err).Code == "AccessDenied":
+		return fmt.Errorf("get the versioning of %s: %w: grant s3:GetBucketVersioning, or give --s3-allow-versioning "+
+			"if the bucket keeps no deleted objects", s, translate(err))
 	case err != nil:
 		return fmt.Errorf("get the versioning of %s: %w", s, translate(err))
 	case versioning.Enabled() || versioning.Suspended():

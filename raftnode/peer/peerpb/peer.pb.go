@@ -21,6 +21,94 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type ConsultRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Question      []byte                 `protobuf:"bytes,1,opt,name=question,proto3" json:"question,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConsultRequest) Reset() {
+	*x = ConsultRequest{}
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConsultRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConsultRequest) ProtoMessage() {}
+
+func (x *ConsultRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConsultRequest.ProtoReflect.Descriptor instead.
+func (*ConsultRequest) Descriptor() ([]byte, []int) {
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *ConsultRequest) GetQuestion() []byte {
+	if x != nil {
+		return x.Question
+	}
+	return nil
+}
+
+type ConsultResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Answer        []byte                 `protobuf:"bytes,1,opt,name=answer,proto3" json:"answer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConsultResponse) Reset() {
+	*x = ConsultResponse{}
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConsultResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConsultResponse) ProtoMessage() {}
+
+func (x *ConsultResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConsultResponse.ProtoReflect.Descriptor instead.
+func (*ConsultResponse) Descriptor() ([]byte, []int) {
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *ConsultResponse) GetAnswer() []byte {
+	if x != nil {
+		return x.Answer
+	}
+	return nil
+}
+
 type IntroduceRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Introduction  *Introduction          `protobuf:"bytes,1,opt,name=introduction,proto3" json:"introduction,omitempty"`
@@ -30,7 +118,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[0]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -42,7 +130,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[0]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -55,7 +143,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{0}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *IntroduceRequest) GetIntroduction() *Introduction {
@@ -74,7 +162,7 @@ type IntroduceResponse struct {
 
 func (x *IntroduceResponse) Reset() {
 	*x = IntroduceResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[1]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -86,7 +174,7 @@ func (x *IntroduceResponse) String() string {
 func (*IntroduceResponse) ProtoMessage() {}
 
 func (x *IntroduceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[1]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -99,7 +187,7 @@ func (x *IntroduceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceResponse.ProtoReflect.Descriptor instead.
 func (*IntroduceResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{1}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *IntroduceResponse) GetIntroduction() *Introduction {
@@ -131,7 +219,7 @@ type Introduction struct {
 
 func (x *Introduction) Reset() {
 	*x = Introduction{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[2]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -143,7 +231,7 @@ func (x *Introduction) String() string {
 func (*Introduction) ProtoMessage() {}
 
 func (x *Introduction) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[2]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -156,7 +244,7 @@ func (x *Introduction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Introduction.ProtoReflect.Descriptor instead.
 func (*Introduction) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{2}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Introduction) GetNodeId() string {
@@ -213,7 +301,7 @@ type FirstMember struct {
 
 func (x *FirstMember) Reset() {
 	*x = FirstMember{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[3]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -225,7 +313,7 @@ func (x *FirstMember) String() string {
 func (*FirstMember) ProtoMessage() {}
 
 func (x *FirstMember) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[3]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -238,7 +326,7 @@ func (x *FirstMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FirstMember.ProtoReflect.Descriptor instead.
 func (*FirstMember) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{3}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *FirstMember) GetNodeId() string {
@@ -270,7 +358,7 @@ type ClockRequest struct {
 
 func (x *ClockRequest) Reset() {
 	*x = ClockRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[4]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -282,7 +370,7 @@ func (x *ClockRequest) String() string {
 func (*ClockRequest) ProtoMessage() {}
 
 func (x *ClockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[4]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -295,7 +383,7 @@ func (x *ClockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockRequest.ProtoReflect.Descriptor instead.
 func (*ClockRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{4}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{6}
 }
 
 // Times are in nanoseconds since 1970.
@@ -311,7 +399,7 @@ type ClockResponse struct {
 
 func (x *ClockResponse) Reset() {
 	*x = ClockResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[5]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -323,7 +411,7 @@ func (x *ClockResponse) String() string {
 func (*ClockResponse) ProtoMessage() {}
 
 func (x *ClockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[5]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -336,7 +424,7 @@ func (x *ClockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockResponse.ProtoReflect.Descriptor instead.
 func (*ClockResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{5}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ClockResponse) GetWallNanos() int64 {
@@ -361,7 +449,7 @@ type TermRequest struct {
 
 func (x *TermRequest) Reset() {
 	*x = TermRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[6]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -373,7 +461,7 @@ func (x *TermRequest) String() string {
 func (*TermRequest) ProtoMessage() {}
 
 func (x *TermRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[6]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -386,7 +474,7 @@ func (x *TermRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TermRequest.ProtoReflect.Descriptor instead.
 func (*TermRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{6}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{8}
 }
 
 type TermResponse struct {
@@ -401,7 +489,7 @@ type TermResponse struct {
 
 func (x *TermResponse) Reset() {
 	*x = TermResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[7]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -413,7 +501,7 @@ func (x *TermResponse) String() string {
 func (*TermResponse) ProtoMessage() {}
 
 func (x *TermResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[7]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -426,7 +514,7 @@ func (x *TermResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TermResponse.ProtoReflect.Descriptor instead.
 func (*TermResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{7}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *TermResponse) GetTerm() uint64 {
@@ -455,7 +543,7 @@ type ReadIndexRequest struct {
 
 func (x *ReadIndexRequest) Reset() {
 	*x = ReadIndexRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[8]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -467,7 +555,7 @@ func (x *ReadIndexRequest) String() string {
 func (*ReadIndexRequest) ProtoMessage() {}
 
 func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[8]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -480,7 +568,7 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{8}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReadIndexRequest) GetNodeId() string {
@@ -508,7 +596,7 @@ type ReadIndexResponse struct {
 
 func (x *ReadIndexResponse) Reset() {
 	*x = ReadIndexResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[9]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -520,7 +608,7 @@ func (x *ReadIndexResponse) String() string {
 func (*ReadIndexResponse) ProtoMessage() {}
 
 func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[9]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -533,7 +621,7 @@ func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
 func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{9}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReadIndexResponse) GetIndex() uint64 {
@@ -571,7 +659,7 @@ type CanvassRequest struct {
 
 func (x *CanvassRequest) Reset() {
 	*x = CanvassRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[10]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -583,7 +671,7 @@ func (x *CanvassRequest) String() string {
 func (*CanvassRequest) ProtoMessage() {}
 
 func (x *CanvassRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[10]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -596,7 +684,7 @@ func (x *CanvassRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanvassRequest.ProtoReflect.Descriptor instead.
 func (*CanvassRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{10}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CanvassRequest) GetNodeId() string {
@@ -659,7 +747,7 @@ type CanvassResponse struct {
 
 func (x *CanvassResponse) Reset() {
 	*x = CanvassResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[11]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -671,7 +759,7 @@ func (x *CanvassResponse) String() string {
 func (*CanvassResponse) ProtoMessage() {}
 
 func (x *CanvassResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[11]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -684,7 +772,7 @@ func (x *CanvassResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanvassResponse.ProtoReflect.Descriptor instead.
 func (*CanvassResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{11}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CanvassResponse) GetGranted() bool {
@@ -712,7 +800,7 @@ type ResignRequest struct {
 
 func (x *ResignRequest) Reset() {
 	*x = ResignRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[12]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -724,7 +812,7 @@ func (x *ResignRequest) String() string {
 func (*ResignRequest) ProtoMessage() {}
 
 func (x *ResignRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[12]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -737,7 +825,7 @@ func (x *ResignRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResignRequest.ProtoReflect.Descriptor instead.
 func (*ResignRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{12}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ResignRequest) GetNodeId() string {
@@ -762,7 +850,7 @@ type ResignResponse struct {
 
 func (x *ResignResponse) Reset() {
 	*x = ResignResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[13]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -774,7 +862,7 @@ func (x *ResignResponse) String() string {
 func (*ResignResponse) ProtoMessage() {}
 
 func (x *ResignResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[13]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -787,7 +875,7 @@ func (x *ResignResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResignResponse.ProtoReflect.Descriptor instead.
 func (*ResignResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{13}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{15}
 }
 
 type InfoRequest struct {
@@ -798,7 +886,7 @@ type InfoRequest struct {
 
 func (x *InfoRequest) Reset() {
 	*x = InfoRequest{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[14]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +898,7 @@ func (x *InfoRequest) String() string {
 func (*InfoRequest) ProtoMessage() {}
 
 func (x *InfoRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[14]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +911,7 @@ func (x *InfoRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InfoRequest.ProtoReflect.Descriptor instead.
 func (*InfoRequest) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{14}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{16}
 }
 
 // Member is one server of the answering node's latest configuration.
@@ -840,7 +928,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[15]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -852,7 +940,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[15]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +953,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{15}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Member) GetNodeId() string {
@@ -934,7 +1022,7 @@ type InfoResponse struct {
 
 func (x *InfoResponse) Reset() {
 	*x = InfoResponse{}
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[16]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -946,7 +1034,7 @@ func (x *InfoResponse) String() string {
 func (*InfoResponse) ProtoMessage() {}
 
 func (x *InfoResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[16]
+	mi := &file_raftnode_peer_peerpb_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -959,7 +1047,7 @@ func (x *InfoResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InfoResponse.ProtoReflect.Descriptor instead.
 func (*InfoResponse) Descriptor() ([]byte, []int) {
-	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{16}
+	return file_raftnode_peer_peerpb_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *InfoResponse) GetNodeId() string {
@@ -1106,7 +1194,11 @@ var File_raftnode_peer_peerpb_peer_proto protoreflect.FileDescriptor
 
 const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\n" +
-	"\x1fraftnode/peer/peerpb/peer.proto\x12\x10tidemark.peer.v1\"V\n" +
+	"\x1fraftnode/peer/peerpb/peer.proto\x12\x10tidemark.peer.v1\",\n" +
+	"\x0eConsultRequest\x12\x1a\n" +
+	"\bquestion\x18\x01 \x01(\fR\bquestion\")\n" +
+	"\x0fConsultResponse\x12\x16\n" +
+	"\x06answer\x18\x01 \x01(\fR\x06answer\"V\n" +
 	"\x10IntroduceRequest\x12B\n" +
 	"\fintroduction\x18\x01 \x01(\v2\x1e.tidemark.peer.v1.IntroductionR\fintroduction\"W\n" +
 	"\x11IntroduceResponse\x12B\n" +
@@ -1184,7 +1276,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\fcommit_stall\x18\x11 \x01(\tR\vcommitStall\x12+\n" +
 	"\x11receives_snapshot\x18\x12 \x01(\bR\x10receivesSnapshot\x12%\n" +
 	"\x0esnapshot_bytes\x18\x13 \x01(\x04R\rsnapshotBytes\x12!\n" +
-	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum2\xae\x04\n" +
+	"\fsnapshot_sum\x18\x14 \x01(\rR\vsnapshotSum2\xfe\x04\n" +
 	"\vPeerService\x12E\n" +
 	"\x04Term\x12\x1d.tidemark.peer.v1.TermRequest\x1a\x1e.tidemark.peer.v1.TermResponse\x12T\n" +
 	"\tReadIndex\x12\".tidemark.peer.v1.ReadIndexRequest\x1a#.tidemark.peer.v1.ReadIndexResponse\x12E\n" +
@@ -1192,7 +1284,8 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\aCanvass\x12 .tidemark.peer.v1.CanvassRequest\x1a!.tidemark.peer.v1.CanvassResponse\x12K\n" +
 	"\x06Resign\x12\x1f.tidemark.peer.v1.ResignRequest\x1a .tidemark.peer.v1.ResignResponse\x12T\n" +
 	"\tIntroduce\x12\".tidemark.peer.v1.IntroduceRequest\x1a#.tidemark.peer.v1.IntroduceResponse\x12H\n" +
-	"\x05Clock\x12\x1e.tidemark.peer.v1.ClockRequest\x1a\x1f.tidemark.peer.v1.ClockResponseB&Z$tidemark/raftnode/peer/peerpb;peerpbb\x06proto3"
+	"\x05Clock\x12\x1e.tidemark.peer.v1.ClockRequest\x1a\x1f.tidemark.peer.v1.ClockResponse\x12N\n" +
+	"\aConsult\x12 .tidemark.peer.v1.ConsultRequest\x1a!.tidemark.peer.v1.ConsultResponseB&Z$tidemark/raftnode/peer/peerpb;peerpbb\x06proto3"
 
 var (
 	file_raftnode_peer_peerpb_peer_proto_rawDescOnce sync.Once
@@ -1206,47 +1299,51 @@ func file_raftnode_peer_peerpb_peer_proto_rawDescGZIP() []byte {
 	return file_raftnode_peer_peerpb_peer_proto_rawDescData
 }
 
-var file_raftnode_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_raftnode_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_raftnode_peer_peerpb_peer_proto_goTypes = []any{
-	(*IntroduceRequest)(nil),  // 0: tidemark.peer.v1.IntroduceRequest
-	(*IntroduceResponse)(nil), // 1: tidemark.peer.v1.IntroduceResponse
-	(*Introduction)(nil),      // 2: tidemark.peer.v1.Introduction
-	(*FirstMember)(nil),       // 3: tidemark.peer.v1.FirstMember
-	(*ClockRequest)(nil),      // 4: tidemark.peer.v1.ClockRequest
-	(*ClockResponse)(nil),     // 5: tidemark.peer.v1.ClockResponse
-	(*TermRequest)(nil),       // 6: tidemark.peer.v1.TermRequest
-	(*TermResponse)(nil),      // 7: tidemark.peer.v1.TermResponse
-	(*ReadIndexRequest)(nil),  // 8: tidemark.peer.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil), // 9: tidemark.peer.v1.ReadIndexResponse
-	(*CanvassRequest)(nil),    // 10: tidemark.peer.v1.CanvassRequest
-	(*CanvassResponse)(nil),   // 11: tidemark.peer.v1.CanvassResponse
-	(*ResignRequest)(nil),     // 12: tidemark.peer.v1.ResignRequest
-	(*ResignResponse)(nil),    // 13: tidemark.peer.v1.ResignResponse
-	(*InfoRequest)(nil),       // 14: tidemark.peer.v1.InfoRequest
-	(*Member)(nil),            // 15: tidemark.peer.v1.Member
-	(*InfoResponse)(nil),      // 16: tidemark.peer.v1.InfoResponse
+	(*ConsultRequest)(nil),    // 0: tidemark.peer.v1.ConsultRequest
+	(*ConsultResponse)(nil),   // 1: tidemark.peer.v1.ConsultResponse
+	(*IntroduceRequest)(nil),  // 2: tidemark.peer.v1.IntroduceRequest
+	(*IntroduceResponse)(nil), // 3: tidemark.peer.v1.IntroduceResponse
+	(*Introduction)(nil),      // 4: tidemark.peer.v1.Introduction
+	(*FirstMember)(nil),       // 5: tidemark.peer.v1.FirstMember
+	(*ClockRequest)(nil),      // 6: tidemark.peer.v1.ClockRequest
+	(*ClockResponse)(nil),     // 7: tidemark.peer.v1.ClockResponse
+	(*TermRequest)(nil),       // 8: tidemark.peer.v1.TermRequest
+	(*TermResponse)(nil),      // 9: tidemark.peer.v1.TermResponse
+	(*ReadIndexRequest)(nil),  // 10: tidemark.peer.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil), // 11: tidemark.peer.v1.ReadIndexResponse
+	(*CanvassRequest)(nil),    // 12: tidemark.peer.v1.CanvassRequest
+	(*CanvassResponse)(nil),   // 13: tidemark.peer.v1.CanvassResponse
+	(*ResignRequest)(nil),     // 14: tidemark.peer.v1.ResignRequest
+	(*ResignResponse)(nil),    // 15: tidemark.peer.v1.ResignResponse
+	(*InfoRequest)(nil),       // 16: tidemark.peer.v1.InfoRequest
+	(*Member)(nil),            // 17: tidemark.peer.v1.Member
+	(*InfoResponse)(nil),      // 18: tidemark.peer.v1.InfoResponse
 }
 var file_raftnode_peer_peerpb_peer_proto_depIdxs = []int32{
-	2,  // 0: tidemark.peer.v1.IntroduceRequest.introduction:type_name -> tidemark.peer.v1.Introduction
-	2,  // 1: tidemark.peer.v1.IntroduceResponse.introduction:type_name -> tidemark.peer.v1.Introduction
-	3,  // 2: tidemark.peer.v1.Introduction.members:type_name -> tidemark.peer.v1.FirstMember
-	15, // 3: tidemark.peer.v1.InfoResponse.members:type_name -> tidemark.peer.v1.Member
-	6,  // 4: tidemark.peer.v1.PeerService.Term:input_type -> tidemark.peer.v1.TermRequest
-	8,  // 5: tidemark.peer.v1.PeerService.ReadIndex:input_type -> tidemark.peer.v1.ReadIndexRequest
-	14, // 6: tidemark.peer.v1.PeerService.Info:input_type -> tidemark.peer.v1.InfoRequest
-	10, // 7: tidemark.peer.v1.PeerService.Canvass:input_type -> tidemark.peer.v1.CanvassRequest
-	12, // 8: tidemark.peer.v1.PeerService.Resign:input_type -> tidemark.peer.v1.ResignRequest
-	0,  // 9: tidemark.peer.v1.PeerService.Introduce:input_type -> tidemark.peer.v1.IntroduceRequest
-	4,  // 10: tidemark.peer.v1.PeerService.Clock:input_type -> tidemark.peer.v1.ClockRequest
-	7,  // 11: tidemark.peer.v1.PeerService.Term:output_type -> tidemark.peer.v1.TermResponse
-	9,  // 12: tidemark.peer.v1.PeerService.ReadIndex:output_type -> tidemark.peer.v1.ReadIndexResponse
-	16, // 13: tidemark.peer.v1.PeerService.Info:output_type -> tidemark.peer.v1.InfoResponse
-	11, // 14: tidemark.peer.v1.PeerService.Canvass:output_type -> tidemark.peer.v1.CanvassResponse
-	13, // 15: tidemark.peer.v1.PeerService.Resign:output_type -> tidemark.peer.v1.ResignResponse
-	1,  // 16: tidemark.peer.v1.PeerService.Introduce:output_type -> tidemark.peer.v1.IntroduceResponse
-	5,  // 17: tidemark.peer.v1.PeerService.Clock:output_type -> tidemark.peer.v1.ClockResponse
-	11, // [11:18] is the sub-list for method output_type
-	4,  // [4:11] is the sub-list for method input_type
+	4,  // 0: tidemark.peer.v1.IntroduceRequest.introduction:type_name -> tidemark.peer.v1.Introduction
+	4,  // 1: tidemark.peer.v1.IntroduceResponse.introduction:type_name -> tidemark.peer.v1.Introduction
+	5,  // 2: tidemark.peer.v1.Introduction.members:type_name -> tidemark.peer.v1.FirstMember
+	17, // 3: tidemark.peer.v1.InfoResponse.members:type_name -> tidemark.peer.v1.Member
+	8,  // 4: tidemark.peer.v1.PeerService.Term:input_type -> tidemark.peer.v1.TermRequest
+	10, // 5: tidemark.peer.v1.PeerService.ReadIndex:input_type -> tidemark.peer.v1.ReadIndexRequest
+	16, // 6: tidemark.peer.v1.PeerService.Info:input_type -> tidemark.peer.v1.InfoRequest
+	12, // 7: tidemark.peer.v1.PeerService.Canvass:input_type -> tidemark.peer.v1.CanvassRequest
+	14, // 8: tidemark.peer.v1.PeerService.Resign:input_type -> tidemark.peer.v1.ResignRequest
+	2,  // 9: tidemark.peer.v1.PeerService.Introduce:input_type -> tidemark.peer.v1.IntroduceRequest
+	6,  // 10: tidemark.peer.v1.PeerService.Clock:input_type -> tidemark.peer.v1.ClockRequest
+	0,  // 11: tidemark.peer.v1.PeerService.Consult:input_type -> tidemark.peer.v1.ConsultRequest
+	9,  // 12: tidemark.peer.v1.PeerService.Term:output_type -> tidemark.peer.v1.TermResponse
+	11, // 13: tidemark.peer.v1.PeerService.ReadIndex:output_type -> tidemark.peer.v1.ReadIndexResponse
+	18, // 14: tidemark.peer.v1.PeerService.Info:output_type -> tidemark.peer.v1.InfoResponse
+	13, // 15: tidemark.peer.v1.PeerService.Canvass:output_type -> tidemark.peer.v1.CanvassResponse
+	15, // 16: tidemark.peer.v1.PeerService.Resign:output_type -> tidemark.peer.v1.ResignResponse
+	3,  // 17: tidemark.peer.v1.PeerService.Introduce:output_type -> tidemark.peer.v1.IntroduceResponse
+	7,  // 18: tidemark.peer.v1.PeerService.Clock:output_type -> tidemark.peer.v1.ClockResponse
+	1,  // 19: tidemark.peer.v1.PeerService.Consult:output_type -> tidemark.peer.v1.ConsultResponse
+	12, // [12:20] is the sub-list for method output_type
+	4,  // [4:12] is the sub-list for method input_type
 	4,  // [4:4] is the sub-list for extension type_name
 	4,  // [4:4] is the sub-list for extension extendee
 	0,  // [0:4] is the sub-list for field type_name
@@ -1257,15 +1354,15 @@ func file_raftnode_peer_peerpb_peer_proto_init() {
 	if File_raftnode_peer_peerpb_peer_proto != nil {
 		return
 	}
-	file_raftnode_peer_peerpb_peer_proto_msgTypes[5].OneofWrappers = []any{}
 	file_raftnode_peer_peerpb_peer_proto_msgTypes[7].OneofWrappers = []any{}
+	file_raftnode_peer_peerpb_peer_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_raftnode_peer_peerpb_peer_proto_rawDesc), len(file_raftnode_peer_peerpb_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   17,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -26,6 +26,7 @@ const (
 	PeerService_Resign_FullMethodName    = "/tidemark.peer.v1.PeerService/Resign"
 	PeerService_Introduce_FullMethodName = "/tidemark.peer.v1.PeerService/Introduce"
 	PeerService_Clock_FullMethodName     = "/tidemark.peer.v1.PeerService/Clock"
+	PeerService_Consult_FullMethodName   = "/tidemark.peer.v1.PeerService/Consult"
 )
 
 // PeerServiceClient is the client API for PeerService service.
@@ -54,6 +55,8 @@ type PeerServiceClient interface {
 	Introduce(ctx context.Context, in *IntroduceRequest, opts ...grpc.CallOption) (*IntroduceResponse, error)
 	// Clock returns the time that the clocks of the answering node show.
 	Clock(ctx context.Context, in *ClockRequest, opts ...grpc.CallOption) (*ClockResponse, error)
+	// Consult carries a question of the layers above Raft, and its answer.
+	Consult(ctx context.Context, in *ConsultRequest, opts ...grpc.CallOption) (*ConsultResponse, error)
 }
 
 type peerServiceClient struct {
@@ -134,6 +137,16 @@ func (c *peerServiceClient) Clock(ctx context.Context, in *ClockRequest, opts ..
 	return out, nil
 }
 
+func (c *peerServiceClient) Consult(ctx context.Context, in *ConsultRequest, opts ...grpc.CallOption) (*ConsultResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConsultResponse)
+	err := c.cc.Invoke(ctx, PeerService_Consult_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // PeerServiceServer is the server API for PeerService service.
 // All implementations must embed UnimplementedPeerServiceServer
 // for forward compatibility.
@@ -160,6 +173,8 @@ type PeerServiceServer interface {
 	Introduce(context.Context, *IntroduceRequest) (*IntroduceResponse, error)
 	// Clock returns the time that the clocks of the answering node show.
 	Clock(context.Context, *ClockRequest) (*ClockResponse, error)
+	// Consult carries a question of the layers above Raft, and its answer.
+	Consult(context.Context, *ConsultRequest) (*ConsultResponse, error)
 	mustEmbedUnimplementedPeerServiceServer()
 }
 
@@ -190,6 +205,9 @@ func (UnimplementedPeerServiceServer) Introduce(context.Context, *IntroduceReque
 }
 func (UnimplementedPeerServiceServer) Clock(context.Context, *ClockRequest) (*ClockResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Clock not implemented")
+}
+func (UnimplementedPeerServiceServer) Consult(context.Context, *ConsultRequest) (*ConsultResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Consult not implemented")
 }
 func (UnimplementedPeerServiceServer) mustEmbedUnimplementedPeerServiceServer() {}
 func (UnimplementedPeerServiceServer) testEmbeddedByValue()                     {}
@@ -338,6 +356,24 @@ func _PeerService_Clock_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _PeerService_Consult_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConsultRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServiceServer).Consult(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: PeerService_Consult_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServiceServer).Consult(ctx, req.(*ConsultRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // PeerService_ServiceDesc is the grpc.ServiceDesc for PeerService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -372,6 +408,10 @@ var PeerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Clock",
 			Handler:    _PeerService_Clock_Handler,
+		},
+		{
+			MethodName: "Consult",
+			Handler:    _PeerService_Consult_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -30,6 +30,9 @@ type File struct {
 	// Time is the latest server time of an entry up to To. It is 0 in a backup of a cluster without
 	// a name.
 	Time tidemark.Time
+	// ArchiveGrace is how long the cluster kept the objects of its archive for backups. It is 0 in an increment, and
+	// if the cluster had no archive or did not record it.
+	ArchiveGrace time.Duration
 	// Bytes is the size of the file. That of a pipe is 0 unless it was read to its end.
 	Bytes int64
 	// Modified is the time of the file or object, if the caller has set it.
@@ -43,7 +46,7 @@ type File struct {
 }
 
 func full(a raftlog.Applied) File {
-	return File{Full: true, History: a.History, To: a.Index, Time: a.Time}
+	return File{Full: true, History: a.History, To: a.Index, Time: a.Time, ArchiveGrace: a.ArchiveGrace}
 }
 
 func partial(h increment.Header) File {

@@ -3,8 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -27,7 +25,7 @@ trimmed or deleted becomes garbage. The leader deletes it after a grace, because
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(archiveStatusCommand(a), archiveVerifyCommand(a), archiveThawCommand(a), archiveCollectCommand(a),
-		archiveAdoptCommand(a), archiveGiveUpCommand(a))
+		archiveClaimCommand(a), archiveAdoptCommand(a), archiveGiveUpCommand(a))
 	return cmd
 }
 
@@ -45,8 +43,9 @@ func archiveCollectCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "collect",
 		Short: "Delete the garbage of the archive now",
-		Long: `List all objects of the cluster, make those garbage that no run has, and delete the garbage whose
-grace is over. The leader does that by itself, so use this to erase sooner. It needs the verb admin.
+		Long: `Compare all objects of the cluster with its runs, make those garbage that no run has, and delete the
+garbage whose grace is over. The leader does that by itself, so use this to erase sooner, or after
+you have copied objects into the location. It needs the verb admin.
 
 With a shorter --grace than the leader's, backups that are older than it may lose archived messages.
 So the command then asks, or needs --yes. The collection stops if you interrupt the command.`,
@@ -127,73 +126,4 @@ func collectArchive(ctx context.Context, a *app, grace *time.Duration) error {
 func collectedPercent(before *pb.GetArchiveStatusResponse, r *pb.CollectArchiveResponse) int64 {
 	all := before.GetRuns() + 2*(before.GetGarbageObjects()+r.GetOrphans())
 	return int64(min(99, 100*(r.GetListedObjects()+r.GetDeletedObjects())/max(all, 1)))
-}
-
-func archiveAdoptCommand(a *app) *cobra.Command {
-	var yes bool
-	cmd := &cobra.Command{
-		Use:   "adopt OWNER",
-		Short: "Take over the objects of a cluster that is gone",
-		Long: `A restored or recovered cluster reads the objects of the cluster that it came from, but deletes none:
-that one may still run. Adopt it when it is gone for good. This cluster then deletes those of its
-objects that it does not need itself, after the grace. Never adopt in a copy that was restored for a
-test. "tidemark archive status" lists the owners. The command needs the verb admin.
-
-Given the cluster's own id, it declares the leader's --archive the right place although the cluster's
-marker is missing there, as after the loss of the bucket. Runs that are not there then count as lost.`,
-		Example: "  tidemark archive adopt 5f0c1e9a-7b3d-4c28-a6e1-f04b9d72c835.1 --yes",
-		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return adoptArchive(cmd.Context(), a, strings.TrimSuffix(args[0], "/"), yes)
-		},
-	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the adoption")
-	return cmd
-}
-
-func adoptArchive(ctx context.Context, a *app, owner string, yes bool) error {
-	var own bool
-	err := a.call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		own, err = isOwn(ctx, c, owner)
-		return err
-	})
-	danger := "if cluster " + owner + " or another copy of it is ever used again, it loses archived messages"
-	outcome := "Its garbage is deleted after the grace, unless it turns out to be alive."
-	if own {
-		danger = "archived messages that are not in the leader's --archive count as lost from now on"
-		outcome = "The leader's archive is that of the cluster now. `tidemark archive verify` lists what it lacks."
-	}
-	if err == nil && !yes {
-		err = a.insist(danger)
-	}
-	if err == nil {
-		err = a.call(ctx, func(ctx context.Context, c *client.Client) error {
-			return c.Cluster().Archive().Adopt(ctx, owner)
-		})
-	}
-	if err != nil {
-		return err
-	}
-	return a.printOne(map[string]any{"adopted": owner, "own": own}, func(t *table) {
-		t.row("Adopted " + owner + ". " + outcome)
-	})
-}
-
-// isOwn reports whether an owner is the cluster itself. It refuses one that is no former owner either.
-func isOwn(ctx context.Context, c *client.Client, owner string) (bool, error) {
-	cluster, err := c.Cluster().Status(ctx)
-	if err != nil {
-		return false, err
-	}
-	own := fmt.Sprintf("%s.%d", cluster.GetClusterId(), cluster.GetEpoch())
-	if owner == own {
-		return true, nil
-	}
-	status, err := c.Cluster().Archive().Status(ctx)
-	listed := slices.ContainsFunc(status.GetOwners(), func(o *pb.ArchiveOwner) bool { return o.GetId() == owner })
-	if err == nil && !listed {
-		err = exit.Usagef("%q is neither this cluster, %s, nor a former owner that `tidemark archive status` lists",
-			owner, own)
-	}
-	return false, err
 }

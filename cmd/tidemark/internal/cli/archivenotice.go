@@ -1,9 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
+	"tidemark"
+	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/internal/archive"
@@ -12,13 +16,14 @@ import (
 
 // printInherited says what a restored or recovered cluster needs for the archive of the one before it.
 func (a *app) printInherited(archived server.Archived) {
-	if archived.Runs+archived.Garbage == 0 {
+	if len(archived.Unadopted) == 0 {
 		return
 	}
 	fmt.Fprintf(a.Err, `The archive holds %d entries of this cluster in %s, and %s of garbage.
 Start every node with the --archive of the former cluster. Then run "tidemark archive verify".
-The new cluster deletes no object of a former one, so text that is removed stays in the archive.
-Once the former cluster is gone for good, run:
+The new cluster only reads the archive: it archives nothing, and text that is removed stays there.
+Leave it so in a copy for a test. Otherwise run "tidemark archive claim", and once the former
+cluster is gone for good, run:
 `, archived.Entries, counted(archived.Runs, "object"), counted(archived.Garbage, "object"))
 	for _, owner := range archived.Unadopted {
 		fmt.Fprintf(a.Err, "  tidemark archive adopt %s\n", owner)
@@ -37,19 +42,51 @@ func openArchive(location string, s3 bucket.Options) (bucket.Bucket, error) {
 	return objects, nil
 }
 
-// reachArchive reads some objects that a restored store needs, and returns nil if it has not tried. A failure is only
+// archiveCheck is what a restore has found out about its archive. Each field is nil if it was not checked.
+type archiveCheck struct {
+	Reached *bool   `json:"archive_reached,omitempty"`
+	Missing *uint64 `json:"archive_missing_objects,string,omitempty"`
+}
+
+// checkArchive compares the runs of a restored store with a listing, and reads some of their objects. A failure is only
 // a warning: recent messages must come back although the object store is down.
-func (a *app) reachArchive(ctx context.Context, objects bucket.Bucket, archived server.Archived) (reached *bool) {
-	switch {
-	case archived.Runs == 0:
-		return nil
-	case objects == nil:
-		a.warnf("without --archive it was not checked that this machine reaches the archive")
-		return nil
+func (a *app) checkArchive(ctx context.Context, objects bucket.Bucket, restored *server.Restored) (check archiveCheck) {
+	if restored.Archived.Runs == 0 {
+		return check
 	}
-	err := archive.Reach(ctx, objects, archived.Sample)
+	a.warnOfGrace(restored.Time, cmp.Or(restored.ArchiveGrace, archive.DefaultGrace))
+	if objects == nil {
+		a.warnf("without --archive it was not checked that this machine reaches the archive")
+		return check
+	}
+	missing, err := restored.ArchiveIndex.Missing(ctx, objects)
+	if err == nil {
+		check.Missing = &missing
+		err = archive.Reach(ctx, objects, restored.Archived.Sample)
+	}
+	if missing > 0 {
+		a.warnf("%s lacks %d of the %s of this backup, so their messages cannot be read. "+
+			"`tidemark archive verify` lists them once the cluster runs",
+			objects, missing, counted(restored.Archived.Runs, "object"))
+	}
 	if err != nil {
 		a.warnf("archived messages cannot be read from %s: %v", objects, err)
 	}
-	return new(err == nil)
+	check.Reached = new(err == nil && missing == 0)
+	return check
+}
+
+// warnOfGrace warns if the archive may have deleted objects that the state of a time needs. A grace of 0 is unknown.
+func (a *app) warnOfGrace(state tidemark.Time, grace time.Duration) {
+	if age := time.Since(state.Go()); state != 0 && grace > 0 && age > grace {
+		a.warnf("the backup is %s old, and the archive's grace is %s: objects that it needs may have been deleted",
+			spanText(age.Round(time.Second)), spanText(grace))
+	}
+}
+
+// warnOfOldChain is warnOfGrace for the end of a chain of backups, which may be empty. The full one has the grace.
+func (a *app) warnOfOldChain(chain []backup.File) {
+	if len(chain) > 0 {
+		a.warnOfGrace(chain[len(chain)-1].Time, chain[0].ArchiveGrace)
+	}
 }

@@ -23,12 +23,12 @@ func archiveStatusCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
 		Short: "Show what is archived, and whether the archive works for each node",
-		Long: `Show what is archived, what waits, when garbage is deleted, and the former owners of objects. Each
+		Long: `Show what is archived, what waits, when garbage is deleted, and all owners in the location. Each
 member says whether it has an archive, where, and what fails since when. That makes no request to the
 object store. Locations and the store's errors need the verb admin, audit or member.
 
 The command fails if a member does not answer, if the archive fails for one, or if one has no archive
-although the cluster uses it.`,
+although the cluster uses it. It also fails if the last comparison has missed objects.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			view, err := viewArchive(cmd.Context(), a)
@@ -98,6 +98,10 @@ func (v archiveView) problems() (err error) {
 			err = errors.Join(err, fmt.Errorf("node %s %s", m.NodeID, problem))
 		}
 	}
+	if missing := v.GetMissingObjects(); missing > 0 {
+		err = errors.Join(err, fmt.Errorf("the last comparison has missed %s: `tidemark archive verify` lists them, "+
+			"and `tidemark archive collect` compares again", counted(missing, "object")))
+	}
 	return err
 }
 
@@ -133,8 +137,13 @@ func (v archiveView) notes() []string {
 		note(m.Err == nil && !node.GetConfigured() && !v.inUse() && v.longestGrace() > 0,
 			"Node %s has no archive. Restart it with --archive before you set a policy.", m.NodeID)
 	}
+	note(v.GetUnclaimed(), "This cluster was restored or recovered, so it only reads the archive. "+
+		"Unless it is a copy for a test, run `tidemark archive claim`.")
 	for _, owner := range v.GetOwners() {
-		note(!owner.GetOwn() && owner.GetAdoptedAt() == nil,
+		note(owner.GetForeign() && owner.GetSilent() && owner.GetAdoptedAt() == nil && !v.GetUnclaimed(),
+			"The foreign owner %s is silent, and erasing does not reach its objects. If that cluster is gone for "+
+				"good, and so are its backups, `tidemark archive adopt %[1]s` removes them.", owner.GetId())
+		note(!owner.GetOwn() && !owner.GetForeign() && owner.GetAdoptedAt() == nil,
 			"No object of the former owner %s is ever deleted, erased text included. If that cluster is gone for "+
 				"good, and this one is no copy for a test, run `tidemark archive adopt %[1]s`.", owner.GetId())
 	}
@@ -182,6 +191,9 @@ func (v archiveView) rows(t *table) {
 		t.row("waiting", "unknown: no leader has answered, and only a leader archives and deletes")
 	}
 	t.row("garbage", v.garbageText())
+	if at := v.GetComparedAt(); at != nil {
+		t.row("compared", cellText(at.AsTime())+", "+counted(v.GetMissingObjects(), "object")+" missing")
+	}
 	t.row("")
 	t.row("NODE", "ROLE", "LOCATION", "GRACE", "REQUESTS", "FAILED", "STATE")
 	for _, m := range v.members {
@@ -189,7 +201,7 @@ func (v archiveView) rows(t *table) {
 	}
 	if slices.ContainsFunc(v.GetOwners(), func(o *pb.ArchiveOwner) bool { return !o.GetOwn() }) {
 		t.row("")
-		t.row("OWNER", "STATE", "OLDEST GARBAGE IS DELETED")
+		t.row("OWNER", "STATE", "LAST WRITTEN", "OLDEST GARBAGE IS DELETED")
 		for _, owner := range v.GetOwners() {
 			t.row(v.ownerCells(owner)...)
 		}
@@ -228,13 +240,22 @@ func (v archiveView) ownerCells(owner *pb.ArchiveOwner) []any {
 		state = "this cluster"
 	} else if owner.GetAdoptedAt() != nil {
 		state = "adopted at " + cellText(owner.GetAdoptedAt().AsTime())
+	} else if owner.GetForeign() {
+		state = "foreign"
+	}
+	if owner.GetSilent() {
+		state += ", silent"
+	}
+	written := "-"
+	if owner.GetWrittenAt() != nil {
+		written = cellText(owner.GetWrittenAt().AsTime())
 	}
 	if owner.GetDeletionDueAt() != nil {
 		deletion = v.dueText(owner.GetDeletionDueAt().AsTime())
 	} else if owner.GetGarbageSince() != nil {
 		deletion = "never"
 	}
-	return []any{owner.GetId(), state, deletion}
+	return []any{owner.GetId(), state, written, deletion}
 }
 
 // garbageText says how much garbage there is, and when the next is deleted.
@@ -290,6 +311,12 @@ func warnOfGarbage(ctx context.Context, a *app) uint64 {
 		a.warnf("archived copies of removed text go only after the grace of %s. The archive's garbage is %s. "+
 			"`tidemark archive collect --grace 0s` deletes it now, at the cost of older backups",
 			spanText(view.longestGrace()), view.garbageText())
+	}
+	for _, owner := range view.GetOwners() {
+		if owner.GetForeign() && owner.GetSilent() && owner.GetAdoptedAt() == nil {
+			a.warnf("the archive's location has objects of the silent owner %s, which erasing does not reach; "+
+				"see `tidemark archive status`", owner.GetId())
+		}
 	}
 	return view.GetGarbageObjects()
 }

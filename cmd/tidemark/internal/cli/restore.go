@@ -71,7 +71,7 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 	flags.Uint64Var(&toIndex, "to-index", 0, "restore the state after this log `index`")
 	flags.StringVar(&toTime, "to-time", "", "restore the state at this server time, in `RFC3339`")
 	flags.StringVar(&cfg.Archive.Location, "archive", "",
-		"`location` of the former cluster's archive, to check that this machine reaches it")
+		"`location` of the former cluster's archive, to check that it has all objects of the backup")
 	s3Flags(flags, &s3)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	complete(cmd, "log-store", "wal", "boltdb")
@@ -141,10 +141,10 @@ func (a *app) restore(
 		Time           *time.Time `json:"time,omitempty"`
 		Files          int        `json:"files"`
 		ElapsedSeconds float64    `json:"elapsed_seconds"`
-		ArchiveReached *bool      `json:"archive_reached,omitempty"`
+		archiveCheck
 	}{
 		cfg.NodeID, parent.GetClusterId(), parent.GetEpoch(), parent.GetIndex(), stampOf(restored.Time),
-		len(restored.Files), time.Since(begin).Seconds(), a.reachArchive(ctx, objects, restored.Archived),
+		len(restored.Files), time.Since(begin).Seconds(), a.checkArchive(ctx, objects, &restored),
 	}
 	if len(restored.Aging) > 0 {
 		fmt.Fprintf(a.Err, agingWarning, restored.Aging)

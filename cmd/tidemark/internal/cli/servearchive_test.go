@@ -146,7 +146,8 @@ func TestOperatorLearnsOfTheArchive(t *testing.T) {
 	n.want(exit.Usage, restore+" --archive chat --data-dir "+t.TempDir(), "s3://bucket/prefix")
 	n.want(exit.OK, restore+" --archive s3://tidemark/chat --data-dir "+t.TempDir(), `"archive_reached": true`)
 	n.want(exit.OK, restore+" --archive s3://tidemark/other --data-dir "+t.TempDir(),
-		`"archive_reached": false`, "archived messages cannot be read from s3://tidemark/other")
+		`"archive_reached": false`, `"archive_missing_objects": "1"`, "lacks 1 of the 1 object",
+		"archived messages cannot be read from s3://tidemark/other")
 	n.want(exit.OK, "recover --data-dir "+n.dir+" --peers "+peers, advice...)
 }
 

@@ -2,12 +2,10 @@ package server
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"tidemark"
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
 )
@@ -42,6 +40,15 @@ var archiveMetrics = []archiveMetric{
 		func(s *archive.Status) float64 { return s.Grace.Seconds() }),
 	archiveNumber(gauge, "failing_seconds", "Time since the archive began to fail for this node; 0 if it works.",
 		func(s *archive.Status) float64 { return failingFor(s).Seconds() }),
+	archiveNumber(gauge, "unclaimed", "1 while a restored or recovered cluster only reads the archive.",
+		func(s *archive.Status) float64 { return map[bool]float64{true: 1}[s.Unclaimed && s.Location != ""] }),
+	archiveNumber(gauge, "comparison_age_seconds",
+		"Time since all runs were last compared with a listing of the object store; 0 without an archive.",
+		func(s *archive.Status) float64 { return comparisonAge(s).Seconds() }),
+	archiveNumber(gauge, "comparison_interval_seconds", "Time after which the next comparison is due.",
+		func(s *archive.Status) float64 { return s.CompareEvery.Seconds() }),
+	archiveNumber(gauge, "missing_objects", "Runs whose objects the last comparison has not found.",
+		func(s *archive.Status) float64 { return float64(s.State.Missing) }),
 	archiveNumber(gauge, "waiting_timelines", "Timelines that the leader has yet to look at; 0 on other nodes.",
 		func(s *archive.Status) float64 { return float64(s.Waiting) }),
 	archiveNumber(gauge, "cache_bytes", "Bytes of runs in memory, up to --archive-cache.",
@@ -98,6 +105,13 @@ func (c archiveCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
+func comparisonAge(s *archive.Status) time.Duration {
+	if s.Location == "" {
+		return 0
+	}
+	return s.Uncompared
+}
+
 func failingFor(s *archive.Status) time.Duration {
 	if s.Failure.Since.IsZero() {
 		return 0
@@ -132,11 +146,11 @@ func garbageAge(s *archive.Status, owner int, now time.Time) time.Duration {
 	return now.Sub(time.Unix(0, int64(s.OldestGarbage[owner])))
 }
 
-// ownerName returns the name by which `tidemark archive adopt` takes an owner.
-func ownerName(h tidemark.History) string { return strings.TrimSuffix(query.OwnerPrefix(h), "/") }
-
 // garbageLeeway is how long the deletion of garbage may take after its grace. TidemarkArchiveGarbageOverdue agrees.
 const garbageLeeway = time.Hour
+
+// comparisonLeeway is how long a comparison may take. TidemarkArchiveComparisonOverdue agrees.
+const comparisonLeeway = 6 * time.Hour
 
 // warnings returns the lines for the status.
 func (c archiveCollector) warnings() []string {
@@ -161,6 +175,18 @@ func archiveWarnings(s *archive.Status, now time.Time) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("the archive has failed since %s; `tidemark archive status` says why",
 			s.Failure.Since.UTC().Format(time.RFC3339)))
 	}
+	if s.Unclaimed && s.Location != "" {
+		warnings = append(warnings, "this cluster only reads the archive; unless it is a copy for a test, "+
+			"run `tidemark archive claim`")
+	}
+	if s.State.Missing > 0 {
+		warnings = append(warnings, fmt.Sprintf("the archive lacks the objects of %d runs; "+
+			"`tidemark archive verify` lists them", s.State.Missing))
+	}
+	if age := comparisonAge(s); age > s.CompareEvery+comparisonLeeway {
+		warnings = append(warnings, fmt.Sprintf("the archive was not compared with its index for %v",
+			age.Round(time.Minute)))
+	}
 	for i, owner := range s.State.Owners {
 		age := garbageAge(s, i, now)
 		if age <= s.Grace+garbageLeeway {
@@ -170,7 +196,7 @@ func archiveWarnings(s *archive.Status, now time.Time) (warnings []string) {
 			age.Round(time.Minute), s.Grace)
 		if kindOfOwner(s, i) == ownerUnadopted {
 			warning += fmt.Sprintf("; if its cluster is gone for good, run `tidemark archive adopt %s`",
-				ownerName(owner.History))
+				query.OwnerName(owner.History))
 		}
 		warnings = append(warnings, warning)
 	}

@@ -12,7 +12,7 @@ import (
 type Archived struct {
 	// Entries are in Runs objects. Garbage counts the objects that wait for their deletion.
 	Entries, Runs, Garbage uint64
-	// Unadopted are the clusters that have written objects, and that nobody has adopted.
+	// Unadopted are the clusters that have written objects, and that a new cluster therefore has to adopt.
 	Unadopted []string
 	// Sample has a few of the runs.
 	Sample []query.Run
@@ -23,8 +23,8 @@ func archivedIn(store *pebblestore.Store) (Archived, error) {
 	state, err := store.Archive().State()
 	a := Archived{Entries: state.Entries, Runs: state.Runs, Garbage: state.Garbage}
 	for _, owner := range state.Owners {
-		if owner.Adopted == 0 {
-			a.Unadopted = append(a.Unadopted, ownerName(owner.History))
+		if !owner.Foreign {
+			a.Unadopted = append(a.Unadopted, query.OwnerName(owner.History))
 		}
 	}
 	if err == nil {

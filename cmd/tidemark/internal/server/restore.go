@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"time"
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/fsm"
+	"tidemark/internal/archive"
 	"tidemark/internal/node"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
@@ -29,6 +31,9 @@ type Restored struct {
 	Aging []string
 	// Archived is in the archive of the former cluster.
 	Archived Archived
+	// ArchiveIndex names the objects of that. ArchiveGrace is the former cluster's, or 0 if it is not known.
+	ArchiveIndex archive.Index
+	ArchiveGrace time.Duration
 }
 
 // Restore writes the state of backups into the empty data directory cfg.DataDir. It makes the node
@@ -74,8 +79,11 @@ func (r *Restored) restoreFiles(
 		}
 	}
 	a := p.Machine.Applied()
-	r.Parent, r.Time = a.Position(), a.Time
+	r.Parent, r.Time, r.ArchiveGrace = a.Position(), a.Time, a.ArchiveGrace
 	if r.Archived, err = archivedIn(p.Store); err != nil {
+		return err
+	}
+	if r.ArchiveIndex, err = archive.IndexOf(p.Store); err != nil {
 		return err
 	}
 	policies, _, err := p.Store.Policies()

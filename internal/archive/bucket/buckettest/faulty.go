@@ -213,6 +213,15 @@ func (f *Faulty) List(ctx context.Context, prefix string) iter.Seq2[bucket.Objec
 	}
 }
 
+// Folders implements bucket.Bucket. It counts as a List with the name "/".
+func (f *Faulty) Folders(ctx context.Context) ([]string, error) {
+	fault, err := f.begin(ctx, List, "/")
+	if err := fault.answer(err); err != nil {
+		return nil, err
+	}
+	return f.Bucket.Folders(ctx)
+}
+
 // Check implements bucket.Bucket.
 func (f *Faulty) Check(ctx context.Context) error {
 	fault, err := f.begin(ctx, Check, "")

@@ -85,6 +85,16 @@ func (m *memory) List(ctx context.Context, prefix string) iter.Seq2[bucket.Objec
 	}
 }
 
+func (m *memory) Folders(ctx context.Context) (folders []string, err error) {
+	for _, object := range m.matching("") {
+		if folder, _, ok := strings.Cut(object.Name, "/"); ok {
+			folders = append(folders, folder)
+		}
+	}
+	slices.Sort(folders)
+	return slices.Compact(folders), ctx.Err()
+}
+
 func (m *memory) matching(prefix string) (objects []bucket.Object) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

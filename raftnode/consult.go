@@ -1,0 +1,40 @@
+package raftnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"tidemark"
+	"tidemark/raftnode/internal/membership"
+)
+
+// OtherVoters returns the ids of the voters in the latest configuration, without this node.
+func (n *Node) OtherVoters() []string {
+	return slices.DeleteFunc(membership.VoterIDs(n.members.configuration()),
+		func(id string) bool { return id == n.cfg.NodeID })
+}
+
+// Consult sends a question to another member, and returns what its Config.Answer says. Only ctx bounds the wait.
+func (n *Node) Consult(ctx context.Context, id string, question []byte) ([]byte, error) {
+	for _, m := range n.members.peers() {
+		if m.ID != id {
+			continue
+		}
+		client, err := n.clients.Get(id, m.RaftAddress)
+		if err != nil {
+			return nil, err
+		}
+		return client.Consult(ctx, question)
+	}
+	return nil, fmt.Errorf("%w: %q", tidemark.ErrMemberNotFound, id)
+}
+
+// Consult implements peer.Consultant.
+func (s peerService) Consult(ctx context.Context, question []byte) ([]byte, error) {
+	if s.node.cfg.Answer == nil {
+		return nil, errors.New("this node answers no questions")
+	}
+	return s.node.cfg.Answer(ctx, question)
+}
