@@ -77,6 +77,13 @@ const rules: Rule<Check>[] = [
   ["TidemarkArchiveGarbageOverdue", "warning", "Removed text is not deleted from the archive in time.",
     nodes((metric, { metrics }) =>
       values(metrics, "archive_garbage_age_seconds").some((age) => age > metric("archive_grace_seconds") + 3600))],
+  ["TidemarkArchiveIncomplete", "critical", "The object store lacks objects of the archive.",
+    nodes((metric) => metric("archive_missing_objects") > 0)],
+  ["TidemarkArchiveComparisonOverdue", "warning", "The archive was not compared with its index in time.",
+    nodes((metric) =>
+      metric("archive_comparison_age_seconds") > metric("archive_comparison_interval_seconds") + 21600)],
+  ["TidemarkArchiveUnclaimed", "warning", "A restored or recovered cluster only reads the archive.",
+    nodes((metric) => metric("archive_unclaimed") > 0)],
   ["TidemarkBackupTooOld", "warning", "No node has delivered a backup for 26 hours.",
     (_, backupAgeSeconds) => (backupAgeSeconds > 26 * 3600 ? ["cluster"] : [])],
 ];

@@ -223,6 +223,33 @@ groups:
           summary: Removed text is not deleted from the archive in time.
           runbook: docs/runbooks.md#tidemarkarchivegarbageoverdue
 
+      - alert: TidemarkArchiveIncomplete
+        expr: max by (namespace, job) (tidemark_archive_missing_objects) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The object store lacks objects of the archive.
+          runbook: docs/runbooks.md#tidemarkarchiveincomplete
+
+      # Six hours after the interval are for the listing itself.
+      - alert: TidemarkArchiveComparisonOverdue
+        expr: |-
+          max by (namespace, job) (
+            tidemark_archive_comparison_age_seconds > tidemark_archive_comparison_interval_seconds + 21600
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The archive was not compared with its index in time.
+          runbook: docs/runbooks.md#tidemarkarchivecomparisonoverdue
+
+      - alert: TidemarkArchiveUnclaimed
+        expr: max by (namespace, job) (tidemark_archive_unclaimed) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A restored or recovered cluster only reads the archive.
+          runbook: docs/runbooks.md#tidemarkarchiveunclaimed
+
       # Each round adds timelines and works them off, so the rule compares the lowest points.
       - alert: TidemarkArchiveBacklog
         expr: |-

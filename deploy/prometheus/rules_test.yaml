@@ -428,6 +428,64 @@ tests:
         values: '0x10 1x90'
     alert_rule_test: [{alertname: TidemarkArchiveDamaged, eval_time: 90m, exp_alerts: []}]
 
+  - name: TidemarkArchiveIncomplete fires
+    input_series:
+      - series: 'tidemark_archive_missing_objects{job="tidemark", instance="n1"}'
+        values: '0x10 2x20'
+    alert_rule_test:
+      - alertname: TidemarkArchiveIncomplete
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, severity: critical}
+            exp_annotations:
+              summary: The object store lacks objects of the archive.
+              runbook: docs/runbooks.md#tidemarkarchiveincomplete
+  - name: TidemarkArchiveIncomplete is quiet
+    input_series:
+      - series: 'tidemark_archive_missing_objects{job="tidemark", instance="n1"}'
+        values: '2x10 0x20'
+    alert_rule_test: [{alertname: TidemarkArchiveIncomplete, eval_time: 20m, exp_alerts: []}]
+
+  - name: TidemarkArchiveComparisonOverdue fires
+    input_series:
+      - series: 'tidemark_archive_comparison_age_seconds{job="tidemark", instance="n1"}'
+        values: '625800+60x30'
+      - series: 'tidemark_archive_comparison_interval_seconds{job="tidemark", instance="n1"}'
+        values: '604800x30'
+    alert_rule_test:
+      - alertname: TidemarkArchiveComparisonOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tidemark, severity: warning}
+            exp_annotations:
+              summary: The archive was not compared with its index in time.
+              runbook: docs/runbooks.md#tidemarkarchivecomparisonoverdue
+  - name: TidemarkArchiveComparisonOverdue is quiet
+    input_series:
+      - series: 'tidemark_archive_comparison_age_seconds{job="tidemark", instance="n1"}'
+        values: '604800+60x30'
+      - series: 'tidemark_archive_comparison_interval_seconds{job="tidemark", instance="n1"}'
+        values: '604800x30'
+    alert_rule_test: [{alertname: TidemarkArchiveComparisonOverdue, eval_time: 20m, exp_alerts: []}]
+
+  - name: TidemarkArchiveUnclaimed fires
+    input_series:
+      - series: 'tidemark_archive_unclaimed{job="tidemark", instance="n1"}'
+        values: '1x90'
+    alert_rule_test:
+      - alertname: TidemarkArchiveUnclaimed
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {job: tidemark, severity: warning}
+            exp_annotations:
+              summary: A restored or recovered cluster only reads the archive.
+              runbook: docs/runbooks.md#tidemarkarchiveunclaimed
+  - name: TidemarkArchiveUnclaimed is quiet
+    input_series:
+      - series: 'tidemark_archive_unclaimed{job="tidemark", instance="n1"}'
+        values: '1x30 0x60'
+    alert_rule_test: [{alertname: TidemarkArchiveUnclaimed, eval_time: 70m, exp_alerts: []}]
+
   - name: TidemarkArchiveGarbageOverdue fires
     input_series:
       - series: 'tidemark_archive_garbage_age_seconds{job="tidemark", instance="n1", owner="own"}'
