@@ -140,8 +140,19 @@ func (a *Archive) Collect(ctx context.Context, o CollectOptions) (last *pb.Colle
 	return last, nil
 }
 
-// Adopt says that a cluster from which this one was restored or recovered is gone. This one then deletes the objects of
-// that owner which it does not need itself. It is idempotent.
+// Claim allows a restored, recovered or copied cluster to write to its archive. Until then it only reads there. Claim
+// returns the name of the owner as which the cluster writes. It is idempotent.
+func (a *Archive) Claim(ctx context.Context) (owner string, err error) {
+	reply, err := tend(ctx, a, "ClaimArchive",
+		func(ctx context.Context, node *endpoint) (*pb.ClaimArchiveResponse, error) {
+			return node.archive.ClaimArchive(ctx, &pb.ClaimArchiveRequest{})
+		})
+	return reply.GetOwner(), err
+}
+
+// Adopt says that another owner is gone: one from which this cluster descends, or a silent one in its location. This
+// cluster then deletes the objects of that owner which it does not need itself. Adopt includes [Archive.Claim], and is
+// idempotent.
 func (a *Archive) Adopt(ctx context.Context, owner string) error {
 	_, err := tend(ctx, a, "AdoptArchive", func(ctx context.Context, node *endpoint) (*pb.AdoptArchiveResponse, error) {
 		return node.archive.AdoptArchive(ctx, &pb.AdoptArchiveRequest{Owner: owner})

@@ -192,6 +192,7 @@ var golden = []struct {
 	{"thaw", someThaw.Encode(), command{kind: kindThaw, thaw: &someThaw}},
 	{"thaw-lost", Thaw{Object: someObject, Lost: true}.Encode(),
 		command{kind: kindThaw, thaw: &Thaw{Object: someObject, Lost: true}}},
+	{"tend-archive-claim", someClaim.Encode(), command{kind: kindTendArchive, tendArchive: &someClaim}},
 	{"tend-archive", someTending.Encode(), command{kind: kindTendArchive, tendArchive: &someTending}},
 }
 

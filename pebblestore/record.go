@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"encoding/binary"
 	"fmt"
+	"time"
 	"unsafe"
 
 	"tidemark"
@@ -14,6 +15,8 @@ const (
 	recordVersion = 1
 	// appliedVersion is the version of an applied record that names a history.
 	appliedVersion = 2
+	// graceVersion is the version of an applied record that also has the grace of the archive.
+	graceVersion = 3
 
 	dedupeEntryBytes = 8 + 16
 )
@@ -147,6 +150,8 @@ func appendApplied(b []byte, a *raftlog.Applied) []byte {
 	version := byte(appliedVersion)
 	if plain {
 		version = recordVersion
+	} else if a.ArchiveGrace != 0 {
+		version = graceVersion
 	}
 	b = append(b, version)
 	b = binary.BigEndian.AppendUint64(b, a.Index)
@@ -158,7 +163,11 @@ func appendApplied(b []byte, a *raftlog.Applied) []byte {
 		return b
 	}
 	b = appendTime(appendHistory(b, a.History), a.Time)
-	return binary.BigEndian.AppendUint64(appendHistory(b, a.Parent.History), a.Parent.Index)
+	b = binary.BigEndian.AppendUint64(appendHistory(b, a.Parent.History), a.Parent.Index)
+	if version == graceVersion {
+		b = binary.BigEndian.AppendUint64(b, uint64(a.ArchiveGrace))
+	}
+	return b
 }
 
 func appendHistory(b []byte, h tidemark.History) []byte {
@@ -167,7 +176,7 @@ func appendHistory(b []byte, h tidemark.History) []byte {
 
 func decodeApplied(record []byte) (raftlog.Applied, error) {
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(appliedVersion, keyApplied)
+	version, err := d.versionUpTo(graceVersion, keyApplied)
 	if err != nil {
 		return raftlog.Applied{}, err
 	}
@@ -175,10 +184,14 @@ func decodeApplied(record []byte) (raftlog.Applied, error) {
 	if membership := d.text(); len(membership) > 0 {
 		a.Membership = append([]byte(nil), membership...)
 	}
-	if version == appliedVersion {
+	if version >= appliedVersion {
 		a.History, a.Time = d.history(), d.time()
 		a.Parent = tidemark.Position{History: d.history(), Index: d.u64()}
 		d.bad = d.bad || a.History.Cluster.IsZero() && a.Parent.Index == 0
+	}
+	if version == graceVersion {
+		a.ArchiveGrace = time.Duration(d.u64())
+		d.bad = d.bad || a.ArchiveGrace == 0
 	}
 	return a, d.finish(keyApplied)
 }

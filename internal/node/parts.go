@@ -62,6 +62,8 @@ func (n *Node) open() (p *Parts, err error) {
 	p.Machine = fsm.New(p.Store,
 		fsm.Options{Logger: n.logger.With("floor", "fsm"), Fatal: n.cfg.Fatal, Changed: p.tails.Changed})
 	raft := n.RaftConfig(p)
+	var late lateArchive
+	raft.Answer = late.answer
 	if n.cfg.BeforeRaft != nil {
 		if err := n.cfg.BeforeRaft(p, &raft); err != nil {
 			return p, err
@@ -70,7 +72,7 @@ func (n *Node) open() (p *Parts, err error) {
 	if p.Raft, err = raftnode.Open(raft); err != nil {
 		return p, err
 	}
-	p.Archive = archive.New(n.cfg.Archive, p.Store, p.Raft, n.logger.With("floor", "archive"))
+	p.Archive = late.open(n, p)
 	keeper := housekeeping.New(n.housekeepingOptions(p))
 	untilStopped, stop := context.WithCancel(context.Background())
 	p.eraser = &eraser{store: p.Store, node: p.Raft, ctx: untilStopped}

@@ -41,7 +41,9 @@ is out of reach, as in a cold storage class, unless the newest state needs it.`,
 				documents = append(documents, toBackupDocument(&file))
 			}
 			if failed == nil {
-				_, failed = backup.Chain(files, backup.Until{})
+				var chain []backup.File
+				chain, failed = backup.Chain(files, backup.Until{})
+				a.warnOfOldChain(chain)
 			}
 			return errors.Join(failed, printList(a, documents, documents, func(t *table) { backupRows(t, documents) }))
 		},
