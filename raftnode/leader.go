@@ -35,7 +35,19 @@ func (n *Node) DialLeader(ctx context.Context, leader cluster.Leader) (net.Conn,
 	return (&net.Dialer{}).DialContext(ctx, "tcp", address)
 }
 
-// APIListener returns a listener for the connections that other members make with DialLeader.
+// MemberAddress returns the Raft address of a member. It reports false if this node knows no such member.
+func (n *Node) MemberAddress(id string) (raftAddress string, ok bool) {
+	raftAddress, ok = n.members.addresses()[id]
+	return raftAddress, ok
+}
+
+// DialMember connects to the API of a member, through the port that members use among each other. It fails if another
+// node is at the address.
+func (n *Node) DialMember(ctx context.Context, id, raftAddress string) (net.Conn, error) {
+	return n.mux.Dial(ctx, peer.KindAPI, id, raftAddress)
+}
+
+// APIListener returns a listener for the connections that other members make with DialLeader and DialMember.
 func (n *Node) APIListener() net.Listener { return n.mux.APIListener() }
 
 // IsLeader reports whether this node accepts proposals. They stay queued until its leadership is

@@ -27,6 +27,10 @@ type memberTracker struct {
 // learnInterval limits how often strangers can make this node ask its peers.
 const learnInterval = time.Second
 
+// dismissGrace is how long a removed member may still receive the answers to calls that it has forwarded. The leader
+// records the removal in the audit trail and asks the members for their status before it answers.
+const dismissGrace = 5 * time.Second
+
 // learn asks the members for their view when a stranger was refused or the members changed.
 func (t *memberTracker) learn() {
 	for {
@@ -58,7 +62,7 @@ func (t *memberTracker) membershipApplied(c raft.Configuration) {
 		}
 		t.clients.Remove(id)
 		t.reachability.forget(id)
-		t.mux.Disconnect(id)
+		t.mux.Dismiss(id, dismissGrace)
 		t.logger.Info("member removed", "peer", id)
 	}
 	t.members.refresh()

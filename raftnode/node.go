@@ -62,6 +62,7 @@ type Node struct {
 	registry  *peer.FileRegistry
 	members   *memberView
 	addresses *peerAddresses
+	standing  *standing
 	age       *datadir.Age
 
 	// listen
@@ -214,6 +215,7 @@ func (n *Node) listen() error {
 	if n.cfg.TLS != nil {
 		secured = n.cfg.TLS(n.members.addresses)
 	}
+	n.standing = n.newStanding()
 	refusals := &refusalHandler{environment: n.environment, members: n.members, age: n.age}
 	mux, err := peer.Listen(peer.Config{
 		NodeID:      n.cfg.NodeID,
@@ -224,6 +226,7 @@ func (n *Node) listen() error {
 		Cluster:     n.cluster,
 		Registry:    n.cluster.Gate(n.registry),
 		IsMember:    n.members.contains,
+		Standing:    n.standing,
 		OnRefused:   refusals.refused,
 		OnAccepted: func(_ string, kind peer.Kind, _ bool) {
 			n.metrics.connections.WithLabelValues(kind.String()).Inc()
@@ -342,6 +345,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.compactor.shortenLog)
 	n.tasks.Go(n.compactor.eraseOldEntries)
 	n.tasks.Go(n.tracker.learn)
+	n.tasks.Go(func() { n.standing.mark(n.reads.HasCaughtUp) })
 	n.tasks.Go(func() { n.mux.Meet(n.ctx, n.members.peers) })
 	a := n.machine.Applied()
 	n.logger.Info("node started", "raft_address", n.cfg.RaftAdvertise, "log_store", n.cfg.LogStore,

@@ -46,6 +46,8 @@ type Config struct {
 	// IsMember decides whether a node may connect. raftnode accepts the members of the latest
 	// configuration, and every node while there is none.
 	IsMember func(id string) bool
+	// Standing admits voters that IsMember and Registry would refuse; nil admits none.
+	Standing Standing
 	// OnRefused is called for every refusal, by either side.
 	OnRefused func(Refusal)
 	// OnAccepted is called for every connection that is established.
@@ -135,6 +137,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.Cluster == nil {
 		c.Cluster = anyCluster{}
+	}
+	if c.Standing == nil {
+		c.Standing = noStanding{}
 	}
 	if c.OnRefused == nil {
 		c.OnRefused = func(Refusal) {}

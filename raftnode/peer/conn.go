@@ -89,16 +89,21 @@ func (s *connSet) remove(c *Conn) {
 func (s *connSet) closeWhere(match func(*Conn) bool, last bool) {
 	s.mu.Lock()
 	s.closed = s.closed || last
-	var found []*Conn
+	s.mu.Unlock()
+	for _, c := range s.matching(match) {
+		c.Close()
+	}
+}
+
+func (s *connSet) matching(match func(*Conn) bool) (found []*Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for c := range s.conns {
 		if match(c) {
 			found = append(found, c)
 		}
 	}
-	s.mu.Unlock()
-	for _, c := range found {
-		c.Close()
-	}
+	return found
 }
 
 func (s *connSet) closeOf(peer string) {

@@ -105,7 +105,7 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string) (_ net.Conn, er
 	own := m.clusterInfo()
 	h := hello{
 		kind: kind, fromID: m.cfg.NodeID, from: m.life(), toID: id, expectedIncarnation: known,
-		cluster: own, address: m.advertise,
+		cluster: own, address: m.advertise, standing: m.cfg.Standing.Own(),
 	}
 	if _, err := conn.Write(h.encode()); err != nil {
 		return nil, err

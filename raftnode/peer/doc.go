@@ -4,7 +4,8 @@
 //
 // It guarantees that a connection joins the two nodes that its ends expect. Both sides refuse a
 // node that has the right id but another data directory, a node that is not a member, a node of
-// another cluster, and a node whose data directory was rolled back to an earlier state. No bytes
+// another cluster, and a node whose data directory was rolled back to an earlier state. [Standing]
+// is for a node whose own knowledge of the members and their directories is out of date. No bytes
 // that arrive on the port can panic the process or make it allocate without bound. Heartbeats never
 // bypass Raft's main loop.
 //
@@ -30,6 +31,7 @@
 //	        1+n   id of its cluster, 16 bytes, and the epoch u32 of its data; 0 if it has none
 //	        1+n   members of its cluster as text, cut off at 255 bytes
 //	        1+n   HOST:PORT at which it is reached
+//	        1+n   term u64 and index u64 of the end of its log, if it is a voter; see Standing
 //
 //	answer, from the acceptor
 //	offset  size  field

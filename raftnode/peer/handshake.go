@@ -141,15 +141,22 @@ func (m *Mux) check(h hello, proved string) (Reason, string) {
 		return ReasonIdentity, fmt.Sprintf("two nodes have the id %q: give one of them another", h.fromID)
 	case m.queues[h.kind].isClosed():
 		return ReasonStopping, fmt.Sprintf("node %q is stopping", m.cfg.NodeID)
-	case !m.cfg.IsMember(h.fromID):
+	case !m.cfg.IsMember(h.fromID) && !m.isAhead(h, own):
 		return ReasonNotMember, fmt.Sprintf("node %q does not know %q as a member of its cluster",
 			m.cfg.NodeID, h.fromID)
 	}
-	if known, ok := m.cfg.Registry.Known(h.fromID); ok && known != h.from.Incarnation {
+	known, met := m.cfg.Registry.Known(h.fromID)
+	replaced := met && known != h.from.Incarnation
+	if replaced && !m.isAhead(h, own) {
 		return ReasonDialerChanged, changedDetail(h.fromID, m.cfg.NodeID)
 	}
 	if h.expectedIncarnation != "" && h.expectedIncarnation != m.cfg.Incarnation {
 		return ReasonAcceptorChanged, changedDetail(m.cfg.NodeID, h.fromID)
+	}
+	if replaced {
+		if err := m.cfg.Standing.Replace(h.fromID, h.from.Incarnation); err != nil {
+			return ReasonInternal, err.Error()
+		}
 	}
 	// Only leaders and candidates open Raft streams.
 	if h.kind == KindRaft && own.history.IsZero() {

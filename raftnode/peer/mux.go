@@ -100,6 +100,16 @@ func (m *Mux) APIListener() net.Listener { return m.queues[KindAPI] }
 // removed from the configuration, when IsMember returns false for it.
 func (m *Mux) Disconnect(id string) { m.conns.closeOf(id) }
 
+// Dismiss is Disconnect for a member that was just removed. The connections on which it forwards calls stay open for
+// the grace: one of those calls may be its own removal, which has yet to be answered.
+func (m *Mux) Dismiss(id string, grace time.Duration) {
+	forwards := func(c *Conn) bool { return c.inbound && c.kind == KindAPI }
+	m.conns.closeWhere(func(c *Conn) bool { return c.peer == id && !forwards(c) }, false)
+	for _, c := range m.conns.matching(func(c *Conn) bool { return c.peer == id }) {
+		time.AfterFunc(grace, func() { c.Close() })
+	}
+}
+
 // Conns returns the number of open connections by kind.
 func (m *Mux) Conns() map[Kind]int { return m.conns.count() }
 

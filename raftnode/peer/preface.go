@@ -19,7 +19,7 @@ const (
 	// The number of fields that every version has, and the number of later ones, which a peer may
 	// leave out.
 	helloFields, answerFields = 4, 3
-	laterFields               = 4
+	laterFields               = 5
 )
 
 // maxField is the length of the longest field: the length prefix is one byte.
@@ -27,7 +27,7 @@ const maxField = 255
 
 // This fails to compile unless the longest possible body fits.
 const _ uint = maxPrefaceBody -
-	(4 + 2*MaxNodeIDBytes + 2*MaxIncarnationBytes + 4 + lifeBytes + tidemark.HistoryBytes + 2*maxField)
+	(4 + 2*MaxNodeIDBytes + 2*MaxIncarnationBytes + 5 + lifeBytes + tidemark.HistoryBytes + 2*maxField + logEndBytes)
 
 // errNotPreface is returned when the first bytes do not belong to a preface of any version.
 var errNotPreface = errors.New("the first bytes are not a Tidemark preface")
@@ -48,6 +48,8 @@ type hello struct {
 	cluster                   clusterInfo
 	// address is the HOST:PORT at which the dialer is reached.
 	address string
+	// standing is the dialer's Standing.Own.
+	standing LogEnd
 }
 
 // answer is the acceptor's part of the preface.
@@ -65,7 +67,7 @@ func (h hello) encode() []byte {
 	history, members := h.cluster.encode()
 	return encodePreface(byte(h.kind), helloFields,
 		h.fromID, h.from.Incarnation, h.toID, h.expectedIncarnation,
-		h.from.encode(), history, members, truncate(h.address, maxField))
+		h.from.encode(), history, members, truncate(h.address, maxField), h.standing.encode())
 }
 
 func (a answer) encode() []byte {
@@ -141,7 +143,7 @@ func readHello(r io.Reader) (hello, error) {
 	}
 	h := hello{
 		kind: Kind(tag), fromID: f[0], from: decodeLife(f[1], f[4]), toID: f[2], expectedIncarnation: f[3],
-		cluster: decodeClusterInfo(f[5], f[6]), address: f[7],
+		cluster: decodeClusterInfo(f[5], f[6]), address: f[7], standing: decodeLogEnd(f[8]),
 	}
 	err = errors.Join(
 		validateName("dialer's id", h.fromID, MaxNodeIDBytes),
