@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -27,12 +28,12 @@ const (
 	maxHeaderBytes = 4 * authn.MaxTokenBytes
 )
 
-// authenticating returns the options of a server that authenticates its callers.
+// authenticating returns the options by which the server knows its connections and, if it must, its callers.
 func (s *Server) authenticating() []grpc.ServerOption {
 	if s.options.Auth == nil {
-		return nil
+		return []grpc.ServerOption{grpc.Creds(connections{})}
 	}
-	return []grpc.ServerOption{grpc.Creds(connections{}), grpc.InTapHandle(s.authenticate)}
+	return []grpc.ServerOption{grpc.Creds(connections{authenticates: true}), grpc.InTapHandle(s.authenticate)}
 }
 
 // authenticate runs when the headers of a call have come. It must not wait: the connection is not read meanwhile.
@@ -105,10 +106,14 @@ func onBehalfOf(ctx context.Context, c *authn.Credential) context.Context {
 }
 
 // connections tell gRPC what the listeners know of each connection. The listeners do the TLS.
-type connections struct{}
+type connections struct{ authenticates bool }
 
 // connectionInfo is the credentials.AuthInfo of a connection.
-type connectionInfo struct{ *authn.Connection }
+type connectionInfo struct {
+	*authn.Connection
+	// client is nil for the connection of a member.
+	client *clientConn
+}
 
 func (connectionInfo) AuthType() string { return "tidemark" }
 
@@ -116,15 +121,19 @@ func (connectionInfo) AuthType() string { return "tidemark" }
 type ofMember interface{ Peer() string }
 
 // ServerHandshake implements credentials.TransportCredentials.
-func (connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentials.AuthInfo, err error) {
+func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentials.AuthInfo, err error) {
 	c := &authn.Connection{From: conn.RemoteAddr().String(), Claim: overload.ClaimOf(conn)}
-	switch conn := conn.(type) {
+	switch special := conn.(type) {
 	case *pki.Conn:
-		c.Certificate, err = conn.Handshake()
+		if known.authenticates {
+			c.Certificate, err = special.Handshake()
+		}
 	case ofMember:
 		c.OfMember = true
+		return conn, connectionInfo{Connection: c}, nil
 	}
-	return conn, connectionInfo{c}, err
+	client := &clientConn{Conn: conn, opened: time.Now()}
+	return client, connectionInfo{c, client}, err
 }
 
 // ClientHandshake implements credentials.TransportCredentials, as do the methods below.

@@ -77,11 +77,11 @@ func forwardTo[Q, R any](
 	ctx context.Context, s *Server, leader cluster.Leader, method string, req *Q,
 	forward func(*leaderConnection, context.Context, *Q, ...grpc.CallOption) (*R, error),
 ) (*R, error) {
-	connection, err := s.connect(leader)
+	connection, release, err := s.connectFor(method, leader)
 	if err != nil {
 		return nil, err
 	}
-	defer s.leader.release(connection)
+	defer release()
 	s.metrics.forwarded.WithLabelValues(method).Inc()
 	var sentTo peer.Peer
 	reply, err := forward(connection, s.marked(ctx), req, grpc.Peer(&sentTo))
@@ -89,6 +89,16 @@ func forwardTo[Q, R any](
 		return nil, relayError(ctx, err, sentTo.Addr != nil)
 	}
 	return reply, nil
+}
+
+// connectFor returns a connection to the leader for a method. release must follow. The connection to the leader
+// closes soon after a change of leadership. A call that causes such a change takes the one to that member instead.
+func (s *Server) connectFor(method string, leader cluster.Leader) (c *leaderConnection, release func(), err error) {
+	if s.options.DialMember != nil && (method == "TransferLeadership" || method == "RemoveMember") {
+		return s.members.acquire(addressOf(leader))
+	}
+	c, err = s.connect(leader)
+	return c, func() { s.leader.release(c) }, err
 }
 
 // connect returns a connection to the leader. s.leader.release must follow. An error means that nothing

@@ -46,6 +46,7 @@ func (s *Server) setHealth(ready error) {
 	if ready != nil || s.service.Draining() {
 		serving = grpc_health_v1.HealthCheckResponse_NOT_SERVING
 	}
+	s.departures.observe(serving == grpc_health_v1.HealthCheckResponse_SERVING)
 	s.health.SetServingStatus("", serving)
 	for _, service := range services {
 		s.health.SetServingStatus(service.ServiceName, serving)

@@ -36,6 +36,7 @@ func (s *Server) callUnary(
 		end(err)
 		err = s.toldError(method.name, err)
 		s.metrics.done(method, status.Code(err), time.Since(start))
+		s.departures.ended(ctx, info.FullMethod, err)
 	}()
 	call := service.Call{
 		Bytes:     int64(proto.Size(req.(proto.Message))),
@@ -50,6 +51,11 @@ func (s *Server) callUnary(
 		return nil, err
 	}
 	end = ended
+	if other, err := s.otherMember(ctx, info.FullMethod); err != nil {
+		return nil, err
+	} else if other != nil {
+		return s.askMember(bounded, *other, info.FullMethod, req)
+	}
 	reply, err = handler(bounded, req)
 	if err == nil && isOldSDK(ctx) {
 		takeHistoryOut(reply)
@@ -76,18 +82,26 @@ func (s *Server) callStream(
 		end(err)
 		err = s.toldError(method.name, err)
 		s.metrics.done(method, status.Code(err), 0)
+		s.departures.ended(stream.Context(), info.FullMethod, err)
 	}()
 	bound, err := parseIfHistoryOf(stream.Context())
 	if err != nil {
 		return err
 	}
-	stream = clientStream{stream, ofClient(stream.Context(), method.name)}
+	ctx, leave := s.departures.enter(ofClient(stream.Context(), method.name), info.FullMethod)
+	defer leave()
+	stream = clientStream{stream, ctx}
 	call := service.Call{IfHistoryOf: bound, Operating: isOperating(info.FullMethod)}
 	ended, err := s.service.BeginStream(stream.Context(), call)
 	if err != nil {
 		return err
 	}
 	end = ended
+	if other, err := s.otherMember(ctx, info.FullMethod); err != nil {
+		return err
+	} else if other != nil {
+		return s.relayToMember(stream, *other, info.FullMethod)
+	}
 	defer s.followers.enter(info.FullMethod)()
 	if isOldSDK(stream.Context()) {
 		stream = oldSDKStream{stream}

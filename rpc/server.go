@@ -50,6 +50,10 @@ type Options struct {
 	// DialLeader connects to the API of a leader, as a member does; nil refuses what only the leader can
 	// do.
 	DialLeader func(context.Context, cluster.Leader) (net.Conn, error)
+	// MemberAddress returns the Raft address of a member, and DialMember connects to the API of that very member.
+	// Nil refuses the calls that name another member.
+	MemberAddress func(id string) (raftAddress string, ok bool)
+	DialMember    func(ctx context.Context, id, raftAddress string) (net.Conn, error)
 
 	// Disk returns the bytes used by the data directory and the bytes free on its disk, for Status; nil
 	// or an error leaves them 0.
@@ -90,6 +94,7 @@ type Server struct {
 	grpc    *grpc.Server
 	metrics *metrics
 	leader  *leaderConnections
+	members *memberConnections
 	board   *switchboard.Board
 
 	inProcess *inProcess
@@ -99,6 +104,7 @@ type Server struct {
 	healthDone chan struct{}
 	strangers  strangers
 	followers  followerStreams
+	departures departures
 
 	// failures are log lines about what this node cannot do, which may come with every call.
 	failures ratelog.Lines[string]
@@ -121,6 +127,7 @@ func New(o Options) (*Server, error) {
 		options:    o,
 		metrics:    newMetrics(),
 		leader:     newLeaderConnections(o.DialLeader),
+		members:    &memberConnections{dial: o.DialMember},
 		board:      switchboard.New(o.SettleTime),
 		health:     health.NewServer(),
 		healthDone: make(chan struct{}),
@@ -258,5 +265,6 @@ func (s *Server) shutdown(ctx context.Context) error {
 	}
 	s.service.Archive.Close()
 	s.leader.close()
+	s.members.close()
 	return errors.Join(handedOver, cut)
 }

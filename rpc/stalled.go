@@ -18,13 +18,18 @@ type followerStreams struct{ open atomic.Int64 }
 
 // enter counts a stream if it is of that kind. leave must follow.
 func (f *followerStreams) enter(fullMethod string) (leave func()) {
-	switch fullMethod {
-	case tidemarkv1.TimelineService_Tail_FullMethodName, tidemarkv1.TimelineService_Changes_FullMethodName,
-		tidemarkv1.SessionService_Attach_FullMethodName:
-		f.open.Add(1)
-		return func() { f.open.Add(-1) }
+	if !isFollowing(fullMethod) {
+		return func() {}
 	}
-	return func() {}
+	f.open.Add(1)
+	return func() { f.open.Add(-1) }
+}
+
+// isFollowing reports whether a method is a stream that its client resumes on another node.
+func isFollowing(fullMethod string) bool {
+	return fullMethod == tidemarkv1.TimelineService_Tail_FullMethodName ||
+		fullMethod == tidemarkv1.TimelineService_Changes_FullMethodName ||
+		fullMethod == tidemarkv1.SessionService_Attach_FullMethodName
 }
 
 // cutWhenAlone closes the connections of a server that shuts down, once only such streams have been left for

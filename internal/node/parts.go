@@ -175,6 +175,7 @@ func (n *Node) apiOptions(p *Parts, keeper *housekeeping.Keeper) rpc.Options {
 	options.Housekeeper = keeper
 	options.Eraser = p.eraser
 	options.DialLeader = p.Raft.DialLeader
+	options.MemberAddress, options.DialMember = p.Raft.MemberAddress, p.Raft.DialMember
 	options.Registerer = p.Metrics
 	options.HandOver = n.handOver(p)
 	return options

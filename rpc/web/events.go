@@ -42,6 +42,7 @@ func (d *Door) serveEvents(x *exchange) error {
 	if err := d.probe(x.r.Context(), following); err != nil {
 		return err
 	}
+	closeAfter(x.w.Header().Set) // the stream ends when this node cannot serve it
 	out := NewEventWriter(x.w)
 	if x.r.Method == http.MethodHead {
 		return nil

@@ -47,6 +47,9 @@ func headersOf(p *pb.Problem, set func(name, value string)) {
 	if p.GetStatus() == http.StatusUnauthorized {
 		set("WWW-Authenticate", "Bearer")
 	}
+	if p.GetStatus() == http.StatusServiceUnavailable || p.GetStatus() == http.StatusGatewayTimeout {
+		closeAfter(set)
+	}
 }
 
 // refuse answers a request on a route with a problem.
@@ -54,6 +57,9 @@ func (d *Door) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	p := d.Problem(err)
 	// An EventSource gives up for good at any status but 200.
 	if p.RetryAfterMillis != nil && isEventSource(r) {
+		if p.GetStatus() == http.StatusServiceUnavailable {
+			closeAfter(w.Header().Set)
+		}
 		// By the standard, an event without an id on a new connection would make the client forget its last one.
 		NewEventWriter(w).End(p, []byte(r.Header.Get(ResumeHeader)))
 		return
@@ -63,6 +69,9 @@ func (d *Door) refuse(w http.ResponseWriter, r *http.Request, err error) {
 		w.WriteHeader(int(p.GetStatus()))
 	}
 }
+
+// closeAfter makes the client use a new connection for its next request. A TCP balancer can then choose another server.
+func closeAfter(set func(name, value string)) { set("Connection", "close") }
 
 func isEventSource(r *http.Request) bool {
 	return r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, "/events") &&

@@ -1,0 +1,14 @@
+package wire
+
+// These names say which node a call is for and which one has answered. An address does not say that, because it may
+// be that of a balancer.
+const (
+	// MemberKey is the metadata of a request that only one member may answer, with that member's id.
+	MemberKey = "tidemark-member-bin"
+	// AnsweredByKey is the metadata of the reply to such a request, with the id of the member that has answered.
+	// A node of an older version ignores MemberKey and does not send this.
+	AnsweredByKey = "tidemark-answered-by-bin"
+	// MovesItself is a word in the user agent of a client that leaves an unready node by itself. A node does not
+	// send such a client away.
+	MovesItself = "tidemark-moves-itself"
+)

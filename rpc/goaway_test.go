@@ -1,0 +1,49 @@
+package rpc
+
+import (
+	"bytes"
+	"net"
+	"slices"
+	"testing"
+)
+
+// writtenConn keeps what is written to it.
+type writtenConn struct {
+	net.Conn
+	written bytes.Buffer
+}
+
+func (c *writtenConn) Write(p []byte) (int, error) { return c.written.Write(p) }
+
+func TestGoAwayInterruptsNoFrame(t *testing.T) {
+	t.Parallel()
+	frame := func(kind, flags byte, size int) []byte {
+		return append([]byte{0, byte(size >> 8), byte(size), kind, flags, 0, 0, 0, 1}, make([]byte, size)...)
+	}
+	// Nothing may come between the frames of one part.
+	parts := [][]byte{
+		frame(0, 0, 300), frame(4, 1, 0), frame(headersFrame, endHeadersFlag, 3),
+		slices.Concat(frame(headersFrame, 0, 5), frame(continuationFrame, 0, 0), frame(continuationFrame, endHeadersFlag, 2)),
+	}
+	stream := slices.Concat(parts...)
+	for size := 1; size < 30; size++ {
+		for askedAt := 0; askedAt < len(stream); askedAt += size {
+			below := &writtenConn{}
+			c := &clientConn{Conn: below}
+			for at := 0; at < len(stream); at += size {
+				c.asked.Store(at >= askedAt)
+				if _, err := c.Write(stream[at:min(at+size, len(stream))]); err != nil {
+					t.Fatal(err)
+				}
+			}
+			valid := false
+			for i := range len(parts) + 1 {
+				want := slices.Concat(slices.Insert(slices.Clone(parts), i, goAwayFrame)...)
+				valid = valid || bytes.Equal(below.written.Bytes(), want)
+			}
+			if !valid {
+				t.Fatalf("writes of %d bytes, asked after %d: %x", size, askedAt, below.written.Bytes())
+			}
+		}
+	}
+}
