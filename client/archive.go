@@ -39,10 +39,10 @@ type MemberArchive struct {
 // memberPatience is how long Archive.Members waits for one member.
 const memberPatience = 3 * time.Second
 
-// Members asks each member for its Status, at its advertised address. Each node has its own settings and credentials,
+// Members asks each member for its Status. Each node has its own settings and credentials,
 // so the archive may fail for some of them only.
 func (a *Archive) Members(ctx context.Context) ([]MemberArchive, error) {
-	// This node answers even if the client cannot reach the advertised addresses.
+	// This node answers even if it can forward no call.
 	first, err := a.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -60,23 +60,15 @@ func (a *Archive) Members(ctx context.Context) ([]MemberArchive, error) {
 		switch answer.NodeID = m.GetNodeId(); {
 		case answer.NodeID == first.GetNode().GetNodeId():
 			answer.Status = first
-		case !m.GetReachable() || m.GetClientAddress() == "":
+		case !m.GetReachable():
 			answer.Err = ErrMemberUnreachable
 		default:
-			asking.Go(func() { answer.Status, answer.Err = a.statusOf(ctx, m) })
+			at := a.cluster.atMember(answer.NodeID, members).Archive()
+			asking.Go(func() { answer.Status, answer.Err = at.Status(ctx) })
 		}
 	}
 	asking.Wait()
 	return all, nil
-}
-
-func (a *Archive) statusOf(ctx context.Context, m *pb.Member) (*pb.GetArchiveStatusResponse, error) {
-	status, err := a.cluster.At(m.GetClientAddress()).Archive().Status(ctx)
-	if other := status.GetNode().GetNodeId(); err == nil && other != m.GetNodeId() {
-		return nil, fmt.Errorf("%w: node %s answers at its address %s", ErrMemberUnreachable, other,
-			m.GetClientAddress())
-	}
-	return status, err
 }
 
 // Verify reads the objects of the next runs of the timelines with a prefix, and recomputes their digest chains. Begin

@@ -11,7 +11,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// ErrMemberUnreachable is returned by [Cluster.Audit] when a member does not answer.
+// ErrMemberUnreachable is returned when a member that must answer does not.
 var ErrMemberUnreachable = errors.New("a member of the cluster does not answer")
 
 // Audited is the result of an audit.
@@ -57,7 +57,7 @@ func (s *Cluster) Audit(ctx context.Context, progress func(Audited)) (Audited, e
 	if progress == nil {
 		progress = func(Audited) {}
 	}
-	a := audit{cluster: s, id: string(newMessageID(time.Now())), progress: progress}
+	a := audit{cluster: s.anyMember(), id: string(newMessageID(time.Now())), progress: progress}
 	if err := a.findMembers(ctx); err != nil {
 		return a.audited, err
 	}
@@ -76,11 +76,11 @@ func (s *Cluster) Audit(ctx context.Context, progress func(Audited)) (Audited, e
 }
 
 type audit struct {
-	cluster   *Cluster
-	id        string
-	addresses []string // parallel to audited.Nodes
-	audited   Audited
-	progress  func(Audited)
+	cluster  *Cluster
+	id       string
+	members  []*Cluster // parallel to audited.Nodes
+	audited  Audited
+	progress func(Audited)
 }
 
 func (a *audit) findMembers(ctx context.Context) error {
@@ -89,41 +89,41 @@ func (a *audit) findMembers(ctx context.Context) error {
 		return err
 	}
 	for _, m := range members {
-		if !m.GetReachable() || m.GetClientAddress() == "" {
+		if !m.GetReachable() {
 			return fmt.Errorf("%w: start member %s, and audit again", ErrMemberUnreachable, m.GetNodeId())
 		}
 		a.audited.Nodes = append(a.audited.Nodes, m.GetNodeId())
-		a.addresses = append(a.addresses, m.GetClientAddress())
+		a.members = append(a.members, a.cluster.atMember(m.GetNodeId(), members))
 	}
 	return nil
 }
 
 // ask sends one step of the audit to a member.
-func (a *audit) ask(ctx context.Context, address string, request *pb.AuditRequest) (*pb.AuditResponse, error) {
+func (a *audit) ask(ctx context.Context, member *Cluster, request *pb.AuditRequest) (*pb.AuditResponse, error) {
 	request.AuditId = a.id
 	kind := call{name: "Audit", repeatable: true}
-	return operate(ctx, a.cluster.At(address), kind, pb.ClusterServiceClient.Audit, request)
+	return operate(ctx, member, kind, pb.ClusterServiceClient.Audit, request)
 }
 
 // pin makes every member pin its state when it applies the log entry that is gap entries ahead, and
 // then moves the log past that entry.
 func (a *audit) pin(ctx context.Context, gap uint64) error {
 	latest := uint64(0)
-	for _, address := range a.addresses {
-		reply, err := a.ask(ctx, address, &pb.AuditRequest{Step: &pb.AuditRequest_End{End: true}})
+	for _, member := range a.members {
+		reply, err := a.ask(ctx, member, &pb.AuditRequest{Step: &pb.AuditRequest_End{End: true}})
 		if err != nil {
 			return err
 		}
 		latest = max(latest, reply.GetAppliedIndex())
 	}
 	at := latest + gap
-	for _, address := range a.addresses {
-		if _, err := a.ask(ctx, address, &pb.AuditRequest{Step: &pb.AuditRequest_Arm{Arm: at}}); err != nil {
+	for _, member := range a.members {
+		if _, err := a.ask(ctx, member, &pb.AuditRequest{Step: &pb.AuditRequest_Arm{Arm: at}}); err != nil {
 			return err
 		}
 	}
 	a.audited.Index = at
-	_, err := a.ask(ctx, a.addresses[0], &pb.AuditRequest{Step: &pb.AuditRequest_Advance{Advance: at}})
+	_, err := a.ask(ctx, a.cluster, &pb.AuditRequest{Step: &pb.AuditRequest_Advance{Advance: at}})
 	return err
 }
 
@@ -131,8 +131,8 @@ func (a *audit) pin(ctx context.Context, gap uint64) error {
 func (a *audit) end(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditEndPatience)
 	defer cancel()
-	for _, address := range a.addresses {
-		_, _ = a.ask(ctx, address, &pb.AuditRequest{Step: &pb.AuditRequest_End{End: true}})
+	for _, member := range a.members {
+		_, _ = a.ask(ctx, member, &pb.AuditRequest{Step: &pb.AuditRequest_End{End: true}})
 	}
 }
 
@@ -160,11 +160,11 @@ func (a *audit) compare(ctx context.Context) error {
 
 // parts reads the same part of every state.
 func (a *audit) parts(ctx context.Context, after []byte, records uint32) ([]*pb.AuditResponse, error) {
-	parts := make([]*pb.AuditResponse, len(a.addresses))
-	for i, address := range a.addresses {
+	parts := make([]*pb.AuditResponse, len(a.members))
+	for i, member := range a.members {
 		var err error
 		step := &pb.AuditRequest_Part{Part: &pb.AuditPart{AfterKey: after, MaxRecords: records}}
-		parts[i], err = a.ask(ctx, address, &pb.AuditRequest{Step: step})
+		parts[i], err = a.ask(ctx, member, &pb.AuditRequest{Step: step})
 		if err != nil {
 			return nil, fmt.Errorf("node %s: %w", a.audited.Nodes[i], err)
 		}

@@ -8,7 +8,10 @@ import (
 	"io"
 	"time"
 
+	"google.golang.org/grpc/metadata"
+
 	"tidemark"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -46,15 +49,20 @@ func (s *Cluster) backup(ctx context.Context, w io.Writer, request *pb.BackupReq
 	}
 	defer done()
 	var behind error // the refusal of a node that is up says more than a later node that is down
-	for asked := map[*endpoint]bool{}; ; {
+	for asked := map[*link]bool{}; ; {
 		node := only
 		if only == nil {
 			node = s.c.nodes.any()
 		}
-		if asked[node] {
+		if link := node.conn.link(); asked[link] && only == nil && behind != nil && len(s.c.nodes.given) == 1 {
+			// The address may be that of a balancer, and lead to a better node in a moment.
+			s.c.sleep(ctx, 2*s.c.options.suspicion(), link.retired.Done())
+		}
+		link := node.conn.link()
+		if asked[link] {
 			return 0, cmp.Or(behind, err)
 		}
-		asked[node] = true
+		asked[link] = true
 		var f *failure
 		if size, f = s.backupOf(ctx, node, w, request); f == nil {
 			return size, nil
@@ -88,6 +96,9 @@ func (s *Cluster) backupOf(
 	if err := s.c.connect(ctx, node); err != nil {
 		return 0, unreachable(node.address, err)
 	}
+	if s.member != nil {
+		ctx = metadata.AppendToOutgoingContext(ctx, wire.MemberKey, s.member.id)
+	}
 	stream, err := node.cluster.Backup(ctx, request)
 	if err != nil {
 		return 0, understand(node.address, err)
@@ -99,6 +110,9 @@ func (s *Cluster) backupOf(
 		}
 		if err != nil {
 			return size, understand(node.address, err)
+		}
+		if header, _ := stream.Header(); s.member != nil && !answeredBy(header, s.member.id) {
+			return size, &failure{verdict: final, err: fmt.Errorf("%w: %w", ErrMemberUnreachable, errNotForwarded)}
 		}
 		n, err := w.Write(reply.GetChunk())
 		size += int64(n)

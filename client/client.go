@@ -33,7 +33,8 @@ type Client struct {
 
 // New returns a client of the cluster that the endpoints belong to. Each endpoint is the client
 // address of a node, as HOST:PORT or as a target of gRPC. One is enough, because the client learns
-// the other members from it; several let it start while a node is down.
+// the other members from it; several let it start while a node is down. An endpoint may also be a TCP balancer in
+// front of the nodes: the client connects to it again when its node cannot serve.
 //
 // New does not connect: the first call does. Its error wraps [tidemark.ErrInvalid] and names the
 // invalid endpoint or option.
@@ -99,7 +100,7 @@ func (c *Client) connect(ctx context.Context, node *endpoint) error {
 	if node.connected() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.options.connectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, c.nodes.connectPatience(node))
 	defer cancel()
 	return node.ready(ctx)
 }

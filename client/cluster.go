@@ -21,15 +21,17 @@ import (
 // [Cluster.Status] shows whether the change took effect.
 type Cluster struct {
 	c *Client
-	// endpoint is the only node to ask, or empty for any.
+	// endpoint is the only address to ask, or empty for any.
 	endpoint string
+	// member is the only node that may answer, or nil for any.
+	member *member
 }
 
 // Cluster returns the operations on the cluster. Any node may answer them.
 func (c *Client) Cluster() *Cluster { return &Cluster{c: c} }
 
 // At returns the operations on the node at the endpoint. It need not be one of those passed to
-// [New].
+// [New]. At the address of a balancer that is any node; see [Cluster.AtMember].
 func (s *Cluster) At(endpoint string) *Cluster { return &Cluster{c: s.c, endpoint: endpoint} }
 
 // Endpoints returns the endpoints that were passed to [New], without duplicates.
@@ -46,7 +48,7 @@ func (c *Client) Endpoints() []string {
 func (s *Cluster) Status(ctx context.Context) (*pb.StatusResponse, error) {
 	return doAt(ctx, s, call{name: "Status"}, func(ctx context.Context, node *endpoint) (*pb.StatusResponse, error) {
 		status, err := node.cluster.Status(ctx, &pb.StatusRequest{})
-		if err == nil && s.endpoint == "" {
+		if err == nil && s.endpoint == "" && s.member == nil {
 			s.c.nodes.believe(answer{node, status})
 		}
 		return status, err
@@ -70,10 +72,11 @@ func (s *Cluster) Members(ctx context.Context) ([]*pb.Member, error) {
 	if len(status.GetMembers()) == 0 {
 		return nil, fmt.Errorf("%w: add node %s to one first", ErrNoCluster, status.GetNodeId())
 	}
-	if leader := status.GetLeaderClientAddress(); leader != "" && status.GetLeaderId() != status.GetNodeId() {
+	if leader := status.GetLeaderId(); leader != "" && leader != status.GetNodeId() {
 		ctx, cancel := context.WithTimeout(ctx, leaderPatience)
 		defer cancel()
-		if fromLeader, err := s.c.Cluster().At(leader).Status(ctx); err == nil && len(fromLeader.GetMembers()) > 0 {
+		fromLeader, err := s.atMember(leader, status.GetMembers()).Status(ctx)
+		if err == nil && len(fromLeader.GetMembers()) > 0 {
 			status = fromLeader
 		}
 	}
@@ -114,7 +117,7 @@ func (s *Cluster) TransferLeadership(ctx context.Context, nodeID string) (string
 }
 
 // Drain has a member give up leadership and send its clients to other nodes, until Resume or a restart. It returns
-// how many streams the member has ended. The client must reach the member at its advertised address.
+// how many streams the member has ended.
 func (s *Cluster) Drain(ctx context.Context, nodeID string) (streams int, err error) {
 	reply, err := s.drain(ctx, &pb.DrainRequest{NodeId: nodeID})
 	return int(reply.GetStreams()), err
@@ -139,7 +142,7 @@ func (s *Cluster) drain(ctx context.Context, request *pb.DrainRequest) (*pb.Drai
 		return nil, fmt.Errorf("%w: %s does not answer", tidemark.ErrMemberNotReady, request.GetNodeId())
 	}
 	kind := call{name: "Drain", write: true, repeatable: true}
-	return operate(ctx, s.At(members[i].GetClientAddress()), kind, pb.ClusterServiceClient.Drain, request)
+	return operate(ctx, s.atMember(request.GetNodeId(), members), kind, pb.ClusterServiceClient.Drain, request)
 }
 
 // ResetClock sets the cluster clock to the median of the members' clocks at once. Make sure that
@@ -172,6 +175,9 @@ func operate[Q, R any](ctx context.Context, s *Cluster, call call, method cluste
 func doAt[T any](
 	ctx context.Context, s *Cluster, call call, attempt func(context.Context, *endpoint) (T, error),
 ) (result T, err error) {
+	if s.member != nil {
+		return doAtMember(ctx, s, call, attempt)
+	}
 	node, done, err := s.node()
 	if err != nil {
 		return result, err

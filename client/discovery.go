@@ -244,7 +244,7 @@ func (e *endpoints) probe(node *endpoint) {
 			e.believe(answer{node, status})
 		}
 		e.mu.Lock()
-		if status != nil && status.GetNotServingReason() == "" {
+		if serves(status) {
 			node.bad = false
 		}
 		if !node.bad || node.forgotten {

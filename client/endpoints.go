@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -25,7 +26,7 @@ import (
 const (
 	// userAgent has a version, which tells nodes that this client can read positions with a
 	// history.
-	userAgent = "tidemark-go/2"
+	userAgent = "tidemark-go/2 " + wire.MovesItself
 	// maxReplyBytes has room for a page of tidemark.MaxPageBytes and its encoding.
 	maxReplyBytes = 4 * tidemark.MaxPageBytes
 	// streamWindow and connectionWindow are how much unread data a node may send: enough for 40
@@ -38,15 +39,19 @@ const (
 	maxDiscovered = 64
 )
 
-// endpoint is one node and the connection to it.
+// endpoint is one address and the connection to a node there.
 type endpoint struct {
+	all       *endpoints
 	address   string
-	conn      *grpc.ClientConn
+	conn      *channel
 	timelines pb.TimelineServiceClient
 	cluster   pb.ClusterServiceClient
 	access    pb.AccessServiceClient
 	sessions  pb.SessionServiceClient
 	archive   pb.ArchiveServiceClient
+	// reached reports whether there ever was a connection. Members may advertise addresses that this client cannot
+	// reach, as behind a balancer.
+	reached atomic.Bool
 
 	// endpoints.mu guards the fields below.
 
@@ -59,6 +64,9 @@ type endpoint struct {
 	probed   bool
 	// doubted reports whether doubt is waiting for an answer of the node.
 	doubted bool
+	// moving reports whether keepMoving runs, which it does until suspectedUntil.
+	moving         bool
+	suspectedUntil time.Time
 	// forgotten reports whether the node is no longer an endpoint.
 	forgotten bool
 	// reportsRole reports whether the node sends each change of its role. leads is the last role
@@ -143,11 +151,13 @@ func dialOptions(o *options) []grpc.DialOption {
 
 // connect creates an endpoint. gRPC connects when it is first used.
 func (e *endpoints) connect(address string) (*endpoint, error) {
-	conn, err := grpc.NewClient(target(address), e.dial...)
+	first, err := newLink(address, e.dial)
 	if err != nil {
 		return nil, err
 	}
+	conn := &channel{current: first}
 	return &endpoint{
+		all:       e,
 		address:   address,
 		conn:      conn,
 		timelines: pb.NewTimelineServiceClient(conn),
@@ -196,7 +206,8 @@ func (e *endpoints) find(address string) *endpoint {
 }
 
 // any returns the next given endpoint that is not bad. If all are bad, it returns another member,
-// and if all members are bad, the node that has been bad for the longest time.
+// and if all members are bad, the node that has been bad for the longest time. That is never a member that the
+// client has not reached yet: its probe finds out when it can be reached.
 func (e *endpoints) any() *endpoint {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -216,7 +227,7 @@ func (e *endpoints) anyLocked() *endpoint {
 		}
 	}
 	for _, node := range e.discovered {
-		if !node.bad || node.badSince.Before(best.badSince) {
+		if !node.bad || node.reached.Load() && node.badSince.Before(best.badSince) {
 			best = node
 		}
 		if !node.bad {
@@ -286,6 +297,7 @@ func (e *endpoints) failed(node *endpoint, f *failure) {
 		return
 	}
 	node.bad, node.badSince = true, time.Now()
+	e.suspectLocked(node)
 	if !node.probed && !e.closed {
 		node.probed = true
 		e.probes.Go(func() { e.probe(node) })
@@ -308,11 +320,16 @@ func (e *endpoints) hasOther(node *endpoint) bool {
 // ends. Until it succeeds nothing is sent: without a connection, a write is certainly not applied.
 func (n *endpoint) ready(ctx context.Context) error {
 	for {
-		state := n.conn.GetState()
+		conn := n.conn.link()
+		state := conn.GetState()
 		switch state {
 		case connectivity.Ready:
+			n.reached.Store(true)
 			return nil
 		case connectivity.Shutdown:
+			if conn.isRetired() {
+				continue
+			}
 			return ErrClosed
 		case connectivity.TransientFailure:
 			// Status fails at once with the reason. If the connection is back by now, the call does
@@ -323,13 +340,28 @@ func (n *endpoint) ready(ctx context.Context) error {
 			}
 			return err
 		case connectivity.Idle:
-			n.conn.Connect()
+			conn.Connect()
 		}
-		if !n.conn.WaitForStateChange(ctx, state) {
+		if !conn.WaitForStateChange(ctx, state) {
 			return fmt.Errorf("while connecting: %w", context.Cause(ctx))
 		}
 	}
 }
 
 // connected reports whether ready would return at once.
-func (n *endpoint) connected() bool { return n.conn.GetState() == connectivity.Ready }
+func (n *endpoint) connected() bool { return n.conn.link().GetState() == connectivity.Ready }
+
+// firstContact is how long a call waits for the first connection to a discovered member while a given endpoint is
+// connected. gRPC continues to connect afterwards.
+const firstContact = 300 * time.Millisecond
+
+// connectPatience returns how long a call waits for a connection to the node.
+func (e *endpoints) connectPatience(node *endpoint) time.Duration {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !node.reached.Load() && slices.Contains(e.discovered, node) &&
+		slices.ContainsFunc(e.given, (*endpoint).connected) {
+		return min(firstContact, e.options.connectTimeout)
+	}
+	return e.options.connectTimeout
+}

@@ -35,6 +35,7 @@ const erasePoll = 100 * time.Millisecond
 // member that is down needs a snapshot afterwards, and the next backup has to be a full one. Search servers,
 // backups and the garbage of the archive are not covered; see [Archive.Collect].
 func (s *Cluster) Erase(ctx context.Context, progress func([]Erased)) ([]Erased, error) {
+	s = s.anyMember()
 	begun, err := s.erase(ctx, &pb.EraseRequest{Step: &pb.EraseRequest_Begin{Begin: true}})
 	if err != nil {
 		return nil, err
@@ -55,7 +56,7 @@ func (s *Cluster) Erase(ctx context.Context, progress func([]Erased)) ([]Erased,
 	}
 	for i, m := range members {
 		asking.Go(func() {
-			s.eraseMember(ctx, m, begun.GetIndex(), func(e Erased) {
+			s.atMember(m.GetNodeId(), members).eraseMember(ctx, m, begun.GetIndex(), func(e Erased) {
 				mu.Lock()
 				defer mu.Unlock()
 				if all[i] = e; progress != nil {
@@ -94,17 +95,17 @@ func (s *Cluster) awaitApplied(ctx context.Context, index uint64) ([]*pb.Member,
 	}
 }
 
-// eraseMember asks one member until it is done or fails.
+// eraseMember asks the member that s is bound to until it is done or fails.
 func (s *Cluster) eraseMember(ctx context.Context, m *pb.Member, before uint64, report func(Erased)) {
 	e := Erased{NodeID: m.GetNodeId()}
-	if !m.GetReachable() || m.GetClientAddress() == "" {
+	if !m.GetReachable() {
 		e.Err = fmt.Errorf("%w: start member %s, and erase again", ErrMemberUnreachable, e.NodeID)
 		report(e)
 		return
 	}
 	request := &pb.EraseRequest{Step: &pb.EraseRequest_Before{Before: before}}
 	for {
-		reply, err := s.At(m.GetClientAddress()).erase(ctx, request)
+		reply, err := s.erase(ctx, request)
 		if err != nil {
 			e.Err = fmt.Errorf("member %s: %w", e.NodeID, err)
 		} else {

@@ -16,9 +16,11 @@ const (
 	// maxSilence is how long a node may send nothing on a tail or a change feed before the client
 	// turns to another one. A node sends a heartbeat every two seconds.
 	maxSilence = 7 * time.Second
-	// maxFollowStaleness is how long a node may be without a leader before the client turns to
-	// another one, which may have heard from a leader.
-	maxFollowStaleness = 5 * time.Second
+	// A node may be without a leader for the stall timeout, within these bounds, before the client
+	// turns to another one, which may have heard from a leader.
+	minFollowStaleness, maxFollowStaleness = time.Second, 5 * time.Second
+	// overdue is after how much silence a heartbeat is missing.
+	overdue = 2500 * time.Millisecond
 )
 
 var errSilent = errors.New("node sends nothing, not even heartbeats")
@@ -48,15 +50,18 @@ func (c *Client) newFollower(ctx context.Context, operation string) follower {
 // attempt serves one stream and then waits until it is time for the next one.
 func (l *follower) attempt() {
 	node := l.choose()
-	begin := time.Now()
+	begin, link := time.Now(), node.conn.link()
 	answered, f := l.serve(node)
+	if link.isRetired() {
+		f = unfit(node, errMoved)
+	}
 	if l.c.options.observer != nil {
 		l.c.options.observer(Attempt{
 			Operation: l.operation, Endpoint: node.address, Duration: time.Since(begin),
 			Answered: answered, Err: f.observed(false),
 		})
 	}
-	if l.ctx.Err() != nil || l.refused(node, f) {
+	if l.ctx.Err() != nil || errors.Is(f.err, errMoved) || l.refused(node, f) {
 		return
 	}
 	l.c.options.logger.Debug("stream interrupted", "operation", l.operation, "endpoint", node.address, "error", f.err)
@@ -81,11 +86,15 @@ func receive[R any](
 ) (answered int, f *failure) {
 	silence := time.AfterFunc(maxSilence, func() { cancel(errSilent) })
 	defer silence.Stop()
+	late := time.AfterFunc(overdue, node.suspect)
+	defer late.Stop()
 	for {
 		response := new(R)
 		silence.Reset(maxSilence)
+		late.Reset(overdue)
 		err := stream.RecvMsg(response)
 		silence.Stop()
+		late.Stop()
 		if err != nil && errors.Is(context.Cause(ctx), errSilent) {
 			return answered, unfit(node, errSilent)
 		}
@@ -105,10 +114,14 @@ func unfit(node *endpoint, err error) *failure {
 }
 
 // cutOff returns an error if the node has not heard from a leader for too long and the client can
-// turn to another node.
+// turn to another endpoint. Without one, the stream ends when the address leads to a better node.
 func (c *Client) cutOff(node *endpoint, stalenessMillis uint64) error {
 	staleness := stalenessOf(stalenessMillis)
-	if staleness <= maxFollowStaleness || !c.nodes.hasOther(node) {
+	if staleness > max(c.options.suspicion(), minFollowStaleness) {
+		node.suspect()
+	}
+	limit := min(max(c.options.stallTimeout, minFollowStaleness), maxFollowStaleness)
+	if staleness <= limit || !c.nodes.hasOther(node) {
 		return nil
 	}
 	return fmt.Errorf("%w: last heard from a leader %v ago", tidemark.ErrStale, staleness)

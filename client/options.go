@@ -78,7 +78,8 @@ func WithMaxInFlight(messages, bytes int) Option {
 }
 
 // WithStallTimeout sets how long a node may leave the client without any answer before the client
-// turns to another node. The default is 3 s. Each time a unary call is given up for this reason,
+// turns to another node. The default is 3 s. A tail or a change feed leaves a node that has been without a leader
+// for as long, but for 1 to 5 s. Each time a unary call is given up for this reason,
 // its next attempt gets twice as long. A change of members or leadership gets four times as long.
 func WithStallTimeout(d time.Duration) Option {
 	return func(o *options) { o.stallTimeout = d }

@@ -35,6 +35,9 @@ type pipeline struct {
 	// wake receives a signal when asleep was set and there is something to do. It has room for one.
 	wake  chan struct{}
 	ended chan struct{}
+	// shutOut reports whether a node could take no writes, and none has answered an append since. unframed reports
+	// whether the last node that answered one sends no header before. Both belong to run.
+	shutOut, unframed bool
 
 	mu         sync.Mutex
 	head, tail *Pending
@@ -271,11 +274,13 @@ func (p *pipeline) run() {
 		node := p.choose()
 		s, f := p.attempt(node)
 		p.remember(f)
+		p.shutOut = p.shutOut && s.answered == 0 || f.shutsOut()
 		if s.answered > 0 {
+			p.unframed = !s.framed
 			wait.reset()
 			p.c.nodes.succeeded(node)
 		}
-		if f == nil {
+		if f == nil || errors.Is(f.err, errMoved) {
 			continue
 		}
 		if p.c.ctx.Err() == nil {

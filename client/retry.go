@@ -21,6 +21,8 @@ const (
 	slowFactor = 4
 	// minBlame is how long a node must have had to answer before a timeout counts against it.
 	minBlame = 100 * time.Millisecond
+	// lastChance is the least time that a write must have left for another attempt after a node has shut it out.
+	lastChance = 250 * time.Millisecond
 )
 
 // backoff is exponential with full jitter, so that clients that fail together do not retry
@@ -55,6 +57,8 @@ type call struct {
 	// forwarded says that the caller serves many devices, which retry by themselves. The call does not wait for the
 	// archive, or such calls would take the places of all others.
 	forwarded bool
+	// named says that the call names the member that must answer. Any node forwards it there, whoever leads.
+	named bool
 	// node is the only node to ask, or nil for any.
 	node *endpoint
 }
@@ -69,6 +73,7 @@ func do[T any](
 	defer c.calls.Done()
 	r := retrier{c: c, call: call, wait: backoff{base: c.options.backoffBase, limit: c.options.backoffMax}}
 	for {
+		r.skipLastMoment(ctx)
 		if err := r.ended(ctx); err != nil {
 			return result, err
 		}
@@ -136,6 +141,8 @@ type retrier struct {
 	// maybe reports whether an earlier attempt may have been applied.
 	maybe bool
 	last  error
+	// shutOut reports whether a node could take no writes.
+	shutOut bool
 	// corrupt holds the nodes that reported damaged data.
 	corrupt map[*endpoint]bool
 }
@@ -143,11 +150,30 @@ type retrier struct {
 // awaitsArchive reports whether the last node that answered could not reach the archive, which all nodes share.
 func (r *retrier) awaitsArchive() bool { return errors.Is(r.last, tidemark.ErrArchiveUnavailable) }
 
+// shutsOut reports whether a node has refused a write because of a state that tends to last. f may be nil.
+func (f *failure) shutsOut() bool {
+	return f != nil && (errors.Is(f.err, tidemark.ErrNoLeader) || errors.Is(f.err, tidemark.ErrDiskFull))
+}
+
+// skipLastMoment waits for the deadline of a write that was shut out, if it is near. Another attempt would most likely
+// be refused too, but the refusal could come too late, and the outcome would then be unknown.
+func (r *retrier) skipLastMoment(ctx context.Context) {
+	if !r.shutOut || !r.call.write || r.maybe {
+		return
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < lastChance {
+		select {
+		case <-ctx.Done():
+		case <-r.c.ctx.Done():
+		}
+	}
+}
+
 func (r *retrier) choose() *endpoint {
 	switch {
 	case r.call.node != nil:
 		return r.call.node
-	case r.call.write:
+	case r.call.write && !r.call.named:
 		return r.c.nodes.writer()
 	default:
 		return r.c.nodes.any()
@@ -172,7 +198,14 @@ func once[T any](
 	attemptCtx, cancel := context.WithCancelCause(patient)
 	defer cancel(nil)
 	defer context.AfterFunc(r.c.ctx, func() { cancel(ErrClosed) })()
-	if r.call.write && r.call.node == nil {
+	link := node.conn.link()
+	if r.call.node == nil {
+		defer time.AfterFunc(r.c.options.suspicion(), node.suspect).Stop()
+		if !r.call.write || r.call.repeatable {
+			defer context.AfterFunc(link.retired, func() { cancel(errMoved) })()
+		}
+	}
+	if r.call.write && r.call.node == nil && !r.call.named {
 		r.c.nodes.watchLeader()
 		if r.call.repeatable { // otherwise the outcome would be unknown
 			defer r.c.nodes.supersede(attemptCtx, node, cancel)()
@@ -187,6 +220,9 @@ func once[T any](
 	}
 	if errors.Is(context.Cause(attemptCtx), errSuperseded) {
 		r.c.nodes.doubt(node)
+		return result, f
+	}
+	if link.isRetired() {
 		return result, f
 	}
 	timeout := attemptCtx.Err() != nil || f.code == codes.DeadlineExceeded
@@ -220,7 +256,7 @@ func (r *retrier) patience(ctx context.Context, node *endpoint) time.Duration {
 		return slowFactor * r.c.options.stallTimeout
 	}
 	patience := r.c.options.stallTimeout << min(r.timeouts, 10)
-	if deadline, ok := ctx.Deadline(); ok && r.call.node == nil && r.c.nodes.hasOther(node) {
+	if deadline, ok := ctx.Deadline(); ok && r.call.node == nil && !r.call.named && r.c.nodes.hasOther(node) {
 		patience = min(patience, time.Until(deadline)/2)
 	}
 	return patience
@@ -280,6 +316,7 @@ func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) erro
 		// A failure because the caller gave up explains nothing, so the one before it stays.
 		r.last = f.err
 	}
+	r.shutOut = r.shutOut || f.shutsOut()
 	switch {
 	case f.verdict == final && r.maybe && !settles(f.err):
 		return r.unknown(nil)

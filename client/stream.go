@@ -27,6 +27,8 @@ const (
 	// lostReplyFactor is how many stall timeouts one append may stay unanswered while newer ones
 	// are answered.
 	lostReplyFactor = 4
+	// acceptPatience is how long appends wait for a node to accept their stream. The oldest nodes never say so.
+	acceptPatience = time.Second
 )
 
 var (
@@ -45,6 +47,8 @@ type stream struct {
 	// as intended.
 	received chan struct{}
 	ended    error
+	// accepted is closed when the node has sent the header by which it accepts the stream.
+	accepted chan struct{}
 	// watchers are the goroutines other than the sender and the receiver.
 	watchers sync.WaitGroup
 
@@ -65,9 +69,13 @@ type stream struct {
 // as intended: because everything is answered, or to switch to another node.
 func (p *pipeline) attempt(node *endpoint) (*stream, *failure) {
 	begin := time.Now()
-	s := &stream{p: p, node: node, received: make(chan struct{})}
+	s := &stream{p: p, node: node, received: make(chan struct{}), accepted: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancelCause(p.c.ctx)
+	link := node.conn.link()
 	f := s.serve()
+	if f != nil && f.verdict == unknown && link.isRetired() {
+		f.err = fmt.Errorf("%s: %w", node.address, errMoved)
+	}
 	s.cancel(context.Canceled)
 	s.watchers.Wait()
 	s.takeBack(f)
@@ -114,7 +122,9 @@ func (s *stream) serve() *failure {
 	}
 	s.calls = calls
 	go s.receive()
-	err = s.send()
+	if s.awaitAccepted() {
+		err = s.send()
+	}
 	if err != nil && !errors.Is(err, io.EOF) {
 		// This error is on our side, so the stream does not end by itself.
 		s.cancel(err)
@@ -124,6 +134,23 @@ func (s *stream) serve() *failure {
 		return s.failure(s.ended)
 	}
 	return nil
+}
+
+// awaitAccepted holds appends back while the cluster refuses streams. An append that is on its way when its caller
+// gives up has an unknown outcome, although the node is about to refuse it. It reports false if the stream has ended.
+func (s *stream) awaitAccepted() bool {
+	if !s.p.shutOut || s.p.unframed {
+		return true
+	}
+	patience := time.NewTimer(acceptPatience)
+	defer patience.Stop()
+	select {
+	case <-s.received:
+		return false
+	case <-s.accepted:
+	case <-patience.C:
+	}
+	return true
 }
 
 // failure returns why the stream failed: the reason for which the client gave it up, if there is
@@ -258,6 +285,7 @@ func (s *stream) receive() {
 		s.p.mu.Lock()
 		s.framed = true
 		s.p.mu.Unlock()
+		close(s.accepted)
 	}
 	var reply appendReply
 	for {
@@ -372,6 +400,9 @@ func (s *stream) watch() {
 			return
 		case now := <-ticker.C:
 			progress, err := s.look(&w)
+			if w.idle > 1 {
+				s.node.suspect()
+			}
 			if err != nil {
 				s.cancel(err)
 				return

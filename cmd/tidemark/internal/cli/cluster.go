@@ -38,33 +38,60 @@ func jsonOf(message proto.Message) (json.RawMessage, error) {
 }
 
 func statusCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	var members []string
+	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show the status of each node",
 		Long: `Ask each of the --endpoints for its status. The command fails if a node does not answer or cannot
-serve, or if the nodes belong to different clusters.`,
-		Example: "  tidemark status --endpoints 10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400",
+serve, or if the nodes belong to different clusters. A balancer leads to any one node: name those
+that you mean in --member.`,
+		Example: `  tidemark status --endpoints 10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400
+  tidemark status --endpoints chat.internal:7400 --member n1,n2,n3`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.call(cmd.Context(), a.status)
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				return a.status(ctx, nodesOf(c, members))
+			})
 		},
 	}
+	cmd.Flags().StringSliceVar(&members, "member", nil, "ask these members through the --endpoints, `NODE-ID`,…")
+	return cmd
+}
+
+// nodesOf returns the members with the ids, or the endpoints if there are no ids.
+func nodesOf(c *client.Client, ids []string) (nodes []*client.Cluster) {
+	for _, id := range ids {
+		nodes = append(nodes, c.Cluster().AtMember(id))
+	}
+	if len(ids) == 0 {
+		for _, endpoint := range c.Endpoints() {
+			nodes = append(nodes, c.Cluster().At(endpoint))
+		}
+	}
+	return nodes
+}
+
+// memberOrAny returns the member with the id, or any node if the id is empty.
+func memberOrAny(c *client.Client, id string) *client.Cluster {
+	if id == "" {
+		return c.Cluster()
+	}
+	return c.Cluster().AtMember(id)
 }
 
 // statusTimeout is how long one node may take to answer. A slower node counts as unreachable, and
 // does not delay the others.
 const statusTimeout = 3 * time.Second
 
-func (a *app) status(ctx context.Context, c *client.Client) error {
+func (a *app) status(ctx context.Context, nodes []*client.Cluster) error {
 	ctx, cancel := context.WithTimeout(ctx, min(statusTimeout, a.global.timeout))
 	defer cancel()
-	endpoints := c.Endpoints()
-	answers := make([]*tidemarkv1.StatusResponse, len(endpoints))
-	failed := make([]error, len(endpoints))
+	answers := make([]*tidemarkv1.StatusResponse, len(nodes))
+	failed := make([]error, len(nodes))
 	var group sync.WaitGroup
-	for i, endpoint := range endpoints {
+	for i, node := range nodes {
 		group.Go(func() {
-			answers[i], failed[i] = c.Cluster().At(endpoint).Status(ctx)
+			answers[i], failed[i] = node.Status(ctx)
 			if reason := answers[i].GetNotServingReason(); reason != "" {
 				failed[i] = fmt.Errorf("node %s cannot serve: %s", answers[i].GetNodeId(), reason)
 			} else if reason := answers[i].GetSparingReason(); reason != "" {
@@ -370,15 +397,16 @@ func leaderCommand(a *app) *cobra.Command {
 }
 
 func snapshotCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	var member string
+	cmd := &cobra.Command{
 		Use:   "snapshot",
 		Short: "Take a snapshot of a node now",
 		Long: `Make the state of a node durable, and shorten its Raft log. The first of the --endpoints that answers
-does it. Nodes also do it by themselves when their log is to be cut.`,
+does it, or the one that --member names. Nodes also do it by themselves when their log is to be cut.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				index, term, err := c.Cluster().TakeSnapshot(ctx)
+				index, term, err := memberOrAny(c, member).TakeSnapshot(ctx)
 				if err != nil {
 					return err
 				}
@@ -389,4 +417,6 @@ does it. Nodes also do it by themselves when their log is to be cut.`,
 			})
 		},
 	}
+	cmd.Flags().StringVar(&member, "member", "", "`NODE-ID` of the member that takes the snapshot")
+	return cmd
 }
