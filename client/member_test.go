@@ -216,7 +216,8 @@ func TestChangeIsAnsweredThroughTheNodeThatItAffects(t *testing.T) {
 			}
 			operator := dialBalancer(t, balancer.New(t, entry.Address)).Cluster()
 			if name == "transfer" {
-				if leader, err := operator.TransferLeadership(testContext(t), entry.ID); err != nil || leader != entry.ID {
+				leader, err := operator.TransferLeadership(testContext(t), entry.ID)
+				if err != nil || leader != entry.ID {
 					t.Errorf("%s leads: %v", leader, err)
 				}
 			} else if left, err := operator.RemoveMember(testContext(t), affected.ID); err != nil || len(left) != 2 {

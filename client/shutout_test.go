@@ -45,7 +45,8 @@ func testWriteWithoutAMajorityIsNotSent(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
 				err := write(ctx)
-				if _, notSent := errors.AsType[*client.NotSentError](err); !notSent || !errors.Is(err, tidemark.ErrNoLeader) {
+				_, notSent := errors.AsType[*client.NotSentError](err)
+				if !notSent || !errors.Is(err, tidemark.ErrNoLeader) {
 					t.Errorf("%s within %v: %v", name, timeout, err)
 				}
 			})

@@ -98,7 +98,10 @@ func testRemovedVoterIsNotHeard(t *testing.T) {
 	c, leader, follower, removed := threeThatHaveMet(t, func(*Config) {})
 	c.stop(removed.id)
 	eventually(t, "it is removed", func() bool { return leader.RemoveMember(testContext(t), removed.id) == nil })
-	c.agree()
+	eventually(t, "the follower has applied the removal", func() bool {
+		_, known := follower.registry.Known(removed.id)
+		return !known
+	})
 	c.network.isolate(leader.id)
 	eventually(t, "the follower has no leader", func() bool { _, known := follower.Leader(); return !known })
 	term := follower.raft.CurrentTerm()

@@ -32,6 +32,9 @@ var errUnready = fmt.Errorf("%w: this node is not ready; resume on a new connect
 // Connections on which nothing fails stay, such as those of local reads and of operators. If no node is ready, a
 // balancer may give them no other.
 type departures struct {
+	// draining is service.Service.Draining. A drain ends streams before observe has heard of it.
+	draining func() bool
+
 	mu sync.Mutex
 	// unready is since when the node is not ready; zero while it is.
 	unready time.Time
@@ -94,7 +97,7 @@ func (d *departures) ended(ctx context.Context, fullMethod string, told error) {
 	ready := d.unready.IsZero()
 	d.mu.Unlock()
 	from, ok := peer.FromContext(ctx)
-	if ready || !ok || isOperating(fullMethod) || movesItself(ctx) {
+	if ready && !d.draining() || !ok || isOperating(fullMethod) || movesItself(ctx) {
 		return
 	}
 	info, _ := from.AuthInfo.(connectionInfo)

@@ -41,7 +41,8 @@ func testUnreadyNodeSendsAwayTheClientsThatItFails(t *testing.T, fault string) {
 	read := func(conn *grpc.ClientConn, consistency *pb.Consistency) error {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		_, err := pb.NewTimelineServiceClient(conn).Read(ctx, &pb.ReadRequest{Timeline: "conv/1", Consistency: consistency})
+		request := &pb.ReadRequest{Timeline: "conv/1", Consistency: consistency}
+		_, err := pb.NewTimelineServiceClient(conn).Read(ctx, request)
 		return err
 	}
 	reader, follower, localReader, operator := connect(), connect(), connect(), connect()
@@ -90,7 +91,8 @@ func testCallForAMemberIsJudgedAsItsCallers(t *testing.T) {
 	c, ctx := startSecure(t), within(t)
 	entry, member := c.Followers()[0], c.Followers()[1]
 	named := metadata.AppendToOutgoingContext(ctx, wire.MemberKey, member.ID)
-	admin, reader := entry.Dial(c.Certificates.AsAdmin), entry.Dial(c.signIn("reader", tidemark.Grant{Verbs: tidemark.VerbRead}))
+	admin := entry.Dial(c.Certificates.AsAdmin)
+	reader := entry.Dial(c.signIn("reader", tidemark.Grant{Verbs: tidemark.VerbRead}))
 	var header metadata.MD
 	must(pb.NewClusterServiceClient(admin).TakeSnapshot(named, &pb.TakeSnapshotRequest{}, grpc.Header(&header)))(t)
 	if by := header.Get(wire.AnsweredByKey); len(by) != 1 || by[0] != member.ID {

@@ -23,7 +23,8 @@ func TestGoAwayInterruptsNoFrame(t *testing.T) {
 	// Nothing may come between the frames of one part.
 	parts := [][]byte{
 		frame(0, 0, 300), frame(4, 1, 0), frame(headersFrame, endHeadersFlag, 3),
-		slices.Concat(frame(headersFrame, 0, 5), frame(continuationFrame, 0, 0), frame(continuationFrame, endHeadersFlag, 2)),
+		slices.Concat(frame(headersFrame, 0, 5), frame(continuationFrame, 0, 0),
+			frame(continuationFrame, endHeadersFlag, 2)),
 	}
 	stream := slices.Concat(parts...)
 	for size := 1; size < 30; size++ {

@@ -145,6 +145,7 @@ func New(o Options) (*Server, error) {
 	if s.service, err = service.New(inner); err != nil {
 		return nil, err
 	}
+	s.departures.draining = s.service.Draining
 	if s.options.Logger == nil {
 		s.options.Logger = slog.New(slog.DiscardHandler)
 	}
