@@ -8,10 +8,6 @@ import (
 	"tidemark/internal/query"
 )
 
-// LevelArchiveClaims adds the claim of an archive by one history, seals of generations, foreign owners, and the
-// outcome of comparisons.
-const LevelArchiveClaims uint32 = 15
-
 // changeState applies the fields of a TendArchive that change only the state of the archive. It returns a business
 // error.
 func (a archiving) changeState(state *query.ArchiveState, c *TendArchive) error {

@@ -3,12 +3,7 @@ package fsm
 import (
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/pebblestore"
 )
-
-// LevelCleanUp adds CleanUp, lets a deletion leave remains, and records how far the search of a Settle has come. The
-// entry that raises the level begins a search, because earlier ones have passed over some inboxes.
-const LevelCleanUp uint32 = pebblestore.RemainsLevel
 
 // MaxCleanUpReferences bounds CleanUp.References.
 const MaxCleanUpReferences = rule9GoneReferences

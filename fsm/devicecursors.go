@@ -6,9 +6,6 @@ import (
 	"tidemark"
 )
 
-// LevelDeviceCursors bounds the cursors of a user's devices in a timeline.
-const LevelDeviceCursors uint32 = 15
-
 const (
 	rule15DeviceCursors = 100
 	// rule15ComparedCursors bounds the work for a user who has got more cursors before this level.

@@ -8,10 +8,6 @@ import (
 	"tidemark/pebblestore"
 )
 
-// LevelRecallReach delivers a redaction to all who could read the message, also after they have left. It also marks
-// the entries of inboxes that an edit does not reach as gone.
-const LevelRecallReach uint32 = 15
-
 // rule15Formers bounds the participations that have ended and that the redactions of one timeline still reach. Each
 // costs a redaction as much as a recipient.
 const rule15Formers = 10_000

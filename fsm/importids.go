@@ -10,9 +10,6 @@ import (
 // may have given an id again after it had archived or trimmed the first message. The digests of its items prove that
 // they are such a history, which the import copies as it is. The newer message gets the id.
 
-// LevelImportedIDs makes an import look for its ids in all runs, and lets an export have an id twice.
-const LevelImportedIDs uint32 = 15
-
 // isCopied reports whether an item is a part of another timeline's history that leads to this head.
 func (t importing) isCopied(item *ImportItem, message *importedMessage, head *tidemark.Head) bool {
 	if t.batch.Level() < LevelImportedIDs || item.Digest == (tidemark.Digest{}) {

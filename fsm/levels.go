@@ -65,6 +65,19 @@ const (
 
 	// LevelLostRuns adds giving up a run whose object is lost.
 	LevelLostRuns uint32 = 15
+	// LevelArchiveClaims adds the claim of an archive by one history, seals of generations, foreign owners, and the
+	// outcome of comparisons.
+	LevelArchiveClaims uint32 = 15
+	// LevelCleanUp adds CleanUp, lets a deletion leave remains, and records how far the search of a Settle has come. The
+	// entry that raises the level begins a search, because earlier ones have passed over some inboxes.
+	LevelCleanUp uint32 = pebblestore.RemainsLevel
+	// LevelDeviceCursors bounds the cursors of a user's devices in a timeline.
+	LevelDeviceCursors uint32 = 15
+	// LevelRecallReach delivers a redaction to all who could read the message, also after they have left. It also marks
+	// the entries of inboxes that an edit does not reach as gone.
+	LevelRecallReach uint32 = 15
+	// LevelImportedIDs makes an import look for its ids in all runs, and lets an export have an id twice.
+	LevelImportedIDs uint32 = 15
 )
 
 // Level is the feature level that this version knows.
