@@ -1,0 +1,191 @@
+package model
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tidemark/client"
+	"tidemark/internal/hooks"
+	"tidemark/internal/hooks/signature"
+	"tidemark/internal/testbed/bubble"
+)
+
+// backend is the endpoint of a hook, and runs the hook's server.
+type backend struct {
+	server *httptest.Server
+	down   atomic.Bool
+	// notifies turns on the events for notifications. They cost some calls for each message, so a bulk has none.
+	notifies bool
+	stopHook func()
+
+	mu sync.Mutex
+	// heard has the first arrival of each event since the last restore, and seen their ids.
+	heard []hooks.Event
+	seen  map[string]bool
+	// before has how many events of each room had come before the last restore. They may come again.
+	before map[roomID]int
+	// owedGap says that no event has told of the last restore yet.
+	owedGap bool
+	// judged is how many of the heard events were compared with the reference.
+	judged int
+}
+
+func newBackend(w *world) *backend {
+	b := &backend{notifies: w.bulk == 0, seen: map[string]bool{}, before: map[roomID]int{}}
+	b.server = bubble.StartHTTP(w.t, b, nil)
+	b.startHook(w)
+	w.t.Cleanup(func() { b.stopHook() })
+	return b
+}
+
+func (b *backend) startHook(w *world) {
+	o := hooks.DefaultOptions()
+	o.Name = "backend"
+	o.Prefix = "conv/"
+	o.URL = b.server.URL
+	o.Transport = b.server.Client().Transport
+	o.Signer = must(signature.New(signature.NewSecret()))
+	o.Endpoints = w.live.cluster.Addresses()
+	o.Credentials = w.live.credentials(w, "hooks")
+	o.ClientOptions = []client.Option{network(w)}
+	o.MaxBackoff = 2 * round
+	o.Lease = 3 * time.Second
+	o.UndeliveredAfter = 2 * round
+	if b.notifies {
+		o.Events = append(o.Events, hooks.TypeUndelivered)
+	}
+	server := must(hooks.New(o))
+	ctx, cancel := context.WithCancel(w.ctx)
+	ended := make(chan error, 1)
+	go func() { ended <- server.Run(ctx) }()
+	b.stopHook = sync.OnceFunc(func() {
+		cancel()
+		if err := errors.Join(<-ended, server.Close()); err != nil {
+			w.t.Errorf("the hook server: %v", err)
+		}
+	})
+	await(server.Ready)
+}
+
+func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var request hooks.Request
+	if b.down.Load() || json.NewDecoder(r.Body).Decode(&request) != nil {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, e := range request.Events {
+		if !b.seen[e.ID] {
+			b.seen[e.ID] = true
+			b.heard = append(b.heard, e)
+		}
+	}
+}
+
+// lines returns the events of a room as the reference has them. An entry that is gone has no sure type, and the
+// change feed no longer knows whether it was imported.
+func (b *backend) lines(r *room) (lines []string) {
+	for _, e := range b.heard {
+		switch {
+		case e.Timeline != r.id:
+		case e.Gone && e.SeqID <= r.imported && e.SeqID < r.first:
+		case e.Type == hooks.TypeMessage, e.Type == hooks.TypeRevision:
+			lines = append(lines, fmt.Sprint("entry ", e.SeqID))
+		case e.Type == hooks.TypeDeleted:
+			lines = append(lines, fmt.Sprint("deleted at ", e.SeqID))
+		case e.Type == hooks.TypeParticipants && e.Removed:
+			lines = append(lines, e.User+" is removed")
+		case e.Type == hooks.TypeParticipants:
+			lines = append(lines, fmt.Sprint(e.User, " is ", e.Role, " from ", e.FirstSeqID))
+		}
+	}
+	return lines
+}
+
+// noteRestore starts over with what the backend has heard of the restored history. The hook must be stopped.
+func (b *backend) noteRestore(lost, restored *reference) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	check(b.compareContents(lost))
+	for id, r := range restored.rooms {
+		b.before[id] = min(len(r.events), b.progress(lost.rooms[id]))
+	}
+	b.heard = nil
+	b.judged = 0
+	b.owedGap = true
+	clear(b.seen)
+}
+
+// progress returns how many events of a room have surely come. They must be in order, and none may be left out.
+func (b *backend) progress(r *room) int {
+	lines := b.lines(r)
+	for from := b.before[r.id]; from >= 0; from-- {
+		if to := from + len(lines); to <= len(r.events) && slices.Equal(lines, r.events[from:to]) {
+			return max(to, b.before[r.id])
+		}
+	}
+	check(difference(fmt.Sprint("the events of ", r.id), lines, r.events[b.before[r.id]:]))
+	return 0
+}
+
+// judge waits until the backend has heard of everything.
+func (b *backend) judge(w *world) {
+	b.down.Store(false)
+	await(func() error {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		check(b.compareContents(w.live.reference))
+		for _, r := range w.live.rooms {
+			if n := b.progress(r); n < len(r.events) {
+				return fmt.Errorf("the backend has not heard %q of %s", r.events[n], r.id)
+			}
+		}
+		if b.owedGap && !slices.ContainsFunc(b.heard, isRestore) {
+			return errors.New("the backend has not heard of the restore")
+		}
+		return nil
+	})
+}
+
+func isRestore(e hooks.Event) bool { return e.Type == hooks.TypeGap && e.Reason == "history_changed" }
+
+// compareContents judges what the new events say.
+func (b *backend) compareContents(ref *reference) error {
+	for ; b.judged < len(b.heard); b.judged++ {
+		e := &b.heard[b.judged]
+		if e.Type == hooks.TypeGap && !(b.owedGap && isRestore(*e)) {
+			return fmt.Errorf("the backend hears of a gap: %+v", e)
+		}
+		if e.Message == nil {
+			continue
+		}
+		r := ref.rooms[e.Timeline]
+		if r == nil || e.SeqID > r.last() {
+			return fmt.Errorf("the backend hears of an entry that the cluster does not have: %+v", e)
+		}
+		m := r.at(e.SeqID)
+		if e.Type == hooks.TypeUndelivered {
+			if u := user(e.User); !slices.Contains(m.recipients, u) || m.silent || m.revises != 0 || m.isBy(u) {
+				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
+			}
+		}
+		if m.revises != 0 {
+			m = r.at(m.revises)
+		}
+		// Only a revision or a trim takes the text away.
+		body, mayLack := e.Message.Body, e.Message.Redacted || e.Superseded || e.Gone
+		if body == "" && !mayLack || body != "" && body != m.text && !slices.Contains(m.former, body) {
+			return fmt.Errorf("the backend hears %q as entry %d of %s, which is %+v", body, e.SeqID, r.id, m)
+		}
+	}
+	return nil
+}

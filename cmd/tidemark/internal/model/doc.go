@@ -1,0 +1,16 @@
+// Package model tests the whole product against one plain reference. It consists of tests only.
+//
+// Each seed runs a messenger in virtual time, with security on: a cluster with an archive, a gateway, devices, and a
+// hook with its backend. It shuffles the steps of all features, and applies each to the product and to the reference.
+// The judges then compare what users, devices, the backend, the files and the bucket have.
+//
+//	go test ./cmd/tidemark/internal/model -model.seeds 200
+//	go test ./cmd/tidemark/internal/model -model.first 17 -model.seeds 1 -v
+//
+// A failure prints the seed and its steps. The seed fixes the steps, but not the scheduling of goroutines, so a race
+// may need -count.
+//
+// A new feature takes its state in reference_test.go, what users see of it in views_test.go, a line in the table of
+// steps in model_test.go, and a comparison in judges_test.go. The reference holds values only, so a backup clones it.
+// A step chooses by the seed and the reference, never by what the product answers.
+package model

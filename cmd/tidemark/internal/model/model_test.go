@@ -1,0 +1,94 @@
+package model
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+
+	"tidemark/internal/testbed/bubble"
+)
+
+var (
+	firstSeed = flag.Uint64("model.first", 1, "the first seed of the model")
+	seeds     = flag.Uint64("model.seeds", 3, "how many seeds the model runs")
+)
+
+// step is something that a user, the backend, an operator or a failure does.
+type step struct {
+	// times is how often each seed has it.
+	times int
+	// do returns false, and does nothing, if the step is not possible now.
+	do func(*world) bool
+}
+
+var steps = []step{
+	{30, appendMessage},
+	{3, appendBatch},
+	{3, retryAppend},
+	{9, editMessage},
+	{9, recallMessage},
+	{8, markRead},
+	{14, addParticipant},
+	{8, removeParticipant},
+	{2, readInbox},
+	{1, trimInbox},
+	{2, trimRoom},
+	{2, deleteRoom},
+	{3, setPolicy},
+	{5, importHistory},
+	{1, eraseUser},
+	{4, switchPhone},
+
+	{5, pause},
+	{1, outlastGrace},
+	{2, restartNode},
+	{1, restartGateway},
+	{1, restartHook},
+	{2, switchBackend},
+	{1, failBucket},
+
+	{6, takeBackup},
+	{2, restoreInPlace},
+	{2, restoreBeside},
+	{1, eraseNow},
+	{8, judgeAll},
+}
+
+// postponements is how often a step that is not possible is tried again later.
+const postponements = 4
+
+func TestWholeProduct(t *testing.T) {
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		bubble.Subtest(t, fmt.Sprint("seed=", seed), func(t *testing.T) {
+			defer reportFailure(t, seed)
+			w := newWorld(t, seed)
+			play(w)
+			judgeAll(w)
+			eraseNow(w)
+			judgeAll(w)
+		})
+	}
+}
+
+// play does all steps in a random order.
+func play(w *world) {
+	type card struct {
+		step
+		tried int
+	}
+	var deck []card
+	for _, s := range steps {
+		deck = append(deck, slices.Repeat([]card{{step: s}}, s.times)...)
+	}
+	w.Shuffle(len(deck), func(i, j int) { deck[i], deck[j] = deck[j], deck[i] })
+	for len(deck) > 0 && !w.t.Failed() {
+		next := deck[0]
+		deck = deck[1:]
+		if next.do(w) {
+			w.afterStep()
+		} else if next.tried++; next.tried <= postponements {
+			deck = slices.Insert(deck, w.IntN(min(len(deck), 40)+1), next)
+		}
+	}
+}

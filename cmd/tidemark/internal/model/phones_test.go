@@ -1,0 +1,258 @@
+package model
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"math"
+	"net/http"
+	"slices"
+
+	"tidemark"
+	"tidemark/device"
+	"tidemark/internal/testbed/bubble"
+)
+
+// phone is a device of a user. It connects to the gateway, and so to the live cluster.
+type phone struct {
+	*device.Device
+	ctx    context.Context
+	user   user
+	store  *device.Memory
+	online bool
+
+	// queued are the messages that were written offline. lost and lostRecalls are what a restore has undone.
+	queued, lost, lostRecalls map[tidemark.MessageID]roomID
+	// unverified has the rooms that the phone could not compare with the cluster since a restore.
+	unverified map[roomID]bool
+	// recalls has the messages that the phone has recalled, and leaves the rooms that it has left.
+	recalls map[tidemark.MessageID]bool
+	leaves  map[roomID]bool
+	// marks has the highest read marks that the user has had in any history.
+	marks map[roomID]seqID
+}
+
+func newPhone(w *world, u user) *phone {
+	p := &phone{
+		ctx: w.ctx, user: u, store: &device.Memory{}, online: true, marks: map[roomID]seqID{},
+		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
+		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
+		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{},
+	}
+	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(w.t)}}
+	p.Device = must(device.Open(device.Options{
+		Config: device.Config{User: string(u), Device: "phone", OverwritingEdits: true, WithoutPushes: true},
+		Store:  p.store,
+		Dial:   device.WebSocket(web, "http://"+w.gateway.address),
+		Token:  func(context.Context) (string, error) { return w.keys[u], nil },
+	}))
+	w.t.Cleanup(p.Close)
+	await(p.isIdle)
+	return p
+}
+
+func (p *phone) reader() string { return string(p.user) + "#phone" }
+
+func (p *phone) String() string {
+	if p.online {
+		return p.reader()
+	}
+	return p.reader() + " (offline)"
+}
+
+// somePhone mostly returns the phone of a user. It returns nil if the user takes the SDK.
+func (w *world) somePhone(s *site, u user) *phone {
+	i := slices.IndexFunc(w.phones, func(p *phone) bool { return p.user == u })
+	if s != w.live || i < 0 || w.chance(4) {
+		return nil
+	}
+	return w.phones[i]
+}
+
+// now returns what an observation shows at present.
+func now[T any](observation iter.Seq[T]) (value T) {
+	for value = range observation {
+		break
+	}
+	return value
+}
+
+// submit waits for the outcome of an operation, and discards one that was rejected.
+func (p *phone) submit(op device.Operation) (err error) {
+	id := must(p.Submit(op))
+	await(func() error {
+		for _, op := range now(p.Outbox(p.ctx)) {
+			switch {
+			case op.ID != id || op.State == device.Sent:
+			case op.Reason == "":
+				return fmt.Errorf("%s has no answer to %+v", p, op)
+			default:
+				err = errorOf(op.Reason)
+				check(p.Discard(op.Timeline, op.ID))
+			}
+		}
+		return nil
+	})
+	return err
+}
+
+func errorOf(reason string) error {
+	switch reason {
+	case "PERMISSION_DENIED":
+		return tidemark.ErrPermissionDenied
+	case "MESSAGE_NOT_FOUND":
+		return tidemark.ErrMessageNotFound
+	case "REDACTED":
+		return tidemark.ErrRedacted
+	}
+	return fmt.Errorf("the reason %s", reason)
+}
+
+func (p *phone) queue(op device.Operation) {
+	p.queued[tidemark.MessageID(must(p.Submit(op)))] = roomID(op.Timeline)
+}
+
+func (p *phone) reconnect() {
+	if p.online {
+		p.SetOnline(true)
+	}
+}
+
+// isIdle returns an error while the phone has work with the cluster.
+func (p *phone) isIdle() error {
+	if status := now(p.Status(p.ctx)); status.Phase != device.Online {
+		return fmt.Errorf("%s is %s: %v", p, status.Phase, status.Err)
+	}
+	for _, t := range now(p.Timelines(p.ctx)) {
+		if t.Doubt != device.NoDoubt && t.Role != "" {
+			return fmt.Errorf("%s still verifies %+v", p, t)
+		}
+	}
+	for _, op := range now(p.Outbox(p.ctx)) {
+		if op.Reason == "" && op.State != device.Sent {
+			return fmt.Errorf("%s still sends %+v", p, op)
+		}
+	}
+	return nil
+}
+
+// switchPhone takes a phone offline, or brings it back.
+func switchPhone(w *world) bool {
+	p := pick(w, w.phones)
+	if i := slices.IndexFunc(w.phones, func(p *phone) bool { return !p.online }); i >= 0 && !w.chance(3) {
+		p = w.phones[i]
+	}
+	if p.online {
+		w.log(w.live, "%s goes offline", p)
+		p.openAll(w)
+		p.online = false
+		p.SetOnline(false)
+	} else {
+		w.log(w.live, "%s comes back", p)
+		p.online = true
+		catchUp(w, []*phone{p}, func() {})
+	}
+	return true
+}
+
+// open waits until the phone shows all messages of a room, if its user is a participant. The phone may still show
+// messages that were trimmed: it learns of that when it connects.
+func (p *phone) open(w *world, r *room) {
+	m, isMember := r.members[p.user]
+	if !isMember {
+		return
+	}
+	if r.id == channel { // no inbox has its messages
+		await(func() error { return p.compareRole(r) })
+		check(p.Follow(string(r.id), device.Followed))
+	}
+	await(func() error { return p.compareWindow(r, r.start(m)) })
+}
+
+func (p *phone) openAll(w *world) {
+	for _, id := range roomIDs {
+		p.open(w, w.live.rooms[id])
+	}
+}
+
+func (p *phone) timeline(r *room) device.Timeline {
+	return now(p.Window(p.ctx, string(r.id), 0, 0)).Timeline
+}
+
+func (p *phone) compareRole(r *room) error {
+	want := ""
+	if m, isMember := r.members[p.user]; isMember {
+		want = m.role.String()
+	}
+	if t := p.timeline(r); t.Role != want {
+		return fmt.Errorf("%s has the role %q in %s; want %q: %+v", p, t.Role, r.id, want, t)
+	}
+	return nil
+}
+
+// compareWindow ignores what the phone shows before a SeqID.
+func (p *phone) compareWindow(r *room, from seqID) error {
+	var lines []string
+	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
+	for _, m := range window.Messages {
+		if seq := seqID(m.GetSeqId()); seq >= from {
+			lines = append(lines, entryLine(seq, string(m.GetPayload())))
+		}
+	}
+	want := r.window(r.start(r.members[p.user]))
+	if err := difference(fmt.Sprintf("%s on %s", r.id, p), lines, want); err != nil {
+		return fmt.Errorf("%w: %+v", err, window.Timeline)
+	}
+	return nil
+}
+
+// compareRoom is for a phone that has connected since the last change.
+func (p *phone) compareRoom(r *room) error {
+	if err := p.compareRole(r); err != nil {
+		return err
+	}
+	var unread uint64
+	if _, isMember := r.members[p.user]; isMember {
+		unread, _ = r.summary(p.user)
+		if err := p.compareWindow(r, 0); err != nil {
+			return err
+		}
+	}
+	if t := p.timeline(r); t.Unread != unread {
+		return fmt.Errorf("%s has %d unread in %s; want %d: %+v", p, t.Unread, r.id, unread, t)
+	}
+	return nil
+}
+
+// compareStore searches all that the phone has stored, also of rooms that its user has left.
+func (p *phone) compareStore(w *world) error {
+	found := findings{}
+	check(p.store.Scan("", "\xff", func(key string, value []byte) error {
+		found.search(key, value)
+		return nil
+	}))
+	withdrawn := w.live.withdrawn()
+	for text, key := range found {
+		if !w.entitled[p.user][text] {
+			failf("%s has %s at %q, which its user was never allowed to see", p, text, key)
+		}
+		if withdrawn[text] {
+			return fmt.Errorf("%s still has %s at %q, which was recalled or deleted", p, text, key)
+		}
+	}
+	return nil
+}
+
+func judgePhones(w *world) {
+	for _, p := range w.phones {
+		if !p.online {
+			continue
+		}
+		p.openAll(w)
+		p.reconnect()
+		for _, id := range roomIDs {
+			await(func() error { return p.compareRoom(w.live.rooms[id]) })
+		}
+		await(func() error { return p.compareStore(w) })
+	}
+}

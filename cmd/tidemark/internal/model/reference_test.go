@@ -1,0 +1,282 @@
+package model
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"tidemark"
+)
+
+type (
+	user   = tidemark.Principal
+	roomID = tidemark.TimelineID
+	seqID  = tidemark.SeqID
+)
+
+const (
+	// channel has no fan-out. movedRoom usually begins with an import.
+	channel   roomID = "conv/channel"
+	movedRoom roomID = "conv/moved"
+)
+
+var (
+	users   = []user{"ann", "bob", "cy", "dee"}
+	roomIDs = []roomID{"conv/a", "conv/b", channel, movedRoom}
+)
+
+// reference is what one cluster holds, as the manual describes it. It knows nothing of nodes, archives or caches.
+type reference struct {
+	rooms map[roomID]*room
+	// inboxes leave out the references to recalls, which are judged by what devices keep.
+	inboxes  map[user][]delivery
+	policies map[string]tidemark.Policy
+	// erased has the users who were erased, and have got nothing since.
+	erased map[user]bool
+}
+
+// room is a conversation.
+type room struct {
+	id     roomID
+	exists bool
+	// entries has the one with SeqID n at n-1. Those before first were trimmed or deleted.
+	entries []entry
+	first   seqID
+	members map[user]member
+	// left has those who have left, with the last entry that each could read, or 0.
+	left map[user]seqID
+	// removed has all who have ever lost their place, also by a deletion.
+	removed map[user]bool
+	// imported is how many of the entries an import has brought.
+	imported seqID
+	// events are those that a hook owes its backend.
+	events []string
+}
+
+type member struct {
+	role        tidemark.ParticipantRole
+	first, read seqID
+	// joined is the last SeqID at the time of the join.
+	joined seqID
+}
+
+// entry is a message or a revision entry.
+type entry struct {
+	id     tidemark.MessageID
+	sender string
+	// text is the newest one, and empty after a recall. former are those before it.
+	text   string
+	former []string
+	// deleted says that it has gone with its room, and not by a trim.
+	silent, recalled, deleted bool
+	// revises is the message of a revision entry, and revision the newest such entry of a message.
+	revises, revision seqID
+	// recipients got it in their inboxes.
+	recipients []user
+}
+
+// delivery is an entry of an inbox: a reference, or an event of a participation.
+type delivery struct {
+	room  roomID
+	seq   seqID
+	event string
+	read  bool
+}
+
+func newReference() *reference {
+	ref := &reference{
+		rooms: map[roomID]*room{}, inboxes: map[user][]delivery{}, policies: map[string]tidemark.Policy{},
+		erased: map[user]bool{},
+	}
+	for _, id := range roomIDs {
+		ref.rooms[id] = &room{
+			id: id, first: 1, members: map[user]member{}, left: map[user]seqID{}, removed: map[user]bool{},
+		}
+	}
+	return ref
+}
+
+func (ref *reference) clone() *reference {
+	c := newReference()
+	c.policies = maps.Clone(ref.policies)
+	c.erased = maps.Clone(ref.erased)
+	for id, r := range ref.rooms {
+		copied := *r
+		copied.entries = slices.Clone(r.entries)
+		copied.members = maps.Clone(r.members)
+		copied.left = maps.Clone(r.left)
+		copied.removed = maps.Clone(r.removed)
+		copied.events = slices.Clone(r.events)
+		c.rooms[id] = &copied
+	}
+	for u, inbox := range ref.inboxes {
+		c.inboxes[u] = slices.Clone(inbox)
+	}
+	return c
+}
+
+func (r *room) last() seqID         { return seqID(len(r.entries)) }
+func (r *room) at(seq seqID) *entry { return &r.entries[seq-1] }
+func (r *room) users() []user       { return slices.Sorted(maps.Keys(r.members)) }
+
+func (r *room) has(u user) bool {
+	_, isMember := r.members[u]
+	return isMember
+}
+
+// start returns the first entry that a member sees.
+func (r *room) start(m member) seqID { return max(r.first, m.first) }
+
+// find returns the SeqID of an id, or 0. It also finds what was trimmed.
+func (r *room) find(id tidemark.MessageID) seqID {
+	return seqID(1 + slices.IndexFunc(r.entries, func(e entry) bool { return e.id == id }))
+}
+
+// messages returns the entries from a SeqID on that are no revision entries.
+func (r *room) messages(from seqID) (seqs []seqID) {
+	for seq := from; seq <= r.last(); seq++ {
+		if r.at(seq).revises == 0 {
+			seqs = append(seqs, seq)
+		}
+	}
+	return seqs
+}
+
+func (e *entry) isBy(u user) bool { return tidemark.UserOf(e.sender) == string(u) }
+
+func (ref *reference) notify(u user, d delivery) {
+	ref.inboxes[u] = append(ref.inboxes[u], d)
+	delete(ref.erased, u)
+}
+
+// join adds a participant or changes one. The role 0 keeps the one that it has.
+func (ref *reference) join(r *room, j tidemark.Join) {
+	before, isMember := r.members[j.User]
+	m, event := before, tidemark.EventChanged
+	if !isMember {
+		m, event = member{role: tidemark.Writer, first: r.last() + 1, joined: r.last()}, tidemark.EventJoined
+	}
+	if j.Role != 0 {
+		m.role = j.Role
+	}
+	if j.First != 0 {
+		m.first = min(m.first, j.First)
+	}
+	if m != before {
+		r.exists = true
+		r.members[j.User] = m
+		r.events = append(r.events, fmt.Sprint(j.User, " is ", m.role, " from ", m.first))
+		ref.notify(j.User, delivery{room: r.id, event: event})
+	}
+}
+
+func (ref *reference) remove(r *room, u user) {
+	if m, isMember := r.members[u]; isMember {
+		delete(r.members, u)
+		r.removed[u] = true
+		if r.start(m) <= r.last() {
+			r.left[u] = r.last()
+		}
+		r.events = append(r.events, fmt.Sprint(u, " is removed"))
+		ref.notify(u, delivery{room: r.id, event: tidemark.EventRemoved})
+	}
+}
+
+// delete tells the participants, and those who have left and could read some of what it deletes. It asks whether the
+// others who have left were told, since the cluster may forget them at any time.
+func (ref *reference) delete(r *room, wasTold func(user) bool) {
+	for _, u := range users {
+		_, isMember := r.members[u]
+		if read, hasLeft := r.left[u]; isMember || read >= r.first || hasLeft && wasTold(u) {
+			r.removed[u] = true
+			ref.notify(u, delivery{room: r.id, event: tidemark.EventDeleted})
+		}
+	}
+	for seq := r.first; seq <= r.last(); seq++ {
+		r.at(seq).deleted = true
+	}
+	clear(r.members)
+	clear(r.left)
+	r.exists = false
+	r.first = r.last() + 1
+	r.events = append(r.events, fmt.Sprint("deleted at ", r.last()))
+}
+
+// add appends an entry. It goes to the inboxes of those who see the message that it is about.
+func (ref *reference) add(r *room, e entry) {
+	seq, about := r.last()+1, e.revises
+	if about == 0 {
+		about = seq
+	}
+	for _, u := range r.users() {
+		if r.id != channel && r.members[u].first <= about && !e.recalled {
+			e.recipients = append(e.recipients, u)
+			ref.notify(u, delivery{room: r.id, seq: seq})
+		}
+	}
+	r.exists = true
+	r.entries = append(r.entries, e)
+	r.events = append(r.events, fmt.Sprint("entry ", seq))
+}
+
+// revise edits a message, or recalls it if the text is empty.
+func (ref *reference) revise(r *room, seq seqID, text string) {
+	ref.add(r, entry{revises: seq, recalled: text == ""})
+	target := r.at(seq)
+	target.former = append(slices.Clip(target.former), target.text)
+	target.text = text
+	target.recalled = text == ""
+	target.revision = r.last()
+}
+
+func (r *room) markRead(u user, seq seqID) {
+	m := r.members[u]
+	m.read = max(m.read, seq)
+	r.members[u] = m
+}
+
+// trimPoint returns where a room begins once its policy was applied. Only imported messages are older than MaxAge.
+func (ref *reference) trimPoint(r *room) seqID {
+	p, own := ref.policies[string(r.id)]
+	if !own {
+		p = ref.policies["conv/"]
+	}
+	if p.MaxAge == 0 && p.MaxMessages == 0 {
+		return r.first
+	}
+	messages := r.messages(r.first)
+	n := len(messages) - int(max(p.MaxMessages, p.KeepAtLeast))
+	if p.MaxAge > 0 {
+		n = min(n, int(r.imported+1)-int(r.first))
+	}
+	switch {
+	case n <= 0:
+		return r.first
+	case n == len(messages):
+		return r.last() + 1
+	}
+	return messages[n]
+}
+
+// refusalOfWrite returns why a user may not append to a room, or nil.
+func (r *room) refusalOfWrite(u user) error {
+	if r.members[u].role < tidemark.Writer {
+		return tidemark.ErrPermissionDenied
+	}
+	return nil
+}
+
+// refusalOfRevision returns why a user may not edit or recall a message, or nil.
+func (r *room) refusalOfRevision(u user, seq seqID, recall bool) error {
+	switch m, target := r.members[u], r.at(seq); {
+	case m.role < tidemark.Writer:
+		return tidemark.ErrPermissionDenied
+	case seq < r.start(m):
+		return tidemark.ErrMessageNotFound
+	case !target.isBy(u) && (!recall || m.role != tidemark.Moderator):
+		return tidemark.ErrPermissionDenied
+	case target.recalled:
+		return tidemark.ErrRedacted
+	}
+	return nil
+}

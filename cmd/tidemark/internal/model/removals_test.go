@@ -1,0 +1,124 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"tidemark"
+)
+
+// These are the steps by which an operator removes data.
+
+const archiveAfter = time.Second
+
+func trimInbox(w *world) bool {
+	s := w.someSite()
+	u, n, seq := someDelivery(w, s)
+	if n == 0 {
+		return false
+	}
+	w.log(s, "the inbox of %s is trimmed to %d", u, seq+1)
+	must(s.admin.Trim(w.ctx, tidemark.InboxOf(u), seq+1))
+	s.inboxes[u] = s.inboxes[u][n:]
+	return true
+}
+
+func trimRoom(w *world) bool {
+	s := w.someSite()
+	r := w.someRoom(s)
+	if r.first > r.last() {
+		return false
+	}
+	r.first += 1 + seqID(w.IntN(int(r.last()+1-r.first)))
+	w.log(s, "%s is trimmed to %d", r.id, r.first)
+	must(s.admin.Trim(w.ctx, r.id, r.first))
+	return true
+}
+
+// deleteRoom takes the larger of two rooms, because a large deletion leaves work for later.
+func deleteRoom(w *world) bool {
+	s := w.someSite()
+	r := w.someRoom(s)
+	if other := w.someRoom(s); len(other.messages(other.first)) > len(r.messages(r.first)) {
+		r = other
+	}
+	if !r.exists {
+		return false
+	}
+	w.log(s, "%s is deleted at %d", r.id, r.last())
+	must(s.admin.DeleteTimeline(w.ctx, r.id))
+	s.delete(r, func(u user) bool {
+		lines, _ := s.readInbox(w, u)
+		return len(lines) > len(s.inboxes[u])
+	})
+	return true
+}
+
+func setPolicy(w *world) bool {
+	p := tidemark.Policy{Prefix: string(pick(w, roomIDs))}
+	switch w.IntN(4) {
+	case 0:
+		p.MaxMessages = 10 + w.Uint64N(20)
+	case 1:
+		p.MaxAge = 24 * time.Hour
+		p.KeepAtLeast = w.Uint64N(4)
+	}
+	if !w.chance(4) {
+		p.ArchiveAfter = archiveAfter
+		p.KeepHot = 1 + w.Uint64N(4)
+	}
+	if w.chance(3) {
+		p.CompactRevisionsAfter = round
+	}
+	applyPolicy(w, w.someSite(), p)
+	return true
+}
+
+func applyPolicy(w *world, s *site, p tidemark.Policy) {
+	w.log(s, "the policy of %s is: max age %v, max messages %d, keep %d, archive after %v, compact after %v",
+		p.Prefix, p.MaxAge, p.MaxMessages, p.KeepAtLeast, p.ArchiveAfter, p.CompactRevisionsAfter)
+	check(s.admin.SetPolicy(w.ctx, p))
+	if s.policies[p.Prefix] = p; p.Empty() {
+		delete(s.policies, p.Prefix)
+	}
+}
+
+// eraseUser erases an account. Its user may sign up again, with an empty phone.
+func eraseUser(w *world) bool {
+	s, u := w.live, pick(w, users)
+	w.log(s, "%s is erased", u)
+	for i, p := range w.phones {
+		if p.user == u {
+			check(p.Logout())
+			defer func() { w.phones[i] = newPhone(w, u) }()
+		}
+	}
+	changes := s.changesDuring(w, func() { must(s.admin.EraseUser(w.ctx, u, nil)) })
+	for _, id := range roomIDs {
+		r := s.rooms[id]
+		if s.remove(r, u); r.left[u] > 0 {
+			r.left[u] = 0
+		}
+	}
+	for _, c := range changes {
+		if c.Kind == tidemark.ChangeParticipant {
+			continue
+		}
+		r := s.rooms[c.Timeline]
+		if m := c.Message; m == nil || m.Revises == nil || !m.Revises.Redacted || !r.at(m.Revises.SeqID).isBy(u) {
+			failf("the erasure of %s has made the change %+v", u, c)
+		}
+		s.revise(r, c.Message.Revises.SeqID, "")
+	}
+	if _, known := s.inboxes[u]; known { // without an inbox, nothing tells of the erasure
+		s.erased[u] = true
+	}
+	delete(s.inboxes, u)
+	for _, r := range s.rooms {
+		kept := func(seq seqID) bool { return r.at(seq).isBy(u) && !r.at(seq).recalled }
+		if messages := r.messages(r.first); slices.ContainsFunc(messages, kept) {
+			failf("%s still has a message of %s", r.id, u)
+		}
+	}
+	return true
+}
