@@ -70,7 +70,7 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 
 # The detector sees all packages but these: it cannot see into the processes that some start, and the others run in one
 # goroutine, or in clusters whose parts it sees elsewhere.
-NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|whole))
+NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|model))
 # Models and crash searches run in one goroutine, and ten times slower with the detector.
 NOT_RACED_TESTS := TestSameAnswersAsWithoutAnArchive|TestCostsDoNotGrowWithTheStore|TestMetamorphic|TestSameLogSameBytes
 NOT_RACED_TESTS := $(NOT_RACED_TESTS)|TestSummariesChangeNoResult|TestCrashLeavesPrefix|TestImportOfRandomHistories

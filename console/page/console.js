@@ -1,16 +1,16 @@
 /* Built by make fix-console. Contains Preact (MIT). */
-var $,To,ks,pe,Nt,dt,Ao,it,Co,Et,$t,Po,He=Symbol.for("pv"),mt={},ut=[],Ss=/^m(i|n|o|s|text|space)$/,Ro=Array.isArray,No=ut.
+var $,To,ks,pe,$t,dt,Ao,it,Co,Ot,Mt,Po,He=Symbol.for("pv"),mt={},ut=[],Ss=/^m(i|n|o|s|text|space)$/,Ro=Array.isArray,No=ut.
 slice,Ce=Object.assign;function Ae(e){e&&e.parentNode&&e.remove()}function at(e,t,o,s,r){var i={type:e,props:t,key:o,ref:s,__k:null,__:null,__b:0,__e:null,__c:null,constructor:He,__v:r||
 ++To,__i:-1,__u:0};return!r&&$.vnode&&$.vnode(i),i}function p(e){return e.children}function ct(e,t){this.props=e,this.context=t,this.__g=0}function Pe(e,t){if(t!=null){for(var o;t<
 e.__k.length;t++)if((o=e.__k[t])&&o.__e)return o.__e;if(typeof e.type!="function"||e.props.__P)return null}return e.__&&
-Pe(e.__,e.__i+1)}function Mt(e){(8&e.__g||(e.__g|=8,pe.push(e),dt++))&&Nt==$.debounceRendering||((Nt=$.debounceRendering)||
+Pe(e.__,e.__i+1)}function Et(e){(8&e.__g||(e.__g|=8,pe.push(e),dt++))&&$t==$.debounceRendering||(($t=$.debounceRendering)||
 queueMicrotask)($o)}function $o(){try{for(var e,t,o,s,r,i,a,c=1;pe.length;)if($.__k&&$.__k(),pe.length>c&&pe.sort(Ao),e=
 pe.shift(),c=pe.length,e&&8&e.__g&&(r=e.__P)&&(s=(t=e.__v).__e,i=[],a=[],(o=Ce({constructor:He},t)).__v=t.__v+1,$.vnode&&
-$.vnode(o),Ot(r,o,t,e.__n,r.namespaceURI,32&t.__u?[s]:null,i,s||Pe(t),32&t.__u,a),o.__v=t.__v,o.__.__k[o.__i]=o,Lo(i,o,a),
+$.vnode(o),Lt(r,o,t,e.__n,r.namespaceURI,32&t.__u?[s]:null,i,s||Pe(t),32&t.__u,a),o.__v=t.__v,o.__.__k[o.__i]=o,Lo(i,o,a),
 t.__=t.__e=null,o.__e!=s))for(;(o=o.__)&&o.__c&&!o.props.__P;)o.__e=null,o.__k.some(function(m){return m&&(o.__e=m.__e)})}finally{
-(dt=pe.length)&&(Nt||queueMicrotask)($o)}}function Mo(e,t,o,s,r,i,a,c,m,u,d){var h,f,l,g,L,R,O,N=s.__k||ut;for(Ro(t)||(t=
-[t]),m=xs(o,t,N,m,R=t.length),h=0;h<R;h++)(l=o.__k[h])!=null&&(f=~l.__i&&N[l.__i]||mt,l.__i=h,O=Ot(e,l,f,r,i,a,c,m,u,d),
-g=l.__e,(f.ref!=l.ref||8&f.__u)&&(f.ref&&Lt(f.ref,null,l,f),l.ref&&d.push(l.ref,l.__c||g,l)),L=L||g,!(4&l.__u)||l.__v&&m&&
+(dt=pe.length)&&($t||queueMicrotask)($o)}}function Mo(e,t,o,s,r,i,a,c,m,u,d){var h,f,l,g,L,R,O,N=s.__k||ut;for(Ro(t)||(t=
+[t]),m=xs(o,t,N,m,R=t.length),h=0;h<R;h++)(l=o.__k[h])!=null&&(f=~l.__i&&N[l.__i]||mt,l.__i=h,O=Lt(e,l,f,r,i,a,c,m,u,d),
+g=l.__e,(f.ref!=l.ref||8&f.__u)&&(f.ref&&It(f.ref,null,l,f),l.ref&&d.push(l.ref,l.__c||g,l)),L=L||g,!(4&l.__u)||l.__v&&m&&
 m==f.__e&&typeof l.type=="function"?typeof l.type=="function"&&O!==void 0?m=O:g&&(m=g.nextSibling):m=Eo(l,m,e,!f.__v),f.
 __&&(f.__=f.__e=null),l.__u&=-21);return o.__e=L,m}function xs(e,t,o,s,r){var i,a,c,m,u,d,h,f,l,g=o.length,L=g,R=0,O=0,N=e.
 __k=Array(r);for(i=0;i<r;i++)(a=t[i])!=null&&typeof a!="boolean"&&typeof a!="function"?(typeof a!="object"||a.constructor===
@@ -18,7 +18,7 @@ String?a=N[i]=at(null,a):Ro(a)?a=N[i]=at(p,{children:a}):a.constructor===He&&a._
 a.__v):N[i]=a,m=i+R,a.__=e,a.__b=e.__b+1,c=null,~(u=a.__i=Ts(a,o,m,L))&&(L--,(c=o[u])&&(c.__u|=2)),c&&c.__v?(a.__u|=16,u==
 m-1?R--:u==m+1?R++:u!=m&&(u>m?R--:R++,O=1)):(~u||(r>g?R--:r<g&&R++),typeof a.type!="function"&&(a.__u|=4))):N[i]=null;if(O){
 for(d=[],h=[],i=0;i<r;i++)if((a=N[i])&&16&a.__u){for(R=0,f=d.length;R<f;)d[l=R+f>>1]<a.__i?R=l+1:f=l;d[R]=a.__i,h[i]=R+1}
-for(R=d.length;i--;)h[i]&&(h[i]==R?R--:N[i].__u|=4)}if(L)for(i=0;i<g;i++)!(c=o[i])||2&c.__u||(c.__e==s&&(s=Pe(c)),It(c,c));
+for(R=d.length;i--;)h[i]&&(h[i]==R?R--:N[i].__u|=4)}if(L)for(i=0;i<g;i++)!(c=o[i])||2&c.__u||(c.__e==s&&(s=Pe(c)),qt(c,c));
 return s}function Eo(e,t,o,s){var r,i,a,c,m;if(typeof e.type=="function"){if(e.props.__P)return t;if(r=e.__k)for(i=0;i<r.
 length;i++)(a=r[i])&&(a.__=e,t=Eo(a,t,o,!1));return t}for(t&&!t.parentNode&&(t=Pe(e))&&!t.parentNode&&(t=null),c=e.__e,m=
 t;m&&m.nodeType==8;)m=m.nextSibling;for(c!=m&&(!s&&o.moveBefore&&c.parentNode?o.moveBefore(c,t):o.insertBefore(c,t||null)),
@@ -27,111 +27,111 @@ if(s>(m?1:0)){for(r=o-1;r>=0;r--)if((c=t[r])&&!(2&c.__u)&&i==c.key&&a==c.type)re
 !(2&c.__u)&&i==c.key&&a==c.type)return r}return-1}function xo(e,t,o){o==null&&(o=""),t[0]=="-"?e.setProperty(t,o):e[t]=o}
 function rt(e,t,o,s,r){var i,a;if(t=="style")if(typeof o=="string")e.style.cssText=o;else{if(typeof s=="string"&&(e.style.
 cssText=s=""),s)for(t in s)o&&t in o||xo(e.style,t);if(o)for(t in o)s&&o[t]===s[t]||xo(e.style,t,o[t])}else if(t[0]=="o"&&
-t[1]=="n")typeof o!="function"&&(o=null),(e.__e||(e.__e={}))[t]=o,o&&typeof s=="function"||(a=$t[t]||($t[t]=As(t)),(e.__a||
-(e.__a={}))[t]=Et,i=t!=(t=t.replace(Co,"$1")),(t=t.slice(2))[0]<"a"&&(t=t.toLowerCase()),o?e.addEventListener(t,a,i):e.removeEventListener(
+t[1]=="n")typeof o!="function"&&(o=null),(e.__e||(e.__e={}))[t]=o,o&&typeof s=="function"||(a=Mt[t]||(Mt[t]=As(t)),(e.__a||
+(e.__a={}))[t]=Ot,i=t!=(t=t.replace(Co,"$1")),(t=t.slice(2))[0]<"a"&&(t=t.toLowerCase()),o?e.addEventListener(t,a,i):e.removeEventListener(
 t,a,i));else{if(r=="http://www.w3.org/2000/svg")t=t.replace(/xlink(H|:h)/,"h").replace(/sName$/,"s");else if(t!="width"&&
 t!="height"&&t!="href"&&t!="list"&&t!="form"&&t!="tabIndex"&&t!="download"&&t!="rowSpan"&&t!="colSpan"&&t!="role"&&t!="p\
 opover"&&t in e)try{return void(e[t]=o??"")}catch{}if(typeof o=="function")return;o==null||o===!1&&t[4]!="-"?e.removeAttribute(
 t):e.setAttribute(t,t=="popover"&&o==1?"":o)}}function As(e){return function(t){var o=this.__e;if(o){if(o=o[e],t[it]==null)
-t[it]=Et++;else if(t[it]<this.__a[e])return;return o($.event?$.event(t):t)}}}function Ot(e,t,o,s,r,i,a,c,m,u){var d,h,f,
-l,g,L,R,O,N,z,j,Rt,vo,wo,xe,ko,ue,Te,ae=t.type;if(t.constructor!==He)return null;128&o.__u&&(m=32&o.__u,d=o.__c.__z)&&(t.
-__u|=m,h=i=[],d.nodeType==8?c=lt(d,i):i.push(d),c=i[0]||c),(d=$.__b)&&d(t);e:if(typeof ae=="function"){f=a.length;try{if(O=
-t.props,N=(d=ae.prototype)&&d.render,z=(d=ae.contextType)&&s[d.__c],j=d?z?z.props.value:d.__:s,(l=o.__c)?(t.__c=l,2&l.__g&&
-(l.__g|=1)):(N?t.__c=l=new ae(O,j):(t.__c=l=new ct(O,j),l.constructor=ae,l.render=Ps),z&&z.sub(l),l.state||(l.state={}),
-l.__n=s,l.__g|=8,l.__h=[],l.__k=[]),N&&(l.__s||(l.__s=l.state),ae.getDerivedStateFromProps&&(l.__s==l.state&&(l.__s=Ce({},
-l.__s)),Ce(l.__s,ae.getDerivedStateFromProps(O,l.__s)))),g=l.props,L=l.state,l.__v=t,o.__c){if(O!==g&&N&&!ae.getDerivedStateFromProps&&
+t[it]=Ot++;else if(t[it]<this.__a[e])return;return o($.event?$.event(t):t)}}}function Lt(e,t,o,s,r,i,a,c,m,u){var d,h,f,
+l,g,L,R,O,N,z,j,Nt,vo,wo,xe,ko,ue,Te,ce=t.type;if(t.constructor!==He)return null;128&o.__u&&(m=32&o.__u,d=o.__c.__z)&&(t.
+__u|=m,h=i=[],d.nodeType==8?c=lt(d,i):i.push(d),c=i[0]||c),(d=$.__b)&&d(t);e:if(typeof ce=="function"){f=a.length;try{if(O=
+t.props,N=(d=ce.prototype)&&d.render,z=(d=ce.contextType)&&s[d.__c],j=d?z?z.props.value:d.__:s,(l=o.__c)?(t.__c=l,2&l.__g&&
+(l.__g|=1)):(N?t.__c=l=new ce(O,j):(t.__c=l=new ct(O,j),l.constructor=ce,l.render=Ps),z&&z.sub(l),l.state||(l.state={}),
+l.__n=s,l.__g|=8,l.__h=[],l.__k=[]),N&&(l.__s||(l.__s=l.state),ce.getDerivedStateFromProps&&(l.__s==l.state&&(l.__s=Ce({},
+l.__s)),Ce(l.__s,ce.getDerivedStateFromProps(O,l.__s)))),g=l.props,L=l.state,l.__v=t,o.__c){if(O!==g&&N&&!ce.getDerivedStateFromProps&&
 l.componentWillReceiveProps&&l.componentWillReceiveProps(O,j),t.__v==o.__v&&!(8&l.__g)||!(4&l.__g)&&l.shouldComponentUpdate&&
 l.shouldComponentUpdate(O,l.__s,j)===!1){t.__v!=o.__v&&(l.props=O,l.state=l.__s,l.__g&=-9),t.__e=o.__e,t.__k=o.__k,t.__k.
-some(function(Q){Q&&(Q.__=t)}),ut.push.apply(l.__h,l.__k),l.__k=[],l.__h.length&&a.push(l),c=Pe(o);break e}l.componentWillUpdate&&
-l.componentWillUpdate(O,l.__s,j),N&&l.componentDidUpdate&&l.__h.push(function(){l.componentDidUpdate(g,L,R)})}else N&&!ae.
+some(function(ee){ee&&(ee.__=t)}),ut.push.apply(l.__h,l.__k),l.__k=[],l.__h.length&&a.push(l),c=Pe(o);break e}l.componentWillUpdate&&
+l.componentWillUpdate(O,l.__s,j),N&&l.componentDidUpdate&&l.__h.push(function(){l.componentDidUpdate(g,L,R)})}else N&&!ce.
 getDerivedStateFromProps&&l.componentWillMount&&l.componentWillMount(),N&&l.componentDidMount&&l.__h.push(l.componentDidMount);
-l.context=j,l.props=O,l.__P=e,l.__g&=-5,Rt=$.__r,vo=N?1:25;do l.__g&=-9,Rt&&Rt(t),d=l.render(l.props,l.state=l.__s,l.context);while(8&
+l.context=j,l.props=O,l.__P=e,l.__g&=-5,Nt=$.__r,vo=N?1:25;do l.__g&=-9,Nt&&Nt(t),d=l.render(l.props,l.state=l.__s,l.context);while(8&
 l.__g&&--vo);N&&(ut.push.apply(l.__h,l.__k),l.__k=[]),l.state=l.__s,l.getChildContext&&(s=Ce({},s,l.getChildContext())),
 N&&o.__c&&l.getSnapshotBeforeUpdate&&(R=l.getSnapshotBeforeUpdate(g,L)),wo=d&&d.type===p&&d.key==null?d.props.children:d,
-O.__P&&(d=c,r=(e=O.__P).namespaceURI,m=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(Q){Q&&It(Q,Q)}),o.__k=null),
+O.__P&&(d=c,r=(e=O.__P).namespaceURI,m=i=null,o.props&&o.props.__P!=e&&(o.__k.some(function(ee){ee&&qt(ee,ee)}),o.__k=null),
 c=o.__k&&Pe(o,0)),c=Mo(e,wo,t,o,s,r,i,a,c,m,u),O.__P&&(t.__e=null,c=d),t.__u&=-161,h&&h.some(Ae),l.__h.length&&a.push(l),
-1&l.__g&&(l.__g&=-4)}catch(Q){if(a.length=f,t.__v=null,m||i)if(Q&&Q.then){if(t.__u|=128|m,i){for(~(ue=i.indexOf(c||void 0))||
+1&l.__g&&(l.__g&=-4)}catch(ee){if(a.length=f,t.__v=null,m||i)if(ee&&ee.then){if(t.__u|=128|m,i){for(~(ue=i.indexOf(c||void 0))||
 (ue=i.length);(Te=i[ue-1])&&Te.nodeType==8;)ue--;for(;ue<i.length;ue++)if(Te=i[ue])if(i[ue]=null,xe){if(Te==ko)break}else{
 if(Te.nodeType!=8)break;Te.data.startsWith("$s")&&(ko=lt(xe=Te))}}if(!xe){for(;c&&c.nodeType==8&&c.nextSibling;)c=c.nextSibling;
 xe=c}(d=lt(xe=t.__c.__z||(t.__c.__z=xe)))?(t.__e=xe,c=d):t.__e=c,c=c&&c.nextSibling}else i&&i.some(Ae);else t.__e=o.__e;
-t.__k||(t.__k=o.__k||[]),t.__k.some(function(So){So&&(So.__=t)}),Q&&Q.then||Oo(t),(d=o.__c)&&d.__v!=t&&((t.__c=d).__v=t),
-$.__e(Q,t,o)}}else c=t.__e=Cs(o.__e,t,o,s,r,i,a,m,u,e);return(d=$.diffed)&&d(t),c}function lt(e,t){if(e&&e.nodeType==8&&
-e.data.startsWith("$s"))for(var o=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))o++;else if(e.data.startsWith(
-"/$s")&&!--o)return e}t&&t.push(e)}}function Oo(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(Oo))}function Lo(e,t,o){for(var s=0;s<
-o.length;)Lt(o[s++],o[s++],o[s++]);$.__c&&$.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){i.call(r)})}catch(i){
-$.__e(i,r.__v)}})}function Cs(e,t,o,s,r,i,a,c,m,u){var d,h,f,l,g,L,R,O,N=o.props||mt,z=t.props,j=t.type;if(j=="svg"?r="h\
-ttp://www.w3.org/2000/svg":j=="math"?r="http://www.w3.org/1998/Math/MathML":r||(r="http://www.w3.org/1999/xhtml"),i){for(d=
-0;d<i.length;d++)if((g=i[d])&&(j?g.localName==j:g.nodeType==3)){e=g,i[d]=null;break}}if(!e){if(O=u.ownerDocument||document,
-!j)return O.createTextNode(z);e=O.createElementNS(r,j,z.is?z:u),c&&($.__m&&$.__m(t,i),c=!1),i=null}if(j){if(u=j=="templa\
-te"&&e.content||e,i=j=="textarea"&&z.defaultValue!=null?null:i&&No.call(u.childNodes),!c&&i)for(N={},d=0;d<e.attributes.
-length;d++)N[(g=e.attributes[d]).name]=g.value;for(d in N)g=N[d],d=="dangerouslySetInnerHTML"?f=g:d=="children"||d in z||
-d=="value"&&"defaultValue"in z||d=="checked"&&"defaultChecked"in z||rt(e,d,null,g,r);for(d in z)g=z[d],d=="children"?l=g:
-d=="dangerouslySetInnerHTML"?h=g:d=="value"?L=g:d=="checked"?R=g:c&&typeof g!="function"||N[d]===g||rt(e,d,g,N[d],r);h?(c||
-f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=""),(j=="foreignObje\
-ct"||r=="http://www.w3.org/1998/Math/MathML"&&Ss.test(j))&&(r="http://www.w3.org/1999/xhtml"),Mo(u,l,t,o,s,r,i,a,i?i[0]:
-o.__k&&Pe(o,0),c,m),i&&i.some(Ae)),c&&j!="textarea"||(d="value",j=="progress"&&L==null?e.removeAttribute(d):L==null||L===
-e[d]&&(j!="progress"||L)||rt(e,d,L,N[d],r),d="checked",R!=null&&R!=e[d]&&rt(e,d,R,N[d],r))}else N===z||c&&e.data==z||(e.
-data=z);return e}function Lt(e,t,o,s){try{typeof e=="function"?t?t.__x=e(t)||1:s&&(s=s.__c||s.__e)&&(t=s.__x)&&(s.__x=null,
-typeof t=="function"?t():e(null)):e.current=t}catch(r){$.__e(r,o)}}function It(e,t,o){var s,r,i,a;if($.unmount&&$.unmount(
-e),!(s=e.ref)||s.current&&s.current!=e.__e||Lt(s,null,t,e),s=e.__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(c){
-$.__e(c,t)}s.__P=s.__n=null}if(s=e.__k)for(a=0;a<s.length;a++)s[a]&&It(s[a],t,typeof e.type!="function"||o&&!e.props.__P);
+t.__k||(t.__k=o.__k||[]),t.__k.some(function(So){So&&(So.__=t)}),ee&&ee.then||Oo(t),(d=o.__c)&&d.__v!=t&&((t.__c=d).__v=
+t),$.__e(ee,t,o)}}else c=t.__e=Cs(o.__e,t,o,s,r,i,a,m,u,e);return(d=$.diffed)&&d(t),c}function lt(e,t){if(e&&e.nodeType==
+8&&e.data.startsWith("$s"))for(var o=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))o++;else if(e.data.
+startsWith("/$s")&&!--o)return e}t&&t.push(e)}}function Oo(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(Oo))}function Lo(e,t,o){
+for(var s=0;s<o.length;)It(o[s++],o[s++],o[s++]);$.__c&&$.__c(t,e),e.some(function(r){try{e=r.__h,r.__h=[],e.some(function(i){
+i.call(r)})}catch(i){$.__e(i,r.__v)}})}function Cs(e,t,o,s,r,i,a,c,m,u){var d,h,f,l,g,L,R,O,N=o.props||mt,z=t.props,j=t.
+type;if(j=="svg"?r="http://www.w3.org/2000/svg":j=="math"?r="http://www.w3.org/1998/Math/MathML":r||(r="http://www.w3.or\
+g/1999/xhtml"),i){for(d=0;d<i.length;d++)if((g=i[d])&&(j?g.localName==j:g.nodeType==3)){e=g,i[d]=null;break}}if(!e){if(O=
+u.ownerDocument||document,!j)return O.createTextNode(z);e=O.createElementNS(r,j,z.is?z:u),c&&($.__m&&$.__m(t,i),c=!1),i=
+null}if(j){if(u=j=="template"&&e.content||e,i=j=="textarea"&&z.defaultValue!=null?null:i&&No.call(u.childNodes),!c&&i)for(N=
+{},d=0;d<e.attributes.length;d++)N[(g=e.attributes[d]).name]=g.value;for(d in N)g=N[d],d=="dangerouslySetInnerHTML"?f=g:
+d=="children"||d in z||d=="value"&&"defaultValue"in z||d=="checked"&&"defaultChecked"in z||rt(e,d,null,g,r);for(d in z)g=
+z[d],d=="children"?l=g:d=="dangerouslySetInnerHTML"?h=g:d=="value"?L=g:d=="checked"?R=g:c&&typeof g!="function"||N[d]===
+g||rt(e,d,g,N[d],r);h?(c||f&&(h.__html==f.__html||h.__html==e.innerHTML)||(e.innerHTML=h.__html),t.__k=[]):(f&&(e.textContent=
+""),(j=="foreignObject"||r=="http://www.w3.org/1998/Math/MathML"&&Ss.test(j))&&(r="http://www.w3.org/1999/xhtml"),Mo(u,l,
+t,o,s,r,i,a,i?i[0]:o.__k&&Pe(o,0),c,m),i&&i.some(Ae)),c&&j!="textarea"||(d="value",j=="progress"&&L==null?e.removeAttribute(
+d):L==null||L===e[d]&&(j!="progress"||L)||rt(e,d,L,N[d],r),d="checked",R!=null&&R!=e[d]&&rt(e,d,R,N[d],r))}else N===z||c&&
+e.data==z||(e.data=z);return e}function It(e,t,o,s){try{typeof e=="function"?t?t.__x=e(t)||1:s&&(s=s.__c||s.__e)&&(t=s.__x)&&
+(s.__x=null,typeof t=="function"?t():e(null)):e.current=t}catch(r){$.__e(r,o)}}function qt(e,t,o){var s,r,i,a;if($.unmount&&
+$.unmount(e),!(s=e.ref)||s.current&&s.current!=e.__e||It(s,null,t,e),s=e.__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(c){
+$.__e(c,t)}s.__P=s.__n=null}if(s=e.__k)for(a=0;a<s.length;a++)s[a]&&qt(s[a],t,typeof e.type!="function"||o&&!e.props.__P);
 o||((s=e.__c)&&(s=s.__z)&&(r=lt(s,i=[]))&&(s==e.__e&&i.some(Ae),Ae(r),Ae(s)),Ae(e.__e)),e.__e=e.__c=e.__=null}function Ps(e,t,o){
 return this.constructor(e,o)}function Io(e,t){var o,s,r,i;$.__&&$.__(e,t),t.nodeType==9&&(t=t.documentElement),s=(o=e&&32&
-e.__u)?null:t.__k,t.__k=at(p,{children:[e]}),r=[],i=[],Ot(t,t.__k,s||mt,mt,t.namespaceURI,s?null:t.firstChild?No.call(t.
+e.__u)?null:t.__k,t.__k=at(p,{children:[e]}),r=[],i=[],Lt(t,t.__k,s||mt,mt,t.namespaceURI,s?null:t.firstChild?No.call(t.
 childNodes):null,r,s?s.__e:t.firstChild,o,i),Lo(r,t.__k,i),t.__k.props.children=null}function qo(e){function t(o){var s,r;return this.getChildContext||(s=new Set,(r={})[t.__c]=this,this.getChildContext=function(){
-return r},this.shouldComponentUpdate=function(i){this.props.value!=i.value&&s.forEach(function(a){a.__g|=4,Mt(a)})},this.
+return r},this.shouldComponentUpdate=function(i){this.props.value!=i.value&&s.forEach(function(a){a.__g|=4,Et(a)})},this.
 sub=function(i){s.add(i);var a=i.componentWillUnmount;i.componentWillUnmount=function(){s.delete(i),a&&a.call(i)}}),o.children}
 return t.__c="__cC"+Po++,t.__=e,t.Provider=(t.Consumer=function(o,s){return o.children(s)}).contextType=t,t}$={__e:function(e,t,o,s){for(var r,i,a;t=t.__;)if((r=t.__c)&&(t=r.__v)&&!(1&r.__g)){r.__g|=4;try{if((a=(i=r.constructor)&&
 i.getDerivedStateFromError)&&r.setState(i.getDerivedStateFromError(e)),r.componentDidCatch&&(r.componentDidCatch(e,s||{}),
 a=1),a&&8&r.__g)return void(r.__g|=2)}catch(c){e=c}}throw dt=0,e}},To=0,ks=function(e){return e!=null&&e.constructor===He},
 ct.prototype.setState=function(e,t){var o=this.__s;o&&o!=this.state||(o=this.__s=Ce({},this.state)),typeof e=="function"&&
-(e=e(Ce({},o),this.props)),e&&(Ce(o,e),this.__v&&(t&&this.__k.push(t),Mt(this)))},ct.prototype.forceUpdate=function(e){this.
-__v&&(this.__g|=4,e&&this.__h.push(e),Mt(this))},ct.prototype.render=p,pe=[],dt=0,Ao=function(e,t){return e.__v.__b-t.__v.
-__b},it=Symbol(),Co=/(PointerCapture)$|Capture$/i,Et=0,$t={},Po=0;var Wo,Y,Bo,qt=Object.is,pt=0,zo=[],ft=[],V=$,jo=V.__r,Fo=V.diffed,Do=V.__c,Ho=V.unmount;function Ge(e){var t=Wo++;V.__h&&
+(e=e(Ce({},o),this.props)),e&&(Ce(o,e),this.__v&&(t&&this.__k.push(t),Et(this)))},ct.prototype.forceUpdate=function(e){this.
+__v&&(this.__g|=4,e&&this.__h.push(e),Et(this))},ct.prototype.render=p,pe=[],dt=0,Ao=function(e,t){return e.__v.__b-t.__v.
+__b},it=Symbol(),Co=/(PointerCapture)$|Capture$/i,Ot=0,Mt={},Po=0;var Wo,Y,Bo,Bt=Object.is,pt=0,zo=[],ft=[],V=$,jo=V.__r,Fo=V.diffed,Do=V.__c,Ho=V.unmount;function Ge(e){var t=Wo++;V.__h&&
 V.__h(Y,t,pt||e),pt=0;var o=Y.__H||(Y.__H={__:[],__h:[]});return o.__[t]||(o.__[t]={})}function S(e){return pt=1,Rs(Jo,e)}
 function Rs(e,t,o){var s,r=Ge(2);return r.t=e,r.__c||(r.__=[o?o(t):Jo(void 0,t),function(i){var a=(r.__N||r.__)[0],c=r.t(
-a,i);qt(a,c)||(r.__N=[c,r.__[1]],r.__c.setState({}))}],r.__c=Y,Y.__f||(Y.__f=!0,Y.shouldComponentUpdate=(s=Y.shouldComponentUpdate,
-function(i,a,c){var m=this.__H;if(!m)return!0;var u=!1,d=this.props!=i;if(m.__.some(function(f){f.__N&&(u=!0,qt(f.__[0],
-f.__N[0])||(d=!0))}),s){var h=s.call(this,i,a,c);return u?h||d:h}return!u||d}))),r.__}function ee(e,t){var o=Ge(3);!V.__s&&
-jt(o.__H,t)&&(o.__P=!0,o.__=e,o.u=t,Y.__H.__h.push(o))}function Vo(e,t){var o=Ge(4);!V.__s&&jt(o.__H,t)&&(o.__P=!1,o.__=
-e,o.u=t,Y.__h.push(o))}function fe(e){return pt=5,Ns(function(){return{current:e}},[])}function Ns(e,t){var o=Ge(7);return jt(o.__H,t)&&(o.__=e(),o.__H=t),o.__}function ce(e){var t=Y.context[e.__c],o=Ge(9);return o.c=e,t?(o.__==null&&(o.__=!0,t.sub(Y)),t.props.value):e.__}function Ko(e){for(var t,o=[],s=function(){try{Ue(t)}catch(r){e?V.__e(r,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw r},
+a,i);Bt(a,c)||(r.__N=[c,r.__[1]],r.__c.setState({}))}],r.__c=Y,Y.__f||(Y.__f=!0,Y.shouldComponentUpdate=(s=Y.shouldComponentUpdate,
+function(i,a,c){var m=this.__H;if(!m)return!0;var u=!1,d=this.props!=i;if(m.__.some(function(f){f.__N&&(u=!0,Bt(f.__[0],
+f.__N[0])||(d=!0))}),s){var h=s.call(this,i,a,c);return u?h||d:h}return!u||d}))),r.__}function te(e,t){var o=Ge(3);!V.__s&&
+Ft(o.__H,t)&&(o.__P=!0,o.__=e,o.u=t,Y.__H.__h.push(o))}function Vo(e,t){var o=Ge(4);!V.__s&&Ft(o.__H,t)&&(o.__P=!1,o.__=
+e,o.u=t,Y.__h.push(o))}function fe(e){return pt=5,Ns(function(){return{current:e}},[])}function Ns(e,t){var o=Ge(7);return Ft(o.__H,t)&&(o.__=e(),o.__H=t),o.__}function le(e){var t=Y.context[e.__c],o=Ge(9);return o.c=e,t?(o.__==null&&(o.__=!0,t.sub(Y)),t.props.value):e.__}function Ko(e){for(var t,o=[],s=function(){try{Ue(t)}catch(r){e?V.__e(r,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw r},
 o.push(t))}};t=ft.shift();)s();ft=o}function $s(){var e;do for(Ko(1);e=zo.shift();){var t=e.__H;if(e.__P&&t)try{t.__h.some(
-Ue),t.__h.some(Bt),t.__h=[]}catch(o){t.__h=[],V.__e(o,e.__v)}}while(ft.length)}V.__k=Ko,V.__r=function(e){jo&&jo(e);var t=e.
-__c,o=t.__H;o&&(Y==t?t.__h=[]:(o.__h.some(Ue),o.__h.some(Bt)),o.__h=[],o.__.some(function(s){s.__N&&(s.__=s.__N),s.u=s.__N=
+Ue),t.__h.some(jt),t.__h=[]}catch(o){t.__h=[],V.__e(o,e.__v)}}while(ft.length)}V.__k=Ko,V.__r=function(e){jo&&jo(e);var t=e.
+__c,o=t.__H;o&&(Y==t?t.__h=[]:(o.__h.some(Ue),o.__h.some(jt)),o.__h=[],o.__.some(function(s){s.__N&&(s.__=s.__N),s.u=s.__N=
 void 0})),Y=t,Wo=0},V.diffed=function(e){Fo&&Fo(e);var t=e.__c;t&&t.__H&&(t.__H.__h.length&&Go(zo.push(t)),t.__H.__.some(
 function(o){o.u&&(o.__H=o.u)})),Y=null},V.__c=function(e,t){t.some(function(o){try{o.__h.some(Ue),o.__h=o.__h.filter(function(s){
-return!s.__||Bt(s)})}catch(s){o.__h=[function(){throw s}]}}),Do&&Do(e,t)},V.unmount=function(e){Ho&&Ho(e);var t,o,s=e.__c;
+return!s.__||jt(s)})}catch(s){o.__h=[function(){throw s}]}}),Do&&Do(e,t)},V.unmount=function(e){Ho&&Ho(e);var t,o,s=e.__c;
 s&&s.__H&&(s.__H.__.some(function(r){try{if(r.__P&&r.__c){if(o===void 0){for(o=e.__;o&&(!o.__c||!o.__c.__P);)o=o.__;o=o&&
 o.__c}r.__P=o,Go(ft.push(r))}else Ue(r)}catch(i){t=i}}),s.__H=void 0,t&&V.__e(t,s.__v))};var Uo=typeof requestAnimationFrame==
 "function";function Ms(e){var t=function(){clearTimeout(o),Uo&&cancelAnimationFrame(s),setTimeout(e)},o=setTimeout(t,35),
 s=Uo&&requestAnimationFrame(t)}function Go(e){e!=1&&Bo==V.requestAnimationFrame||((Bo=V.requestAnimationFrame)||Ms)($s)}
-function Ue(e){var t=e.__c;typeof t=="function"&&(e.__c=void 0,t())}function Bt(e){e.__c=e.__()}function jt(e,t){return!e||
-e.length!=t.length||t.some(function(o,s){return!qt(o,e[s])})}function Jo(e,t){return typeof t=="function"?t(e):t}var P=await(await fetch("settings.json")).json();P.nodes=P.nodes.map(e=>new URL("..",location.href).pathname.slice(0,-1)+
-e);var Ee={on:!1},Es=/\/(Read|Get|GetTimeline|List(Timelines|Cursors|Recipients|Participants|Policies|Access))$/,le={get:()=>sessionStorage.
+function Ue(e){var t=e.__c;typeof t=="function"&&(e.__c=void 0,t())}function jt(e){e.__c=e.__()}function Ft(e,t){return!e||
+e.length!=t.length||t.some(function(o,s){return!Bt(o,e[s])})}function Jo(e,t){return typeof t=="function"?t(e):t}var P=await(await fetch("settings.json")).json();P.nodes=P.nodes.map(e=>new URL("..",location.href).pathname.slice(0,-1)+
+e);var Ee={on:!1},Es=/\/(Read|Get|GetTimeline|List(Timelines|Cursors|Recipients|Participants|Policies|Access))$/,de={get:()=>sessionStorage.
 getItem("token")??"",set:e=>sessionStorage.setItem("token",e)},U=class extends Error{constructor(o,s,r=""){super(o);this.
 status=s;this.reason=r}status;reason;get transient(){return this.status===0||this.status===429||this.status>=500&&this.status!==
 501}};function Os(e=[]){let t=atob(e.find(({type:o})=>o==="google.rpc.ErrorInfo")?.value??"");return t[0]===`
 `?t.slice(2,2+t.charCodeAt(1)):""}var Ls=15e3;async function he(e,t,o){let s=new Headers(t&&{"Content-Type":"application\
-/json"});le.get()&&s.set("Authorization","Bearer "+le.get());let r,i;try{r=await fetch(e,{method:t?"POST":"GET",body:JSON.
+/json"});de.get()&&s.set("Authorization","Bearer "+de.get());let r,i;try{r=await fetch(e,{method:t?"POST":"GET",body:JSON.
 stringify(t),headers:s,redirect:"error",signal:AbortSignal.any([o,AbortSignal.timeout(Ls)])}),i=await r.text()}catch{throw new U(
 "the server does not answer",0)}if(r.ok)return i;r.status===401&&e.startsWith("/")&&dispatchEvent(new Event("refused"));
 let a=r.headers.get("Content-Type")??"",c="";if(a.includes("json")){let{message:m,detail:u,details:d}=JSON.parse(i);c=Os(
 d),i=m??u??i}else(a.includes("html")||!i.trim())&&(i=`a proxy answers ${e} with the HTTP status ${r.status}`);throw new U(
-i.trim(),r.status,c)}var Ft=0,Yo=[];function Zo(e,t){Ft=P.nodes.indexOf(e),Yo=t}function Is(e){let t=P.nodes.map((o,s)=>(e+
-1+s)%P.nodes.length);return t.find(o=>!Yo.includes(P.nodes[o]))??t[0]}async function Dt(e,t,o){let s=Ft;try{return JSON.
-parse(await he(P.nodes[s]+e,t,o))}catch(r){throw r instanceof U&&r.transient&&!o.aborted&&(Ft=Is(s),dispatchEvent(new Event(
+i.trim(),r.status,c)}var Dt=0,Yo=[];function Zo(e,t){Dt=P.nodes.indexOf(e),Yo=t}function Is(e){let t=P.nodes.map((o,s)=>(e+
+1+s)%P.nodes.length);return t.find(o=>!Yo.includes(P.nodes[o]))??t[0]}async function Ht(e,t,o){let s=Dt;try{return JSON.
+parse(await he(P.nodes[s]+e,t,o))}catch(r){throw r instanceof U&&r.transient&&!o.aborted&&(Dt=Is(s),dispatchEvent(new Event(
 "failed"))),r}}async function _(e,t,o,s){let r="/tidemark.v1."+e;return Ee.on&&Es.test(e)&&(t={...t,consistency:{local:{}}}),
-s===void 0?Dt(r,t,o):JSON.parse(await he(s+r,t,o))}var Oe=(...e)=>t=>{if(!(t instanceof U&&e.includes(t.status)))throw t};function F(e,t={}){let o=new URLSearchParams(Object.entries(t).filter(s=>!!s[1]));return`#/${e}${o.size?"?"+o:""}`}var B=(e,t)=>{
-location.hash=F(e,t)};function Xo(){let[e,t]=S(location.hash);ee(()=>{let r=()=>t(location.hash);return r(),addEventListener(
+s===void 0?Ht(r,t,o):JSON.parse(await he(s+r,t,o))}var Oe=(...e)=>t=>{if(!(t instanceof U&&e.includes(t.status)))throw t};function F(e,t={}){let o=new URLSearchParams(Object.entries(t).filter(s=>!!s[1]));return`#/${e}${o.size?"?"+o:""}`}var B=(e,t)=>{
+location.hash=F(e,t)};function Xo(){let[e,t]=S(location.hash);te(()=>{let r=()=>t(location.hash);return r(),addEventListener(
 "hashchange",r),()=>removeEventListener("hashchange",r)},[]);let[,o,s]=/^#\/([^?]*)\??(.*)/.exec(e)??[];return{page:o||"\
 overview",params:Object.fromEntries(new URLSearchParams(s))}}var qs=Symbol.for("pv"),Bs=0;function n(e,t,o,s,r,i){t||(t={});var a,c,m=t;if("ref"in m&&typeof e!="function")for(c in m={},t)c=="ref"?a=t[c]:m[c]=t[c];
 var u={type:e,props:m,key:o,ref:a,__k:null,__:null,__b:0,__e:null,__c:null,constructor:qs,__v:--Bs,__i:-1,__u:0};return(r||
 i)&&(u.__source=r,u.__self=i),$.vnode&&$.vnode(u),u}var q=50,C=e=>n("span",{class:`badge ${e.tone??""}`,children:e.children}),w=e=>n("p",{class:`note ${e.tone??""}`,role:e.
 tone==="bad"?"alert":"status",children:e.children}),x=({of:e})=>e?n("time",{dateTime:e,title:e,children:[e.slice(0,19).replace(
-"T"," ")," UTC"]}):n(p,{children:"\u2013"}),J=({id:e})=>n("a",{href:F("timeline",{id:e}),children:e}),te=e=>n("a",{href:F(
+"T"," ")," UTC"]}):n(p,{children:"\u2013"}),J=({id:e})=>n("a",{href:F("timeline",{id:e}),children:e}),oe=e=>n("a",{href:F(
 "message",{timeline:e.timeline,seq:e.seq}),children:e.children??`#${e.seq}`}),y=e=>n("section",{"aria-label":e.title,children:[
 n("div",{class:"row heading",children:[n("h2",{children:e.title}),n("div",{class:"row",children:e.tools})]}),e.children]}),
-Z=e=>n("button",{type:"button","aria-pressed":e.on,onClick:()=>e.set(!e.on),children:e.children}),X=({of:e})=>n("dl",{children:Object.
+X=e=>n("button",{type:"button","aria-pressed":e.on,onClick:()=>e.set(!e.on),children:e.children}),Q=({of:e})=>n("dl",{children:Object.
 entries(e).map(([t,o])=>o?n(p,{children:[n("dt",{children:t}),n("dd",{children:o})]},t):null)}),js=new Map([["ARCHIVE_UN\
 AVAILABLE","Only archived messages are out of reach."],["ARCHIVE_DAMAGED","These messages were not trimmed, and the node\
 s' own data is intact."]]);function k({of:{data:e,error:t},children:o}){let s=t instanceof U?t:void 0,r=js.get(s?.reason??
@@ -145,39 +145,39 @@ rows:t,columns:o,empty:s="None.",id:r}){if(!t.length)return n("p",{class:"soft",
 e),[o,s]=S({key:t,tokens:[]}),r=o.key===t?o.tokens:[],i=a=>(a||r.length>0)&&n("div",{class:"row",children:[n("button",{disabled:!r.
 length,onClick:()=>s({key:t,tokens:r.slice(0,-1)}),children:"Previous"}),n("button",{disabled:!a,onClick:()=>s({key:t,tokens:[
 ...r,a]}),children:"Next"}),n("span",{class:"soft",role:"status",children:["Page ",r.length+1]})]});return{token:r.at(-1)??
-"",buttons:i}}var Ht=e=>Object.fromEntries(new FormData(e)),Ut=({fields:e,values:t={},readOnly:o})=>n(p,{children:Object.
+"",buttons:i}}var Ut=e=>Object.fromEntries(new FormData(e)),Gt=({fields:e,values:t={},readOnly:o})=>n(p,{children:Object.
 entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[r,a?n("select",{name:s,disabled:o,children:a.
 map(m=>n("option",{selected:m===t[s],children:m}))}):n("input",{name:s,defaultValue:t[s],placeholder:i,required:c.required,
 readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),W=e=>n("form",{class:"row",onSubmit:t=>(t.
-preventDefault(),e.send(Ht(t.currentTarget))),children:[n(Ut,{fields:e.fields,values:e.values}),n("button",{class:"prima\
-ry",children:e.button})]});var re=qo(null),oe=e=>ce(re).caller.verbs.includes(e);function M({verb:e,label:t,...o}){let{caller:s,ask:r}=ce(re);if(e&&
+preventDefault(),e.send(Ut(t.currentTarget))),children:[n(Gt,{fields:e.fields,values:e.values}),n("button",{class:"prima\
+ry",children:e.button})]});var ie=qo(null),ne=e=>le(ie).caller.verbs.includes(e);function M({verb:e,label:t,...o}){let{caller:s,ask:r}=le(ie);if(e&&
 !s.verbs.includes(e))return null;let i=t&&`${t}: ${o.title}`,a=o.final?"final":void 0;return n("button",{class:a,"aria-l\
 abel":i,onClick:()=>r(o),children:t??o.title})}function Fs(e){return e instanceof U&&e.transient&&e.reason!=="ARCHIVE_UN\
 AVAILABLE"?`The outcome is unknown: ${e.message}. Look before you repeat it.`:`Failed: ${e.message}.`}function Qo({action:e,
 closed:t}){let o=fe(null),[s]=S(()=>new AbortController),[r,i]=S(e.values??{}),[a,c]=S(),[m,u]=[a?.tone==="",a?.tone==="\
-good"];Vo(()=>o.current.showModal(),[]),ee(()=>()=>s.abort(),[]);async function d(h){if(h.preventDefault(),m||u)return;let f=l=>c(
+good"];Vo(()=>o.current.showModal(),[]),te(()=>()=>s.abort(),[]);async function d(h){if(h.preventDefault(),m||u)return;let f=l=>c(
 {tone:"",text:`${l} Closing this does not undo what was sent.`});f("Waiting for the cluster.");try{c({tone:"good",text:await e.
 run(s.signal,r,f)})}catch(l){c({tone:"bad",text:Fs(l)})}dispatchEvent(new Event("acted"))}return n("dialog",{ref:o,"aria\
--labelledby":"action","aria-describedby":"effect",onClose:t,children:n("form",{onSubmit:d,onInput:h=>i(Ht(h.currentTarget)),
-children:[n("h2",{id:"action",children:e.title}),n("p",{id:"effect",children:e.effect}),n(Ut,{fields:e.fields??{},values:e.
+-labelledby":"action","aria-describedby":"effect",onClose:t,children:n("form",{onSubmit:d,onInput:h=>i(Ut(h.currentTarget)),
+children:[n("h2",{id:"action",children:e.title}),n("p",{id:"effect",children:e.effect}),n(Gt,{fields:e.fields??{},values:e.
 values,readOnly:m||u}),n("h3",{children:"On the command line"}),n("pre",{children:e.command(r)}),n("div",{"aria-live":"p\
 olite",children:a&&n(w,{tone:a.tone,children:a.text})}),n("div",{class:"row",children:[n("button",{type:"button",onClick:()=>o.
 current.close(),children:a?"Close":"Cancel"}),e.run&&n("button",{class:e.final?"primary final":"primary","aria-disabled":m||
 u,children:"Confirm"})]})]})})}var D=3e3;async function We(e,t){for(e&&await new Promise(o=>setTimeout(o,e));document.hidden;)await new Promise(o=>document.
 addEventListener("visibilitychange",o,{once:!0,signal:t}));t.aborted&&await new Promise(()=>{})}function v(e,t=[],o=0){let s=JSON.
-stringify(t),[r,i]=S({}),[a,c]=S(0);return ee(()=>{let m=new AbortController,{signal:u}=m;addEventListener("acted",()=>c(
+stringify(t),[r,i]=S({}),[a,c]=S(0);return te(()=>{let m=new AbortController,{signal:u}=m;addEventListener("acted",()=>c(
 a+1),{signal:u});let d=r.key===s?r.data:void 0;return(async()=>{for(let h=0;;){await We(h,u);let f;if(await e(u,d).then(
 l=>d=l,l=>f=l),u.aborted||(i({key:s,data:d,error:f}),h=f?f instanceof U&&f.transient?D:0:o,!h))return}})(),()=>m.abort()},
-[s,o,a]),r.key===s?r:{}}var ze=class extends Error{constructor(o,s,r){super(s,r);this.reason=o}reason;name="DeviceError"};var en={};function Gt(e,t,o){if(e)return e;let s=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+[s,o,a]),r.key===s?r:{}}var ze=class extends Error{constructor(o,s,r){super(s,r);this.reason=o}reason;name="DeviceError"};var en={};function Wt(e,t,o){if(e)return e;let s=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
 "";throw new ze("UNSUPPORTED",`${s}There is no ${t} here: ${o}`)}function Ds(e,t,o){if(e?.byteLength===t)return new Uint8Array(
-e);throw new ze("INVALID_ARGUMENT",`${o} of setCryptography must return ${t} bytes`)}async function Wt(e){if(en.sha256)return Ds(await en.sha256(e),32,"sha256");let t=globalThis.process?.getBuiltinModule?.(
-"node:crypto");if(t?.hash)return t.hash("sha256",e,"buffer");let o=Gt(globalThis.crypto?.subtle,"crypto.subtle","pass sh\
-a256 to setCryptography");return new Uint8Array(await o.digest("SHA-256",e))}var Hs;var _e=e=>(Hs??=new(Gt(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(e);function ge(e){let t="";for(let o of typeof e==
+e);throw new ze("INVALID_ARGUMENT",`${o} of setCryptography must return ${t} bytes`)}async function zt(e){if(en.sha256)return Ds(await en.sha256(e),32,"sha256");let t=globalThis.process?.getBuiltinModule?.(
+"node:crypto");if(t?.hash)return t.hash("sha256",e,"buffer");let o=Wt(globalThis.crypto?.subtle,"crypto.subtle","pass sh\
+a256 to setCryptography");return new Uint8Array(await o.digest("SHA-256",e))}var Hs;var _e=e=>(Hs??=new(Wt(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(e);function ge(e){let t="";for(let o of typeof e==
 "string"?_e(e):e)t+=String.fromCharCode(o);return btoa(t)}function ht(e=""){let t=atob(e),o=new Uint8Array(t.length);for(let s=0;s<
 o.length;s++)o[s]=t.charCodeAt(s);return o}function tn(e){return e.length/4*3-(e.endsWith("==")?2:e.endsWith("=")?1:0)}function Re(e){let[t="",o=""]=/\.(\d+)/.exec(e)??[];return BigInt(Date.parse(e.replace(t,"")))*1000000n+BigInt(o.padEnd(
 9,"0").slice(0,9))}function _t(e,t){for(let o=0,s=Math.min(e.length,t.length);o<s;o++)if(e.charCodeAt(o)!==t.charCodeAt(o))return e.codePointAt(
 o)-t.codePointAt(o);return e.length-t.length}var nn=e=>ge(e).replaceAll("+","-").replaceAll("/","_").replaceAll("=",""),Le=()=>nn(crypto.getRandomValues(new Uint8Array(
-32))),zt=async e=>new Uint8Array(await crypto.subtle.digest("SHA-256",_e(e))),sn={client_id:P.oidc_client_id,redirect_uri:location.
+32))),Vt=async e=>new Uint8Array(await crypto.subtle.digest("SHA-256",_e(e))),sn={client_id:P.oidc_client_id,redirect_uri:location.
 origin+location.pathname,...P.oidc_resource&&{resource:P.oidc_resource}};async function rn(e,t){let{origin:o}=new URL(e);
 if(![location.href,P.oidc_issuer,...P.oidc_origins??[],...P.search_urls??[]].some(i=>new URL(i).origin===o))throw new Error(
 `the provider has an endpoint at ${o}; add that to --oidc-origins`);let r=await fetch(e,t).catch(()=>{throw new Error(`${o}\
@@ -187,7 +187,7 @@ if(![location.href,P.oidc_issuer,...P.oidc_origins??[],...P.search_urls??[]].som
 than --oidc-issuer: ${e.issuer??"none"}`);if(!e.authorization_endpoint||!e.token_endpoint)throw new Error("the provider \
 has no page for signing in; paste one of its tokens");return e}async function cn(){let e={state:Le(),verifier:Le(),hash:location.
 hash};sessionStorage.setItem("attempt",JSON.stringify(e));let t=new URL((await an()).authorization_endpoint),o={...sn,response_type:"\
-code",scope:P.oidc_scopes?.join(" ")??"openid",state:e.state,code_challenge:nn(await zt(e.verifier)),code_challenge_method:"\
+code",scope:P.oidc_scopes?.join(" ")??"openid",state:e.state,code_challenge:nn(await Vt(e.verifier)),code_challenge_method:"\
 S256",...P.oidc_audience&&{audience:P.oidc_audience}};for(let[s,r]of Object.entries(o))t.searchParams.set(s,r);location.
 assign(t)}var on=e=>new Error(`the provider says ${[e.error,e.error_description].filter(Boolean).join(": ")||"nothing"}`);
 async function ln(){let e=new URLSearchParams(location.search);if(!e.has("state"))return;let t=JSON.parse(sessionStorage.
@@ -196,23 +196,23 @@ getItem("attempt")??"{}");if(sessionStorage.removeItem("attempt"),history.replac
 Object.fromEntries(e));let s=new URLSearchParams({...sn,grant_type:"authorization_code",code:o});s.set("code_verifier",t.
 verifier);let r=await rn((await an()).token_endpoint,{method:"POST",body:s}),i=P.oidc_token==="id"?r.id_token:r.access_token;
 if(!i)throw on(r);if(i.split(".").length!==3&&!i.startsWith("tmk_"))throw new Error("the provider gives no JSON Web Toke\
-n; set --oidc-audience or --oidc-resource, or --oidc-token id");le.set(i)}function dn(e,t){let o=new Map;for(let[,s,r="",i]of e.matchAll(/^(?:tidemark_)?(\w+)(?:\{(.*)\})? (\S+)$/gm)){if(!t.test(
+n; set --oidc-audience or --oidc-resource, or --oidc-token id");de.set(i)}function dn(e,t){let o=new Map;for(let[,s,r="",i]of e.matchAll(/^(?:tidemark_)?(\w+)(?:\{(.*)\})? (\S+)$/gm)){if(!t.test(
 s))continue;let a=Array.from(r.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g),([,c,m])=>[c,m]);o.has(s)||o.set(s,[]),o.get(s).push(
 {labels:Object.fromEntries(a),value:Number(i)})}return o}var Ve=e=>e.reduce((t,o)=>t+o,0),be=(e,t)=>e?.get(t)?.map(o=>o.
 value)??[],Ke=(e,t)=>e?.has(t)?Ve(be(e,t)):NaN,Ne=({from:e,to:t},o)=>Math.max(0,Ve(be(t,o))-Ve(be(e,o)));function Je(e,t){
 let o=new Map;for(let{from:s,to:r}of e)for(let[i,a]of[[r,1],[s,-1]])for(let{labels:c,value:m}of i.get(t+"_bucket")??[]){
 let u=c.le==="+Inf"?1/0:Number(c.le);o.set(u,(o.get(u)??0)+a*m)}return gt(.99,[...o].sort(([s],[r])=>s-r))}function gt(e,t){
 let o=e*(t.at(-1)?.[1]??0),[s,r]=[0,0];for(let[i,a]of o>0?t:[]){if(a>=o)return i===1/0?s:s+(i-s)*(o-r)/(a-r);[s,r]=[i,a]}
-return NaN}var ye=e=>e.role==="MEMBER_ROLE_VOTER",Ye=5*6e4,Vt=5e3,mn=e=>"name of "+e;function Us(e){let t=e.filter(i=>!i.name),s=(K(
+return NaN}var ye=e=>e.role==="MEMBER_ROLE_VOTER",Ye=5*6e4,Kt=5e3,mn=e=>"name of "+e;function Us(e){let t=e.filter(i=>!i.name),s=(K(
 e)?.members??[]).filter(i=>!e.some(a=>a.name===i.node_id)),r=t.length===1&&s.length===1&&!s[0].reachable?s[0].node_id:void 0;
-for(let i of t)i.name=r??/^https?:\/\/(\S+)/.exec(i.error)?.[1]??location.host}async function ie(e,t){let o=AbortSignal.
-any([e,AbortSignal.timeout(Vt)]),s=await Promise.all(P.nodes.map(async a=>{try{let c=await _("ClusterService/Status",{},
+for(let i of t)i.name=r??/^https?:\/\/(\S+)/.exec(i.error)?.[1]??location.host}async function ae(e,t){let o=AbortSignal.
+any([e,AbortSignal.timeout(Kt)]),s=await Promise.all(P.nodes.map(async a=>{try{let c=await _("ClusterService/Status",{},
 o,a);sessionStorage.setItem(mn(a),c.node_id);let m=t&&dn(await he(a+"/metrics",void 0,o),t);return{path:a,name:c.node_id,
 status:c,metrics:m}}catch(c){return{path:a,name:sessionStorage.getItem(mn(a))??"",error:c.message}}}));Us(s);let r=K(s),
 i=s.filter(a=>!a.status).map(a=>a.path);return r&&Zo(s.find(a=>a.status===r).path,i),s}function K(e){let t=o=>2*Number(o.
 term)+ +(o.role==="leader");return e.flatMap(o=>o.status??[]).sort((o,s)=>t(s)-t(o))[0]}function bt(e,t){let o=e.at(-1),
 s=c=>c.nodes[t].status?.started_at,r=e.find(c=>c.nodes[t].metrics&&s(c)===s(o)),[i,a]=[r?.nodes[t].metrics,o.nodes[t].metrics];
-return i&&a&&r!==o?[{from:i,to:a,seconds:(o.millis-r.millis)/1e3}]:[]}var ne=({alert:e})=>n("a",{href:F("runbook",{alert:e}),"aria-label":`What to do about ${e}`,children:"What to do"}),yt=({
+return i&&a&&r!==o?[{from:i,to:a,seconds:(o.millis-r.millis)/1e3}]:[]}var re=({alert:e})=>n("a",{href:F("runbook",{alert:e}),"aria-label":`What to do about ${e}`,children:"What to do"}),yt=({
 of:e})=>n(p,{children:e.split(/(\[[^\]]+\]\([^)]+\)|`[^`]+`|\*\*[^*]+\*\*)/).map((t,o)=>{if(o%2===0)return t;if(t[0]==="\
 `")return n("code",{children:t.slice(1,-1)});if(t[0]==="*")return n("strong",{children:t.slice(2,-2)});let[s,r]=t.slice(
 1,-1).split("](");if(r[0]==="#")return n("a",{href:F("runbook",{alert:r.slice(1)}),children:n(yt,{of:s})});let i=r.includes(
@@ -223,11 +223,11 @@ n("p",{children:n(yt,{of:o})}),s.length>0&&n("ol",{class:"steps",children:s.map(
 function pn({params:{alert:e=""}}){return n(k,{of:v(t=>he("runbooks.md",void 0,t)),children:t=>{let[o,...s]=t.replace(/^# .*/,
 "").split(/^## /m),r=s.map(a=>/(.*)\n([^]*)/.exec(a)),i=r.filter(([,a])=>a.toLowerCase()===e.toLowerCase());return n(p,{
 children:[(i.length?i:r).map(([,a,c])=>n(y,{title:a,children:n(un,{of:c})})),n(y,{title:"For every alert",tools:n("a",{href:F(
-"runbook"),children:"All runbooks"}),children:n(un,{of:o})})]})}})}function Gs({ended:e,readLocally:t}){let o=v(i=>ie(i),[],D).data,s=o&&K(o);if(ee(()=>{s?.leader_id&&e()},[s]),!o||s?.leader_id)
-return null;if(!s)return n(w,{tone:"bad",children:["No node answers. ",n(ne,{alert:"TidemarkNodeDown"})]});let r=s.members.
+"runbook"),children:"All runbooks"}),children:n(un,{of:o})})]})}})}function Gs({ended:e,readLocally:t}){let o=v(i=>ae(i),[],D).data,s=o&&K(o);if(te(()=>{s?.leader_id&&e()},[s]),!o||s?.leader_id)
+return null;if(!s)return n(w,{tone:"bad",children:["No node answers. ",n(re,{alert:"TidemarkNodeDown"})]});let r=s.members.
 filter(i=>!i.reachable).map(i=>i.node_id).join(", ");return n(w,{tone:"bad",children:["The cluster has no leader, so wri\
-tes and up-to-date reads fail."," ",r&&`${s.node_id} does not reach ${r}. `,n(ne,{alert:"TidemarkNoLeader"})," ",n("butt\
-on",{onClick:t,children:["Read what ",s.node_id," has"]})]})}function fn({quiet:e}){let[t,o]=S(!1),[s,r]=S(Ee.on);ee(()=>{
+tes and up-to-date reads fail."," ",r&&`${s.node_id} does not reach ${r}. `,n(re,{alert:"TidemarkNoLeader"})," ",n("butt\
+on",{onClick:t,children:["Read what ",s.node_id," has"]})]})}function fn({quiet:e}){let[t,o]=S(!1),[s,r]=S(Ee.on);te(()=>{
 let a=()=>o(!0);return addEventListener("failed",a),()=>removeEventListener("failed",a)},[]);function i(a){Ee.on=a,r(a),
 dispatchEvent(new Event("acted"))}return e?null:s?n(w,{tone:"warn",children:["Reads are local: they show what one node h\
 as, and may lack acknowledged writes."," ",n("button",{onClick:()=>i(!1),children:"Read up to date"})]}):t?n(Gs,{ended:()=>o(
@@ -235,18 +235,18 @@ as, and may lack acknowledged writes."," ",n("button",{onClick:()=>i(!1),childre
 e)===1?"":"s"}`,ve=e=>Number.isFinite(e)?Ws.format(e):"\u2013";function H(e){let[t,o]=[Number(e),0];for(;t>=1e3&&o<5;o++)
 t/=1024;return Number.isFinite(t)?`${ve(t)} ${["B","KiB","MiB","GiB","TiB","PiB"][o]}`:"\u2013"}function E(e){let t=typeof e==
 "number"?e:parseFloat(e??"");if(!Number.isFinite(t))return"\u2013";let s=[[86400,"d"],[3600,"h"],[60,"min"],[1,"s"]].find(
-([r])=>Math.abs(t)>=r);return s?`${ve(t/s[0])} ${s[1]}`:`${ve(Math.round(t*1e5)/100)} ms`}var Kt={s:1,m:60,h:3600,d:86400,
+([r])=>Math.abs(t)>=r);return s?`${ve(t/s[0])} ${s[1]}`:`${ve(Math.round(t*1e5)/100)} ms`}var Jt={s:1,m:60,h:3600,d:86400,
 w:7*86400,y:365*86400},Ie=e=>e.replace(/\s/g,"").replace(/^[\d.]+$/,"$&h");function Ze(e){let t=0;if(Ie(e).replace(/(\d*\.?\d+)([smhdwy])/g,
-(s,r,i)=>(t+=Number(r)*Kt[i],"")))throw new Error(`${e} is not a number of hours, or a duration such as 30d`);return`${Math.
-round(t*1e3)/1e3}s`}function Xe(e){if(!e)return"";let t=["d","h","m"].find(o=>parseFloat(e)%Kt[o]===0);return t?parseFloat(
-e)/Kt[t]+t:e}var we=e=>Array.from(atob(e),t=>t.charCodeAt(0).toString(16).padStart(2,"0")).join("");function A(...e){let t=o=>/^[\w@%+=:,./-]+$/.
+(s,r,i)=>(t+=Number(r)*Jt[i],"")))throw new Error(`${e} is not a number of hours, or a duration such as 30d`);return`${Math.
+round(t*1e3)/1e3}s`}function Xe(e){if(!e)return"";let t=["d","h","m"].find(o=>parseFloat(e)%Jt[o]===0);return t?parseFloat(
+e)/Jt[t]+t:e}var we=e=>Array.from(atob(e),t=>t.charCodeAt(0).toString(16).padStart(2,"0")).join("");function A(...e){let t=o=>/^[\w@%+=:,./-]+$/.
 test(o)?o:`'${o.replaceAll("'","'\\''")}'`;return["tidemark",...e.filter(o=>typeof o=="string").map(t)].join(" ")}var hn=["reader","writer","moderator"],_n="PARTICIPANT_ROLE_",qe=e=>e.slice(_n.length).toLowerCase(),gn=e=>_n+e.toUpperCase(),
 bn=(e,t)=>e!=="PARTICIPANT_ROLE_READER"||["read","tail","ack"].includes(t),yn=(e,t)=>!e.verbs.includes(t)&&!!e.participant_verbs?.
 includes(t);function Be(e,t){return yn(e,t)?!!e.participant&&bn(e.participant.role,t):e.verbs.includes(t)}function vn(e,t,o,s){
 if(!yn(e,o))return"";if(!e.participant)return`Only participants have ${o}, and ${t} is no participant of ${s}.`;let{role:r,
 first_seq_id:i}=e.participant,a=bn(r,o)?`sees it from #${b(i)} on`:`that role lacks ${o}`;return`${t} is a ${qe(r)} in ${s}\
 , and ${a}.`}var je="Participants need feature level 13, and the node that answers runs an older version",Qe=e=>e instanceof
-U&&(e.status===501||/unknown field "(with_)?participants"/.test(e.message));function vt(e){throw Qe(e)?new Error(je):e}var Jt={Subject:e=>e.subject,Effect:e=>n(C,{tone:e.deny?"bad":"good",children:e.deny?"deny":"allow"}),Verbs:e=>e.verbs.join(
+U&&(e.status===501||/unknown field "(with_)?participants"/.test(e.message));function vt(e){throw Qe(e)?new Error(je):e}var Yt={Subject:e=>e.subject,Effect:e=>n(C,{tone:e.deny?"bad":"good",children:e.deny?"deny":"allow"}),Verbs:e=>e.verbs.join(
 ", "),Scope:e=>n(p,{children:[e.exact?`exactly ${e.scope}`:e.scope||"everywhere"," ",e.participants&&n(C,{children:"for \
 participants"})]})};function zs(e,t,o,s){if(e.participants&&(!s||s.startsWith("_")))return!1;let r=e.scope.split("{sub}").
 join(t);if(!e.deny&&r!==e.scope&&t.includes("/"))return!1;let i=!e.exact&&s.startsWith(r.endsWith("/")?r:r+"/");if(r&&r!==
@@ -254,11 +254,11 @@ s&&!i)return!1;let a=s==="_audit/admin"||s==="_audit/removals";return e.verbs.in
 e.deny&&e.verbs.includes("read")?!0:e.verbs.includes("admin")||a&&e.verbs.includes("audit")}async function Vs(e,t){let o=async(i,a)=>(await _(
 "AccessService/ListAccess",{kind:i,owner:a,page_size:1e3},t)).records,s=(await o("ACCESS_KIND_ROLE_ASSIGNMENTS",e)).map(
 i=>"role:"+i.role_assignment.role);return(await Promise.all([e,"role:everyone",...s].map(i=>o("ACCESS_KIND_GRANTS",i)))).
-flat().map(i=>i.grant)}function Ks({principal:e,verb:t="read",timeline:o=""}){let[s,{caller:r}]=[oe("admin"),ce(re)],i=e??
+flat().map(i=>i.grant)}function Ks({principal:e,verb:t="read",timeline:o=""}){let[s,{caller:r}]=[ne("admin"),le(ie)],i=e??
 r.principal,a=v(async c=>{let m=await _("AccessService/Can",{principal:e,timeline:o},c);return{can:Be(m,t),participation:vn(
 m,i,t,o),grants:s&&!i.startsWith("_")?await Vs(i,c):void 0}},[e,t,o]);return n(k,{of:a,children:({can:c,participation:m,
 grants:u})=>n(p,{children:[n(w,{tone:c?"good":"warn",children:[c?"Yes":"No",": ",i," ",c?"has":"lacks"," ",t," on ",o||"\
-the cluster",". ",m]}),u?n(T,{name:"Reasons",rows:u.filter(d=>zs(d,i,t,o)),columns:Jt,empty:"No grant applies."}):n("p",
+the cluster",". ",m]}),u?n(T,{name:"Reasons",rows:u.filter(d=>zs(d,i,t,o)),columns:Yt,empty:"No grant applies."}):n("p",
 {class:"soft",children:"Only an admin sees the grants behind this."}),n("p",{class:"soft",children:"Everything is denied\
  unless a grant allows it. A grant that denies wins, even over admin."}),n("pre",{children:A("can",t,o||!1,e&&`--princip\
 al=${e}`)})]})})}var wn=({params:e})=>n(y,{title:"Who may do what, and why",children:[n(W,{fields:{principal:{label:"Can\
@@ -280,18 +280,18 @@ ts hash.",fields:{name:{label:"Name",required:!0},principal:{label:"Principal",r
 urs",hint:"2160, or 90d",required:!0}},command:e=>A("key","create",e.name||"NAME",`--principal=${e.principal||"PRINCIPAL"}`,
 `--lifetime=${Ie(e.hours||"DURATION")}`),run:async(e,{name:t,principal:o,hours:s})=>{if(!isSecureContext)throw new Error(
 "the browser computes hashes only with https, or on localhost");let[r,i]=["tmk_"+Le(),Ze(s)],a={name:t,principal:o,lifetime:i,
-hash:ge(await zt(r))};return`${await kt({create_key:a},e)} The key is ${r}`}}),Xs=({params:e})=>n(p,{children:[n(wn,{params:e}),
-oe("admin")?n(p,{children:[n(wt,{title:"Grants",kind:"ACCESS_KIND_GRANTS",field:"grant",tools:Js,columns:{...Jt,Actions:Ys}}),
+hash:ge(await Vt(r))};return`${await kt({create_key:a},e)} The key is ${r}`}}),Xs=({params:e})=>n(p,{children:[n(wn,{params:e}),
+ne("admin")?n(p,{children:[n(wt,{title:"Grants",kind:"ACCESS_KIND_GRANTS",field:"grant",tools:Js,columns:{...Yt,Actions:Ys}}),
 n(wt,{title:"Keys",kind:"ACCESS_KIND_KEYS",field:"key",tools:Zs,columns:{Name:t=>t.name,Principal:t=>t.principal,Issued:t=>n(
 x,{of:t.issued_at}),Expires:t=>t.expires_at?n(x,{of:t.expires_at}):"never",Actions:({name:t})=>n(M,{label:"Revoke",title:`\
 Revoke the key ${t}`,effect:"It stops working, and its streams end.",command:()=>A("key","revoke",t),run:o=>kt({revoke_key:t},
 o)})}}),n("div",{class:"columns",children:[n(wt,{title:"Roles",kind:"ACCESS_KIND_ROLE_ASSIGNMENTS",field:"role_assignmen\
 t",columns:{Principal:t=>t.principal,Role:t=>t.role}}),n(wt,{title:"Revoked credentials",kind:"ACCESS_KIND_REVOCATIONS",
 field:"revocation",columns:{Principal:t=>t.principal,"Issued up to":t=>n(x,{of:t.not_before})}})]})]}):n("p",{class:"sof\
-t",children:"The lists of keys and grants need the verb admin."})]}),Tn=({params:e})=>ce(re).caller.method!=="anonymous"?
+t",children:"The lists of keys and grants need the verb admin."})]}),Tn=({params:e})=>le(ie).caller.method!=="anonymous"?
 n(Xs,{params:e}):n(y,{title:"You have not signed in",children:[n("p",{children:["Keys and grants need a cluster with cer\
 tificates, and a principal. See ",n("code",{children:"docs/security.md"}),"."]}),n("div",{children:n("button",{onClick:()=>dispatchEvent(
-new Event("refused")),children:"Sign in"})})]});async function Qs(e){let t=AbortSignal.any([e,AbortSignal.timeout(Vt)]),o=await Promise.allSettled(P.nodes.map(a=>_("Arc\
+new Event("refused")),children:"Sign in"})})]});async function Qs(e){let t=AbortSignal.any([e,AbortSignal.timeout(Kt)]),o=await Promise.allSettled(P.nodes.map(a=>_("Arc\
 hiveService/GetArchiveStatus",{},t,a))),s=o.flatMap(a=>a.status==="fulfilled"?[a.value]:[]),r=o.flatMap(a=>a.status==="r\
 ejected"?[a.reason]:[]),i=s.find(({node:a})=>a?.leader)??s[0];if(!i&&r[0].status===501)throw new U("the nodes are too ol\
 d for an archive",501);if(!i)throw r[0];return{status:i,nodes:s.flatMap(({node:a})=>a??[]),errors:r.map(({message:a})=>a)}}
@@ -302,9 +302,9 @@ TidemarkArchiveFails"]):i&&o.push([`The archive fails for ${s}${a&&": "+a}.`,"Ti
 "read");o.push([`Since its start, ${s} has met a lost or damaged object in ${m}.`,"TidemarkArchiveDamaged"])}return e.owners.
 some(s=>Cn(s,e))&&o.push(["Garbage is overdue. It may hold text that was removed.","TidemarkArchiveGarbageOverdue"]),o}function tr({
 status:e,nodes:t,errors:o}){let s=er({status:e,nodes:t,errors:o}),r=new Set(t.map(i=>i.location).filter(Boolean));return n(
-p,{children:[s.map(([i,a])=>n(w,{tone:"bad",children:[i," ",n(ne,{alert:a})]})),r.size>1&&n(w,{tone:"warn",children:"The\
+p,{children:[s.map(([i,a])=>n(w,{tone:"bad",children:[i," ",n(re,{alert:a})]})),r.size>1&&n(w,{tone:"warn",children:"The\
  nodes have different locations. They must lead to one place."}),o.map(i=>n(w,{tone:"warn",children:["A node is missing \
-here: ",i,"."]})),n(y,{title:"Contents",children:n(X,{of:{Location:r.size>0&&n("code",{children:[...r].join(", ")}),Entries:b(
+here: ",i,"."]})),n(y,{title:"Contents",children:n(Q,{of:{Location:r.size>0&&n("code",{children:[...r].join(", ")}),Entries:b(
 e.entries),Objects:`${b(e.runs)}, with ${H(e.stored_bytes)}`,Garbage:I(e.garbage_objects,"object"),"Policies that archiv\
 e":n("a",{href:F("policies"),children:e.policies||"none"}),"Timelines that wait":e.node?.leader&&b(e.node.waiting_timelines)}})})]})}
 var or={Node:e=>n(p,{children:[e.node_id," ",e.leader&&n(C,{children:"leader"})]}),Archive:e=>e.configured?e.failing_since?
@@ -330,35 +330,35 @@ he counts begin at each node's start."})]}),n(sr,{status:e.status}),n(y,{title:"
 e command line reads all objects, brings messages back, and looks for orphans."}),n("pre",{children:rr})]})]})});var et=class{#e;constructor(t){this.#e=Array.from(t,o=>o.charCodeAt(0))}raw(t){for(let o of t)this.#e.push(o);return this}fixed(t,o){
 let s=atob(t??"");for(let r=0;r<o;r++)this.#e.push(s.charCodeAt(r)||0);return this}u32(t){return this.#e.push(t>>>24,t>>>
 16,t>>>8,t),this}u64(t=0n){let o=BigInt(t);return this.u32(Number(BigInt.asUintN(32,o>>32n))).u32(Number(BigInt.asUintN(
-32,o)))}text(t=""){let o=_e(t);return this.u32(o.length).raw(o)}async hash(t){return ge((await Wt(new Uint8Array(this.#e))).
+32,o)))}text(t=""){let o=_e(t);return this.u32(o.length).raw(o)}async hash(t){return ge((await zt(new Uint8Array(this.#e))).
 subarray(0,t))}},Rn=e=>new et(`tidemark timeline 1
-`).raw(_e(e)).hash(16);async function ir(e){if(e.revision)return e.revision.original_content_hash??"";let t=Object.entries(
-e.attributes??{}).sort(([s],[r])=>_t(s,r)),o=new et(`tidemark content 1
+`).raw(_e(e)).hash(16);async function ir(e){if(e.revision)return e.revision.original_content_hash??"";let t=Object.entries(e.attributes??{}).sort(
+([s],[r])=>_t(s,r)),o=new et(`tidemark content 1
 `).text(e.sender).text(e.type).u32(t.length);for(let[s,r]of t)o.text(s).text(r);return e.client_time?o.raw([1]).u64(Re(e.
-client_time)):o.raw([0]),o.raw(await Wt(ht(e.payload))).hash(32)}async function ar(e,t){let{source:o,revises:s}=t;if(!o&&
+client_time)):o.raw([0]),o.raw(await zt(ht(e.payload))).hash(32)}async function ar(e,t){let{source:o,revises:s}=t;if(!o&&
 s?.compacted)return t.digest??"";let r=new et(`tidemark ${o?"reference":s?"revision":"message"} 1
 `);return r.fixed(e,16).u64(t.seq_id).u64(t.server_time?Re(t.server_time):1n<<63n).text(t.message_id),o?r.text(o.timeline).
 u64(o.seq_id).fixed(o.digest,16):s?r.text(t.sender).u64(s.seq_id).u64(s.revision).fixed(s.content_hash,32):r.fixed(await ir(
-t),32).raw([0]),r.hash(16)}async function Nn(e,t){let o=await ar(e,t).catch(()=>"");return!!o&&o===t.digest}var Yt=2e3,cr="which was trimmed or deleted, or edited after this inbox had left";function ke(e){let{data:t}=v(s=>_("Acc\
-essService/Can",{timeline:e.timeline},s),[e.timeline]),o=t?Be(t,e.verb):Ee.on;return e.on||o?n(Z,{on:e.on,set:e.set,children:"\
+t),32).raw([0]),r.hash(16)}async function Nn(e,t){let o=await ar(e,t).catch(()=>"");return!!o&&o===t.digest}var Zt=2e3,cr="which was trimmed or deleted, or edited after this inbox had left";function ke(e){let{data:t}=v(s=>_("Acc\
+essService/Can",{timeline:e.timeline},s),[e.timeline]),o=t?Be(t,e.verb):Ee.on;return e.on||o?n(X,{on:e.on,set:e.set,children:"\
 Show payloads"}):t?n("span",{class:"soft",children:["Payloads need the verb ",e.verb,"."]}):null}function tt(e){try{return new TextDecoder(
-"utf-8",{fatal:!0}).decode(ht(e))}catch{return}}function lr({of:e}){let[t,o]=[tt(e),H(tn(e))],s=i=>i.length>Yt?`${i.slice(
-0,Yt)}\u2026 (${o})`:i;if(t!==void 0)return n("div",{class:"payload",children:s(t)});let r=we(e.slice(0,2*Yt));return n(
+"utf-8",{fatal:!0}).decode(ht(e))}catch{return}}function lr({of:e}){let[t,o]=[tt(e),H(tn(e))],s=i=>i.length>Zt?`${i.slice(
+0,Zt)}\u2026 (${o})`:i;if(t!==void 0)return n("div",{class:"payload",children:s(t)});let r=we(e.slice(0,2*Zt));return n(
 "details",{children:[n("summary",{children:["Binary, ",o]}),n("pre",{children:s(r.replace(/.{8}/g,"$& "))})]})}var St=e=>Object.
 entries(e).map(([t,o])=>`${t}=${o}`).join(`
 `);function dr({of:{timeline:e,source:t,revision:o,revises:s,silent:r}}){let i=s?.compacted?"compacted":s?.superseded?"s\
 uperseded":s?.gone&&"trimmed";return n(p,{children:[t&&n("div",{children:t.gone?`From ${t.timeline} #${t.seq_id}, ${cr}`:
-n(p,{children:["From ",n(te,{timeline:t.timeline,seq:t.seq_id,children:[t.timeline," #",t.seq_id]})]})}),s&&!s.compacted&&
-n("div",{children:[s.redacted?"Redacts ":"Edits ",n(te,{timeline:t?.timeline??e,seq:s.seq_id})]}),r&&n(C,{children:"sile\
+n(p,{children:["From ",n(oe,{timeline:t.timeline,seq:t.seq_id,children:[t.timeline," #",t.seq_id]})]})}),s&&!s.compacted&&
+n("div",{children:[s.redacted?"Redacts ":"Edits ",n(oe,{timeline:t?.timeline??e,seq:s.seq_id})]}),r&&n(C,{children:"sile\
 nt"}),i&&n(C,{children:i}),o&&n(C,{tone:"warn",children:o.redacted?"redacted":`revision ${o.revision}`})]})}var mr=({source:e,
 revision:t,revises:o})=>e?.gone||t?.redacted||o?.redacted||o?.superseded||o?.gone,$e=({of:e,shown:t})=>n(p,{children:[n(
 dr,{of:e}),t?n(p,{children:[n(lr,{of:e.payload}),n("div",{class:"payload soft",children:St(e.attributes)})]}):!mr(e)&&n(
 "div",{class:"soft",children:"masked"})]});var xt="_audit/admin",Tt=async(e,t,o)=>await _("TimelineService/Read",{timeline:xt,limit:t,...e?{before_seq_id:e}:{newest:!0}},
-o).catch(Oe(404))??null,Zt=n("p",{class:"soft",children:"There is no audit trail. Only a cluster with certificates keeps\
- one."});function Xt(e){let[t,o]=[tt(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
+o).catch(Oe(404))??null,Xt=n("p",{class:"soft",children:"There is no audit trail. Only a cluster with certificates keeps\
+ one."});function Qt(e){let[t,o]=[tt(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
 t}var ot={SeqId:e=>e.seq_id,Time:e=>n(x,{of:e.server_time}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",{class:"\
 soft",children:[e.attributes.how," ",e.attributes.from]})]}),Act:e=>e.type,Outcome:({attributes:{outcome:e}})=>n(C,{tone:e===
-"done"?"good":e==="begun"?"":"warn",children:e}),Detail:Xt};async function $n(e,t){if(!isSecureContext)throw new Error("\
+"done"?"good":e==="begun"?"":"warn",children:e}),Detail:Qt};async function $n(e,t){if(!isSecureContext)throw new Error("\
 Not verified: the browser computes hashes only with https, or on localhost");for(let o of t.messages){if(o.revision||o.revises||
 o.source||!await Nn(e,o))throw new Error(`The digest chain is broken at #${o.seq_id}`);e=o.digest}return e}function ur(){
 let[e,t]=S(""),o=v(async s=>{let r=(await _("TimelineService/GetTimeline",{timeline:xt},s)).timeline,i=r.first_seq_id===
@@ -372,68 +372,68 @@ let[e,t]=S(0),{token:o,buttons:s}=G(),r=v(async a=>{let c=await Tt(o,q,a);return
 c).then(()=>"",m=>m.message)}:null},[o]),i=r.data&&n("button",{onClick:()=>t(e+1),children:"Verify the whole trail"});return n(
 y,{title:"Administrative acts",tools:i,children:[e>0&&n(ur,{},e),n(k,{of:r,children:a=>a?n(p,{children:[a.broken?n(w,{tone:"\
 bad",children:[a.broken,"."]}):n(w,{tone:"good",children:"This browser has verified the digests of the entries on this p\
-age."}),n(T,{name:"Acts",rows:a.messages.toReversed(),columns:ot})]}):Zt}),s(r.data?.has_more?r.data.first_seq_id:void 0)]})}var En=500,pr=`tidemark backup full.tmb
+age."}),n(T,{name:"Acts",rows:a.messages.toReversed(),columns:ot})]}):Xt}),s(r.data?.has_more?r.data.first_seq_id:void 0)]})}var En=500,pr=`tidemark backup full.tmb
 tidemark backup --after full.tmb increment.tmb
-tidemark backup verify full.tmb increment.tmb`,At="rpc_backup_restore_point_timestamp_seconds";function de(e){let[,t,o,s,
-r]=/^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)|may be stale))?$/s.exec(Xt(e));return{kind:t,index:o,
-size:s,complete:r,stale:!!o&&!r}}async function Qt(e){let t;for(let[o,s]=["",0];s<En;s+=100){let r=await Tt(o,100,e);for(let i of r?.
-messages.toReversed()??[]){if(i.type==="backup"&&i.attributes.outcome==="done"&&!de(i).stale){let{complete:a}=de(i);return a?
+tidemark backup verify full.tmb increment.tmb`,At="rpc_backup_restore_point_timestamp_seconds";function me(e){let[,t,o,s,
+r]=/^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)|may be stale))?$/s.exec(Qt(e));return{kind:t,index:o,
+size:s,complete:r,stale:!!o&&!r}}async function eo(e){let t;for(let[o,s]=["",0];s<En;s+=100){let r=await Tt(o,100,e);for(let i of r?.
+messages.toReversed()??[]){if(i.type==="backup"&&i.attributes.outcome==="done"&&!me(i).stale){let{complete:a}=me(i);return a?
 {point:Date.parse(a)}:{noneSince:Date.parse(i.server_time)}}t=Date.parse(i.server_time)}if(!r?.has_more)break;o=r.first_seq_id}
-return{noneSince:t}}function eo(e,t={}){let o=e.flatMap(a=>be(a.metrics,At)),s=Math.max(t.point??0,...o.map(a=>1e3*a));if(s)
+return{noneSince:t}}function to(e,t={}){let o=e.flatMap(a=>be(a.metrics,At)),s=Math.max(t.point??0,...o.map(a=>1e3*a));if(s)
 return{point:s};let i=o.length>0&&o.length===K(e)?.members.length?Math.max(...e.map(({status:a})=>Date.parse(a?.started_at??
-""))):NaN;return{noneSince:t.noneSince??(i||void 0)}}var to=({point:e,noneSince:t},o)=>(Date.parse(K(o)?.cluster_time??"")-
-(e??t??NaN))/1e3;function oo({of:e,nodes:t}){let o=r=>n(x,{of:new Date(r).toISOString()}),s=to(e,t);return e.point?n(p,{
+""))):NaN;return{noneSince:t.noneSince??(i||void 0)}}var oo=({point:e,noneSince:t},o)=>(Date.parse(K(o)?.cluster_time??"")-
+(e??t??NaN))/1e3;function no({of:e,nodes:t}){let o=r=>n(x,{of:new Date(r).toISOString()}),s=oo(e,t);return e.point?n(p,{
 children:[o(e.point),s>=0&&`, ${E(Math.round(s)||1)} ago`]}):n(p,{children:["not known",e.noneSince&&n(p,{children:["; n\
-o complete backup since ",o(e.noneSince)]})]})}function fr(){let e=oe("audit"),t=v(async s=>e?Qt(s):{}),o=v(s=>ie(s,RegExp(
-At)));return n(k,{of:o,children:s=>{let r=eo(s,t.data);return n(w,{tone:r.point?"":"warn",children:[n("strong",{children:[
-"Restore point: ",n(oo,{of:r,nodes:s}),"."]})," A restore brings back every write that was acknowledged before that mome\
+o complete backup since ",o(e.noneSince)]})]})}function fr(){let e=ne("audit"),t=v(async s=>e?eo(s):{}),o=v(s=>ae(s,RegExp(
+At)));return n(k,{of:o,children:s=>{let r=to(s,t.data);return n(w,{tone:r.point?"":"warn",children:[n("strong",{children:[
+"Restore point: ",n(no,{of:r,nodes:s}),"."]})," A restore brings back every write that was acknowledged before that mome\
 nt, if the files were kept: the cluster knows only that it has sent them."]})}})}function hr(e){let t=[],o=r=>[r.attributes.
-node,r.attributes.from,r.sender,de(r).kind].join(),s=new Set;for(let r of e.filter(i=>i.type==="backup"||i.type==="resto\
+node,r.attributes.from,r.sender,me(r).kind].join(),s=new Set;for(let r of e.filter(i=>i.type==="backup"||i.type==="resto\
 re").reverse()){if(r.attributes.outcome!=="begun")s.add(o(r));else if(s.delete(o(r)))continue;t.push(r)}return t}var _r={
-Time:ot.Time,Who:ot.Who,Act:e=>n(p,{children:[e.type,n("br",{}),n("small",{class:"soft",children:de(e).kind})]}),Outcome:ot.
-Outcome,Node:e=>e.attributes.node,"Log index":e=>de(e).index&&b(de(e).index),Size:e=>de(e).size&&H(de(e).size),"Complete\
- as of":e=>{let{complete:t,stale:o}=de(e);return o?n(C,{tone:"warn",children:"may be stale"}):t&&n(x,{of:t})}};function On(){
+Time:ot.Time,Who:ot.Who,Act:e=>n(p,{children:[e.type,n("br",{}),n("small",{class:"soft",children:me(e).kind})]}),Outcome:ot.
+Outcome,Node:e=>e.attributes.node,"Log index":e=>me(e).index&&b(me(e).index),Size:e=>me(e).size&&H(me(e).size),"Complete\
+ as of":e=>{let{complete:t,stale:o}=me(e);return o?n(C,{tone:"warn",children:"may be stale"}):t&&n(x,{of:t})}};function On(){
 let{token:e,buttons:t}=G(),o=v(s=>Tt(e,En,s),[e]);return n(p,{children:[n(fr,{}),n(y,{title:"Backups and restores",children:[
 n(k,{of:o,children:s=>s?n(p,{children:[n("p",{class:"soft",children:["From #",s.first_seq_id," to #",s.last_seq_id," of \
-the audit trail."]}),n(T,{name:"Backups",columns:_r,empty:"None in this part of the trail.",rows:hr(s.messages)})]}):Zt}),
+the audit trail."]}),n(T,{name:"Backups",columns:_r,empty:"None in this part of the trail.",rows:hr(s.messages)})]}):Xt}),
 t(o.data?.has_more?o.data.first_seq_id:void 0)]}),n(y,{title:"Take one",children:[n("p",{children:["A backup has every m\
-essage, so only the command line takes one. See ",n("code",{children:"tidemark backup --help"}),"."]}),n("pre",{children:pr})]})]})}var so=({user:e})=>n("a",{href:F("conversations",{user:e}),children:e});function Ln(e){let{token:t,buttons:o}=G(e),s=v(async r=>{
+essage, so only the command line takes one. See ",n("code",{children:"tidemark backup --help"}),"."]}),n("pre",{children:pr})]})]})}var ro=({user:e})=>n("a",{href:F("conversations",{user:e}),children:e});function Ln(e){let{token:t,buttons:o}=G(e),s=v(async r=>{
 try{let i={...e,page_size:q,page_token:t};return await _("TimelineService/ListParticipants",i,r).catch(Oe(404))??{participants:[],
 next_page_token:""}}catch(i){if(Qe(i))return null;throw i}},[e,t]);return{page:s,buttons:o(s.data?.next_page_token)}}var In={
 Role:e=>qe(e.role),"Sees from":e=>`#${b(e.first_seq_id)}`,Joined:e=>n(x,{of:e.joined_at})};async function qn(e,t){let{conversation:o}=await _(
 "TimelineService/SetParticipants",e,t).catch(vt);return o?`It is done. ${e.timeline} has ${I(o.count,"participant")}.`:"\
-It is done."}var no="all messages";function Bn(e,t,o,s){return{fields:{...t,role:{label:"Role",options:hn},sees:{label:"\
-Sees",options:[o,no]}},values:s,command:({user:r=s.user,role:i,sees:a})=>A("participants",e,`--add=${r||"USER"}`,`--role\
-=${i}`,a===no&&"--history=all"),run(r,{user:i=s.user,role:a,sees:c}){let m=c===no?"1":"0";return qn({timeline:e,add:[{user:i,
+It is done."}var so="all messages";function Bn(e,t,o,s){return{fields:{...t,role:{label:"Role",options:hn},sees:{label:"\
+Sees",options:[o,so]}},values:s,command:({user:r=s.user,role:i,sees:a})=>A("participants",e,`--add=${r||"USER"}`,`--role\
+=${i}`,a===so&&"--history=all"),run(r,{user:i=s.user,role:a,sees:c}){let m=c===so?"1":"0";return qn({timeline:e,add:[{user:i,
 role:gn(a),first_seq_id:m}]},r)}}}var gr=({timeline:e})=>n(M,{title:"Add a participant",effect:"The user gets what the g\
 rants for participants allow. History that it is given stays until it is removed.",...Bn(e,{user:{label:"User",required:!0}},
 "new messages",{role:"writer"})}),br=({timeline:e,user:t,role:o})=>n("div",{class:"row",children:[n(M,{label:"Change",title:`\
 Change the participant ${t}`,effect:"A participant keeps the history that it has. If the user has left meanwhile, this a\
 dds it again.",...Bn(e,{},"the same messages",{user:t,role:qe(o)})}),n(M,{label:"Remove",title:`Remove the participant ${t}`,
 final:!0,effect:"Its subscriptions end, its read marks are deleted, and nothing that is written afterwards reaches it.",
-command:()=>A("participants",e,`--remove=${t}`),run:s=>qn({timeline:e,remove:[t]},s)})]}),yr=({of:e})=>n(X,{of:{Count:`${I(
+command:()=>A("participants",e,`--remove=${t}`),run:s=>qn({timeline:e,remove:[t]},s)})]}),yr=({of:e})=>n(Q,{of:{Count:`${I(
 e.count,"participant")}, in version ${e.version}`,"Fan-out":e.fan_out?"to the inbox of each participant":"off: participa\
 nts read the timeline itself","Read marks":e.private_read_marks?"private":"shown to all participants"}});function jn({timeline:e}){
 let{page:t,buttons:o}=Ln({timeline:e}),s=v(i=>_("AccessService/Can",{timeline:e},i),[e]).data,r=!!t.data&&!!s?.verbs.includes(
 "recipients");return n(y,{title:"Participants",tools:r&&n(gr,{timeline:e}),children:[n(k,{of:t,children:i=>i?n(p,{children:[
 i.conversation&&i.conversation.version!=="0"&&n(yr,{of:i.conversation}),n(T,{name:"Participants",rows:i.participants,id:a=>a.
-user,empty:"Nobody.",columns:{User:a=>n(so,{user:a.user}),...In,...r&&{Actions:br}}})]}):n(w,{children:[je,"."]})}),o]})}
+user,empty:"Nobody.",columns:{User:a=>n(ro,{user:a.user}),...In,...r&&{Actions:br}}})]}):n(w,{children:[je,"."]})}),o]})}
 function vr({user:e}){let{page:t,buttons:o}=Ln({user:e});return n(y,{title:`Conversations of ${e}`,children:[n(k,{of:t,children:s=>s?
 n(T,{name:"Conversations",rows:s.participants,empty:"None that you may see.",columns:{Timeline:r=>n(J,{id:r.timeline}),...In}}):
 n(w,{children:[je,"."]})}),o,n("pre",{children:A("participants",`--user=${e}`)})]})}var Fn=({params:{user:e}})=>n(p,{children:[
 n(W,{fields:{user:{label:"User",required:!0}},values:{user:e},button:"List",send:t=>B("conversations",t)}),e?n(vr,{user:e}):
 n("p",{class:"soft",children:"Name a user to see where it is a participant."})]});var wr=({role:e,first_seq_id:t})=>e==="PARTICIPANT_ROLE_UNSPECIFIED"?"was removed":`is a ${qe(e)}, and sees from #${b(t)}`;
 function kr({timeline:e,appended:t,participant:o,gone_seq_id:s,trimmed_first_seq_id:r,deleted_last_seq_id:i}){return o?n(
-p,{children:[n(so,{user:o.user})," ",wr(o)]}):t?n(p,{children:["appended ",n(te,{timeline:e,seq:t.seq_id})]}):s?`appende\
-d #${s}, which is gone`:r?`trimmed before #${r}`:`deleted up to #${i}`}async function ro(e,t,o){try{let s={...e,with_participants:!t||
-void 0};return{...await Dt("/v1/changes",s,o),old:t}}catch(s){if(t||!Qe(s))throw s;return ro(e,!0,o)}}async function Sr(e,t,o){
-let s=o&&!o.more?{position:o.position}:{now:!0},r=await ro({...e,...s},!!o?.old,t);return{changes:[...r.changes.toReversed(),
+p,{children:[n(ro,{user:o.user})," ",wr(o)]}):t?n(p,{children:["appended ",n(oe,{timeline:e,seq:t.seq_id})]}):s?`appende\
+d #${s}, which is gone`:r?`trimmed before #${r}`:`deleted up to #${i}`}async function io(e,t,o){try{let s={...e,with_participants:!t||
+void 0};return{...await Ht("/v1/changes",s,o),old:t}}catch(s){if(t||!Qe(s))throw s;return io(e,!0,o)}}async function Sr(e,t,o){
+let s=o&&!o.more?{position:o.position}:{now:!0},r=await io({...e,...s},!!o?.old,t);return{changes:[...r.changes.toReversed(),
 ...o?.changes??[]].slice(0,q),position:r.position,more:"position"in s&&!r.caught_up,old:r.old}}async function xr(e,t,o){
-let s=await ro({...e,position:t||void 0},!1,o),[r,i]=[s.changes.slice(0,q),s.changes.length>q],a=i?r.at(-1).position:s.position;
+let s=await io({...e,position:t||void 0},!1,o),[r,i]=[s.changes.slice(0,q),s.changes.length>q],a=i?r.at(-1).position:s.position;
 return{changes:r,position:a,more:i||!s.caught_up,old:s.old}}function Dn({params:{prefix:e}}){let[[t,o],[s,r]]=[S(!0),S(!1)],
 {token:i,buttons:a}=G(e,t),c={prefix:e,without_content:!s},m=v((d,h)=>t?Sr(c,d,h):xr(c,i,d),[c,t,i],t?D:0);return n(p,{children:[
 n(W,{fields:{prefix:{label:"Prefix"}},values:{prefix:e},button:"List",send:d=>B("changes",d)}),n(y,{title:t?"From now on\
-, newest first":"From the oldest that is kept",tools:n(p,{children:[n(Z,{on:t,set:o,children:"Live"}),n(ke,{verb:"change\
+, newest first":"From the oldest that is kept",tools:n(p,{children:[n(X,{on:t,set:o,children:"Live"}),n(ke,{verb:"change\
 s",timeline:e,on:s,set:r})]}),children:[n(k,{of:m,children:({changes:d,more:h,old:f})=>n(p,{children:[f&&n(w,{children:[
 je,"."]}),t&&h&&n(w,{tone:"warn",children:"Changes come faster than this page takes them. It skips some."}),n(T,{name:"C\
 hanges",rows:d,id:l=>l.position,empty:"No change yet.",columns:{Timeline:l=>n(J,{id:l.timeline}),Change:kr,Time:l=>l.appended&&
@@ -461,62 +461,66 @@ nothing, and may connect again. To keep it out, revoke its credentials.",command
 session."});function Un({params:e}){let{user:t,timeline:o}=e,[[s,r],[i,a]]=[S(!1),S()],{token:c,buttons:m}=G(t,o,s),u={user:t,
 timelines:o?[o]:[],slow_only:s,limit:q,with_figures:!0,...JSON.parse(c||"{}")},d=v(l=>_("SessionService/ListSessions",u,
 l),[u],D),h=d.data?.truncated?d.data.sessions.at(-1):void 0,f=fe(void 0);return f.current=d.data??f.current,n(p,{children:[
-f.current&&n(Hn,{of:f.current}),i&&n(Cr,{of:i}),n(y,{title:"Sessions",tools:n(Z,{on:s,set:r,children:"Slow ones only"}),
+f.current&&n(Hn,{of:f.current}),i&&n(Cr,{of:i}),n(y,{title:"Sessions",tools:n(X,{on:s,set:r,children:"Slow ones only"}),
 children:[n(W,{fields:{user:{label:"User"},timeline:{label:"Follows timeline"}},values:e,button:"List",send:l=>B("device\
 s",l)}),n(k,{of:d,children:({sessions:l})=>n(T,{name:"Sessions",rows:l,id:Ct,columns:{User:g=>g.user,Device:g=>g.device,
 Gateway:g=>`${g.gateway}, by ${g.transport}`,App:g=>g.app_version,Age:g=>E(Number(g.age_millis)/1e3),Unsent:g=>n(p,{children:[
 H(g.unsent_bytes)," ",g.slow&&n(C,{tone:"warn",children:"slow"})]}),Actions:g=>n("div",{class:"row",children:[n("button",
 {"aria-label":`Position of ${Ct(g)}`,onClick:()=>a(g),children:"Position"}),n(Pr,{of:g})]})}})}),m(h&&JSON.stringify({after_user:h.
-user,after_device:h.device}))]})]})}var Se=e=>e.at(-1).nodes,se=e=>t=>Se(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),nt=e=>t=>Se(t).filter((o,s)=>bt(
+user,after_device:h.device}))]})]})}var Se=e=>e.at(-1).nodes,Z=e=>t=>Se(t).filter(o=>e(s=>Ke(o.metrics,s),o)).map(o=>o.name),nt=e=>t=>Se(t).filter((o,s)=>bt(
 t,s).some(e)).map(o=>o.name),Gn=e=>t=>Se(t).filter((o,s)=>e(t.map(r=>r.nodes[s]))).map(o=>o.name),Wn=e=>Se(e).some(({status:t})=>t?.
-leader_id),io=e=>1-e("disk_free_bytes")/e("disk_size_bytes"),Rr=e=>Se(e).flatMap(t=>t.status?.members??[]).filter(t=>!t.
+leader_id),ao=e=>1-e("disk_free_bytes")/e("disk_size_bytes"),Rr=e=>Se(e).flatMap(t=>t.status?.members??[]).filter(t=>!t.
 reachable).map(t=>t.node_id),Nr=e=>t=>(K(Se(t))?.members??[]).filter(e).map(o=>o.node_id),$r=[["TidemarkNodeDown","criti\
-cal","A node does not answer.",se((e,t)=>!t.status)],["TidemarkMemberUnreachable","critical","A member is not reached by\
- another one.",Rr],["TidemarkNoLeader","critical","The cluster has no leader, and takes no writes.",e=>K(Se(e))&&!Wn(e)?
-["cluster"]:[]],["TidemarkStandstill","critical","A node has work, and makes no progress.",Gn(e=>e.some(t=>be(t.metrics,
-"raft_standstill_seconds").some(o=>o>5)))],["TidemarkDiskAlmostFull","critical","A disk is more than 90 % full, or close\
- to the reserve of its node.",se(e=>io(e)>.9||e("disk_free_bytes")<4*e("disk_reserve_bytes"))],["TidemarkNodeRestarts","\
-warning","A node ends and starts again and again.",Gn(e=>new Set(e.flatMap(t=>t.status?.started_at??[])).size-1>2)],["Ti\
-demarkLeaderChanges","warning","The leader changes again and again.",nt(e=>Ne(e,"raft_leader_changes_total")>12)],["Tide\
-markFollowerLags","warning","A node is more than ten seconds behind the leader.",e=>Wn(e)?se(t=>t("raft_staleness_second\
-s")>10)(e):[]],["TidemarkFsyncSlow","warning","One in a hundred syncs of the log takes more than 100 ms.",nt(e=>Je([e],"\
-raft_log_append_seconds")>.1)],["TidemarkDiskFilling","warning","A disk is more than 80 % full.",se(e=>io(e)>.8&&io(e)<=
-.9)],["TidemarkCertificateExpires","warning","The certificate of a node expires within 14 days.",se(e=>e("tls_expiry_tim\
-estamp_seconds")-Date.now()/1e3<14*86400)],["TidemarkKeysUnusable","warning","A node cannot use its new TLS files, or re\
-ad the keys for tokens.",se(e=>e("tls_files_broken")===1||e("auth_token_keys_broken")===1)],["TidemarkInsecure","warning",
-"Anybody who reaches a node can read and delete everything.",se(e=>e("insecure")===1)],["TidemarkCallsRefused","warning",
-"A node refuses calls because too much is in flight.",nt(e=>Ne(e,"rpc_calls_refused_total")/e.seconds>.1)],["TidemarkClo\
-cksApart","warning","The clock of a member is more than 500 ms off.",Nr(e=>Math.abs(parseFloat(e.clock_offset??""))-parseFloat(
+cal","A node does not answer.",Z((e,t)=>!t.status)],["TidemarkMemberUnreachable","critical","A member is not reached by \
+another one.",Rr],["TidemarkNoLeader","critical","The cluster has no leader, and takes no writes.",e=>K(Se(e))&&!Wn(e)?[
+"cluster"]:[]],["TidemarkStandstill","critical","A node has work, and makes no progress.",Gn(e=>e.some(t=>be(t.metrics,"\
+raft_standstill_seconds").some(o=>o>5)))],["TidemarkDiskAlmostFull","critical","A disk is more than 90 % full, or close \
+to the reserve of its node.",Z(e=>ao(e)>.9||e("disk_free_bytes")<4*e("disk_reserve_bytes"))],["TidemarkNodeRestarts","wa\
+rning","A node ends and starts again and again.",Gn(e=>new Set(e.flatMap(t=>t.status?.started_at??[])).size-1>2)],["Tide\
+markLeaderChanges","warning","The leader changes again and again.",nt(e=>Ne(e,"raft_leader_changes_total")>12)],["Tidema\
+rkFollowerLags","warning","A node is more than ten seconds behind the leader.",e=>Wn(e)?Z(t=>t("raft_staleness_seconds")>
+10)(e):[]],["TidemarkFsyncSlow","warning","One in a hundred syncs of the log takes more than 100 ms.",nt(e=>Je([e],"raft\
+_log_append_seconds")>.1)],["TidemarkDiskFilling","warning","A disk is more than 80 % full.",Z(e=>ao(e)>.8&&ao(e)<=.9)],
+["TidemarkCertificateExpires","warning","The certificate of a node expires within 14 days.",Z(e=>e("tls_expiry_timestamp\
+_seconds")-Date.now()/1e3<14*86400)],["TidemarkKeysUnusable","warning","A node cannot use its new TLS files, or read the\
+ keys for tokens.",Z(e=>e("tls_files_broken")===1||e("auth_token_keys_broken")===1)],["TidemarkInsecure","warning","Anyb\
+ody who reaches a node can read and delete everything.",Z(e=>e("insecure")===1)],["TidemarkCallsRefused","warning","A no\
+de refuses calls because too much is in flight.",nt(e=>Ne(e,"rpc_calls_refused_total")/e.seconds>.1)],["TidemarkClocksAp\
+art","warning","The clock of a member is more than 500 ms off.",Nr(e=>Math.abs(parseFloat(e.clock_offset??""))-parseFloat(
 e.clock_error??"")>.5)],["TidemarkRetentionHeldBack","warning","Nothing is deleted by age, because the clocks disagree.",
-se(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A node needs on\
-e snapshot after the other.",nt(e=>Ne(e,"raft_snapshots_installed_total")>2.5)],["TidemarkErasureOverdue","warning","Rem\
-oved text is not erased from a server's files in time.",se(e=>e("erasure_pending_seconds")>e("erasure_deadline_seconds"))],
+Z(e=>e("raft_clock_agreed")===0&&e("raft_is_leader")===1)],["TidemarkSnapshotInstallsRepeat","warning","A node needs one\
+ snapshot after the other.",nt(e=>Ne(e,"raft_snapshots_installed_total")>2.5)],["TidemarkErasureOverdue","warning","Remo\
+ved text is not erased from a server's files in time.",Z(e=>e("erasure_pending_seconds")>e("erasure_deadline_seconds"))],
 ["TidemarkCacheTooSmall","warning","A cache of the store is too small.",e=>Se(e).flatMap(t=>(t.metrics?.get("store_memor\
 y_short")??[]).filter(o=>o.value>.5).map(o=>`${t.name} (${o.labels.flag})`))],["TidemarkArchiveFails","warning","A node \
-cannot use the archive.",se(e=>e("archive_failing_seconds")>0)],["TidemarkArchiveDamaged","critical","An object of the a\
-rchive is lost or damaged.",nt(e=>Ne(e,"archive_damaged_reads_total")>0)],["TidemarkArchiveGarbageOverdue","warning","Re\
-moved text is not deleted from the archive in time.",se((e,{metrics:t})=>be(t,"archive_garbage_age_seconds").some(o=>o>e(
-"archive_grace_seconds")+3600))],["TidemarkBackupTooOld","warning","No node has delivered a backup for 26 hours.",(e,t)=>t>
-26*3600?["cluster"]:[]]],Mr=3600,Er=[["TidemarkHookStopped","critical","No server works for a hook.",e=>e.status==="stop\
-ped"||e.status==="silent"],["TidemarkHookLags","critical","A hook is more than five minutes behind.",e=>e.lag>300],["Tid\
-emarkHookGap","critical","A hook has missed changes, and its backend must catch up by itself.",e=>e.gapAge<Mr],["Tidemar\
-kHookFails","warning","A hook cannot deliver its events.",e=>e.status==="failing"],["TidemarkHookRefused","warning","The\
- endpoint of a hook has refused events for good.",e=>e.refused>0]],zn=["TidemarkNotScraped","TidemarkNodesDiffer","Tidem\
-arkComparisonTooOld","TidemarkServerDown","TidemarkNoGateway","TidemarkGatewayDetached","TidemarkGatewayRefuses","Tidema\
-rkBeforeAppendFails","TidemarkArrivalDrops","TidemarkArchiveBacklog"],ao=(...e)=>Er.map(([t,o,s,r])=>({name:t,severity:o,
-summary:s,about:e.filter(r).map(i=>i.name)})).filter(t=>t.about.length),Vn=(e,...t)=>$r.map(([o,s,r,i])=>({name:o,severity:s,
-summary:r,about:[...new Set(i(...t))]})).filter(o=>o.about.length).concat(ao(...e)).sort((o,s)=>o.severity.localeCompare(
-s.severity));var Me="hooks/",me=e=>typeof e=="string"?e:"",Kn=e=>Number.isSafeInteger(e)?Number(e):0,co=e=>Object(e);function Jn({attributes:e}){
-try{return co(JSON.parse(e.state??""))}catch{return{}}}function Or(e,t){let o=Jn(e),s=c=>(t-Date.parse(me(c)))/1e3,r=s(o.
-reported_at),i=!(r<=Number(o.lease_seconds)),a=Math.max(0,...Object.values(co(o.streams)).map(c=>Number(co(c).lag_seconds)||
-0));return{name:e.timeline.slice(Me.length),status:o.stopped?"stopped":i?"silent":o.failing?"failing":"active",server:me(
-o.server),endpoint:me(o.endpoint),prefix:me(o.prefix),events:Array.isArray(o.events)?o.events.map(me):[],reportedAt:me(o.
-reported_at),lag:o.stopped||i?a+Math.max(0,r):a,lastError:me(o.last_error),lastErrorAt:me(o.last_error_at),refused:Kn(o.
-refused),gaps:Kn(o.gaps),lastGapAt:me(o.last_gap_at),gapAge:s(o.last_gap_at)}}var Lr=e=>!e.timeline.includes("/",Me.length)&&
-"reported_at"in Jn(e);async function Pt(e){let t={prefix:Me,page_size:1e3,without_content:!0},{timelines:o,next_page_token:s}=await _(
-"TimelineService/ListTimelines",t,e),[r,i]=[o.filter(Lr),!!s];if(!r.length)return{hooks:[],more:i};let a=performance.now(),
-{cluster_time:c}=await _("ClusterService/Status",{},e),m=(Date.parse(c??"")||Date.now())-(performance.now()-a);return{hooks:r.
-map(u=>Or(u,m)),more:i}}var Ir={active:"good",failing:"bad",stopped:"warn",silent:"bad"},Yn=e=>`${Me}${e.name}/refused`,qr=e=>({title:"Send them\
+cannot use the archive.",Z(e=>e("archive_failing_seconds")>0)],["TidemarkArchiveDamaged","critical","An object of the ar\
+chive is lost or damaged.",nt(e=>Ne(e,"archive_damaged_reads_total")>0)],["TidemarkArchiveGarbageOverdue","warning","Rem\
+oved text is not deleted from the archive in time.",Z((e,{metrics:t})=>be(t,"archive_garbage_age_seconds").some(o=>o>e("\
+archive_grace_seconds")+3600))],["TidemarkArchiveIncomplete","critical","The object store lacks objects of the archive.",
+Z(e=>e("archive_missing_objects")>0)],["TidemarkArchiveComparisonOverdue","warning","The archive was not compared with i\
+ts index in time.",Z(e=>e("archive_comparison_age_seconds")>e("archive_comparison_interval_seconds")+21600)],["TidemarkA\
+rchiveUnclaimed","warning","A restored or recovered cluster only reads the archive.",Z(e=>e("archive_unclaimed")>0)],["T\
+idemarkBackupTooOld","warning","No node has delivered a backup for 26 hours.",(e,t)=>t>26*3600?["cluster"]:[]]],Mr=3600,
+Er=[["TidemarkHookStopped","critical","No server works for a hook.",e=>e.status==="stopped"||e.status==="silent"],["Tide\
+markHookLags","critical","A hook is more than five minutes behind.",e=>e.lag>300],["TidemarkHookGap","critical","A hook \
+has missed changes, and its backend must catch up by itself.",e=>e.gapAge<Mr],["TidemarkHookFails","warning","A hook can\
+not deliver its events.",e=>e.status==="failing"],["TidemarkHookRefused","warning","The endpoint of a hook has refused e\
+vents for good.",e=>e.refused>0]],zn=["TidemarkNotScraped","TidemarkNodesDiffer","TidemarkComparisonTooOld","TidemarkSer\
+verDown","TidemarkNoGateway","TidemarkGatewayDetached","TidemarkGatewayRefuses","TidemarkBeforeAppendFails","TidemarkArr\
+ivalDrops","TidemarkArchiveBacklog"],co=(...e)=>Er.map(([t,o,s,r])=>({name:t,severity:o,summary:s,about:e.filter(r).map(
+i=>i.name)})).filter(t=>t.about.length),Vn=(e,...t)=>$r.map(([o,s,r,i])=>({name:o,severity:s,summary:r,about:[...new Set(
+i(...t))]})).filter(o=>o.about.length).concat(co(...e)).sort((o,s)=>o.severity.localeCompare(s.severity));var Me="hooks/",se=e=>typeof e=="string"?e:"",Kn=e=>Number.isSafeInteger(e)?Number(e):0,Pt=e=>Object(e);function Jn({attributes:e}){
+try{return Pt(JSON.parse(e.state??""))}catch{return{}}}function Or(e,t){let o=Jn(e),s=c=>(t-Date.parse(se(c)))/1e3,r=s(o.
+reported_at),i=!(r<=Number(o.lease_seconds)),a=Math.max(0,...Object.values(Pt(o.streams)).map(c=>Number(Pt(c).lag_seconds)||
+0));return{name:e.timeline.slice(Me.length),status:o.stopped?"stopped":i?"silent":o.failing?"failing":"active",server:se(
+o.server),endpoint:se(o.endpoint),prefix:se(o.prefix),events:Array.isArray(o.events)?o.events.map(se):[],reportedAt:se(o.
+reported_at),lag:o.stopped||i?a+Math.max(0,r):a,lastError:se(o.last_error),lastErrorAt:se(o.last_error_at),blocked:(Array.
+isArray(o.blocked)?o.blocked:[]).map(Pt).map(c=>({id:se(c.id),type:se(c.type),timeline:se(c.timeline),held:c.held===!0})),
+refused:Kn(o.refused),gaps:Kn(o.gaps),lastGapAt:se(o.last_gap_at),gapAge:s(o.last_gap_at)}}var Lr=e=>!e.timeline.includes(
+"/",Me.length)&&"reported_at"in Jn(e);async function Rt(e){let t={prefix:Me,page_size:1e3,without_content:!0},{timelines:o,
+next_page_token:s}=await _("TimelineService/ListTimelines",t,e),[r,i]=[o.filter(Lr),!!s];if(!r.length)return{hooks:[],more:i};
+let a=performance.now(),{cluster_time:c}=await _("ClusterService/Status",{},e),m=(Date.parse(c??"")||Date.now())-(performance.
+now()-a);return{hooks:r.map(u=>Or(u,m)),more:i}}var Ir={active:"good",failing:"bad",stopped:"warn",silent:"bad"},Yn=e=>`${Me}${e.name}/refused`,qr=e=>({title:"Send them\
  again",effect:"The hook's server posts the refused events again, after newer ones of their timelines. Those that the en\
 dpoint still refuses are kept.",command:()=>A("hooks","resend",e.name),async run(t){let o={timeline:Yn(e),without_content:!0},
 s={resend:(await _("TimelineService/GetTimeline",o,t)).timeline.last_seq_id};return await _("TimelineService/UpdateTimel\
@@ -527,20 +531,22 @@ ad",timeline:r,on:t,set:o}),i&&Be(i,"recipients")&&n(M,{...qr(e)})]});return n(y
 n(k,{of:c,children:({messages:d})=>n(T,{name:"Refused events",rows:d.toReversed(),id:h=>h.seq_id,columns:{Refused:h=>n(x,
 {of:h.server_time}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):m,Event:h=>t?n("c\
 ode",{class:"payload",children:tt(h.payload)}):m}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
-n(J,{id:r}),"."]})]})}function jr({hook:e}){return n(p,{children:[n(y,{title:`The hook ${e.name}`,children:[ao(e).map(t=>n(
-w,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(ne,{alert:t.name})]})),n(X,{of:{Endpoint:e.endpoint,
-Events:e.events.join(", "),Timelines:e.prefix?`beginning with ${e.prefix}`:"all",Server:e.server,"Last report":n(x,{of:e.
-reportedAt}),Gaps:e.gaps>0&&n(p,{children:[b(e.gaps),", the last at ",n(x,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(Br,{
-hook:e})]})}function Fr({hooks:e}){return n(T,{name:"Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",
-columns:{Hook:t=>n("a",{href:F("hooks",{name:t.name}),children:t.name}),State:t=>n(C,{tone:Ir[t.status],children:t.status}),
-Lag:t=>E(t.lag),Refused:t=>t.refused?n(C,{tone:"warn",children:I(t.refused,"event")}):"none","Last error":t=>t.lastError?
-n(p,{children:[n("div",{class:"payload",children:t.lastError}),n("small",{class:"soft",children:n(x,{of:t.lastErrorAt})})]}):
-"none"}})}function Zn({params:{name:e}}){return n(k,{of:v(Pt,[],D),children:({hooks:t,more:o})=>{let s=e?t.find(r=>r.name===
-e):t[0];return n(p,{children:[n(y,{title:"All hooks",children:[n(Fr,{hooks:t}),o&&n(w,{tone:"warn",children:["There may \
-be more: see ",n("code",{children:A("hooks","status")}),"."]}),n("small",{class:"soft",children:"The lag is the age of t\
-he oldest change that the endpoint may lack. The last error stays after a recovery. A hook is silent if no server has re\
-ported within its lease."})]}),s&&n(jr,{hook:s},s.name),e&&!s&&n(w,{tone:"warn",children:["There is no hook ",e," that y\
-ou may see."]})]})}})}var Dr=65536,Hr=16384;async function Xn(e,t){let o=Le(),s=(i,a=e,c=t)=>Promise.all(a.map(m=>_("ClusterService/Audit",{audit_id:o,
+n(J,{id:r}),"."]})]})}function jr({hook:e}){return n(p,{children:[n(y,{title:`The hook ${e.name}`,children:[co(e).map(t=>n(
+w,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(re,{alert:t.name})]})),e.blocked.map(t=>n(w,{tone:"\
+warn",children:["The endpoint keeps failing on an event of the type ",t.type,t.timeline&&n(p,{children:[" in ",n(J,{id:t.
+timeline})]}),".",t.held?" Only its timeline waits.":" Its whole stream waits."," To give it up, run ",n("code",{children:A(
+"hooks","skip",e.name,t.id)}),"."]})),n(Q,{of:{Endpoint:e.endpoint,Events:e.events.join(", "),Timelines:e.prefix?`beginn\
+ing with ${e.prefix}`:"all",Server:e.server,"Last report":n(x,{of:e.reportedAt}),Gaps:e.gaps>0&&n(p,{children:[b(e.gaps),
+", the last at ",n(x,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(Br,{hook:e})]})}function Fr({hooks:e}){return n(T,{name:"\
+Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",columns:{Hook:t=>n("a",{href:F("hooks",{name:t.name}),
+children:t.name}),State:t=>n(C,{tone:Ir[t.status],children:t.status}),Lag:t=>E(t.lag),Refused:t=>t.refused?n(C,{tone:"wa\
+rn",children:I(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
+lastError}),n("small",{class:"soft",children:n(x,{of:t.lastErrorAt})})]}):"none"}})}function Zn({params:{name:e}}){return n(
+k,{of:v(Rt,[],D),children:({hooks:t,more:o})=>{let s=e?t.find(r=>r.name===e):t[0];return n(p,{children:[n(y,{title:"All \
+hooks",children:[n(Fr,{hooks:t}),o&&n(w,{tone:"warn",children:["There may be more: see ",n("code",{children:A("hooks","s\
+tatus")}),"."]}),n("small",{class:"soft",children:"The lag is the age of the oldest change that the endpoint may lack. T\
+he last error stays after a recovery. A hook is silent if no server has reported within its lease."})]}),s&&n(jr,{hook:s},
+s.name),e&&!s&&n(w,{tone:"warn",children:["There is no hook ",e," that you may see."]})]})}})}var Dr=65536,Hr=16384;async function Xn(e,t){let o=Le(),s=(i,a=e,c=t)=>Promise.all(a.map(m=>_("ClusterService/Audit",{audit_id:o,
 ...i},c,m.path)));async function r(i){await s({arm:i}),await s({advance:i},e.slice(0,1));let[a,c,m,u]=["",Dr,0,0];for(;;){
 let d=await s({part:{after_key:a,max_records:c}}),h=d[0];if(d.every(f=>f.digest===h.digest&&f.records===h.records&&f.more===
 h.more)){if([a,m,u]=[h.last_key,m+Number(h.records),u+Number(h.bytes)],!h.more)break}else if(c>1)c/=2;else{let f=d.map((l,g)=>`${e[g].
@@ -550,17 +556,17 @@ fer`)}}return`No difference: ${I(e.length,"node")} with the same ${I(m,"record")
 U)||![400,409].includes(c.status)||i>=Hr)throw c}}}finally{await s({end:!0},e,new AbortController().signal).catch(()=>{})}}var Ur={id:{label:"Id of the new node",required:!0},dir:{label:"Its empty data directory",required:!0},client:{label:"Cl\
 ient address",required:!0},raft:{label:"Raft address",required:!0},http:{label:"HTTP address",required:!0}},Qn=e=>e.replace(
 /:\d*$/,"");function Gr({raft_address:e},t){let o=r=>`${Qn(e)}:${Number(e.split(":").at(-1))+r}`,s=t.length+1;for(;t.some(
-r=>r.node_id===`n${s}`);)s++;return{id:`n${s}`,dir:"/var/lib/tidemark",client:o(-1),raft:e,http:o(1)}}function Wr(e,t,o,s){
+r=>r.node_id===`n${s}`);)s++;return{id:`n${s}`,dir:"/var/lib/tidemark/data",client:o(-1),raft:e,http:o(1)}}function Wr(e,t,o,s){
 let[r,i]=[s.id??"",t.filter(m=>m.reachable).map(m=>m.client_address)],a=new Set([s.client,s.http].map((m="")=>`--host=${Qn(
 m).replace(/[[\]]/g,"")}`)),c=[`--tls-cert=certs/node-${r}.crt`,`--tls-key=certs/node-${r}.key`,"--tls-ca=certs/ca.crt",
 "--tls-crl=certs/ca.crl"];return[A("member","remove",e.node_id),"# Then you run, with the other settings of your nodes:",
 ...o?[A("cert","node",r,...a)]:[],A("serve",`--node-id=${r}`,`--data-dir=${s.dir}`,`--listen=${s.client}`,`--raft-listen\
 =${s.raft}`,`--http-listen=${s.http}`,...o?c:[],`--join=${i}`)].join(`
-`)}async function zr(e,t,o){for(;;await We(D,t)){let s=K(await ie(t))?.members??[],r=s.find(i=>i.node_id===e);if(r?.reachable&&
+`)}async function zr(e,t,o){for(;;await We(D,t)){let s=K(await ae(t))?.members??[],r=s.find(i=>i.node_id===e);if(r?.reachable&&
 ye(r))return`${e} has joined, has caught up, and votes. The members are ${s.map(i=>i.node_id).join(", ")}.`;o(s.length?r?
 r.reachable?`${e} has joined, and catches up. Its lag is ${b(r.lag)}.`:`${e} has joined, but the members do not reach it\
  at ${r.raft_address}.`:`Start ${e} now. Waiting for it to join.`:"No node answers.")}}function es({member:e,members:t}){
-let[o,s]=[e.node_id,ce(re).caller.method!=="anonymous"];return n(M,{final:!0,label:"Replace",title:`Replace ${o}`,fields:Ur,
+let[o,s]=[e.node_id,le(ie).caller.method!=="anonymous"];return n(M,{final:!0,label:"Replace",title:`Replace ${o}`,fields:Ur,
 values:Gr(e,t),effect:`This removes ${o} for good: its data directory can never come back. If it is only stopped, start \
 it
         instead. You then start the new node, and this dialog watches it until it votes.`,command:r=>Wr(e,t,s,r),run:async(r,{
@@ -573,7 +579,7 @@ members.filter(t=>!t.reachable).map(t=>{let o=(Date.parse(e.cluster_time??"")-Da
 w,{tone:"warn",children:[t.last_heard_at?n(p,{children:[t.node_id," was last heard at ",n(x,{of:t.last_heard_at}),", ",E(
 Math.round(o))," ago."]}):`${e.node_id} does not know when ${t.node_id} was last up.`,t.unreachable_reason&&` ${e.node_id}\
  reports: ${t.unreachable_reason}.`," ","If it is only stopped or rebooting, start it: it catches up by itself. Replace \
-it only if its disk is lost. ",n(ne,{alert:"TidemarkMemberUnreachable"})]})})}),Vr=async(e,t)=>`${(await _("ClusterServi\
+it only if its disk is lost. ",n(re,{alert:"TidemarkMemberUnreachable"})]})})}),Vr=async(e,t)=>`${(await _("ClusterServi\
 ce/TransferLeadership",{node_id:e},t)).leader_id} leads now.`;async function Kr(e,t){let{members:o}=await _("ClusterServ\
 ice/RemoveMember",{node_id:e},t);return`${e} is removed. The members are ${o.map(s=>s.node_id).join(", ")}.`}async function Jr(e,t,o){
 let{streams:s}=await _("ClusterService/Drain",{node_id:e},o,t.path);return`${e} is drained, and has sent ${I(s,"stream")}\
@@ -596,8 +602,8 @@ join needs none of this.",fields:{id:{label:"Node id",required:!0},raft:{label:"
 raft},e).then(()=>`${t.id} is a member without a vote. Promote it when it has caught up.`)});function Xr({members:e,nodes:t}){
 let o=e.filter((s,r)=>!t[r]).map(s=>s.node_id).join(", ");return n(M,{verb:"audit",title:"Compare all members",command:()=>A(
 "audit","--state"),effect:o?`This page does not reach ${o}. Use the command, or tidemark console with all nodes.`:"Each \
-member reads all its data at one log index. Clients can write meanwhile.",run:o?void 0:s=>Xn(t,s)})}function ts(){let e=oe(
-"member");return n(k,{of:v(t=>ie(t),[],D),children:t=>{let o=K(t);if(!o)return n(w,{tone:"bad",children:["No node answer\
+member reads all its data at one log index. Clients can write meanwhile.",run:o?void 0:s=>Xn(t,s)})}function ts(){let e=ne(
+"member");return n(k,{of:v(t=>ae(t),[],D),children:t=>{let o=K(t);if(!o)return n(w,{tone:"bad",children:["No node answer\
 s: ",t[0].error,". Trying again."]});let{members:s}=o,r=c=>t.find(m=>m.status?.node_id===c.node_id),i=s.filter(ye),a=i.filter(
 c=>c.reachable).length-(Math.floor(i.length/2)+1);return n(p,{children:[n(w,{tone:a>0?"good":a?"bad":"warn",children:a>0?
 `The cluster survives the loss of ${a} of its ${i.length} voters.`:a?"A majority of the voters is not reachable.":"The n\
@@ -606,13 +612,13 @@ map(r)})]}),children:[n(T,{name:"Members",rows:s,id:c=>c.node_id,columns:{...lo,
 Yr,{member:c,members:s,node:r(c)})}}}),n(mo,{of:o}),!e&&n("p",{class:"soft",children:"Changing members needs the verb me\
 mber."})]})]})}})}function De(e){let t=Number(e.has)?Number(e.has)<Number(e.of??0)?"partly":"reached":"";return n("li",{class:t,children:[
 n("h3",{children:e.name}),n("strong",{children:e.figure??b(e.has)+(e.of===void 0?"":` of ${b(e.of)}`)}),n("ul",{children:e.
-children})]})}function Qr({of:e}){let[t,o]=[e.message,oe("audit")],s=r=>e.cursors.filter(i=>!r||BigInt(i.read_seq_id)>=BigInt(
+children})]})}function Qr({of:e}){let[t,o]=[e.message,ne("audit")],s=r=>e.cursors.filter(i=>!r||BigInt(i.read_seq_id)>=BigInt(
 t.seq_id)).map(i=>n("li",{children:i.reader}));return n("ol",{class:"way",children:[n(De,{name:"Log entry",has:1,figure:e.
 log_index==="0"?"not known":b(e.log_index),children:n("li",{children:"committed"})}),n(De,{name:"Replicas",has:e.replicas.
 filter(r=>r.has_message).length,of:e.replicas.length,children:e.replicas.map(r=>n("li",{children:[r.node_id," ",n(C,{tone:r.
 has_message?"good":r.reachable?"warn":"bad",children:r.has_message?"has it":r.reachable?"behind":"unreachable"})]}))}),n(
 De,{name:"Inboxes",has:e.inbox_count,children:e.inboxes.map(({inbox:r,seq_id:i,gone:a})=>n("li",{children:a?`${r}, trimm\
-ed`:n(te,{timeline:r,seq:i,children:[r," #",i]})}))}),n(De,{name:"Pushed to",has:e.pushed_to.length,figure:o?void 0:"not\
+ed`:n(oe,{timeline:r,seq:i,children:[r," #",i]})}))}),n(De,{name:"Pushed to",has:e.pushed_to.length,figure:o?void 0:"not\
  known",children:[e.pushed_to.map(r=>n("li",{children:[r.user,"#",r.device," ",n("span",{class:"soft",children:["at ",r.
 gateway]})]})),n("li",{class:"soft",children:o?"of the sessions that are open":"needs the verb audit"})]}),n(De,{name:"S\
 tored by",has:e.delivered_count,of:e.cursor_count,children:s(!1)}),n(De,{name:"Read by",has:e.read_count,of:e.cursor_count,
@@ -626,17 +632,17 @@ max_items:q,without_content:!0},m),[i]);return n(k,{of:c,children:m=>{let u=m.me
 "0"?u.revision:void 0;return n(p,{children:[n(y,{title:"Its way",tools:n("button",{onClick:()=>a(i+1),children:"Ask agai\
 n"}),children:[n(Qr,{of:m}),m.truncated&&n(w,{children:["All are counted, but at most ",q," inboxes and readers are name\
 d."]}),n("small",{class:"soft",children:"Stored and read go by the cursors of this timeline. An inbox has its own."})]}),
-n(y,{title:"The message",tools:n(ke,{verb:"read",timeline:e,on:s,set:r}),children:n(X,{of:{Timeline:n(J,{id:u.timeline}),
+n(y,{title:"The message",tools:n(ke,{verb:"read",timeline:e,on:s,set:r}),children:n(Q,{of:{Timeline:n(J,{id:u.timeline}),
 SeqId:u.seq_id,"Message id":u.message_id,Sender:u.sender,Type:u.type,Content:s?n(ei,{of:u}):n($e,{of:u,shown:!1}),"Clien\
 t time":u.client_time&&n(x,{of:u.client_time}),"Server time":n(x,{of:u.server_time}),"Last revision":d&&n(p,{children:[n(
-te,{timeline:u.source?.timeline??u.timeline,seq:d.seq_id}),", ",n(x,{of:d.time})]}),Trace:m.log_index!=="0"&&n(ti,{of:m}),
+oe,{timeline:u.source?.timeline??u.timeline,seq:d.seq_id}),", ",n(x,{of:d.time})]}),Trace:m.log_index!=="0"&&n(ti,{of:m}),
 Command:n("code",{children:A("explain",u.timeline,"--seq",u.seq_id)})}})})]})}})}var os=({params:e})=>n(p,{children:[n(W,
 {fields:{timeline:{label:"Timeline",required:!0},seq:{label:"SeqId"},id:{label:"or message id"}},values:e,button:"Explai\
 n",send:t=>B("message",t)}),e.timeline?n(oi,{...e},JSON.stringify(e)):n("p",{class:"soft",children:"Name a message to se\
 e its way from the log to the devices."})]});var ni=new RegExp(`^(${["insecure","disk_.*","tls_.*","auth_token_keys_broken","rpc_(messages_appended|calls_refused)_to\
 tal","raft_(commit|log_append)_seconds_bucket","raft_(staleness|standstill)_seconds","raft_(is_leader|clock_agreed)","ra\
 ft_(leader_changes|snapshots_installed)_total","erasure_.*","store_memory_short",At,"archive_(failing|garbage_age|grace)\
-_seconds","archive_damaged_reads_total"].join("|")})$`);async function si(e,t=[]){let o=await ie(e,ni),s=performance.now();
+_seconds","archive_damaged_reads_total"].join("|")})$`);async function si(e,t=[]){let o=await ae(e,ni),s=performance.now();
 return[...t.filter(r=>r.millis>s-Ye),{millis:s,nodes:o}]}var ri=(e,t)=>e.length?Ve(e.map(o=>Ne(o,t)/o.seconds)):NaN,ii=({
 nodes:e})=>Math.max(...(K(e)?.members??[]).filter(t=>t.reachable).map(t=>Number(t.lag))),ai=[["Appends a second",e=>ri(e,
 "rpc_messages_appended_total"),ve],["Commit, p99",e=>Je(e,"raft_commit_seconds"),E],["Fsync, p99",e=>Je(e,"raft_log_appe\
@@ -652,7 +658,7 @@ function di({alerts:e,backups:t}){return n(y,{title:"Alerts that would fire",too
 l runbooks"}),children:[n("div",{"aria-live":"polite",children:n(T,{name:"Alerts",rows:e,id:o=>o.name,empty:"None.",columns:{
 Severity:o=>n(C,{tone:o.severity==="critical"?"bad":"warn",children:o.severity}),Alert:o=>n(p,{children:[n("strong",{children:o.
 name}),n("br",{}),o.summary]}),About:o=>o.name==="TidemarkBackupTooOld"?n(p,{children:["Restore point: ",t]}):o.about.join(
-", "),Runbook:o=>n(ne,{alert:o.name})}})}),n("small",{class:"soft",children:["Only Prometheus can judge ",zn.join(", "),
+", "),Runbook:o=>n(re,{alert:o.name})}})}),n("small",{class:"soft",children:["Only Prometheus can judge ",zn.join(", "),
 "."]})]})}function mi({status:e,error:t}){return e?[e.not_serving_reason,e.sparing_reason,e.retention_held_reason,...e.warnings].
 filter(Boolean):[t]}var uo=(e,t)=>n(p,{children:[e,n("br",{}),n("small",{class:"soft",children:t})]});function ui({nodes:e}){
 let t=K(e),o=s=>r=>{let i=e.find(({status:a})=>a?.node_id===r.node_id);return i&&s(i.status,i)};return n(y,{title:"Membe\
@@ -662,14 +668,14 @@ Data:o((s,{metrics:r})=>uo(H(s.disk_used_bytes),`${H(s.disk_free_bytes)} of ${H(
 (s,{metrics:r})=>{let i=Ke(r,"tls_expiry_timestamp_seconds")-Date.now()/1e3;return Number.isNaN(i)?"none":i<0?"expired":
 `${E(i)} left`}),Version:s=>s.reachable&&uo(s.version,o(r=>n("span",{title:r.started_at,children:["up ",E(Math.round((Date.
 parse(r.cluster_time??"")-Date.parse(r.started_at??""))/1e3))]}))(s))}}),t&&n(mo,{of:t}),e.flatMap(s=>mi(s).map(r=>n(w,{
-tone:"warn",children:[s.name,": ",r]})))]})}function ns(){let e=oe("audit"),t=v(async s=>e?Qt(s):{},[],Ye).data,o=v(Pt,[],
-5*D).data?.hooks??[];return n(k,{of:v(si,[],D),children:s=>{let{nodes:r}=s.at(-1),i=eo(r,t),[a,c]=[K(r),Vn(o,s,to(i,r))],
-m=n(oo,{of:i,nodes:r});return n(p,{children:[n(w,{tone:a?.leader_id?c.length?"warn":"good":"bad",children:[a?a.leader_id?
+tone:"warn",children:[s.name,": ",r]})))]})}function ns(){let e=ne("audit"),t=v(async s=>e?eo(s):{},[],Ye).data,o=v(Rt,[],
+5*D).data?.hooks??[];return n(k,{of:v(si,[],D),children:s=>{let{nodes:r}=s.at(-1),i=to(r,t),[a,c]=[K(r),Vn(o,s,oo(i,r))],
+m=n(no,{of:i,nodes:r});return n(p,{children:[n(w,{tone:a?.leader_id?c.length?"warn":"good":"bad",children:[a?a.leader_id?
 `${a.leader_id} leads, in term ${a.term}.`:"The cluster has no leader.":"No node answers.",c.length>0&&` ${I(c.length,"a\
 lert")} would fire.`]}),n(di,{alerts:c,backups:m}),n(li,{history:s}),a&&a.members.length>P.nodes.length&&n("p",{class:"s\
 oft",children:["Charts, disks and certificates are those of ",r.map(u=>u.name).join(", ")," only, and only a leader meas\
 ures commits. ",n("code",{children:"tidemark console"})," shows all nodes."]}),n(ui,{nodes:r}),a&&n(y,{title:"Cluster",children:n(
-X,{of:{Id:n("code",{children:a.cluster_id}),Epoch:a.epoch,"Commit index":b(a.commit_index),Clock:n(x,{of:a.cluster_time}),
+Q,{of:{Id:n("code",{children:a.cluster_id}),Epoch:a.epoch,"Commit index":b(a.commit_index),Clock:n(x,{of:a.cluster_time}),
 "Restore point":m}})})]})}})}var rs="20",st=(e="0")=>e==="0"?"":e;function ho(e){let t=[e.max_age&&`older than ${E(e.max_age)}`,e.max_messages!=="0"&&
 `beyond the newest ${b(e.max_messages)}`,e.max_bytes!=="0"&&`beyond ${H(e.max_bytes)}`,e.acked_by_all&&"delivered to all\
  readers",e.acked_by.length&&`delivered to ${e.acked_by.join(", ")}`].filter(Boolean).join(" and ");return[t?`Trims what\
@@ -715,14 +721,14 @@ d.lag??"0")))}s`,indexed_prefix:m.includes("")?"":m.join(" or "),indexed_since:u
 void 0&&`${I(e.total,"hit")}. `,e.rebuilding?"The index is being built, and hits may be missing.":`The index is at most ${E(
 e.lag)} behind.`,e.indexed_prefix&&` It has only timelines that begin with ${e.indexed_prefix}.`,e.indexed_since&&n(p,{children:[
 " It has only messages since ",n(x,{of:e.indexed_since}),"."]})]}),n(T,{name:"Hits",rows:e.hits,empty:"Nothing that you \
-may read matches.",columns:{Timeline:o=>n(J,{id:o.timeline}),SeqId:o=>o.seq_id!=="0"&&n(te,{timeline:o.timeline,seq:o.seq_id}),
+may read matches.",columns:{Timeline:o=>n(J,{id:o.timeline}),SeqId:o=>o.seq_id!=="0"&&n(oe,{timeline:o.timeline,seq:o.seq_id}),
 Time:o=>n(x,{of:o.server_time}),Sender:o=>o.sender,Text:o=>t||o.seq_id==="0"?n("span",{class:"payload",children:o.snippet.
 map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function vi({params:e}){
 let[t,o]=S(!1),{token:s,buttons:r}=G(e),{query:i,prefix:a,sender:c,type:m,timelines:u,best:d}=e,h={query:i,prefix:a,sender:c,
 type:m,timelines:!!u,page_size:us,page_token:s,order:d?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=v(async L=>{let R=async O=>JSON.
 parse(await he(O.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,L));return ms(await Promise.all(ps.map(R)),!!d,
-us)},[h]),l=(L,R)=>n(Z,{on:!!e[L],set:O=>B("search",{...e,[L]:O?"1":""}),children:R}),g=n(p,{children:[l("best","Best fi\
-rst"),l("timelines","Find timelines"),n(Z,{on:t,set:o,children:"Show payloads"})]});return n(y,{title:"Hits",tools:g,children:[
+us)},[h]),l=(L,R)=>n(X,{on:!!e[L],set:O=>B("search",{...e,[L]:O?"1":""}),children:R}),g=n(p,{children:[l("best","Best fi\
+rst"),l("timelines","Find timelines"),n(X,{on:t,set:o,children:"Show payloads"})]});return n(y,{title:"Hits",tools:g,children:[
 n(k,{of:f,children:L=>n(yi,{found:L,shown:t})}),r(f.data?.next_page_token)]})}function fs({params:e}){return ps.length?n(
 p,{children:[n(W,{fields:{query:{label:"Words",hint:'word "a phrase" -not'},prefix:{label:"Prefix"},sender:{label:"Sende\
 r"},type:{label:"Type"}},values:e,button:"Search",send:t=>B("search",{...e,...t})}),Object.keys(e).length>0&&n(vi,{params:e})]}):
@@ -737,7 +743,7 @@ page:t,head:o,shown:s}){let[r,i,{id:a}]=[BigInt(t.first_seq_id),BigInt(t.last_se
 onClick:()=>B("timeline",{id:a}),children:"Newest"}),n("button",{disabled:!m,onClick:()=>B("timeline",{id:a,from:String(
 i+1n)}),children:"Newer"}),n("button",{disabled:!c,onClick:()=>B("timeline",{id:a,before:String(r)}),children:"Older"}),
 n("button",{disabled:!c,onClick:()=>B("timeline",{id:a,from:o.first_seq_id}),children:"Oldest"})]}),n(T,{name:"Messages",
-rows:t.messages.toReversed(),id:u=>u.seq_id,columns:{SeqId:u=>n(te,{timeline:o.timeline,seq:u.seq_id}),Time:u=>n(x,{of:u.
+rows:t.messages.toReversed(),id:u=>u.seq_id,columns:{SeqId:u=>n(oe,{timeline:o.timeline,seq:u.seq_id}),Time:u=>n(x,{of:u.
 server_time}),Sender:u=>u.sender,Type:u=>u.type,Content:u=>n($e,{of:u,shown:s})}}),!c&&BigInt(o.first_seq_id)>1n&&n(w,{children:[
 "Everything before #",o.first_seq_id," is gone: it was trimmed, deleted with an earlier timeline of this name, or left o\
 ut of an import. To a participant, what precedes its join is gone too. There are no other gaps in a timeline."]})]})}function Ti({
@@ -751,16 +757,16 @@ ent"),", in version ",r.version," of the set."]}),n("div",{class:"row",children:
 data?.next_page_token)]})}function Ci({timeline:e}){let[t,o]=S(!1),s=v(async r=>{let{policies:i}=await _("TimelineServic\
 e/ListPolicies",{},r),a=i.findLast(({prefix:c})=>e.startsWith(c)&&(c||e[0]!=="_"));return{policy:a,effect:a&&t?await _o(
 {...a,prefix:e},r):""}},[t]);return n(y,{title:"Retention",children:n(k,{of:s,children:({policy:r,effect:i})=>r?n(p,{children:[
-n(X,{of:{"Policy of":r.prefix||"all timelines",Conditions:ho(r)}}),i?n(w,{children:["Of the timelines whose ids begin wi\
+n(Q,{of:{"Policy of":r.prefix||"all timelines",Conditions:ho(r)}}),i?n(w,{children:["Of the timelines whose ids begin wi\
 th ",e,": ",i]}):n("div",{children:n("button",{onClick:()=>o(!0),children:"What would it trim?"})})]}):n("p",{children:"\
 No policy that you may see applies."})})})}var Pi=e=>!/^(inbox\/|_)/.test(e),hs=e=>[e.first_seq_id,e.last_seq_id,e.count].
 join();function _s({params:e}){let{id:t="",from:o,before:s}=e,[[r,i],[a,c]]=[S(!1),S(!1)],m=v(async(f,l)=>{let g=(await _(
 "TimelineService/GetTimeline",{timeline:t,without_content:!r},f)).timeline,L=l&&hs(l.head)===hs(g);return{head:g,page:L?
 l.page:await Si(e,g,r,f)}},[o,s,r],a&&!o&&!s?wi:0),u=m.data?.head;return n(p,{children:[n(y,{title:"Messages",tools:n(p,
-{children:[n(Z,{on:a&&!o&&!s,set:f=>(c(f),B("timeline",{id:t})),children:"Live"}),n(ke,{verb:"read",timeline:t,on:r,set:i})]}),
+{children:[n(X,{on:a&&!o&&!s,set:f=>(c(f),B("timeline",{id:t})),children:"Live"}),n(ke,{verb:"read",timeline:t,on:r,set:i})]}),
 children:[n(W,{fields:{from:{label:"From SeqId, time or message id",hint:"2026-12-24 18:00"}},values:{from:o},button:"Go",
 send:f=>B("timeline",{id:t,...f})}),n(k,{of:m,children:f=>n(xi,{params:e,shown:r,...f})})]}),Pi(t)&&n(jn,{timeline:t}),n(
-"div",{class:"columns",children:[u&&n(y,{title:"Head",children:n(X,{of:{Holds:`${I(u.count,"message")}, ${H(u.bytes)}`,SeqIds:`${b(
+"div",{class:"columns",children:[u&&n(y,{title:"Head",children:n(Q,{of:{Holds:`${I(u.count,"message")}, ${H(u.bytes)}`,SeqIds:`${b(
 u.first_seq_id)} to ${b(u.last_seq_id)}`,Created:n(x,{of:u.created_at}),Digest:r&&n("code",{children:we(u.digest)}),Attributes:St(
 u.attributes)&&n("span",{class:"payload",children:St(u.attributes)})}})}),n(Ci,{timeline:t}),n(Ti,{timeline:t}),n(Ai,{timeline:t})]})]})}var gs=new Map([["id","TIMELINE_ORDER_UNSPECIFIED"],["messages","TIMELINE_ORDER_MESSAGES"],["size","TIMELINE_ORDER_BYTES"],
 ["activity","TIMELINE_ORDER_ACTIVITY"]]);async function bs(e,t,o){try{return await _("TimelineService/ListTimelines",{...e,
@@ -771,11 +777,11 @@ S(0)],{token:a,buttons:c}=G(e,t),m={prefix:e,order:gs.get(t),page_size:q,page_to
 o.prefix===e?n(Ri,{prefix:e},e):n("button",{onClick:()=>s({prefix:e}),children:"Count them"}),h=f=>f===t?i(r+1):B("timel\
 ines",{prefix:e,by:f});return n(p,{children:[n(W,{fields:{prefix:{label:"Prefix",hint:"conv/"}},values:{prefix:e},button:"\
 List",send:f=>B("timelines",f)}),n(y,{title:e?`Beginning with ${e}`:"All that you may see",tools:d,children:[n("div",{class:"\
-row",children:[n("span",{class:"soft",children:"Sort by"}),[...gs.keys()].map(f=>n(Z,{on:f===t,set:()=>h(f),children:f}))]}),
+row",children:[n("span",{class:"soft",children:"Sort by"}),[...gs.keys()].map(f=>n(X,{on:f===t,set:()=>h(f),children:f}))]}),
 n("small",{class:"soft",children:"To count, and for each page in another order than by id, the node looks at each timeli\
 ne with the prefix."}),n(k,{of:u,children:({timelines:f})=>n(T,{name:"Timelines",rows:f,columns:{Timeline:l=>n(J,{id:l.timeline}),
 Messages:l=>b(l.count),Size:l=>H(l.bytes),"Last SeqId":l=>b(l.last_seq_id),"Last entry":l=>n(x,{of:l.last_server_time})}})}),
-c(u.data?.next_page_token)]})]})}function yo(e){le.set(e),location.reload()}function vs({problem:e}){let[t,o]=S(e??(le.get()&&"the cluster refuses this k\
+c(u.data?.next_page_token)]})]})}function yo(e){de.set(e),location.reload()}function vs({problem:e}){let[t,o]=S(e??(de.get()&&"the cluster refuses this k\
 ey or token")),s=(r="")=>/^[!-~]+$/.test(r)?yo(r):o("that is no key or token");return n("main",{class:"narrow",children:[
 n("h1",{children:"Tidemark"}),n(y,{title:"Sign in",children:[t&&n(w,{tone:"bad",children:["Not signed in: ",t,"."]}),n(W,
 {fields:{token:{label:"API key or token",type:"password",required:!0}},button:"Sign in",send:r=>s(r.token?.trim())}),P.oidc_issuer&&
@@ -785,14 +791,14 @@ eline",_s,"timelines"]],["conversations",["Conversations",Fn]],["message",["Mess
 ices",["Devices",Un]],["hooks",["Hooks",Zn]],["changes",["Changes",Dn]],["policies",["Policies",ls]],["archive",["Archiv\
 e",Pn]],["access",["Keys and grants",Tn]],["trail",["Audit trail",Mn]],["backups",["Backups",On]],["runbook",["Runbooks",
 pn,"overview"]]]);function Ni({caller:e}){let{page:t,params:o}=Xo(),[s,r]=S(),[i,a,c=t]=ws.get(t)??["No such page",()=>null],
-m=t==="timeline"?`${i} ${o.id??""}`:i,u=fe(null);return ee(()=>{document.title=`${m} \xB7 Tidemark`,u.current.focus()},[
-m]),n(re.Provider,{value:{caller:e,ask:r},children:[n("div",{class:"shell",children:[n("header",{children:[n("button",{class:"\
+m=t==="timeline"?`${i} ${o.id??""}`:i,u=fe(null);return te(()=>{document.title=`${m} \xB7 Tidemark`,u.current.focus()},[
+m]),n(ie.Provider,{value:{caller:e,ask:r},children:[n("div",{class:"shell",children:[n("header",{children:[n("button",{class:"\
 skip",onClick:()=>u.current.focus(),children:"Skip to the content"}),n("div",{class:"brand",children:[n("img",{src:"icon\
 .svg",alt:"",width:"24",height:"24"}),"Tidemark"]}),n("nav",{"aria-label":"Pages",children:[...ws].map(([d,[h,,f]])=>!f&&
 n("a",{href:F(d),"aria-current":d===c?"page":void 0,children:h}))}),n("div",{class:"caller row",children:[n("span",{class:"\
-soft",children:e.method==="anonymous"?"Nobody has to sign in":`${e.principal}, by ${e.method}`}),le.get()&&n("button",{onClick:()=>yo(
+soft",children:e.method==="anonymous"?"Nobody has to sign in":`${e.principal}, by ${e.method}`}),de.get()&&n("button",{onClick:()=>yo(
 ""),children:"Sign out"})]})]}),n("main",{children:[n("h1",{ref:u,tabIndex:-1,children:m}),n(fn,{quiet:c==="overview"||c===
 "members"}),n(a,{params:o},m)]})]}),s&&n(Qo,{action:s,closed:()=>r(void 0)})]})}function $i({problem:e}){let[t,o]=S(!!e);
-ee(()=>addEventListener("refused",()=>o(!0)),[]);let s=v(r=>_("AccessService/WhoAmI",{},r));return t?n(vs,{problem:e}):s.
+te(()=>addEventListener("refused",()=>o(!0)),[]);let s=v(r=>_("AccessService/WhoAmI",{},r));return t?n(vs,{problem:e}):s.
 data?n(Ni,{caller:s.data}):n("main",{class:"narrow",children:[n("h1",{children:"Tidemark"}),n(k,{of:s,children:()=>null})]})}
 var Mi=await ln().then(()=>{},e=>e.message);Io(n($i,{problem:Mi}),document.getElementById("app"));

@@ -6,6 +6,7 @@
 export interface Calls {
   "PeerService/Canvass": [CanvassRequest, CanvassResponse];
   "PeerService/Clock": [ClockRequest, ClockResponse];
+  "PeerService/Consult": [ConsultRequest, ConsultResponse];
   "PeerService/Info": [InfoRequest, InfoResponse];
   "PeerService/Introduce": [IntroduceRequest, IntroduceResponse];
   "PeerService/ReadIndex": [ReadIndexRequest, ReadIndexResponse];
@@ -17,8 +18,10 @@ export interface Calls {
   "AccessService/Record": [RecordRequest, RecordResponse];
   "AccessService/WhoAmI": [WhoAmIRequest, WhoAmIResponse];
   "ArchiveService/AdoptArchive": [AdoptArchiveRequest, AdoptArchiveResponse];
+  "ArchiveService/ClaimArchive": [ClaimArchiveRequest, ClaimArchiveResponse];
   "ArchiveService/CollectArchive": [CollectArchiveRequest, CollectArchiveResponse];
   "ArchiveService/GetArchiveStatus": [GetArchiveStatusRequest, GetArchiveStatusResponse];
+  "ArchiveService/GiveUpRun": [GiveUpRunRequest, GiveUpRunResponse];
   "ArchiveService/ThawArchive": [ThawArchiveRequest, ThawArchiveResponse];
   "ArchiveService/VerifyArchive": [VerifyArchiveRequest, VerifyArchiveResponse];
   "ClusterService/AddMember": [AddMemberRequest, AddMemberResponse];
@@ -84,6 +87,14 @@ export interface ClockRequest {
 export interface ClockResponse {
   wall_nanos: string;
   cluster_nanos?: string;
+}
+
+export interface ConsultRequest {
+  question: string;
+}
+
+export interface ConsultResponse {
+  answer: string;
 }
 
 export interface InfoRequest {
@@ -221,6 +232,13 @@ export interface AdoptArchiveRequest {
 export interface AdoptArchiveResponse {
 }
 
+export interface ClaimArchiveRequest {
+}
+
+export interface ClaimArchiveResponse {
+  owner: string;
+}
+
 export interface CollectArchiveRequest {
   collection_id: string;
   grace?: string;
@@ -247,6 +265,20 @@ export interface GetArchiveStatusResponse {
   policies: number;
   cluster_time?: string;
   node?: ArchiveNode;
+  unclaimed: boolean;
+  compared_at?: string;
+  missing_objects: string;
+}
+
+export interface GiveUpRunRequest {
+  object: string;
+}
+
+export interface GiveUpRunResponse {
+  timeline: string;
+  first_seq_id: string;
+  last_seq_id: string;
+  recovered: boolean;
 }
 
 export interface ThawArchiveRequest {
@@ -650,6 +682,7 @@ export interface ListParticipantsResponse {
   next_page_token: string;
   position: string;
   applied_index: string;
+  recipients_version: string;
 }
 
 export interface ListPoliciesRequest {
@@ -946,6 +979,9 @@ export interface ArchiveOwner {
   adopted_at?: string;
   garbage_since?: string;
   deletion_due_at?: string;
+  foreign: boolean;
+  written_at?: string;
+  silent: boolean;
 }
 
 export interface ArchiveNode {
@@ -1332,6 +1368,7 @@ export interface Revises {
   superseded: boolean;
   gone: boolean;
   compacted: boolean;
+  lost: boolean;
 }
 
 export type SyncPriority =

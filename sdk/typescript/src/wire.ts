@@ -932,4 +932,9 @@ export interface Revises {
    * from that one, which cannot be computed any more.
    */
   compacted?: boolean;
+  /**
+   * The archived content of the entry was lost, and an operator has given it up. Whatever the
+   * entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
+   */
+  lost?: boolean;
 }

@@ -125,7 +125,7 @@ class Revision(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., seq_id: _Optional[int] = ..., redacted: _Optional[bool] = ..., original_content_hash: _Optional[bytes] = ...) -> None: ...
 
 class Revises(_message.Message):
-    __slots__ = ("seq_id", "revision", "redacted", "content_hash", "superseded", "gone", "compacted")
+    __slots__ = ("seq_id", "revision", "redacted", "content_hash", "superseded", "gone", "compacted", "lost")
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
     REDACTED_FIELD_NUMBER: _ClassVar[int]
@@ -133,6 +133,7 @@ class Revises(_message.Message):
     SUPERSEDED_FIELD_NUMBER: _ClassVar[int]
     GONE_FIELD_NUMBER: _ClassVar[int]
     COMPACTED_FIELD_NUMBER: _ClassVar[int]
+    LOST_FIELD_NUMBER: _ClassVar[int]
     seq_id: int
     revision: int
     redacted: bool
@@ -140,7 +141,8 @@ class Revises(_message.Message):
     superseded: bool
     gone: bool
     compacted: bool
-    def __init__(self, seq_id: _Optional[int] = ..., revision: _Optional[int] = ..., redacted: _Optional[bool] = ..., content_hash: _Optional[bytes] = ..., superseded: _Optional[bool] = ..., gone: _Optional[bool] = ..., compacted: _Optional[bool] = ...) -> None: ...
+    lost: bool
+    def __init__(self, seq_id: _Optional[int] = ..., revision: _Optional[int] = ..., redacted: _Optional[bool] = ..., content_hash: _Optional[bytes] = ..., superseded: _Optional[bool] = ..., gone: _Optional[bool] = ..., compacted: _Optional[bool] = ..., lost: _Optional[bool] = ...) -> None: ...
 
 class Source(_message.Message):
     __slots__ = ("timeline", "seq_id", "digest", "gone")
@@ -1003,18 +1005,20 @@ class ListParticipantsRequest(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
 
 class ListParticipantsResponse(_message.Message):
-    __slots__ = ("participants", "conversation", "next_page_token", "position", "applied_index")
+    __slots__ = ("participants", "conversation", "next_page_token", "position", "applied_index", "recipients_version")
     PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
     CONVERSATION_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    RECIPIENTS_VERSION_FIELD_NUMBER: _ClassVar[int]
     participants: _containers.RepeatedCompositeFieldContainer[Participant]
     conversation: Conversation
     next_page_token: str
     position: bytes
     applied_index: int
-    def __init__(self, participants: _Optional[_Iterable[_Union[Participant, _Mapping]]] = ..., conversation: _Optional[_Union[Conversation, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+    recipients_version: int
+    def __init__(self, participants: _Optional[_Iterable[_Union[Participant, _Mapping]]] = ..., conversation: _Optional[_Union[Conversation, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., recipients_version: _Optional[int] = ...) -> None: ...
 
 class FindUserRequest(_message.Message):
     __slots__ = ("user", "page_token")
