@@ -15,6 +15,7 @@ HELM ?= go tool -modfile=tools/helm/go.mod helm
 BIN := bin/tidemark
 DURATION ?= 5m
 SEEDS ?= 100
+MODEL_SEEDS ?= 200
 SCRIPTS ?= 10000
 PARALLEL ?= 3
 SMOKE_MIXES ?= kill+partition,power,members
@@ -45,7 +46,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	test-archive bench-archive jepsen-archive
+	test-archive bench-archive jepsen-archive jepsen-everything model
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -142,7 +143,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 ./cmd/age
-	$(MAKE) sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres jepsen-soak
+	$(MAKE) model sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -212,6 +213,9 @@ sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 	printf '%s\n' $(SIM_BUGS) | xargs -P 2 -I {} env TIDEMARK_PLANTED_BUG={} \
 		build/sim-bugs.test -test.v -test.run TestPlantedBuild -test.timeout 30m
 
+model: ## run MODEL_SEEDS (200) random histories of the whole product in virtual time, against one reference model
+	$(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)
+
 device-model: ## run SCRIPTS random scripts on the device layer in Go and in TypeScript, against a model of the cluster
 	npm --prefix sdk/typescript ci && npm --prefix sdk/typescript run build
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 -v -timeout 60m ./device -run TestModel -scripts $(SCRIPTS)
@@ -252,6 +256,10 @@ jepsen-hooks: ## post events to a failing receiver, under faults of nodes and ho
 jepsen-archive: ## archive to a bucket that fails, hangs and loses answers, under faults of nodes, for DURATION (10m)
 	go run ./jepsen/cmd/jepsen run --archive --rate 100 --cold 20 \
 		--mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(ARCHIVING) --out build/jepsen/archive
+
+jepsen-everything: ## run participants, gateways, hooks and the archive together, under faults, for PARTY (10m)
+	go run ./jepsen/cmd/jepsen run --secure --gateways 3 --participants 12 --hooks 2 --archive --workload stream,read \
+		--rate 60 --cold 20 --mix kill,pause,partition,transfer --calm 6s --hold 3s --duration $(PARTY) --out build/jepsen/everything
 
 jepsen-bugs: ## run servers with planted bugs: the checkers find each of them
 	go run ./jepsen/cmd/jepsen bugs --out build/jepsen/bugs
