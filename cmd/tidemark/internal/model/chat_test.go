@@ -155,10 +155,11 @@ func markRead(w *world) bool {
 	r := w.someRoom(s)
 	u := w.someUser(r)
 	m, isMember := r.members[u]
-	if !isMember || r.last() < r.start(m) {
+	messages := r.messages(r.start(m))
+	if !isMember || len(messages) == 0 {
 		return false
 	}
-	seq := max(r.start(m), r.last()-min(r.last(), seqID(w.IntN(3))))
+	seq := pick(w, messages[max(0, len(messages)-3):])
 	r.markRead(u, seq)
 	p := w.somePhone(s, u)
 	if p == nil || !p.online {
@@ -170,7 +171,7 @@ func markRead(w *world) bool {
 	p.open(w, r)
 	check(p.MarkRead(string(r.id), uint64(seq)))
 	await(func() error {
-		if got, want := s.readMark(w, r, u), r.members[u].read; got != want {
+		if got, want := s.readMark(w, r.id, u), r.members[u].read; got != want {
 			return fmt.Errorf("the read mark of %s in %s is %d; want %d", u, r.id, got, want)
 		}
 		return nil
@@ -178,8 +179,8 @@ func markRead(w *world) bool {
 	return true
 }
 
-func (s *site) readMark(w *world, r *room, u user) seqID {
-	return must(s.admin.CursorsIn(w.ctx, tidemark.ReaderID(u), []roomID{r.id}))[0].Read
+func (s *site) readMark(w *world, id roomID, u user) seqID {
+	return must(s.admin.CursorsIn(w.ctx, tidemark.ReaderID(u), []roomID{id}))[0].Read
 }
 
 var roles = []tidemark.ParticipantRole{0, 0, tidemark.Reader, tidemark.Writer, tidemark.Moderator}
@@ -248,6 +249,11 @@ func readInbox(w *world) bool {
 	must(s.clients[u].Ack(w.ctx, tidemark.ReaderID(u), client.AckItem{Timeline: tidemark.InboxOf(u), Read: seq}))
 	for i := range n {
 		s.inboxes[u][i].read = true
+	}
+	for _, p := range w.phones {
+		if inbox := tidemark.InboxOf(u); s == w.live && p.user == u {
+			p.marks[inbox] = max(p.marks[inbox], seq)
+		}
 	}
 	return true
 }

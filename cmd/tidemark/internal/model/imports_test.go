@@ -93,7 +93,7 @@ func runImporter(w *world, s *site, r *room, x *export) {
 			r.markRead(u, r.imported)
 		}
 		// The importer cannot tell those who have joined since the last message from the members of an earlier run.
-		if m.joined == r.last() && s.readMark(w, r, u) == r.last() {
+		if m.joined == r.last() && s.readMark(w, r.id, u) == r.last() {
 			r.markRead(u, r.last())
 		}
 	}

@@ -246,16 +246,14 @@ func (ref *reference) trimPoint(r *room) seqID {
 	}
 	messages := r.messages(r.first)
 	n := len(messages) - int(max(p.MaxMessages, p.KeepAtLeast))
-	if p.MaxAge > 0 {
-		n = min(n, int(r.imported+1)-int(r.first))
-	}
-	switch {
-	case n <= 0:
+	if n <= 0 {
 		return r.first
-	case n == len(messages):
-		return r.last() + 1
 	}
-	return messages[n]
+	first := append(messages, r.last()+1)[n]
+	if p.MaxAge > 0 {
+		first = max(r.first, min(first, r.imported+1))
+	}
+	return first
 }
 
 // refusalOfWrite returns why a user may not append to a room, or nil.

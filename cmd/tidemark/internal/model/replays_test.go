@@ -41,7 +41,8 @@ func (p *phone) noteLoss(w *world, lost *site, restored *reference) {
 // admit does something that may add participants to a room. A phone cannot verify a room while its user is no
 // participant, so it may write by itself long after a restore.
 func admit(w *world, s *site, r *room, work func()) {
-	waiting := slices.DeleteFunc(slices.Clone(w.phones), func(p *phone) bool { return !p.online || !p.unverified[r.id] })
+	isSure := func(p *phone) bool { return !p.online || !p.unverified[r.id] }
+	waiting := slices.DeleteFunc(slices.Clone(w.phones), isSure)
 	if s != w.live || len(waiting) == 0 {
 		work()
 		return
@@ -133,7 +134,15 @@ func (p *phone) judgeAudience(w *world, r *room, seq seqID, text string) {
 func (p *phone) takeReadMarks(w *world) {
 	for id := range p.unverified {
 		if r := w.live.rooms[id]; r.has(p.user) {
-			r.markRead(p.user, min(p.marks[id], w.live.readMark(w, r, p.user)))
+			r.markRead(p.user, min(p.marks[id], w.live.readMark(w, id, p.user)))
+		}
+	}
+	if inbox := tidemark.InboxOf(p.user); p.marks[inbox] > 0 && len(w.live.inboxes[p.user]) > 0 {
+		mark := min(p.marks[inbox], w.live.readMark(w, inbox, p.user))
+		lines, seqs := w.live.readInbox(w, p.user)
+		check(difference("the inbox of "+p.reader(), lines, w.live.inbox(p.user)))
+		for i := 0; i < len(seqs) && seqs[i] <= mark; i++ {
+			w.live.inboxes[p.user][i].read = true
 		}
 	}
 }

@@ -196,7 +196,8 @@ func must[T any](value T, err error) T {
 
 // succeeds fails unless a call has the outcome that the reference wants, and reports whether that is a success.
 func succeeds(got, want error) bool {
-	if !errors.Is(got, want) {
+	// After a broken attempt, the SDK cannot know that this one was refused too. The judges see whether it was.
+	if !errors.Is(got, want) && (want == nil || !errors.Is(got, tidemark.ErrOutcomeUnknown)) {
 		failf("the answer is %v; want %v", got, want)
 	}
 	return want == nil
