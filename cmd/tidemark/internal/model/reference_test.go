@@ -245,10 +245,7 @@ func (ref *reference) trimPoint(r *room) seqID {
 		return r.first
 	}
 	messages := r.messages(r.first)
-	n := len(messages) - int(max(p.MaxMessages, p.KeepAtLeast))
-	if n <= 0 {
-		return r.first
-	}
+	n := max(0, len(messages)-int(max(p.MaxMessages, p.KeepAtLeast)))
 	first := append(messages, r.last()+1)[n]
 	if p.MaxAge > 0 {
 		first = max(r.first, min(first, r.imported+1))

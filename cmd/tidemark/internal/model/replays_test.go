@@ -72,6 +72,7 @@ func catchUp(w *world, phones []*phone, work func()) {
 			takeReplay(w, phones, &c)
 		}
 	}
+	s.awaitRetention(w)
 	for _, p := range phones {
 		p.takeReadMarks(w)
 		p.judgeOutbox(w)
