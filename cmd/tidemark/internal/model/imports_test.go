@@ -103,7 +103,7 @@ func runImporter(w *world, s *site, r *room, x *export) {
 // an erased user has written only goes into a new one.
 func (ref *reference) takeImport(r *room, x *export) int {
 	before := r.last()
-	if deleted := !r.exists && (before > 0 || len(r.removed) > 0); deleted || before > r.imported {
+	if r.wasDeleted && (before > 0 || !r.exists) || before > r.imported {
 		return 0
 	}
 	next := 0

@@ -39,6 +39,8 @@ type reference struct {
 type room struct {
 	id     roomID
 	exists bool
+	// wasDeleted outlasts the room's return.
+	wasDeleted bool
 	// entries has the one with SeqID n at n-1. Those before first were trimmed or deleted.
 	entries []entry
 	first   seqID
@@ -198,6 +200,7 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	clear(r.members)
 	clear(r.left)
 	r.exists = false
+	r.wasDeleted = true
 	r.first = r.last() + 1
 	r.events = append(r.events, fmt.Sprint("deleted at ", r.last()))
 }
