@@ -3,6 +3,7 @@ package hooks
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"tidemark"
 	"tidemark/client"
@@ -37,6 +38,37 @@ func (s *Server) observe(attempt client.Attempt) {
 
 // isDamaged reports whether a call needs a lost or damaged object. A retry would stop all later events for good.
 func isDamaged(err error) bool { return errors.Is(err, tidemark.ErrArchiveDamaged) }
+
+// isLost reports whether a message was in an object that an operator has given up. m may be nil.
+func isLost(m *client.Message) bool { return m != nil && m.Revises != nil && m.Revises.Lost }
+
+// lostError ends a feed before changes whose messages were given up. The cluster delivers those without an error.
+type lostError struct {
+	// after is the position after these changes.
+	after tidemark.ChangePosition
+}
+
+func (*lostError) Error() string { return "the next messages of the change feed were given up" }
+func (*lostError) Unwrap() error { return tidemark.ErrArchiveDamaged }
+
+// cutAtLost ends a batch before its first lost message that could have had an event. It returns nil if there is none.
+func (o *Options) cutAtLost(batch *client.ChangeBatch) *lostError {
+	missed := func(c client.Change) bool { return isLost(c.Message) && !o.ignores(&c) }
+	first := slices.IndexFunc(batch.Changes, missed)
+	if first < 0 {
+		return nil
+	}
+	last := first
+	for last+1 < len(batch.Changes) && missed(batch.Changes[last+1]) {
+		last++
+	}
+	lost := &lostError{after: batch.Changes[last].Position}
+	batch.Changes, batch.CaughtUp = batch.Changes[:first], false
+	if first > 0 {
+		batch.Position = batch.Changes[first-1].Position
+	}
+	return lost
+}
 
 // afterDamage returns the next position at which the feed does not begin with a damaged message. It tries the start of
 // each log entry, because nothing else is certain to be a position.

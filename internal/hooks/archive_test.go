@@ -14,6 +14,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/internal/query"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
@@ -143,4 +144,37 @@ func TestFeedThatBeginsWithDamage(t *testing.T) {
 		w.serve()
 		w.expect("gap archive_damaged", "message conv/1 6 hot")
 	})
+}
+
+func TestRunThatWasGivenUpIsAGap(t *testing.T) {
+	for kind, want := range map[string][]string{
+		TypeMessage:     {"message other 1 before", "gap archive_damaged", "message conv/1 6 hot"},
+		TypeUndelivered: {"gap archive_damaged"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			bubble.Run(t, func(t *testing.T) {
+				bucket := buckettest.Memory()
+				w := newWorld(t, 1, rpctest.Options{
+					Archive: archive.Config{Bucket: bucket, Grace: time.Hour, CacheBytes: 1}, Round: time.Second,
+				})
+				w.options.Events = []string{kind}
+				w.options.FromStart = true
+				w.say("other", "alice", "before")
+				for range 5 {
+					w.say("conv/1", "alice", "cold")
+				}
+				w.say("conv/1", "alice", "hot")
+				check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "conv/", ArchiveAfter: time.Second, KeepHot: 1}))
+				cold := w.cluster.Leader().Archive
+				w.eventually("a run is archived", func() bool { return must(cold.Status()).Moved > 0 })
+				page, _, err := cold.Verify(w.ctx, "", query.RunPosition{})
+				check(err)
+				object := page.Runs[0].Object
+				check(bucket.Delete(w.ctx, object.String()))
+				must(cold.GiveUp(w.ctx, object))
+				w.serve()
+				w.expect(want...)
+			})
+		})
+	}
 }

@@ -98,9 +98,14 @@ func (s *stream) raiseComplete(to time.Time) {
 // isOwn reports whether a hook writes the timeline. An event of it would cause the next one.
 func isOwn(id tidemark.TimelineID) bool { return strings.HasPrefix(string(id), Prefix) }
 
+// ignores reports whether a change has no event, whatever its type.
+func (o *Options) ignores(c *client.Change) bool {
+	return isOwn(c.Timeline) || c.Imported && !o.Imported
+}
+
 // eventOf returns the event of a change, and whether the hook sends it.
 func (o *Options) eventOf(c *client.Change) (e Event, wanted bool) {
-	if isOwn(c.Timeline) || c.Imported && !o.Imported {
+	if o.ignores(c) {
 		return e, false
 	}
 	e = Event{ID: c.Position.String(), Timeline: c.Timeline, SeqID: c.SeqID}

@@ -117,6 +117,9 @@ func (s *stream) continuation(ctx context.Context, fork tidemark.ChangePosition)
 // bridgeGap returns cause, unless that says that the feed cannot continue from the position. It then sends a gap, and
 // continues at the oldest change that exists, or after the damaged messages.
 func (s *stream) bridgeGap(ctx context.Context, cause error) error {
+	if lost, ok := errors.AsType[*lostError](cause); ok {
+		return s.sendGap(ctx, Event{Reason: reasonDamaged}, lost.after)
+	}
 	trimmed, isTrimmed := errors.AsType[*tidemark.ChangesTrimmedError](cause)
 	isRefused := errors.Is(cause, tidemark.ErrHistoryChanged)
 	if !s.followsFeed() || !isTrimmed && !isRefused && !errors.Is(cause, errFeedDamaged) {

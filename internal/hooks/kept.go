@@ -92,7 +92,7 @@ func (s *Server) restoreContent(ctx context.Context, e *Event) error {
 	switch {
 	case isGone(err):
 		e.setMessage(nil, false)
-	case isDamaged(err): // it is not gone, so the event goes as it was kept, without content
+	case isDamaged(err) || isLost(&m): // it is not gone, so the event goes as it was kept, without content
 	case err != nil:
 		return err
 	default:

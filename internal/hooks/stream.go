@@ -144,9 +144,20 @@ func (s *stream) addTo(state *State) {
 	state.Streams[s.name] = p
 }
 
+// changeFeed is an open change feed.
+type changeFeed struct {
+	*client.Changes
+	// lost is set once the feed has met messages that were given up. It then repeats this error.
+	lost *lostError
+}
+
 // openFeed reads the change feed from the stream's position. It shows every redaction that was acknowledged before.
-func (s *stream) openFeed() (*client.Changes, error) {
-	return s.openFeedAt(client.ChangesFrom(s.position))
+func (s *stream) openFeed() (*changeFeed, error) {
+	changes, err := s.openFeedAt(client.ChangesFrom(s.position))
+	if err != nil {
+		return nil, err
+	}
+	return &changeFeed{Changes: changes}, nil
 }
 
 func (s *stream) openFeedAt(start client.ChangesOption) (*client.Changes, error) {
@@ -155,13 +166,21 @@ func (s *stream) openFeedAt(start client.ChangesOption) (*client.Changes, error)
 }
 
 // next returns the next batch of the feed, and warns when grants begin to hide timelines.
-func (s *stream) next(ctx context.Context, feed *client.Changes) (client.ChangeBatch, error) {
+func (s *stream) next(ctx context.Context, feed *changeFeed) (client.ChangeBatch, error) {
+	if feed.lost != nil {
+		return client.ChangeBatch{}, feed.lost
+	}
 	batch, err := feed.Next(ctx)
 	if isDamaged(err) {
 		return batch, fmt.Errorf("%w: %w", errFeedDamaged, err)
 	}
 	if err == nil && batch.Position.Feed != s.feed {
 		return batch, errOtherFeed
+	}
+	if err == nil {
+		if feed.lost = s.options.cutAtLost(&batch); feed.lost != nil && len(batch.Changes) == 0 {
+			return client.ChangeBatch{}, feed.lost
+		}
 	}
 	if err == nil && !bytes.Equal(batch.Exceptions, s.exceptions) {
 		if s.exceptions = batch.Exceptions; len(s.exceptions) > 0 {

@@ -100,7 +100,7 @@ func (u *undelivered) dueAt(w waiting) time.Time {
 func (u *undelivered) isDue(w waiting) bool { return !u.dueAt(w).After(time.Now()) }
 
 // fill reads the feed for dueInterval. It returns sooner if the queue is full and has work.
-func (u *undelivered) fill(ctx context.Context, feed *client.Changes, q *queue) error {
+func (u *undelivered) fill(ctx context.Context, feed *changeFeed, q *queue) error {
 	reading, cancel := context.WithTimeout(ctx, dueInterval)
 	defer cancel()
 	for len(q.waiting) < maxWaiting {
