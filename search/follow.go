@@ -132,6 +132,8 @@ func (s *Server) apply(ctx context.Context, b *batch, c *client.Change) error {
 	case c.Message == nil: // a later change says why it is gone
 	case c.Message.Revises == nil:
 		b.putMessage(c.Message)
+	case c.Message.Revises.Lost: // it may have been a redaction
+		return fmt.Errorf("%w: entry %d of %s was given up", tidemark.ErrArchiveDamaged, c.SeqID, c.Timeline)
 	case c.Message.Revises.Redacted:
 		b.remove(c.Timeline, c.Message.Revises.SeqID)
 	case !c.Message.Revises.Superseded && !c.Message.Revises.Gone:
