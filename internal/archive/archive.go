@@ -48,7 +48,8 @@ type Config struct {
 
 	// Voters are asked whether they see the same bucket. It is nil for a node that is alone.
 	Voters Voters
-	// Home identifies the node's data directory, as ID/PLACE. A copy of the directory has the same ID and another PLACE.
+	// Home identifies the node's data directory, as ID/PLACE. A copy of the directory has the same ID and another
+	// PLACE.
 	// It is empty if that is not known.
 	Home string
 }
@@ -66,13 +67,16 @@ type Archive struct {
 	found atomic.Uint64
 	// tending is held by the one who sweeps and collects.
 	tending chan struct{}
-	// claiming is held to change the name or the marker. It guards cleared, when the leader last found that it may write.
+	// claiming is held to change the name or the marker. It guards cleared, when the leader last found that it may
+	// write.
 	claiming chan struct{}
 	cleared  time.Time
 	// beside says that the location has objects of an ancestor, although the state knows of none.
 	beside atomic.Bool
 	// neighbors are the owners in the location, as the leader has last listed them, or nil.
 	neighbors atomic.Pointer[census]
+	// silentAt is when the bucket last failed to serve a marker, in nanoseconds since 1970.
+	silentAt atomic.Int64
 	// thawing is held by the one who proposes a thaw.
 	thawing chan struct{}
 	// These are for Status.

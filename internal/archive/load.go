@@ -16,6 +16,8 @@ const (
 	patience = 3 * time.Second
 	// shortPatience is how long a read waits that could answer with a shorter page.
 	shortPatience = time.Second
+	// silenceLasts spaces the requests for a marker during an outage, which would otherwise double all requests.
+	silenceLasts = 5 * time.Second
 )
 
 // giveUpAt returns when a call that begins to wait now fails: early enough for its client to learn why.
@@ -68,10 +70,13 @@ var (
 // answers reports whether the bucket serves the marker of an owner. No status code tells a failure of one object from
 // that of all: an expired key and a cold storage class both get 403.
 func (a *Archive) answers(ctx context.Context, owner tidemark.History) bool {
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || time.Since(time.Unix(0, a.silentAt.Load())) < silenceLasts {
 		return false
 	}
 	_, err := a.readMarker(ctx, owner)
+	if err != nil {
+		a.silentAt.Store(time.Now().UnixNano())
+	}
 	return err == nil
 }
 
