@@ -77,6 +77,8 @@ type Revises struct {
 	Gone        bool   `json:"gone,omitempty"`
 	// Compacted marks an entry of which only the SeqID, time and digest are known.
 	Compacted bool `json:"compacted,omitempty"`
+	// Lost marks a compacted entry that stands for one which the archive has lost. An import does not keep the mark.
+	Lost bool `json:"lost,omitempty"`
 }
 
 // Source is a message of another timeline.
@@ -109,7 +111,7 @@ func FromMessage(m *tidemark.Message) Record {
 	}
 	if v := m.Revises; v != nil {
 		r.Revises = &Revises{Uint64(v.SeqID), Uint64(v.Number), v.Redacted,
-			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted}
+			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost}
 	}
 	if utf8.Valid(m.Payload) {
 		body := string(m.Payload)
