@@ -46,15 +46,16 @@ func statusCommand(a *app) *cobra.Command {
 serve, or if the nodes belong to different clusters. A balancer leads to any one node: name those
 that you mean in --member.`,
 		Example: `  tidemark status --endpoints 10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400
-  tidemark status --endpoints chat.internal:7400 --member n1,n2,n3`,
-		Args:    cobra.NoArgs,
+  tidemark status --endpoints chat.internal:7400 --member n1 --member n2`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				return a.status(ctx, nodesOf(c, members))
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&members, "member", nil, "ask these members through the --endpoints, `NODE-ID`,…")
+	cmd.Flags().StringArrayVar(&members, "member", nil,
+		"ask the member with this `NODE-ID` through the --endpoints; may be repeated")
 	return cmd
 }
 
