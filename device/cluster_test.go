@@ -240,6 +240,12 @@ func TestClusterIsReplaced(t *testing.T) {
 			old.write(room, "lost")
 			alice.say(room, "mine", "mine too")
 			alice.shows(room, "lost", "mine", "mine too")
+			// A device sends again by itself only if it has learned who could read what it wrote.
+			until(t, "the recipients are known", alice.Timelines(t.Context()), func(list []device.Timeline) bool {
+				return slices.ContainsFunc(list, func(t device.Timeline) bool {
+					return t.ID == room && t.Audience.Hash != "" && !t.Audience.Outdated
+				})
+			})
 			alice.Close()
 
 			other.join(room, "alice")

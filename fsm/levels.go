@@ -68,8 +68,8 @@ const (
 	// LevelArchiveClaims adds the claim of an archive by one history, seals of generations, foreign owners, and the
 	// outcome of comparisons.
 	LevelArchiveClaims uint32 = 15
-	// LevelCleanUp adds CleanUp, lets a deletion leave remains, and records how far the search of a Settle has come. The
-	// entry that raises the level begins a search, because earlier ones have passed over some inboxes.
+	// LevelCleanUp adds CleanUp, lets a deletion leave remains, and records how far the search of a Settle has come.
+	// The entry that raises the level begins a search, because earlier ones have passed over some inboxes.
 	LevelCleanUp uint32 = pebblestore.RemainsLevel
 	// LevelDeviceCursors bounds the cursors of a user's devices in a timeline.
 	LevelDeviceCursors uint32 = 15

@@ -163,7 +163,7 @@ func TestNewerRecords(t *testing.T) {
 	for name, err := range map[string]error{
 		"message": second(decodeMessage("a", key, message)),
 		"head":    second(decodeHead(appendHeadKey(nil, "a"), head)),
-		"applied": second(decodeApplied([]byte{3})),
+		"applied": second(decodeApplied([]byte{graceVersion + 1})),
 		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{4})),
 	} {
 		if !errors.Is(err, tidemark.ErrNewerFormat) {

@@ -122,7 +122,8 @@ func (a *Archive) refuseLiving(ctx context.Context, owner tidemark.History) erro
 	case n == nil:
 		return tidemark.Invalid("owner", "has no objects in the location, and this cluster does not descend from it")
 	case !n.Silent:
-		return tidemark.Invalid("owner", "has written at %s, and may be alive; adopt it when the status calls it silent",
+		return tidemark.Invalid("owner",
+			"has written at %s, and may be alive; adopt it when the status calls it silent",
 			n.Written.UTC().Format(time.RFC3339))
 	}
 	return nil

@@ -28,7 +28,7 @@ func TestPrefaceRoundTripAtTheLimits(t *testing.T) {
 	t.Parallel()
 	long := func(n int) string { return strings.Repeat("x", n) }
 	cluster := clusterInfo{tidemark.History{Cluster: tidemark.ClusterID{1, 15: 2}, Epoch: 1 << 31}, long(maxField)}
-	h := hello{KindRaft, long(MaxNodeIDBytes), DirectoryState{long(MaxIncarnationBytes), 1 << 63, 1 << 62}, long(MaxNodeIDBytes), long(MaxIncarnationBytes), cluster, long(maxField)}
+	h := hello{KindRaft, long(MaxNodeIDBytes), DirectoryState{long(MaxIncarnationBytes), 1 << 63, 1 << 62}, long(MaxNodeIDBytes), long(MaxIncarnationBytes), cluster, long(maxField), LogEnd{1 << 63, 1 << 62}}
 	r := bytes.NewReader(append(h.encode(), "rest"...))
 	got, err := readHello(r)
 	if err != nil || got != h {

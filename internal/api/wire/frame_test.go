@@ -34,7 +34,8 @@ func TestFramedAppendHasTheShapeOfTheLog(t *testing.T) {
 		fields := m.ProtoReflect().Descriptor().Fields()
 		for i := range fields.Len() {
 			f := fields.Get(i)
-			if f.FullName() != "tidemark.fsm.v1.Append.participant" { // only a leader sets it
+			// Only a leader sets these.
+			if name := f.FullName(); name != "tidemark.fsm.v1.Append.participant" && name != "tidemark.fsm.v1.Append.bound_cursors" {
 				found[f.Number()] = shape{f.Name(), f.Kind(), f.IsList(), f.HasPresence()}
 			}
 		}

@@ -42,7 +42,7 @@ func randomMessage(rng *rand.Rand) tidemark.Message {
 	if rng.IntN(4) == 0 {
 		m.Revises = &tidemark.Revises{
 			SeqID: 3, Number: 1, Redacted: some(), Content: tidemark.ContentHash{5}, Superseded: some(), Gone: some(),
-			Compacted: some(),
+			Compacted: some(), Lost: some(),
 		}
 	}
 	return m
@@ -74,7 +74,7 @@ func generatedMessage(m *tidemark.Message) *pb.Message {
 	if r := m.Revises; r != nil {
 		out.Revises = &pb.Revises{
 			SeqId: uint64(r.SeqID), Revision: r.Number, Redacted: r.Redacted, ContentHash: r.Content[:],
-			Superseded: r.Superseded, Gone: r.Gone, Compacted: r.Compacted,
+			Superseded: r.Superseded, Gone: r.Gone, Compacted: r.Compacted, Lost: r.Lost,
 		}
 	}
 	return out
