@@ -161,7 +161,7 @@ func TestPersonalChatsOfTwoAccountsStayApart(t *testing.T) {
 			line := "import --from telegram --prefix " + name + "/" + way + "/" + flags
 			s.want(exit.Failed, line+files[0]+" "+files[1], "--prefix of its own", "nothing was imported")
 			s.want(exit.Failed, line+files[0]+" "+files[1]+" --skip-invalid", "another conversation with the same id: 1")
-			s.want(exit.OK, line + files[0])
+			s.want(exit.OK, line+files[0])
 			s.want(exit.Failed, line+files[1], "--prefix of its own")
 
 			// This is how earlier versions have left the timeline.
