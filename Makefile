@@ -71,15 +71,16 @@ test: ## run the quick tests: units, models, clusters in one process, the README
 
 # The detector sees all packages but these: it cannot see into the processes that some start, and the others run in one
 # goroutine, or in clusters whose parts it sees elsewhere.
-NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|model))
-# Models and crash searches run in one goroutine, and ten times slower with the detector.
-NOT_RACED_TESTS := TestSameAnswersAsWithoutAnArchive|TestCostsDoNotGrowWithTheStore|TestMetamorphic|TestSameLogSameBytes
-NOT_RACED_TESTS := $(NOT_RACED_TESTS)|TestSummariesChangeNoResult|TestCrashLeavesPrefix|TestImportOfRandomHistories
+NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|model))
+# Of the store and the state machine it sees the tests with several goroutines. Their models and crash searches have
+# one, and are ten times slower with the detector.
+RACED_IN_STORE := Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
+RACE = CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
 test-race: ## run the quick tests with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m -skip '$(NOT_RACED_TESTS)' $(TESTFLAGS) \
-		$$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
+	$(RACE) -skip TestSameAnswersAsWithoutAnArchive $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
+	$(RACE) -run '$(RACED_IN_STORE)' ./pebblestore ./fsm
 
 # Clusters of processes have real timeouts, so their packages run one after the other.
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
