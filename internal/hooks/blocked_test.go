@@ -86,7 +86,7 @@ func TestBadEventHoldsUpOnlyItsTimeline(t *testing.T) {
 			w.expect("message conv/1 1 before", "message conv/2 1 other")
 
 			s.crash()
-			s = w.serve()
+			w.serve()
 			must(w.Redact(w.ctx, "conv/1", 3))
 			w.say("conv/2", "alice", "more")
 			w.expect("message conv/2 2 more")
