@@ -96,6 +96,7 @@ func (s *Cluster) backupOf(
 	if err := s.c.connect(ctx, node); err != nil {
 		return 0, unreachable(node.address, err)
 	}
+	ctx = metadata.AppendToOutgoingContext(ctx, wire.BackupGraceKey, "1")
 	if s.member != nil {
 		ctx = metadata.AppendToOutgoingContext(ctx, wire.MemberKey, s.member.id)
 	}

@@ -79,8 +79,9 @@
 //	membership text
 //	cluster id 16 bytes  epoch u32  time i64
 //	cluster id 16 bytes  epoch u32  index u64
-//	                    these only in version 2, of a cluster that has a name or was restored;
+//	                    these only from version 2, of a cluster that has a name or was restored;
 //	                    the last three are the place that it was restored at, or zeros
+//	grace i64           only in version 3: the archive's grace, in nanoseconds
 //
 // Head record:
 //

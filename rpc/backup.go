@@ -2,8 +2,11 @@ package rpc
 
 import (
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
+	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -18,11 +21,12 @@ func (s *Server) Backup(
 	if err != nil {
 		return err
 	}
-	backUp := s.service.Backup
-	if req.GetAllowStale() {
-		backUp = s.service.BackupStale
+	options := service.BackupOptions{
+		After:     after,
+		Stale:     req.GetAllowStale(),
+		WithGrace: len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupGraceKey)) > 0,
 	}
-	return backUp(stream.Context(), after,
+	return s.service.BackupWith(stream.Context(), options,
 		func(chunk []byte) error { return stream.Send(&tidemarkv1.BackupResponse{Chunk: chunk}) })
 }
 

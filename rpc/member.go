@@ -104,8 +104,10 @@ func (s *Server) asCaller(ctx context.Context) context.Context {
 	if caller := authn.CallerOf(ctx); caller != nil {
 		ctx = onBehalfOf(ctx, &caller.Credential)
 	}
-	if bound := metadata.ValueFromIncomingContext(ctx, ifHistoryOf); len(bound) > 0 {
-		ctx = metadata.AppendToOutgoingContext(ctx, ifHistoryOf, bound[0])
+	for _, key := range []string{ifHistoryOf, wire.BackupGraceKey} {
+		if given := metadata.ValueFromIncomingContext(ctx, key); len(given) > 0 {
+			ctx = metadata.AppendToOutgoingContext(ctx, key, given[0])
+		}
 	}
 	return s.withTraceContext(ctx)
 }

@@ -74,7 +74,6 @@ func (s *Snapshot) open(g *generation) error {
 	if err != nil {
 		return err
 	}
-	s.record = last.record
 	names, err := s.db.fs.List(s.dir)
 	if err != nil {
 		return err
@@ -87,9 +86,15 @@ func (s *Snapshot) open(g *generation) error {
 		}
 		s.files = append(s.files, streamFile{name: name, size: uint64(info.Size())})
 	}
+	s.Announce(last.record)
+	return nil
+}
+
+// Announce sets the record in the header of the stream. It must be called before the first Read.
+func (s *Snapshot) Announce(record []byte) {
+	s.record = record
 	s.size = int64(streamSize(s.record, s.files))
 	s.begin()
-	return nil
 }
 
 // link makes the checkpoint, and returns the commit that it ends with. Nothing is committed meanwhile.

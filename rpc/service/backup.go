@@ -50,12 +50,27 @@ type backups struct {
 // The backup has every write that was acknowledged before the call. The error wraps
 // tidemark.ErrNoLeader or ErrNotCaughtUp if the node cannot confirm that within Limits.LeaderWait.
 func (s *Service) Backup(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backups.backUp(ctx, after, false, send)
+	return s.backups.backUp(ctx, BackupOptions{After: after}, send)
 }
 
 // BackupStale is Backup without a leader. It sends what this node has applied, however old that is.
 func (s *Service) BackupStale(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backups.backUp(ctx, after, true, send)
+	return s.backups.backUp(ctx, BackupOptions{After: after, Stale: true}, send)
+}
+
+// BackupOptions say which backup is wanted.
+type BackupOptions struct {
+	// After and Stale are as in Backup and BackupStale.
+	After *tidemark.Position
+	Stale bool
+	// WithGrace puts the archive's grace into the header of a full backup. A program below feature level 15 cannot
+	// read such a header, and so could not take the backup.
+	WithGrace bool
+}
+
+// BackupWith is Backup with options.
+func (s *Service) BackupWith(ctx context.Context, o BackupOptions, send func(chunk []byte) error) error {
+	return s.backups.backUp(ctx, o, send)
 }
 
 // RestorePoint returns when the last Backup began that this node has delivered since its start, or the zero time.
@@ -66,24 +81,24 @@ func (s *Service) RestorePoint() time.Time {
 	return time.Time{}
 }
 
-func (b *backups) backUp(ctx context.Context, after *tidemark.Position, stale bool, send func([]byte) error) error {
+func (b *backups) backUp(ctx context.Context, o BackupOptions, send func([]byte) error) error {
 	began := time.Now()
 	allowed := onCluster(tidemark.VerbBackup)
 	if err := b.guard.authorize(ctx, allowed); err != nil {
 		return err
 	}
 	detail := "full"
-	if after != nil {
-		detail = fmt.Sprintf("incremental, after index %d", after.Index)
+	if o.After != nil {
+		detail = fmt.Sprintf("incremental, after index %d", o.After.Index)
 	}
 	return b.trail.recordedWith(ctx, "backup", &detail, func() error {
-		if !stale {
+		if !o.Stale {
 			if err := b.awaitUpToDate(ctx); err != nil {
 				return err
 			}
 		}
 		b.trail.record(ctx, "backup", detail, outcomeBegun) // the data leaves before the outcome is known
-		sent, err := b.run(ctx, after, func(chunk []byte) error {
+		sent, err := b.run(ctx, o, func(chunk []byte) error {
 			if err := b.guard.authorize(ctx, allowed); err != nil {
 				return err
 			}
@@ -94,7 +109,7 @@ func (b *backups) backUp(ctx context.Context, after *tidemark.Position, stale bo
 		}
 		// The console parses these words.
 		detail += fmt.Sprintf(", up to index %d, %d bytes, ", sent.index, sent.bytes)
-		if stale {
+		if o.Stale {
 			detail += "may be stale"
 			return nil
 		}
@@ -133,10 +148,8 @@ type sentBackup struct {
 	bytes int64
 }
 
-func (b *backups) run(
-	ctx context.Context, after *tidemark.Position, send func(chunk []byte) error,
-) (sentBackup, error) {
-	open, err := b.source(ctx, after)
+func (b *backups) run(ctx context.Context, o BackupOptions, send func(chunk []byte) error) (sentBackup, error) {
+	open, err := b.source(ctx, o)
 	if err != nil {
 		return sentBackup{}, err
 	}
@@ -167,19 +180,25 @@ func (b *backups) run(
 	return sent, nil
 }
 
-// source returns what opens the stream of a full backup, or of an increment if there is an after.
-func (b *backups) source(ctx context.Context, after *tidemark.Position) (func() (io.ReadCloser, error), error) {
-	if after != nil {
+// source returns what opens the stream of a full backup, or of an increment.
+func (b *backups) source(ctx context.Context, o BackupOptions) (func() (io.ReadCloser, error), error) {
+	if o.After != nil {
 		return func() (io.ReadCloser, error) {
 			ctx, cancel := context.WithTimeout(ctx, b.limits.CallTimeout)
 			defer cancel()
-			return b.node.OpenIncrement(ctx, *after)
+			return b.node.OpenIncrement(ctx, *o.After)
 		}, nil
 	}
 	if b.openSnapshot == nil {
 		return nil, errors.New("service: Options.OpenSnapshot is required for a backup")
 	}
-	return func() (io.ReadCloser, error) { return b.openSnapshot() }, nil
+	return func() (io.ReadCloser, error) {
+		snapshot, err := b.openSnapshot()
+		if header, ok := snapshot.(interface{ OmitGrace() }); ok && err == nil && !o.WithGrace {
+			header.OmitGrace()
+		}
+		return snapshot, err
+	}, nil
 }
 
 // sendBackup streams what open returns. Each piece that is read or sent is a step of work.

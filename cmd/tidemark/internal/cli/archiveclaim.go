@@ -2,11 +2,13 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/query"
@@ -92,6 +94,9 @@ func adoptArchive(ctx context.Context, a *app, owner string, yes bool) error {
 		err = a.call(ctx, func(ctx context.Context, c *client.Client) error {
 			return c.Cluster().Archive().Adopt(ctx, owner)
 		})
+	}
+	if errors.Is(err, tidemark.ErrInvalid) { // the leader has refused the owner
+		return &exit.UsageError{Err: err}
 	}
 	if err != nil {
 		return err
