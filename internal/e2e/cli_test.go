@@ -389,8 +389,7 @@ func TestImportOfHistory(t *testing.T) {
 	}
 	to.cli("", "verify", "conv/1", "--endpoints", from.Nodes[0].Listen) // on both clusters
 
-	// Inboxes are left out and named. An inbox that also holds messages of its own cannot be left
-	// out.
+	// Inboxes are left out and named. The messages that an inbox has of its own are appended.
 	from.cli("", "append", "conv/2", "hi", "--to", "inbox/bob")
 	inbox := from.cli("", "export", "--prefix", "inbox/")
 	if r := to.tryCLI(inbox, "import", "--history", "-"); r.status != 0 || !strings.Contains(r.stdout, "1 entries of inboxes left out") || !strings.Contains(r.stderr, "1 inboxes left out: inbox/bob") {
@@ -399,8 +398,11 @@ func TestImportOfHistory(t *testing.T) {
 	from.cli("", "append", "inbox/bob", "a note", "--message-id", "note")
 	from.cli("", "append", "conv/3", "a note", "--message-id", "note")
 	from.cli("", "append", "conv/2", "hi", "--to", "conv/3")
-	for timeline, wrong := range map[string]string{"inbox/bob": `timeline "inbox/bob": line 2: has messages`, "conv/3": `timeline "conv/3": line 2: has messages`} {
-		wantFailure(t, to.tryCLI(from.cli("", "export", "--prefix", timeline), "import", "--history", "-"), 1, wrong, "1 timeline was not imported")
+	for _, timeline := range []string{"inbox/bob", "conv/3"} {
+		r := to.tryCLI(from.cli("", "export", "--prefix", timeline), "import", "--history", "-")
+		if r.status != 0 || !strings.Contains(r.stderr, timeline+" has inbox entries") || !strings.Contains(to.cli("", "read", timeline), "a note") {
+			t.Errorf("import of %s: %+v", timeline, r)
+		}
 	}
 
 	// An import continues where the history ends, and only there.

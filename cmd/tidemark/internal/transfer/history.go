@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,8 +39,10 @@ type part struct {
 	timeline tidemark.TimelineID
 	previous tidemark.Digest
 	messages []client.Message
-	bytes    int
-	line     int // of the first message
+	// records are those of the messages that are not compacted, in case that the timeline turns out to be an inbox.
+	records []lineRecord
+	bytes   int
+	line    int // of the first message
 	// after is the SeqID on the line before, or 0 if that is of another timeline.
 	after tidemark.SeqID
 	// trimmed is true if the message is the last one of a timeline that has no messages left.
@@ -109,12 +112,12 @@ func sizeOf(m *client.Message) int {
 func isCompacted(m *client.Message) bool { return m.Revises != nil && m.Revises.Compacted }
 
 // Run imports all lines. It can be repeated with the same lines. If a timeline cannot be imported,
-// Run leaves out the rest of it and says so in the summary. It leaves out inboxes. After an error
-// of the file or of the cluster, the lines before the one that the error names are imported.
+// Run leaves out the rest of it and says so in the summary. It leaves out the entries of inboxes.
+// After an error of the file or of the cluster, the lines before the one that the error names are imported.
 func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Reader) (summary Summary, err error) {
 	begin := time.Now()
-	var next part
 	past := newPast(c, h.Overrule, func() { h.report(0) })
+	r := historyRun{History: h, past: past, summary: &summary, inbox: inbox{History: h, c: c, summary: &summary}}
 	participants := roster{past: past}
 	defer func() {
 		participants.addTo(&summary)
@@ -123,54 +126,96 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 	for {
 		record, line, err := h.nextRecord(lines, &summary)
 		timeline := tidemark.TimelineID(record.Timeline)
-		if err != nil || timeline != next.timeline || record.OfParticipants() {
-			if err := h.send(ctx, past, &next, &summary); err != nil {
+		if err != nil || timeline != r.timeline() || record.OfParticipants() {
+			if err := r.endTimeline(ctx); err != nil {
 				return summary, err
 			}
-			next = part{}
 		}
 		if err != nil || !record.OfParticipants() {
 			if err := participants.send(ctx); err != nil {
 				return summary, err
 			}
 		}
-		if errors.Is(err, io.EOF) {
+		switch {
+		case errors.Is(err, io.EOF):
 			return summary, nil
-		}
-		if err == nil && record.OfParticipants() && timeline != summary.failing {
+		case err != nil:
+		case timeline == summary.failing:
+			h.report(0)
+		case record.OfParticipants():
 			err = participants.add(ctx, &record, line)
+			h.report(0)
+		default:
+			err = r.add(ctx, &record, line)
 		}
 		if err != nil {
 			return summary, err
 		}
-		if record.OfParticipants() || summary.leavesOut(&record, &next, line) {
-			h.report(0)
-			continue
-		}
-		m, previous, err := messageOf(&record)
-		if err != nil {
-			summary.fail(timeline, &exchange.LineError{Line: line, Err: err})
-			continue
-		}
-		size := sizeOf(&m)
-		if record.Trimmed || !next.fits(&m, size) {
-			if err := h.send(ctx, past, &next, &summary); err != nil {
-				return summary, err
-			}
-			next = part{timeline: timeline, after: next.last()}
-			if timeline == summary.failing {
-				continue
-			}
-		}
-		if len(next.messages) == 0 {
-			begins := next.timeline == ""
-			next = part{
-				timeline: timeline, previous: previous, line: line, after: next.after,
-				trimmed: record.Trimmed, undecided: begins && isCompacted(&m),
-			}
-		}
-		next.messages, next.bytes = append(next.messages, m), next.bytes+size
 	}
+}
+
+// historyRun is the state of Run. The lines of a timeline are contiguous, and go to next or to inbox.
+type historyRun struct {
+	*History
+	past    *past
+	summary *Summary
+	next    part
+	inbox   inbox
+}
+
+// timeline returns that of the last line, unless it has ended.
+func (r *historyRun) timeline() tidemark.TimelineID { return cmp.Or(r.inbox.timeline, r.next.timeline) }
+
+// endTimeline sends what is left of it.
+func (r *historyRun) endTimeline(ctx context.Context) error {
+	err := r.send(ctx, r.past, &r.next, r.summary)
+	r.next = part{}
+	if err != nil {
+		return err
+	}
+	return r.inbox.end(ctx)
+}
+
+// add takes the line of a message.
+func (r *historyRun) add(ctx context.Context, record *exchange.Record, line int) error {
+	timeline, next := tidemark.TimelineID(record.Timeline), &r.next
+	if r.inbox.timeline == "" && record.OfInbox() {
+		if err := r.inbox.begin(ctx, timeline, next); err != nil {
+			return err
+		}
+		*next = part{}
+	}
+	if r.inbox.timeline != "" {
+		return r.inbox.add(ctx, record, line)
+	}
+	m, previous, err := messageOf(record)
+	if err != nil {
+		r.summary.fail(timeline, &exchange.LineError{Line: line, Err: err})
+		return nil
+	}
+	size := sizeOf(&m)
+	if record.Trimmed || !next.fits(&m, size) {
+		if err := r.send(ctx, r.past, next, r.summary); err != nil {
+			return err
+		}
+		*next = part{timeline: timeline, after: next.last()}
+		if timeline == r.summary.failing {
+			return nil
+		}
+	}
+	if len(next.messages) == 0 {
+		begins := next.timeline == ""
+		*next = part{
+			timeline: timeline, previous: previous, line: line, after: next.after,
+			trimmed: record.Trimmed, undecided: begins && isCompacted(&m),
+		}
+	}
+	next.messages = append(next.messages, m)
+	next.bytes += size
+	if !isCompacted(&m) {
+		next.records = append(next.records, lineRecord{*record, line})
+	}
+	return nil
 }
 
 // nextRecord returns the next record with a valid timeline and, if it has participants, valid ones. With SkipInvalid
@@ -196,36 +241,6 @@ func (h *History) nextRecord(lines *exchange.Reader, summary *Summary) (exchange
 			h.Rejected(broken)
 		}
 	}
-}
-
-// leavesOut reports whether to leave out a line, and records why. The line may be of an inbox, or
-// of a timeline that cannot be imported, such as one that has messages of its own besides inbox
-// entries. The lines of a timeline are contiguous. next has the earlier ones that seemed to be
-// messages; leavesOut drops them if they turn out to be of an inbox.
-func (s *Summary) leavesOut(r *exchange.Record, next *part, line int) bool {
-	timeline := tidemark.TimelineID(r.Timeline)
-	if timeline == s.failing {
-		return true
-	}
-	inbox := len(s.Inboxes) > 0 && s.Inboxes[len(s.Inboxes)-1] == timeline
-	switch {
-	case inbox && (r.OfInbox() || r.Revises != nil && r.Revises.Compacted):
-		s.InboxEntries++
-		return true
-	case r.OfInbox() && (timeline != next.timeline || next.undecided):
-		s.Inboxes = append(s.Inboxes, timeline)
-		s.InboxEntries += len(next.messages) + 1
-		*next = part{}
-		return true
-	case r.OfInbox(), inbox:
-		if inbox {
-			s.Inboxes = s.Inboxes[:len(s.Inboxes)-1]
-		}
-		err := errors.New("has messages of its own besides inbox entries, which are not imported")
-		s.fail(timeline, &exchange.LineError{Line: line, Err: err})
-		return true
-	}
-	return false
 }
 
 // send imports the part: in one call, unless it was undecided.

@@ -46,8 +46,8 @@ func TestHistoryOfNoTimelineIsRefused(t *testing.T) {
 
 // An import makes the same timelines in another cluster, for everything that a history can have:
 // edits and redactions, even across the calls of an import, a trimmed start, and an end without
-// messages. Inboxes are left out, and reported. An inbox that has messages of its own is reported
-// too, and stops nothing. The import can be repeated, and continues when the source does.
+// messages. Inboxes are left out, and reported. An inbox's own messages arrive once, and are
+// named in a warning. The import can be repeated, and continues when the source does.
 func TestHistoryIsTheSame(t *testing.T) {
 	t.Parallel()
 	ctx, from := connect(t)
@@ -68,8 +68,11 @@ func TestHistoryIsTheSame(t *testing.T) {
 			if !slices.Equal(summary.Inboxes, []tidemark.TimelineID{"inbox/1"}) || summary.InboxEntries != 2 {
 				t.Errorf("left out are the inboxes %v, with %d entries", summary.Inboxes, summary.InboxEntries)
 			}
-			if len(summary.Failed) != 1 || !strings.Contains(summary.Failed[0].Error(), `timeline "inbox/2"`) {
-				t.Errorf("failed are %v", summary.Failed)
+			if len(summary.Failed) > 0 || len(summary.Warnings) != 1 || !strings.HasPrefix(summary.Warnings[0], "inbox/2 has") {
+				t.Errorf("failed are %v; the warnings are %q", summary.Failed, summary.Warnings)
+			}
+			if own := all(ctx, t, to, "inbox/2").Messages; len(own) != 1 || string(own[0].Payload) != "its own" {
+				t.Errorf("inbox/2 has %+v", own)
 			}
 			if again == 1 && (summary.Messages != total || summary.Duplicates != total) {
 				t.Errorf("repeated: %+v, want %d duplicates", summary, total)
@@ -238,5 +241,37 @@ func TestPlainImportOfAnExport(t *testing.T) {
 	}
 	if want := (exchange.Omitted{InboxEntries: 2, RevisionEntries: 4, Redacted: 1, Edited: 2}); summary.Omitted != want {
 		t.Errorf("got %+v, want %+v", summary.Omitted, want)
+	}
+}
+
+// A notice can be the first entry of an inbox, and the import of participants has then taken its SeqID.
+func TestHistoryOfAMessengerWithNotices(t *testing.T) {
+	t.Parallel()
+	ctx, from := connect(t)
+	_, to := connect(t)
+	mustAppend(ctx, t, from, client.Draft{Timeline: "inbox/ann", Payload: []byte("welcome")})
+	if _, err := from.SetParticipants(ctx, "conv/1", tidemark.ParticipantChange{Add: []tidemark.Join{{User: "ann"}}}); err != nil {
+		t.Fatal(err)
+	}
+	mustAppend(ctx, t, from, client.Draft{Timeline: "inbox/ann", Payload: []byte("recalled")})
+	mustAppend(ctx, t, from, client.Draft{Timeline: "inbox/ann", Payload: []byte("a new sign-in")})
+	if _, err := from.Redact(ctx, "inbox/ann", 3); err != nil {
+		t.Fatal(err)
+	}
+	file := exportAll(ctx, t, from)
+	for range 2 {
+		summary, err := (&transfer.History{}).Run(ctx, to, exchange.NewReader(bytes.NewReader(file)))
+		if err != nil || len(summary.Failed) > 0 || summary.Messages != 2 || summary.Redacted != 1 {
+			t.Fatalf("%+v, %v", summary, err)
+		}
+		var notices []string
+		for _, m := range all(ctx, t, to, "inbox/ann").Messages {
+			if m.Type != tidemark.ParticipationType {
+				notices = append(notices, string(m.Payload))
+			}
+		}
+		if want := []string{"welcome", "a new sign-in"}; !slices.Equal(notices, want) {
+			t.Errorf("the inbox has %q, want %q", notices, want)
+		}
 	}
 }

@@ -49,7 +49,7 @@ type Summary struct {
 	// because the messages got new SeqIDs.
 	Participants, Narrowed int
 	// Omitted counts what was not imported, or not in its original form. An import of history
-	// leaves out only inboxes, as a whole.
+	// counts only lines of inboxes.
 	exchange.Omitted
 	Kept
 	// Inboxes are the inboxes that an import of history left out.

@@ -82,7 +82,7 @@ func (r *roster) refuse(id tidemark.TimelineID) {
 func (r *roster) addTo(s *Summary) {
 	s.Participants = r.added
 	s.Narrowed = r.narrowed
-	s.Kept = r.kept
+	s.Kept.add(r.kept)
 	for _, id := range slices.Sorted(maps.Keys(r.deleted)) {
 		s.fail(id, errDeleted)
 	}

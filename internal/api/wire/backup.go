@@ -1,0 +1,5 @@
+package wire
+
+// BackupGraceKey is the metadata of a request for a backup whose header may have the archive's grace. It is no field of
+// the request, because an older node refuses a field that it does not know.
+const BackupGraceKey = "tidemark-backup-grace"
