@@ -92,6 +92,7 @@ func (g *guest) readRoom(ctx context.Context, room string) {
 	}
 	read.Last = page.GetTimeline().GetLastSeqId()
 	read.Entries = entriesOf(page.GetMessages(), read.Ended)
+	read.MayBeShort = g.party.env.Archiving && page.GetHasMore()
 	g.party.locked(func() { g.party.record.Reads = append(g.party.record.Reads, read) })
 }
 

@@ -206,6 +206,18 @@ func TestMisses(t *testing.T) {
 		{"a page begins late", "has read [12], and not [11 12]", func(r *Record) {
 			r.Reads[1].Entries = r.Reads[1].Entries[1:]
 		}},
+		{"the archive ends a page early", "", func(r *Record) {
+			r.Reads[1].MayBeShort = true
+			r.Reads[1].Entries = r.Reads[1].Entries[1:]
+		}},
+		{"a short page lacks the newest entry", "has read [11], and not [12]", func(r *Record) {
+			r.Reads[1].MayBeShort = true
+			r.Reads[1].Entries = r.Reads[1].Entries[:1]
+		}},
+		{"a short page is empty", "has read [], and not [12]", func(r *Record) {
+			r.Reads[1].MayBeShort = true
+			r.Reads[1].Entries = nil
+		}},
 		{"no text before the recall", "#5 by a subscription without", func(r *Record) {
 			r.Subscriptions[0].Entries[3].Text = ""
 		}},

@@ -90,6 +90,8 @@ type Read struct {
 	// Last is the last SeqId of the room in the state that has answered.
 	Last    uint64
 	Entries []Entry
+	// MayBeShort says that the page has has_more and the cluster an archive, which may end a page before its limit.
+	MayBeShort bool `json:",omitempty"`
 }
 
 // Subscription follows a room on one connection. Each user has one device, which goes on after what it has.

@@ -37,6 +37,9 @@ func (j *judge) read(read *Read) {
 		j.entry(r, user, byRead, e)
 	}
 	count := min(read.Limit, read.Last+1-then.first)
+	if read.MayBeShort {
+		count = min(count, max(1, uint64(len(got))))
+	}
 	start := then.first
 	if read.Newest {
 		start = read.Last + 1 - count
