@@ -339,6 +339,40 @@ func TestExplainedEntry(t *testing.T) {
 	check(start + 100)
 }
 
+// The hook server explains each message that a user has missed, so that must not read the feed before the message.
+func TestExplainReadsFewEntries(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, crashfs.New())
+	b.makeRoom() // for one flush, so that all entries are in the same table
+	b.next(RaiseLevel{Level: LevelChangeFeed}.Encode())
+	const entries = 3000
+	start := b.machine.Applied().Index
+	for i := range uint64(entries) {
+		var commands [][]byte
+		for timeline := range 8 {
+			commands = append(commands, Append{Draft: draft(fmt.Sprint("t", timeline), fmt.Sprint(i), "x")}.Encode())
+		}
+		b.mustApply(raftlog.Entry{Index: start + 1 + i, Term: 1, Kind: raftlog.EntryCommands, Data: AppendEntry(nil, tidemark.Time(1000+i).Go(), commands)})
+	}
+	if err := b.store.Sync(); err != nil {
+		t.Fatal(err)
+	}
+	blocksOf := func(seq tidemark.SeqID) int64 {
+		before := b.store.Metrics()
+		if e, err := b.store.Explain("t0", seq, "", 1); err != nil || e.Index != start+uint64(seq) {
+			t.Fatalf("message %d: entry %d, %v", seq, e.Index, err)
+		}
+		after := b.store.Metrics()
+		return after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
+	}
+	blocksOf(entries / 2) // opens the tables
+	early, late := blocksOf(10), blocksOf(entries-10)
+	t.Logf("%d and %d blocks", early, late)
+	if late > early*3/2 {
+		t.Errorf("an early message costs %d blocks, and a late one %d", early, late)
+	}
+}
+
 // TestRecoveredFeed refuses a position from before the recovery: it belongs to another history.
 func TestRecoveredFeed(t *testing.T) {
 	t.Parallel()

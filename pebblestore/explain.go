@@ -88,8 +88,8 @@ const maxEntrySearch = 16 << 10
 
 // entryOf returns the log entry that appended a message, according to the change feed, or 0 if the feed does not
 // have it. The leader's time of an entry is the server time of its messages, unless a clock was set back between
-// two leaders. The search therefore starts where the times of the feed reach the time of the message, and continues
-// in both directions.
+// two leaders. The search therefore starts where the times of the feed reach the time of the message, and looks
+// back only if it finds nothing from there on.
 func (v *view) entryOf(number uint64, m *tidemark.Message) (uint64, error) {
 	f, err := v.mustFeed()
 	if err != nil {
@@ -102,28 +102,38 @@ func (v *view) entryOf(number uint64, m *tidemark.Message) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	low := f.first
-	if near > maxEntrySearch {
-		low = max(low, near-maxEntrySearch)
+	found, err := v.searchEntries(number, m.SeqID, near, near+maxEntrySearch)
+	if found != 0 || err != nil {
+		return found, err
 	}
-	found := uint64(0)
+	return v.searchEntries(number, m.SeqID, max(f.first, near-min(near, maxEntrySearch)), near)
+}
+
+// searchEntries returns the log entry that appended a message if it is in the range from..to-1, or else 0.
+func (v *view) searchEntries(number uint64, seq tidemark.SeqID, from, to uint64) (found uint64, err error) {
 	var runs []query.ChangeRun
-	err = v.scanSeries(appendChangeKey(nil, low), func(key, record []byte) (bool, error) {
+	err = v.scanSeries(appendChangeKey(nil, from), func(key, record []byte) (bool, error) {
 		index, ok := splitChangeKey(key)
 		if !ok {
 			return false, damaged(key, "key is malformed")
 		}
+		if index >= to {
+			return false, nil
+		}
 		if _, runs, err = decodeChanges(key, record, runs[:0]); err != nil {
 			return false, err
 		}
+		reached := false // then further entries have only later messages
 		for i := range runs {
 			r := &runs[i]
-			if r.Kind == tidemark.ChangeAppended && r.Timeline == number && r.Seq <= m.SeqID &&
-				m.SeqID < r.Seq+tidemark.SeqID(r.Count) {
-				found = index
+			if r.Kind == tidemark.ChangeAppended && r.Timeline == number && seq < r.Seq+tidemark.SeqID(r.Count) {
+				reached = true
+				if r.Seq <= seq {
+					found = index
+				}
 			}
 		}
-		return found == 0 && index < near+maxEntrySearch, nil
+		return !reached, nil
 	})
 	return found, err
 }
