@@ -6,6 +6,8 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -29,11 +31,16 @@ const (
 )
 
 // authenticating returns the options by which the server knows its connections and, if it must, its callers.
+// They must come before all other interceptors.
 func (s *Server) authenticating() []grpc.ServerOption {
 	if s.options.Auth == nil {
 		return []grpc.ServerOption{grpc.Creds(connections{})}
 	}
-	return []grpc.ServerOption{grpc.Creds(connections{authenticates: true}), grpc.InTapHandle(s.authenticate)}
+	return []grpc.ServerOption{
+		grpc.Creds(connections{authenticates: true}),
+		grpc.InTapHandle(s.authenticate),
+		grpc.ChainStreamInterceptor(authenticateStream),
+	}
 }
 
 // authenticate runs when the headers of a call have come. It must not wait: the connection is not read meanwhile.
@@ -42,7 +49,7 @@ func (s *Server) authenticating() []grpc.ServerOption {
 // deadline, and a stranger could fill the memory with timers.
 func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Context, error) {
 	from, _ := peer.FromContext(ctx)
-	connection := from.AuthInfo.(connectionInfo).Connection
+	connection := from.AuthInfo.(connectionInfo)
 	// A header that is given twice becomes one that is not valid.
 	proof := authn.Proof{
 		Authorization: strings.Join(info.Header[authorizationKey], ","),
@@ -52,21 +59,60 @@ func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Cont
 	if isHealth && proof == (authn.Proof{}) && connection.Certificate == nil {
 		return s.strangers.admit(ctx), nil
 	}
+	method := info.FullMethodName
+	if isHealth || !s.options.Auth.MustVerify(connection.Connection, proof) ||
+		connection.unverified.Load() >= maxUnverified {
+		return s.identify(ctx, connection.Connection, proof, method), nil
+	}
+	connection.unverified.Add(1)
+	leave := sync.OnceFunc(func() { connection.unverified.Add(-1) })
+	stop := context.AfterFunc(ctx, leave) // a call of an unknown method reaches no handler
+	return context.WithValue(ctx, identifyKey{}, func(ctx context.Context) context.Context {
+		defer leave()
+		stop()
+		return s.identify(ctx, connection.Connection, proof, method)
+	}), nil
+}
+
+// maxUnverified bounds the calls of a connection whose token waits for verification, and so the memory of their
+// requests. Beyond it the connection's reader verifies, which slows the sender down.
+const maxUnverified = 256
+
+// identifyKey has what is left of authenticate for the goroutine of a call. A signature that the connection's only
+// reader checks holds up the calls of all other users on it.
+type identifyKey struct{}
+
+// authenticated returns ctx with the caller or its refusal. Each call must pass it once, before anything else.
+func authenticated(ctx context.Context) context.Context {
+	if identify, ok := ctx.Value(identifyKey{}).(func(context.Context) context.Context); ok {
+		return identify(ctx)
+	}
+	return ctx
+}
+
+func authenticateStream(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+	return handler(srv, clientStream{stream, authenticated(stream.Context())})
+}
+
+// identify returns ctx with the caller or its refusal.
+func (s *Server) identify(
+	ctx context.Context, connection *authn.Connection, proof authn.Proof, fullMethod string,
+) context.Context {
 	caller, err := s.options.Auth.Authenticate(connection, proof)
 	if err == nil {
 		err = connection.CountFor(caller)
 	}
 	switch {
 	case err == nil:
-		return authn.WithCaller(ctx, caller), nil
-	case isHealth:
-		return s.strangers.admit(ctx), nil
+		return authn.WithCaller(ctx, caller)
+	case strings.HasPrefix(fullMethod, healthPrefix):
+		return s.strangers.admit(ctx)
 	}
 	told := toStatus(err)
-	if method := s.metrics.methods[info.FullMethodName]; method != nil {
+	if method := s.metrics.methods[fullMethod]; method != nil {
 		s.metrics.calls.WithLabelValues(method.name, told.Code().String()).Inc()
 	}
-	return context.WithValue(ctx, refusalKey{}, told.Err()), nil
+	return context.WithValue(ctx, refusalKey{}, told.Err())
 }
 
 var healthPrefix = "/" + grpc_health_v1.Health_ServiceDesc.ServiceName + "/"
@@ -91,6 +137,7 @@ func (g guarded) RegisterService(service *grpc.ServiceDesc, implementation any) 
 		own.Methods[i].Handler = func(
 			server any, ctx context.Context, decode func(any) error, interceptor grpc.UnaryServerInterceptor,
 		) (any, error) {
+			ctx = authenticated(ctx)
 			if err := refusalOf(ctx); err != nil {
 				return nil, err
 			}
@@ -113,6 +160,8 @@ type connectionInfo struct {
 	*authn.Connection
 	// client is nil for the connection of a member.
 	client *clientConn
+	// unverified counts the calls that have an identifyKey and have not used it.
+	unverified *atomic.Int32
 }
 
 func (connectionInfo) AuthType() string { return "tidemark" }
@@ -130,10 +179,10 @@ func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentia
 		}
 	case ofMember:
 		c.OfMember = true
-		return conn, connectionInfo{Connection: c}, nil
+		return conn, connectionInfo{c, nil, new(atomic.Int32)}, nil
 	}
 	client := &clientConn{Conn: conn, opened: time.Now()}
-	return client, connectionInfo{c, client}, err
+	return client, connectionInfo{c, client, new(atomic.Int32)}, err
 }
 
 // ClientHandshake implements credentials.TransportCredentials, as do the methods below.

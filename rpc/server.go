@@ -155,7 +155,7 @@ func New(o Options) (*Server, error) {
 			return nil, err
 		}
 	}
-	s.grpc = grpc.NewServer(slices.Concat(s.tracing(), s.serverOptions(), s.authenticating(), o.ServerOptions)...)
+	s.grpc = grpc.NewServer(slices.Concat(s.authenticating(), s.tracing(), s.serverOptions(), o.ServerOptions)...)
 	tidemarkv1.RegisterTimelineServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterClusterServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)

@@ -55,6 +55,14 @@ func (a *Authenticator) Withdrawals() uint64 {
 	return a.options.Tokens.withdrawals.Load()
 }
 
+// SignatureChecks counts how often the node has checked the signature of a token.
+func (a *Authenticator) SignatureChecks() uint64 {
+	if a.options.Tokens == nil {
+		return 0
+	}
+	return a.options.Tokens.signatureChecks.Load()
+}
+
 // errRulesOld does not say what was refused, so a stranger learns as little as from ErrUnauthenticated.
 var errRulesOld = fmt.Errorf("%w: this node may lack the newest keys and grants", tidemark.ErrNotCaughtUp)
 
@@ -85,7 +93,8 @@ type Connection struct {
 	callers map[Proof]*Caller
 }
 
-// maxCallers bounds the callers that a connection remembers. Only a proxy has more than one or two.
+// maxCallers bounds the callers that a connection remembers. Only a proxy has more than one or two. Its other
+// callers cost no signature, because the Verifier remembers their tokens.
 const maxCallers = 256
 
 // Proof is what one call shows. Without any, the certificate of the connection counts.
@@ -99,10 +108,8 @@ type Proof struct {
 // Authenticate returns who makes a call. The error is tidemark.ErrUnauthenticated whatever is wrong, or
 // wraps ErrNotCaughtUp if another node, or this one later, may know better.
 func (a *Authenticator) Authenticate(c *Connection, p Proof) (*Caller, error) {
-	c.mu.Lock()
-	caller := c.callers[p]
-	c.mu.Unlock()
-	known := caller != nil && (caller.keys == nil || caller.keys == a.options.Tokens.keys.Load())
+	caller := a.remembered(c, p)
+	known := caller != nil
 	var reason Reason
 	var cause error
 	if !known {
@@ -121,6 +128,26 @@ func (a *Authenticator) Authenticate(c *Connection, p Proof) (*Caller, error) {
 		c.remember(p, caller)
 	}
 	return caller, nil
+}
+
+// MustVerify reports whether Authenticate would check a signature, which costs more than most calls do.
+func (a *Authenticator) MustVerify(c *Connection, p Proof) bool {
+	token := bearer(p.Authorization)
+	if a.options.Tokens == nil || token == "" || p.Forwarded != "" || tidemark.IsAPIKey(token) {
+		return false
+	}
+	return a.remembered(c, p) == nil && !a.options.Tokens.knows(token)
+}
+
+// remembered returns nil if the connection has not seen the proof, or has seen it under other keys.
+func (a *Authenticator) remembered(c *Connection, p Proof) *Caller {
+	c.mu.Lock()
+	caller := c.callers[p]
+	c.mu.Unlock()
+	if caller != nil && caller.keys != nil && caller.keys != a.options.Tokens.keys.Load() {
+		return nil
+	}
+	return caller
 }
 
 // told returns what a caller is told of a refusal. It depends on the form of the proof and on the state of

@@ -68,6 +68,9 @@ type Verifier struct {
 	validator  *jwt.Validator
 	keys       atomic.Pointer[keySet]
 	fetches    schedule
+	verified   verifiedTokens
+	// signatureChecks counts the tokens whose signature was checked.
+	signatureChecks atomic.Uint64
 	// withdrawals counts the changes of keys that have ended tokens.
 	withdrawals atomic.Uint64
 	// filesErr is the result of the last reading of the files.
@@ -139,8 +142,43 @@ func (v *Verifier) verify(caller *Caller, text string) (Reason, error) {
 	if len(text) > MaxTokenBytes {
 		return BadToken, fmt.Errorf("the token has %d bytes; limit is %d bytes", len(text), MaxTokenBytes)
 	}
+	hash, keys := hashOf(text), v.keys.Load()
+	token, known := v.verified.get(hash, keys)
+	if !known {
+		lock := v.verified.lock(hash)
+		lock.Lock()
+		defer lock.Unlock()
+		token, known = v.verified.get(hash, keys)
+	}
+	if !known {
+		if reason, err := v.check(&token, text, keys); reason != "" {
+			return reason, err
+		}
+		v.verified.put(hash, keys, token)
+	}
+	caller.Method = Token
+	caller.Name = token.name
+	caller.Issued = token.issued
+	caller.Expires = token.expires
+	caller.device = token.device
+	caller.token = text
+	caller.keys = keys
+	return "", nil
+}
+
+// knows reports whether verify would check no signature.
+func (v *Verifier) knows(text string) bool {
+	if len(text) > MaxTokenBytes {
+		return true
+	}
+	_, known := v.verified.get(hashOf(text), v.keys.Load())
+	return known
+}
+
+// check reads a token whose signature and claims are valid, or returns why they are not.
+func (v *Verifier) check(into *verifiedToken, text string, keys *keySet) (Reason, error) {
 	var c claims
-	keys := v.keys.Load()
+	v.signatureChecks.Add(1)
 	token, err := v.signatures.ParseWithClaims(text, &c, keys.find)
 	keyUnknown := errors.Is(err, errKeyUnknown)
 	if err != nil && !keyUnknown {
@@ -163,22 +201,20 @@ func (v *Verifier) verify(caller *Caller, text string) (Reason, error) {
 	if err := tidemark.Principal(name).Validate("principal"); err != nil {
 		return BadName, fmt.Errorf("%w; see --jwt-principal-prefix and --jwt-principal-claim", err)
 	}
-	caller.Method = Token
-	caller.Name = name
-	caller.token = text
-	caller.keys = keys
+	into.name = name
 	if devices := c.values(cmp.Or(v.options.DeviceClaim, "sid")); len(devices) > 0 {
-		caller.device = devices[0]
+		into.device = devices[0]
 	}
-	caller.Expires = timeOf(c.ExpiresAt.Add(v.options.Leeway))
+	into.expires = timeOf(c.ExpiresAt.Add(v.options.Leeway))
 	if c.IssuedAt != nil { // otherwise any revocation of the principal refuses it
-		caller.Issued = timeOf(c.IssuedAt.Time)
+		into.issued = timeOf(c.IssuedAt.Time)
 	}
 	return "", nil
 }
 
 // isSigned reports whether one of the keys has signed a token.
 func (v *Verifier) isSigned(token string, keys *keySet) bool {
+	v.signatureChecks.Add(1)
 	_, err := v.signatures.ParseWithClaims(token, new(claims), keys.find)
 	return err == nil
 }

@@ -219,12 +219,14 @@ var (
 		"1 while the keys for tokens cannot be read, and older ones are in force.", nil, nil)
 	refusalsDesc = prometheus.NewDesc("tidemark_auth_refusals_total",
 		"Connections and calls that were refused for their credentials or grants, by reason.", []string{"reason"}, nil)
+	signatureChecksDesc = prometheus.NewDesc("tidemark_auth_signature_checks_total",
+		"Signatures of JSON Web Tokens that were checked. A node remembers a valid token, and checks it once.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (guardCollector) Describe(out chan<- *prometheus.Desc) {
 	for _, desc := range []*prometheus.Desc{
-		insecureDesc, startup.ExpiryDesc, startup.FilesBrokenDesc, keysBrokenDesc, refusalsDesc,
+		insecureDesc, startup.ExpiryDesc, startup.FilesBrokenDesc, keysBrokenDesc, refusalsDesc, signatureChecksDesc,
 	} {
 		out <- desc
 	}
@@ -247,6 +249,7 @@ func (c guardCollector) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(startup.ExpiryDesc, gauge, float64(g.certificates.Expires().Unix()))
 	flag(startup.FilesBrokenDesc, g.certificates.Broken() != nil)
 	flag(keysBrokenDesc, g.tokens != nil && g.tokens.Broken() != nil)
+	out <- prometheus.MustNewConstMetric(signatureChecksDesc, counter, float64(g.auth.SignatureChecks()))
 	tallies := g.auth.Refusals.Tallies()
 	for _, reason := range authn.Reasons {
 		out <- prometheus.MustNewConstMetric(refusalsDesc, counter, float64(tallies[reason].Count), string(reason))
