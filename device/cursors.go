@@ -121,7 +121,7 @@ func (r *Replica) takeListed(c *pb.Cursor) {
 func (r *Replica) endList() {
 	for _, id := range slices.Sorted(maps.Keys(r.link.unlisted)) {
 		t := r.change(id)
-		if t != nil && r.account.Missed && (t.Left || t.Role != "" || r.isConversation(id)) {
+		if t != nil && (t.mayBeUnknown() || r.account.Missed && (t.Left || t.Role != "" || r.isConversation(id))) {
 			t.mayMissRecalls(t.Complete + 1)
 		}
 		if t == nil || t.Left || r.isFeed(id) {
@@ -130,8 +130,9 @@ func (r *Replica) endList() {
 		if t.Stale = true; t.Role != "" && t.overtaken { // the answer may be older than the join
 			continue
 		}
-		// What was missed may have told of a join too.
-		if t.Listed = false; t.Role != "" || r.account.Missed && r.isConversation(id) && t.Announced > 0 {
+		// What was missed or lost may have told of a join too.
+		unsure := r.account.Missed || t.Doubt == Restored
+		if t.Listed = false; t.Role != "" || unsure && r.isConversation(id) && t.Announced > 0 {
 			t.unaccounted = true
 			t.unseen = true
 			t.refused = false

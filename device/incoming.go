@@ -224,6 +224,7 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 	if floor <= t.Floor {
 		return
 	}
+	r.keepUnverified(t, floor)
 	r.emit(Event{Kind: Trimmed, Timeline: t.ID, From: t.Floor, To: floor})
 	gone := Interval{1, floor - 1}
 	r.drop(t, gone)

@@ -42,6 +42,7 @@ func (r *Replica) takeParticipation(m *pb.Message) {
 		}
 		if t != nil {
 			r.depart(t)
+			t.LeftAt = m.GetSeqId()
 			t.takeLacks(said)
 		}
 	case tidemark.EventDeleted:
@@ -120,6 +121,7 @@ func (r *Replica) depart(t *timeline) {
 	t.access = access{}
 	t.overtaken = true
 	t.Left = true
+	t.LeftAt = 0
 	t.Listed = false
 	t.Role = ""
 	t.Rewound = false
@@ -127,7 +129,7 @@ func (r *Replica) depart(t *timeline) {
 	t.Hiding = false
 	t.ClearedTo = 0
 	t.Audience = Audience{} // the user's own removal has changed them
-	if r.account.Missed {
+	if r.account.Missed || t.Doubt == Restored {
 		t.mayMissRecalls(t.Complete + 1)
 	}
 }

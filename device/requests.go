@@ -186,7 +186,7 @@ func (r *Replica) request() {
 		r.askCursors(n.count[:min(len(n.count), maxCursors)])
 	}
 	if due(verifying, n.verify) {
-		r.verify(n.verify[0])
+		r.verify(n.verify[max(0, slices.Index(n.verify, r.timelines[r.inbox()]))]) // see doubtByInbox
 	}
 	if due(pulling, n.pull) {
 		r.pull(n.pull)
@@ -215,8 +215,9 @@ func (r *Replica) request() {
 func (r *Replica) subscribe(timelines []*timeline) {
 	request := &pb.Subscribe{}
 	for _, t := range timelines {
-		follow := &pb.Follow{Timeline: t.ID, AfterSeqId: t.Complete, Newest: t.FromNow}
-		if t.subscribed = true; t.Complete > 0 {
+		follow := &pb.Follow{Timeline: t.ID, Newest: t.FromNow}
+		if t.subscribed = true; t.Complete > 0 && !t.FromNow { // a trim moves Complete before it is learnt
+			follow.AfterSeqId = t.Complete
 			follow.Digest = t.Digest
 		}
 		request.Timelines = append(request.Timelines, follow)

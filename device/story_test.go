@@ -204,6 +204,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, refusalStories)
 	maps.Copy(all, restoreStories)
 	maps.Copy(all, recallStories)
+	maps.Copy(all, unverifiedStories)
 	return all
 }
 

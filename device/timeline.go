@@ -89,6 +89,10 @@ type Timeline struct {
 	// says that the device has raised Floor for that, after the user had left.
 	Unreached uint64 `json:"unreached,omitempty"`
 	Dropped   bool   `json:"dropped,omitempty"`
+	// LeftAt is the SeqId of the inbox entry that told of the removal, or 0 if the cluster may not have one.
+	LeftAt uint64 `json:"left_at,omitempty"`
+	// LostAfterMillis is the server time after which a restore may have lost entries, until they are compared; or 0.
+	LostAfterMillis int64 `json:"lost_after_millis,omitempty"`
 }
 
 // timeline is a Timeline with what is not stored.

@@ -15,7 +15,7 @@ const maxBetween = 900
 func (r *ledger) points(t *timeline) []*pb.VerifyPoint {
 	// The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
 	digests := map[uint64][]byte{t.Complete + 1: initialDigest(t.ID)}
-	if t.ClearedTo > 0 && t.Complete > 0 && len(t.Digest) > 0 { // it may be all that is left to compare
+	if t.Complete > 0 && len(t.Digest) > 0 { // after a clear or a trim it may be all that is left to compare
 		digests[t.Complete] = t.Digest
 	}
 	if len(t.Intervals) > 0 {
@@ -68,31 +68,43 @@ func (r *Replica) verify(t *timeline) {
 	had, complete, a := t.Announced, t.Complete, asked{t, t.turn}
 	request := &pb.VerifyRequest{Timeline: t.ID, Points: r.points(t)}
 	r.ask(verifying, &pb.DeviceFrame{Request: &pb.DeviceFrame_Verify{Verify: request}}, func(f *pb.GatewayFrame) {
-		switch p := f.GetProblem(); {
+		answer, p := f.GetVerify(), f.GetProblem()
+		switch title := p.GetTitle(); {
 		case !a.current() || r.change(t.ID).Complete != complete: // the floor has risen: ask again
-			return
-		case p.GetTitle() == "PERMISSION_DENIED" && r.concludeRemoval(t):
-			return
-		case p.GetTitle() == "TIMELINE_NOT_FOUND":
-			if t.Complete == 0 && t.Role != "" {
-				r.emit(Event{Kind: Deleted, Timeline: t.ID})
-			}
-			if r.vanished(t, had); t.Role != "" {
-				r.depart(t)
-			}
-		case p.GetTitle() == "MESSAGE_NOT_FOUND":
-			r.raiseFloor(t, t.Complete+2)
-		case f.GetVerify() == nil:
+		case title == "PERMISSION_DENIED" && r.concludeRemoval(t):
+		case answer == nil && title != "TIMELINE_NOT_FOUND" && title != "MESSAGE_NOT_FOUND":
 			t.refused = r.failedFor(t, p)
-			return
-		case t.narrows(f.GetVerify()):
-			return
-		default:
-			r.compare(t, f.GetVerify(), had)
+		case answer == nil || !t.narrows(answer):
+			r.verified(t, answer, title == "TIMELINE_NOT_FOUND", had)
 		}
-		t.Doubt = NoDoubt
-		r.drain(t)
 	})
+}
+
+// verified ends a doubt. answer is nil if the timeline is absent, or if all of its points are trimmed.
+func (r *Replica) verified(t *timeline, answer *pb.VerifyResponse, absent bool, had uint64) {
+	if t.ID == r.inbox() && t.Doubt == Restored {
+		kept, lost := t.Complete, absent || answer != nil && t.differs(answer)
+		if lost {
+			kept = t.keptOf(answer)
+		}
+		r.doubtByInbox(t, kept, lost)
+	}
+	switch {
+	case absent:
+		if t.Complete == 0 && t.Role != "" {
+			r.emit(Event{Kind: Deleted, Timeline: t.ID})
+		}
+		if r.vanished(t, had); t.Role != "" {
+			r.depart(t)
+		}
+	case answer == nil:
+		r.raiseFloor(t, t.Complete+2)
+	default:
+		r.compare(t, answer, had)
+	}
+	t.Doubt = NoDoubt
+	t.LostAfterMillis = 0
+	r.drain(t)
 }
 
 // compare takes the answer to verify. had was Announced when the device asked.
@@ -102,6 +114,10 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 		return
 	}
 	equal := answer.GetEqualToSeqId()
+	if equal == 0 { // nothing vouches for what is trimmed
+		r.keepUnverified(t, max(1, first))
+	}
+	t.LostAfterMillis = 0
 	if t.differs(answer) {
 		// What the device never had before its newest interval is not fetched now either.
 		begin := t.Complete
@@ -158,7 +174,9 @@ func (r *postbox) vanished(t *timeline, had uint64) {
 		r.emit(Event{Kind: Deleted, Timeline: t.ID, From: t.Complete})
 	}
 	var lost []Operation
-	if t.Doubt == Restored && !t.Left { // it may as well have been deleted on purpose, so the user decides
+	if t.Left {
+		r.keepUnverified(t, t.Complete+1)
+	} else if t.Doubt == Restored { // it may as well have been deleted on purpose, so the user decides
 		lost = slices.DeleteFunc(r.lostOperations(t, 0, 1), func(op Operation) bool { return op.Kind != Append })
 	}
 	announced := t.Announced

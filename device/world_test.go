@@ -172,6 +172,7 @@ func (w *world) subscribe(f *pb.Follow) {
 		return
 	}
 	if f.Newest {
+		w.require(after == 0 && len(f.Digest) == 0, "a gateway refuses %v", f)
 		after = last
 	}
 	if after > last || len(f.Digest) > 0 && after >= l.first && !bytes.Equal(f.Digest, w.cluster.digest(id, after)) {

@@ -79,7 +79,7 @@ async function takeAudience(r: State, t: Tracked, page?: ListParticipantsRespons
   }
   t.audience = { ...t.audience, hash, tooMany: !hash, outdated: t.writing > 0 };
   // The recipient set does not follow the participants of a conversation without fan-out.
-  if (num(page?.conversation?.count) > 0 && !page?.conversation?.fan_out) t.audience.version = undefined;
+  if (num(page?.conversation?.count) > 0 && !page?.conversation?.fan_out) t.audience.version = 0;
 }
 
 /** Returns "" unless the page has all participants. Of a plain recipient set it has only the version. */
@@ -99,6 +99,6 @@ export function doubtAudiences(r: State): void {
     storeOperation(r, op);
   }
   for (const t of r.timelines.values()) {
-    t.audience &&= { exists: t.audience.exists, hash: t.audience.outdated ? "" : t.audience.hash };
+    t.audience &&= { exists: !!t.audience.exists, hash: (!t.audience.outdated && t.audience.hash) || "" };
   }
 }

@@ -8,7 +8,9 @@ import { hasContent, mayMissRecalls } from "./recalls.js";
 import { leaveAgain } from "./restore.js";
 import { isFarBehind } from "./skip.js";
 import { askedOf, frozen, suspect, type State, type Tracked } from "./state.js";
+import { Doubt } from "./timeline.js";
 import { countStored } from "./unread.js";
+import { mayBeUnknown } from "./unverified.js";
 import type { Cursor, ListCursorsRequest, Problem } from "./wire.js";
 
 /** Bounds the cursors of one request. */
@@ -103,13 +105,16 @@ async function takeListed(r: State, c: Cursor): Promise<void> {
 async function endList(r: State): Promise<void> {
   for (const id of r.link!.unlisted.keys()) {
     const t = r.change(id);
-    if (t && r.account.missed && (t.left || t.role || r.isConversation(id))) mayMissRecalls(t, t.complete + 1);
-    if (!t || t.left || r.isFeed(id)) continue;
+    if (!t) continue;
+    if (mayBeUnknown(t) || (r.account.missed && (t.left || t.role || r.isConversation(id)))) {
+      mayMissRecalls(t, t.complete + 1);
+    }
+    if (t.left || r.isFeed(id)) continue;
     t.stale = true;
     if (t.role && t.overtaken) continue; // the answer may be older than the join
     t.listed = false;
-    // What was missed may have told of a join too.
-    if (t.role || (r.account.missed && r.isConversation(id) && t.announced > 0)) {
+    // What was missed or lost may have told of a join too.
+    if (t.role || ((r.account.missed || t.doubt === Doubt.Restored) && r.isConversation(id) && t.announced > 0)) {
       t.unaccounted = true;
       t.unseen = true;
       t.refused = false;

@@ -12,6 +12,7 @@ import type { Parked, State, Tracked } from "./state.js";
 import { accountKey } from "./store.js";
 import { Doubt } from "./timeline.js";
 import { count } from "./unread.js";
+import { keepUnverified } from "./unverified.js";
 import type { GatewayFrame, History, Message } from "./wire.js";
 
 /** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
@@ -178,6 +179,7 @@ async function revise(r: State, t: Tracked, entry: Message): Promise<void> {
 /** Forgets what is below a SeqId. */
 export async function raiseFloor(r: State, t: Tracked, floor: number): Promise<void> {
   if (floor <= t.floor) return;
+  await keepUnverified(r, t, floor);
   r.emit({ kind: "trimmed", timeline: t.id, from: t.floor, to: floor });
   const gone = span(1, floor - 1);
   r.drop(t, gone);

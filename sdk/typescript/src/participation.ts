@@ -1,7 +1,7 @@
 // The inbox tells of joins, changes and removals, in order with the messages. Where the device has missed a part of
 // the inbox, it concludes them from the list of conversations.
 
-import { millisOf, num } from "./encoding.js";
+import { millisOf, num, seqOf } from "./encoding.js";
 import { drain, raiseFloor, unpark } from "./incoming.js";
 import { span } from "./intervals.js";
 import { failedFor } from "./link.js";
@@ -40,6 +40,7 @@ export async function takeParticipation(r: State, m: Message): Promise<void> {
     if (!t?.left) r.emit({ kind: "left", timeline });
     if (!t) return;
     await depart(r, t);
+    t.leftAt = seqOf(m);
     takeLacks(t, m.attributes);
   } else if (event === "deleted") {
     if (!t || (t.complete === 0 && !t.left)) r.emit({ kind: "deleted", timeline, from: 0 });
@@ -108,6 +109,7 @@ export async function depart(r: State, t: Tracked): Promise<void> {
   await drain(r, t);
   beginTurn(r, t);
   t.left = true;
+  t.leftAt = undefined;
   t.listed = false;
   t.role = undefined;
   t.rewound = undefined;
@@ -115,7 +117,7 @@ export async function depart(r: State, t: Tracked): Promise<void> {
   t.hiding = undefined;
   t.clearedTo = undefined;
   t.audience = undefined; // the user's own removal has changed them
-  if (r.account.missed) mayMissRecalls(t, t.complete + 1);
+  if (r.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);
 }
 
 /** Gives up what only the cluster could bring. */

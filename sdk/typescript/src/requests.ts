@@ -69,7 +69,7 @@ export async function request(r: State): Promise<void> {
   ifDue("subscribe", subscribe);
   if (!l.busy.has("unsubscribe")) unsubscribe(r, needs.get("unsubscribe")?.[0]);
   ifDue("count", askCursors);
-  await ifDue("verify", (r, [t]) => verify(r, t!));
+  await ifDue("verify", (r, all) => verify(r, all.find((t) => t.id === r.inbox) ?? all[0]!)); // see doubtByInbox
   ifDue("pull", pull);
   sendOutbox(r);
   ifDue("audience", (r, [t]) => askAudience(r, t!));
@@ -84,7 +84,8 @@ function subscribe(r: State, all: Tracked[]): void {
   const asked = all.slice(0, maxSubscribes);
   const timelines = asked.map((t): Follow => {
     t.subscribed = true;
-    return { timeline: t.id, after_seq_id: String(t.complete), newest: t.fromNow, digest: t.complete ? t.digest : "" };
+    const after = t.fromNow ? 0 : t.complete; // a trim moves complete before it is learnt
+    return { timeline: t.id, after_seq_id: String(after), newest: t.fromNow, digest: after ? t.digest : "" };
   });
   ask(r, "subscribe", { subscribe: { timelines } }, (f) => {
     if (f.done) return;

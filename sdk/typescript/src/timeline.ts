@@ -121,6 +121,10 @@ export interface Timeline {
   unreached?: number;
   /** The device has raised the floor for those, after the user had left. */
   dropped?: boolean;
+  /** The SeqId of the inbox entry that told of the removal, unless the cluster may not have one. */
+  leftAt?: number;
+  /** The server time after which a restore may have lost entries, until they are compared. */
+  lostAfterMillis?: number;
 }
 
 /** Audience is what a device knows of those who could read what it has written in a timeline. */
@@ -140,7 +144,7 @@ export interface Audience {
 /** The fields of a Timeline that may be absent. */
 export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
-  "audience", "clearedTo", "recalled", "unreached", "dropped",
+  "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis",
 ] as const;
 
 /** Role is what a participant may do. */

@@ -8,6 +8,7 @@ import { dropPreview } from "./preview.js";
 import { lostOperations, repeat, restoreFloor, rewindOutbox } from "./restore.js";
 import type { State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
+import { doubtByInbox, keepUnverified } from "./unverified.js";
 import type { VerifyPoint, VerifyResponse } from "./wire.js";
 
 /** Bounds the points that narrow a difference down. A request may have 1,024. */
@@ -20,8 +21,8 @@ const maxBetween = 900;
 async function pointsOf(r: State, t: Tracked): Promise<VerifyPoint[]> {
   // The last point cannot be equal. It has the cluster describe the timeline even if all others are trimmed.
   const digests = new Map<number, string | undefined>([[t.complete + 1, await initialDigest(t.id)]]);
-  // After a clear it may be all that is left to compare.
-  if (t.clearedTo && t.complete > 0 && t.digest) digests.set(t.complete, t.digest);
+  // After a clear or a trim it may be all that is left to compare.
+  if (t.complete > 0 && t.digest) digests.set(t.complete, t.digest);
   const lowest = t.intervals[0]?.first ?? Infinity;
   for (let back = 0, seq = t.complete + 1; seq > lowest; back = Math.max(1, 2 * back)) {
     seq = Math.max(t.complete - back, lowest);
@@ -63,17 +64,29 @@ function narrows(t: Tracked, answer: VerifyResponse): boolean {
 export async function verify(r: State, t: Tracked): Promise<void> {
   const points = await pointsOf(r, t);
   const { announced: had, complete: asked, turn } = t;
-  ask(r, "verify", { verify: { timeline: t.id, points } }, async (f) => {
+  ask(r, "verify", { verify: { timeline: t.id, points } }, async ({ verify: answer, problem }) => {
     if (t.turn !== turn || r.change(t.id)!.complete !== asked) return; // the floor has risen: ask again
-    if (f.problem?.title === "PERMISSION_DENIED" && (await concludeRemoval(r, t))) return;
-    if (f.verify && narrows(t, f.verify)) return;
-    if (f.problem?.title === "TIMELINE_NOT_FOUND") await notFound(r, t, had);
-    else if (f.problem?.title === "MESSAGE_NOT_FOUND") await raiseFloor(r, t, t.complete + 2);
-    else if (f.verify) await compare(r, t, f.verify, had);
-    else return void (t.refused = failedFor(r, t, f.problem));
-    t.doubt = Doubt.NoDoubt;
-    await drain(r, t);
+    if (problem?.title === "PERMISSION_DENIED" && (await concludeRemoval(r, t))) return;
+    const absent = problem?.title === "TIMELINE_NOT_FOUND";
+    if (!answer && !absent && problem?.title !== "MESSAGE_NOT_FOUND") t.refused = failedFor(r, t, problem);
+    else if (!answer || !narrows(t, answer)) await verified(r, t, answer, absent, had);
   });
+}
+
+/** Ends a doubt. There is no answer if the timeline is absent, or if all of its points are trimmed. */
+async function verified(r: State, t: Tracked, answer: VerifyResponse | undefined, absent: boolean, had: number) {
+  if (t.id === r.inbox && t.doubt === Doubt.Restored) {
+    const lost = answer ? differs(t, answer) : absent;
+    const first = num(answer?.timeline?.first_seq_id);
+    const kept = Math.max(num(answer?.equal_to_seq_id), first >= t.floor ? first - 1 : 0);
+    await doubtByInbox(r, t, lost ? kept : t.complete, lost);
+  }
+  if (absent) await notFound(r, t, had);
+  else if (answer) await compare(r, t, answer, had);
+  else await raiseFloor(r, t, t.complete + 2);
+  t.doubt = Doubt.NoDoubt;
+  t.lostAfterMillis = undefined;
+  await drain(r, t);
 }
 
 /** Takes the answer to verify. had was announced when the device asked. */
@@ -82,6 +95,8 @@ async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number
   const first = num(answer.timeline?.first_seq_id);
   const last = num(answer.timeline?.last_seq_id);
   const equal = num(answer.equal_to_seq_id);
+  if (equal === 0) await keepUnverified(r, t, first); // nothing vouches for what is trimmed
+  t.lostAfterMillis = undefined;
   if (differs(t, answer)) {
     // What the device never had before its newest interval is not fetched now either.
     const newest = find(t.intervals, t.complete);
@@ -132,6 +147,7 @@ async function notFound(r: State, t: Tracked, had: number): Promise<void> {
 /** Handles a timeline that the cluster does not have. */
 export async function vanished(r: State, t: Tracked, had: number): Promise<void> {
   if (t.complete > 0) r.emit({ kind: "deleted", timeline: t.id, from: t.complete });
+  if (t.left) await keepUnverified(r, t, t.complete + 1);
   const announced = t.announced;
   for (const field of ["rewound", "hiding", "hiddenAt", "joinedMillis", "attributes"] as const) t[field] = undefined;
   t.clearedTo = undefined;

@@ -2,14 +2,12 @@ package model
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // A phone that comes back writes by itself: what its user wrote offline, and what a restore has lost. The reference
@@ -149,13 +147,13 @@ func (p *phone) takeReadMarks(w *world) {
 }
 
 // judgeOutbox requires that the cluster has what the user wrote and recalled, or that the outbox asks the user. The
-// user then gives it up. In a room that the restore has taken from the user, the phone may keep the message instead.
+// user then gives it up.
 func (p *phone) judgeOutbox(w *world) {
 	outbox := now(p.Outbox(p.ctx))
 	for _, written := range []map[tidemark.MessageID]roomID{p.queued, p.lost} {
 		for id, room := range written {
 			asks := func(op device.Operation) bool { return op.ID == string(id) && op.Reason != "" }
-			if w.live.rooms[room].find(id) == 0 && !slices.ContainsFunc(outbox, asks) && !p.showsAsLeft(room, id) {
+			if w.live.rooms[room].find(id) == 0 && !slices.ContainsFunc(outbox, asks) {
 				failf("%s has dropped its message %s to %s in silence; its outbox is %+v", p, id, room, outbox)
 			}
 		}
@@ -180,10 +178,4 @@ func (p *phone) judgeOutbox(w *world) {
 			check(p.Discard(op.Timeline, op.ID))
 		}
 	}
-}
-
-func (p *phone) showsAsLeft(room roomID, id tidemark.MessageID) bool {
-	window := now(p.Window(p.ctx, string(room), 0, math.MaxInt))
-	isIt := func(m *pb.Message) bool { return m.GetMessageId() == string(id) }
-	return window.Timeline.Left && slices.ContainsFunc(window.Messages, isIt)
 }
