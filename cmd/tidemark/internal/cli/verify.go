@@ -20,8 +20,11 @@ func verifyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify TIMELINE",
 		Short: "Verify that nodes hold the same timeline",
-		Long: `Read a whole timeline from one node, recompute the digest of each message from its contents, and ask
-each of the --endpoints whether its digests are the same. The exit status is 0 only if all are.`,
+		Long: `Read a whole timeline from the first of --endpoints, recompute the digest of each message from its
+contents, and ask each endpoint whether its digests are the same. The exit status is 0 only if all are.
+
+The endpoints may be of different clusters. One that has further messages after those of the first
+counts as equal, so name the original first and its copy second.`,
 		Example: "  tidemark verify conv/42 --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -46,7 +49,9 @@ type verifyDocument struct {
 }
 
 func (a *app) verify(ctx context.Context, timeline tidemark.TimelineID, consistency client.Consistency) error {
-	c, err := a.client()
+	// Each page is read at the position of the one before, which a node of another cluster would refuse.
+	first := a.global.endpoints[:min(1, len(a.global.endpoints))]
+	c, err := a.clientOf(first, client.WithoutDiscovery())
 	if err != nil {
 		return err
 	}
