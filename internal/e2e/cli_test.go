@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -333,7 +334,16 @@ func TestOperatorsCommandLine(t *testing.T) {
 		t.Errorf("status does not show the node that answers:\n%s", r.stdout)
 	}
 	// For three seconds after the leader was lost, a node holds writes back for the next one.
-	wantFailure(t, c.tryCLI("", "append", "conv/1", "x", "--timeout", "5s"), 1, "was not sent")
+	eventually(t, patience, func() error {
+		r := c.tryCLI("", "append", "conv/1", "x", "--timeout", "5s")
+		if r.status == 6 {
+			// The time ran out during an attempt, so the command cannot know that the node refuses that one too.
+			wantFailure(t, r, 6, "outcome is unknown")
+			return errors.New(r.stderr)
+		}
+		wantFailure(t, r, 1, "was not sent")
+		return nil
+	})
 	if got := c.cli("", "read", "conv/1", "--consistency", "local"); !strings.Contains(got, "hello") {
 		t.Errorf("a local read without a majority:\n%s", got)
 	}
