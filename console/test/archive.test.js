@@ -72,8 +72,7 @@ test("a former cluster with late garbage is offered for adoption", async (t) => 
   await tab.go("archive", /Garbage is overdue.*cdef\.1 not adopted Adopt 2020-01-01 .*overdue/);
   await tab.inspect("archive-overdue");
   // Only the page knows this owner, so the refusal shows that the call has reached a node.
-  await tab.act(`Adopt: Adopt ${id}`, {}, /archive adopt 0123\S+cdef\.1$/, /^Failed.*is no cluster that this one was/);
-  await tab.page.unrouteAll({ behavior: "ignoreErrors" });
+  await tab.act(`Adopt: Adopt ${id}`, {}, /archive adopt 0123\S+cdef\.1$/, /^Failed.*does not descend from it/);
 });
 
 test("an outage and a lost object are told from each other, and from a trim", async (t) => {

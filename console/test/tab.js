@@ -16,6 +16,8 @@ export class Tab {
     context.on("weberror", (error) => errors.push(error.error().stack));
     context.on("console", (line) => /Content Security Policy|Trusted/.test(line.text()) && errors.push(line.text()));
     t.after(async () => {
+      // A live page may be inside a test's route handler, whose error at the close would fail the whole file.
+      await tab.page?.unrouteAll({ behavior: "ignoreErrors" });
       await context.close();
       assert.deepEqual(errors, []);
     });
