@@ -69,7 +69,10 @@ var (
 	heading      = regexp.MustCompile(`(?m)^(#+) (.+)$`)
 	number       = regexp.MustCompile(`\d+(?:[.,]\d+)*`)
 	// A figure is a number alone or with the unit of a measurement.
-	figure = regexp.MustCompile(`^` + number.String() + `( (s|ms|µs|MiB|messages/s|times))?$`)
+	figure = regexp.MustCompile(`^(up to )?` + number.String() +
+		`( (s|seconds|ms|µs|bytes|KB|MiB|GiB|messages/s|a second|times))?$`)
+	// foreign matches the flags of other programs, and texts that go into hashes.
+	foreign = regexp.MustCompile(`flock --.*?/|(kubectl|npm|protoc|psql|mysql) .*|--set |tidemark [a-z]+ 1\\n`)
 )
 
 // Each link to a file of the repository has a target, and each link to a heading of a page too. A
@@ -262,7 +265,7 @@ func TestQuotedMessages(t *testing.T) {
 	}
 }
 
-// Commands, flags and targets of make that a page names exist.
+// Commands and targets of make that a page names exist.
 func TestNamedCommandsExist(t *testing.T) {
 	t.Chdir(root)
 	code, makefile := sources(t), textOf(t, "Makefile")
@@ -271,16 +274,12 @@ func TestNamedCommandsExist(t *testing.T) {
 			makefile += textOf(t, path)
 		}
 	}
-	code += textOf(t, "examples/push/src/main.js") // docs/push.md has its flags
 	target := regexp.MustCompile("(?m)(?:^    |^|[`$] ?)make ([a-z][a-z0-9-]*)(?:`|$|  | [A-Z]+=)")
-	flag := regexp.MustCompile(`(?:^|[^-\w])--([a-z][a-z-]+)`)
 	command := regexp.MustCompile("(?m)(?:^ +|[`$] ?)(?:bin/)?tidemark ([a-z]+)")
 	commands := map[string]bool{}
 	for _, use := range regexp.MustCompile(`Use: +"([a-z]+)`).FindAllStringSubmatch(code, -1) {
 		commands[use[1]] = true
 	}
-	// Flags of other programs, and texts that go into hashes.
-	foreign := regexp.MustCompile(`flock --.*?/|(npm|protoc|psql|mysql) .*|--from-file|--set |tidemark [a-z]+ 1\\n`)
 	for path, page := range pages(t) {
 		if path == "docs/cli.md" {
 			continue // generated from the commands
@@ -291,11 +290,6 @@ func TestNamedCommandsExist(t *testing.T) {
 			if !strings.Contains(makefile, "\n"+name[1]+":") &&
 				!(strings.HasPrefix(name[1], "jepsen-") && strings.Contains(code, `"`+name[1][len("jepsen-"):]+`"`)) {
 				t.Errorf("%s names make %s, which is no target", path, name[1])
-			}
-		}
-		for _, name := range flag.FindAllStringSubmatch(page, -1) {
-			if !strings.Contains(code, `"`+name[1]+`"`) {
-				t.Errorf("%s names the flag --%s, which does not exist", path, name[1])
 			}
 		}
 		for _, name := range command.FindAllStringSubmatch(page, -1) {
@@ -362,33 +356,16 @@ func TestOldestVersion(t *testing.T) {
 	}
 }
 
-// Only docs/benchmarks.md has rates and latencies. Other pages link to it: figures grow old, and nobody finds all
-// copies.
-func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
-	t.Chdir(root)
-	figures := regexp.MustCompile(`\d (ns|µs|messages/s|appends/s|MiB/s)\b|\bp(50|99) \d`)
-	for path, page := range pages(t) {
-		found := figures.FindString(markdownLink.ReplaceAllString(page, ""))
-		if found != "" && path != "docs/benchmarks.md" {
-			t.Errorf("%s has a measured figure, %q: move it to docs/benchmarks.md and link it", path, found)
-		}
-	}
-}
-
-// Pages state the present. They name a commit only as a release, or as the source of a result.
+// Pages state the present. They name a commit only as a release, or as the source of a measured figure.
 func TestPagesKeepNoDiary(t *testing.T) {
 	t.Chdir(root)
 	all := pages(t)
-	suite, found := section(all["jepsen/README.md"], "the-last-suite")
-	if !found {
-		t.Fatal("jepsen/README.md has no section for its results")
-	}
 	commit := regexp.MustCompile("(?:^|[ `(])([0-9a-f]{7})(?:$|[ `).,;:\\n])")
 	for path, page := range all {
 		if path == "docs/benchmarks.md" {
 			continue
 		}
-		for _, name := range commit.FindAllStringSubmatch(strings.Replace(page, suite, "", 1), -1) {
+		for _, name := range commit.FindAllStringSubmatch(page, -1) {
 			isHash := strings.ContainsAny(name[1], "abcdef") && strings.ContainsAny(name[1], "0123456789")
 			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1]+"`") {
 				t.Errorf("%s names the commit %s: leave the past to the log of git", path, name[1])

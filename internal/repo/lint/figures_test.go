@@ -1,0 +1,91 @@
+package lint
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	// measurement matches what only a benchmark says.
+	measurement = regexp.MustCompile(`[\d,.]*\d (ns|µs|messages/s|appends/s|MiB/s)\b|\bp(50|99) \d+`)
+	// timeOrRate matches what a benchmark says, but a timeout or a limit too.
+	timeOrRate = regexp.MustCompile(
+		`\b\d[\d,.]*( ?(ms|s|milliseconds?|seconds?)\b|( [a-zA-Z]+){0,2} (a|per|each) second\b| ?\w*/s\b)`)
+	// codeOnPage matches fenced, indented and inline code, which has the values of flags and the output of commands.
+	codeOnPage      = regexp.MustCompile("(?s:```.*?```)|(?m:^    .*)|`[^`]*`")
+	linkToBenchmark = regexp.MustCompile(`\[[^][]+\]\([./\w]*benchmarks\.md[^)]*\)`)
+)
+
+// settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
+// numbers of examples. No pattern can tell them from a measured figure.
+var settings = map[string][]string{
+	"docs/backup.md":  {"3 seconds", "30 seconds"},
+	"docs/console.md": {"3 seconds"},
+	"docs/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
+	"docs/gateway.md": {
+		"10 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
+		"2,000 calls a second", "50 messages a second",
+	},
+	"docs/guarantees.md": {"30 seconds"},
+	"docs/hooks.md":      {"100 ms", "250 ms", "30 seconds", "512 checks a second", "5,000 events a second"},
+	"docs/http.md":       {"2 seconds", "5 seconds", "10 seconds"},
+	"docs/installing.md": {"300 ms"},
+	"docs/languages.md":  {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
+	"docs/operating.md":  {"3 seconds", "30 seconds"},
+	"docs/overload.md":   {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "500 TLS handshakes a second", "250 times a second"},
+	"docs/search.md":     {"200 ms", "10 seconds", "30 seconds"},
+	"docs/security.md":   {"30 seconds", "500 handshakes a second"},
+	"docs/sizing.md":     {"15 GETs a second"},
+	"docs/upgrading.md":  {"1ms", "5ms"},
+}
+
+// looseFigures returns the figures of a page that are neither settings nor links to docs/benchmarks.md. Pages outside
+// the manual explain the timers of the code, so only what must be a measurement counts there.
+func looseFigures(path, page string) []string {
+	page = linkToBenchmark.ReplaceAllString(page, "")
+	loose := measurement.FindAllString(page, -1)
+	if path != "README.md" && !strings.HasPrefix(path, "docs/") {
+		return loose
+	}
+	prose := strings.Join(strings.Fields(codeOnPage.ReplaceAllString(page, "…")), " ")
+	for _, found := range timeOrRate.FindAllString(prose, -1) {
+		if !slices.Contains(settings[path], found) && !slices.Contains(loose, found) {
+			loose = append(loose, found)
+		}
+	}
+	return loose
+}
+
+// Only docs/benchmarks.md has rates and latencies. Other pages link to it: figures grow old, and nobody finds all
+// copies.
+func TestFiguresAreMeasuredInOnePlace(t *testing.T) {
+	t.Chdir(root)
+	for path, page := range pages(t) {
+		// The two references are generated from the code.
+		if path == "docs/benchmarks.md" || path == "docs/cli.md" || path == "docs/metrics.md" {
+			continue
+		}
+		for _, found := range looseFigures(path, page) {
+			t.Errorf("%s has the figure %q. If it was measured, move it to docs/benchmarks.md and link it. "+
+				"If it is a timeout, a limit or an example, add it to settings in figures_test.go", path, found)
+		}
+	}
+}
+
+func TestLooseFiguresAreFound(t *testing.T) {
+	for page, want := range map[string]string{
+		"An append takes 12 ms, and a failover 1.53 s.":      "12 ms; 1.53 s",
+		"A start takes 24\nseconds.":                         "24 seconds",
+		"It does 7,300 a second, or 900 reads per second.":   "7,300 a second; 900 reads per second",
+		"It does 20,100 messages/s, and sends 40 MB/s.":      "20,100 messages/s; 40 MB/s",
+		"It takes [12 ms](sizing.md).":                       "12 ms",
+		"It takes [12 ms](benchmarks.md#failover).":          "",
+		"It waits for 3 seconds, or as `--timeout 5s` says.": "",
+	} {
+		if got := strings.Join(looseFigures("docs/backup.md", page), "; "); got != want {
+			t.Errorf("the figures of %q are %q, want %q", page, got, want)
+		}
+	}
+}
