@@ -217,7 +217,7 @@ of:e})=>n(p,{children:e.split(/(\[[^\]]+\]\([^)]+\)|`[^`]+`|\*\*[^*]+\*\*)/).map
 `")return n("code",{children:t.slice(1,-1)});if(t[0]==="*")return n("strong",{children:t.slice(2,-2)});let[s,r]=t.slice(
 1,-1).split("](");if(r[0]==="#")return n("a",{href:F("runbook",{alert:r.slice(1)}),children:n(yt,{of:s})});let i=r.includes(
 "://")?r:("docs/"+r).replace("docs/../","");return i.includes(s)?n("code",{children:i}):n(p,{children:[n(yt,{of:s})," ",
-n("span",{class:"soft",children:["(",i,")"]})]})})}),un=({of:e})=>n(p,{children:e.trim().split(/\n{2,}/).map(t=>{if(/^(```|\||    )/.
+n("span",{class:"soft",children:["(",i,")"]})]})})}),un=({of:e})=>n(p,{children:e.trim().split(/\n{2,}/).map(t=>{if(/^(```|\|| {4})/.
 test(t))return n("pre",{children:t.replace(/^```.*\n?/gm,"")});let[o,...s]=t.split(/^\d+\. /m);return n(p,{children:[o&&
 n("p",{children:n(yt,{of:o})}),s.length>0&&n("ol",{class:"steps",children:s.map(r=>n("li",{children:n(yt,{of:r})}))})]})})});
 function pn({params:{alert:e=""}}){return n(k,{of:v(t=>he("runbooks.md",void 0,t)),children:t=>{let[o,...s]=t.replace(/^# .*/,

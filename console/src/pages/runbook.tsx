@@ -27,7 +27,7 @@ const Inline = ({ of }: { of: string }) => (
 const Blocks = ({ of }: { of: string }) => (
   <>
     {of.trim().split(/\n{2,}/).map((block) => {
-      if (/^(```|\||    )/.test(block)) return <pre>{block.replace(/^```.*\n?/gm, "")}</pre>;
+      if (/^(```|\|| {4})/.test(block)) return <pre>{block.replace(/^```.*\n?/gm, "")}</pre>;
       const [first, ...steps] = block.split(/^\d+\. /m);
       return (
         <>

@@ -39,7 +39,8 @@ test("a retry and a second submission keep the salt, and another store has anoth
   await first.device.close();
 
   const { device, stage, events } = await setUp(t, store);
-  assert.deepEqual((await stage.answer("append", { problem: { title: "PERMISSION_DENIED", status: 403 } })).append, sent);
+  const denied = await stage.answer("append", { problem: { title: "PERMISSION_DENIED", status: 403 } });
+  assert.deepEqual(denied.append, sent);
   await events.find((e) => e.kind === "outbox" && e.operation.reason);
   await device.discard("a", "m");
   await device.submit(op);
