@@ -44,7 +44,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
-	verify-vet verify-staticcheck verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
+	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
 	test-archive bench-archive jepsen-archive jepsen-everything model
 
@@ -111,7 +111,7 @@ clean: ## remove build results, and the data of make run
 CHAT_NPM := npm --prefix examples/chat run --silent
 BUNDLE_CONSOLE := $(TOOL) esbuild console/src/main.tsx --bundle --minify --line-limit=120 --format=esm --target=es2022 \
 	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
-test-web: build sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
+test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' go test -count=1 ./device -run TestModel
 	$(CHAT_NPM) check
@@ -347,6 +347,9 @@ verify-vet: ## run go vet, also on the build with planted bugs
 verify-staticcheck: ## run staticcheck
 	$(TOOL) staticcheck -tags $(TAGS) ./...
 	staticcheck=$$($(TOOL) -n staticcheck) && for module in bench deploy; do (cd $$module && $$staticcheck ./...) || exit 1; done
+
+verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console and the chat; needs Node
+	npm --prefix internal/repo/eslint run --silent lint
 
 verify-vulnerabilities: ## run govulncheck, if its database can be reached
 	@if curl --silent --fail --max-time 10 --output /dev/null $(VULNDB)/index/db.json; then \
