@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"tidemark"
@@ -143,6 +144,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 		case timeline == summary.failing:
 			h.report(0)
 		case record.OfParticipants():
+			participants.renumbered = timeline == r.inbox.latest
 			err = participants.add(ctx, &record, line)
 			h.report(0)
 		default:
@@ -168,12 +170,27 @@ func (r *historyRun) timeline() tidemark.TimelineID { return cmp.Or(r.inbox.time
 
 // endTimeline sends what is left of it.
 func (r *historyRun) endTimeline(ctx context.Context) error {
-	err := r.send(ctx, r.past, &r.next, r.summary)
+	err := r.sendNext(ctx)
 	r.next = part{}
 	if err != nil {
 		return err
 	}
 	return r.inbox.end(ctx)
+}
+
+// sendNext sends next. A user's inbox may begin without a reference, and is then known by its refusal: the joins that
+// were imported before it have taken its SeqIDs.
+func (r *historyRun) sendNext(ctx context.Context) error {
+	timeline := r.next.timeline
+	err := r.send(ctx, r.past, &r.next, r.summary)
+	switch {
+	case refused(err) && strings.HasPrefix(string(timeline), tidemark.InboxPrefix):
+		return r.inbox.begin(ctx, timeline, &r.next)
+	case refused(err), errors.Is(err, errDeleted):
+		r.summary.fail(timeline, err)
+		return nil
+	}
+	return err
 }
 
 // add takes the line of a message.
@@ -195,10 +212,13 @@ func (r *historyRun) add(ctx context.Context, record *exchange.Record, line int)
 	}
 	size := sizeOf(&m)
 	if record.Trimmed || !next.fits(&m, size) {
-		if err := r.send(ctx, r.past, next, r.summary); err != nil {
+		if err := r.sendNext(ctx); err != nil {
 			return err
 		}
 		*next = part{timeline: timeline, after: next.last()}
+		if r.inbox.timeline != "" {
+			return r.inbox.add(ctx, record, line)
+		}
 		if timeline == r.summary.failing {
 			return nil
 		}
@@ -245,10 +265,7 @@ func (h *History) nextRecord(lines *exchange.Reader, summary *Summary) (exchange
 
 // send imports the part: in one call, unless it was undecided.
 func (h *History) send(ctx context.Context, past *past, p *part, summary *Summary) error {
-	if err := p.lookBack(ctx, past); errors.Is(err, errDeleted) {
-		summary.fail(p.timeline, err)
-		return nil
-	} else if err != nil {
+	if err := p.lookBack(ctx, past); err != nil {
 		return err
 	}
 	c := past.c
@@ -267,10 +284,6 @@ func (h *History) send(ctx context.Context, past *past, p *part, summary *Summar
 				len(messages), p.timeline, messages[0].SeqID, last.SeqID, err)}
 			if conflict, ok := errors.AsType[*tidemark.SequenceConflictError](err); ok {
 				err = fmt.Errorf("%w: %s", err, p.explain(conflict))
-			}
-			if refused(err) {
-				summary.fail(p.timeline, err)
-				return nil
 			}
 			return err
 		}

@@ -275,3 +275,66 @@ func TestHistoryOfAMessengerWithNotices(t *testing.T) {
 		}
 	}
 }
+
+func TestHistoryOfInboxesThatBeginWithoutAReference(t *testing.T) {
+	t.Parallel()
+	ctx, from := connect(t)
+	_, to := connect(t)
+	for range 501 { // more than one call takes
+		mustAppend(ctx, t, from, client.Draft{Timeline: "inbox/ann", Payload: []byte("early")})
+	}
+	if _, err := from.SetParticipants(ctx, "conv/1", tidemark.ParticipantChange{Add: []tidemark.Join{{User: "ann"}, {User: "bob"}}}); err != nil {
+		t.Fatal(err)
+	}
+	mustAppend(ctx, t, from, client.Draft{Timeline: "inbox/bob", ID: "n1", Payload: []byte("code 1234")})
+	if _, err := from.Trim(ctx, "inbox/bob", 2); err != nil {
+		t.Fatal(err)
+	}
+	importAll := func() {
+		t.Helper()
+		summary, err := (&transfer.History{}).Run(ctx, to, exchange.NewReader(bytes.NewReader(exportAll(ctx, t, from))))
+		if err != nil || len(summary.Failed) > 0 {
+			t.Fatalf("%+v, %v", summary, err)
+		}
+	}
+	importAll()
+	notice, err := to.GetByID(ctx, "inbox/bob", "n1")
+	if n := len(all(ctx, t, to, "inbox/ann").Messages); err != nil || string(notice.Payload) != "code 1234" || n != 502 {
+		t.Fatalf("bob has %+v, %v; ann has %d entries", notice, err, n)
+	}
+	if _, err := from.Redact(ctx, "inbox/bob", 2); err != nil {
+		t.Fatal(err)
+	}
+	importAll()
+	if notice, err = to.GetByID(ctx, "inbox/bob", "n1"); err != nil || len(notice.Payload) > 0 {
+		t.Errorf("after its redaction, bob has %+v, %v", notice, err)
+	}
+}
+
+// The first_seq_id of a participant means nothing once the messages have other SeqIDs.
+func TestHistoryWithNewSeqIDsShowsNothingFromBeforeAJoin(t *testing.T) {
+	t.Parallel()
+	ctx, from := connect(t)
+	_, to := connect(t)
+	mustAppend(ctx, t, from, client.Draft{Timeline: "news"}, client.FanOutTo("room"))
+	mustAppend(ctx, t, from, client.Draft{Timeline: "room", ID: "secret"})
+	if _, err := from.SetParticipants(ctx, "room", tidemark.ParticipantChange{Add: []tidemark.Join{{User: "gus"}}}); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		mustAppend(ctx, t, to, client.Draft{Timeline: "room"})
+	}
+	summary, err := (&transfer.History{}).Run(ctx, to, exchange.NewReader(bytes.NewReader(exportAll(ctx, t, from))))
+	if err != nil || summary.Narrowed != 1 {
+		t.Fatalf("%+v, %v", summary, err)
+	}
+	secret, err := to.GetByID(ctx, "room", "secret")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for gus, err := range to.Participants(ctx, "room") {
+		if err != nil || gus.First <= secret.SeqID {
+			t.Errorf("gus sees the room from %d, and the secret is %d: %v", gus.First, secret.SeqID, err)
+		}
+	}
+}

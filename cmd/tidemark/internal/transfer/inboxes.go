@@ -18,8 +18,8 @@ type inbox struct {
 	c       *client.Client
 	summary *Summary
 
-	// timeline is empty if the present lines are of no inbox.
-	timeline tidemark.TimelineID
+	// timeline is empty if the present lines are of no inbox. latest stays after its end.
+	timeline, latest tidemark.TimelineID
 	// hasOwn says that a message of its own was seen.
 	hasOwn bool
 	// own has such messages that are not sent yet. They are the lines first to last, with empty ones for the others.
@@ -33,9 +33,10 @@ type lineRecord struct {
 	line int
 }
 
-// begin takes over a timeline at its first reference, with the earlier lines that are not sent yet.
+// begin takes over a timeline, with the earlier lines that are not imported.
 func (b *inbox) begin(ctx context.Context, timeline tidemark.TimelineID, earlier *part) error {
 	b.timeline = timeline
+	b.latest = timeline
 	b.hasOwn = false
 	b.summary.Inboxes = append(b.summary.Inboxes, timeline)
 	b.summary.InboxEntries += len(earlier.messages) - len(earlier.records)
@@ -49,7 +50,7 @@ func (b *inbox) begin(ctx context.Context, timeline tidemark.TimelineID, earlier
 
 // add takes a line of the timeline.
 func (b *inbox) add(ctx context.Context, r *exchange.Record, line int) (err error) {
-	if r.OfInbox() || r.Revises != nil && r.Revises.Compacted {
+	if r.OfInbox() || r.Trimmed || r.Revises != nil && r.Revises.Compacted {
 		b.summary.InboxEntries++
 		b.report(0)
 		return nil
@@ -57,8 +58,13 @@ func (b *inbox) add(ctx context.Context, r *exchange.Record, line int) (err erro
 	if !b.hasOwn {
 		b.hasOwn = true
 		b.summary.Inboxes = b.summary.Inboxes[:len(b.summary.Inboxes)-1] // it is not left out as a whole
-		b.summary.warn(fmt.Sprintf("%s has inbox entries, which are left out, so its own messages get new SeqIds",
+		b.summary.warn(fmt.Sprintf("%s has inbox entries, which are not imported, so its own messages get new SeqIds",
 			b.timeline))
+	}
+	if r.Revision != nil {
+		if there, err := b.followRevision(ctx, r); there || err != nil {
+			return err
+		}
 	}
 	if len(b.own) == 0 {
 		b.first = line
@@ -70,6 +76,33 @@ func (b *inbox) add(ctx context.Context, r *exchange.Record, line int) (err erro
 		return err
 	}
 	return b.send(ctx)
+}
+
+// followRevision reports whether an earlier import has brought a message that is revised, and redacts that copy if the
+// message is redacted.
+func (b *inbox) followRevision(ctx context.Context, r *exchange.Record) (there bool, err error) {
+	copied, err := b.c.GetByID(ctx, b.timeline, tidemark.MessageID(r.MessageID))
+	if errors.Is(err, tidemark.ErrMessageNotFound) || errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	b.report(0)
+	gone := copied.Revision != nil && copied.Revision.Redacted
+	if r.Revision.Redacted {
+		b.summary.Redacted++
+		if !gone {
+			_, err = b.c.Redact(ctx, b.timeline, copied.SeqID)
+		}
+		return true, err
+	}
+	b.summary.Messages++
+	b.summary.Duplicates++
+	if draft, err := r.Draft(); err == nil && !gone && !bytes.Equal(draft.Payload, copied.Payload) {
+		b.summary.warn(fmt.Sprintf("%s keeps its text of message %q; the file has another", b.timeline, r.MessageID))
+	}
+	return true, nil
 }
 
 // end sends what is left of the timeline.
