@@ -3,9 +3,11 @@ package main
 
 import (
 	"os"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"tidemark/bench/cmd/internal/suitecmd"
 	"tidemark/bench/cmd/internal/tool"
 )
 
@@ -39,20 +41,17 @@ func stressCommand() *cobra.Command {
 }
 
 func startsCommand() *cobra.Command {
-	var binary tool.Binary
-	s := starts{}
+	var binary string
+	var runs int
 	cmd := &cobra.Command{
 		Use:   "starts",
 		Short: "Time a cold start and a return after a week, on three nodes and a gateway",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return binary.Use(cmd.Context(), func(path, version string) error {
-				cmd.Printf("tidemark %s; three nodes, a gateway and the device on one machine\n\n", version)
-				return s.run(cmd.Context(), cmd.OutOrStdout(), path)
-			})
+		Run: func(*cobra.Command, []string) {
+			suitecmd.Main("device-starts", "--binary", binary, "--rounds", strconv.Itoa(max(1, runs)))
 		},
 	}
-	binary.Register(cmd)
-	cmd.Flags().IntVar(&s.runs, "runs", 5, "how often each start is timed")
+	cmd.Flags().StringVar(&binary, "binary", "", "`file` of the tidemark to run (default: the working tree)")
+	cmd.Flags().IntVar(&runs, "runs", 5, "how often each start is timed")
 	return cmd
 }

@@ -1,8 +1,7 @@
 package age
 
 import (
-	"os"
-	"path/filepath"
+	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -10,9 +9,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-
-	"tidemark/bench/result"
-	"tidemark/internal/testbed/load"
 )
 
 const sample = "../../../testdata/irc-sample.jsonl.gz"
@@ -76,31 +72,6 @@ func TestStarvedFlagsFollowTheHelp(t *testing.T) {
 	}
 }
 
-func TestOnlyEqualTablesAreShared(t *testing.T) {
-	original := t.TempDir()
-	dir := t.TempDir()
-	for path, content := range map[string]string{
-		original + "/1.sst": "same", dir + "/1.sst": "same",
-		original + "/2.sst": "ours", dir + "/2.sst": "mine",
-		original + "/3.log": "same", dir + "/3.log": "same",
-		dir + "/4.sst": "only here",
-	} {
-		if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := shareTables(original, dir); err != nil {
-		t.Fatal(err)
-	}
-	for name, want := range map[string]bool{"1.sst": true, "2.sst": false, "3.log": false, "4.sst": false} {
-		theirs, _ := os.Stat(filepath.Join(original, name))
-		ours, err := os.Stat(filepath.Join(dir, name))
-		if err != nil || os.SameFile(theirs, ours) != want {
-			t.Errorf("%s: shared is not %v, or %v", name, want, err)
-		}
-	}
-}
-
 func TestAStallAtTheEndCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, 3)}
@@ -115,68 +86,39 @@ func TestAStallAtTheEndCounts(t *testing.T) {
 	})
 }
 
-func TestReport(t *testing.T) {
-	r := &Report{EmptyStart: time.Second}
-	for _, ids := range idKinds {
-		for i, store := range []string{Young, Aged, Starved} {
-			rate := 8000 >> (i + int(ids))
-			appends := Writes{Measured: load.Measured{PerSecond: float64(rate)}, Written: 100}
-			r.Trials = append(r.Trials, Trial{Store: store, IDs: ids, Appends: appends, Recalls: Writes{Written: 250}})
-		}
+func parsed(t *testing.T, flags string) (names string, err error) {
+	t.Helper()
+	set := flag.NewFlagSet("age", flag.ContinueOnError)
+	experiments := Group(set)
+	if err := set.Parse(strings.Fields("--chat " + sample + " " + flags)); err != nil {
+		t.Fatal(err)
 	}
-	r.Sustained = &Sustained{Slowest: []time.Duration{time.Second, 0, 4 * time.Second}}
-	r.Sustained.Seconds = []int64{900, 0, 70}
-	r.Sustained.Latency.P99 = 2 * time.Second
-	r.NATS = &result.Run{Rate: 28}
-	r.Day = &Day{Measured: load.Measured{PerSecond: 900}, Postgres: result.Run{Failed: "a | b\nits log"}}
-	r.Trial(Aged, Random).Appends.Written = 240
-	text := r.Markdown()
-	for _, want := range []string{
-		"| appends/s | 8,000 | 4,000 | 2,000 | 0.50 | 0.25 |", "| appends/s | 4,000 | 2,000 | 1,000 | 0.50 | 0.25 |",
-		"÷ without | 2.50 |", "last sixth | 70 |", "= 2.00 |", "NATS's | 70 ÷ 28 = 2.50 |", `| PostgreSQL | a \| b |`,
-		"aged ÷ young | 210 ÷ 175 = 1.20 |", "young and aged | 250 ÷ 135 = 1.85 |",
-	} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in\n%s", want, text)
-		}
+	all, err := experiments()
+	for _, e := range all {
+		names += e.Name + " "
 	}
-	if picture := string(r.Sustained.SVG()); strings.Contains(picture, "NaN") || !strings.Contains(picture, "Slowest") {
-		t.Errorf("a second without appends is drawn as\n%s", picture)
-	}
-}
-
-func TestBytesAreDividedByTheCallsOfTheirSixth(t *testing.T) {
-	s := &Sustained{Written: []float64{300, 700, 100, 100, 100, 4000}}
-	s.Seconds = []int64{1, 2, 3, 4, 0, 1, 1, 0, 5, 5, 10, 10, 99}
-	if got, want := s.WrittenEach(), []float64{100, 100, 100, 100, 10, 200}; !slices.Equal(got, want) {
-		t.Errorf("got %v; want %v", got, want)
-	}
+	return names, err
 }
 
 func TestErrorsNameTheFlag(t *testing.T) {
-	for field, change := range map[string]func(*Config){
-		"conversations": func(c *Config) { c.Conversations = 0 },
-		"young":         func(c *Config) { c.Young = 99 },
-		"aged":          func(c *Config) { c.Aged = 100 },
-		"callers":       func(c *Config) { c.Callers = 0 },
-		"duration":      func(c *Config) { c.Duration = 0 },
-		"sustained":     func(c *Config) { c.Sustained = time.Millisecond },
-		"quiet":         func(c *Config) { c.Quiet = -time.Second },
+	for _, flags := range []string{
+		"--conversations 0", "--young 99", "--aged 5000000", "--callers 0", "--duration 0 --sustained 0",
+		"--sustained 1ms", "--quiet -1s", "--warmup 0",
 	} {
-		c := Config{Conversations: 100, Young: 100, Aged: 200, Callers: 1, Duration: time.Second, Warmup: time.Second}
-		if err := c.Validate(); err != nil {
-			t.Fatal(err)
-		}
-		change(&c)
-		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), field) {
-			t.Errorf("%s: %v", field, err)
+		if _, err := parsed(t, flags); err == nil || !strings.Contains(err.Error(), strings.Fields(flags)[0][2:]) {
+			t.Errorf("%s: %v", flags, err)
 		}
 	}
 }
 
-func TestTheSustainedLoadMayRunAlone(t *testing.T) {
-	c := Config{Conversations: 100, Young: 100, Aged: 200, Callers: 1, Warmup: time.Second, Sustained: time.Second}
-	if err := c.Validate(); err != nil {
-		t.Error(err)
+func TestFlagsLeaveExperimentsOut(t *testing.T) {
+	for flags, want := range map[string]string{
+		"":                            "age-long age-stores age-starts age-day ",
+		"--duration 0":                "age-long ",
+		"--sustained 0 --peers=false": "age-stores age-starts ",
+	} {
+		if got, err := parsed(t, flags); err != nil || got != want {
+			t.Errorf("%s: got %q, %v; want %q", flags, got, err, want)
+		}
 	}
 }

@@ -74,10 +74,5 @@ func uncache(path string, _ fs.DirEntry, _ error) error {
 	return errors.Join(unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED), file.Close())
 }
 
-// remove does nothing if g is nil. The nodes must have ended.
-func (g *cgroup) remove() error {
-	if g == nil {
-		return nil
-	}
-	return os.Remove(g.dir)
-}
+// remove needs the nodes to have exited.
+func (g *cgroup) remove() error { return os.Remove(g.dir) }

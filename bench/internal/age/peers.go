@@ -2,27 +2,19 @@ package age
 
 import (
 	"context"
+	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
-	"tidemark/bench/nats"
-	"tidemark/bench/postgres"
+	"tidemark/bench/internal/suite"
 	"tidemark/bench/result"
-	steps "tidemark/bench/run"
+	"tidemark/bench/run"
 	"tidemark/bench/system"
 	"tidemark/bench/tidemark"
 	"tidemark/internal/testbed/load"
 )
-
-// NATS gets natsShare of the sustained load's time: four of thirty minutes.
-const natsShare = 4.0 / 30
-
-// Day is a messenger's day in a closed loop, on the aged store.
-type Day struct {
-	load.Measured
-	// Postgres has a synchronous standby, and only the day's own history.
-	Postgres result.Run
-}
 
 // workNamed returns a work of the comparison with other systems.
 func workNamed(name string, d time.Duration) system.Work {
@@ -32,42 +24,41 @@ func workNamed(name string, d time.Duration) system.Work {
 	return work
 }
 
-// day lets the compactions end before it is PostgreSQL's turn, since the nodes stay up.
-func (c *cluster) day(ctx context.Context) (*Day, error) {
-	c.say("%s store, a messenger's day", Aged)
-	work := workNamed("day-closed", c.Duration)
+func (c *cluster) measureDay(ctx context.Context, work system.Work) error {
 	l := load.Load{Callers: work.Callers, Warmup: system.Warmup, Duration: work.Duration}
-	ours, err := tidemark.Day(ctx, c.Binary, c.nodes, work.Users, l)
+	day, err := tidemark.Day(ctx, c.Driver, c.Cluster, work.Users, l)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	c.say("  %.0f operations/s, p99 %v", ours.PerSecond, ours.Latency.P99)
-	if err := c.settle(ctx); err != nil {
-		return nil, err
-	}
-	theirs, err := c.peer(ctx, &postgres.System{Standbys: true}, work)
-	return &Day{Measured: ours.Measured, Postgres: theirs}, err
+	c.Record("operations/s", suite.Number, day.PerSecond)
+	c.RecordTime("p99", day.Latency.P99)
+	return nil
 }
 
-// nats appends to a million subjects, with an fsync before each acknowledgement.
-func (r *run) nats(ctx context.Context) (result.Run, error) {
-	work := workNamed("append-1m", time.Duration(natsShare*float64(r.Sustained)))
-	work.Timelines = r.Conversations
-	work.Callers = r.Callers
-	return r.peer(ctx, &nats.System{SyncAlways: true}, work)
-}
-
-// peer has another system do a work. If that fails, the run says why: hours of other figures must not be lost.
-func (r *run) peer(ctx context.Context, s system.System, work system.Work) (result.Run, error) {
-	if _, err := s.Prepare(ctx, *r.Peers); err != nil {
-		return result.Run{Failed: err.Error()}, context.Cause(ctx)
-	}
-	report := &result.Report{Settings: result.Settings{Scale: 1}}
-	runner := steps.Runner{
-		Data: r.Dir, Report: report, Progress: r.Progress, Save: func(*result.Report) error { return nil },
-	}
-	if err := runner.Run(ctx, []steps.Step{{Round: 1, Work: work, System: s}}); err != nil {
-		return result.Run{}, err
-	}
-	return report.Runs[0], nil
+// peer is the variant in which another system does a work. rate names the figure of its speed.
+func peer(name, rate string, s system.System, work system.Work) suite.Variant {
+	return suite.Variant{Name: name, Standalone: true, Load: func(ctx context.Context, t *suite.Turn) error {
+		module, err := os.Getwd()
+		if err != nil {
+			return err
+		}
+		if _, err := s.Prepare(ctx, system.Env{Module: module, Build: filepath.Join(module, "build")}); err != nil {
+			return err
+		}
+		report := &result.Report{Settings: result.Settings{Scale: 1}}
+		runner := run.Runner{
+			Data: t.Dir, Report: report, Progress: func(text string) { t.Say("%s", text) },
+			Save: func(*result.Report) error { return nil },
+		}
+		if err := runner.Run(ctx, []run.Step{{Round: 1, Work: work, System: s}}); err != nil {
+			return err
+		}
+		measured := report.Runs[0]
+		if measured.Failed != "" {
+			return errors.New(measured.Failed)
+		}
+		t.Record(rate, suite.Number, measured.Rate)
+		t.RecordTime("p99", measured.Latency.P99)
+		return nil
+	}}
 }

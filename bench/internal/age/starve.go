@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strconv"
 
+	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
 )
 
@@ -16,11 +17,11 @@ var memoryFlags = []string{"--store-cache", "--store-buffer", "--store-heads", "
 
 // starve starts the nodes again with little memory.
 func (c *cluster) starve(ctx context.Context) error {
-	help, err := process.Output(ctx, c.Binary, "serve", "--help")
+	help, err := process.Output(ctx, c.Build.Path, "serve", "--help")
 	if err != nil {
 		return err
 	}
-	_, metrics, err := c.nodes.Nodes[0].HTTPGet(ctx, "/metrics")
+	_, metrics, err := c.Nodes[0].HTTPGet(ctx, "/metrics")
 	if err != nil {
 		return err
 	}
@@ -28,15 +29,21 @@ func (c *cluster) starve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.say("starving the nodes: %v", flags)
-	for _, node := range c.nodes.Nodes {
+	c.Say("starving the nodes: %v", flags)
+	for _, node := range c.Nodes {
 		node.Args = append(node.Args, flags...)
 	}
-	if c.cgroup, err = newCgroup(); err != nil {
-		c.say("the page cache is not limited: %v", err)
+	if _, err := c.Restart(ctx); err != nil {
+		return err
 	}
-	_, err = c.restart(ctx)
-	return err
+	group, err := newCgroup()
+	if err != nil {
+		c.Say("the page cache is not limited: %v", err)
+		return nil
+	}
+	c.Defer(group.remove)
+	c.Record("limit of a node's memory with its page cache", suite.Bytes, float64(group.limit/clusterNodes))
+	return group.take(c.Nodes)
 }
 
 // starvedFlags takes a limit from a node's metrics if it follows the machine, and from the help of serve otherwise.

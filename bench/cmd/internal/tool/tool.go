@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -32,11 +33,12 @@ func Main(cmd *cobra.Command) {
 	os.Exit(0)
 }
 
-// CommandLine is the command that does the same again, from the root of the repository.
+// CommandLine is the command that does the same again, from the root of the repository. It leaves out the flags that
+// only name files of this machine, or continue a run.
 func CommandLine(cmd *cobra.Command) string {
 	words := []string{"go run -C bench ./cmd/" + cmd.Name()}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		if flag.Name != binaryFlag {
+		if !slices.Contains([]string{binaryFlag, "out", "json", "markdown", "resume"}, flag.Name) {
 			// Lists are in brackets.
 			words = append(words, "--"+flag.Name+"="+strings.Trim(flag.Value.String(), "[]"))
 		}

@@ -1,0 +1,10 @@
+// Command suite runs the experiments that docs/benchmarks.md shows.
+package main
+
+import (
+	"os"
+
+	"tidemark/bench/cmd/internal/suitecmd"
+)
+
+func main() { suitecmd.Main(os.Args[1:]...) }

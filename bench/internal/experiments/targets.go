@@ -1,0 +1,133 @@
+package experiments
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tidemark/bench/internal/suite"
+)
+
+// Programs are the commands that have their own rounds and write their own sections.
+func Programs(set *flag.FlagSet) func() ([]suite.Experiment, error) {
+	peers := set.String("peers-flags", "", "more `flags` of cmd/peers")
+	growth := set.String("growth-flags", "", "more `flags` of cmd/growth")
+	failover := set.String("failover-flags", "", "more `flags` of \"jepsen failover\"")
+	words := func(command, more string, paths ...string) []string {
+		return slices.Concat(strings.Fields(command), paths, strings.Fields(more))
+	}
+	return func() ([]suite.Experiment, error) {
+		return []suite.Experiment{
+			{Name: "peers", WorkingTree: true, Command: func(page string) []string {
+				return words("go run -C bench ./cmd/peers --resume", *peers,
+					"--out", page, "--json", filepath.Join(filepath.Dir(page), "turns.json"))
+			}},
+			{Name: "growth", WorkingTree: true, Command: func(page string) []string {
+				return words("go run -C bench ./cmd/growth --dimensions payloads,tails", *growth, "--markdown", page)
+			}},
+			{Name: "failover", WorkingTree: true, Command: func(page string) []string {
+				return words("go run ./jepsen/cmd/jepsen failover --trials 20 --targets=false", *failover,
+					"--publish", page)
+			}},
+		}, nil
+	}
+}
+
+// Targets takes figures from targets of make, whose tests bring their own clusters and check what they measure.
+func Targets(set *flag.FlagSet) func() ([]suite.Experiment, error) {
+	drivers := set.String("sdks", "go,java,python,python-async,node", "the `drivers` of the SDKs to measure")
+	rows := set.Int("rows", 100_000, "rows of the smaller table to import")
+	mebibytes := set.Int("drill", 2048, "`MiB` to back up and restore")
+	return func() ([]suite.Experiment, error) {
+		return []suite.Experiment{sdks(*drivers), movingIn(*rows), restoreDrill(*mebibytes)},
+			cmp.Or(suite.Within("rows", *rows, 1, most), suite.Within("drill", *mebibytes, 1, most))
+	}
+}
+
+func sdks(drivers string) suite.Experiment {
+	e := suite.Experiment{
+		Name: "sdks", WorkingTree: true,
+		Method: "`make bench-sdks` appends messages of 256 bytes to three new nodes, with 256 in flight.",
+		Rounds: 3,
+	}
+	for driver := range strings.SplitSeq(drivers, ",") {
+		language, _, _ := strings.Cut(driver, "-")
+		line := " " + regexp.QuoteMeta(driver) + ": SDK "
+		e.Variants = append(e.Variants, target(driver, "bench-sdks BENCHFLAGS=-rounds=1 SDKS="+language,
+			printed{"appends/s by the SDK", suite.Number, line + `\[(\d+)\]`},
+			printed{"appends/s by plain unary stubs", suite.Number, line + `.* unary stubs \[(\d+)\]`}))
+	}
+	return e
+}
+
+func movingIn(rows int) suite.Experiment {
+	var figures []printed
+	for _, n := range []int{rows, 10 * rows} {
+		line := fmt.Sprintf(" %d rows: ", n)
+		figures = append(figures,
+			printed{count(n) + " rows: time, s", suite.Number, line + `(\S+) s,`},
+			printed{count(n) + " rows: peak memory, MiB", suite.Number, line + `.* (\d+) MiB`})
+	}
+	return suite.Experiment{
+		Name: "import", WorkingTree: true,
+		Method:   "`make bench-import` imports a table into one new node, with `--keep-times`.",
+		Variants: []suite.Variant{target("import", fmt.Sprint("bench-import TIDEMARK_ROWS=", rows), figures...)},
+	}
+}
+
+func restoreDrill(mebibytes int) suite.Experiment {
+	var figures []printed
+	for _, step := range []string{"full backup", "verified", "from wiped machines to a cluster that serves"} {
+		figures = append(figures, printed{step, suite.Nanoseconds, " " + step + `: (\S+)\n`})
+	}
+	return suite.Experiment{
+		Name: "restore", WorkingTree: true,
+		Method: fmt.Sprintf("`make restore-drill` backs up %s MiB under load, verifies the backup, and restores it "+
+			"on three nodes.", count(mebibytes)),
+		Variants: []suite.Variant{target("time", fmt.Sprint("restore-drill DRILL=", mebibytes), figures...)},
+	}
+}
+
+// printed is a figure in the output of a target. The group of the pattern is a duration of Go or a number.
+type printed struct {
+	name    string
+	unit    suite.Unit
+	pattern string
+}
+
+func (p printed) find(output []byte) (float64, error) {
+	found := regexp.MustCompile(p.pattern).FindSubmatch(output)
+	if found == nil {
+		return 0, fmt.Errorf("nothing matches %q", p.pattern)
+	}
+	if p.unit == suite.Nanoseconds {
+		d, err := time.ParseDuration(string(found[1]))
+		return float64(d), err
+	}
+	return strconv.ParseFloat(string(found[1]), 64)
+}
+
+// target is the variant that runs make, which builds the working tree.
+func target(name, args string, figures ...printed) suite.Variant {
+	return suite.Variant{Name: name, Standalone: true, Load: func(ctx context.Context, t *suite.Turn) error {
+		output, err := t.Output(ctx, strings.Fields("make "+args)...)
+		if err != nil {
+			return fmt.Errorf("%w\n%s", err, output)
+		}
+		for _, f := range figures {
+			value, err := f.find(output)
+			if err != nil {
+				return fmt.Errorf("%s: %w in\n%s", f.name, err, output)
+			}
+			t.Record(f.name, f.unit, value)
+		}
+		return nil
+	}}
+}

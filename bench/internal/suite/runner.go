@@ -1,0 +1,229 @@
+package suite
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"tidemark/bench/result"
+	"tidemark/bench/system"
+	"tidemark/internal/testbed/child"
+)
+
+// Runner runs experiments.
+type Runner struct {
+	// Builds has the current build, and after it the baseline if there is one.
+	Builds  []Build
+	Machine result.Machine
+	// Repository is the root of the source. Dir gets the results and the nodes' data, and Stores the kept stores.
+	// All three are absolute.
+	Repository, Dir, Stores string
+	// ServeFlags follow all other flags of each node.
+	ServeFlags []string
+	// Rounds replaces that of each experiment, unless it is 0.
+	Rounds int
+	// Resume keeps the turns of an earlier run with the same builds, flags and machine.
+	Resume bool
+	// Page, if not empty, is a Markdown file that gets the reports once all experiments are complete.
+	Page string
+	// Out gets the reports and the goals, and Progress a line about each thing that is done.
+	Out, Progress io.Writer
+}
+
+func (r *Runner) say(format string, args ...any) { fmt.Fprintf(r.Progress, format+"\n", args...) }
+
+// Run goes on after an experiment has failed, and returns the errors of all. It then leaves the page as it is, so a
+// page never has a part of a run.
+func (r *Runner) Run(ctx context.Context, experiments []Experiment) error {
+	if r.Page != "" {
+		if _, err := os.Stat(filepath.Dir(r.Page)); err != nil {
+			return err
+		}
+	}
+	var folders []string
+	var failures []error
+	for i := range experiments {
+		e := &experiments[i]
+		r.say("experiment %d of %d: %s", i+1, len(experiments), e.Name)
+		folder, err := r.run(ctx, e)
+		if ctx.Err() != nil {
+			return errors.Join(append(failures, context.Cause(ctx))...)
+		}
+		if err != nil {
+			r.say("%s has failed: %v", e.Name, err)
+			failures = append(failures, fmt.Errorf("%s: %w", e.Name, err))
+		}
+		folders = append(folders, folder)
+	}
+	if len(failures) > 0 || r.Page == "" {
+		return errors.Join(failures...)
+	}
+	return publish(folders, r.Page)
+}
+
+// run returns the folder with the experiment's own page. Each setup has its own, so a short trial does not replace
+// the results of hours.
+func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err error) {
+	all := &results{
+		setup:   setup{Experiment: e.Name, Method: e.Method, Flags: e.Flags, Builds: r.Builds, Machine: r.Machine},
+		Started: time.Now().UTC(),
+	}
+	folder = filepath.Join(r.Dir, "results", e.Name+"-"+fingerprint(all.setup))
+	if !r.Resume {
+		if err := os.RemoveAll(folder); err != nil {
+			return "", err
+		}
+	}
+	if err := os.MkdirAll(filepath.Join(folder, chartsDir), 0o755); err != nil {
+		return "", err
+	}
+	if e.Command != nil {
+		return folder, r.command(ctx, e, folder)
+	}
+	if err := r.measure(ctx, e, all, filepath.Join(folder, chartsDir, e.Name+".json")); err != nil {
+		return "", err
+	}
+	report := report{e, all}
+	fmt.Fprintf(r.Out, "## %s\n\n%s%s\n", e.Name, report.tables(), report.goals())
+	r.say("the report, its chart and the results are in %s", folder)
+	return folder, report.write(folder)
+}
+
+// measure takes the steps that the results lack, and saves after each.
+func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, file string) error {
+	if err := all.load(file); err != nil {
+		return err
+	}
+	steps := schedule(e, r.Builds, cmp.Or(r.Rounds, e.Rounds, 1))
+	for i, s := range steps {
+		if all.has(s.round, contender{s.variants[0].Name, s.build.Name}) {
+			continue
+		}
+		r.say("%s, step %d of %d: round %d, %s build", e.Name, i+1, len(steps), s.round, s.build.Name)
+		turns, err := r.take(ctx, e, s)
+		if err != nil {
+			return err
+		}
+		all.Turns = append(all.Turns, turns...)
+		if err := all.save(file); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// step is the life of one cluster.
+type step struct {
+	round    int
+	build    Build
+	variants []Variant
+}
+
+// schedule lets each variant and each build come first in turn, so none always finds the machine in the same state.
+func schedule(e *Experiment, builds []Build, rounds int) (steps []step) {
+	together := 1
+	if e.Shared {
+		together = len(e.Variants)
+	}
+	for round := range rounds {
+		for variants := range slices.Chunk(rotated(e.Variants, round), together) {
+			for _, build := range rotated(builds, round) {
+				if build.Name == Current || !variants[0].Standalone {
+					steps = append(steps, step{round + 1, build, variants})
+				}
+			}
+		}
+	}
+	return steps
+}
+
+func rotated[T any](items []T, by int) []T {
+	by %= len(items)
+	return slices.Concat(items[by:], items[:by])
+}
+
+func (r *Runner) take(ctx context.Context, e *Experiment, s step) (turns []measured, err error) {
+	cluster := e.Cluster
+	fill := e.Fill
+	switch first := s.variants[0]; {
+	case first.Standalone:
+		cluster = Cluster{}
+		fill = Fill{}
+	case !e.Shared:
+		cluster = *cmp.Or(first.Cluster, &e.Cluster)
+		fill = *cmp.Or(first.Fill, &e.Fill)
+	}
+	err = r.onCluster(ctx, e.Name, s.build, cluster, fill, func(ctx context.Context, t *Turn) error {
+		for _, v := range s.variants {
+			t.Say("%s", v.Name)
+			t.measured = measured{contender: contender{v.Name, s.build.Name}, Round: s.round}
+			if err := t.load(ctx, v); err != nil {
+				return fmt.Errorf("round %d, %s, %s build: %w", s.round, v.Name, s.build.Name, err)
+			}
+			turns = append(turns, t.measured)
+		}
+		return nil
+	})
+	return turns, err
+}
+
+func (t *Turn) load(ctx context.Context, v Variant) error {
+	err := v.Load(ctx, t)
+	if errors.Is(err, system.ErrNotInstalled) {
+		t.Say("%v", err)
+		t.measured.Missing = true
+		return nil
+	}
+	// A load that was cut short may have recorded what it had.
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return err
+	}
+	for _, f := range t.measured.Figures {
+		if math.IsNaN(f.Value) || math.IsInf(f.Value, 0) {
+			return fmt.Errorf("%s is %v; the load may be too short", f.Name, f.Value)
+		}
+	}
+	if len(t.measured.Figures) == 0 {
+		return errors.New("the load has recorded no figure")
+	}
+	return nil
+}
+
+// command runs the program of an experiment, unless it has succeeded in this folder before.
+func (r *Runner) command(ctx context.Context, e *Experiment, folder string) error {
+	done := filepath.Join(folder, "done")
+	if _, err := os.Stat(done); err == nil {
+		return nil
+	}
+	if err := r.execute(ctx, r.Out, e.Command(filepath.Join(folder, pageFile))); err != nil {
+		return err
+	}
+	r.say("the report is in %s", folder)
+	return os.WriteFile(done, nil, 0o644)
+}
+
+// execute stops the whole process group when ctx ends: make and go run do not forward a signal to all their children.
+func (r *Runner) execute(ctx context.Context, out io.Writer, words []string) error {
+	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
+	cmd.Dir = r.Repository
+	cmd.Stdout = out
+	cmd.Stderr = r.Progress
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
+	err := child.StartBound(cmd, nil)
+	if err == nil {
+		err = cmd.Wait()
+	}
+	if err != nil {
+		return fmt.Errorf("%q: %w", words, err)
+	}
+	return nil
+}
