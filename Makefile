@@ -42,7 +42,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .PHONY: help build demo run test test-race test-e2e lint check fix-format fix-generated clean test-web test-deploy \
 	test-install test-long coverage fuzz test-chat test-search test-packages test-console-scale \
 	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
-	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-peers bench-growth bench-tail \
+	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-all bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
@@ -143,7 +143,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
-	go test -C bench -count=1 ./cmd/age
+	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
 	$(MAKE) model sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
@@ -273,6 +273,12 @@ jepsen-%: ## run one nemesis or mix: make jepsen-power DURATION=2m
 bench: ## run the Go benchmarks of all packages
 	go test -run '^$$' -bench . -benchmem ./...
 
+SUITE := go run -C bench ./cmd/suite
+DRAW_DEVICE := go run -C bench ./cmd/device stress --svg ../docs/benchmarks/device.svg
+bench-all: ## write every table of docs/benchmarks.md, for hours; it continues where it stopped; BENCHFLAGS=flags
+	$(SUITE) all --resume --page ../docs/benchmarks.md $(BENCHFLAGS)
+	$(DRAW_DEVICE)
+
 bench-peers: ## compare with other systems, and write docs/benchmarks.md; PEERS=flags, such as PEERS=--resume
 	go run -C bench ./cmd/peers $(PEERS)
 
@@ -280,7 +286,7 @@ bench-growth: ## measure what growth costs, and write docs/benchmarks.md; GROWTH
 	go run -C bench ./cmd/growth --markdown ../docs/benchmarks.md $(GROWTH)
 
 bench-age: ## measure what a store's age costs, for hours; AGE=flags, such as AGE="--aged 20000000"
-	go run -C bench ./cmd/age $(AGE)
+	$(SUITE) age $(AGE)
 
 bench-tail: build ## measure tails of three nodes: memory of a subscription, latency of delivery, speed of catching up
 	$(BIN) bench tail --local 3 --subscriptions $(SUBSCRIPTIONS) --duration 30s --backlog 1000000
@@ -288,33 +294,27 @@ bench-tail: build ## measure tails of three nodes: memory of a subscription, lat
 bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: entries per second, bytes of the Raft log
 	$(BIN) bench fanout --local 3 --sets 10,100,500,5000
 
-bench-participants: build ## measure 10 million participations, and joins beside 18,000 devices; BENCHFLAGS=-participations=100000
-	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench 'Participations|Churn' -benchtime 1x \
-		-timeout 4h ./cmd/tidemark/internal/bench -store $(abspath build/participations) $(BENCHFLAGS)
+bench-participants: ## measure participants among 10 million participations; BENCHFLAGS=-participations=100000
+	$(SUITE) participants $(BENCHFLAGS)
 
-bench-hooks: build ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
-	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench Hooks -benchtime 1x \
-		-timeout 1h ./cmd/tidemark/internal/bench $(BENCHFLAGS)
+bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
+	$(SUITE) hooks $(BENCHFLAGS)
 
 bench-import: build ## import a table, and one ten times as large; TIDEMARK_ROWS=100000
 	$(E2E) -run '^$$' -bench MovingIn -benchtime 1x ./internal/e2e
 
-bench-archive: build ## measure what the archive saves in disk and joins, and costs in latency and requests; BENCHFLAGS=-messages=10000000
-	TEST_TIDEMARK_BINARY=$(abspath $(BIN)) go test -tags e2e -v -run '^$$' -bench Archive -benchtime 1x \
-		-timeout 4h ./cmd/tidemark/internal/bench $(BENCHFLAGS)
+bench-archive: ## measure what the archive saves in disk and joins, and costs in latency and requests; BENCHFLAGS=-messages=10000000
+	$(SUITE) archive $(BENCHFLAGS)
 
 bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
 	node console/test/cost.js
 
 bench-device: ## measure the device layer, and draw docs/benchmarks/device.svg
-	go run -C bench ./cmd/device stress --svg ../docs/benchmarks/device.svg
-	go run -C bench ./cmd/device starts
+	$(DRAW_DEVICE)
+	$(SUITE) device $(BENCHFLAGS)
 
-bench-devices: build ## measure a gateway with 18,000 devices, without and with TLS, and draw docs/benchmarks/gateway.svg
-	mkdir -p build/devices
-	$(BIN) bench devices --local 3 --devices 18000 -o json > build/devices/plain.json
-	$(BIN) bench devices --local 3 --devices 18000 --device-tls -o json > build/devices/tls.json
-	go run -C bench ./cmd/devices ../docs/benchmarks/gateway.svg ../build/devices/plain.json ../build/devices/tls.json
+bench-devices: ## measure a gateway with 18,000 devices, without and with TLS, and write its table and docs/benchmarks/gateway.svg
+	$(SUITE) gateway --page ../docs/benchmarks.md $(BENCHFLAGS)
 
 ##@ Releases
 
