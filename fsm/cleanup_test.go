@@ -19,15 +19,6 @@ func (b *bench) makeRoom() {
 	b.reopen()
 }
 
-func (b *bench) remains() query.Remains {
-	b.t.Helper()
-	left, err := b.store.Remains()
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	return left
-}
-
 // cleanUp proposes steps as the leader does, and returns their number.
 func (b *bench) cleanUp() (steps int) {
 	b.t.Helper()

@@ -96,7 +96,7 @@ func (s *script) step() {
 	head := s.head()
 	seq := s.near(head.Last + 1)
 	var command encoder
-	switch kind := s.below(20); {
+	switch kind := s.below(22); {
 	case kind < 5:
 		s.importSome()
 		return
@@ -118,12 +118,42 @@ func (s *script) step() {
 			tidemark.ParticipantChange{Remove: []tidemark.Principal{"bob"}})}
 	case kind < 19:
 		command = Ack{Reader: "bob", Items: []AckItem{{Timeline: moved, Read: &seq}}}
+	case kind < 21:
+		s.tendRuns()
+		return
 	default:
 		// After two hours, an append may take the id of an archived message.
 		s.mustApply(entryOf(s.machine.Applied().Index+7200, Noop{}.Encode()))
 		command = pick[encoder](s, DeleteTimeline{Timeline: moved}, RaiseLevel{Level: Level}, Noop{})
 	}
 	s.thawing(command.Encode())
+}
+
+// tendRuns gives a run up, and has the references to those of a deleted timeline marked.
+func (s *script) tendRuns() {
+	page, err := s.store.Archive().Runs("", query.RunPosition{}, 10)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	if len(page.Runs) > 0 && s.store.Level() >= LevelLostRuns {
+		s.do(Thaw{Object: pick(s, page.Runs...).Object.String(), Lost: true}.Encode())
+	}
+	for _, run := range s.remains().Runs {
+		references, err := s.store.ReferencesTo(s.Content(&run))
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		s.do(CleanUp{Number: run.Object.Number, References: references, Run: run.Object.Last}.Encode())
+	}
+}
+
+func (b *bench) remains() query.Remains {
+	b.t.Helper()
+	left, err := b.store.Remains()
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return left
 }
 
 // revision is often the request whose hash a message claims.
