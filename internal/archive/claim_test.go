@@ -2,7 +2,6 @@ package archive_test
 
 import (
 	"errors"
-	"io"
 	"strings"
 	"testing"
 
@@ -11,23 +10,14 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
-	"tidemark/pebblestore/storetest"
 )
 
 // copied returns a node with a plain copy of the state, as changed by a function. It has no bucket yet.
 func (n *node) copied(change func(*tidemark.Applied)) *node {
 	snapshot := must(n.store.OpenSnapshot())
 	defer snapshot.Close()
-	copied := &node{t: n.t, store: storetest.Open(n.t, nil), home: n.home}
-	in := must(copied.store.Receive())
-	must(io.Copy(in, snapshot))
-	applied := must(in.Finish())
-	must(0, copied.store.Install(in))
-	change(&applied)
-	batch := copied.store.NewBatch()
-	batch.SetApplied(applied)
-	must(0, batch.Commit())
-	copied.machine = fsm.New(copied.store, fsm.Options{Fatal: func(err error) { panic(err) }})
+	copied := install(n.t, snapshot, change)
+	copied.home = n.home
 	return copied
 }
 

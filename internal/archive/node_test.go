@@ -101,18 +101,26 @@ func (n *node) restored(id byte) *node {
 }
 
 func restore(t *testing.T, snapshot io.Reader, id byte) *node {
-	copied := &node{t: t, store: storetest.Open(t, nil)}
-	in := must(copied.store.Receive())
-	must(io.Copy(in, snapshot))
-	applied := must(in.Finish())
-	must(0, copied.store.Install(in))
-	applied.Parent, applied.History = applied.Position(), tidemark.History{}
-	batch := copied.store.NewBatch()
-	batch.SetApplied(applied)
-	must(0, batch.Commit())
-	copied.machine = fsm.New(copied.store, fsm.Options{Fatal: func(err error) { panic(err) }})
+	copied := install(t, snapshot, func(a *tidemark.Applied) {
+		a.Parent, a.History = a.Position(), tidemark.History{}
+	})
 	copied.apply(fsm.NameCluster{ID: tidemark.ClusterID{id}}.Encode())
 	return copied
+}
+
+// install returns a node with the state of a snapshot, as changed by a function. It has no bucket yet.
+func install(t *testing.T, snapshot io.Reader, change func(*tidemark.Applied)) *node {
+	n := &node{t: t, store: storetest.Open(t, nil)}
+	in := must(n.store.Receive())
+	must(io.Copy(in, snapshot))
+	applied := must(in.Finish())
+	must(0, n.store.Install(in))
+	change(&applied)
+	batch := n.store.NewBatch()
+	batch.SetApplied(applied)
+	must(0, batch.Commit())
+	n.machine = fsm.New(n.store, fsm.Options{Fatal: func(err error) { panic(err) }})
+	return n
 }
 
 func must[T any](value T, err error) T {
