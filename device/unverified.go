@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"slices"
 
 	pb "tidemark/rpc/tidemarkv1"
@@ -9,20 +10,23 @@ import (
 // After a restore, a device cannot compare the messages that its user may no longer read. It judges them by the inbox:
 // the restored cluster has what happened before the last inbox entry that it has kept.
 
-// doubtByInbox takes the first answer about the inbox after a restore. The cluster has the entries up to kept. lost
-// says that it lacks later ones.
-func (r *Replica) doubtByInbox(inbox *timeline, kept uint64, lost bool) {
+// doubtByInbox takes the first answer about the inbox after a restore. The cluster has the entries up to equal for
+// certain, and those up to kept as far as a trim lets the device tell. lost says that it lacks later ones.
+func (r *Replica) doubtByInbox(inbox *timeline, equal, kept uint64, lost bool) {
 	after := millisOf(r.get(inbox, kept).GetServerTime())
 	if after == 0 && lost {
 		after = 1
 	}
 	for id, t := range r.timelines {
-		if t.Doubt == Restored && !r.isFeed(id) && !(t.Left && t.LeftAt > 0 && t.LeftAt <= kept) {
-			r.change(id).LeftAt = 0
-			if t.LostAfterMillis == 0 || after > 0 && after < t.LostAfterMillis {
-				t.LostAfterMillis = after
-			}
+		leftBy := func(seq uint64) bool { return t.Left && t.LeftAt > 0 && t.LeftAt <= seq }
+		if t.Doubt != Restored || r.isFeed(id) || leftBy(equal) {
+			continue
 		}
+		r.change(id)
+		if after > 0 && !leftBy(kept) {
+			t.LostAfterMillis = min(after, cmp.Or(t.LostAfterMillis, after))
+		}
+		t.LeftAt = 0
 	}
 	r.link.listed = false // the list shows which removals the restore has undone
 }

@@ -41,6 +41,16 @@ var unverifiedStories = map[string]func(*world){
 		w.holds("text-m3", "mine"+asksUser)
 		w.storeLacks("text-m3")
 	},
+	"a-trim-hides-an-undone-join": func(w *world) {
+		backup := w.outsider()
+		w.dismiss(group, tidemark.EventRemoved)
+		w.settle()
+		w.restore(backup)
+		w.write("conv/b", "bob", 2)
+		w.cluster.logs[myInbox].first = w.timelines[myInbox].Complete + 1
+		w.settle()
+		w.storeLacks("text-m3")
+	},
 	"a-removal-follows-a-restore": func(w *world) {
 		backup := w.withBob("hello", "typo")
 		w.act(Edit, "mended", 2)

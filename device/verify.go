@@ -87,7 +87,7 @@ func (r *Replica) verified(t *timeline, answer *pb.VerifyResponse, absent bool, 
 		if lost {
 			kept = t.keptOf(answer)
 		}
-		r.doubtByInbox(t, kept, lost)
+		r.doubtByInbox(t, answer.GetEqualToSeqId(), kept, lost)
 	}
 	switch {
 	case absent:

@@ -28,12 +28,12 @@ client_time)):i.raw([0]),i.raw(await Ie(Ni(t.payload))).hash(32)}async function 
 n?.compacted)return e.digest??"";let s=new Ne(`tidemark ${i?"reference":n?"revision":"message"} 1
 `);return s.fixed(t,16).u64(e.seq_id).u64(e.server_time?qe(e.server_time):1n<<63n).text(e.message_id),i?s.text(i.timeline).
 u64(i.seq_id).fixed(i.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision).fixed(n.content_hash,32):s.fixed(await fe(
-e),32).raw([0]),s.hash(16)}async function jt(t,e){let i=await ho(t,e).catch(()=>"");return!!i&&i===e.digest}var v=(t,e=Number.MAX_SAFE_INTEGER)=>({first:t,last:e});function C(t,e){for(let i=0,n=t.length;i<n;){let s=i+n>>>1,r=t[s];
+e),32).raw([0]),s.hash(16)}async function jt(t,e){let i=await ho(t,e).catch(()=>"");return!!i&&i===e.digest}var b=(t,e=Number.MAX_SAFE_INTEGER)=>({first:t,last:e});function C(t,e){for(let i=0,n=t.length;i<n;){let s=i+n>>>1,r=t[s];
 if(r.last<e)i=s+1;else if(r.first>e)n=s;else return r}}function Lt(t,e){return e.last<e.first||(C(t,e.first)?.last??-1)>=
 e.last}function B(t,e){if(e.last<e.first)return t;let i=[],n=[];for(let s of t)s.last+1<e.first?i.push(s):s.first>e.last+
-1?n.push(s):e=v(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...i,e,...n]}function he(t,e){if(e.last<e.first)
-return t;let i=[];for(let n of t)n.first<e.first&&i.push(v(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&i.push(v(
-Math.max(n.first,e.last+1),n.last));return i}function nt(t,e){return t.map(i=>v(Math.max(i.first,e.first),Math.min(i.last,
+1?n.push(s):e=b(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...i,e,...n]}function he(t,e){if(e.last<e.first)
+return t;let i=[];for(let n of t)n.first<e.first&&i.push(b(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&i.push(b(
+Math.max(n.first,e.last+1),n.last));return i}function nt(t,e){return t.map(i=>b(Math.max(i.first,e.first),Math.min(i.last,
 e.last))).filter(i=>i.first<=i.last)}var G="a",Ft=t=>"t"+t,Te=(t,e)=>`m${t}${Jn(e)}`,st=t=>"p"+t,rt=t=>"o"+Jn(t),Jn=t=>t.toString(16).padStart(16,"0");async function Me(t,e,i){
 return(await t.scan(e,i)).map(([n,s])=>{try{let r=JSON.parse(s);if(r?.constructor!==Object)throw new TypeError("no objec\
 t");return r}catch(r){throw je(`the record ${JSON.stringify(n)} cannot be read`,r)}})}function je(t,e){return new S("COR\
@@ -62,9 +62,9 @@ n),n}deleteKey(e){this.batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(
 out.wake=Math.min(e,this.out.wake??e)}async read(e,i){let n=this.written.get(e.id),s=[],r;for(let o of nt(e.intervals,i))
 for(let a=o.first;a<=o.last;a++){let c=n?.get(a)??(r??=await this.#e(e.id,a,i.last)).get(a);if(!c)throw je(`message ${a}\
  of ${e.id} is missing`);s.push(c)}return s}async#e(e,i,n){let s=await Me(this.store,Te(e,i),Te(e,n));return new Map(s.map(
-r=>[u(r),r]))}async get(e,i){return C(e.intervals,i)&&(await this.read(e,v(i,i)))[0]}async shown(e,i){return await this.
+r=>[u(r),r]))}async get(e,i){return C(e.intervals,i)&&(await this.read(e,b(i,i)))[0]}async shown(e,i){return await this.
 get(e,i)??(u(e.newest)===i?e.newest:void 0)}put(e,i){let n=u(i);this.written.has(e.id)||this.written.set(e.id,new Map);let s=ji(
-i)||this.refersToConversation(i)?pe(i,{}):i;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=B(e.intervals,v(n,n))}#t(e,i){
+i)||this.refersToConversation(i)?pe(i,{}):i;this.written.get(e.id).set(n,s),this.#t(e,s),e.intervals=B(e.intervals,b(n,n))}#t(e,i){
 let[n,s]=[u(i),u(e.newest)];!at(i)||this.isFeed(e.id)||n<s||n===s&&l(i.revision?.revision)<l(e.newest?.revision?.revision)||
 (s>0||n===e.complete)&&(e.newest=i)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}drop(e,i){
 if(nt(e.intervals,i).length===0)return;e.intervals=he(e.intervals,i),this.batch.deletes.push([Te(e.id,i.first),Te(e.id,i.
@@ -87,17 +87,17 @@ return!!this.#s}end(e){if(!this.#i){this.#i=!0,this.#e.forEach(clearTimeout),thi
 throw I();let s={request:e,answered:r=>r?i(r):n(I())};this.#n.push(s)<=es&&this.#l(this.#n.length-1)})}#l(e){let i=this.#n[e];
 i&&this.#p(i.request,n=>{this.#n.splice(this.#n.indexOf(i),1),this.#l(es-1),i.answered(n)})}watch(e){let i=this.#c;this.#c=
 e,i||this.#u()}#u(){let e=this.#c;this.#p({watch:e},({problem:i})=>{i&&K(i)?this.#f(Fe,()=>this.#u()):this.#c!==e?this.#u():
-this.#c=void 0})}probe(){let e=Date.now(),i=this.#s.pongTime??Zn;this.#g(i);let n=this.#p({ping:{}},({pong:s={}})=>this.#b(
+this.#c=void 0})}probe(){let e=Date.now(),i=this.#s.pongTime??Zn;this.#g(i);let n=this.#p({ping:{}},({pong:s={}})=>this.#v(
 e,s));this.#f(i,()=>this.#t.delete(n))}#h(e){if(this.#i)return;if(this.#o++,e.goodbye)return this.end(new Ue(e.goodbye));
 let i=l(e.id);if(i<ts)return this.owner.frame(e);let n=this.#t.get(i);this.#t.delete(i),n?.(e)}#p(e,i){let n=++this.#r;return this.#t.
 set(n,i),this.send({...e,id:String(n)}),n}#f(e,i){if(this.#i)return;let n=setTimeout(()=>this.#e.delete(n)&&i(),Math.min(
 e,2**31-1));this.#e.add(n)}#g(e){let i=this.#o;this.#f(e,()=>this.#o===i&&this.end(I("the gateway is silent")))}#m(e){let i=Date.
-now()+e;this.probe(),this.#f(e,()=>{Date.now()>i+e+Zn?this.end(I("the device has slept")):this.#m(e)})}#b(e,i){let n=Math.
+now()+e;this.probe(),this.#f(e,()=>{Date.now()>i+e+Zn?this.end(I("the device has slept")):this.#m(e)})}#v(e,i){let n=Math.
 abs(Date.now()-e)/2,s=this.#s.clockStep??1,r=Math.round(l(i.clock_millis)+s/2-e-n),o=Math.ceil(n+s/2)+1,a=this.#d,c=a&&Math.
 abs(r-a.clockOffset)>o+a.clockError;l(i.clock_millis)&&(!a||o<=a.clockError||c)&&(this.#d={clockOffset:r,clockError:o}),
 this.owner.pong(!!i.cluster_available,this.#d)}#y({expires_in_millis:e}){let{token:i}=this.options;if(e===void 0||!i)return;
 let n=l(e)/2,s=o=>this.#y(o?.welcome??{expires_in_millis:String(n)}),r=async()=>this.#p({renew:await i()},s);this.#f(Math.
-max(n,100),()=>r().catch(()=>s()))}};var vo=1e3,ns=3e4,Vt=class{constructor(e,i){this.options=e;this.subscriber=i;let{signal:n}=this.#o;globalThis.addEventListener?.(
+max(n,100),()=>r().catch(()=>s()))}};var bo=1e3,ns=3e4,Vt=class{constructor(e,i){this.options=e;this.subscriber=i;let{signal:n}=this.#o;globalThis.addEventListener?.(
 "online",()=>this.#d(!0),{signal:n}),globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:n}),globalThis.document?.
 addEventListener("visibilitychange",()=>document.hidden||this.#c(),{signal:n}),this.#h()}options;subscriber;status={phase:"\
 connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#e;#t;#n=0;#s;#i=!0;#r=!1;#o=new AbortController;setOnline(e){
@@ -113,34 +113,34 @@ n),this.#s&&n.watch(this.#s)},frame:s=>this.subscriber.frame(s),pong:(s,r)=>this
 this.#e=void 0,this.status.phase==="online"?this.subscriber.disconnected():this.#r||=n.dialled&&!(s instanceof Ue),Date.
 now()-e>ns&&(this.#n=0),this.#p(s)}});this.#e=n}#p(e){if(e instanceof me)return this.#l("stopped",e);let i=e instanceof Ue?
 e.problem:void 0;if(i?.title==="REPLACED"&&this.#r)this.#r=!1;else if(!K(i)||i?.status===401&&!this.options.token)return this.#l(
-"stopped",e);let n=Math.random()*Math.min(vo*2**this.#n++,ns);this.#l("connecting",e),this.#t=setTimeout(()=>this.#h(),i?.
+"stopped",e);let n=Math.random()*Math.min(bo*2**this.#n++,ns);this.#l("connecting",e),this.#t=setTimeout(()=>this.#h(),i?.
 retry_after_millis??n)}};var zt="REVISION_CONFLICT";async function ss(t,e){let i={...e};return(await t.shown(t.timelines.get(i.timeline),i.target))?.
 silent&&(i.attributes={[Ht]:"",...i.attributes}),t.config.overwritingEdits||(i.expectedRevision??=await Li(t,i)),i}var rs=(t,e)=>t.
 expectedRevision!==void 0&&t.timeline===e.timeline&&t.target===e.target;async function Li(t,e){let i=await t.shown(t.timelines.
 get(e.timeline),e.target),n=t.outbox.filter(s=>s.state==="sent"&&rs(s,e));return i&&Math.max(l(i.revision?.revision),...n.
 map(s=>s.expectedRevision+1))}function os(t,e){for(let i of t.outbox)!rs(e,i)||i.order<=e.order||i.state!=="queued"||i.expectedRevision===
-e.expectedRevision&&(i.expectedRevision++,t.batch.puts.set(rt(i.order),JSON.stringify(i)))}var He="DIVERGED",bo=256,Hi=(t=[],e)=>t.filter(i=>i!==e),as=(t,e)=>[...Hi(t,e),e].slice(-bo),Fi=(t,e)=>se(e?.sender)===t.
+e.expectedRevision&&(i.expectedRevision++,t.batch.puts.set(rt(i.order),JSON.stringify(i)))}var He="DIVERGED",vo=256,Hi=(t=[],e)=>t.filter(i=>i!==e),as=(t,e)=>[...Hi(t,e),e].slice(-vo),Fi=(t,e)=>se(e?.sender)===t.
 config.user,Bi=class{constructor(e,i,n,s){this.r=e;this.t=i;this.equal=n;this.first=s}r;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){
 let{r:i,t:n}=this,s=u(e.revises);this.#e.set(u(e),e),this.#t.has(s)||this.#t.set(s,l(e.revises.revision)-1),!(!e.revises.
 redacted||!Fi(i,e)||s<this.first||C(n.intervals,s))&&this.recalls.push({...await Ui(i,n,s),reason:s>this.equal?He:""})}async takeMessage(e){
 let{r:i,t:n,equal:s}=this,r=u(e),o=this.#e.get(u(e.revision));if(r<=s&&u(e.revision)<=s)return;if(e.revision?.redacted){
 if(!Fi(i,e)&&!Fi(i,o))return;r<=s?this.recalls.push(await Ui(i,n,r)):this.#n(e);return}let{type:a,payload:c,attributes:d}=e,
-b={timeline:n.id,type:a,payload:c,attributes:d,maybe:!0,restored:Jt(n)};if(r>s&&e.sender===i.reader)this.writes.push({...b,
+v={timeline:n.id,type:a,payload:c,attributes:d,maybe:!0,restored:Jt(n)};if(r>s&&e.sender===i.reader)this.writes.push({...v,
 kind:"append",id:e.message_id,clientTime:e.client_time});else if(r<=s&&o?.sender===i.reader){let g=i.config.overwritingEdits?
-void 0:this.#t.get(r)??0;this.writes.push({...b,kind:"edit",id:o.message_id,target:r,expectedRevision:g})}}#n(e){this.writes=
+void 0:this.#t.get(r)??0;this.writes.push({...v,kind:"edit",id:o.message_id,target:r,expectedRevision:g})}}#n(e){this.writes=
 this.writes.filter(i=>i.id!==e.message_id),e.sender!==this.r.reader&&(this.t.recalled=as(this.t.recalled,e.message_id))}async adapt(e){
 let{r:i,equal:n}=this,s=await i.get(this.t,e.target);if(!s||e.reason===He)return;if(e.target>n&&e.kind==="recall")return this.#n(
 s),H(i,e);if(e.reason)return;let r=this.writes.find(a=>a.target===e.target||a.kind==="append"&&a.id===s.message_id),o=this.#t.
 get(e.target);if(e.target>n&&r)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),H(i,e);else if(e.
 target<=n&&o!==void 0){if(this.writes=this.writes.filter(a=>a!==r),e.expectedRevision===void 0)return;e.expectedRevision=
 o+Math.max(0,e.expectedRevision-l(s.revision?.revision)),Ge(i,e)}}};async function $e(t,e,i,n){let s=new Bi(t,e,i,n),r=(await t.
-read(e,v(Math.max(1,n)))).filter(o=>!o.source);for(let o of r)u(o)>i&&u(o.revises)>0&&await s.takeEntry(o);for(let o of r)
+read(e,b(Math.max(1,n)))).filter(o=>!o.source);for(let o of r)u(o)>i&&u(o.revises)>0&&await s.takeEntry(o);for(let o of r)
 o.revises||await s.takeMessage(o);for(let o of t.outbox)o.timeline===e.id&&o.target>0&&o.state!=="sending"&&o.state!=="s\
 ent"&&await s.adapt(o);return[...s.recalls,...s.writes]}async function Ui(t,e,i){return{kind:"recall",id:await it(`${t.reader}\
  ${t.account.history} ${i}
 `),timeline:e.id,target:i,restored:!0}}function $i(t,e,i){for(let n of t.outbox)n.timeline!==e.id||n.state==="sending"||
 n.reason===He||(n.state==="sent"?H(t,n):n.target>i&&oe(t,n,He))}function Oe(t,e,i,n=""){let s=t.outbox.filter(r=>r.timeline===
-e.id&&Ke(r)&&i.length>0);for(let r of i){if(ve(t,e.id,r.id))continue;let o=dt(t,r);o.maybe=!!r.maybe,r.restored&&(o.restored=
+e.id&&Ke(r)&&i.length>0);for(let r of i){if(be(t,e.id,r.id))continue;let o=dt(t,r);o.maybe=!!r.maybe,r.restored&&(o.restored=
 !0),r.reason||n?oe(t,o,r.reason||n):ge(t,o)}for(let r of s){let o=Gi(t);H(t,r),r.order=o,t.outbox.push(r),ge(t,r)}}async function cs(t,e,i){
 e.recalled?.includes(i.message_id)&&(e.recalled=Hi(e.recalled,i.message_id),i.revision?.redacted||Oe(t,e,[await Ui(t,e,u(
 i))]))}function ds(t,e){return!!t.restored&&t.kind==="recall"&&(e?.title==="REDACTED"||e?.title==="MESSAGE_NOT_FOUND")}function ls(t,e,i){
@@ -149,16 +149,16 @@ clearedTo),t.hiddenAt===t.clearedTo&&(t.hiding=!0)):t.clearedTo=void 0,t.hiddenA
 !i&&!t.account.quit?.includes(e)||(t.account.quit=(i?as:Hi)(t.account.quit,e),t.batch.puts.set(G,JSON.stringify(t.account)))}
 async function us(t){for(let e of t.account.quit??[])if(t.timelines.get(e)?.listed){if(t.account.missed)ct(t,e,!1);else if(t.
 account.restored){let i=await it(`${t.reader} ${t.account.history}
-`);ve(t,e,i)||dt(t,{kind:"leave",id:i,timeline:e})}}t.account.restored&&(t.account.restored=void 0,t.batch.puts.set(G,JSON.
+`);be(t,e,i)||dt(t,{kind:"leave",id:i,timeline:e})}}t.account.restored&&(t.account.restored=void 0,t.batch.puts.set(G,JSON.
 stringify(t.account)))}function ms(t){let e=t.timelines.get(t.inbox);return!t.account.restored||t.hasWholeInbox()&&(e.doubt===
-w.NoDoubt||e.refused)}var yo=8,wo=131072;function ve(t,e,i){return t.outbox.find(n=>n.timeline===e&&n.id===i)}var Gi=t=>(t.outbox.at(-1)?.order??
-0)+1;function dt(t,e){let{kind:i,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:c,clientTime:d=""}=e,b={kind:i,
+w.NoDoubt||e.refused)}var yo=8,wo=131072;function be(t,e,i){return t.outbox.find(n=>n.timeline===e&&n.id===i)}var Gi=t=>(t.outbox.at(-1)?.order??
+0)+1;function dt(t,e){let{kind:i,id:n,timeline:s,target:r=0,type:o="",payload:a="",attributes:c,clientTime:d=""}=e,v={kind:i,
 id:n,timeline:s,target:r,type:o,payload:a,attributes:{...c},clientTime:d,order:Gi(t),state:"queued",seqId:0,reason:"",attempts:0,
-sinceMillis:t.now,maybe:!1};return e.expectedRevision!==void 0&&(b.expectedRevision=e.expectedRevision),t.outbox.push(b),
-Ae(t,b,"queued"),b}function Ge(t,e){t.batch.puts.set(rt(e.order),JSON.stringify(e))}function Ae(t,e,i){e.state=i,i==="se\
+sinceMillis:t.now,maybe:!1};return e.expectedRevision!==void 0&&(v.expectedRevision=e.expectedRevision),t.outbox.push(v),
+Ae(t,v,"queued"),v}function Ge(t,e){t.batch.puts.set(rt(e.order),JSON.stringify(e))}function Ae(t,e,i){e.state=i,i==="se\
 nt"&&os(t,e),Ge(t,e),t.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}var ge=(t,e)=>Ae(t,e,e.maybe?"unknown":
 "queued");function oe(t,e,i){e.reason=i,Ae(t,e,e.maybe?"unknown":"rejected")}function H(t,e){t.outbox=t.outbox.filter(i=>i!==
-e),t.deleteKey(rt(e.order)),t.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async function fs(t,e,i){let n=ve(
+e),t.deleteKey(rt(e.order)),t.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async function fs(t,e,i){let n=be(
 t,e.id,i.message_id);n&&n.state!=="sent"&&(n.maybe||n.state==="sending")&&i.sender===t.reader&&await ko(n,i)&&(n.seqId=u(
 i),n.reason="",delete n.detail,We(n)&&Wi(e),Ae(t,n,"sent")),Ve(t,e)}async function ko(t,e){if(t.target!==u(e.revises))return!1;
 let i=pe({sender:e.sender,client_time:t.clientTime},t);return t.kind!=="append"||await fe(e)===await fe(i)}function Ve(t,e){
@@ -172,7 +172,7 @@ outbox){let r=t.timelines.get(s.timeline),o=r.doubt!==w.NoDoubt&&!r.refused&&!r.
 if(s.kind==="leave"&&!t.gateway.modern){oe(t,s,"UNSUPPORTED");continue}if(Qt(s)){r.left||r.refused||!t.gateway.modern?oe(
 t,s,lt):n.add(r.id);continue}let a=i.reduce((c,d)=>c+et(d.payload),et(s.payload));if(i.length>=yo||i.length>0&&a>wo)return;
 i.push(s),n.add(r.id),s.attempts++,Ae(t,s,"sending"),xo(t,r,s)}}function xo(t,e,i){We(i)&&e.writing++,A(t,"outbox",So(t,
-i),n=>{let s=t.timelines.get(e.id)!==e;We(i)&&!s&&(e.writing--,t.pending.add(e),n.problem||vs(t,e,n.append)),To(t,i,n)})}
+i),n=>{let s=t.timelines.get(e.id)!==e;We(i)&&!s&&(e.writing--,t.pending.add(e),n.problem||bs(t,e,n.append)),To(t,i,n)})}
 function So(t,e){if(e.kind==="leave")return{set_participants:{timeline:e.timeline,remove:[t.config.user]}};let i={timeline:e.
 timeline,message_id:e.id,sender:t.reader},n={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append")
 return{append:{...i,...n,client_time:e.clientTime||void 0,fan_out:{recipients:!0}}};let s=e.kind==="edit"?{content:n}:{redact:!0},
@@ -182,9 +182,9 @@ if(s)ct(t,e.timeline,!0),Ae(t,e,"sent"),H(t,e);else if(ds(e,r))H(t,e);else if(o>
 a.announced=Math.max(a.announced,o),Ae(t,e,"sent"),Ve(t,a)}else K(r)?(e.maybe||=r?.retry_after_millis===void 0||r.title===
 "OUTCOME_UNKNOWN",Xn(t,r),ge(t,e)):(e.maybe&&=r?.title!=="MESSAGE_ID_CONFLICT"&&r?.title!==zt,r?.detail&&(e.detail=r.detail),
 oe(t,e,r?.title??""))}var lt="PARTICIPANTS_CHANGED",Mo=400,We=t=>t.kind==="append"||t.kind==="edit",Qt=t=>!!t.restored&&We(t)&&Ke(t),Jt=t=>!!(t.
-role||t.left||t.audience?.exists);function Wi(t){t.audience?.outdated||(t.audience={...t.audience,outdated:!0})}function vs(t,e,i){
+role||t.left||t.audience?.exists);function Wi(t){t.audience?.outdated||(t.audience={...t.audience,outdated:!0})}function bs(t,e,i){
 let n=e.audience??{},s=i?.inboxes?l(i.recipients_version):0;if(s>0&&s!==n.version){t.change(e.id).audience={exists:!0,version:s,
-outdated:!0};return}let r=s===0||!n.hash;r!==!!n.outdated&&(t.change(e.id).audience={...n,outdated:r})}function bs(t,e){
+outdated:!0};return}let r=s===0||!n.hash;r!==!!n.outdated&&(t.change(e.id).audience={...n,outdated:r})}function vs(t,e){
 return t.gateway.modern?Jt(e)&&e.audience?.outdated&&!e.audience.tooMany&&e.writing===0?!0:t.outbox.some(i=>i.timeline===
 e.id&&Qt(i)):!1}function ys(t,e){let{turn:i}=e,n={timeline:e.id,page_size:Mo};A(t,"audience",{list_participants:n},async({
 list_participants:s,problem:r})=>{!s&&K(r)?(t.link.greeted=!1,j(t,r)):e.turn===i&&e.doubt!==w.Restored&&await Po(t,t.change(
@@ -207,9 +207,9 @@ t,n,l(i.read_seq_id),l(i.floor_seq_id)):t.link.listed=!1}t.emit({kind:"news",fra
 (e.readAcked=Math.max(e.readAcked,i),i>e.read&&(e.read=i,e.uncounted=!0,e.overtaken=!0)),await _(t,e,n)}function Yt(t,e,i){
 let n={"ack stored":t.reader,"ack read":t.config.user,hide:Vi(t)}[e],s=e==="ack read"&&!!i[0].rewound,r=i.filter(d=>e!==
 "ack read"||!!d.rewound===s).slice(0,Ao),o=Le(r),a=r.map(d=>Eo(d,e)),c={reader:n,partial_success:!0,items:a,...s&&{rewind:s}};
-A(t,e==="hide"?"ack read":e,{ack:c},d=>{if(!d.ack&&(e!=="hide"||K(d.problem)))return j(t,d.problem);let b=new Map(d.ack?.
-failed?.map(g=>[g.timeline,g.error?.reason]));for(let[g,k]of r.entries())o(k.id)&&(t.change(k.id),b.has(k.id)?(k.unackable=
-!0,b.get(k.id)!=="PERMISSION_DENIED"&&U(k)):k.unackable||Co(k,e,a[g],s))})}function Eo(t,e){if(e==="ack stored")return{timeline:t.
+A(t,e==="hide"?"ack read":e,{ack:c},d=>{if(!d.ack&&(e!=="hide"||K(d.problem)))return j(t,d.problem);let v=new Map(d.ack?.
+failed?.map(g=>[g.timeline,g.error?.reason]));for(let[g,k]of r.entries())o(k.id)&&(t.change(k.id),v.has(k.id)?(k.unackable=
+!0,v.get(k.id)!=="PERMISSION_DENIED"&&U(k)):k.unackable||Co(k,e,a[g],s))})}function Eo(t,e){if(e==="ack stored")return{timeline:t.
 id,delivered_seq_id:String(t.complete)};if(e==="hide")return{timeline:t.id,floor_seq_id:String(t.hiddenAt)};let i={timeline:t.
 id};return(t.rewound||t.read>t.readAcked)&&(i.read_seq_id=String(t.read)),!t.rewound&&t.cleared&&(i.floor_seq_id=String(
 t.cleared)),i}function Co(t,e,i,n){let s=l(i.read_seq_id),r=l(i.floor_seq_id);e==="ack stored"?t.delivered=Math.max(t.delivered,
@@ -218,7 +218,7 @@ Math.min(s,t.read)),n&&s<=t.read&&(t.rewound=void 0,t.readAcked=s),r>=(t.cleared
 function Os(t,{missed_seq_id:e="",recalls:i}={}){/^\d{1,15}$/.test(e)&&ee(t,l(e)),i==="none"&&ee(t,t.complete+1)}async function As(t,e){
 let i=(e.unreached??0)>e.complete;e.left&&i&&Yi(e)&&(e.dropped=!0,await _(t,e,Math.max(e.complete,u(e.newest))+1)),(e.left||
 !i)&&(e.unreached=void 0)}async function Es(t,e,i){let{source:n,revises:s}=i,r=!1;for(let o=u(i)-1;!r&&o>=(e.intervals[0]?.
-first??1/0);o-=Ps)for(let a of await t.read(e,v(Math.max(1,o-Ps+1),o)))if(a.source?.timeline===n?.timeline){if(r||=u(a.source)<=
+first??1/0);o-=Ps)for(let a of await t.read(e,b(Math.max(1,o-Ps+1),o)))if(a.source?.timeline===n?.timeline){if(r||=u(a.source)<=
 u(s),u(a.revises)===u(s))t.put(e,pe(a,{}));else if(u(a.source)===u(s)&&!a.revision?.redacted){let c=pe(a,{});c.revision=
 {revision:s?.revision,time:i.server_time,seq_id:n?.seq_id,redacted:!0,original_content_hash:await fe(a)},t.put(e,c),t.emit(
 {kind:"revised",timeline:e.id,old:a,new:c})}}}var _s=64,Xi={with_previews:!0,max_bytes:262144};function Ds(t,e){u(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.
@@ -230,17 +230,17 @@ n)||(e.newest=n),await Is(t,e,i))}function ut(t){t.newest=void 0,t.unseen=!0,t.s
 previews>0;function Zi(t,e){t.gateway.modern||l(e.cursors?.[0]?.first_seq_id)===0||(t.gateway.modern=!0,t.link.listed=!1)}var qs=(t,e)=>!!t.config.maxBehind&&(t.isConversation(e.id)||e.id===t.inbox);function ft(t,e,i){return qs(t,e)&&!N(e)&&i-
 e.complete>t.config.maxBehind}function Ns(t,e){return e.priority===M.Background||e.subscribed||e.probed||t.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||qs(t,e)}async function js(t,e){t.emit({kind:"skipped",timeline:e.id,from:e.complete+
-1,to:e.announced}),e.id===t.inbox?Je(t,!0):(t.drop(e,v(1)),e.stale||=e.counted<e.announced,e.previewed<e.announced&&ut(e)),
+1,to:e.announced}),e.id===t.inbox?Je(t,!0):(t.drop(e,b(1)),e.stale||=e.counted<e.announced,e.previewed<e.announced&&ut(e)),
 e.turn++,e.wanted=[],ze(t,e),await en(t,e,e.announced)}async function en(t,e,i){i>e.complete&&(e.complete=i,e.delivered=
 i,e.consumed=i,e.announced=Math.max(e.announced,i),e.counted=Math.max(e.counted,i),e.digest="",Ve(t,e)),await ae(t,e)}function Ls(t,e,i){return at(i)&&!i.revision?.redacted&&!i.source?.gone&&u(i)>e.read&&se(i.sender)!==t.config.user}function Fs(t,e,i){
 let n=u(i);if(!(n<=e.counted||t.isFeed(e.id))){if(n!==e.counted+1||i.revises?.redacted){e.uncounted=!0;return}Ls(t,e,i)&&
-e.unread++,e.counted=n}}async function tn(t,e,i){let n=v(Math.max(e.read+1,e.floor),i);if(Lt(e.intervals,n))return(await t.
+e.unread++,e.counted=n}}async function tn(t,e,i){let n=b(Math.max(e.read+1,e.floor),i);if(Lt(e.intervals,n))return(await t.
 read(e,n)).filter(s=>Ls(t,e,s)).length}async function Bs(t,e){if(!e.uncounted||t.isFeed(e.id))return;let i=Math.max(e.complete,
-e.counted),n=await tn(t,e,i);n===void 0?e.stale=!0:(e.unread=n,e.counted=i),e.uncounted=!1}async function Us(t,e,i,n){let s=q((await t.get(e,i))?.server_time)||+n;for(let r of t.timelines.values())r.doubt!==w.Restored||
-t.isFeed(r.id)||r.left&&r.leftAt<=i||(t.change(r.id).leftAt=void 0,s&&(r.lostAfterMillis=Math.min(s,r.lostAfterMillis??s)));
-t.link.listed=!1}var Hs=t=>t.left&&t.doubt===w.Restored&&!t.leftAt;async function ht(t,e,i){if(!e.lostAfterMillis)return;
-let n=(await t.read(e,v(1,i-1))).find(r=>q(r.server_time)>e.lostAfterMillis);if(!n)return;e.lostAfterMillis=void 0;let s=await $e(
-t,e,u(n)-1,1);Oe(t,e,s.filter(r=>r.kind!=="recall"),lt)}var Xt=400;async function $s(t,e,i,n=0){let s=l(i.last_seq_id);if(!e.left&&(e.probed=!0,s<n&&U(e),t.account.missed&&Yi(e)&&
+e.counted),n=await tn(t,e,i);n===void 0?e.stale=!0:(e.unread=n,e.counted=i),e.uncounted=!1}async function Us(t,e,i,n,s){let r=q((await t.get(e,n))?.server_time)||+s;for(let o of t.timelines.values()){let a=o.left&&
+o.leftAt||1/0;o.doubt!==w.Restored||t.isFeed(o.id)||a<=i||(t.change(o.id).leftAt=void 0,r&&a>n&&(o.lostAfterMillis=Math.
+min(r,o.lostAfterMillis??r)))}t.link.listed=!1}var Hs=t=>t.left&&t.doubt===w.Restored&&!t.leftAt;async function ht(t,e,i){
+if(!e.lostAfterMillis)return;let n=(await t.read(e,b(1,i-1))).find(r=>q(r.server_time)>e.lostAfterMillis);if(!n)return;e.
+lostAfterMillis=void 0;let s=await $e(t,e,u(n)-1,1);Oe(t,e,s.filter(r=>r.kind!=="recall"),lt)}var Xt=400;async function $s(t,e,i,n=0){let s=l(i.last_seq_id);if(!e.left&&(e.probed=!0,s<n&&U(e),t.account.missed&&Yi(e)&&
 !t.isFeed(e.id)&&ee(e,s),e.joinedMillis&&t.hasWholeInbox()&&await pt(t,e,Vs(e,i)),!N(e))){if(t.isFeed(e.id)){await _(t,e,
 l(i.first_seq_id)),ft(t,e,s)&&(e.announced=Math.max(e.announced,s));return}e.announced=Math.max(e.announced,s),(e.activityMillis===
 0||ft(t,e,s))&&(e.activityMillis=q(i.last_server_time)),await Rs(t,e,i),e.left||await _o(t,e,i)}}async function _o(t,e,i){
@@ -250,7 +250,7 @@ rewound||!!e.cleared;if(e.stale=e.overtaken||n<e.complete||o&&!e.unackable,await
 t,e,n);a!==void 0&&a!==l(i.unread)&&!e.unackable&&U(e),e.unread=l(i.unread),e.counted=n,e.uncounted=!1}function Gs(t){for(let e of t)
 e.overtaken=!1;return new Map(t.map(e=>[e.id,e.announced]))}function Ks(t){let e=t.link;e.pageToken||(e.listed=!0,e.unlisted=
 Gs([...t.timelines.values()]));let i=mt(t)&&Xi,n={reader:t.config.user,page_size:Xt,page_token:e.pageToken,...i};e.pageToken=
-"",A(t,"count",{list_cursors:n},async({list_cursors:s,problem:r})=>{if(!s)return e.listed=!1,Ws(t,n,r);vt(t,s.history),Zi(
+"",A(t,"count",{list_cursors:n},async({list_cursors:s,problem:r})=>{if(!s)return e.listed=!1,Ws(t,n,r);bt(t,s.history),Zi(
 t,s);for(let o of s.cursors??[])await Do(t,o);e.pageToken=s.next_page_token??"",e.pageToken||await Ro(t)})}async function Do(t,e){
 let i=e.timeline??"",n=t.link.unlisted.get(i);t.link.unlisted.delete(i);let s=t.change(i);if(!(!s&&n!==void 0)){if(s??=await t.
 create(i,l(e.last_seq_id)),s.left){if(s.overtaken)return;gt(t,s),s.overtaken=!1}s.listed=!0,await $s(t,s,e,n)}}async function Ro(t){
@@ -260,18 +260,18 @@ i.doubt===w.Restored)&&t.isConversation(e)&&i.announced>0)&&(i.unaccounted=!0,i.
 (await us(t),Je(t,!1))}function Ws(t,e,i){if(!e.with_previews||i?.title!=="INVALID_ARGUMENT")return j(t,i);t.gateway.previews=
 Math.floor(((e.timelines?.length??0)+2)/4)}function nn(t,e){let i=t.link,n=e.slice(0,Xt),s=i.greeted&&mt(t),r=s&&n[0].unseen;
 s&&(n=n.filter(d=>d.unseen===r)),r&&(n=n.slice(0,t.gateway.previews));let o=Gs(n),a=Le(n),c={reader:t.config.user,timelines:[
-...o.keys()],...r&&Xi};A(t,"count",{list_cursors:c},async({list_cursors:d,problem:b})=>{if(!d)return Ws(t,c,b);vt(t,d.history),
+...o.keys()],...r&&Xi};A(t,"count",{list_cursors:c},async({list_cursors:d,problem:v})=>{if(!d)return Ws(t,c,v);bt(t,d.history),
 Zi(t,d),i.greeted=!0;for(let g of d.cursors??[])a(g.timeline)&&await $s(t,t.change(g.timeline),g,o.get(g.timeline));for(let{
 timeline:g}of d.failed??[])a(g)&&await Io(t,t.change(g),o.get(g))})}async function Io(t,e,i){e.probed=!0,await pt(t,e,0),
 i>0||e.unaccounted?U(e):e.stale=!1}var qo={quiet:100,age:1e3},No={quiet:500,age:5e3},jo=256,Lo=64,Fo=1e3,Bo=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SY\
 NC_PRIORITY_HIGH"];function sn(t){return t.wanted.length>0&&(t.wanted=t.intervals.reduce(he,t.wanted)),t.wanted}function Uo(t){
-let e=sn(t),i=t.complete+1;for(let[n,{derived:s}]of[...t.parked].sort(([r],[o])=>r-o))s||(e=B(e,v(i,n-1)),i=n+1);return B(
-e,v(i,t.announced)).slice(0,Lo)}function Ho(t){let{quiet:e,age:i}=t.priority===M.OnScreen?qo:No;return t.wanted.length>0?
+let e=sn(t),i=t.complete+1;for(let[n,{derived:s}]of[...t.parked].sort(([r],[o])=>r-o))s||(e=B(e,b(i,n-1)),i=n+1);return B(
+e,b(i,t.announced)).slice(0,Lo)}function Ho(t){let{quiet:e,age:i}=t.priority===M.OnScreen?qo:No;return t.wanted.length>0?
 Z:Math.min(t.lastPush+e,t.holeSince+i)}function zs(t,e){let i=e.reduce((o,a)=>Math.min(o,Ho(a)),1/0);if(t.now<i)return t.
 wakeAt(i);let n=e.slice(0,jo),s=n.map(o=>{let a=Uo(o);return o.revised=void 0,{timeline:o.id,after_seq_id:String(a[0].first-
 1),priority:Bo[o.priority],only:a.map(c=>({first:String(c.first),last:String(c.last)}))}});t.stats.pulls++;let r=Le(n);A(
 t,"pull",{sync:{reader:t.config.user,limit:Fo,have:s}},({sync:o,problem:a})=>{if(o)return $o(t,n,r,o);let c=n.find(({id:d})=>d===
-a?.metadata?.timeline);if(!c)return j(t,a);r(c.id)&&(c.refused=Be(t,t.change(c.id),a))})}async function $o(t,e,i,n){vt(t,
+a?.metadata?.timeline);if(!c)return j(t,a);r(c.id)&&(c.refused=Be(t,t.change(c.id),a))})}async function $o(t,e,i,n){bt(t,
 n.history);let s=new Map(n.timelines?.map(r=>[r.timeline?.timeline,r]));for(let r of e){if(!i(r.id))continue;let o=s.get(
 r.id),a=t.change(r.id).floor;if(N(r))continue;await _(t,r,Math.max(l(o?.timeline?.first_seq_id),l(o?.cursor?.floor_seq_id)));
 let c=o?.messages??[];await Js(t,r,c,o?.previous_digest);for(let d of c)await Zt(t,r,{message:d});c.length===0&&r.floor===
@@ -286,8 +286,8 @@ rn(t,e)&&r&&o.length>0?s:void 0,!!t.between}async function Qs(t,e){let i=await K
 A(t,"verify",{verify:{timeline:e.id,points:i}},async({verify:o,problem:a})=>{if(e.turn!==r||t.change(e.id).complete!==s||
 a?.title==="PERMISSION_DENIED"&&await an(t,e))return;let c=a?.title==="TIMELINE_NOT_FOUND";!o&&!c&&a?.title!=="MESSAGE_N\
 OT_FOUND"?e.refused=Be(t,e,a):(!o||!Wo(e,o))&&await Vo(t,e,o,c,n)})}async function Vo(t,e,i,n,s){if(e.id===t.inbox&&e.doubt===
-w.Restored){let r=i?rn(e,i):n,o=l(i?.timeline?.first_seq_id),a=Math.max(l(i?.equal_to_seq_id),o>=e.floor?o-1:0);await Us(
-t,e,r?a:e.complete,r)}n?await Jo(t,e,s):i?await zo(t,e,i,s):await _(t,e,e.complete+2),e.doubt=w.NoDoubt,e.lostAfterMillis=
+w.Restored){let r=i?rn(e,i):n,o=l(i?.timeline?.first_seq_id),a=l(i?.equal_to_seq_id),c=Math.max(a,o>=e.floor?o-1:0);await Us(
+t,e,a,r?c:e.complete,r)}n?await Jo(t,e,s):i?await zo(t,e,i,s):await _(t,e,e.complete+2),e.doubt=w.NoDoubt,e.lostAfterMillis=
 void 0,await ae(t,e)}async function zo(t,e,i,n){if(e.fromNow)return;let s=l(i.timeline?.first_seq_id),r=l(i.timeline?.last_seq_id),
 o=l(i.equal_to_seq_id);if(o===0&&await ht(t,e,s),e.lostAfterMillis=void 0,rn(e,i)){let a=C(e.intervals,e.complete),c=Math.
 min(Math.max(o,a?a.first-1:e.complete),r);t.stats.differences++,t.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});
@@ -296,21 +296,21 @@ s));e.complete>0&&!C(e.intervals,e.complete)&&(e.digest=""),e.doubt===w.Restored
 ls(e,o,s),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,Ys(t,e)),e.announced===n&&(ce(t,e),e.announced=e.
 complete),e.announced=Math.max(e.announced,r),await _(t,e,s)}function Ys(t,e){e.counted=e.complete,e.uncounted=!0,e.stale=
 e.id!==t.inbox,e.subscribed=e.unackable=!1}async function Jo(t,e,i){e.complete===0&&e.role&&t.emit({kind:"deleted",timeline:e.
-id,from:0}),await on(t,e,i),e.role&&await bt(t,e)}async function on(t,e,i){e.complete>0&&t.emit({kind:"deleted",timeline:e.
+id,from:0}),await on(t,e,i),e.role&&await vt(t,e)}async function on(t,e,i){e.complete>0&&t.emit({kind:"deleted",timeline:e.
 id,from:e.complete}),e.left&&await ht(t,e,e.complete+1);let n=e.announced;for(let r of["rewound","hiding","hiddenAt","jo\
 inedMillis","attributes"])e[r]=void 0;e.clearedTo=void 0;let s=e.doubt===w.Restored&&!e.left?await $e(t,e,0,1):[];await Zs(
 t,e,0,0),$i(t,e,0),Oe(t,e,s.filter(r=>r.kind==="append"),"TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,n!==i&&(e.announced=
-n)}async function Xs(t,e,i){if(e.id!==t.inbox)for(let n of await t.read(e,v(1))){if(n.source||u(n.revision)<=i)continue;
-let s=v(u(n),u(n));t.drop(e,s),e.wanted=B(e.wanted,s)}}async function Zs(t,e,i,n){t.drop(e,v(i+1)),await Xs(t,e,i),ut(e),
+n)}async function Xs(t,e,i){if(e.id!==t.inbox)for(let n of await t.read(e,b(1))){if(n.source||u(n.revision)<=i)continue;
+let s=b(u(n),u(n));t.drop(e,s),e.wanted=B(e.wanted,s)}}async function Zs(t,e,i,n){t.drop(e,b(i+1)),await Xs(t,e,i),ut(e),
 (e.cleared??0)>n+1&&(e.cleared=void 0),(e.hiddenAt??0)>n+1&&(e.hiddenAt=void 0,e.hiding=void 0),ce(t,e),e.complete=e.announced=
 n,e.digest=n===0?await tt(e.id):(await t.get(e,n))?.digest??"";for(let s of["read","readAcked","delivered","consumed"])e[s]=
-Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=he(e.wanted,v(n+1)),Ys(t,e)}var Qo=200,Yo=256;function Xo(t){let e=new Map;for(let i of[...t.pending].sort((n,s)=>s.priority-n.priority||Se(n.id,s.id))){
-let n=!1,s=(d,b)=>{!b||i.refused||i.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(i))},r=i.doubt===w.NoDoubt;s("verify",
+Math.min(e[s],n);e.floor=Math.min(e.floor,n+1),e.wanted=he(e.wanted,b(n+1)),Ys(t,e)}var Qo=200,Yo=256;function Xo(t){let e=new Map;for(let i of[...t.pending].sort((n,s)=>s.priority-n.priority||Se(n.id,s.id))){
+let n=!1,s=(d,v)=>{!v||i.refused||i.left||(n=!0,e.has(d)||e.set(d,[]),e.get(d).push(i))},r=i.doubt===w.NoDoubt;s("verify",
 !r);let o=Ns(t,i);s("subscribe",r&&i.priority>M.Background&&!i.subscribed&&!i.unfollowable&&!o),s("unsubscribe",i.priority===
 M.Background&&i.subscribed);let a=r&&(o||i.stale&&!Ji(i)||!!i.joinedMillis);n||=a,s("count",a&&(!i.joinedMillis||t.hasWholeInbox())),
 s("pull",!N(i)&&(i.announced>i.complete||sn(i).length>0));let c=i.id!==Pe||!!t.config.withoutPushes;s("ack stored",c&&!N(
 i)&&!i.unackable&&i.complete>i.delivered),s("ack read",r&&Ji(i)),s("hide",r&&!i.unackable&&!!i.hiding&&!i.cleared),s("as\
-k hidden",!N(i)&&!i.stale&&xs(i,mt(t))),s("audience",r&&bs(t,i)),n||t.pending.delete(i)}return e}async function er(t){let e=t.
+k hidden",!N(i)&&!i.stale&&xs(i,mt(t))),s("audience",r&&vs(t,i)),n||t.pending.delete(i)}return e}async function er(t){let e=t.
 link;if(t.now<e.pausedUntil)return t.wakeAt(e.pausedUntil);if(!e.greeted){e.busy.has("count")||nn(t,[t.timelines.get(t.inbox)]);
 return}let i=Xo(t),n=(s,r,o=s)=>i.has(o)&&!e.busy.has(s)&&r(t,i.get(o));n("subscribe",Zo),e.busy.has("unsubscribe")||ea(
 t,i.get("unsubscribe")?.[0]),n("count",nn),await n("verify",(s,r)=>Qs(s,r.find(o=>o.id===s.inbox)??r[0])),n("pull",zs),gs(
@@ -329,32 +329,32 @@ test(t)&&W(t).length<=320;function z(t,e){P(Number.isSafeInteger(e)&&e>=0,t,"mus
 function ir({user:t,device:e,maxBehind:i=0}){yt("user",t,255),P(!/#|^_|^role:/.test(t),"user",'must not contain "#", or \
 begin with "_" or "role:"'),yt("device",e,64),yt("user#device",`${t}#${e}`,255),z("maxBehind",i)}function nr(t){let{kind:e,
 id:i,timeline:n,target:s=0,type:r,payload:o,attributes:a,clientTime:c,expectedRevision:d}=t;dn(n),yt("message_id",i,255),
-cn("type",r??"",255),P(et(o??"")<=262144,"payload","must have at most 256 KiB");let b=Object.entries(a??{}).flat();for(let X of[
-...b,b.join("")])cn("attributes",X,4096);P(a?.[""]===void 0,"attributes","must not have an empty key"),P(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
+cn("type",r??"",255),P(et(o??"")<=262144,"payload","must have at most 256 KiB");let v=Object.entries(a??{}).flat();for(let X of[
+...v,v.join("")])cn("attributes",X,4096);P(a?.[""]===void 0,"attributes","must not have an empty key"),P(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
 test(c)&&!isNaN(Date.parse(c)),"client_time","must be in RFC 3339"),z("target",s);let k=e==="edit"||e==="recall",Y=k?s>0:
 (e==="append"||e==="leave")&&s===0;P(Y,"kind","must be append or leave without a target, or edit or recall with one"),d!==
 void 0&&(P(k,"expectedRevision","goes with an edit or a recall only"),z("expectedRevision",d))}var ia=100;function ei(t,e){return e.type==="tidemark.participation"&&e.timeline===t.inbox&&!e.source&&!e.sender}async function sr(t,e){
 let{timeline:i="",event:n}=e.attributes??{};if(!tr(i)||t.isFeed(i))return;let s=t.change(i);if(n==="joined"||n==="change\
 d")n==="joined"&&ct(t,i,!1),await na(t,n,e,s);else if(n==="removed"){if(s?.left||t.emit({kind:"left",timeline:i}),!s)return;
-await bt(t,s),s.leftAt=u(e),Os(s,e.attributes)}else if(n==="deleted"){if((!s||s.complete===0&&!s.left)&&t.emit({kind:"de\
-leted",timeline:i,from:0}),!s)return;await on(t,s,s.announced),await bt(t,s)}}async function na(t,e,i,n){let{timeline:s="",
+await vt(t,s),s.leftAt=u(e),Os(s,e.attributes)}else if(n==="deleted"){if((!s||s.complete===0&&!s.left)&&t.emit({kind:"de\
+leted",timeline:i,from:0}),!s)return;await on(t,s,s.announced),await vt(t,s)}}async function na(t,e,i,n){let{timeline:s="",
 role:r,first_seq_id:o=""}=i.attributes??{},a=Math.max(1,/^\d{1,15}$/.test(o)?l(o):0);n||(n=await t.create(s,a-1),n.floor=
 a,n.joinedMillis=q(i.server_time)),gt(t,n),n.role=r,n.listed=!0,n.returned=!1,t.emit({kind:e,timeline:s,role:n.role,to:a}),
 await _(t,n,a)}async function pt(t,e,i){e.joinedMillis&&(e.joinedMillis=void 0,await en(t,e,i))}function Vs(t,e){let i=l(
 e.last_seq_id);return q(e.last_server_time)<t.joinedMillis?i:Math.max(0,i-ia)}function rr(t,e){ze(t,e),e.turn++,Object.assign(
 e,ot),e.overtaken=!0}function gt(t,e){rr(t,e),e.left&&e.doubt===w.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),
-e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.stale=!0,e.unseen=!0}async function bt(t,e){e.doubt===w.Suspected&&
+e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.stale=!0,e.unseen=!0}async function vt(t,e){e.doubt===w.Suspected&&
 (e.doubt=w.NoDoubt),e.joinedMillis=void 0,await ae(t,e),rr(t,e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,e.rewound=
 void 0,e.cleared=void 0,e.hiding=void 0,e.clearedTo=void 0,e.audience=void 0,(t.account.missed||e.doubt===w.Restored)&&ee(
 e,e.complete+1)}function or(t,e){ce(t,e),e.announced=e.complete,e.wanted=[],e.unread=0,e.stale=!1;for(let i of t.outbox)
 i.timeline===e.id&&i.state==="sent"&&H(t,i)}async function Is(t,e,i){let n=String(i.preview?.role??"").replace("PARTICIP\
 ANT_ROLE_","").toLowerCase(),s=n&&n!=="unspecified"?n:void 0;if(s===e.role)return;if(!s)return void await an(t,e);let r=e.
 role?"changed":"joined";e.role=s,(t.account.missed||e.returned)&&t.emit({kind:r,timeline:e.id,role:s,to:l(i.first_seq_id)}),
-e.returned=!1}async function an(t,e){return e.unaccounted?(t.emit({kind:"left",timeline:e.id}),await bt(t,e),!0):!1}function Je(t,e){
+e.returned=!1}async function an(t,e){return e.unaccounted?(t.emit({kind:"left",timeline:e.id}),await vt(t,e),!0):!1}function Je(t,e){
 e&&t.link&&(t.link.listed=!1),!!t.account.missed!==e&&(t.account.missed=e,t.batch.puts.set(G,JSON.stringify(t.account)))}
 function ar(t,e,i){if(e.subscribed=!1,!e.left){if(e.role&&!e.resubscribed&&i.title==="PERMISSION_DENIED"){e.resubscribed=
 !0;return}e.unfollowable=Be(t,e,i),t.link.live||=e.unfollowable&&e.id===t.inbox}}function cr(t,e){for(let i of t.outbox)
-i.timeline===e.id&&(i.state==="sending"&&(i.state="unknown"),H(t,i));t.drop(e,v(1)),ce(t,e),ze(t,e),e.turn++,t.deleteKey(
+i.timeline===e.id&&(i.state==="sending"&&(i.state="unknown"),H(t,i));t.drop(e,b(1)),ce(t,e),ze(t,e),e.turn++,t.deleteKey(
 Ft(e.id)),t.deleteKey(st(e.id)),t.timelines.delete(e.id),t.pending.delete(e)}var sa=1024;async function dr(t,e){let i=e.head??e.caught_up??e.trimmed;if(e.messages)for(let n of e.messages.messages??
 []){let s=ln(t,n.timeline);s&&await Zt(t,s,{message:n})}else if(i){let n=ln(t,i.timeline);n&&await(e.head?ra:e.caught_up?
 oa:_)(t,n,u(i))}else if(e.ended){let n=ln(t,e.ended.metadata?.timeline);n&&ar(t,n,e.ended)}else e.receipt?await Ms(t,e):
@@ -380,13 +380,13 @@ let o=n.redacted||!(n.superseded||n.gone||n.compacted);if(!s||!o||l(s.revision?.
 revision?.revision)===l(n.revision);if(a&&ca(s.revision?.time,i.server_time))return;let c=pe(s,i);if(c.revision={revision:n.
 revision,time:i.server_time,seq_id:i.seq_id,redacted:!!n.redacted,original_content_hash:await fe(s)},!r)return void(e.newest=
 c);t.put(e,c),a||t.emit({kind:"revised",timeline:e.id,old:s,new:c})}async function _(t,e,i){if(i<=e.floor)return;await ht(
-t,e,i),t.emit({kind:"trimmed",timeline:e.id,from:e.floor,to:i});let n=v(1,i-1);t.drop(e,n),e.floor=i,e.wanted=he(e.wanted,
+t,e,i),t.emit({kind:"trimmed",timeline:e.id,from:e.floor,to:i});let n=b(1,i-1);t.drop(e,n),e.floor=i,e.wanted=he(e.wanted,
 n),e.uncounted=e.overtaken=!0,e.complete<n.last&&(e.id===t.inbox&&!e.fromNow&&Je(t,!0),e.complete=n.last,e.announced=Math.
 max(e.announced,n.last),e.digest="",Ve(t,e),await ae(t,e))}async function Js(t,e,i,n){let s=[];for(let[r,o]of i.entries()){
 let a=u(o);if(r>0&&(n=u(i[r-1])===a-1?i[r-1].digest:""),!(N(e)||!C(e.wanted,a)||C(e.intervals,a)||e.revised?.has(a))){if(!await da(
-t,e,o,n)){ur(t,e,a);break}t.put(e,o),a===e.complete&&(e.digest=o.digest??""),s=B(s,v(a,a))}}for(let r of s)t.emit({kind:"\
+t,e,o,n)){ur(t,e,a);break}t.put(e,o),a===e.complete&&(e.digest=o.digest??""),s=B(s,b(a,a))}}for(let r of s)t.emit({kind:"\
 loaded",timeline:e.id,from:r.first,to:r.last})}async function da(t,e,i,n){let s=await t.get(e,u(i)-1),r=await t.get(e,u(
-i)+1);return s&&(n=s.digest),(!n||await jt(n,i))&&(!r||jt(i.digest??"",r))}function vt(t,{cluster_id:e="",epoch:i=0}={}){
+i)+1);return s&&(n=s.digest),(!n||await jt(n,i))&&(!r||jt(i.digest??"",r))}function bt(t,{cluster_id:e="",epoch:i=0}={}){
 let n=`${e}/${i}`;if(n!==t.account.history){if(t.account.history){t.emit({kind:"history_changed"});for(let s of t.timelines.
 keys()){let r=t.change(s);r.doubt=w.Restored,ce(t,r)}ws(t),hs(t),t.account.restored=!!t.account.quit?.length||void 0,t.account.
 restored&&(t.link.listed=!1)}t.account.history=n,t.batch.puts.set(G,JSON.stringify(t.account))}}var ti="tidemark.salt",fr=16,la=/^[A-Za-z0-9_-]{22}$/,ua=4096,hr=t=>xe(t).replace(/\+/g,"-").replace(/\//g,"_").replace(
@@ -396,12 +396,12 @@ ${e.timeline}
 ${e.id}`)),n={...e.attributes,[ti]:hr(i.subarray(0,fr))};return W(Object.entries(n).flat().join("")).length>ua?e:{...e,attributes:n}}
 function J(t){if(!la.test(t.attributes?.[ti]??""))return t;let e={...t.attributes};return delete e[ti],{...t,attributes:e}}
 function gr(t){return t.kind==="arrived"?{...t,new:J(t.new)}:t.kind==="revised"?{...t,old:J(t.old),new:J(t.new)}:"operat\
-ion"in t?{...t,operation:J(t.operation)}:t}var un=(t,e)=>!e.revises&&!ei(t,e);async function vr(t,e,i,n){i=Math.min(i||e.complete,e.complete);let[s,r]=await ma(t,e,
-i,Math.max(0,n)),o=i+1-s.length,a=r>0&&o>e.floor&&!e.left,c=s.length-(n-r),d=a?Math.max(e.floor,o-Math.max(r,c)):o,b={timeline:e.
+ion"in t?{...t,operation:J(t.operation)}:t}var un=(t,e)=>!e.revises&&!ei(t,e);async function br(t,e,i,n){i=Math.min(i||e.complete,e.complete);let[s,r]=await ma(t,e,
+i,Math.max(0,n)),o=i+1-s.length,a=r>0&&o>e.floor&&!e.left,c=s.length-(n-r),d=a?Math.max(e.floor,o-Math.max(r,c)):o,v={timeline:e.
 saved,messages:s.filter(k=>un(t,k)),pending:t.outbox.filter(k=>k.timeline===e.id).map(k=>({...k})),loading:a,older:d>e.floor&&
-(!e.left||!!C(e.intervals,d-1))},g=v(d,o-1);return Lt(e.intervals.reduce(B,e.wanted),g)?[b]:[b,g]}async function ma(t,e,i,n){
+(!e.left||!!C(e.intervals,d-1))},g=b(d,o-1);return Lt(e.intervals.reduce(B,e.wanted),g)?[v]:[v,g]}async function ma(t,e,i,n){
 let s=C(e.intervals,i)?.first??1/0,r=[],o=0;for(;o<n&&i>=s;){let a=Math.min(Math.max(n-o,r.length-o),i+1-s),c=await t.read(
-e,v(i+1-a,i)),d=c.length;for(;d>0&&o<n;)at(c[--d])&&o++;r=c.slice(d).concat(r),i-=a}return[r,n-o]}var yr=re(""),wr=Object.keys(yr),br=[...wr,...Yn],ii=class t{failed;#e;constructor(e){this.#e=e}static async open(e,i){ir(
+e,b(i+1-a,i)),d=c.length;for(;d>0&&o<n;)at(c[--d])&&o++;r=c.slice(d).concat(r),i-=a}return[r,n-o]}var yr=re(""),wr=Object.keys(yr),vr=[...wr,...Yn],ii=class t{failed;#e;constructor(e){this.#e=e}static async open(e,i){ir(
 i);let n=await Qn(e,`${i.user}#${i.device}`,i.migrations??[]),s=new $t(i,e,n),r=new Map((await Me(e,"p","q")).map(o=>[o.
 timeline,o]));for(let o of await Me(e,"t","u")){if(wr.some(a=>typeof o[a]!=typeof yr[a]))throw je("a timeline lacks a fi\
 eld");r.has(o.id)&&(o.newest=r.get(o.id)),s.timelines.set(o.id,Gt(o,o))}s.outbox=await Me(e,"o","p");for(let o of s.outbox){
@@ -409,8 +409,8 @@ if(!s.timelines.has(o.timeline))throw je("an operation lacks its timeline");o.st
 unknown",maybe:!0})}return new t(s)}get inbox(){return this.#e.inbox}isFeed(e){return this.#e.isFeed(e)}isMessage(e){return un(
 this.#e,e)}stats(){return{...this.#e.stats}}timeline(e){return this.#e.timelines.get(e)?.saved}timelines(){return Array.
 from(this.#e.timelines.values(),i=>i.saved).sort((i,n)=>n.activityMillis-i.activityMillis||Se(i.id,n.id))}outbox(){return this.#e.
-outbox.map(e=>({...e}))}messages(e,i=v(1)){let n=this.#e.timelines.get(e);return this.#s(async()=>n?this.#e.read(n,i):[])}async window(e,i,n){
-let s=this.#e.timelines.get(e)??Gt(re(e),re(e));return this.#s(()=>vr(this.#e,s,i,n))}tick(e){return this.#i(e,()=>{})}connected(e){
+outbox.map(e=>({...e}))}messages(e,i=b(1)){let n=this.#e.timelines.get(e);return this.#s(async()=>n?this.#e.read(n,i):[])}async window(e,i,n){
+let s=this.#e.timelines.get(e)??Gt(re(e),re(e));return this.#s(()=>br(this.#e,s,i,n))}tick(e){return this.#i(e,()=>{})}connected(e){
 return this.#i(e,async i=>{Ki(i),i.link=new Kt,i.gateway={modern:!1,previews:_s,unfollowed:[]},await mn(i,i.inbox,!0),i.
 config.withoutPushes||(await mn(i,i.deviceInbox,!1),await mn(i,Pe,!0));for(let n of i.timelines.values())Object.assign(n,
 ot),n.revised=void 0,i.pending.add(n)})}disconnected(e){return this.#i(e,Ki)}receive(e,...i){return this.#i(e,async n=>{
@@ -418,16 +418,16 @@ if(n.link)for(let s of i){let r=l(s.id),o=n.link.waiting.get(r);n.link.waiting.d
 dn(i);let s=Object.values(M).includes(n)&&i!==this.inbox;return P(s,"priority","must be 0 to 2, and not be given for the\
  inbox"),this.#i(e,async r=>{let o=r.change(i)??await r.create(i,0);n===M.OnScreen&&o.priority!==n&&(o.stale=!0,o.unseen=
 !0),o.probed&&=o.priority>M.Background,o.priority=n,o.refused=o.unfollowable=!1})}async load(e,i,{first:n,last:s}){return z(
-"first",n),z("last",s),this.#t(e,i,r=>{r.wanted=B(r.wanted,v(Math.max(n,r.floor),Math.min(s,r.complete)))})}async markRead(e,i,n){
+"first",n),z("last",s),this.#t(e,i,r=>{r.wanted=B(r.wanted,b(Math.max(n,r.floor),Math.min(s,r.complete)))})}async markRead(e,i,n){
 return z("seq",n),this.#t(e,i,s=>{Math.min(n,s.complete)<=s.read||(s.read=Math.min(n,s.complete),s.uncounted=!0)})}async markUnread(e,i,n){
 return z("seq",n),P(n>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,i,s=>ks(s,n))}clear(e,i){
 return this.#n(e,i,n=>zi(this.#e,n,!1))}hide(e,i){return this.#n(e,i,n=>zi(this.#e,n,!0))}forget(e,i){return this.#n(e,i,
 n=>cr(this.#e,n))}markConsumed(e,i,n,s){return this.#t(e,i,r=>{r.consumed===n&&(r.consumed=Math.min(s,r.complete))})}async submit(e,i,{
-salted:n=!1}={}){if(nr(i),ve(this.#e,i.timeline,i.id))throw new S("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
+salted:n=!1}={}){if(nr(i),be(this.#e,i.timeline,i.id))throw new S("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(
 i.id)} already`);return this.#i(e,async s=>{s.timelines.has(i.timeline)||await s.create(i.timeline,0);let r=i.kind==="ed\
-it"?await ss(s,i):i;dt(s,n&&i.kind!=="leave"?await pr(s,r):r)})}retry(e,i,n){return this.#i(e,async s=>{let r=ve(s,i,n);
+it"?await ss(s,i):i;dt(s,n&&i.kind!=="leave"?await pr(s,r):r)})}retry(e,i,n){return this.#i(e,async s=>{let r=be(s,i,n);
 !r?.reason||r.reason===He||(r.reason===zt&&(r.expectedRevision=await Li(s,r)),delete r.detail,delete r.restored,ge(s,Object.
-assign(r,{reason:"",attempts:0,sinceMillis:e})))})}discard(e,i,n){return this.#i(e,s=>{let r=ve(s,i,n);r&&r.state!=="sen\
+assign(r,{reason:"",attempts:0,sinceMillis:e})))})}discard(e,i,n){return this.#i(e,s=>{let r=be(s,i,n);r&&r.state!=="sen\
 ding"&&H(s,r)})}#t(e,i,n){return this.#i(e,s=>{let r=s.change(i);return r&&n(r)})}async#n(e,i,n){return P(!this.isFeed(i),
 "timeline","must not be one that the device always follows"),this.#t(e,i,n)}async#s(e){if(this.failed)throw this.failed;
 try{return await e()}catch(i){throw this.failed=L(i,"STORE")}}#i(e,i){let n=this.#e;return this.#s(async()=>{n.now=e,n.out=
@@ -439,10 +439,10 @@ M.Background&&(t.change(e).priority=M.Followed)}async function fa(t,e){if(t.out.
 return;!e.left&&ft(t,e,e.announced)&&await js(t,e),await As(t,e),Ds(t,e),await Bs(t,e),e.left&&or(t,e),e.stale&&=!t.isFeed(
 e.id),e.hidden=(e.hiddenAt??0)>=e.floor&&!e.newest&&e.unread===0||void 0;let i=e.saved?.unread??0;if(e.unread!==i&&t.emit(
 {kind:"unread",timeline:e.id,from:i,to:e.unread}),e.announced<=e.complete?e.holeSince=Z:e.holeSince===Z&&(e.holeSince=e.
-lastPush=t.now),br.some(n=>e[n]!==e.saved?.[n])){let n=br.filter(s=>e[s]!==void 0);e.saved=Object.fromEntries(n.map(s=>[
-s,e[s]])),t.batch.puts.set(Ft(e.id),JSON.stringify({...e.saved,newest:void 0}))}t.pending.add(e)}var ha=256,pa=256,Qe=class t{constructor(e,i){this.options=e;this.#e=i,this.#t=new Vt(e,{connected:n=>this.#b((s,r)=>(this.#d=
-n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#c=void 0,this.#b((n,s)=>n.disconnected(s))},statusChanged:()=>this.#k(
-n=>n.of==="status")}),this.#b((n,s)=>n.tick(s))}options;#e;#t;#n=new Set;#s=new Map;#i=new Set;#r=Promise.resolve();#o;#d;#c;#a;#l=0;#u=0;static async open(e){
+lastPush=t.now),vr.some(n=>e[n]!==e.saved?.[n])){let n=vr.filter(s=>e[s]!==void 0);e.saved=Object.fromEntries(n.map(s=>[
+s,e[s]])),t.batch.puts.set(Ft(e.id),JSON.stringify({...e.saved,newest:void 0}))}t.pending.add(e)}var ha=256,pa=256,Qe=class t{constructor(e,i){this.options=e;this.#e=i,this.#t=new Vt(e,{connected:n=>this.#v((s,r)=>(this.#d=
+n,s.connected(r))),frame:n=>this.#y(n),disconnected:()=>{this.#c=void 0,this.#v((n,s)=>n.disconnected(s))},statusChanged:()=>this.#k(
+n=>n.of==="status")}),this.#v((n,s)=>n.tick(s))}options;#e;#t;#n=new Set;#s=new Map;#i=new Set;#r=Promise.resolve();#o;#d;#c;#a;#l=0;#u=0;static async open(e){
 await Wn();let i=await ii.open(e.store,e).catch(n=>Promise.reject(L(n,"STORE")));return new t(e,i)}get clockOffset(){return this.#t.
 status.clockOffset}#h={submit:e=>this.#m((i,n)=>i.submit(n,e,{salted:!0})),retry:(e,i)=>this.#m((n,s)=>n.retry(s,e,i)),discard:(e,i)=>this.#m(
 (n,s)=>n.discard(s,e,i)),follow:(e,i)=>this.#m((n,s)=>n.follow(s,e,i)),load:(e,i)=>this.#m((n,s)=>n.load(s,e,i)),markRead:(e,i)=>this.#m(
@@ -454,35 +454,35 @@ return this.#h[e](...i)}observe(e,i){let n={query:e,observer:i,due:!1};return th
 n)}}consume(e,i){this.#s.set(e,i),this.#g(async()=>this.#e.timelines().forEach(n=>this.#w(n.id))).catch(wt)}close(){return this.#g(
 async()=>this.#p(ke())).catch(wt)}#p(e){this.#o??=e,clearTimeout(this.#a),this.#t.fail(e)}#f(){return this.#u=Math.max(this.#u,
 this.#l-Date.now()),this.#l=Date.now()+this.#u}#g(e){let i=this.#r.then(()=>this.#o?Promise.reject(this.#o):e());return this.#r=
-i.catch(()=>this.#e.failed&&this.#p(this.#e.failed)),i}#m(e){return this.#g(async()=>this.#v(await e(this.#e,this.#f())))}#b(e){
-this.#m(e).catch(wt)}#y(e){if(this.#c&&this.#c.length<ha)return void this.#c.push(e);let i=this.#c=[e];this.#b((n,s)=>(this.#c===
-i&&(this.#c=void 0),n.receive(s,...i)))}#v({frames:e,events:i,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
-min(Math.max(0,s-this.#f()),2147483647);this.#a=setTimeout(()=>this.#b((c,d)=>c.tick(d)),a)}for(let a of e)this.#d.send(
+i.catch(()=>this.#e.failed&&this.#p(this.#e.failed)),i}#m(e){return this.#g(async()=>this.#b(await e(this.#e,this.#f())))}#v(e){
+this.#m(e).catch(wt)}#y(e){if(this.#c&&this.#c.length<ha)return void this.#c.push(e);let i=this.#c=[e];this.#v((n,s)=>(this.#c===
+i&&(this.#c=void 0),n.receive(s,...i)))}#b({frames:e,events:i,changed:n,wake:s}){if(clearTimeout(this.#a),s!==void 0){let a=Math.
+min(Math.max(0,s-this.#f()),2147483647);this.#a=setTimeout(()=>this.#v((c,d)=>c.tick(d)),a)}for(let a of e)this.#d.send(
 a);let r=new Set(i.flatMap(a=>"operation"in a?[a.timeline]:[]));this.#k(a=>a.of==="window"?n.includes(a.timeline)||r.has(
 a.timeline):a.of==="outbox"?r.size>0:a.of==="timelines"&&n.length>0);let{onEvent:o}=this.options;if(o)for(let a of i)queueMicrotask(
 ()=>o(gr(a)));for(let a of n)this.#w(a)}#k(e){for(let i of this.#n)e(i.query)&&this.#T(i)}#T(e){if(e.due)return;e.due=!0;
 let i=n=>queueMicrotask(()=>this.#n.has(e)&&e.observer(n()));if(e.query.of==="status")return i(()=>(e.due=!1,this.#t.status));
 this.#g(async()=>{e.due=!1;let n=this.#n.has(e)&&await this.#x(e.query);i(()=>n)}).catch(wt)}async#x(e){let i=this.#e;if(e.
 of==="outbox")return i.outbox().map(J);if(e.of!=="window")return i.timelines().filter(c=>!c.hidden&&!i.isFeed(c.id)).map(
-kr);let[n,s]=await i.window(e.timeline,e.last,e.count);s&&this.#v(await i.load(this.#f(),e.timeline,s));let{timeline:r,messages:o,
+kr);let[n,s]=await i.window(e.timeline,e.last,e.count);s&&this.#b(await i.load(this.#f(),e.timeline,s));let{timeline:r,messages:o,
 pending:a}=n;return{...n,timeline:kr(r),messages:o.map(J),pending:a.map(J)}}#w(e){for(let[i,n]of this.#s){let s=this.#e.
 timeline(e);!s||!e.startsWith(i)||s.consumed>=s.complete||this.#i.has(e)||(this.#i.add(e),this.#S(e,n).catch(wt))}}async#S(e,i){
 let[n,s,r]=await this.#g(async()=>{let o=this.#e.timeline(e)??re(e),a=Math.min(Math.max(o.consumed,o.floor-1)+pa,o.complete);
-return[o.consumed,a,await this.#e.messages(e,v(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await ga(i,o);)await new Promise(
+return[o.consumed,a,await this.#e.messages(e,b(o.consumed+1,a))]});for(let o of r)for(;!this.#o&&!await ga(i,o);)await new Promise(
 a=>setTimeout(a,Fe));await this.#m((o,a)=>(this.#i.delete(e),o.markConsumed(a,e,n,s)))}};function kr(t){let e=t.newest&&
 J(t.newest);return e===t.newest?t:{...t,newest:e}}function wt(){}async function ga(t,e){try{return await t(J(e)),!0}catch{
 return!1}}var fn=(t,e)=>Object.prototype.toString.call(e)===`[object ${t}]`,si=t=>typeof t=="string",pn=t=>typeof t=="function",te=[
 "a string",si],hn=["true or false",t=>typeof t=="boolean"],Ee=["a number, and not negative",t=>typeof t=="number"&&t>=0],
-ni=["a function",pn],va={type:te,payload:["a string or a Uint8Array",t=>si(t)||fn("Uint8Array",t)],attributes:["a plain \
-object of strings",t=>fn("Object",t)&&Object.values(t).every(si)],silent:hn},xr={...va,kind:te,timeline:te,id:te,target:Ee,
-clientTime:te,expectedRevision:Ee},ba={first:Ee,last:Ee},Sr={user:te,device:te,conversations:te,maxAttempts:Ee,maxAgeMillis:Ee,
+ni=["a function",pn],ba={type:te,payload:["a string or a Uint8Array",t=>si(t)||fn("Uint8Array",t)],attributes:["a plain \
+object of strings",t=>fn("Object",t)&&Object.values(t).every(si)],silent:hn},xr={...ba,kind:te,timeline:te,id:te,target:Ee,
+clientTime:te,expectedRevision:Ee},va={first:Ee,last:Ee},Sr={user:te,device:te,conversations:te,maxAttempts:Ee,maxAgeMillis:Ee,
 maxBehind:Ee,migrations:["an array of functions",t=>Array.isArray(t)&&t.every(pn)],overwritingEdits:hn,withoutPushes:hn,
 dial:ni,token:ni,appVersion:te,onEvent:ni};function kt(t,e,i,n=[]){P(fn("Object",e),t,"must be an object");let s=e,r=Object.
 keys(i);for(let o of Object.keys(s))P(r.includes(o),o,`is no field of ${t}, which has ${r.join(", ")}`);for(let[o,[a,c]]of Object.
 entries(i)){let d=s[o]===void 0||s[o]===null;P(d?!n.includes(o):c(s[o]),o,"must be "+a)}}var gn=t=>kt("the content",t,xr);
-function Tr(t){kt("the submission",t,xr,["kind","timeline"])}var vn=t=>kt("the interval",t,ba,["first","last"]);function Mr(t){
+function Tr(t){kt("the submission",t,xr,["kind","timeline"])}var bn=t=>kt("the interval",t,va,["first","last"]);function Mr(t){
 kt("the options",t,{...Sr,store:["a Store",i=>["scan","commit"].every(n=>pn(Object(i)[n]))]},["user","device","dial","st\
-ore"])}function Pr(t){kt("the options",t,{...Sr,name:te,store:ni},["user","device","dial"])}function bn(t,e){P(Array.isArray(
+ore"])}function Pr(t){kt("the options",t,{...Sr,name:te,store:ni},["user","device","dial"])}function vn(t,e){P(Array.isArray(
 e)&&e.every(si),t,"must be an array of strings")}var ri=class t{inbox;settings;#e;constructor(e,i){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=i}static async open(e){
 return Mr(e),new t(e.user,await Qe.open(e))}async send(e,i){return gn(i),this.submit({...i,kind:"append",timeline:e})}async edit(e,i,n){
 return gn(n),this.submit({...n,kind:"edit",timeline:e,target:i})}recall(e,i){return this.submit({kind:"recall",timeline:e,
@@ -490,11 +490,11 @@ target:i})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,i){retur
 Tr(e);let i=e.id||Re(),n=e.kind==="append"?new Date(Date.now()+this.#e.clockOffset).toISOString():"",s=xe(e.payload??""),
 r=e.silent?{[Ht]:"",...e.attributes}:e.attributes;return await this.#e.run("submit",{...e,id:i,payload:s,attributes:r,clientTime:e.
 clientTime||n}),i}retry(e,i){return this.#e.run("retry",e,i)}discard(e,i){return this.#e.run("discard",e,i)}follow(e,i){
-return this.#e.run("follow",e,i)}async load(e,i){return vn(i),this.#e.run("load",e,i)}markRead(e,i){return this.#e.run("\
+return this.#e.run("follow",e,i)}async load(e,i){return bn(i),this.#e.run("load",e,i)}markRead(e,i){return this.#e.run("\
 markRead",e,i)}markUnread(e,i){return this.#e.run("markUnread",e,i)}clear(e){return this.#e.run("clear",e)}hide(e){return this.#e.
-run("hide",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return bn("presence",e),bn("receipts",i),this.#e.
+run("hide",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return vn("presence",e),vn("receipts",i),this.#e.
 run("watch",e,i)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){return this.#e.
-run("stats")}async messages(e,i){return i!==void 0&&vn(i),this.#e.run("messages",e,i)}status(e){return this.#e.observe({
+run("stats")}async messages(e,i){return i!==void 0&&bn(i),this.#e.run("messages",e,i)}status(e){return this.#e.observe({
 of:"status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){return this.#e.observe({of:"timelines"},e)}window(e,i,n,s){
 return z("last",i),z("count",n),this.#e.observe({of:"window",timeline:e,last:i,count:n},s)}consume(e,i){this.#e.consume(
 e,i)}close(){return this.#e.close()}logout(){return this.#e.run("logout")}};function oi(t){return new Promise(e=>t.aborted?e(0):t.addEventListener("abort",e))}var ai=class{constructor(e,i,n,s){this.
@@ -531,7 +531,7 @@ get(e);if(i)return i;let n={observations:new Map,watch:[[],[]]};this.#e.set(e,n)
 forEach(r=>r()),this.#u());return this.#l(e,this.term.over,s).catch(()=>{}),n}#l(e,i,n){return navigator.locks.request(`${this.
 host.name}/${e}`,{signal:i},n)}#u(){let e=i=>[...new Set([...this.#e.values()].flatMap(n=>n.watch[i]))];return this.#n.run(
 "watch",e(0),e(1))}};function Ye(t){let{reason:e,message:i}=L(t,"STORE");return{reason:e,message:i}}var kn="records",Or=0,Ar=t=>[t];async function Sn(t,e){let i=new xn(t,e);return await i.open(),{async scan(n,s){if(s<n)return[];let r=IDBKeyRange.bound(
-n,s),[o,a]=await i.transact("readonly",d=>[d.getAllKeys(r),d.getAll(r)]),c=a.result;return o.result.map((d,b)=>[d,c[b]])},
+n,s),[o,a]=await i.transact("readonly",d=>[d.getAllKeys(r),d.getAll(r)]),c=a.result;return o.result.map((d,v)=>[d,c[v]])},
 commit:n=>i.transact("readwrite",s=>{for(let[r,o]of n.deletes)r<=o&&s.delete(IDBKeyRange.bound(r,o));for(let[r,o]of n.puts)
 s.put(o,r)}),close:()=>i.end()}}var yn=()=>new S("STORE","the browser has cleared the local store"),wa=["InvalidStateErr\
 or","AbortError","UnknownError"],xn=class{constructor(e,i){this.name=e;this.term=i}name;term;#e;#t;#n;#s;async open(){try{
@@ -552,32 +552,32 @@ e,{durability:"strict"});r.onabort=()=>s(r.error??"the transaction was aborted")
 roadcastChannel","use Device.open"),Pr(t);let e=new Mn(t);return await e.run("stats"),new ri(t.user,e)}var Er=1e3,ka=2,Tn=6,
 Mn=class{constructor(e){this.options=e;this.#t=e.name??`tidemark/${e.user}#${e.device}`,this.#n=new BroadcastChannel(this.#t);
 let{signal:i}=this.#s;this.#d=new ai(this.#t,!e.store,i,n=>this.#P(n)),this.#i=navigator.locks.request(`${this.#t}/${this.#e}`,
-()=>{this.#n.onmessage=({data:s})=>this.#k(s),this.#v({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),Er);return this.#d.
+()=>{this.#n.onmessage=({data:s})=>this.#k(s),this.#b({is:"who",from:this.#e});let n=setInterval(()=>this.#O(),Er);return this.#d.
 run().finally(()=>clearInterval(n))}).catch(n=>this.#S(L(n,"STORE"))),this.observe({of:"status"},n=>this.#f=n)}options;#e=Re();#t;#n;#s=new AbortController;#i;#r=new Map;#o=new Map;#d;#c=0;#a;#l;#u=0;#h=!1;#p=Date.
 now();#f={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#g;#m=!1;get clockOffset(){return this.#f.clockOffset}run(e,...i){
-return e==="logout"&&this.#s.signal.aborted?this.#b():(e==="watch"&&(this.#g=i),e==="setOnline"&&(this.#m=!i[0]),new Promise(
+return e==="logout"&&this.#s.signal.aborted?this.#v():(e==="watch"&&(this.#g=i),e==="setOnline"&&(this.#m=!i[0]),new Promise(
 (n,s)=>{this.#s.signal.throwIfAborted(),this.#y({request:{command:e,args:structuredClone(i)},resolve:n,reject:s})}))}observe(e,i){
 let n=this.#y({request:{query:e},resolve:i});return this.#s.signal.aborted?this.#M(n):this.#h&&e.of==="status"&&queueMicrotask(
-()=>this.#w(n,this.#f)),()=>{this.#r.delete(n),this.#a&&this.#v({is:"unsubscribe",from:this.#e,to:this.#a,id:n})}}consume(e,i){
+()=>this.#w(n,this.#f)),()=>{this.#r.delete(n),this.#a&&this.#b({is:"unsubscribe",from:this.#e,to:this.#a,id:n})}}consume(e,i){
 this.#o.set(e,i),this.#l?.consume(e,i)}async close(){this.#a&&await this.run("markRead","",0).catch(()=>{}),this.#S(ke()),
-await this.#i}async#b(){await this.#i,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();
+await this.#i}async#v(){await this.#i,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();
 let i=await(this.options.store??Sn)(this.#t);await Ut(i).finally(()=>i.close?.())})}#y(e){let i=++this.#c;return this.#r.
-set(i,e),this.#a&&this.#v({is:"request",from:this.#e,to:this.#a,id:i,request:e.request}),i}#v(e){this.#s.signal.aborted||
+set(i,e),this.#a&&this.#b({is:"request",from:this.#e,to:this.#a,id:i,request:e.request}),i}#b(e){this.#s.signal.aborted||
 ((!e.to||e.to!==this.#e&&e.to!==this.#l?.term.id)&&this.#n.postMessage(e),queueMicrotask(()=>this.#k(e)))}#k(e){if(!this.#s.
 signal.aborted&&(this.#l?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&
 this.#A(e.from),e.is){case"holder":return this.#T(e.from);case"result":return e.from===this.#a?this.#w(e.id,e.result,e.error):
 void 0;case"online":return void(this.#m=!e.online);case"event":return this.options.onEvent?.(e.event);case"failed":return this.#S(
 new S(e.error.reason,e.error.message))}}#T(e){if(e===this.#a)return;let i=!!this.#a;this.#a=e,this.#h=!1,this.#x(e,i),this.#m&&
 this.#y({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#g&&this.#y({request:{command:"watch",args:this.#g},
-resolve(){}})}#x(e,i=!0){let n=this.#e;for(let[s,r]of this.#r)r.repeated=i,i&&"query"in r.request&&this.#v({is:"unsubscr\
-ibe",from:n,to:e,id:s}),this.#v({is:"request",from:n,to:e,id:s,request:r.request})}#w(e,i,n){let s=this.#r.get(e);s&&"co\
+resolve(){}})}#x(e,i=!0){let n=this.#e;for(let[s,r]of this.#r)r.repeated=i,i&&"query"in r.request&&this.#b({is:"unsubscr\
+ibe",from:n,to:e,id:s}),this.#b({is:"request",from:n,to:e,id:s,request:r.request})}#w(e,i,n){let s=this.#r.get(e);s&&"co\
 mmand"in s.request&&this.#r.delete(e),!n||s?.repeated&&n.reason==="MESSAGE_ID_CONFLICT"?s?.resolve(i):s?.reject?.(new S(
 n.reason,n.message))}#S(e){if(!this.#s.signal.aborted){this.#s.abort(e),this.#n.close();for(let i of this.#r.keys())this.#M(
 i)}}#M(e){let{request:i,reject:n}=this.#r.get(e),s=this.#s.signal.reason,r={...this.#f,phase:"failed",error:Ye(s)};"quer\
 y"in i&&i.query.of==="status"&&queueMicrotask(()=>this.#w(e,r)),n?.(s)}async#P(e){let{options:i}=this,n=this.#t,s=()=>i.
-store?.(n)??Sn(n,e),r={id:this.#e,name:n,options:i,consumers:this.#o,openStore:s,say:this.#v.bind(this)};this.#l=new ci(
+store?.(n)??Sn(n,e),r={id:this.#e,name:n,options:i,consumers:this.#o,openStore:s,say:this.#b.bind(this)};this.#l=new ci(
 r,e),await this.#l.run()}#O(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#p>Tn*Er;if(this.#p=Date.now(),e&&this.#a&&
-this.#a!==this.#l?.term.id&&this.#x(this.#a),++this.#u%ka===0&&this.#v({is:"who",from:this.#e}),!(this.#u<Tn)){if(!this.#h){
+this.#a!==this.#l?.term.id&&this.#x(this.#a),++this.#u%ka===0&&this.#b({is:"who",from:this.#e}),!(this.#u<Tn)){if(!this.#h){
 this.#h=!0;let i=Ye(I("the tab that holds the store does not answer"));this.#E({...this.#f,phase:"connecting",error:i})}
 this.#d.takeOver(()=>this.#u>=Tn).catch(()=>{})}}#A(e){this.#u=0,!(e!==this.#a||!this.#h)&&(this.#h=!1,this.#x(e))}#E(e){
 for(let[i,{request:n}]of this.#r)"query"in n&&n.query.of==="status"&&queueMicrotask(()=>this.#w(i,e))}};function An(t,e){let i=e.filter(n=>n.unread>0);return{unread:i.reduce((n,s)=>On(t,s,!0)?n+s.unread:n,0),dot:i.some(n=>On(
@@ -595,8 +595,8 @@ return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{convers
 rs",{conversation:e,members:i})}remove(e,i){return this.#e("remove",{conversation:e,user:i})}pushKey(){return this.#e("p\
 ush-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,i){return xt(e,i,await this.token())}};var Rr=11;function xa(t,e){var i=e.attributes,n,s,r,o,a;if(!(e.nodeType===Rr||t.nodeType===Rr)){for(var c=i.length-1;c>=
 0;c--)n=i[c],s=n.name,r=n.namespaceURI,o=n.value,r?(s=n.localName||s,a=t.getAttributeNS(r,s),a!==o&&(n.prefix==="xmlns"&&
-(s=n.name),t.setAttributeNS(r,s,o))):(a=t.getAttribute(s),a!==o&&t.setAttribute(s,o));for(var d=t.attributes,b=d.length-
-1;b>=0;b--)n=d[b],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||t.removeAttributeNS(r,s)):e.hasAttribute(
+(s=n.name),t.setAttributeNS(r,s,o))):(a=t.getAttribute(s),a!==o&&t.setAttribute(s,o));for(var d=t.attributes,v=d.length-
+1;v>=0;v--)n=d[v],s=n.name,r=n.namespaceURI,r?(s=n.localName||s,e.hasAttributeNS(r,s)||t.removeAttributeNS(r,s)):e.hasAttribute(
 s)||t.removeAttribute(s)}}var ui,Sa="http://www.w3.org/1999/xhtml",D=typeof document>"u"?void 0:document,Ta=!!D&&"conten\
 t"in D.createElement("template"),Ma=!!D&&D.createRange&&"createContextualFragment"in D.createRange();function Pa(t){var e=D.
 createElement("template");return e.innerHTML=t,e.content.childNodes[0]}function Oa(t){ui||(ui=D.createRange(),ui.selectNode(
@@ -613,16 +613,16 @@ removeAttribute("value")},TEXTAREA:function(t,e){var i=e.value;t.value!==i&&(t.v
 nodeValue;if(s==i||!i&&s==t.placeholder)return;n.nodeValue=i}},SELECT:function(t,e){if(!e.hasAttribute("multiple")){for(var i=-1,
 n=0,s=t.firstChild,r,o;s;)if(o=s.nodeName&&s.nodeName.toUpperCase(),o==="OPTGROUP")r=s,s=r.firstChild,s||(s=r.nextSibling,
 r=null);else{if(o==="OPTION"){if(s.hasAttribute("selected")){i=n;break}n++}s=s.nextSibling,!s&&r&&(s=r.nextSibling,r=null)}
-t.selectedIndex=i}}},St=1,qr=11,Nr=3,jr=8;function be(){}function Da(t){if(t)return t.getAttribute&&t.getAttribute("id")||
+t.selectedIndex=i}}},St=1,qr=11,Nr=3,jr=8;function ve(){}function Da(t){if(t)return t.getAttribute&&t.getAttribute("id")||
 t.id}function Ra(t){return function(i,n,s){if(s||(s={}),typeof n=="string")if(i.nodeName==="#document"||i.nodeName==="HT\
 ML"){var r=n;n=D.createElement("html"),n.innerHTML=r}else if(i.nodeName==="BODY"){var o=n;n=D.createElement("html"),n.innerHTML=
 o;var a=n.querySelector("body");a&&(n=a)}else n=Ea(n);else n.nodeType===qr&&(n=n.firstElementChild);var c=s.getNodeKey||
-Da,d=s.onBeforeNodeAdded||be,b=s.onNodeAdded||be,g=s.onBeforeElUpdated||be,k=s.onElUpdated||be,Y=s.onBeforeNodeDiscarded||
-be,X=s.onNodeDiscarded||be,Ei=s.onBeforeElChildrenUpdated||be,Ci=s.skipFromChildren||be,Ot=s.addChild||function(h,p){return h.
+Da,d=s.onBeforeNodeAdded||ve,v=s.onNodeAdded||ve,g=s.onBeforeElUpdated||ve,k=s.onElUpdated||ve,Y=s.onBeforeNodeDiscarded||
+ve,X=s.onNodeDiscarded||ve,Ei=s.onBeforeElChildrenUpdated||ve,Ci=s.skipFromChildren||ve,Ot=s.addChild||function(h,p){return h.
 appendChild(p)},Ze=s.childrenOnly===!0,de=Object.create(null),At=[];function Et(h){At.push(h)}function Hn(h,p){if(h.nodeType===
 St)for(var T=h.firstChild;T;){var y=void 0;p&&(y=c(T))?Et(y):(X(T),T.firstChild&&Hn(T,p)),T=T.nextSibling}}function Ct(h,p,T){
 Y(h)!==!1&&(p&&p.removeChild(h),X(h),Hn(h,T))}function _i(h){if(h.nodeType===St||h.nodeType===qr)for(var p=h.firstChild;p;){
-var T=c(p);T&&(de[T]=p),_i(p),p=p.nextSibling}}_i(i);function Di(h){b(h);for(var p=h.firstChild;p;){var T=p.nextSibling,
+var T=c(p);T&&(de[T]=p),_i(p),p=p.nextSibling}}_i(i);function Di(h){v(h);for(var p=h.firstChild;p;){var T=p.nextSibling,
 y=c(p);if(y){var x=de[y];x&&mi(p,x)?(p.parentNode.replaceChild(x,p),_t(x,p)):Di(p)}else Di(p);p=T}}function lo(h,p,T){for(;p;){
 var y=p.nextSibling;(T=c(p))?Et(T):Ct(p,h,!0),p=y}}function _t(h,p,T){var y=c(p);if(y&&delete de[y],!T){var x=g(h,p);if(x===
 !1||(x instanceof HTMLElement&&(h=x,_i(h)),t(h,p),k(h),Ei(h,p)===!1))return}h.nodeName!=="TEXTAREA"?uo(h,p):Ir.TEXTAREA(
@@ -645,7 +645,7 @@ t.addEventListener("click",i=>{let n=i.target.closest("button");n&&e(n.dataset)}
 "button");i.forEach(n=>n.disabled=!0);try{await e(),f(t,".error").textContent=""}catch(n){f(t,".error").textContent=n.message}
 i.forEach(n=>n.disabled=!1)}function hi(t,e){t.onsubmit=i=>{i.preventDefault(),Tt(t,()=>e(n=>String(new FormData(t).get(
 n)??"").trim()))}}function pi(t,e){return e.dataset.colour=String([...t].reduce((i,n)=>(i*31+n.codePointAt(0))%1009,0)%6),
-e}var gi="service:chat",O=t=>se(t).replace(/^user:/,"");var Mt=50,vi=class{constructor(e,i){this.account=e;this.timeline=i}account;timeline;window;members=[];count=0;#e;#t=0;get id(){
+e}var gi="service:chat",O=t=>se(t).replace(/^user:/,"");var Mt=50,bi=class{constructor(e,i){this.account=e;this.timeline=i}account;timeline;window;members=[];count=0;#e;#t=0;get id(){
 return this.timeline.id}get isGroup(){return!!this.timeline.attributes?.title}get partner(){return this.timeline.attributes?.
 between?.split(" ").find(e=>e!==this.account.principal)}get title(){return this.timeline.attributes?.title??O(this.partner)}get moderates(){
 return this.timeline.role==="moderator"}get others(){return this.partner?[O(this.partner)]:this.members.filter(e=>e.principal!==
@@ -653,7 +653,7 @@ this.account.principal).map(e=>e.name)}show(e){e<=this.count||(this.count=e,this
 this.id,0,e,i=>{this.window=i,this.account.changed()}))}async readMembers(){let e=++this.#t,i={list_participants:{timeline:this.
 id,page_size:1e3}},n=await this.account.device.call(i).catch(()=>{});!n?.list_participants||e!==this.#t||(this.members=(n.
 list_participants.participants??[]).map(({user:s,role:r})=>({principal:s,name:O(s),moderator:r==="PARTICIPANT_ROLE_MODER\
-ATOR"})),this.account.changed())}close(){this.#e?.(),this.window=void 0,this.count=0}};var Fr=2e3,bi=class{constructor(e,i,n){this.principal=e;this.device=i;this.changed=n}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#s=-1/0;async watch(e,i){
+ATOR"})),this.account.changed())}close(){this.#e?.(),this.window=void 0,this.count=0}};var Fr=2e3,vi=class{constructor(e,i,n){this.principal=e;this.device=i;this.changed=n}principal;device;changed;online=new Map;typing=new Map;#e=new Map;#t="";#n="";#s=-1/0;async watch(e,i){
 let n=JSON.stringify([e,i]);n!==this.#n&&(this.#n=n,i!==this.#t&&(this.#t=i,this.#e.clear(),this.typing.clear()),await this.
 device.watch(e,i?[i]:[]),await this.readCursors())}async readCursors(){if(!this.#t)return;let e={list_cursors:{timeline:this.#t,
 page_size:1e3}};(await this.device.call(e).catch(()=>{}))?.list_cursors?.cursors?.forEach(n=>this.#i(n)),this.changed()}take({
@@ -664,7 +664,7 @@ changed()}signalTyping(){if(performance.now()-this.#s<Fr)return;this.#s=performa
 principal,type:"typing"};this.device.call({signal:e}).catch(()=>{})}reached(e,i,n){return e.filter(s=>(this.#e.get(s)?.[i]??
 0)>=n)}#i(e){if(e.timeline!==this.#t)return;let i=O(e.reader),{delivered:n=0,read:s=0}=this.#e.get(i)??{};this.#e.set(i,
 {delivered:Math.max(n,Number(e.delivered_seq_id??0)),read:Math.max(s,se(e.reader)===e.reader?Number(e.read_seq_id??0):0)})}};var yi=class{constructor(e,i,n,s){this.principal=e;this.device=i;this.backend=n;this.changed=s;this.user=O(e),this.live=
-new bi(e,i,s),i.status(r=>{let o=r.phase==="online"&&this.status?.phase!=="online";this.status=r,r.phase==="online"?this.
+new vi(e,i,s),i.status(r=>{let o=r.phase==="online"&&this.status?.phase!=="online";this.status=r,r.phase==="online"?this.
 live.readCursors():this.live.online.clear(),(o||this.current?.members.length===0)&&this.current?.readMembers(),s()}),i.outbox(
 r=>{this.outbox=r,s()}),i.timelines(r=>this.#i(r.filter(o=>o.id.startsWith("conv/")))),i.follow(i.settings,M.Followed),i.
 window(i.settings,0,1e3,({messages:r,pending:o})=>{let a=[...r,...o.filter(c=>!c.reason)];this.#t=new Map(a.map(c=>[c.type,
@@ -678,7 +678,7 @@ live.watch([...n].slice(0,1024).sort(),e?.id??"")}isMuted(e){return this.#t.get(
 device.set("mute/"+e,String(!this.isMuted(e)))}take(e){e.kind==="news"&&this.live.take(e.frame),!(e.kind!=="arrived"||e.
 timeline!==this.openId)&&(this.live.stopTyping(O(e.new.sender)),e.new.sender===gi&&this.current?.readMembers())}#s(){let e=this.
 current;!e||e.count>0||(this.device.follow(e.id,M.OnScreen),e.show(Mt),e.readMembers())}#i(e){let i=this.#e;this.#e=new Map;
-for(let n of e){if(n.left&&this.#n.delete(n.id)){this.forget(n.id);continue}let s=i.get(n.id)??new vi(this,n);s.timeline=
+for(let n of e){if(n.left&&this.#n.delete(n.id)){this.forget(n.id);continue}let s=i.get(n.id)??new bi(this,n);s.timeline=
 n,this.#e.set(n.id,s),i.delete(n.id)}i.forEach(n=>n.close()),this.#s(),this.changed()}};function Br(t,e){let i=document.body.appendChild(fi(t)),n=f(i,"form");return hi(n,s=>e(s).then(()=>i.close())),f(i,".dis\
 miss").onclick=()=>i.close(),i.onclose=()=>i.remove(),i.showModal(),{form:n,run:s=>Tt(n,()=>s().then(()=>i.close()))}}var Ur=t=>t.
 split(/[\s,]+/).filter(Boolean);async function Hr({backend:t,conversations:e},i){let{form:n,run:s}=Br("create",c=>t.create(
@@ -768,10 +768,10 @@ e),s=URL.canParse(n)?new URL(n):void 0;return!s||s.username||s.password?[e]:[m("
 pener noreferrer"},n),e.slice(n.length)]})}function Ga(t){let e=t.split(")").length-t.split("(").length,i=t.length;for(;"\
 .,;:!?'".includes(t[i-1])||t[i-1]===")"&&e-- >0;)i--;return t.slice(0,i)}var Ka={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function ao(t,e,i){let n=s=>s.sender===t.account.user;return e.flatMap((s,r)=>{let[o,a]=[e[r-1],
-e[r+1]],c=Ln(s.time),d=!o||Ln(o.time)!==c,b=d&&m("li",{class:"day"},c);if(s.notice)return[b,m("li",{class:"notice","data\
+e[r+1]],c=Ln(s.time),d=!o||Ln(o.time)!==c,v=d&&m("li",{class:"day"},c);if(s.notice)return[v,m("li",{class:"notice","data\
 -key":s.id},s.text)];let g=d||o.sender!==s.sender,{pending:k,recalled:Y}=s,X=n(s),Ei=!a||!n(a)||!a.seq,Ci=k?.state==="qu\
 eued"||k?.state==="unknown",Ot=ye({message:!0,own:X,first:g,recalled:Y,waiting:Ci,failed:k?.reason}),Ze=m("strong",{class:ye(
-{sender:!0,unseen:X||!g||!t.isGroup})},s.sender);return[b,m("li",{class:Ot,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
+{sender:!0,unseen:X||!g||!t.isGroup})},s.sender);return[v,m("li",{class:Ot,"data-key":s.id,"data-seq":s.seq,tabindex:-1},
 m("div",{class:"bubble"},pi(s.sender,Ze),s.replyTo>0&&Wa(e.find(de=>de.seq===s.replyTo)),m("span",{class:"text"},...oo(s.
 text)),m("time",{},s.edited&&!Y&&"edited \xB7 ",jn(s.time)),s.seq>0&&!Y&&!t.timeline.left&&Va(t,s,s.id===i)),!Y&&s.reactions.
 size>0&&za(t,s,s.id===i),k?Ja(k):X&&Ei&&!t.timeline.left&&Qa(t,s.seq))]})}function Wa(t){return m("span",{class:"quote"},
@@ -818,9 +818,9 @@ remove(),sessionStorage.removeItem(this.seat.device),this.#e?.account.device.clo
 let{user:i,device:n}=this.seat;this.seat.credentials||(this.seat.credentials=await li(i,n),Xe(this.seat));let{principal:s,
 session:r}=this.seat.credentials,o=new di(r),a=await Pn({user:s,device:n,token:o.token,appVersion:"chat",maxBehind:1e3,withoutPushes:!0,
 dial:g=>Dn(n)?{send(){},close(){}}:e(g),onEvent:g=>this.#d(g)}),c=new yi(s,a,o,this.changed),d=new Pi(this.#i(".thread"),
-c),b=new Ti(this.#i(".side"),c,(g,k)=>d.open(g,k));this.#e={account:c,sidebar:b,thread:d},this.#i(".new").onclick=()=>Hr(
+c),v=new Ti(this.#i(".side"),c,(g,k)=>d.open(g,k));this.#e={account:c,sidebar:v,thread:d},this.#i(".new").onclick=()=>Hr(
 c,g=>d.open(g,0)),this.#i(".members").onclick=()=>$r(c.current),this.#i(".back").onclick=()=>{let g=c.openId;c.open(""),
-this.#c(),b.focus(g)},c.open(sessionStorage.getItem(n)??""),this.#o(new wi(n,o)),this.followSwitch()}async#o(e){if(this.#t=
+this.#c(),v.focus(g)},c.open(sessionStorage.getItem(n)??""),this.#o(new wi(n,o)),this.followSwitch()}async#o(e){if(this.#t=
 e,!await e.arePossible().catch(()=>!1))return;let[i,n]=[this.#i(".notify"),this.#i(".trouble")],s=r=>R(n,r.message);i.hidden=
 !1,i.onclick=()=>{R(n,""),(e.on?e.turnOff():e.turnOn()).catch(s)},await e.renew().catch(s)}#d(e){let i=this.#e?.account;
 if(i?.take(e),e.kind==="history_changed"&&R(this.#i(".trouble"),"The cluster was restored or replaced. This device now f\
@@ -829,7 +829,7 @@ er"),O(e.new.sender)];s!==i.user&&n.append(m("span",{},`${s}: ${V(e.new)} `)),n.
 remove()}#c(){if(!this.#e||!this.element.isConnected)return;let{account:e,sidebar:i,thread:n}=this.#e,{status:s,outbox:r,
 current:o}=e,a=s?.phase??"connecting";this.element.dataset.phase=a;let c=a!=="online"&&r.length?` \xB7 ${r.length} to se\
 nd`:"",d=a==="online"&&!s?.clusterAvailable;if(R(this.#i(".phase"),d?"Waiting for the cluster":Za[a]+c),(a==="failed"||a===
-"stopped")&&R(this.#i(".trouble"),s?.error?.message??""),a!=="failed"){for(let b of[".new",".members"])this.#i(b).disabled=
+"stopped")&&R(this.#i(".trouble"),s?.error?.message??""),a!=="failed"){for(let v of[".new",".members"])this.#i(v).disabled=
 this.#n;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.device,e.openId),e.watch(),i.render(),
 o&&n.render(o)}}async#a(){let e=this.#e?.account,i=e?.outbox.length;if(i&&!confirm(`Sign out, and lose what this device \
 has not sent (${i})?`))return;let{user:n,device:s,credentials:r}=this.seat;this.#t?.on&&await this.#t.turnOff().catch(console.

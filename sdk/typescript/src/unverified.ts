@@ -9,15 +9,18 @@ import type { State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
 
 /**
- * Takes the first answer about the inbox after a restore. The cluster has the entries up to kept. lost says that it
- * lacks later ones.
+ * Takes the first answer about the inbox after a restore. The cluster has the entries up to equal for certain, and
+ * those up to kept as far as a trim lets the device tell. lost says that it lacks later ones.
  */
-export async function doubtByInbox(r: State, inbox: Tracked, kept: number, lost: boolean): Promise<void> {
+export async function doubtByInbox(
+  r: State, inbox: Tracked, equal: number, kept: number, lost: boolean,
+): Promise<void> {
   const after = millisOf((await r.get(inbox, kept))?.server_time) || +lost;
   for (const t of r.timelines.values()) {
-    if (t.doubt !== Doubt.Restored || r.isFeed(t.id) || (t.left && t.leftAt! <= kept)) continue;
+    const leftAt = (t.left && t.leftAt) || Infinity;
+    if (t.doubt !== Doubt.Restored || r.isFeed(t.id) || leftAt <= equal) continue;
     r.change(t.id)!.leftAt = undefined;
-    if (after) t.lostAfterMillis = Math.min(after, t.lostAfterMillis ?? after);
+    if (after && leftAt > kept) t.lostAfterMillis = Math.min(after, t.lostAfterMillis ?? after);
   }
   r.link!.listed = false; // the list shows which removals the restore has undone
 }

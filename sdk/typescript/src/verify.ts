@@ -78,8 +78,9 @@ async function verified(r: State, t: Tracked, answer: VerifyResponse | undefined
   if (t.id === r.inbox && t.doubt === Doubt.Restored) {
     const lost = answer ? differs(t, answer) : absent;
     const first = num(answer?.timeline?.first_seq_id);
-    const kept = Math.max(num(answer?.equal_to_seq_id), first >= t.floor ? first - 1 : 0);
-    await doubtByInbox(r, t, lost ? kept : t.complete, lost);
+    const equal = num(answer?.equal_to_seq_id);
+    const kept = Math.max(equal, first >= t.floor ? first - 1 : 0);
+    await doubtByInbox(r, t, equal, lost ? kept : t.complete, lost);
   }
   if (absent) await notFound(r, t, had);
   else if (answer) await compare(r, t, answer, had);
