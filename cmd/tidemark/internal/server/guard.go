@@ -220,7 +220,8 @@ var (
 	refusalsDesc = prometheus.NewDesc("tidemark_auth_refusals_total",
 		"Connections and calls that were refused for their credentials or grants, by reason.", []string{"reason"}, nil)
 	signatureChecksDesc = prometheus.NewDesc("tidemark_auth_signature_checks_total",
-		"Signatures of JSON Web Tokens that were checked. A node remembers a valid token, and checks it once.", nil, nil)
+		"Signatures of JSON Web Tokens that were checked. A node remembers a valid token, and checks it once.",
+		nil, nil)
 )
 
 // Describe implements prometheus.Collector.
