@@ -47,7 +47,7 @@ the number of calls in each second.`,
 	cmd.AddCommand(
 		benchAppendCommand(a), benchReadCommand(a), benchSyncCommand(a), benchTailCommand(a),
 		benchFanOutCommand(a), benchAckCommand(a), benchMixedCommand(a), benchDevicesCommand(a),
-		benchSearchCommand(a),
+		benchSearchCommand(a), benchRushCommand(a),
 	)
 	return cmd
 }

@@ -1,0 +1,173 @@
+package rush
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"tidemark"
+)
+
+const (
+	deviceName = "phone"
+	// screenLines is how many messages an open conversation shows.
+	screenLines = 20
+	// typingGap is the least time between two signals that a user types.
+	typingGap = 2 * time.Second
+)
+
+// phone is the device of one user, with a chat app on it. It sends the requests of package device, for a device that
+// has used each of its conversations before. It keeps only numbers, and so leaves the cores to the servers. Its
+// methods that lock mu are safe for concurrent use, and do not wait for the servers.
+type phone struct {
+	*fleet
+	number int
+	name   string
+
+	mu sync.Mutex // guards the fields below
+	// threads are the user's conversations, by id. onScreen is one of them, or nil.
+	threads         []*thread
+	inbox, onScreen *thread
+	outbox          []*outgoing
+	// link is nil without a connection.
+	link    *link
+	typedAt time.Time
+	// startedAt is when the app has started, until it has its list. failingSince is when a request has failed, until
+	// one succeeds. Otherwise they are zero.
+	startedAt, failingSince time.Time
+}
+
+// thread is what a phone knows of a timeline. Its fields are those of device.Timeline.
+type thread struct {
+	id           string
+	conversation int
+	// The phone has the messages from oldest to complete, and wants those from wanted on unless that is 0.
+	wanted, oldest, complete, announced uint64
+	digest                              []byte
+	delivered, read, readAcked          uint64
+	// holeSince is when announced has passed complete, or zero.
+	holeSince  time.Time
+	subscribed bool
+	// stale says that the cluster must be asked for the cursor, and unseen that it must be asked for the preview too.
+	stale, unseen bool
+}
+
+// outgoing is a message in the outbox.
+type outgoing struct {
+	*message
+	thread  *thread
+	salt    string
+	sending bool
+}
+
+func newPhone(f *fleet, user int) *phone {
+	p := &phone{fleet: f, number: user, name: f.user(user)}
+	p.inbox = &thread{id: "inbox/" + p.name}
+	last := uint64(f.History)
+	for _, c := range f.of[user] {
+		p.threads = append(p.threads, &thread{
+			id: f.timeline(c), conversation: c, oldest: last, complete: last, announced: last, delivered: last,
+		})
+	}
+	slices.SortFunc(p.threads, func(a, b *thread) int { return cmp.Compare(a.id, b.id) })
+	return p
+}
+
+// thread returns nil for a timeline that the phone does not know.
+func (p *phone) thread(id string) *thread {
+	if id == p.inbox.id {
+		return p.inbox
+	}
+	at, found := slices.BinarySearchFunc(p.threads, id, func(t *thread, id string) int { return cmp.Compare(t.id, id) })
+	if !found {
+		return nil
+	}
+	return p.threads[at]
+}
+
+// step makes a change, and sends what follows from it.
+func (p *phone) step(change func(now time.Time)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	if change(now); p.link != nil {
+		p.request(now)
+	}
+}
+
+// open shows a conversation: the user reads it, and watches its receipts.
+func (p *phone) open(conversation int) {
+	p.step(func(time.Time) {
+		t := p.thread(p.timeline(conversation))
+		if t == p.onScreen {
+			return
+		}
+		p.onScreen = t
+		t.read = t.complete
+		t.stale = true
+		t.unseen = true
+		if first := t.complete - min(t.complete, screenLines) + 1; first < t.oldest {
+			t.wanted = first
+		}
+		if p.link != nil {
+			p.link.watchDue = true
+			p.link.readersDue = true
+		}
+	})
+}
+
+// typing tells the others in the open conversation that the user writes.
+func (p *phone) typing() {
+	p.step(func(now time.Time) {
+		if p.link != nil && p.onScreen != nil && now.Sub(p.typedAt) >= typingGap {
+			p.typedAt = now
+			p.link.typingDue = true
+		}
+	})
+}
+
+func (p *phone) send(m *message) {
+	p.checker.expect(m)
+	p.step(func(time.Time) {
+		t := p.thread(p.timeline(m.from.conversation))
+		p.outbox = append(p.outbox, &outgoing{message: m, thread: t, salt: tidemark.NewSalt()})
+	})
+}
+
+// restart ends the app and starts it again, unless it is starting.
+func (p *phone) restart() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.link != nil && p.startedAt.IsZero() {
+		p.startedAt = time.Now()
+		p.link.hangUp(errRestart)
+		p.unlink()
+	}
+}
+
+// arrived is what the app does with a new message.
+func (p *phone) arrived(t *thread) {
+	if t == p.onScreen || rand.Float64() < p.Reads {
+		t.read = t.complete
+	}
+}
+
+// behind returns how long the phone has waited for the servers, and whether it has nothing more to ask of them.
+func (p *phone) behind(now time.Time) (longest time.Duration, idle bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	since := []time.Time{p.startedAt, p.failingSince}
+	if p.link != nil && len(p.link.waiting) > 0 {
+		since = append(since, p.link.waiting[0].at)
+	}
+	idle = p.link != nil && p.link.ackAt.IsZero()
+	for _, at := range since {
+		if !at.IsZero() {
+			longest = max(longest, now.Sub(at))
+			idle = false
+		}
+	}
+	return longest, idle
+}

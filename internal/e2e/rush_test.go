@@ -1,0 +1,106 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"tidemark/internal/testbed/localcluster"
+)
+
+// tinyRush has a limit that a busy machine keeps too.
+var tinyRush = []string{
+	"bench", "rush", "--text", chatSample, "--users", "20", "--conversations", "6", "--online", "12",
+	"--starts", "0.3", "--warmup", "0s", "--duration", "1s", "--limit", "1m", "-o", "json",
+}
+
+type rushReport struct {
+	Results []struct {
+		BareAppend int64   `json:"bare_append_cpu_ns"`
+		Receipts   float64 `json:"receipt_frames_per_message"`
+		Modes      []struct {
+			Name  string `json:"name"`
+			Steps []struct {
+				Rate       int     `json:"rate"`
+				Messages   float64 `json:"messages"`
+				Deliveries float64 `json:"deliveries_per_message"`
+				Latency    struct {
+					Count int `json:"count"`
+				} `json:"latency"`
+				Resident map[string]int64 `json:"resident_bytes"`
+			} `json:"steps"`
+		} `json:"modes"`
+	} `json:"results"`
+}
+
+// runRush requires that each mode has measured all deliveries at 40 messages a second, and so many servers.
+func runRush(t *testing.T, servers map[string]int, args ...string) {
+	t.Helper()
+	ran := tidemark(t, "", slices.Concat(tinyRush, args)...)
+	if ran.status != 0 {
+		t.Fatalf("%+v", ran)
+	}
+	var report rushReport
+	parse(t, ran.stdout, &report)
+	result := report.Results[0]
+	if result.BareAppend <= 0 || result.Receipts <= 0 || len(result.Modes) != len(servers) {
+		t.Errorf("%+v", result)
+	}
+	for _, mode := range result.Modes {
+		s := mode.Steps[len(mode.Steps)-1]
+		if s.Rate != 40 || s.Latency.Count == 0 || s.Latency.Count != int(s.Messages*s.Deliveries+0.5) ||
+			len(s.Resident) != servers[mode.Name] {
+			t.Errorf("%+v", mode)
+		}
+	}
+}
+
+func TestBenchRushOnLocalServers(t *testing.T) {
+	dir := t.TempDir()
+	runRush(t, map[string]int{"plain": 2, "full": 4},
+		"--local", "1", "--rates", "40", "--plot", filepath.Join(dir, "rush.svg"), "--profiles", dir)
+	for _, name := range []string{"rush.svg", "measured-plain-40-node1.pprof", "measured-full-40-search1.pprof"} {
+		if file, err := os.Stat(filepath.Join(dir, name)); err != nil || file.Size() == 0 {
+			t.Errorf("%s is missing or empty: %v", name, err)
+		}
+	}
+}
+
+func TestBenchRushOnADeployment(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, kind string, key []byte) string {
+		path := filepath.Join(dir, name)
+		must(0, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: key}), 0o600))
+		return path
+	}
+	public, private, _ := ed25519.GenerateKey(nil)
+	tokens := []string{"--jwt-issuer", "chat", "--jwt-audience", "tidemark", "--jwt-principal-prefix", "user:"}
+	publicFile := write("token.pub", "PUBLIC KEY", must(x509.MarshalPKIXPublicKey(public)))
+	c := startSecure(t, 1, append(tokens, "--jwt-keys", publicFile)...)
+	c.cli("", "grant", "role:everyone", "read,tail,append,ack", "conv/", "--participants")
+	c.cli("", "grant", "role:everyone", "read,tail,ack", "inbox/{sub}")
+	at := must(localcluster.FreeAddresses(2))
+	gateway := must(c.StartGateway(testContext(t, patience), at[0], at[1]))
+	defer gateway.Kill()
+	args := slices.Concat(c.flags, tokens, []string{
+		"--endpoints", c.Nodes[0].Listen, "--gateway-urls", "https://" + at[0], "--gateway-http", at[1],
+		"--gateway-ca", c.Certificates.Files().CA, "--prefix", "rush", "--first-rate", "40", "--max-rate", "40",
+		"--signing-key", write("token.key", "PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))),
+	})
+	runRush(t, map[string]int{"deployed": 2}, args...)
+	for flag, want := range map[string]string{
+		"--seed=2": "must be new", "--jwt-issuer=other": "refuses a device", "--jwt-principal-prefix=": "another user",
+	} {
+		got := tidemark(t, "", slices.Concat(tinyRush, args, []string{flag})...)
+		if got.status == 0 || !strings.Contains(got.stderr, want) {
+			t.Errorf("%s: got %+v, want %q", flag, got, want)
+		}
+	}
+}
