@@ -43,7 +43,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	test-install test-long coverage fuzz test-chat test-search test-packages test-console-scale \
 	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-all bench-peers bench-growth bench-tail \
-	bench-age bench-fanout bench-console bench-device bench-devices release dist verify-format verify-tidy fix-tidy \
+	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
 	test-archive bench-archive jepsen-archive jepsen-everything model
@@ -315,6 +315,10 @@ bench-device: ## measure the device layer, and draw docs/benchmarks/device.svg
 
 bench-devices: ## measure a gateway with 18,000 devices, without and with TLS, and write its table and docs/benchmarks/gateway.svg
 	$(SUITE) gateway --page ../docs/benchmarks.md $(BENCHFLAGS)
+
+bench-rush: build ## find the rate that a messenger sustains from device to device; RUSH=flags, such as RUSH="--against FILE"
+	mkdir -p build/rush
+	$(BIN) bench rush --local 3 --plot build/rush/latency.svg $(RUSH)
 
 ##@ Releases
 
