@@ -1,4 +1,4 @@
-// Package experiments declares the benchmarks of single parts for package suite. Each exported function is a
+// Package experiments declares the benchmarks of single parts for package suite. Each exported name is a
 // suite.Group.
 package experiments
 

@@ -15,28 +15,29 @@ import (
 	"tidemark/bench/internal/suite"
 )
 
-// Programs are the commands that have their own rounds and write their own sections.
-func Programs(set *flag.FlagSet) func() ([]suite.Experiment, error) {
-	peers := set.String("peers-flags", "", "more `flags` of cmd/peers")
-	growth := set.String("growth-flags", "", "more `flags` of cmd/growth")
-	failover := set.String("failover-flags", "", "more `flags` of \"jepsen failover\"")
-	words := func(command, more string, paths ...string) []string {
-		return slices.Concat(strings.Fields(command), paths, strings.Fields(more))
-	}
-	return func() ([]suite.Experiment, error) {
-		return []suite.Experiment{
-			{Name: "peers", WorkingTree: true, Command: func(page string) []string {
-				return words("go run -C bench ./cmd/peers --resume", *peers,
-					"--out", page, "--json", filepath.Join(filepath.Dir(page), "turns.json"))
-			}},
-			{Name: "growth", WorkingTree: true, Command: func(page string) []string {
-				return words("go run -C bench ./cmd/growth --dimensions payloads,tails", *growth, "--markdown", page)
-			}},
-			{Name: "failover", WorkingTree: true, Command: func(page string) []string {
-				return words("go run ./jepsen/cmd/jepsen failover --trials 20 --targets=false", *failover,
-					"--publish", page)
-			}},
-		}, nil
+// These commands have their own rounds, and write their own sections. Each is a group of its own, so other flags for
+// one of them do not make a resumed run repeat the others.
+var (
+	Peers = program("peers", "go run -C bench ./cmd/peers --resume", func(page string) []string {
+		return []string{"--out", page, "--json", filepath.Join(filepath.Dir(page), "turns.json")}
+	})
+	Growth = program("growth", "go run -C bench ./cmd/growth", func(page string) []string {
+		return []string{"--dimensions", "payloads,tails", "--markdown", page}
+	})
+	Failover = program("failover", "go run ./jepsen/cmd/jepsen failover", func(page string) []string {
+		return []string{"--trials", "20", "--targets=false", "--publish", page}
+	})
+)
+
+func program(name, command string, args func(page string) []string) suite.Group {
+	return func(set *flag.FlagSet) func() ([]suite.Experiment, error) {
+		more := set.String(name+"-flags", "", "more `flags` of "+command)
+		words := func(page string) []string {
+			return slices.Concat(strings.Fields(command), args(page), strings.Fields(*more))
+		}
+		return func() ([]suite.Experiment, error) {
+			return []suite.Experiment{{Name: name, WorkingTree: true, Command: words}}, nil
+		}
 	}
 }
 
