@@ -75,11 +75,13 @@ NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted
 # Of the store and the state machine it sees the tests with several goroutines. Their models and crash searches have
 # one, and are ten times slower with the detector.
 RACED_IN_STORE := Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore
+# These test sizes, and would take minutes with the detector.
+TOO_LARGE_TO_RACE := TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 RACE = CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
 test-race: ## run the quick tests with the race detector; needs a C compiler
-	$(RACE) -skip TestSameAnswersAsWithoutAnArchive $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
+	$(RACE) -skip '$(TOO_LARGE_TO_RACE)' $$(go list ./... | grep -vE '^tidemark/($(NOT_RACED))(/|$$)')
 	$(RACE) -run '$(RACED_IN_STORE)' ./pebblestore ./fsm
 
 # Clusters of processes have real timeouts, so their packages run one after the other.

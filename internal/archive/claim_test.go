@@ -186,7 +186,7 @@ func TestDirectoriesThatMoveOneByOneAreNoCopy(t *testing.T) {
 		others := n.withFollowers(n.bucket.Bucket, n.bucket.Bucket)
 		pass(round)
 		for id, follower := range others {
-			follower.Home = id + "/new"
+			follower.Store(n.follower(n.bucket.Bucket, id+"/new"))
 			pass(round)
 		}
 		n.home = "n1/new"

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,12 +21,12 @@ import (
 )
 
 // followers are the archives of the other voters, by their ids.
-type followers map[string]*archive.Archive
+type followers map[string]*atomic.Pointer[archive.Archive]
 
 func (f followers) OtherVoters() []string { return slices.Sorted(maps.Keys(f)) }
 
 func (f followers) Consult(ctx context.Context, id string, question []byte) ([]byte, error) {
-	return f[id].Answer(ctx, question)
+	return f[id].Load().Answer(ctx, question)
 }
 
 // withFollowers restarts a node as the leader of one voter for each bucket.
@@ -33,12 +34,18 @@ func (n *node) withFollowers(buckets ...bucket.Bucket) followers {
 	others := make(followers)
 	for i, b := range buckets {
 		id := fmt.Sprint("n", i+2)
-		others[id] = archive.New(archive.Config{Bucket: b, Home: id + "/old"}, n.store, n, slog.New(slog.DiscardHandler))
-		n.t.Cleanup(others[id].Close)
+		others[id] = new(atomic.Pointer[archive.Archive])
+		others[id].Store(n.follower(b, id+"/old"))
 	}
 	n.voters, n.home = others, "n1/old"
 	n.start(n.bucket.Bucket)
 	return others
+}
+
+func (n *node) follower(b bucket.Bucket, home string) *archive.Archive {
+	a := archive.New(archive.Config{Bucket: b, Home: home}, n.store, n, slog.New(slog.DiscardHandler))
+	n.t.Cleanup(a.Close)
+	return a
 }
 
 // elsewhere is a bucket with a location of its own.
