@@ -343,7 +343,8 @@ func TestExplainedEntry(t *testing.T) {
 func TestExplainReadsFewEntries(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, crashfs.New())
-	b.makeRoom() // for one flush, so that all entries are in the same table
+	b.roomy = true // for one flush, so that all entries are in the same table
+	b.reopen()
 	b.next(RaiseLevel{Level: LevelChangeFeed}.Encode())
 	const entries = 3000
 	start := b.machine.Applied().Index
