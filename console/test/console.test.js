@@ -130,6 +130,8 @@ test("an open page makes few calls, and a hidden one none", async (t) => {
 
 test("leaving a page cancels its calls", async (t) => {
   const tab = await open(t);
+  // The first page lists timelines too, and its call could be taken for that of the list.
+  await tab.go("message", /Name a message/);
   await tab.page.route("**/ListTimelines", () => {});
   const [request] = await Promise.all([tab.page.waitForRequest("**/ListTimelines"), tab.go("timelines", /Loading/)]);
   const cancelled = tab.page.waitForEvent("requestfailed", { predicate: (r) => r === request, timeout: 10_000 });
