@@ -90,6 +90,8 @@ func layout() engine.Layout {
 		Time:      appliedTime,
 		Purged:    []byte{tableMessage, tableAttributes},
 		Cuts:      []byte{tableMessage, tableDedupe, tableCursor},
+		// Nearly each request of a device looks some of these up.
+		Cached: []byte{tableCursor, tableNumber, tableAttributes, tableParticipant, tableConversation},
 	}
 }
 

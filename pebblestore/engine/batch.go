@@ -109,17 +109,14 @@ func (b *Batch) Iterator() *Iterator { return b.iterator }
 func (b *Batch) MayHave(key []byte) bool { return b.view.mayHave(key) }
 
 // Buffered reports whether a write or a deletion of the key is in a memtable. It reads nothing from the disk.
-func (b *Batch) Buffered(key []byte) bool {
-	_, known := b.iterator.findBuffered(key)
-	return known
-}
+func (b *Batch) Buffered(key []byte) bool { return b.iterator.Buffered(key) }
 
 // LastFlushed returns the greatest key of a range that is on the disk and still exists, or nil. Unlike
 // Iterator.SeekLT, it does not sort the keys of a Hashed table in the memtables.
 func (b *Batch) LastFlushed(r Range) ([]byte, error) {
 	it := b.iterator
 	it.at = -1
-	for it.disk.seekLT(r.End, nil); it.disk.valid() && bytes.Compare(it.disk.key(), r.Start) >= 0; it.disk.prev() {
+	for it.disk.last(r); it.disk.valid() && bytes.Compare(it.disk.key(), r.Start) >= 0; it.disk.prev() {
 		it.progress()
 		if value, known := it.findBuffered(it.disk.key()); value != nil || !known {
 			return bytes.Clone(it.disk.key()), nil
@@ -133,7 +130,7 @@ func (b *Batch) LastFlushed(r Range) ([]byte, error) {
 func (b *Batch) EachFlushed(r Range, visit func(key, value []byte) bool) error {
 	it := b.iterator
 	it.at = -1
-	for it.disk.seekGE(r.Start, nil); it.disk.valid() && bytes.Compare(it.disk.key(), r.End) < 0; it.disk.next() {
+	for it.disk.first(r); it.disk.valid() && bytes.Compare(it.disk.key(), r.End) < 0; it.disk.next() {
 		it.progress()
 		if _, buffered := it.findBuffered(it.disk.key()); buffered {
 			continue

@@ -45,6 +45,7 @@ func testLayout() Layout {
 		Create:    func() ([]byte, [][2][]byte) { return make([]byte, 8), nil },
 		Installed: func(present, _ []byte) ([]byte, error) { return present, nil },
 		Cuts:      []byte{tableSeries, tableFilteredSeries},
+		Cached:    []byte{tableOrdered, tableHashed, tableFilteredSeries},
 	}
 }
 

@@ -41,6 +41,8 @@ type events struct {
 	work progress.Work
 	// batchReads counts the steps of the open batch. They are no sign that a flush makes progress.
 	batchReads atomic.Uint64
+	// diskReads counts the seeks in the tables on the disk.
+	diskReads atomic.Uint64
 	// compactionsFail says that the last two compactions failed.
 	compactionsFail atomic.Bool
 	// pausedUntil is when Pebble has certainly repeated a failed compaction; nil if the last one did not

@@ -54,6 +54,7 @@ func (g *generation) createTable(path string) (*sstable.Writer, error) {
 // writeTables makes tables of a memtable, and returns their paths.
 func (g *generation) writeTables(m *memtable, last *commit, pace flushPace) ([]string, error) {
 	w := tableWriter{generation: g, view: m.view(last), pace: pace}
+	g.rows.beginFlush(m.number, last.tombstones.ranges())
 	first := 0
 	if m.size() >= m.room/cutShare {
 		for _, cut := range g.layout.Cuts {
@@ -137,7 +138,7 @@ func (w *tableWriter) table(first byte) error {
 		own = of.iterate(w.view.end, true)
 		own.seekGE(start, nil)
 	}
-	if w.view.ordered.len() > 0 && (of == nil || w.view.strays[first].Load()) {
+	if w.view.ordered.len() > 0 && w.view.inTree[first].Load() {
 		strays = &orderedIterator{iter: w.view.ordered.tree.Iter(), table: first}
 		strays.seekGE(start, nil)
 	}
@@ -174,6 +175,9 @@ func (w *tableWriter) set(key, value []byte, at place) error {
 	}
 	if err := w.open(); err != nil {
 		return err
+	}
+	if w.rows.has(key[0]) {
+		w.rows.add(key, value, w.view.number)
 	}
 	if value == nil {
 		return w.out.Delete(key)

@@ -33,6 +33,7 @@ type generation struct {
 	// and for the iterators that keep its inputs.
 	compacted, obsolete chan struct{}
 	filters             *filters
+	rows                *rowCache
 	// lastFilters says that the block cache has room for the filters of the last level.
 	lastFilters atomic.Bool
 	// loading are the goroutines that fill filters.
@@ -110,7 +111,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 		memtableBytes: o.MemtableBytes, tombstoneDelay: o.TombstoneFlushDelay,
 		chunks: chunkPool{limit: o.MemtableBytes/chunkBytes + 1},
 		wake:   make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{}),
-		ending: make(chan struct{}),
+		ending: make(chan struct{}), rows: newRowCache(o.Layout.Cached, o.BlockCacheBytes/rowCacheShare),
 	}
 	g.flushed = sync.NewCond(&g.mu)
 	g.options.EventListener.CompactionEnd = g.compactionEnded

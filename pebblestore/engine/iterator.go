@@ -1,10 +1,6 @@
 package engine
 
-import (
-	"bytes"
-
-	"github.com/cockroachdb/pebble/v2"
-)
+import "bytes"
 
 // Iterator reads a view, or what a batch sees. It merges the memtables with the tables on the disk:
 // of several writes of a key, the newest counts. It is not safe for concurrent use.
@@ -23,6 +19,8 @@ type Iterator struct {
 	at       int
 	backward bool
 	scratch  []byte
+	// row is memory for a value from the cache of rows.
+	row []byte
 	// reads counts the look-ups and moves, if the iterator is that of a batch.
 	reads uint
 }
@@ -47,50 +45,11 @@ func (l *leaf) version() uint64 {
 	return l.memtable<<32 | uint64(at)
 }
 
-// diskIterator walks the tables on the disk. It opens them when they are needed.
-type diskIterator struct {
-	of      *sharedTables
-	iter    *pebble.Iterator
-	version int
-	err     error
-}
-
-func (d *diskIterator) open() bool {
-	if d.iter == nil && d.err == nil {
-		d.iter, d.version, d.err = d.of.iterator()
-	}
-	return d.err == nil
-}
-
-func (d *diskIterator) seekGE(key, _ []byte) {
-	if d.open() {
-		d.iter.SeekGE(key)
-	}
-}
-
-func (d *diskIterator) seekLT(key, _ []byte) {
-	if d.open() {
-		d.iter.SeekLT(key)
-	}
-}
-
-func (d *diskIterator) next()                   { d.iter.Next() }
-func (d *diskIterator) prev()                   { d.iter.Prev() }
-func (d *diskIterator) valid() bool             { return d.iter != nil && d.iter.Valid() }
-func (d *diskIterator) key() []byte             { return d.iter.Key() }
-func (d *diskIterator) record() ([]byte, place) { return nil, 0 }
-
-func (d *diskIterator) error() error {
-	if d.err != nil || d.iter == nil {
-		return d.err
-	}
-	return d.iter.Error()
-}
-
 // Iterator returns an iterator, which is to be closed before the view.
 func (v *View) Iterator() *Iterator {
 	it := &Iterator{view: v, at: -1}
 	it.disk.of = v.state.tables
+	it.disk.reads = &v.generation.events.diskReads
 	return it
 }
 
@@ -98,12 +57,7 @@ func (v *View) Iterator() *Iterator {
 func (it *Iterator) Clone() *Iterator { return it.view.Iterator() }
 
 // Close releases the iterator.
-func (it *Iterator) Close() {
-	if it.disk.iter != nil {
-		it.disk.of.release(it.disk.iter, it.disk.version)
-		it.disk.iter = nil
-	}
-}
+func (it *Iterator) Close() { it.disk.close() }
 
 // Err returns the error that ended the last call early, if any.
 func (it *Iterator) Err() error { return wrapError(it.disk.error()) }
@@ -116,17 +70,40 @@ func (it *Iterator) Find(key []byte) (value []byte, err error) {
 	if value, known := it.findBuffered(key); known {
 		return value, nil
 	}
-	if !v.mayHave(key) || !it.disk.open() {
+	if !v.mayHave(key) {
+		return nil, it.Err()
+	}
+	rows := v.generation.rows
+	if !rows.has(key[0]) {
+		return it.findFlushed(key)
+	}
+	if value, known := rows.find(key, v.sealed(), &it.row); known {
+		return value, nil
+	}
+	if value, err = it.findFlushed(key); err == nil {
+		rows.add(key, value, v.sealed())
+	}
+	return value, err
+}
+
+func (it *Iterator) findFlushed(key []byte) (value []byte, err error) {
+	if !it.disk.use(key[0]) {
 		return nil, it.Err()
 	}
 	if !it.disk.iter.SeekPrefixGE(key) {
-		v.missed(key[0], Hashed)
+		it.view.missed(key[0], Hashed)
 		return nil, it.Err()
 	}
 	if value, err = it.disk.iter.ValueAndErr(); value == nil && err == nil {
 		value = []byte{}
 	}
 	return value, wrapError(err)
+}
+
+// Buffered reports whether a write or a deletion of the key is in a memtable. It reads nothing from the disk.
+func (it *Iterator) Buffered(key []byte) bool {
+	_, known := it.findBuffered(key)
+	return known
 }
 
 // findBuffered is memview.find for all memtables.
@@ -238,7 +215,7 @@ func (it *Iterator) addMemtable(v *memview, table byte) {
 	if of != nil {
 		it.leaves = append(it.leaves, leaf{sectionIterator: of.iterate(v.end, false), memtable: v.number})
 	}
-	if v.ordered.len() > 0 && (of == nil || v.strays[table].Load()) {
+	if v.ordered.len() > 0 && v.inTree[table].Load() {
 		it.leaves = append(it.leaves, leaf{
 			sectionIterator: &orderedIterator{iter: v.ordered.tree.Iter(), table: table}, memtable: v.number,
 		})

@@ -40,6 +40,8 @@ type Layout struct {
 	// Cuts are tables, in rising order, whose keys never share a file with lower ones. Compactions then take the
 	// parts one by one, and the filter of a file has one kind of key.
 	Cuts []byte
+	// Cached are the tables whose lookups on the disk are remembered, as far as a key and its value are small.
+	Cached []byte
 
 	// Deprecated: It has no effect. A purge finds old values in the tables of Purged by itself.
 	Overwritten func(v *View, limit int) ([][]byte, error)

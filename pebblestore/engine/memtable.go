@@ -19,8 +19,8 @@ type memtable struct {
 	sections []section
 	arena    arena
 	ordered  orderedTree
-	// strays says which tables have records in ordered although they have a section.
-	strays     [256]atomic.Bool
+	// inTree says which tables have records in ordered. Those of a table with a section are strays.
+	inTree     [256]atomic.Bool
 	tombstones rangeTombstones
 	// fresh is the lowest place of a record that may be overwritten where it is: the batch has written it,
 	// so nobody else sees it, and it is newer than the batch's last range tombstone, which would hide the new
@@ -95,7 +95,9 @@ func (m *memtable) put(hint *Hint, key []byte, n int) (value []byte) {
 		if value, ok := m.sections[table].put(hint, key, n); ok {
 			return value
 		}
-		m.strays[table].Store(true)
+	}
+	if !m.inTree[table].Load() {
+		m.inTree[table].Store(true)
 	}
 	m.orderedChanged = true
 	return m.ordered.put(&m.arena, key, n)
@@ -157,7 +159,7 @@ func (v *memview) find(key []byte) (value []byte, known bool) {
 	if of != nil {
 		value, at = of.find(key, v.end)
 	}
-	if of == nil || v.strays[key[0]].Load() {
+	if v.inTree[key[0]].Load() {
 		if stray, strayAt := v.ordered.find(key); strayAt > at {
 			value, at = stray, strayAt
 		}

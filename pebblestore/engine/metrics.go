@@ -19,6 +19,8 @@ type Metrics struct {
 	// read, of the generation.
 	FilterHits   int64
 	FilterMisses int64
+	// TableSeeks counts the lookups and seeks that neither a memtable nor a filter or a cached row has spared.
+	TableSeeks uint64
 
 	// Flushes and Compactions count those that are complete, of the generation.
 	Flushes     int64
@@ -93,6 +95,7 @@ func (db *DB) Metrics() Metrics {
 	m.AppliedIndex = m.Index
 	m.WriteSlowed = time.Duration(db.events.pace.slowedNanos.Load())
 	m.UnfilteredLookups = db.events.unfiltered.Load()
+	m.TableSeeks = db.events.diskReads.Load()
 	db.purger.report(&m)
 	g, err := db.acquire()
 	if err != nil {

@@ -24,7 +24,7 @@ type Options struct {
 	// Logger receives what an operator should know; nil discards it.
 	Logger *slog.Logger
 
-	// BlockCacheBytes bounds the uncompressed blocks of tables that stay in memory.
+	// BlockCacheBytes bounds the uncompressed blocks of tables that stay in memory, and the cached rows.
 	BlockCacheBytes int64
 	// MemtableBytes is the size at which a memtable is flushed. Up to as much again is being flushed
 	// meanwhile. After a crash it is applied again from the caller's log.
@@ -118,7 +118,7 @@ func (o *Options) fatal(message string) {
 func (o *Options) pebbleOptions(fsys FS, e *events) *pebble.Options {
 	options := &pebble.Options{
 		FS:                         fsys,
-		CacheSize:                  o.BlockCacheBytes,
+		CacheSize:                  o.BlockCacheBytes - o.BlockCacheBytes/rowCacheShare,
 		MaxOpenFiles:               o.MaxOpenFiles,
 		CompactionConcurrencyRange: func() (int, int) { return 1, max(1, o.MaxCompactions) },
 		L0CompactionThreshold:      2 * freshTables, // Pebble counts each run of fresh tables twice

@@ -23,8 +23,9 @@ type orderedRecord struct {
 }
 
 const (
-	// orderedDegree is half of the records of a node: measured best of 16 to 128.
-	orderedDegree = 64
+	// orderedDegree is half of the records of a node. Larger nodes suit large batches, but each small batch copies
+	// the nodes that it changes.
+	orderedDegree = 24
 	// orderedOverhead is the memory of a record in nodes that are two thirds full.
 	orderedOverhead = 72
 )

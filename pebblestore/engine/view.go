@@ -1,11 +1,6 @@
 package engine
 
-import (
-	"slices"
-	"sync"
-
-	"github.com/cockroachdb/pebble/v2"
-)
+import "slices"
 
 // View is the state of the store behind one commit. It is to be closed soon: it keeps memory and
 // files from being released. Its methods are safe for concurrent use, and so are its iterators, each
@@ -138,73 +133,4 @@ func (v *View) addImmutable() {
 	if m := v.state.immutable; m != nil {
 		v.memtables = append(v.memtables, m.view(m.last.Load()))
 	}
-}
-
-// sharedTables are the tables on the disk as of the last flush. Their iterators serve one view after the
-// other, because opening one costs more than most reads.
-type sharedTables struct {
-	snapshot *pebble.Snapshot
-	// lastFilters says that lookups ask the filters of the last level too.
-	lastFilters bool
-	// references counts the states that have the tables. generation.mu guards it.
-	references int
-
-	// mu guards the fields below. version counts the compactions: an iterator of an earlier one keeps
-	// files on the disk that are not needed any more.
-	mu      sync.Mutex
-	idle    []*pebble.Iterator
-	version int
-	closed  bool
-}
-
-// maxIdleIterators bounds the iterators that are kept.
-const maxIdleIterators = 16
-
-func (g *generation) newSharedTables() *sharedTables {
-	return &sharedTables{snapshot: g.db.NewSnapshot(), lastFilters: g.lastFilters.Load()}
-}
-
-// iterator returns an iterator, which release takes back with the version.
-func (t *sharedTables) iterator() (iter *pebble.Iterator, version int, err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if last := len(t.idle) - 1; last >= 0 {
-		iter = t.idle[last]
-		t.idle = t.idle[:last]
-		return iter, t.version, nil
-	}
-	iter, err = t.snapshot.NewIter(&pebble.IterOptions{UseL6Filters: t.lastFilters})
-	return iter, t.version, err
-}
-
-func (t *sharedTables) release(iter *pebble.Iterator, version int) {
-	t.mu.Lock()
-	keep := !t.closed && t.version == version && len(t.idle) < maxIdleIterators && iter.Error() == nil
-	if keep {
-		t.idle = append(t.idle, iter)
-	}
-	t.mu.Unlock()
-	if !keep {
-		_ = iter.Close() // its error is that of the last call, which was reported
-	}
-}
-
-// compacted closes the idle iterators after a compaction.
-func (t *sharedTables) compacted() {
-	t.mu.Lock()
-	idle := t.idle
-	t.idle = nil
-	t.version++
-	t.mu.Unlock()
-	for _, iter := range idle {
-		_ = iter.Close()
-	}
-}
-
-func (t *sharedTables) close() {
-	t.mu.Lock()
-	t.closed = true
-	t.mu.Unlock()
-	t.compacted()
-	_ = t.snapshot.Close() // never fails
 }

@@ -1,0 +1,63 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// TestModel compares the cached rows with a model. This is about what they spare, and about views that are older.
+func TestCachedRows(t *testing.T) {
+	db := open(t, testOptions(t, vfs.NewMem()))
+	defer mustClose(t, db)
+	key, absent := []byte{tableOrdered, 'a'}, []byte{tableOrdered, 'b'}
+	flush := func(write func(*Batch)) *View {
+		t.Helper()
+		b, err := db.NewBatch()
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(b)
+		if err := b.Commit(0, make([]byte, 8)); err != nil {
+			t.Fatal(err)
+		}
+		if err := db.Sync(); err != nil {
+			t.Fatal(err)
+		}
+		v, err := db.View()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+	expect := func(what string, v *View, key []byte, want string, seeks uint64) {
+		t.Helper()
+		it, before := v.Iterator(), db.Metrics().TableSeeks
+		defer it.Close()
+		value, err := it.Find(key)
+		if made := db.Metrics().TableSeeks - before; err != nil || string(value) != want || made != seeks {
+			t.Errorf("%s: %q, %v by %d seeks; want %q by %d", what, value, err, made, want, seeks)
+		}
+	}
+	old := flush(func(b *Batch) { b.Set(key, []byte("old")) })
+	defer old.Close()
+	expect("what was flushed", old, key, "old", 0)
+	expect("a missing key", old, absent, "", 1)
+	expect("that key again", old, absent, "", 0)
+
+	newer := flush(func(b *Batch) { b.Set(key, []byte("new")) })
+	defer newer.Close()
+	expect("an old view", old, key, "old", 1)
+	expect("a new view after it", newer, key, "new", 0)
+	expect("a key that the flush lacks", newer, absent, "", 0)
+
+	large := string(make([]byte, rowBytes))
+	grown := flush(func(b *Batch) { b.Set(key, []byte(large)) })
+	defer grown.Close()
+	expect("a value that has grown too large", grown, key, large, 1)
+
+	flush(func(b *Batch) { b.Set(key, []byte("small")) }).Close()
+	emptied := flush(func(b *Batch) { b.DeleteRange(Range{key, absent}) })
+	defer emptied.Close()
+	expect("a deleted range", emptied, key, "", 1)
+}
