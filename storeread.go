@@ -39,6 +39,9 @@ type Range struct {
 	Direction Direction
 	// Reader is the reader whose floor bounds the page; empty for none.
 	Reader ReaderID
+	// Previous, if not zero, is the digest of the entry before Seq in this store. A forward read of entries that were
+	// just applied then reads nothing older.
+	Previous Digest
 	// Count asks for Head.NonMessages in the page.
 	Count bool
 	// Limit and MaxBytes bound the page in messages and in bytes, as counted by Message.ReplyBytes.

@@ -76,6 +76,7 @@ type writer struct {
 	batch       stage // the last one, for its memory
 	prefetching prefetching
 	warming     warming
+	lastUser    lastUser
 	// absent has the ids that the last Prefetch of the open batch has not found.
 	absent map[absentID]bool
 	// changedHeads counts the heads that batches wrote, and coldHeads those that they read from the store.

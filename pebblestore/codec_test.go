@@ -84,8 +84,8 @@ func FuzzDecode(f *testing.F) {
 	f.Add(appendMessage(nil, &m), appendMessageKey(nil, 1, 1))
 	f.Add(appendHead(nil, &h, &summary{}), appendHeadKey(nil, "a"))
 	summarized := summary{ceiling: prefixOf("m7"), hasCeiling: true}
-	summarized.sent("ann", 3)
-	summarized.sent("a user with a long name", 300)
+	summarized.sent(keyOfUser("ann"), 3)
+	summarized.sent(keyOfUser("a user with a long name"), 300)
 	f.Add(appendHead(nil, &h, &summarized), appendHeadKey(nil, "a"))
 	f.Add(appendCursor(nil, &tidemark.Cursor{Delivered: 2, Read: 1}), appendCursorKey(nil, 1, "r"))
 	f.Add(appendApplied(nil, &raftlog.Applied{Index: 300, Membership: []byte("x")}), appendReaderKey(nil, "r", 1))

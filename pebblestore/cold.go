@@ -81,7 +81,7 @@ func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent 
 			c.wantsID = b.engine.MayHave(b.key)
 		}
 		if e.User != "" && sent[i] == nil {
-			_, known := row.summary.lastSent(e.User)
+			_, known := row.summary.lastSent(b.store.writer.lastUser.keyOf(e.User))
 			c.wantsSent = !known && w.sent.peek(b.sentName(row.number, e.User)) == nil
 		}
 		if c.wantsID || c.wantsSent {

@@ -188,6 +188,11 @@ func (v *view) readForward(page *query.Page, first tidemark.SeqID, r *query.Rang
 	count := int(min(uint64(r.Limit), uint64(h.Last-first)+1))
 	v.ahead = min(count, tidemark.MaxPageMessages)
 	page.Messages = slices.Grow(page.Messages, v.ahead)
+	follows := r.Previous != (tidemark.Digest{}) && r.Start == query.StartSeq && r.Seq == first
+	if v.key = appendMessageKey(v.key[:0], h.Number, first); follows && v.iter.Buffered(v.key) {
+		page.PreviousDigest = r.Previous
+		return v.readBuffered(page, first, count, r.MaxBytes)
+	}
 	// The iterator starts at the message before the page, whose digest is needed.
 	seq := first
 	if first > h.First {
@@ -209,6 +214,21 @@ func (v *view) readForward(page *query.Page, first tidemark.SeqID, r *query.Rang
 		seq++
 	}
 	page.More = seq <= h.Last
+	return nil
+}
+
+// readBuffered fills the page with entries that were just applied. Lookups find those in the memtable, while a seek
+// would visit each table on the disk.
+func (v *view) readBuffered(page *query.Page, first tidemark.SeqID, count, maxBytes int) error {
+	size := 0
+	for seq := first; len(page.Messages) < count; seq++ {
+		record, err := v.record(page.Head.Number, seq)
+		if full, err := v.addRecord(page, record, err, maxBytes, &size); err != nil || full {
+			page.More = true
+			return err
+		}
+	}
+	page.More = first+tidemark.SeqID(count) <= page.Head.Last
 	return nil
 }
 
@@ -277,8 +297,13 @@ func (v *view) recordHere(positioned bool, number uint64, seq tidemark.SeqID) ([
 func (v *view) addMessage(
 	page *query.Page, positioned bool, seq tidemark.SeqID, maxBytes int, size *int,
 ) (full bool, err error) {
-	var m tidemark.Message
 	record, err := v.recordHere(positioned, page.Head.Number, seq)
+	return v.addRecord(page, record, err, maxBytes, size)
+}
+
+// addRecord is addMessage for the result of reading a record, whose key is in v.key.
+func (v *view) addRecord(page *query.Page, record []byte, err error, maxBytes int, size *int) (full bool, _ error) {
+	var m tidemark.Message
 	if err == nil {
 		m, err = v.decode(page.Head.Timeline, v.key, record)
 	}

@@ -92,7 +92,7 @@ func (b *Batch) countSent(number uint64, user string, seq tidemark.SeqID) {
 	}
 	sent.ordinal++
 	if head != nil && user != revisions {
-		head.summary.sent(user, sent.ordinal)
+		head.summary.sent(b.store.writer.lastUser.keyOf(user), sent.ordinal)
 	}
 	b.key = appendSenderKey(b.key[:0], number, user, seq)
 	binary.PutUvarint(b.engine.PutAt(&sent.entries, b.key, uvarintSize(sent.ordinal)), sent.ordinal)
@@ -116,7 +116,7 @@ func (b *stage) sent(number uint64, user string) (*sentRow, error) {
 	if row := w.sent.find(name); row != nil {
 		return row, nil
 	}
-	last, known := b.knownSummary(number).lastSent(user)
+	last, known := b.knownSummary(number).lastSent(w.lastUser.keyOf(user))
 	if !known {
 		var err error
 		if last, err = b.view.lastSent(number, user); err != nil {
@@ -168,7 +168,7 @@ func (v *view) sentFrom(number uint64, user string, seq tidemark.SeqID) (uint64,
 		last := binary.BigEndian.Uint64(key[len(key)-8:])
 		first -= min(run-1, last-uint64(seq))
 	}
-	last, err := v.lastSent(number, user)
+	last, err := v.lastSentFromHere(number, user)
 	if err != nil {
 		return 0, err
 	}
@@ -176,6 +176,22 @@ func (v *view) sentFrom(number uint64, user string, seq tidemark.SeqID) (uint64,
 		return 0, damaged(appendSenderPrefix(nil, number, user), "ordinals go from %d to %d", first, last)
 	}
 	return last - first + 1, nil
+}
+
+// sentSteps is how many steps cost less than a seek.
+const sentSteps = 4
+
+// lastSentFromHere is lastSent while the iterator stands on an entry of the user. Few entries follow a read mark.
+func (v *view) lastSentFromHere(number uint64, user string) (last uint64, err error) {
+	for range sentSteps {
+		if last, _, err = v.sentHere(true); err != nil {
+			return 0, err
+		}
+		if !v.iter.Next() {
+			return last, v.err(v.key)
+		}
+	}
+	return v.lastSent(number, user)
 }
 
 // trimSent deletes the entries of a user up to a message, except for the user's last one, however old it

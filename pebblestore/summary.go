@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"strings"
 
 	"tidemark"
 )
@@ -66,6 +67,22 @@ func keyOfUser(user string) (key userKey) {
 	return key
 }
 
+// lastUser remembers the key of one user. A fan-out needs the same one for each inbox. The zero value is ready.
+type lastUser struct {
+	user string
+	key  userKey
+}
+
+func (l *lastUser) keyOf(user string) userKey {
+	if len(user) < len(l.key) { // it needs no hash
+		return keyOfUser(user)
+	}
+	if user != l.user {
+		*l = lastUser{strings.Clone(user), keyOfUser(user)}
+	}
+	return l.key
+}
+
 // emptySummary is that of a timeline without messages.
 var emptySummary = summary{hasCeiling: true, allSenders: true}
 
@@ -76,11 +93,10 @@ func (s *summary) excludes(id tidemark.MessageID) bool {
 }
 
 // lastSent returns the ordinal of a user's last message, or false if the summary does not know it.
-func (s *summary) lastSent(user string) (ordinal uint64, known bool) {
-	if user == revisions {
+func (s *summary) lastSent(key userKey) (ordinal uint64, known bool) {
+	if key == keyOfUser(revisions) {
 		return 0, false
 	}
-	key := keyOfUser(user)
 	for _, sender := range s.senders {
 		if sender.ordinal > 0 && sender.user == key {
 			return sender.ordinal, true
@@ -90,8 +106,7 @@ func (s *summary) lastSent(user string) (ordinal uint64, known bool) {
 }
 
 // sent notes the last message of a user.
-func (s *summary) sent(user string, ordinal uint64) {
-	key := keyOfUser(user)
+func (s *summary) sent(key userKey, ordinal uint64) {
 	if s.senders[0].user != key {
 		s.allSenders = s.allSenders && (s.senders[1].ordinal == 0 || s.senders[1].user == key)
 		s.senders[1] = s.senders[0]

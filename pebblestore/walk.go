@@ -209,7 +209,7 @@ func (c *checker) countSenders(h *tidemark.Head) error {
 		if !same && name != revisions {
 			users++
 		}
-		if last, _ := c.summary.lastSent(name); last > 0 {
+		if last, _ := c.summary.lastSent(keyOfUser(name)); last > 0 {
 			recent[keyOfUser(name)] = ordinal
 		}
 	}

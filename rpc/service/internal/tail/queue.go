@@ -13,6 +13,8 @@ type subscription struct {
 	tag    uint64
 	// position is the SeqID that was sent last. It belongs to the sender.
 	position tidemark.SeqID
+	// newest is the last entry of the timeline when the subscription was last live. It belongs to the sender.
+	newest query.Point
 	// topicIndex is the subscription's index in its topic, guarded by Tails.topicsMu.
 	topicIndex int32
 	priority   Priority

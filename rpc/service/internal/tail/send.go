@@ -108,6 +108,9 @@ func (t *tailStream) advance(s *subscription, see seer, credit uint64, response 
 		}
 		size += n
 	}
+	if s.position == page.Head.Last {
+		s.newest = query.Point{SeqID: s.position, Digest: page.Head.Digest}
+	}
 	switch {
 	case s.position < page.Head.Last:
 		s.live = false
@@ -162,6 +165,9 @@ func (t *tailStream) readPage(
 	next := query.Range{
 		Timeline: s.topic.timeline, Start: query.StartSeq, Seq: s.position + 1, Direction: query.Forward,
 		Limit: max(limit, 1), MaxBytes: pageBytes, Memory: memory,
+	}
+	if s.newest.SeqID == s.position {
+		next.Previous = s.newest.Digest
 	}
 	page, err := sight.Read(next)
 	if _, archived := errors.AsType[*query.ArchivedError](err); archived && limit == 0 {
