@@ -171,7 +171,7 @@ func DefaultConfig() Config {
 		LeaderLeaseTimeout: 2 * time.Second,
 		// A follower learns of the last commit only this much later, and linearizable and session
 		// reads on it wait for that: 5 to 10 ms, instead of 50 to 100 with the library's default.
-		// Three idle nodes use 1 % of a core more, as measured.
+		// An idle leader does not repeat it that often; see peer.TransportConfig.Rest.
 		CommitTimeout: 5 * time.Millisecond,
 		// At full load, the log grows by some 100 MB beyond TrailingBytes in this time.
 		SnapshotInterval: 10 * time.Second,

@@ -49,3 +49,18 @@ func (l leaderLog) GetLog(index uint64, out *raft.Log) error {
 	}
 	return l.LogStore.GetLog(index, out)
 }
+
+// announcingLog tells the transport of new entries, which ends the rest of the followers.
+type announcingLog struct {
+	raft.LogStore
+	grew func(last uint64)
+}
+
+// StoreLogs implements raft.LogStore.
+func (l announcingLog) StoreLogs(entries []*raft.Log) error {
+	err := l.LogStore.StoreLogs(entries)
+	if err == nil && len(entries) > 0 {
+		l.grew(entries[len(entries)-1].Index)
+	}
+	return err
+}

@@ -255,6 +255,7 @@ func (n *Node) listen() error {
 		ReceivedSnapshot: n.watchdog.receive.Step,
 		ResumeSnapshot:   sender.resume,
 		Committed:        n.logs.Synced,
+		Rest:             n.cfg.restTime(),
 		Follows:          n.members.follows,
 		Sends:            n.members.sends,
 		OnReplicated:     n.replication.record,
@@ -292,7 +293,7 @@ func (n *Node) startRaft() error {
 		r := leads.Load()
 		return r != nil && r.State() == raft.Leader
 	}}
-	log = gaplessLog{log, n.machine}
+	log = gaplessLog{announcingLog{log, n.transport.LogGrew}, n.machine}
 	log = namingLog{retainingLog{log, n.retention, n.machine.DurableIndex}, n.cluster.ID}
 	if n.cfg.wrapLog != nil {
 		log = n.cfg.wrapLog(log)

@@ -24,17 +24,21 @@ var errNeedsSnapshot = errors.New("needs a snapshot first")
 // AppendEntries implements raft.Transport.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	sent := *args
 	send := func() error {
-		sent := *args
 		sent.LeaderCommitIndex = t.cfg.Committed(provenCommit(args)) // older receivers do not look
 		return t.NetworkTransport.AppendEntries(id, Target(id, target), &sent, resp)
 	}
 	if isHeartbeat(args) {
 		return send()
 	}
+	if t.rest(id, args, resp) {
+		return nil
+	}
 	if err := t.retry(id, target, args.Term, send); err != nil {
 		return err
 	}
+	t.resting.answered(id, &sent, resp)
 	var refusal error
 	if !resp.Success {
 		refusal = fmt.Errorf("refuses the entries after index %d", args.PrevLogEntry)

@@ -64,6 +64,9 @@ type TransportConfig struct {
 	// CandidateID, if not nil, returns the id under which Raft sees a request for a vote or a pre-vote.
 	// Raft only looks the id up in its configuration; it gives the vote to the sender's address.
 	CandidateID func(id string) string
+	// Rest is how long a member that has the whole log, and knows that it is committed, gets no further request but
+	// heartbeats. Default 0. With more, the node must call LogGrew.
+	Rest time.Duration
 	// HeartbeatPatience is how long a heartbeat waits for Raft's main loop. Default 100 ms.
 	HeartbeatPatience time.Duration
 	// OnStreamEnded, if not nil, is called after an inbound Raft connection has ended.
@@ -145,6 +148,7 @@ type Transport struct {
 	once    sync.Once
 	wg      sync.WaitGroup
 	heard   hearing
+	resting resting
 	// failures limits log lines about broken streams and refused messages, by kind and peer.
 	failures ratelog.Lines[string]
 

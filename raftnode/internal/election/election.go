@@ -116,7 +116,7 @@ func (e *Elections) Run() {
 	defer tick.Stop()
 	last := time.Now()
 	var seen leaderObservation
-	for {
+	for calm := false; ; {
 		select {
 		case <-tick.C:
 		case <-e.kicked:
@@ -125,8 +125,15 @@ func (e *Elections) Run() {
 		}
 		now, before := time.Now(), seen
 		seen = e.observeLeader()
-		e.detector.observe(seen, min(now.Sub(last), e.cfg.HeartbeatTimeout/8))
+		elapsed := min(now.Sub(last), e.cfg.HeartbeatTimeout/8)
+		if e.detector.observe(seen, elapsed); calm {
+			e.detector.backdate(now, elapsed)
+		}
 		last = now
+		if e.isCalm(seen, before) != calm {
+			calm = !calm
+			tick.Reset(e.pause(calm))
+		}
 		if seen.leader != "" && (seen.leader != before.leader || seen.term != before.term) {
 			e.Canvass.endWithin(seen.leader, 0)
 			e.tries.Store(0)
@@ -149,9 +156,30 @@ func (e *Elections) Run() {
 	}
 }
 
-// interval is how often Run looks at the leader.
+// interval is how often Run looks at a leader that may be gone.
 func (e *Elections) interval() time.Duration {
 	return min(max(e.cfg.HeartbeatTimeout/100, 2*time.Millisecond), 20*time.Millisecond)
+}
+
+// isCalm reports whether nothing can call for an election before the next heartbeat. The end of a connection or a
+// vote kicks Run in any case.
+func (e *Elections) isCalm(seen, before leaderObservation) bool {
+	limit := e.cfg.HeartbeatTimeout / 4
+	switch {
+	case seen.leader == "" || seen.leader != before.leader || seen.term != before.term:
+		return false
+	case seen.leader == e.cfg.NodeID:
+		return e.Log.Busy() < limit && !e.HasResigned(seen.term)
+	}
+	return seen.heard.Streams > 0 && e.detector.gone(limit) == ""
+}
+
+// pause is the time between two looks. Each wakes an idle node.
+func (e *Elections) pause(calm bool) time.Duration {
+	if calm {
+		return max(e.cfg.HeartbeatTimeout/10, e.interval())
+	}
+	return e.interval()
 }
 
 // observeLeader returns what this node sees of its leader. A leader sees itself, and is never gone.

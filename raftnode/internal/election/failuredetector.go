@@ -89,6 +89,17 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 	}
 }
 
+// backdate follows an observe that has come after a long pause. The silence then counts from the moment at which the
+// leader was heard, and not from that at which this node has noticed it.
+func (d *failureDetector) backdate(now time.Time, elapsed time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.quiet == 0 && !d.heardAt.IsZero() && !d.seen.heard.Busy {
+		d.quiet = min(max(now.Sub(d.seen.heard.At), 0), elapsed)
+		d.heardAt = now.Add(-d.quiet)
+	}
+}
+
 // gone returns why the leader counts as gone, or "" if it does not. It counts as silent after
 // limit, or after silenceLimit if limit is 0.
 func (d *failureDetector) gone(limit time.Duration) string {

@@ -131,7 +131,8 @@ func (p *Proposer) Propose(ctx context.Context, command []byte) (raftlog.Proposa
 	if err := ctx.Err(); err != nil {
 		return raftlog.Proposal{}, fmt.Errorf("command was not proposed: %w", err)
 	}
-	return p.ProposeAsync(command).Wait(ctx)
+	pending, _ := p.enqueueWith([][]byte{command}, 0, raftlog.CompanyOf(ctx))
+	return pending.Wait(ctx)
 }
 
 // ProposeAsync queues a command, in whichever epoch is the current one.
@@ -144,6 +145,11 @@ func (p *Proposer) ProposeAsync(command []byte) *Pending {
 // not 0, it is the epoch that the proposal must belong to: enqueue refuses the proposal in any
 // other. It returns the epoch of the proposal.
 func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
+	return p.enqueueWith(group, want, nil)
+}
+
+// enqueueWith is enqueue for a group that may belong to a company.
+func (p *Proposer) enqueueWith(group [][]byte, want uint64, company *raftlog.Company) (*Pending, uint64) {
 	pending := newPending(group)
 	if err := pending.check(); err != nil {
 		return failedPending(err), want
@@ -164,6 +170,9 @@ func (p *Proposer) enqueue(group [][]byte, want uint64) (*Pending, uint64) {
 	p.queue = append(p.queue, pending)
 	p.queuedCommands += len(group)
 	p.queuedBytes += pending.bytes
+	if company != nil {
+		p.company.arrived(time.Now(), company.Arrive())
+	}
 	p.notify()
 	return pending, p.epoch
 }
