@@ -308,12 +308,8 @@ func (e *endpoints) failed(node *endpoint, f *failure) {
 func (e *endpoints) hasOther(node *endpoint) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for _, other := range slices.Concat(e.given, e.discovered) {
-		if other != node && !other.bad {
-			return true
-		}
-	}
-	return false
+	usable := func(other *endpoint) bool { return other != node && !other.bad }
+	return slices.ContainsFunc(e.given, usable) || slices.ContainsFunc(e.discovered, usable)
 }
 
 // ready waits until there is a connection. It fails when an attempt to connect has failed or ctx

@@ -22,6 +22,7 @@ type options struct {
 	consistency      Consistency
 	discovery        bool
 	tailLeader       bool
+	encodedTails     bool
 	backoffBase      time.Duration
 	backoffMax       time.Duration
 	connectTimeout   time.Duration
@@ -120,6 +121,11 @@ func WithoutDiscovery() Option {
 // another one leads.
 func WithTailOnLeader() Option {
 	return func(o *options) { o.tailLeader = true }
+}
+
+// WithEncodedTails fills in [TailEvent.Encoded]. It is for gateways, which pass messages on without encoding them again.
+func WithEncodedTails() Option {
+	return func(o *options) { o.encodedTails = true }
 }
 
 // WithObserver calls observe after every attempt, concurrently from several goroutines. observe

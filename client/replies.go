@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"errors"
 
 	"google.golang.org/grpc"
@@ -166,11 +167,18 @@ type tailReply struct {
 	events []tailReplyEvent
 }
 
+// encodedTailReply is a tailReply whose events may use their pages after decode.
+type encodedTailReply struct{ tailReply }
+
+func (r *encodedTailReply) decode(data []byte) error { return r.tailReply.decode(bytes.Clone(data)) }
+
 // tailReplyEvent is an event with messages if delivers is set, and the embedded event otherwise.
 type tailReplyEvent struct {
 	pb.TailEvent
 	delivers bool
 	messages []Message
+	// page is their TailMessages, as a part of the data that was decoded.
+	page []byte
 }
 
 func (r *tailReply) decode(data []byte) error {
@@ -181,6 +189,7 @@ func (r *tailReply) decode(data []byte) error {
 		e := &r.events[len(r.events)-1]
 		return cut(event, wire.TailPage, &e.TailEvent, func(page []byte) (err error) {
 			e.delivers = true
+			e.page = page
 			// The client does not use the other fields of TailMessages.
 			e.messages, err = d.messages(e.messages, page, wire.TailPageMessages, new(pb.TailMessages))
 			return err

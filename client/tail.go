@@ -74,6 +74,8 @@ type TailEvent struct {
 	Subscription *Subscription
 	// Messages are the next messages, in ascending order of SeqID.
 	Messages []Message
+	// Encoded has the Messages as the node has sent them, with [WithEncodedTails]: the protobuf of a TailMessages.
+	Encoded []byte
 	// Notified is the last SeqID of the timeline, for a subscription with [NotifyOnly].
 	Notified tidemark.SeqID
 	// Trimmed is the first SeqID that the timeline still has. Messages before it were trimmed

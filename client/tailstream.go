@@ -93,7 +93,13 @@ func (t *Tail) serve(node *endpoint) (answered int, f *failure) {
 		defer close(sent)
 		t.send(ctx, stream)
 	}()
-	answered, f = receive(ctx, cancel, node, stream, t.take)
+	if t.c.options.encodedTails {
+		answered, f = receive(ctx, cancel, node, stream, func(node *endpoint, r *encodedTailReply) *failure {
+			return t.take(node, &r.tailReply)
+		})
+	} else {
+		answered, f = receive(ctx, cancel, node, stream, t.take)
+	}
 	cancel(context.Canceled)
 	<-sent
 	return answered, f
@@ -231,7 +237,9 @@ func (s *Subscription) advance(node *endpoint, history tidemark.History, reply *
 		return event, nil
 	}
 	if reply.delivers {
-		event.Messages = reply.messages
+		if event.Messages = reply.messages; s.tail.c.options.encodedTails {
+			event.Encoded = reply.page
+		}
 		return event, s.moveAfter(reply.messages)
 	}
 	switch reply := reply.GetEvent().(type) {

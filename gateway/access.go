@@ -51,7 +51,8 @@ func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error
 		return nil, err
 	}
 	changes := s.changes()
-	who, err := g.identify(s.token, claimed)
+	token := s.credentials.currentToken()
+	who, err := g.identify(token, claimed)
 	if err == nil {
 		err = checkSignedIn(who, device)
 	}
@@ -59,7 +60,7 @@ func (s *session) signIn(claimed, device, appVersion string) (*pb.Welcome, error
 		return nil, err
 	}
 	g.register(s, who.GetPrincipal(), device, versionLabel(appVersion))
-	welcome := s.welcome(who, s.token)
+	welcome := s.welcome(who, token)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.missedChange(changes) {
@@ -92,7 +93,7 @@ func (s *session) renew(token string) (*pb.Welcome, error) {
 		return nil, err
 	}
 	s.mu.Lock()
-	s.token = token
+	s.credentials.setToken(token)
 	// The node that has answered may not have applied the latest revocations.
 	s.doubts.credentials = s.gateway.cluster.secure
 	s.startChecker()
@@ -118,19 +119,16 @@ func (g *Gateway) identify(token, claimed string) (*pb.WhoAmIResponse, error) {
 // welcome has the session end when a token expires, unless the session has another token by now.
 func (s *session) welcome(who *pb.WhoAmIResponse, token string) *pb.Welcome {
 	g := s.gateway
-	welcome := &pb.Welcome{User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds())}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if token != s.token {
-		return welcome
+	welcome := &pb.Welcome{
+		User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds()), MergesReceipts: true,
 	}
-	if s.signedIn, s.key = true, who.GetKey(); s.expiry != nil {
-		s.expiry.Stop()
+	var left *time.Duration
+	if who.GetExpiresAt() != nil {
+		left = new(max(0, time.Until(who.GetExpiresAt().AsTime())))
 	}
-	if who.GetExpiresAt() != nil && !s.closed {
-		left := max(0, time.Until(who.GetExpiresAt().AsTime()))
+	expire := func() { s.close(g.goodbyeOf(tidemark.ErrCredentialsEnded)) }
+	if s.credentials.confirm(token, who.GetKey(), left, expire) && left != nil {
 		welcome.ExpiresInMillis = new(uint64(left.Milliseconds()))
-		s.expiry = time.AfterFunc(left, func() { s.close(g.goodbyeOf(tidemark.ErrCredentialsEnded)) })
 	}
 	return welcome
 }

@@ -1,30 +1,78 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 const (
 	// maxCalls may wait or be under way. Each class leaves an eighth of them to the one above it, also of the
 	// maxCallsOfToken, which are enough for a business system that pushes.
 	maxCalls, maxCallsOfToken = 8192, 320
-	// maxCallsUnderWay leaves some of the 4,096 streams of a connection to the questions about access.
-	maxCallsUnderWay = 3072
+	// maxCallsUnderWay leaves some of the 4,096 streams of a connection to the questions about access. The limit falls
+	// while even the quickest append is standingQueue slower than usual. minCallsUnderWay still keep a cluster busy.
+	minCallsUnderWay, maxCallsUnderWay = 64, 3072
+	standingQueue                      = 50 * time.Millisecond
+	// maxQueueTime is how long a message waits for its turn. Its sender is then told when to try again.
+	maxQueueTime = time.Second
 )
 
 // calls admits what the gateway passes on, by the rules of a node: see docs/overload.md. The gateway does not know the
 // principal behind each token, so the token stands for it.
-type calls struct{ admitted, underWay *overload.Pool }
+type calls struct {
+	admitted, underWay *overload.Pool
+	congestion         *overload.Congestion
+}
 
 func newCalls() calls {
+	underWay := overload.NewPool(maxCallsUnderWay, overload.Caps{})
 	return calls{
 		admitted: overload.NewPool(maxCalls, overload.Caps{Principal: maxCallsOfToken}),
-		underWay: overload.NewPool(maxCallsUnderWay, overload.Caps{}),
+		underWay: underWay,
+		congestion: &overload.Congestion{
+			Pool: underWay, Least: minCallsUnderWay, Most: maxCallsUnderWay, Standing: standingQueue,
+		},
 	}
+}
+
+// classOf is the class of a method at a node, except for acknowledgements. A device whose acknowledgement waits loses
+// nothing, and its next one then has more marks.
+func classOf(method string) overload.Class {
+	if method == pb.TimelineService_Ack_FullMethodName {
+		return overload.History
+	}
+	return requests.ClassOf(method)
+}
+
+// do runs a call for a token when it has its turn, or refuses it.
+func (c calls) do(ctx context.Context, token, method string, call func(context.Context) error) error {
+	caller := overload.Client{Class: classOf(method), Principal: token}
+	s, _ := ctx.Value(sessionKey{}).(*session)
+	var err error
+	if s == nil || caller.Class == overload.Write || !c.areFull() {
+		err = c.enter(ctx, caller)
+	} else {
+		err = c.enterBehind(ctx, caller, s.messageWaits())
+	}
+	if err != nil {
+		return err
+	}
+	defer c.leave(caller)
+	began := time.Now()
+	err = call(ctx)
+	now, took := time.Now(), time.Duration(0)
+	if err == nil && method == pb.TimelineService_Append_FullMethodName {
+		took = max(now.Sub(began), 1)
+	}
+	c.congestion.Ended(now, took)
+	return err
 }
 
 // enter waits for the turn of a call, or refuses it. leave must follow a success.
@@ -32,14 +80,44 @@ func (c calls) enter(ctx context.Context, caller overload.Client) error {
 	if c.admitted.TryTake(caller, 1) != nil {
 		return errTooManyCalls
 	}
-	err := c.underWay.Take(ctx, caller, 1)
+	err := c.takeTurn(ctx, caller)
 	if err != nil {
 		c.admitted.Release(caller, 1)
 	}
-	if err == overload.ErrLate {
+	return err
+}
+
+// takeTurn gives up after maxQueueTime. The queue itself drops only the calls of a token that has many.
+func (c calls) takeTurn(ctx context.Context, caller overload.Client) error {
+	waiting := ctx
+	if c.areFull() {
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(ctx, maxQueueTime)
+		defer cancel()
+	}
+	if c.underWay.Take(waiting, caller, 1) == nil {
+		return nil
+	}
+	return cmp.Or(ctx.Err(), errTooManyCalls)
+}
+
+func (c calls) areFull() bool { return c.underWay.Used() >= c.underWay.Size() }
+
+// enterBehind is enter for a request of a session that is no message. It is not dropped from the queue, because a device
+// sends nothing for a while after a refusal. It moves up to the messages once one of its session waits for it.
+func (c calls) enterBehind(ctx context.Context, caller overload.Client, messageWaits context.Context) error {
+	if c.admitted.TryTake(caller, 1) != nil {
 		return errTooManyCalls
 	}
-	return err
+	waiting, moveUp := context.WithCancel(ctx)
+	defer moveUp()
+	defer context.AfterFunc(messageWaits, moveUp)()
+	if c.underWay.Await(waiting, caller, 1) == nil ||
+		c.takeTurn(ctx, overload.Client{Class: overload.Write, Principal: caller.Principal}) == nil {
+		return nil
+	}
+	c.admitted.Release(caller, 1)
+	return errTooManyCalls
 }
 
 var errTooManyCalls = fmt.Errorf("%w: too many calls are in flight at this gateway", tidemark.ErrOverloaded)

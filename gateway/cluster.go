@@ -8,14 +8,13 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/api/requests"
-	"tidemark/internal/overload"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -32,7 +31,7 @@ const (
 type cluster struct {
 	// own has the tails. It is apart, so that nothing a device asks makes it distrust a node or wait for a stream.
 	own, devices *client.Client
-	appends      appends
+	shared       *multiplex.Client
 	// secure says that callers sign in.
 	secure    bool
 	available atomic.Bool
@@ -45,7 +44,7 @@ type cluster struct {
 func connect(o Options) (c *cluster, err error) {
 	c = &cluster{secure: o.Credentials.TLS != nil, calls: newCalls()}
 	options := []client.Option{client.WithLogger(o.Logger), client.WithDrainTimeout(time.Second)}
-	options = append(options, client.WithDialOptions(o.DialOptions...))
+	options = append(options, client.WithDialOptions(o.DialOptions...), client.WithEncodedTails())
 	if o.TailLeader {
 		options = append(options, client.WithTailOnLeader())
 	}
@@ -53,14 +52,19 @@ func connect(o Options) (c *cluster, err error) {
 	if c.own, err = client.New(o.Endpoints, options...); err != nil {
 		return nil, err
 	}
+	c.shared = multiplex.NewClient(tokenKey{})
+	options = append(options, client.WithDialOptions(grpc.WithChainUnaryInterceptor(c.shared.Intercept)))
 	if c.devices, err = client.New(o.Endpoints, options...); err != nil {
+		c.shared.Close()
 		return nil, errors.Join(err, c.own.Close())
 	}
-	c.appends.forward, c.appends.byToken = c.devices.Forward, map[string]*appendQueue{}
 	return c, nil
 }
 
-func (c *cluster) close() { _, _ = c.own.Close(), c.devices.Close() } // both always return nil
+func (c *cluster) close() {
+	_, _ = c.own.Close(), c.devices.Close() // both always return nil
+	c.shared.Close()
+}
 
 type tokenKey struct{}
 
@@ -120,10 +124,6 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 
 func (c *cluster) forward(ctx context.Context, method string, request, reply proto.Message) error {
 	return c.admit(ctx, method, func(ctx context.Context) error {
-		// A trace or a bound on the history belongs to one call.
-		if one, ok := request.(*pb.AppendRequest); ok && !hasMetadata(ctx) {
-			return relay.Told(c.appends.do(ctx, one, reply.(*pb.AppendResponse)))
-		}
 		return relay.Told(c.devices.Forward(ctx, method, request, reply))
 	})
 }
@@ -133,17 +133,7 @@ func (c *cluster) admit(ctx context.Context, method string, call func(context.Co
 	token := tokenOf(ctx)
 	bounded, cancel := context.WithTimeout(withToken(ctx, token), callTimeout)
 	defer cancel()
-	caller := overload.Client{Class: requests.ClassOf(method), Principal: token}
-	if err := c.calls.enter(bounded, caller); err != nil {
-		return err
-	}
-	defer c.calls.leave(caller)
-	return call(bounded)
-}
-
-func hasMetadata(ctx context.Context) bool {
-	_, has := metadata.FromOutgoingContext(ctx)
-	return has
+	return c.calls.do(bounded, token, method, call)
 }
 
 func boundAnswer(asked uint32) uint32 {

@@ -58,7 +58,7 @@ func (s *session) missedChange(changes uint64) bool { return s.changes() != chan
 func (s *session) doubt(c *change, now bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || !c.concernsKey(s.key) {
+	if s.closed || !c.concernsKey(s.credentials.keyName()) {
 		return
 	}
 	s.doubts.credentials = s.doubts.credentials || c.credentials
@@ -142,7 +142,7 @@ func (s *session) takeDoubts() (d doubts, token string) {
 		s.checking = false
 		s.startWriter()
 	}
-	return d, s.token
+	return d, s.credentials.currentToken()
 }
 
 // resolve ends what the device may no longer have.
@@ -217,7 +217,7 @@ func (s *session) deny(timeline tidemark.TimelineID, why error) {
 		s.gateway.hub.end(sub)
 	}
 	s.mu.Lock()
-	s.queue = slices.DeleteFunc(s.queue, func(f *frame) bool { return f.followed() == string(timeline) })
+	s.out.remove(func(f *frame) bool { return f.followed() == string(timeline) })
 	s.mu.Unlock()
 	if sub != nil {
 		s.ended(sub, why)

@@ -18,7 +18,7 @@ func recordOf(action, detail, outcome string) *client.Message {
 
 // doubtsAfter returns what an act has a session ask again. Its user is "al to b", and its key "phone, old".
 func doubtsAfter(act *client.Message) string {
-	s := &session{user: "al to b", key: "phone, old"}
+	s := &session{user: "al to b", credentials: credentials{key: "phone, old"}}
 	for _, id := range []tidemark.TimelineID{"conv/1", "conv/2", "inbox/al to b", "x to y"} {
 		s.subscriptions = append(s.subscriptions, &subscription{timeline: id})
 	}

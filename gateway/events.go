@@ -54,10 +54,9 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 		w: w, ready: make(chan struct{}), done: make(chan struct{}), following: following,
 		resumed: r.Header.Get(web.ResumeHeader),
 	}
-	// This goroutine is the worker until the session has begun.
-	s := &session{
-		gateway: g, link: link, token: tokenOf(r.Context()), unnamed: r.URL.Query().Get("device") == "", working: true,
-	}
+	s := g.newSession(link, tokenOf(r.Context()))
+	s.unnamed = r.URL.Query().Get("device") == ""
+	s.working = true // this goroutine is the worker until the session has begun
 	if err := g.admit(s, r); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"bytes"
 	"sync"
 
 	"github.com/gobwas/ws"
@@ -75,6 +76,9 @@ func (f *frame) watched() string {
 	if presence := f.content.GetPresence(); presence != nil {
 		return tidemark.PresencePrefix + presence.GetUser()
 	}
+	if merged := f.content.GetReceipts().GetReceipts(); len(merged) > 0 {
+		return merged[0].GetTimeline()
+	}
 	return f.content.GetReceipt().GetTimeline()
 }
 
@@ -147,6 +151,8 @@ func (f *frame) encode(as encoding) ([][]byte, error) {
 		return f.events()
 	case as == asProtobuf && f.page != nil:
 		return [][]byte{f.page.compiled}, nil
+	case as == asProtobuf:
+		return f.compileProtobuf()
 	case as.isText():
 		code = ws.OpText
 	}
@@ -160,6 +166,24 @@ func (f *frame) encode(as encoding) ([][]byte, error) {
 	deflated := ws.NewFrame(code, true, deflate(payload))
 	deflated.Header.Rsv = ws.Rsv(true, false, false)
 	return compile(deflated)
+}
+
+// compileProtobuf encodes the content behind room for its header, which spares a copy.
+func (f *frame) compileProtobuf() ([][]byte, error) {
+	room := make([]byte, ws.MaxHeaderSize, ws.MaxHeaderSize+f.size-frameOverhead)
+	encoded, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(room, f.content) // newFrame has measured it
+	if err != nil {
+		return nil, err
+	}
+	return [][]byte{withHeader(encoded)}, nil
+}
+
+// withHeader returns the binary message of a WebSocket whose payload follows ws.MaxHeaderSize free bytes.
+func withHeader(b []byte) []byte {
+	header := ws.Header{Fin: true, OpCode: ws.OpBinary, Length: int64(len(b) - ws.MaxHeaderSize)}
+	compiled := b[ws.MaxHeaderSize-ws.HeaderSize(header):]
+	_ = ws.WriteHeader(bytes.NewBuffer(compiled[:0]), header) // a buffer takes everything
+	return compiled
 }
 
 // signalFrame names only one of the signal's timelines: the others are not for its devices to know.

@@ -41,7 +41,7 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 		return tidemark.Invalid("frame", "must be a hello first")
 	}
 	link := &frameStream{id: rand.Text(), w: w, ready: make(chan struct{}), done: make(chan struct{})}
-	s := &session{gateway: g, link: link, token: tokenOf(r.Context())}
+	s := g.newSession(link, tokenOf(r.Context()))
 	if err := g.admit(s, r); err != nil {
 		return err
 	}
@@ -82,12 +82,8 @@ func (f *frameStreams) serveFrames(w http.ResponseWriter, r *http.Request, body 
 
 // takesFramesOf reports whether the session is open, and signed in with a token. It ends when that does.
 func (s *session) takesFramesOf(token string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.signedIn || s.closed {
-		return false
-	}
-	return !s.gateway.cluster.secure || subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) == 1
+	same := subtle.ConstantTimeCompare([]byte(token), []byte(s.credentials.currentToken())) == 1
+	return s.credentials.signedIn() && (same || !s.gateway.cluster.secure)
 }
 
 // parseFrames returns at least one request. The body has one frame in JSON on each line.

@@ -2,9 +2,9 @@
 // a device may come back to any gateway. docs/gateway.md describes it for its users.
 //
 // A session is one connection of one device, by WebSocket or Server-Sent Events. Its requests go to the cluster
-// with the device's own token, so the nodes decide what it may do. Its subscriptions ride on the few tails of the
-// hub, which has the gateway's rights: the session asks the cluster before each, and again when access changes.
-// From such a change until the answer, the session sends nothing: see doubts.
+// with the device's own token, on a stream that all sessions share. The nodes decide what it may do. Its
+// subscriptions ride on the few tails of the hub, which has the gateway's rights: the session asks the cluster before
+// each, and again when access changes. From such a change until the answer, the session sends nothing: see doubts.
 //
 // An idle session has one goroutine, which waits for the device. Writers and workers exist while they have work.
 // What is never stored, such as signals and presence, passes between gateways by way of the leader: see attachment.
@@ -35,6 +35,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/retryafter"
+	"tidemark/internal/workers"
 	"tidemark/rpc/web"
 )
 
@@ -125,7 +126,8 @@ type Gateway struct {
 	accessChanges atomic.Uint64
 	trail         trailReader
 	// checks has a token for each question about a change of access that is in flight.
-	checks chan struct{}
+	checks  chan struct{}
+	workers workers.Pool
 
 	// ctx ends with Close, or when the gateway cannot go on.
 	ctx        context.Context
@@ -139,7 +141,9 @@ type Gateway struct {
 	// registered counts the sessions that have signed in.
 	registered uint64
 	watched    map[string]*watched
-	draining   bool
+	// gathering are the watched timelines with receipts for the next tick.
+	gathering []*watched
+	draining  bool
 }
 
 // New connects to the cluster. It fails if it cannot follow the audit trail of a cluster with certificates before
@@ -271,6 +275,7 @@ func (g *Gateway) Close() {
 	g.background.Wait()
 	g.cluster.guard.close()
 	g.cluster.close()
+	g.workers.Close()
 }
 
 func (g *Gateway) allSessions() []*session {
@@ -307,7 +312,7 @@ func (g *Gateway) release(s *session) {
 	}
 	delete(g.sessions, s)
 	g.unregister(s)
-	g.setWatches(s, nil)
+	g.setWatches(s, nil, false)
 	if s.id != 0 {
 		g.metrics.delivery.leave(s.version.Load())
 	}

@@ -241,11 +241,12 @@ func (s *shard) dispatch(event *client.TailEvent) {
 	case f == nil: // it has ended, and the event was on its way
 		return
 	case len(event.Messages) > 0:
-		var shown excerpt
-		if shown, err = f.excerpt(event.Messages); err == nil {
+		shown := f.excerpt(event)
+		var news *frame
+		if news, err = shown.frame(); err == nil {
 			f.trimmed = false
 			last := &event.Messages[len(event.Messages)-1]
-			s.publish(f, shown.frame(), &shown, place{last.SeqID, last.Digest})
+			s.publish(f, news, &shown, place{last.SeqID, last.Digest})
 		}
 	case event.Trimmed != 0:
 		f.trimmed = true

@@ -61,7 +61,7 @@ func testLongBacklog(t *testing.T) {
 		session := s.allSessions()[0]
 		session.mu.Lock()
 		defer session.mu.Unlock()
-		return session.backlog >= maxBacklogBytes && len(session.waiting) == 1
+		return session.out.backlog >= maxBacklogBytes && len(session.out.waiting) == 1
 	})
 	d.receive(0, 400)
 }
@@ -135,8 +135,8 @@ func testSlowDeviceIsToldTheHead(t *testing.T) {
 	}
 	for _, session := range s.allSessions() {
 		session.mu.Lock()
-		if session.unsent > 2*maxUnsentBytes {
-			t.Errorf("%d bytes wait for a device", session.unsent)
+		if session.out.unsent > 2*maxUnsentBytes {
+			t.Errorf("%d bytes wait for a device", session.out.unsent)
 		}
 		session.mu.Unlock()
 	}

@@ -75,7 +75,7 @@ func (s *session) meets(asked *pb.ListSessionsRequest, timelines []string) bool 
 func (s *session) isSlow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !s.hasRoom()
+	return !s.out.hasRoom()
 }
 
 // describe lists the subscriptions to the sorted timelines, or any if there are none.
@@ -85,7 +85,7 @@ func (s *session) describe(timelines []string) *pb.Session {
 	described := &pb.Session{
 		User: s.user, Device: s.device, Transport: s.link.name(), AppVersion: s.version.Load().name,
 		AgeMillis:   uint64((time.Since(s.gateway.began) - s.began).Milliseconds()),
-		UnsentBytes: uint64(s.unsent + s.backlog), Slow: !s.hasRoom(),
+		UnsentBytes: uint64(s.out.unsent + s.out.backlog), Slow: !s.out.hasRoom(),
 	}
 	for _, sub := range s.subscriptions {
 		_, asked := slices.BinarySearch(timelines, string(sub.timeline))

@@ -109,9 +109,9 @@ func (l idleListener) Accept() (net.Conn, error) {
 type idleConn struct {
 	net.Conn
 	backlog *overload.Backlog
-	// ahead was read into small, which has room for a binary ping, and is not taken yet.
+	// ahead was read into small, which has room for a ping or an acknowledgement, and is not taken yet.
 	ahead []byte
-	small [31]byte
+	small [207]byte
 	// hasty has Read fail instead of waiting.
 	hasty bool
 }

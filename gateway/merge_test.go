@@ -39,8 +39,10 @@ func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 	send := func(f *feed, seq tidemark.SeqID) {
 		s.dispatch(&client.TailEvent{Subscription: f.upstream, Messages: []client.Message{{SeqID: seq}}})
 	}
+	g := &Gateway{}
+	defer g.workers.Close()
 	follow := func(after tidemark.SeqID) (*subscription, *feed) {
-		sub := &subscription{session: &session{gateway: &Gateway{}, link: &notebook{}}, timeline: "a"}
+		sub := &subscription{session: g.newSession(&notebook{}, ""), timeline: "a"}
 		sub.from.seq = after
 		h.start(sub)
 		f := sub.feed

@@ -78,6 +78,9 @@ func newMetrics(g *Gateway) (*metrics, error) {
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts(opts(name, help)), func() float64 { return float64(value()) }))
 	}
 	gauge("connections", "Open connections of devices.", func() int { return int(g.connections.Used()) })
+	gauge("call_limit", "Calls that may be in flight to the nodes. It falls when they cannot keep up.", func() int {
+		return int(g.cluster.calls.underWay.Size())
+	})
 	gauge("waiting_connections", "Connections that wait for their handshake.", func() int {
 		connections, _ := g.waiting()
 		return connections

@@ -1,21 +1,20 @@
 package gateway
 
 import (
-	"bytes"
 	"sync"
 
 	"github.com/gobwas/ws"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/api/coder"
-	"tidemark/internal/api/wire"
+	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// The numbers of GatewayFrame.messages and TailMessages.previous_digest.
-const messagesField, previousDigestField = 16, 2
+// messagesField is the number of GatewayFrame.messages.
+const messagesField = 16
 
 // page is the content of a frame of messages. It is kept as protobuf, and decoded only for devices that want JSON.
 // The garbage of deliveries sets how often a gateway collects, and each collection delays deliveries.
@@ -45,7 +44,9 @@ func (p *page) decoded() (*pb.GatewayFrame, error) {
 // response, so no frame keeps them.
 type excerpt struct {
 	timeline tidemark.TimelineID
-	messages []tidemark.Message
+	messages []client.Message
+	// encoded is the TailMessages in which the node has sent them, or nil if they differ from that.
+	encoded []byte
 	// previous is the digest before them, or zero if it is not known.
 	previous tidemark.Digest
 	live     bool
@@ -54,43 +55,32 @@ type excerpt struct {
 }
 
 // excerpt returns messages that continue the feed.
-func (f *feed) excerpt(messages []client.Message) (excerpt, error) {
-	e := excerpt{
-		timeline: f.upstream.Timeline, messages: make([]tidemark.Message, len(messages)),
-		previous: f.at.digest, live: f.live, oldest: oldestShown(messages),
+func (f *feed) excerpt(event *client.TailEvent) excerpt {
+	return excerpt{
+		timeline: f.upstream.Timeline, messages: event.Messages, encoded: event.Encoded,
+		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages),
 	}
-	for i := range messages {
-		m := &messages[i]
-		draft, err := m.Tidemark()
-		if err != nil {
-			return excerpt{}, err
-		}
-		e.messages[i] = tidemark.Message{
-			Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
-			Source: m.Source, Revision: m.Revision, Revises: m.Revises, Silent: m.Silent,
-		}
-	}
-	return e, nil
 }
 
 // frame returns the messages as the API has them. There must be some.
-func (e *excerpt) frame() *frame {
-	const envelope = 16 // the tags and lengths of the two fields
-	size := wire.MessagesSize(e.messages) + len(e.previous) + envelope
-	c := coder.Coder{Out: make([]byte, ws.MaxHeaderSize, ws.MaxHeaderSize+size)}
-	messages := c.Enter(messagesField, size)
-	c.Out = wire.AppendMessages(c.Out, wire.TailPageMessages, e.messages)
-	if e.previous != (tidemark.Digest{}) {
-		coder.PutBytes(&c, previousDigestField, e.previous[:])
+func (e *excerpt) frame() (*frame, error) {
+	encoded := e.encoded
+	if encoded == nil {
+		messages, err := relay.Messages(e.messages, e.previous)
+		if err != nil {
+			return nil, err
+		}
+		if encoded, err = proto.Marshal(messages); err != nil {
+			return nil, err
+		}
 	}
-	c.Close(messages)
-
-	protobuf := c.Out[ws.MaxHeaderSize:]
-	header := ws.Header{Fin: true, OpCode: ws.OpBinary, Length: int64(len(protobuf))}
-	compiled := c.Out[ws.MaxHeaderSize-ws.HeaderSize(header):]
-	_ = ws.WriteHeader(bytes.NewBuffer(compiled[:0]), header) // a buffer takes everything
-	return &frame{size: frameOverhead + len(protobuf), page: &page{
-		timeline: e.timeline, first: e.messages[0].SeqID, last: e.messages[len(e.messages)-1].SeqID,
-		appended: e.messages[0].ServerTime, live: e.live, compiled: compiled, protobuf: protobuf,
-	}}
+	const envelope = 8 // the tag and the length
+	room := make([]byte, ws.MaxHeaderSize, ws.MaxHeaderSize+envelope+len(encoded))
+	room = protowire.AppendBytes(protowire.AppendTag(room, messagesField, protowire.BytesType), encoded)
+	first, last := &e.messages[0], &e.messages[len(e.messages)-1]
+	return &frame{size: frameOverhead + len(room), page: &page{
+		timeline: e.timeline, first: first.SeqID, last: last.SeqID, live: e.live,
+		appended: tidemark.Time(first.ServerTime.UnixNano()),
+		protobuf: room[ws.MaxHeaderSize:], compiled: withHeader(room),
+	}}, nil
 }

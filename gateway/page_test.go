@@ -30,7 +30,7 @@ func fullMessage(seq tidemark.SeqID, payloadBytes int) client.Message {
 
 func excerptOf(previous tidemark.Digest, messages ...client.Message) *excerpt {
 	f := &feed{upstream: &client.Subscription{Timeline: "a"}, at: place{digest: previous}}
-	return new(must(f.excerpt(messages)))
+	return new(f.excerpt(&client.TailEvent{Messages: messages}))
 }
 
 // The sizes cross those at which the length of a field, or that of a WebSocket's frame, takes another byte.
@@ -44,7 +44,7 @@ func TestPageIsWhatTheLibrariesEncode(t *testing.T) {
 	}
 	for i, messages := range pages {
 		for _, previous := range []tidemark.Digest{{}, {9}} {
-			f := excerptOf(previous, messages...).frame()
+			f := must(excerptOf(previous, messages...).frame())
 			want := &pb.GatewayFrame{
 				Content: &pb.GatewayFrame_Messages{Messages: must(relay.Messages(messages, previous))},
 			}

@@ -100,6 +100,7 @@ func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
 // before first, as it is in the answers of a node.
 func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 	own := *e
+	own.encoded = nil
 	for len(own.messages) > 0 && own.messages[0].SeqID < first {
 		own.previous = own.messages[0].Digest
 		own.messages = own.messages[1:]
@@ -120,7 +121,11 @@ func (e *excerpt) narrowed(first tidemark.SeqID) (frames []*frame) {
 			m.Revises.Superseded = false
 		}
 	}
-	return append(frames, own.frame())
+	news, err := own.frame()
+	if err != nil { // the SDK has decoded them, so this is not expected. The device can still ask the cluster
+		news = headFrame(e.timeline, own.messages[len(own.messages)-1].SeqID)
+	}
+	return append(frames, news)
 }
 
 // oldestShown returns the lowest SeqId whose content messages may show.

@@ -61,10 +61,13 @@ func (r *refusal) GRPCStatus() *status.Status {
 	return plain
 }
 
-// postponement is the last temporary refusal of a session. until is since Gateway.began.
+// postponement keeps the writes of a session in order after a temporary refusal. Its times are since Gateway.began.
 type postponement struct {
-	refusal
-	until time.Duration
+	// refusal is the last one, or nil. It holds for requests that have arrived before until.
+	refusal *refusal
+	until   time.Duration
+	// arrived is that of the request which the worker does.
+	arrived time.Duration
 }
 
 // leastRetry is for a request that has waited in its session for longer than a postponement lasts.
@@ -73,15 +76,16 @@ const leastRetry = 50 * time.Millisecond
 // postponed refuses a write that arrived before the retry of an earlier one was due, and would overtake it. Only the
 // worker calls it. s may be nil.
 func (s *session) postponed() *refusal {
-	if s == nil || s.postponement == nil || s.arrived >= s.postponement.until {
+	if s == nil || s.postponement.refusal == nil || s.postponement.arrived >= s.postponement.until {
 		return nil
 	}
-	again := s.postponement.refusal
+	again := *s.postponement.refusal
 	again.retry = max(s.postponement.until-time.Since(s.gateway.began), leastRetry)
 	return &again
 }
 
 // postpone notes a temporary refusal. Only the worker calls it.
 func (s *session) postpone(r *refusal) {
-	s.postponement = &postponement{refusal: *r, until: time.Since(s.gateway.began) + r.retry}
+	s.postponement.refusal = r
+	s.postponement.until = time.Since(s.gateway.began) + r.retry
 }

@@ -2,30 +2,13 @@ package gateway
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"time"
 
 	"tidemark"
+	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-const (
-	// maxRequests and maxAskedBytes bound the requests of a session that are not answered yet.
-	maxRequests   = 32
-	maxAskedBytes = 1 << 20
-	// maxSubscriptions bounds those of one session.
-	maxSubscriptions = 1024
-)
-
-// request is a frame of a device, with the size in which it came.
-type request struct {
-	*pb.DeviceFrame
-	size int
-	// arrived is since Gateway.began.
-	arrived time.Duration
-}
 
 // ask takes a request from the device. An error ends the session: to refuse one request and do the next would
 // change their order.
@@ -37,15 +20,14 @@ func (s *session) ask(r request) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.requests) >= maxRequests || s.asked+r.size > maxAskedBytes {
-		return tidemark.Invalid("frame", "must wait: %d requests or %d bytes are unanswered",
-			maxRequests, maxAskedBytes)
+	if s.closed {
+		return nil
 	}
-	if !s.closed {
-		r.arrived = time.Since(s.gateway.began)
-		s.requests, s.asked = append(s.requests, r), s.asked+r.size
-		s.startWorker()
+	r.arrived = time.Since(s.gateway.began)
+	if err := s.in.add(r); err != nil {
+		return err
 	}
+	s.startWorker()
 	return nil
 }
 
@@ -53,48 +35,80 @@ func (s *session) ask(r request) error {
 func (s *session) startWorker() {
 	if !s.working && s.hasWork() {
 		s.working = true
-		go s.work()
+		s.gateway.workers.Go(s.work)
 	}
 }
 
-func (s *session) hasWork() bool {
-	return !s.closed && len(s.requests) > 0 && s.hasRoom()
+func (s *session) hasWork() bool { return !s.in.empty() && s.out.hasRoom() }
+
+func (s *session) messageWaits() context.Context {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.in.messageWaits()
 }
 
 // work does one request after the other, until none can be done now.
 func (s *session) work() {
-	for next := s.takeWork(); next != nil; next = s.takeWork() {
-		s.answer(next)
+	for next, ok := s.takeWork(); ok; next, ok = s.takeWork() {
+		s.postponement.arrived = next.arrived
+		s.serve(next.DeviceFrame)
 	}
 }
 
-// takeWork returns the next request, or nil.
-func (s *session) takeWork() *pb.DeviceFrame {
+func (s *session) takeWork() (request, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.working = s.hasWork(); !s.working {
-		return nil
+		return request{}, false
 	}
-	first := s.requests[0]
-	if s.requests, s.asked = slices.Delete(s.requests, 0, 1), s.asked-first.size; len(s.requests) == 0 {
-		s.requests = nil
-	}
-	s.arrived = first.arrived
-	return first.DeviceFrame
+	return s.in.take(), true
 }
 
-func (s *session) answer(r *pb.DeviceFrame) {
-	if s.user == "" {
+// serve does a request, or begins it. An acknowledgement that only raises marks has the same effect before and after
+// another one, an append or a signal. Those therefore do not wait for it, and all other requests do.
+func (s *session) serve(r *pb.DeviceFrame) {
+	switch {
+	case s.user == "":
 		if err := s.greet(r); err != nil {
 			s.close(s.gateway.goodbyeOf(err))
 		}
-		return
+	case r.GetAck() != nil && !r.GetAck().GetRewind():
+		turn := s.acks.add()
+		s.gateway.workers.Go(func() {
+			answer := s.answer(r, turn.hurry)
+			s.acks.answer(turn, func() { s.send(answer) })
+		})
+	case r.GetAppend() != nil || r.GetSignal() != nil:
+		answer := s.answer(r, nil)
+		s.acks.finish()
+		s.send(answer)
+	default:
+		s.acks.finish()
+		s.send(s.answer(r, nil))
 	}
+}
+
+// answer does a request after the first. hurry is that of multiplex.Options.
+func (s *session) answer(r *pb.DeviceFrame, hurry <-chan struct{}) *frame {
 	answer := &pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Done{Done: &pb.Done{}}}
-	if err := s.do(r, answer); err != nil {
+	var err error
+	if call, ok := relay.CallOf(r, answer); ok {
+		ctx := context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
+		ctx = multiplex.WithOptions(ctx, multiplex.Options{Hurry: hurry, Undecoded: s.speaksProtobuf()})
+		err = s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
+	} else {
+		err = s.do(r, answer)
+	}
+	if err != nil {
 		answer.Content = &pb.GatewayFrame_Problem{Problem: s.gateway.door.Problem(err)}
 	}
-	s.send(newFrame(answer))
+	return newFrame(answer)
+}
+
+// speaksProtobuf reports whether the device can get the bytes of a node's answer as they are.
+func (s *session) speaksProtobuf() bool {
+	c, isSocket := s.link.(*socket)
+	return isSocket && !c.encoding.isText()
 }
 
 // greet does the first request.
@@ -104,7 +118,7 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 		return tidemark.Invalid("frame", "must be a hello first")
 	}
 	if hello.GetToken() != "" {
-		s.token = hello.GetToken()
+		s.credentials.setToken(hello.GetToken())
 	}
 	welcome, err := s.signIn(hello.GetUser(), hello.GetDevice(), hello.GetAppVersion())
 	if err != nil {
@@ -117,12 +131,8 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 	return s.subscribeToBroadcast()
 }
 
-// do does a request after the first, and fills in the answer unless it is "done".
+// do does a request that is no call of the API, and fills in the answer unless it is "done".
 func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
-	if call, ok := relay.CallOf(r, answer); ok {
-		ctx := context.WithValue(withToken(s.gateway.ctx, s.token), sessionKey{}, s)
-		return s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
-	}
 	switch r := r.GetRequest().(type) {
 	case *pb.DeviceFrame_Renew:
 		welcome, err := s.renew(r.Renew)
@@ -137,119 +147,4 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 		return s.watch(r.Watch)
 	}
 	return tidemark.Invalid("frame", "has no request that this gateway knows, or a second hello")
-}
-
-// subscribeAll answers each subscription that is refused with a frame of its own. It returns an error for all of
-// them if one is not valid, or for the rest if the cluster does not answer.
-func (s *session) subscribeAll(asked []*pb.Follow) error {
-	if len(asked) > maxSubscriptions {
-		return tidemark.Invalid("timelines", "has %d items; limit is %d", len(asked), maxSubscriptions)
-	}
-	subscriptions := make([]*subscription, len(asked))
-	for i, follow := range asked {
-		var err error
-		if subscriptions[i], err = s.newSubscription(follow); err != nil {
-			return err
-		}
-	}
-	for _, sub := range subscriptions {
-		switch err := s.subscribe(sub); {
-		case isRefusal(err):
-			s.send(s.endedFrame(string(sub.timeline), err))
-		case err != nil:
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *session) newSubscription(asked *pb.Follow) (*subscription, error) {
-	sub := &subscription{
-		session: s, timeline: tidemark.TimelineID(asked.GetTimeline()), newest: asked.GetNewest(),
-		from: place{seq: tidemark.SeqID(asked.GetAfterSeqId())},
-	}
-	switch digest := asked.GetDigest(); {
-	case len(digest) > 0 && (len(digest) != len(sub.from.digest) || sub.from.seq == 0):
-		return nil, tidemark.Invalid("digest", "must be the %d bytes of after_seq_id, or empty", len(sub.from.digest))
-	case sub.newest && sub.from.seq != 0:
-		return nil, tidemark.Invalid("newest", "must not be given with after_seq_id")
-	}
-	copy(sub.from.digest[:], asked.GetDigest())
-	return sub, sub.timeline.Validate("timeline")
-}
-
-var errTooManySubscriptions = fmt.Errorf("%w: a session has at most %d subscriptions",
-	tidemark.ErrPermissionDenied, maxSubscriptions)
-
-// subscribe replaces any subscription to the same timeline, so a request can be repeated.
-func (s *session) subscribe(sub *subscription) error {
-	g := s.gateway
-	s.unsubscribe(sub.timeline)
-	changes := s.changes()
-	decision, err := g.may(g.ctx, s.token, tidemark.VerbTail, sub.timeline)
-	if err != nil {
-		return err
-	}
-	if sub.from.seq > 0 {
-		g.metrics.resumes.Inc()
-	}
-	sub.first = decision.First(tidemark.VerbTail)
-	skips := !sub.newest && sub.from.seq < sub.first-1
-	if skips {
-		sub.from = place{seq: sub.first - 1}
-	}
-	s.mu.Lock()
-	closed, full, fromNow := s.closed, len(s.subscriptions) >= maxSubscriptions, sub.newest
-	if !closed && !full {
-		if s.missedChange(changes) {
-			s.doubts.add(sub)
-			s.startChecker()
-		}
-		if skips {
-			s.enqueue(trimmedFrame(sub.timeline, sub.first))
-		}
-		if s.subscriptions = append(s.subscriptions, sub); !fromNow {
-			s.waiting = append(s.waiting, sub)
-			s.startWriter()
-		}
-	}
-	s.mu.Unlock()
-	switch {
-	case closed:
-		return tidemark.ErrStopping
-	case full:
-		return errTooManySubscriptions
-	case fromNow: // it has no backlog, and would miss what comes while it waits
-		g.hub.start(sub)
-	}
-	return nil
-}
-
-func (s *session) subscriptionTo(id tidemark.TimelineID) *subscription {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if at := slices.IndexFunc(s.subscriptions, func(sub *subscription) bool { return sub.timeline == id }); at >= 0 {
-		return s.subscriptions[at]
-	}
-	return nil
-}
-
-func (s *session) unsubscribe(id tidemark.TimelineID) {
-	if sub := s.subscriptionTo(id); sub != nil {
-		s.gateway.hub.end(sub)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.forget(sub)
-	}
-}
-
-// subscribeToBroadcast follows broadcasts from now on, unless the device follows them already or may not.
-func (s *session) subscribeToBroadcast() error {
-	if s.subscriptionTo(broadcastTimeline) != nil {
-		return nil
-	}
-	if err := s.subscribe(&subscription{session: s, timeline: broadcastTimeline, newest: true}); !isRefusal(err) {
-		return err
-	}
-	return nil
 }

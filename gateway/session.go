@@ -10,17 +10,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-const (
-	// maxUnsentBytes is how much may wait for one device. With less than that waiting, one more frame is taken.
-	maxUnsentBytes = 256 << 10
-	// Backlogs have their own room, so that they neither starve nor crowd out the rest: maxBacklogBytes in the
-	// queue, and as much again that is being written. Only maxCatchingUp subscriptions fetch one at a time, because
-	// what the cluster sends beyond the room is thrown away.
-	maxBacklogBytes = 128 << 10
-	maxCatchingUp   = 4
-	// goodbyeTime bounds the last writes and reads of a session.
-	goodbyeTime = 2 * time.Second
-)
+// goodbyeTime bounds the last writes and reads of a session.
+const goodbyeTime = 2 * time.Second
 
 // link is the connection of a session.
 type link interface {
@@ -34,7 +25,8 @@ type link interface {
 	finish(*goodbye)
 }
 
-// session is one connection of one device.
+// session is one connection of one device. Its parts keep the state, and know nothing of each other. The session
+// joins them, and runs up to three goroutines while they have work: the writer, the worker and the checker.
 type session struct {
 	gateway *Gateway
 	link    link
@@ -43,44 +35,33 @@ type session struct {
 	began        time.Duration
 	user, device string
 	version      atomic.Pointer[version]
-	// watches is sorted. Gateway.mu guards it.
-	watches []string
 	// unnamed says that the device has not said which one it is.
 	unnamed bool
-	// Only the worker changes token, and holds mu for that once the session is signed in. wish is what the device has
-	// asked to watch.
-	token string
-	wish  atomic.Pointer[pb.Watch]
-	// Only the worker uses these. arrived is that of the request which it does.
-	arrived      time.Duration
-	postponement *postponement
+	// watches is sorted. Gateway.mu guards it. wish is what the device has asked to watch.
+	watches []string
+	wish    atomic.Pointer[pb.Watch]
 	// removals counts how often the user has left a timeline during the session.
 	removals atomic.Uint64
 
+	credentials credentials
+	acks        waitingAcks
+	// postponement belongs to the worker.
+	postponement postponement
+
 	mu            sync.Mutex // guards the fields below
 	subscriptions []*subscription
-	// queue waits for the writer. backlog is the size of the backlogs in it. unsent is that of the rest, and of the
-	// rest of what is being written.
-	queue           []*frame
-	backlog, unsent int
-	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
-	behind, waiting []*subscription
-	catchingUp      int
-	// presence has, by user, what has found no room.
-	presence map[string]*frame
-	// requests wait for the worker. asked is their size.
-	requests []request
-	asked    int
-	// doubts wait for the checker.
-	doubts doubts
+	out           sendQueue
+	in            requestQueue
+	doubts        doubts
 	// writing, working and checking say that the goroutine runs.
 	writing, working, checking bool
-	// key is the name of the API key, if the token is one. expiry ends the session with the token.
-	key    string
-	expiry *time.Timer
-	// signedIn and closed never turn false again. goodbye is set with closed.
-	signedIn, closed bool
-	goodbye          *goodbye
+	// closed never turns false again. goodbye is set with it.
+	closed  bool
+	goodbye *goodbye
+}
+
+func (g *Gateway) newSession(l link, token string) *session {
+	return &session{gateway: g, link: l, credentials: credentials{token: token}}
 }
 
 // send queues a frame, whatever waits. Callers bound how often they do.
@@ -94,7 +75,7 @@ func (s *session) send(f *frame) {
 func (s *session) sendIfRoom(f *frame) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.hasRoom() {
+	if s.out.hasRoom() {
 		s.enqueue(f)
 	}
 }
@@ -103,13 +84,10 @@ func (s *session) sendIfRoom(f *frame) {
 func (s *session) offerBacklog(sub *subscription, f *frame) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.backlog >= maxBacklogBytes {
-		s.endCatchUp(sub)
-		s.waiting = append(s.waiting, sub)
+	if s.closed || !s.out.addBacklog(sub, f) {
+		s.out.await(sub)
 		return false
 	}
-	s.queue, s.backlog = append(s.queue, f), s.backlog+f.size
-	sub.progress.queued(f)
 	s.startWriter()
 	return true
 }
@@ -119,39 +97,32 @@ func (s *session) caughtUp(sub *subscription, last tidemark.SeqID) {
 	f := caughtUpFrame(sub.timeline, last)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.endCatchUp(sub)
+	s.out.endCatchUp(sub) // the writer's next turn starts the next subscription
 	s.enqueue(f)
-}
-
-// endCatchUp is called with mu held. The writer's next turn starts the next subscription.
-func (s *session) endCatchUp(sub *subscription) {
-	if sub.catchingUp {
-		sub.catchingUp = false
-		s.catchingUp--
-	}
 }
 
 // offerLive queues a frame that reaches up to a SeqId. If there is no room, the device is only told that SeqId later.
 func (s *session) offerLive(sub *subscription, f *frame, last tidemark.SeqID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch {
-	case sub.head != 0:
-		sub.head = last
-	case s.hasRoom():
-		s.enqueue(f)
-		sub.progress.queued(f)
-	default:
-		sub.head, s.behind = last, append(s.behind, sub)
+	if !s.closed && s.out.addLive(sub, f, last) {
+		s.startWriter()
 	}
 }
 
-// hasRoom and enqueue are called with mu held. While anything is unsent, the writer or the checker runs.
-func (s *session) hasRoom() bool { return s.unsent < maxUnsentBytes }
+// offerPresence queues a frame. If there is no room, only the newest one about each user is kept.
+func (s *session) offerPresence(f *frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed && s.out.addPresence(f) {
+		s.startWriter()
+	}
+}
 
+// enqueue is called with mu held. While anything is unsent, the writer or the checker runs.
 func (s *session) enqueue(f *frame) {
 	if !s.closed {
-		s.queue, s.unsent = append(s.queue, f), s.unsent+f.size
+		s.out.add(f)
 		s.startWriter()
 	}
 }
@@ -159,7 +130,7 @@ func (s *session) enqueue(f *frame) {
 func (s *session) startWriter() {
 	if !s.writing {
 		s.writing = true
-		go s.write()
+		s.gateway.workers.Go(s.write)
 	}
 }
 
@@ -198,35 +169,21 @@ type turn struct {
 func (s *session) takeTurn(written int) (next turn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.unsent -= written
+	s.out.written(written)
 	if s.isHeld() {
 		if !s.closed { // the checker starts the next writer
 			s.startChecker()
 			s.writing = false
 			return next
 		}
-		s.queue = slices.DeleteFunc(s.queue, (*frame).isNews)
+		s.out.remove((*frame).isNews)
 	}
-	if len(s.queue) == 0 {
-		s.unsent = 0 // the checker may have removed frames
+	var heads int
+	if next.frames, next.size, heads = s.out.take(); heads > 0 {
+		s.gateway.metrics.heads.Add(float64(heads))
 	}
-	// Heads follow what was queued before the gap, and precede what will be.
-	for _, sub := range s.behind {
-		if sub.head != 0 {
-			s.enqueue(headFrame(sub.timeline, sub.head))
-			s.gateway.metrics.heads.Inc()
-		}
-		sub.head = 0
-	}
-	for _, f := range s.presence {
-		s.enqueue(f)
-	}
-	next.frames, next.size = s.queue, s.unsent
-	s.queue, s.behind, s.presence, s.backlog = nil, nil, nil, 0
-	for ; len(s.waiting) > 0 && s.catchingUp < maxCatchingUp && !s.closed; s.waiting = s.waiting[1:] {
-		s.waiting[0].catchingUp = true
-		s.catchingUp++
-		next.start = append(next.start, s.waiting[0])
+	if !s.closed {
+		next.start = s.out.nextToCatchUp()
 	}
 	s.startWorker()
 	next.last, s.writing = s.closed, s.closed || len(next.frames) > 0
@@ -242,10 +199,9 @@ func (s *session) close(bye *goodbye) {
 		return
 	}
 	subscriptions := s.subscriptions
-	s.closed, s.goodbye, s.subscriptions, s.requests = true, bye, nil, nil
-	if s.expiry != nil {
-		s.expiry.Stop()
-	}
+	s.closed, s.goodbye, s.subscriptions, s.in = true, bye, nil, requestQueue{}
+	s.out.stop()
+	s.credentials.end()
 	s.link.hurry()
 	s.startWriter()
 	s.mu.Unlock()
@@ -259,9 +215,8 @@ func (s *session) close(bye *goodbye) {
 func (s *session) forget(sub *subscription) bool {
 	at := slices.Index(s.subscriptions, sub)
 	if at >= 0 {
-		s.subscriptions, sub.head = slices.Delete(s.subscriptions, at, at+1), 0
-		s.waiting = slices.DeleteFunc(s.waiting, func(other *subscription) bool { return other == sub })
-		s.endCatchUp(sub)
+		s.subscriptions = slices.Delete(s.subscriptions, at, at+1)
+		s.out.forget(sub)
 	}
 	return at >= 0
 }

@@ -82,7 +82,7 @@ func (g *Gateway) serveSocket(w http.ResponseWriter, r *http.Request, _ []byte) 
 	if early, _ := buffers.Peek(buffers.Reader.Buffered()); len(early) > 0 {
 		c.early = bytes.Clone(early)
 	}
-	s := &session{gateway: g, link: c, token: tokenOf(r.Context())}
+	s := g.newSession(c, tokenOf(r.Context()))
 	c.done.Add(1)
 	// A browser does not show a page the status of a handshake, so a refusal is a goodbye too.
 	if err := g.admit(s, r); err != nil {
@@ -118,6 +118,8 @@ func (c *socket) listen(s *session, first bool) {
 		// This is where an idle session waits. It calls little, so the smallest stack is enough.
 		if idle != nil && len(c.early) == 0 {
 			idle.await()
+			s.gateway.workers.Go(func() { c.read(s, first) })
+			return
 		}
 		c.read(s, first)
 	}()
@@ -215,9 +217,7 @@ func (c *socket) Read(p []byte) (int, error) {
 
 // messageLimit returns the most bytes that a message may have now.
 func (s *session) messageLimit() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.signedIn {
+	if s.credentials.signedIn() {
 		return maxMessageBytes
 	}
 	return maxHelloBytes

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -16,9 +15,29 @@ const maxReceipts = 32
 
 // watched is a timeline whose cursors sessions watch, or one that stands for the presence of a user.
 type watched struct {
-	sessions map[*session]struct{}
+	// sessions get each receipt at once, and merging get those that were gathered during a tick, by reader.
+	sessions, merging map[*session]struct{}
+	gathered          map[string]*pb.Receipt
 	// presence is the last that the leader has said, or nil.
 	presence *frame
+}
+
+func (w *watched) has(s *session) bool {
+	_, single := w.sessions[s]
+	_, merging := w.merging[s]
+	return single || merging
+}
+
+func (w *watched) add(s *session, merges bool) {
+	into, other := &w.sessions, w.merging
+	if merges {
+		into, other = &w.merging, w.sessions
+	}
+	if *into == nil {
+		*into = map[*session]struct{}{}
+	}
+	(*into)[s] = struct{}{}
+	delete(other, s)
 }
 
 // watch replaces what the session watches by what its user may read of the wish. After an error nothing has changed.
@@ -28,13 +47,13 @@ func (s *session) watch(wish *pb.Watch) error {
 		return tidemark.Invalid("receipts", "has %d timelines; limit is %d", len(wish.GetReceipts()), maxReceipts)
 	}
 	changes := s.changes()
-	allowed, err := g.mayWatch(s.token, wish)
+	allowed, err := g.mayWatch(s.credentials.currentToken(), wish)
 	if err != nil {
 		return err
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.replaceWatches(s, allowed); err != nil {
+	if err := g.replaceWatches(s, allowed, wish.GetMergeReceipts()); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -59,7 +78,7 @@ func (s *session) watchAgain(token string) error {
 		return nil
 	}
 	before := s.watches
-	if err := g.replaceWatches(s, allowed); err != nil {
+	if err := g.replaceWatches(s, allowed, wish.GetMergeReceipts()); err != nil {
 		return err
 	}
 	isLost := func(f *frame) bool {
@@ -67,8 +86,7 @@ func (s *session) watchAgain(token string) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.queue = slices.DeleteFunc(s.queue, isLost)
-	maps.DeleteFunc(s.presence, func(_ string, f *frame) bool { return isLost(f) })
+	s.out.remove(isLost)
 	return nil
 }
 
@@ -105,24 +123,29 @@ func (g *Gateway) mayWatch(token string, wish *pb.Watch) ([]string, error) {
 }
 
 // replaceWatches is setWatches within the gateway's limit, for a session that is still open.
-func (g *Gateway) replaceWatches(s *session, allowed []string) error {
+func (g *Gateway) replaceWatches(s *session, allowed []string, merges bool) error {
 	if added := len(allowed) - len(s.watches); added > 0 && len(g.watched)+added > tidemark.MaxGatewayWatches {
 		return fmt.Errorf("%w: the sessions of this gateway watch too much", tidemark.ErrOverloaded)
 	}
 	if _, open := g.sessions[s]; open {
-		g.setWatches(s, allowed)
+		g.setWatches(s, allowed, merges)
 	}
 	return nil
 }
 
 // setWatches is called with mu held. The timelines are sorted.
-func (g *Gateway) setWatches(s *session, timelines []string) {
+func (g *Gateway) setWatches(s *session, timelines []string, merges bool) {
 	for _, timeline := range s.watches {
-		if _, stays := slices.BinarySearch(timelines, timeline); stays {
+		_, stays := slices.BinarySearch(timelines, timeline)
+		w := g.watched[timeline]
+		if _, merged := w.merging[s]; merged && (!stays || !merges) {
+			w.sendOwnGathered(s)
+		}
+		if stays {
 			continue
 		}
-		w := g.watched[timeline]
-		if delete(w.sessions, s); len(w.sessions) == 0 {
+		delete(w.sessions, s)
+		if delete(w.merging, s); len(w.sessions)+len(w.merging) == 0 {
 			delete(g.watched, timeline)
 			g.attachment.tellWatch(timeline, true)
 		}
@@ -130,19 +153,19 @@ func (g *Gateway) setWatches(s *session, timelines []string) {
 	for _, timeline := range timelines {
 		w := g.watched[timeline]
 		if w == nil {
-			w = &watched{sessions: map[*session]struct{}{}}
+			w = &watched{}
 			g.watched[timeline] = w
 			g.attachment.tellWatch(timeline, false)
 		}
-		if _, had := w.sessions[s]; !had && w.presence != nil {
+		if !w.has(s) && w.presence != nil {
 			s.offerPresence(w.presence)
 		}
-		w.sessions[s] = struct{}{}
+		w.add(s, merges && !strings.HasPrefix(timeline, tidemark.PresencePrefix))
 	}
 	s.watches = timelines
 }
 
-// passPresence and passReceipt are called with mu held.
+// passPresence is called with mu held.
 func (g *Gateway) passPresence(presence *pb.Presence) {
 	w := g.watched[tidemark.PresencePrefix+presence.GetUser()]
 	if w == nil || w.presence != nil && w.presence.content.GetPresence().GetDevices() == presence.GetDevices() {
@@ -154,40 +177,8 @@ func (g *Gateway) passPresence(presence *pb.Presence) {
 	}
 }
 
-func (g *Gateway) passReceipt(receipt *pb.Receipt) {
-	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
-	var watching map[*session]struct{}
-	if w := g.watched[receipt.GetTimeline()]; w != nil {
-		watching = w.sessions
-	}
-	for s := range watching {
-		s.sendIfRoom(f)
-	}
-	for _, s := range g.users[tidemark.UserOf(receipt.GetReader())] {
-		// What others acknowledge for a user may be in a timeline that the user must not know of.
-		if _, told := watching[s]; !told && !s.isReader(receipt.GetReader()) &&
-			(receipt.GetByReader() || s.subscriptionTo(tidemark.TimelineID(receipt.GetTimeline())) != nil) {
-			s.sendIfRoom(f)
-		}
-	}
-}
-
 // isReader reports whether a reader of the session's user is its device.
 func (s *session) isReader(reader string) bool {
 	_, device, _ := strings.Cut(reader, "#")
 	return device == s.device
-}
-
-// offerPresence queues a frame. If there is no room, only the newest one about each user is kept.
-func (s *session) offerPresence(f *frame) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.hasRoom() && s.presence == nil {
-		s.enqueue(f)
-		return
-	}
-	if s.presence == nil {
-		s.presence = map[string]*frame{}
-	}
-	s.presence[f.content.GetPresence().GetUser()] = f
 }

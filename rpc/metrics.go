@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
+	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -93,6 +94,7 @@ func newMetrics() *metrics {
 			m.addMethod(service.ServiceName, stream.StreamName)
 		}
 	}
+	m.addMethod(multiplexpb.MultiplexService_ServiceDesc.ServiceName, "Multiplex")
 	return m
 }
 

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/reflection"
 
 	"tidemark"
+	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/overload/ratelog"
@@ -63,7 +64,8 @@ type Options struct {
 	// Warnings returns what Status says about the security of the node; may be nil.
 	Warnings func() []string
 
-	// ServerOptions come after the server's own. Chained interceptors run inside the server's own.
+	// ServerOptions come after the server's own. Chained interceptors run inside the server's own. With any,
+	// gateways make a call for each request of a device, which is slower than their shared stream.
 	ServerOptions []grpc.ServerOption
 
 	// RetentionInterval, if positive, has the server run housekeeping at this interval while its node leads.
@@ -161,6 +163,9 @@ func New(o Options) (*Server, error) {
 	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterSessionServiceServer(guarded{s.grpc}, s)
 	tidemarkv1.RegisterArchiveServiceServer(guarded{s.grpc}, s)
+	if len(o.ServerOptions) == 0 { // their interceptors would not see the calls on such a stream
+		multiplexpb.RegisterMultiplexServiceServer(s.grpc, multiplexServer{server: s})
+	}
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())

@@ -62,7 +62,19 @@ func NewPool(size int64, caps Caps) *Pool {
 }
 
 // Size returns the size of the pool.
-func (p *Pool) Size() int64 { return p.size }
+func (p *Pool) Size() int64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.size
+}
+
+// Resize changes the size, which must be positive. What is taken beyond it stays taken.
+func (p *Pool) Resize(size int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.size = size
+	p.serve()
+}
 
 // Used returns how much is taken.
 func (p *Pool) Used() int64 {

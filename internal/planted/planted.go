@@ -109,6 +109,8 @@ const (
 	GatewaySkip Bug = "gateway-skip"
 	// RemovalUnheard lets the subscriptions of a participant go on after its removal (gateway).
 	RemovalUnheard Bug = "removal-unheard"
+	// SessionsMixed sends some calls of a gateway under the session of another user (internal/api/multiplex).
+	SessionsMixed Bug = "sessions-mixed"
 )
 
 // These are bugs of package device. Its model test finds them.
@@ -157,7 +159,7 @@ func All() []Bug {
 		TrimOneTooFar, SessionForgets, TailSkip, ChangesSkip, UnreadRedacted, FalseConflict, PinAmidBatch,
 		DeleteRestarts, ImportUnchecked, AttributesReplaced, ExplainNext, BackupCutShort,
 		SnapshotBesideInstall, SettleLate, SnapshotBehindInstall, HoldOneShort, FormsAlone,
-		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard,
+		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard, SessionsMixed,
 	}
 }
 

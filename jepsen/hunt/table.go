@@ -190,6 +190,10 @@ var Searches = []Search{
 		Duration: 20 * time.Second, Adjust: withParticipants,
 	},
 	{
+		Bug: planted.SessionsMixed, Mix: []string{"none"}, Checkers: []string{participation.Leak},
+		Duration: 20 * time.Second, Adjust: withParticipants,
+	},
+	{
 		Bug: planted.HooksPositionEarly, Mix: []string{"transfer"}, Checkers: []string{hooked.Lost},
 		Duration: 20 * time.Second, Adjust: withHooks,
 	},

@@ -124,11 +124,11 @@ func validateAcks(field string, a *Ack) (failed []*tidemark.TimelineError, err e
 		return nil, err
 	}
 	valid := make([]fsm.AckItem, 0, len(a.Items))
-	seen := make(map[tidemark.TimelineID]int, len(a.Items))
+	seen := map[tidemark.TimelineID]int{}
 	for i, item := range a.Items {
-		name := fmt.Sprintf("%s[%d]", field, i)
+		name := func() string { return fmt.Sprintf("%s[%d]", field, i) }
 		if first, twice := seen[item.Timeline]; twice {
-			return nil, tidemark.Invalid(name+".timeline",
+			return nil, tidemark.Invalid(name()+".timeline",
 				"is that of %s[%d] too; a timeline may be acknowledged once in a call", field, first)
 		}
 		seen[item.Timeline] = i
@@ -136,13 +136,13 @@ func validateAcks(field string, a *Ack) (failed []*tidemark.TimelineError, err e
 		if err == nil {
 			err = validateMarks(&item, a.Rewind)
 		}
-		switch err = Within(name, err); {
+		switch {
 		case err == nil:
 			valid = append(valid, item)
 		case a.Partial:
-			failed = append(failed, &tidemark.TimelineError{Timeline: item.Timeline, Err: err})
+			failed = append(failed, &tidemark.TimelineError{Timeline: item.Timeline, Err: Within(name(), err)})
 		default:
-			return nil, err
+			return nil, Within(name(), err)
 		}
 	}
 	a.Items = valid

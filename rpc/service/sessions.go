@@ -156,6 +156,9 @@ func (s *Service) IsReader(ctx context.Context, reader tidemark.ReaderID) bool {
 	return err == nil && (p == access.Unrestricted || p.Principal().Owns(string(reader)))
 }
 
+// AdmitGateway admits a stream with the calls of a gateway's users. Each of those is judged by its own caller.
+func (s *Service) AdmitGateway(ctx context.Context) error { return s.guard.authorize(ctx, attaches) }
+
 // Attach runs the stream of a gateway by serve. Its context ends, with the reason as its cause, when this node leads
 // no longer or stops, or when the caller may no longer attach.
 func (s *Service) Attach(ctx context.Context, serve func(context.Context) error) error {

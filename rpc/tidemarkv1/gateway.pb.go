@@ -22,7 +22,8 @@ const (
 )
 
 // DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
-// together, may be unanswered.
+// together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
+// begin meanwhile, and are answered after it.
 type DeviceFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Chosen by the device, and returned with the answer. It should not be 0.
@@ -430,7 +431,10 @@ type Watch struct {
 	// Up to 1,024 users. The presence of each comes at once, and after each change. It needs read on presence/USER.
 	Presence []string `protobuf:"bytes,1,rep,name=presence,proto3" json:"presence,omitempty"`
 	// Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them.
-	Receipts      []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	Receipts []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	// Asks for frames "receipts" in their place: five a second at most for a timeline, with the newest receipt of each
+	// reader. Set it only if the welcome has merges_receipts.
+	MergeReceipts bool `protobuf:"varint,3,opt,name=merge_receipts,json=mergeReceipts,proto3" json:"merge_receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -477,6 +481,13 @@ func (x *Watch) GetReceipts() []string {
 		return x.Receipts
 	}
 	return nil
+}
+
+func (x *Watch) GetMergeReceipts() bool {
+	if x != nil {
+		return x.MergeReceipts
+	}
+	return false
 }
 
 type Ping struct {
@@ -663,6 +674,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Signal
 	//	*GatewayFrame_Receipt
 	//	*GatewayFrame_Presence
+	//	*GatewayFrame_Receipts
 	Content       isGatewayFrame_Content `protobuf_oneof:"content"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -919,6 +931,15 @@ func (x *GatewayFrame) GetPresence() *Presence {
 	return nil
 }
 
+func (x *GatewayFrame) GetReceipts() *Receipts {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_Receipts); ok {
+			return x.Receipts
+		}
+	}
+	return nil
+}
+
 type isGatewayFrame_Content interface {
 	isGatewayFrame_Content()
 }
@@ -1024,6 +1045,11 @@ type GatewayFrame_Presence struct {
 	Presence *Presence `protobuf:"bytes,24,opt,name=presence,proto3,oneof"`
 }
 
+type GatewayFrame_Receipts struct {
+	// Stands for a frame "receipt" for each of them.
+	Receipts *Receipts `protobuf:"bytes,27,opt,name=receipts,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -1070,6 +1096,53 @@ func (*GatewayFrame_Receipt) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Presence) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_Receipts) isGatewayFrame_Content() {}
+
+// Receipts are of one watched timeline, and of different readers.
+type Receipts struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Receipts      []*Receipt             `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Receipts) Reset() {
+	*x = Receipts{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Receipts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Receipts) ProtoMessage() {}
+
+func (x *Receipts) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
+func (*Receipts) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Receipts) GetReceipts() []*Receipt {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
 type Welcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -1077,13 +1150,15 @@ type Welcome struct {
 	HeartbeatMillis uint32 `protobuf:"varint,2,opt,name=heartbeat_millis,json=heartbeatMillis,proto3" json:"heartbeat_millis,omitempty"`
 	// When the token ends the session, unless it is renewed. It does not depend on the device's clock.
 	ExpiresInMillis *uint64 `protobuf:"varint,3,opt,name=expires_in_millis,json=expiresInMillis,proto3,oneof" json:"expires_in_millis,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The gateway knows Watch.merge_receipts.
+	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1095,7 +1170,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1108,7 +1183,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Welcome) GetUser() string {
@@ -1132,6 +1207,13 @@ func (x *Welcome) GetExpiresInMillis() uint64 {
 	return 0
 }
 
+func (x *Welcome) GetMergesReceipts() bool {
+	if x != nil {
+		return x.MergesReceipts
+	}
+	return false
+}
+
 type Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The gateway reaches a cluster that has a leader. Until it does, requests fail and no news comes.
@@ -1144,7 +1226,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1156,7 +1238,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1169,7 +1251,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Pong) GetClusterAvailable() bool {
@@ -1194,7 +1276,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1206,7 +1288,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1219,7 +1301,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
 }
 
 // PushRequest is the body of POST /v1/push. It is one append, with the rights of the caller.
@@ -1248,7 +1330,7 @@ type PushRequest struct {
 
 func (x *PushRequest) Reset() {
 	*x = PushRequest{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1342,7 @@ func (x *PushRequest) String() string {
 func (*PushRequest) ProtoMessage() {}
 
 func (x *PushRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1273,7 +1355,7 @@ func (x *PushRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushRequest.ProtoReflect.Descriptor instead.
 func (*PushRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *PushRequest) GetMessageId() string {
@@ -1377,10 +1459,11 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x121\n" +
 	"\tsubscribe\x18\x04 \x03(\v2\x13.tidemark.v1.FollowR\tsubscribe\x12\x1f\n" +
 	"\vapp_version\x18\x05 \x01(\tR\n" +
-	"appVersion\"?\n" +
+	"appVersion\"f\n" +
 	"\x05Watch\x12\x1a\n" +
 	"\bpresence\x18\x01 \x03(\tR\bpresence\x12\x1a\n" +
-	"\breceipts\x18\x02 \x03(\tR\breceipts\"\x06\n" +
+	"\breceipts\x18\x02 \x03(\tR\breceipts\x12%\n" +
+	"\x0emerge_receipts\x18\x03 \x01(\bR\rmergeReceipts\"\x06\n" +
 	"\x04Ping\">\n" +
 	"\tSubscribe\x121\n" +
 	"\ttimelines\x18\x01 \x03(\v2\x13.tidemark.v1.FollowR\ttimelines\"v\n" +
@@ -1389,7 +1472,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\x99\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xce\n" +
 	"\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
@@ -1416,12 +1499,16 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\agoodbye\x18\x15 \x01(\v2\x14.tidemark.v1.ProblemH\x00R\agoodbye\x124\n" +
 	"\x06signal\x18\x16 \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x120\n" +
 	"\areceipt\x18\x17 \x01(\v2\x14.tidemark.v1.ReceiptH\x00R\areceipt\x123\n" +
-	"\bpresence\x18\x18 \x01(\v2\x15.tidemark.v1.PresenceH\x00R\bpresenceB\t\n" +
-	"\acontent\"\x8f\x01\n" +
+	"\bpresence\x18\x18 \x01(\v2\x15.tidemark.v1.PresenceH\x00R\bpresence\x123\n" +
+	"\breceipts\x18\x1b \x01(\v2\x15.tidemark.v1.ReceiptsH\x00R\breceiptsB\t\n" +
+	"\acontent\"<\n" +
+	"\bReceipts\x120\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xb8\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
-	"\x11expires_in_millis\x18\x03 \x01(\x04H\x00R\x0fexpiresInMillis\x88\x01\x01B\x14\n" +
+	"\x11expires_in_millis\x18\x03 \x01(\x04H\x00R\x0fexpiresInMillis\x88\x01\x01\x12'\n" +
+	"\x0fmerges_receipts\x18\x04 \x01(\bR\x0emergesReceiptsB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
@@ -1458,7 +1545,7 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*DeviceFrame)(nil),              // 0: tidemark.v1.DeviceFrame
 	(*Hello)(nil),                    // 1: tidemark.v1.Hello
@@ -1467,83 +1554,86 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*Subscribe)(nil),                // 4: tidemark.v1.Subscribe
 	(*Follow)(nil),                   // 5: tidemark.v1.Follow
 	(*GatewayFrame)(nil),             // 6: tidemark.v1.GatewayFrame
-	(*Welcome)(nil),                  // 7: tidemark.v1.Welcome
-	(*Pong)(nil),                     // 8: tidemark.v1.Pong
-	(*Done)(nil),                     // 9: tidemark.v1.Done
-	(*PushRequest)(nil),              // 10: tidemark.v1.PushRequest
-	nil,                              // 11: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),            // 12: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),               // 13: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),              // 14: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),            // 15: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),              // 16: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),            // 17: tidemark.v1.VerifyRequest
-	(*ListCursorsRequest)(nil),       // 18: tidemark.v1.ListCursorsRequest
-	(*SignalRequest)(nil),            // 19: tidemark.v1.SignalRequest
-	(*SetParticipantsRequest)(nil),   // 20: tidemark.v1.SetParticipantsRequest
-	(*ListParticipantsRequest)(nil),  // 21: tidemark.v1.ListParticipantsRequest
-	(*Problem)(nil),                  // 22: tidemark.v1.Problem
-	(*AppendResponse)(nil),           // 23: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 24: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 25: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 26: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 27: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 28: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 29: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 30: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 31: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 32: tidemark.v1.ListParticipantsResponse
-	(*TailMessages)(nil),             // 33: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 34: tidemark.v1.TimelineMark
-	(*Receipt)(nil),                  // 35: tidemark.v1.Receipt
-	(*Presence)(nil),                 // 36: tidemark.v1.Presence
+	(*Receipts)(nil),                 // 7: tidemark.v1.Receipts
+	(*Welcome)(nil),                  // 8: tidemark.v1.Welcome
+	(*Pong)(nil),                     // 9: tidemark.v1.Pong
+	(*Done)(nil),                     // 10: tidemark.v1.Done
+	(*PushRequest)(nil),              // 11: tidemark.v1.PushRequest
+	nil,                              // 12: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),            // 13: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),               // 14: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),              // 15: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),            // 16: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),              // 17: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),            // 18: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),       // 19: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),            // 20: tidemark.v1.SignalRequest
+	(*SetParticipantsRequest)(nil),   // 21: tidemark.v1.SetParticipantsRequest
+	(*ListParticipantsRequest)(nil),  // 22: tidemark.v1.ListParticipantsRequest
+	(*Problem)(nil),                  // 23: tidemark.v1.Problem
+	(*AppendResponse)(nil),           // 24: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 25: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 26: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 27: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 28: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 29: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 30: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 31: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 32: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 33: tidemark.v1.ListParticipantsResponse
+	(*TailMessages)(nil),             // 34: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 35: tidemark.v1.TimelineMark
+	(*Receipt)(nil),                  // 36: tidemark.v1.Receipt
+	(*Presence)(nil),                 // 37: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
 	3,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
 	4,  // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
-	12, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
-	13, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
-	14, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
-	15, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
-	16, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
-	17, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
-	18, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
-	19, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
+	13, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
+	14, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
+	15, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
+	16, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
+	17, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
+	18, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
+	19, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
+	20, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
 	2,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
-	20, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
-	21, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
+	21, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
+	22, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
 	5,  // 14: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
 	5,  // 15: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	7,  // 16: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	8,  // 17: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	9,  // 18: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	22, // 19: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	23, // 20: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	24, // 21: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	25, // 22: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	26, // 23: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	27, // 24: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	28, // 25: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	29, // 26: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	30, // 27: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	31, // 28: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	32, // 29: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	33, // 30: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	34, // 31: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	34, // 32: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	34, // 33: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	22, // 34: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	22, // 35: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	19, // 36: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	35, // 37: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	36, // 38: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	11, // 39: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	40, // [40:40] is the sub-list for method output_type
-	40, // [40:40] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	8,  // 16: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	9,  // 17: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	10, // 18: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	23, // 19: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	24, // 20: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	25, // 21: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	26, // 22: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	27, // 23: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	28, // 24: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	29, // 25: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	30, // 26: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	31, // 27: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	32, // 28: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	33, // 29: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	34, // 30: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	35, // 31: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	35, // 32: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	35, // 33: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	23, // 34: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	23, // 35: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	20, // 36: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	36, // 37: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	37, // 38: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	7,  // 39: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	36, // 40: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	12, // 41: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	42, // [42:42] is the sub-list for method output_type
+	42, // [42:42] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1596,15 +1686,16 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Signal)(nil),
 		(*GatewayFrame_Receipt)(nil),
 		(*GatewayFrame_Presence)(nil),
+		(*GatewayFrame_Receipts)(nil),
 	}
-	file_rpc_tidemarkv1_gateway_proto_msgTypes[7].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_gateway_proto_msgTypes[8].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_gateway_proto_rawDesc), len(file_rpc_tidemarkv1_gateway_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -5,7 +5,8 @@
 
 /**
  * DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
- * together, may be unanswered.
+ * together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
+ * begin meanwhile, and are answered after it.
  */
 export interface DeviceFrame {
   /** Chosen by the device, and returned with the answer. It should not be 0. */
@@ -71,6 +72,8 @@ export interface GatewayFrame {
   signal?: SignalRequest;
   receipt?: Receipt;
   presence?: Presence;
+  /** Stands for a frame "receipt" for each of them. */
+  receipts?: Receipts;
 }
 
 export interface Hello {
@@ -286,6 +289,11 @@ export interface Watch {
   presence?: string[];
   /** Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them. */
   receipts?: string[];
+  /**
+   * Asks for frames "receipts" in their place: five a second at most for a timeline, with the newest receipt of each
+   * reader. Set it only if the welcome has merges_receipts.
+   */
+  merge_receipts?: boolean;
 }
 
 export interface SetParticipantsRequest {
@@ -328,6 +336,8 @@ export interface Welcome {
   heartbeat_millis?: number;
   /** When the token ends the session, unless it is renewed. It does not depend on the device's clock. */
   expires_in_millis?: string;
+  /** The gateway knows Watch.merge_receipts. */
+  merges_receipts?: boolean;
 }
 
 export interface Pong {
@@ -529,6 +539,11 @@ export interface Presence {
   user?: string;
   /** The user's sessions at all gateways. 0 is offline. */
   devices?: number;
+}
+
+/** Receipts are of one watched timeline, and of different readers. */
+export interface Receipts {
+  receipts?: Receipt[];
 }
 
 /** Follow asks for the messages of a timeline, which need not exist yet. */

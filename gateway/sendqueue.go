@@ -1,0 +1,145 @@
+package gateway
+
+import (
+	"maps"
+	"slices"
+
+	"tidemark"
+)
+
+const (
+	// maxUnsentBytes is how much may wait for one device. With less than that waiting, one more frame is taken.
+	maxUnsentBytes = 256 << 10
+	// Backlogs have their own room, so that they neither starve nor crowd out the rest: maxBacklogBytes in the
+	// queue, and as much again that is being written. Only maxCatchingUp subscriptions fetch one at a time, because
+	// what the cluster sends beyond the room is thrown away.
+	maxBacklogBytes = 128 << 10
+	maxCatchingUp   = 4
+)
+
+// sendQueue is what waits for one device, and decides what is left out for a slow one. It is not safe for
+// concurrent use.
+type sendQueue struct {
+	// frames wait for the writer. backlog is the size of the backlogs in there. unsent is that of the rest, and of the
+	// rest of what is being written.
+	frames          []*frame
+	backlog, unsent int
+	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
+	behind, waiting []*subscription
+	catchingUp      int
+	// presence has, by user, what has found no room.
+	presence map[string]*frame
+}
+
+func (q *sendQueue) hasRoom() bool { return q.unsent < maxUnsentBytes }
+
+// add queues a frame, whatever waits.
+func (q *sendQueue) add(f *frame) {
+	q.frames = append(q.frames, f)
+	q.unsent += f.size
+}
+
+// addBacklog queues a frame of a subscription that catches up, and reports whether there was room.
+func (q *sendQueue) addBacklog(sub *subscription, f *frame) bool {
+	if q.backlog >= maxBacklogBytes {
+		return false
+	}
+	q.frames = append(q.frames, f)
+	q.backlog += f.size
+	sub.progress.queued(f)
+	return true
+}
+
+// addLive queues a frame that reaches up to a SeqId, and reports whether there was room. Otherwise the device is only
+// told that SeqId later.
+func (q *sendQueue) addLive(sub *subscription, f *frame, last tidemark.SeqID) bool {
+	if sub.head == 0 && q.hasRoom() {
+		q.add(f)
+		sub.progress.queued(f)
+		return true
+	}
+	if sub.head == 0 {
+		q.behind = append(q.behind, sub)
+	}
+	sub.head = last
+	return false
+}
+
+// addPresence queues a frame, and reports whether there was room. Otherwise the newest one about each user is kept.
+func (q *sendQueue) addPresence(f *frame) bool {
+	if q.hasRoom() && q.presence == nil {
+		q.add(f)
+		return true
+	}
+	if q.presence == nil {
+		q.presence = map[string]*frame{}
+	}
+	q.presence[f.content.GetPresence().GetUser()] = f
+	return false
+}
+
+// await has a subscription wait for its turn to catch up.
+func (q *sendQueue) await(sub *subscription) {
+	q.endCatchUp(sub)
+	q.waiting = append(q.waiting, sub)
+}
+
+func (q *sendQueue) endCatchUp(sub *subscription) {
+	if sub.catchingUp {
+		sub.catchingUp = false
+		q.catchingUp--
+	}
+}
+
+// forget drops what is noted of a subscription that has ended. Its frames stay.
+func (q *sendQueue) forget(sub *subscription) {
+	sub.head = 0
+	q.waiting = slices.DeleteFunc(q.waiting, func(other *subscription) bool { return other == sub })
+	q.endCatchUp(sub)
+}
+
+// remove drops frames that the device may no longer have.
+func (q *sendQueue) remove(forbidden func(*frame) bool) {
+	q.frames = slices.DeleteFunc(q.frames, forbidden)
+	maps.DeleteFunc(q.presence, func(_ string, f *frame) bool { return forbidden(f) })
+}
+
+// stop drops what would still become frames.
+func (q *sendQueue) stop() {
+	q.behind = nil
+	q.presence = nil
+}
+
+// written gives back the room of what take has returned.
+func (q *sendQueue) written(size int) { q.unsent -= size }
+
+// take returns all that is to be written, its size for written, and how many heads stand for messages in there.
+func (q *sendQueue) take() (frames []*frame, size, heads int) {
+	if len(q.frames) == 0 {
+		q.unsent = 0 // frames may have been removed
+	}
+	// Heads follow what was queued before the gap, and precede what will be.
+	for _, sub := range q.behind {
+		if sub.head != 0 {
+			q.add(headFrame(sub.timeline, sub.head))
+			heads++
+		}
+		sub.head = 0
+	}
+	for _, f := range q.presence {
+		q.add(f)
+	}
+	frames = q.frames
+	q.frames, q.behind, q.presence, q.backlog = nil, nil, nil, 0
+	return frames, q.unsent, heads
+}
+
+// nextToCatchUp returns the waiting subscriptions whose turn has come.
+func (q *sendQueue) nextToCatchUp() (next []*subscription) {
+	for ; len(q.waiting) > 0 && q.catchingUp < maxCatchingUp; q.waiting = q.waiting[1:] {
+		q.waiting[0].catchingUp = true
+		q.catchingUp++
+		next = append(next, q.waiting[0])
+	}
+	return next
+}

@@ -1,0 +1,67 @@
+//go:build gates
+
+package compat
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"tidemark/internal/testbed/localcluster"
+)
+
+// The users of a messenger get each message once and in order, also if only the gateway or only the nodes are upgraded.
+func TestGatewaysAndNodesOfTheLastRelease(t *testing.T) {
+	t.Parallel()
+	old := released(t, Baseline())
+	for name, programs := range map[string]struct{ nodes, gateway string }{
+		"old gateway": {today(t), old},
+		"old nodes":   {old, today(t)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			public, private := writeSigningKeys(t)
+			tokens := []string{"--jwt-issuer", "chat", "--jwt-audience", "tidemark", "--jwt-principal-prefix", "user:"}
+			c := describe(t, programs.nodes, today(t), 3, append(tokens, "--jwt-keys", public)...)
+			check(t, c.Secure())
+			c.start()
+			c.cli("grant role:everyone read,tail,append,ack conv/ --participants")
+			c.cli("grant role:everyone read,tail,ack inbox/{sub}")
+			at := must(localcluster.FreeAddresses(2))(t)
+			files := must(c.Certificates.IssueNode("g1", []string{"127.0.0.1"}, time.Hour))(t)
+			cluster := []string{
+				"--endpoints", strings.Join(c.Endpoints(), ","), "--ca", files.CA, "--token-file", c.Certificates.KeyFile(),
+			}
+			gateway := must(localcluster.StartGateway(within(t), programs.gateway, c.dir, "g1", at[0], at[1],
+				append(cluster, "--device-cert", files.Cert, "--device-key", files.Key)...))(t)
+			defer gateway.Kill()
+			var metrics []string
+			for _, node := range c.Nodes {
+				metrics = append(metrics, node.HTTPListen)
+			}
+			output(t, c.dir, c.client, slices.Concat([]string{
+				"bench", "rush", "--text", inTree(t, "testdata", "irc-sample.jsonl.gz"), "--users", "20", "--online", "12",
+				"--conversations", "6", "--starts", "0.3", "--rates", "40", "--warmup", "0s", "--duration", "1s",
+				"--limit", "1m", "--gateway-urls", c.url(at[0]), "--gateway-ca", files.CA, "--signing-key", private,
+				"--http", strings.Join(metrics, ","),
+			}, cluster, tokens)...)
+		})
+	}
+}
+
+func writeSigningKeys(t *testing.T) (publicFile, privateFile string) {
+	public, private, err := ed25519.GenerateKey(nil)
+	check(t, err)
+	write := func(kind string, key []byte) string {
+		path := filepath.Join(t.TempDir(), "key")
+		check(t, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: key}), 0o600))
+		return path
+	}
+	return write("PUBLIC KEY", must(x509.MarshalPKIXPublicKey(public))(t)),
+		write("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
+}
