@@ -38,6 +38,10 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		}
 	case *pb.GatewayFrame_Receipt:
 		r.takeReceipt(f)
+	case *pb.GatewayFrame_Receipts:
+		for _, receipt := range news.Receipts.GetReceipts() {
+			r.takeReceipt(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
+		}
 	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
 		r.emit(Event{Kind: News, Frame: f})
 	}

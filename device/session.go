@@ -95,6 +95,8 @@ type session struct {
 	ctx   context.Context
 	wake  signal
 	calls chan struct{}
+	// mergesReceipts is that of the welcome.
+	mergesReceipts bool
 
 	mu      sync.Mutex // guards the fields below
 	queue   []*pb.DeviceFrame
@@ -117,7 +119,7 @@ func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error
 	defer conn.Close()
 	s := &session{
 		ctx: ctx, wake: newSignal(), calls: make(chan struct{}, maxCalls), lastID: ownIDs,
-		waiting: map[uint64]chan<- *pb.GatewayFrame{},
+		waiting: map[uint64]chan<- *pb.GatewayFrame{}, mergesReceipts: welcome.GetMergesReceipts(),
 	}
 	interval := min(max(time.Duration(welcome.GetHeartbeatMillis())*time.Millisecond, time.Second/10), maxPingInterval)
 	silence.Reset(interval + pongTime)
@@ -281,7 +283,8 @@ func (s *session) watch(wish *pb.Watch) {
 	s.watching = true
 	go func() {
 		for sent := wish; ; {
-			f, err := s.call(s.ctx, &pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: sent}})
+			watch := &pb.Watch{Presence: sent.Presence, Receipts: sent.Receipts, MergeReceipts: s.mergesReceipts}
+			f, err := s.call(s.ctx, &pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: watch}})
 			again := f.GetProblem() != nil && mayPass(f.GetProblem())
 			if err != nil || again && !s.sleep(defaultPause) {
 				return

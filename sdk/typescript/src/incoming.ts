@@ -34,6 +34,8 @@ export async function takeNews(r: State, f: GatewayFrame): Promise<void> {
     if (t) ended(r, t, f.ended);
   } else if (f.receipt) {
     await takeReceipt(r, f);
+  } else if (f.receipts) {
+    for (const receipt of f.receipts.receipts ?? []) await takeReceipt(r, { receipt });
   } else if (f.signal || f.presence) {
     r.emit({ kind: "news", frame: f });
   }

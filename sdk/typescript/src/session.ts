@@ -92,6 +92,8 @@ export class Session {
   #clock?: Clock;
   /** The watch that the gateway has yet to confirm. */
   #wish?: Watch;
+  /** It is undefined for a gateway that would refuse the field. */
+  #mergesReceipts?: boolean;
 
   constructor(readonly options: Options, readonly owner: Owner) {
     this.#expectFrame(welcomeTime);
@@ -105,6 +107,7 @@ export class Session {
     this.#conn = dial({ frame: (f) => this.#take(f), closed: (error) => this.end(error) });
     this.#ask({ hello: { user, device, token, app_version: appVersion } }, (f) => {
       if (!f.welcome) return this.end(offline("the gateway has sent no welcome"));
+      this.#mergesReceipts = f.welcome.merges_receipts || undefined;
       this.owner.welcomed();
       this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
       this.#renew(f.welcome);
@@ -159,7 +162,7 @@ export class Session {
 
   #sendWish(): void {
     const watch = this.#wish;
-    this.#ask({ watch }, ({ problem }) => {
+    this.#ask({ watch: { ...watch, merge_receipts: this.#mergesReceipts } }, ({ problem }) => {
       if (problem && mayPass(problem)) this.#after(defaultPause, () => this.#sendWish());
       else if (this.#wish !== watch) this.#sendWish();
       else this.#wish = undefined;
