@@ -21,6 +21,7 @@ const maxGapEntries = 1000
 // observe counts and logs each failure of the archive. The SDK retries in silence while it is unavailable, and the
 // streams go on without the messages of a damaged object.
 func (s *Server) observe(attempt client.Attempt) {
+	s.pace.observe(attempt)
 	var reason, message string
 	switch {
 	case errors.Is(attempt.Err, tidemark.ErrArchiveUnavailable):

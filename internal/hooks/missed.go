@@ -16,8 +16,6 @@ import (
 )
 
 const (
-	// concurrentCalls bounds the calls that StreamUndelivered has in flight.
-	concurrentCalls = 64
 	// maxMissed stops the search after so many inbox entries. Each call in flight may add those of one message.
 	maxMissed = 10_000
 	// hiddenDevice names the cursor in which a user's devices keep what the user has hidden. It is no device.
@@ -69,7 +67,9 @@ func (u *undelivered) findMissed(ctx context.Context, due []waiting) (*findings,
 			break
 		}
 		if found.messages++; !w.recalled {
-			calls.Go(func() error { return u.explain(ctx, w, found) })
+			calls.Go(func() error {
+				return u.pace.do(ctx, func() error { return u.explain(ctx, w, found) })
+			})
 		}
 	}
 	err := calls.Wait()

@@ -25,7 +25,7 @@ func (u *undelivered) notify(ctx context.Context, found *findings) error {
 		return cmp.Or(cmp.Compare(a.Timeline, b.Timeline), cmp.Compare(a.Inbox, b.Inbox))
 	})
 	for part := range slices.Chunk(places, placesAtOnce) {
-		events, err := eventsOf(ctx, part, func(ctx context.Context, p place) (*Event, error) {
+		events, err := eventsOf(ctx, u.pace, part, func(ctx context.Context, p place) (*Event, error) {
 			return u.compose(ctx, p, found)
 		})
 		if err != nil {
@@ -59,15 +59,17 @@ func (u *undelivered) sendAndRecord(ctx context.Context, events []Event, change 
 
 // eventsOf calls compose for all items concurrently, and returns the events that are not nil, in order.
 func eventsOf[T any](
-	ctx context.Context, items []T, compose func(context.Context, T) (*Event, error),
+	ctx context.Context, p *pace, items []T, compose func(context.Context, T) (*Event, error),
 ) ([]Event, error) {
 	composed := make([]*Event, len(items))
 	calls, ctx := errgroup.WithContext(ctx)
 	calls.SetLimit(concurrentCalls)
 	for i, item := range items {
-		calls.Go(func() (err error) {
-			composed[i], err = compose(ctx, item)
-			return err
+		calls.Go(func() error {
+			return p.do(ctx, func() (err error) {
+				composed[i], err = compose(ctx, item)
+				return err
+			})
 		})
 	}
 	if err := calls.Wait(); err != nil {

@@ -103,7 +103,7 @@ func withdrawEach[T any](
 	ctx context.Context, u *undelivered, items []T, compose func(context.Context, T) (*Event, error),
 ) error {
 	for part := range slices.Chunk(items, placesAtOnce) {
-		events, err := eventsOf(ctx, part, compose)
+		events, err := eventsOf(ctx, u.pace, part, compose)
 		if err != nil {
 			return err
 		}
