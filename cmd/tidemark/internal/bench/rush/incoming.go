@@ -43,9 +43,20 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 			p.pause(news.Ended, now)
 		}
 	case *pb.GatewayFrame_Receipt:
-		if t := p.thread(news.Receipt.GetTimeline()); t != nil && news.Receipt.GetReader() == p.name {
-			t.takeRead(news.Receipt.GetReadSeqId())
+		p.takeReceipt(news.Receipt)
+	case *pb.GatewayFrame_Receipts:
+		for _, receipt := range news.Receipts.GetReceipts() {
+			p.takeReceipt(receipt)
 		}
+	}
+}
+
+func (p *phone) takeReceipt(receipt *pb.Receipt) {
+	if receipt.GetReader() != p.name {
+		return
+	}
+	if t := p.thread(receipt.GetTimeline()); t != nil {
+		t.takeRead(receipt.GetReadSeqId())
 	}
 }
 

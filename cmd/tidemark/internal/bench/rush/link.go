@@ -31,6 +31,8 @@ type link struct {
 	hangUp context.CancelCauseFunc
 	conn   device.Conn
 	lastID uint64
+	// mergesReceipts is that of the welcome.
+	mergesReceipts bool
 	// waiting has the requests without an answer, the oldest first, and busy their kinds.
 	waiting []question
 	busy    [kinds]bool
@@ -76,15 +78,17 @@ func (p *phone) stayConnected() {
 
 // connect serves one connection, and returns why it has ended.
 func (p *phone) connect() error {
-	ctx, hangUp := context.WithCancelCause(p.ctx)
+	ended, hangUp := context.WithCancelCause(p.ctx)
 	defer hangUp(nil)
 	silence := time.AfterFunc(welcomeTime, func() { hangUp(errSilent) })
-	conn, welcome, err := p.greet(ctx, p.dial, p.name)
+	conn, welcome, err := p.greet(ended, p.dial, p.name)
 	if silence.Stop(); err != nil {
 		return err
 	}
 	defer conn.Close()
-	l := &link{ctx: ctx, hangUp: hangUp, conn: conn}
+	defer context.AfterFunc(ended, conn.Close)()
+	ctx := context.WithoutCancel(ended) // the library would watch it anew for each frame
+	l := &link{ctx: ctx, hangUp: hangUp, conn: conn, mergesReceipts: welcome.GetMergesReceipts()}
 	heartbeat := time.Duration(welcome.GetHeartbeatMillis()) * time.Millisecond
 	l.pingInterval = min(max(heartbeat, time.Second/10), maxPingInterval)
 	l.timer = time.AfterFunc(time.Hour, func() { p.step(func(time.Time) { l.wake = time.Time{} }) })
@@ -97,7 +101,7 @@ func (p *phone) connect() error {
 		l.readersDue = p.onScreen != nil
 	})
 	defer p.step(func(time.Time) { p.unlink() })
-	for ctx.Err() == nil {
+	for ended.Err() == nil {
 		f, err := conn.Receive(ctx)
 		if f.GetGoodbye() != nil {
 			err = device.Goodbye{Problem: f.GetGoodbye()}
@@ -113,7 +117,7 @@ func (p *phone) connect() error {
 			}
 		})
 	}
-	return context.Cause(ctx)
+	return context.Cause(ended)
 }
 
 // greet connects with a new token, as an app does when it starts.

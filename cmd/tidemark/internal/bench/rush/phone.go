@@ -30,7 +30,9 @@ type phone struct {
 	// threads are the user's conversations, by id. onScreen is one of them, or nil.
 	threads         []*thread
 	inbox, onScreen *thread
-	outbox          []*outgoing
+	// touched are the threads that may need a request, by id. A phone that looked at all would be too slow.
+	touched []*thread
+	outbox  []*outgoing
 	// link is nil without a connection.
 	link    *link
 	typedAt time.Time
@@ -75,16 +77,28 @@ func newPhone(f *fleet, user int) *phone {
 	return p
 }
 
-// thread returns nil for a timeline that the phone does not know.
+// thread returns a thread for the caller to change, or nil for a timeline that the phone does not know.
 func (p *phone) thread(id string) *thread {
 	if id == p.inbox.id {
 		return p.inbox
 	}
-	at, found := slices.BinarySearchFunc(p.threads, id, func(t *thread, id string) int { return cmp.Compare(t.id, id) })
+	byID := func(t *thread, id string) int { return cmp.Compare(t.id, id) }
+	place, found := slices.BinarySearchFunc(p.touched, id, byID)
+	if found {
+		return p.touched[place]
+	}
+	at, found := slices.BinarySearchFunc(p.threads, id, byID)
 	if !found {
 		return nil
 	}
+	p.touched = slices.Insert(p.touched, place, p.threads[at])
 	return p.threads[at]
+}
+
+// atRest reports whether a thread needs no request until something changes it.
+func (t *thread) atRest() bool {
+	return !t.subscribed && !t.stale && t.wanted == 0 && t.announced <= t.complete && t.complete <= t.delivered &&
+		t.read <= t.readAcked
 }
 
 // step makes a change, and sends what follows from it.

@@ -46,6 +46,7 @@ func (p *phone) request(now time.Time) {
 	if p.keepAlive(now); !l.isDue(l.pausedUntil, now) {
 		return
 	}
+	p.touched = slices.DeleteFunc(p.touched, func(t *thread) bool { return t != p.onScreen && t.atRest() })
 	if l.greeted {
 		p.follow()
 		p.count()
@@ -92,7 +93,7 @@ func (p *phone) needing(k kind, needs func(*thread) bool) (threads []*thread) {
 	if needs(p.inbox) {
 		threads = append(threads, p.inbox)
 	}
-	for _, t := range p.threads {
+	for _, t := range p.touched {
 		if t != p.onScreen && len(threads) < maxItems && needs(t) {
 			threads = append(threads, t)
 		}
@@ -228,7 +229,7 @@ func (p *phone) sendOutbox() {
 			kind: appending, failed: func() { o.sending = false },
 			answered: func(f *pb.GatewayFrame) {
 				p.confirmed(o.id)
-				o.thread.announce(f.GetAppend().GetSeqId())
+				p.thread(o.thread.id).announce(f.GetAppend().GetSeqId())
 			},
 		})
 	}
@@ -289,7 +290,8 @@ func (p *phone) requestForApp() {
 	l := p.link
 	if l.watchDue && !l.busy[watching] {
 		l.watchDue = false
-		p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: &pb.Watch{Receipts: []string{p.onScreen.id}}}},
+		watch := &pb.Watch{Receipts: []string{p.onScreen.id}, MergeReceipts: l.mergesReceipts}
+		p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Watch{Watch: watch}},
 			question{kind: watching, failed: func() { l.watchDue = true }})
 	}
 	if l.readersDue && !l.busy[listingReaders] {

@@ -239,7 +239,8 @@ func (r *run) countReceipts() error {
 		return err
 	}
 	r.result.Watchers = len(members)
-	r.result.Receipts = after.frames.since(before.frames, crowdMessages)["receipt"]
+	frames := after.frames.since(before.frames, crowdMessages)
+	r.result.Receipts = frames["receipt"] + frames["receipts"]
 	return nil
 }
 

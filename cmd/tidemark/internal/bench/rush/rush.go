@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"slices"
 
 	"github.com/google/uuid"
@@ -29,6 +30,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	if err := c.prepareFiles(); err != nil {
 		return nil, err
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // a collection delays all devices at once
 	id := uuid.NewString()[:8]
 	c.Prefix = cmp.Or(c.Prefix, "bench/"+id)
 	report := &Report{Shape: c.Shape, Pace: c.Pace, Machine: measure.Machine()}

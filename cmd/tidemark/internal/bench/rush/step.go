@@ -17,8 +17,10 @@ import (
 const (
 	// writingTime is how long a user types before the message leaves.
 	writingTime = time.Second
-	// looks is how often the servers are sampled after the first time. At least minLookGap passes between two.
-	looks, minLookGap = 12, 500 * time.Millisecond
+	// The servers are sampled after each lookGap, which takes them a hundredth of a second each. A short step has
+	// minLooks instead, with at least minLookGap between two.
+	lookGap              = 5 * time.Second
+	minLooks, minLookGap = 3, 500 * time.Millisecond
 	// profileTime is the longest that a CPU profile takes.
 	profileTime = 15 * time.Second
 	// A search gives a rate up when the messages of maxBacklog are waiting, beyond those of the limit.
@@ -128,7 +130,7 @@ func (r *run) newMessage(user int, text []byte, due time.Time) *message {
 
 // watch samples the servers from the beginning of the measured time to its end.
 func (s *step) watch(mode string) (gaveUp bool, _ error) {
-	ctx, n := s.fleet.ctx, min(looks, s.Duration/minLookGap)
+	ctx, n := s.fleet.ctx, max(s.Duration/lookGap, min(minLooks, s.Duration/minLookGap))
 	for look := range n + 1 {
 		if err := load.SleepUntil(ctx, s.begin.Add(s.Duration*look/n)); err != nil {
 			return false, err

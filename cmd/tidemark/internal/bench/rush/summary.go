@@ -117,6 +117,9 @@ func lagsOf(samples []counters) map[string]Lag {
 	return lags
 }
 
+// maxRefused is how many requests may be refused for each message.
+const maxRefused = 0.01
+
 // fault returns why the rate was not sustained, or "".
 func (m *Step) fault(limit time.Duration) string {
 	if m.Latency.Count == 0 {
@@ -124,6 +127,9 @@ func (m *Step) fault(limit time.Duration) string {
 	}
 	if m.Latency.P99 > limit {
 		return fmt.Sprint("p99 above ", limit)
+	}
+	if refused := m.Frames["problem"]; refused > maxRefused {
+		return fmt.Sprintf("%.2f requests were refused for each message", refused)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Lags)) {
 		if lag := m.Lags[name]; lag.Last > lag.First+lagTolerance {
