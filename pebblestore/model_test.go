@@ -156,6 +156,11 @@ func (m *model) same(t *testing.T, s *pebblestore.Store) {
 }
 
 func (m *model) sameRange(t *testing.T, s *pebblestore.Store, r query.Range) {
+	if want, err := m.read(r); err == nil && r.Previous == (tidemark.Digest{}) && len(want.Messages) > 0 {
+		following := r // as a tail asks, which knows the digest of its position
+		following.Previous = want.PreviousDigest
+		m.sameRange(t, s, following)
+	}
 	t.Helper()
 	want, wantErr := m.read(r)
 	got, err := s.Read(r)

@@ -30,9 +30,9 @@ const stallChecks = 3
 
 func (c *Config) stallTime() time.Duration { return stallChecks * c.checkInterval() }
 
-// restTime is how long an idle leader sends only heartbeats: the longest time between two of those, and short enough
+// restTime is how long an idle leader sends only heartbeats: the shortest time between two of those, and short enough
 // for each check to see a request that was accepted.
-func (c *Config) restTime() time.Duration { return min(c.HeartbeatTimeout/5, c.checkInterval()/2) }
+func (c *Config) restTime() time.Duration { return min(c.HeartbeatTimeout/10, c.checkInterval()/2) }
 
 // commitWatch knows whether the cluster commits.
 type commitWatch struct {

@@ -130,7 +130,7 @@ type Config struct {
 	// PeerTimeout limits one request to a peer.
 	PeerTimeout time.Duration
 	// ProbeInterval is how often the node measures the staleness of its data. It is the resolution
-	// of Staleness.
+	// of Staleness. Keep it below a fifth of HeartbeatTimeout, or an idle node's Staleness is not always 0.
 	ProbeInterval time.Duration
 
 	// StandstillWarning is how long work may wait without progress before the node reports a

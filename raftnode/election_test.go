@@ -3,6 +3,7 @@ package raftnode
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"sync/atomic"
@@ -388,5 +389,39 @@ func testOneElectionIsEnoughOnSlowDisks(t *testing.T) {
 		if more := len(campaigns); more != 1 {
 			t.Errorf("%d elections were begun", more)
 		}
+	}
+}
+
+// An idle node looks at its leader seldom, and the leader holds requests back. Neither may delay an election.
+func TestAnIdleClusterIsQuietAndReplacesItsLeaderInTime(t *testing.T) {
+	for phase := range 4 {
+		bubble.Subtest(t, fmt.Sprint(phase), func(t *testing.T) {
+			const timeout = 2 * time.Second
+			c, campaigns := patientCluster(t, 3, timeout, nil)
+			c.propose("before")
+			leader := c.leader()
+			follower := "n1"
+			if leader.id == follower {
+				follower = "n2"
+			}
+			accepted := func() time.Time {
+				return leader.replication.of(follower, leader.raft.CurrentTerm()).accepted
+			}
+			time.Sleep(time.Second + time.Duration(phase)*timeout/37)
+			requests := map[time.Time]bool{}
+			for range 1000 {
+				requests[accepted()] = true
+				time.Sleep(time.Millisecond)
+			}
+			if n := len(requests); n < 3 || n > 7 {
+				t.Errorf("a follower has accepted %d requests in an idle second", n)
+			}
+			c.network.isolate(leader.id)
+			began := time.Now()
+			campaign := <-campaigns
+			if took := time.Since(began); campaign.Cause != election.CauseSilent || took > timeout*3/4+timeout/20 {
+				t.Errorf("after %v comes %+v", took, campaign)
+			}
+		})
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // replication records, on a leader, which members accept its log. A member can answer heartbeats and status calls
-// and still refuse every entry. The library sends each member a request at least once in two CommitTimeouts, also
+// and still refuse every entry. Each member gets a request soon after each Config.restTime, also
 // without entries, so the record of an idle cluster is current too.
 type replication struct {
 	// self is the id of this node.

@@ -75,7 +75,7 @@ func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Cont
 }
 
 // maxUnverified bounds the calls of a connection whose token waits for verification, and so the memory of their
-// requests. Beyond it the connection's reader verifies, which slows the sender down.
+// requests. Beyond it the connection's reader verifies, which slows the sender down, and all users of that connection.
 const maxUnverified = 256
 
 // identifyKey has what is left of authenticate for the goroutine of a call. A signature that the connection's only
