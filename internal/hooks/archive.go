@@ -22,6 +22,7 @@ const maxGapEntries = 1000
 // streams go on without the messages of a damaged object.
 func (s *Server) observe(attempt client.Attempt) {
 	s.pace.observe(attempt)
+	s.keptPace.observe(attempt)
 	var reason, message string
 	switch {
 	case errors.Is(attempt.Err, tidemark.ErrArchiveUnavailable):

@@ -69,7 +69,7 @@ func (s *Server) readKept(
 // sendKept is post for events without content.
 func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n int, err error) {
 	kept = kept[:min(len(kept), placesAtOnce)]
-	events, err := eventsOf(ctx, t.pace, kept, func(ctx context.Context, e Event) (*Event, error) {
+	events, err := eventsOf(ctx, t.keptPace, kept, func(ctx context.Context, e Event) (*Event, error) {
 		return &e, t.restoreContent(ctx, &e)
 	})
 	if err != nil {

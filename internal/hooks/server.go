@@ -32,7 +32,8 @@ type Server struct {
 	cluster  *client.Client
 	endpoint *endpoint
 	metrics  *metrics
-	pace     *pace
+	// pace is that of notifications. Kept events have their own, because their reads may wait for the archive.
+	pace, keptPace *pace
 	// principal is the sender of what the server appends. Any other one would need the verb append-as.
 	principal string
 	// active is nil while the server stands by.
@@ -46,7 +47,7 @@ func New(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	o.Events = slices.Compact(slices.Sorted(slices.Values(o.Events)))
-	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name), pace: newPace()}
+	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name), pace: newPace(), keptPace: newPace()}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	own := []client.Option{
 		client.WithLogger(o.Logger), client.WithObserver(s.observe),
