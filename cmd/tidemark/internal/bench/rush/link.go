@@ -104,6 +104,7 @@ func (p *phone) connect() error {
 	for ended.Err() == nil {
 		f, err := conn.Receive(ctx)
 		if f.GetGoodbye() != nil {
+			p.traffic.received(f)
 			err = device.Goodbye{Problem: f.GetGoodbye()}
 		}
 		if err != nil {
@@ -137,6 +138,7 @@ func (f *fleet) greet(ctx context.Context, dial device.Dialer, user string) (dev
 	var answer *pb.GatewayFrame
 	for err = conn.Send(ctx, hello); err == nil && answer.GetWelcome() == nil; {
 		if answer, err = conn.Receive(ctx); answer.GetGoodbye() != nil {
+			f.traffic.received(answer)
 			err = device.Goodbye{Problem: answer.GetGoodbye()}
 		}
 	}

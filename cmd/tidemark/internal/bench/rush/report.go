@@ -109,7 +109,7 @@ func (r *Report) compare() {
 func (r *Report) Tables() []bench.Table {
 	steps := bench.Table{Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,OUTCOME")}
 	costs := bench.Table{Head: head("RUN,RATE,CPU/MESSAGE,BY SERVER,CALLS,REQUESTS,BYTES UP,DOWN,LOGGED")}
-	modes := bench.Table{Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,IN BARE APPENDS")}
+	modes := bench.Table{Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS")}
 	others := bench.Table{Head: head("SERVERS,VERSION,CPU/BARE APPEND,IDLE CPU/SECOND,MEMORY/DEVICE,RECEIPTS/MESSAGE")}
 	for _, result := range r.Results {
 		for _, m := range result.Modes {
@@ -181,5 +181,6 @@ func (r *Report) modeRow(result *Result, m *Mode) []string {
 	if result.BareAppend > 0 {
 		appends = decimals(cpu.Seconds()/result.BareAppend.Seconds(), 1)
 	}
-	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), appends}
+	acks := decimals(m.busiest().Requests["ack"], 1) // under overload, one has the marks of several messages
+	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), acks, appends}
 }

@@ -117,8 +117,12 @@ func lagsOf(samples []counters) map[string]Lag {
 	return lags
 }
 
-// maxRefused is how many requests may be refused for each message.
-const maxRefused = 0.01
+const (
+	// maxRefused is how many requests, subscriptions and sessions may be refused for each message.
+	maxRefused = 0.01
+	// maxDeviceLag keeps servers from passing by doing messages alone.
+	maxDeviceLag = time.Second
+)
 
 // fault returns why the rate was not sustained, or "".
 func (m *Step) fault(limit time.Duration) string {
@@ -128,8 +132,11 @@ func (m *Step) fault(limit time.Duration) string {
 	if m.Latency.P99 > limit {
 		return fmt.Sprint("p99 above ", limit)
 	}
-	if refused := m.Frames["problem"]; refused > maxRefused {
+	if refused := m.Frames["problem"] + m.Frames["ended"] + m.Frames["goodbye"]; refused > maxRefused {
 		return fmt.Sprintf("%.2f requests were refused for each message", refused)
+	}
+	if lag := m.Lags["devices"].Last; lag > maxDeviceLag {
+		return fmt.Sprint("requests of devices wait ", measure.Rounded(lag))
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Lags)) {
 		if lag := m.Lags[name]; lag.Last > lag.First+lagTolerance {
