@@ -123,7 +123,7 @@ func WithTailOnLeader() Option {
 	return func(o *options) { o.tailLeader = true }
 }
 
-// WithEncodedTails fills in [TailEvent.Encoded]. It is for gateways, which pass messages on without encoding them again.
+// WithEncodedTails fills in [TailEvent.Encoded]. It is for gateways, which pass messages on as they came.
 func WithEncodedTails() Option {
 	return func(o *options) { o.encodedTails = true }
 }

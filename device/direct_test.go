@@ -62,7 +62,9 @@ func TestDirectSendsTheFramesOfAGateway(t *testing.T) {
 
 // withoutTexts also takes out the metadata of errors that no node has answered with, but for the timeline.
 func withoutTexts(f *pb.GatewayFrame) *pb.GatewayFrame {
-	if p := f.GetEnded(); p != nil {
+	if w := f.GetWelcome(); w != nil {
+		w.MergesReceipts = false // only a gateway has receipts
+	} else if p := f.GetEnded(); p != nil {
 		p.Detail, p.Metadata = "", map[string]string{"timeline": p.GetMetadata()["timeline"]}
 	} else if p := f.GetProblem(); p.GetTitle() == "INVALID_ARGUMENT" {
 		p.Detail, p.Metadata = "", nil

@@ -104,7 +104,7 @@ func testCallsOfOneTokenAreBounded(t *testing.T) {
 	s, alice, bob := w.gateway(nil), w.key("a", "alice", 0), w.key("b", "bob", 0)
 	reading := overload.Client{Class: overload.History, Principal: alice}
 	for range maxCallsOfToken * 5 / 8 {
-		must(0, s.cluster.calls.enter(t.Context(), reading))
+		must(s.cluster.calls.enter(t.Context(), reading))
 	}
 	s.want(http.StatusTooManyRequests, "GET /v1/timelines", "", "Authorization: Bearer "+alice)
 	s.want(http.StatusOK, "GET /v1/timelines", "", "Authorization: Bearer "+bob)

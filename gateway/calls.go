@@ -32,7 +32,7 @@ type calls struct {
 }
 
 func newCalls() calls {
-	underWay := overload.NewPool(maxCallsUnderWay, overload.Caps{})
+	underWay := overload.NewDividedPool(maxCallsUnderWay)
 	return calls{
 		admitted: overload.NewPool(maxCalls, overload.Caps{Principal: maxCallsOfToken}),
 		underWay: underWay,
@@ -53,14 +53,7 @@ func classOf(method string) overload.Class {
 
 // do runs a call for a token when it has its turn, or refuses it.
 func (c calls) do(ctx context.Context, token, method string, call func(context.Context) error) error {
-	caller := overload.Client{Class: classOf(method), Principal: token}
-	s, _ := ctx.Value(sessionKey{}).(*session)
-	var err error
-	if s == nil || caller.Class == overload.Write || !c.areFull() {
-		err = c.enter(ctx, caller)
-	} else {
-		err = c.enterBehind(ctx, caller, s.messageWaits())
-	}
+	caller, err := c.enter(ctx, overload.Client{Class: classOf(method), Principal: token})
 	if err != nil {
 		return err
 	}
@@ -75,49 +68,45 @@ func (c calls) do(ctx context.Context, token, method string, call func(context.C
 	return err
 }
 
-// enter waits for the turn of a call, or refuses it. leave must follow a success.
-func (c calls) enter(ctx context.Context, caller overload.Client) error {
+// enter waits for the turn of a call, or refuses it. leave must follow a success, with the returned caller.
+func (c calls) enter(ctx context.Context, caller overload.Client) (overload.Client, error) {
 	if c.admitted.TryTake(caller, 1) != nil {
-		return errTooManyCalls
+		return caller, errTooManyCalls
 	}
-	err := c.takeTurn(ctx, caller)
+	var err error
+	switch s, _ := ctx.Value(sessionKey{}).(*session); {
+	case c.underWay.TakeNow(caller, 1):
+	case s == nil || caller.Class == overload.Write:
+		err = c.takeTurn(ctx, caller)
+	case !c.awaitTurn(ctx, caller, s.messageWaits()):
+		caller.Class = overload.Write
+		if c.takeTurn(ctx, caller) != nil {
+			err = errTooManyCalls
+		}
+	}
 	if err != nil {
 		c.admitted.Release(caller, 1)
 	}
-	return err
+	return caller, err
 }
 
 // takeTurn gives up after maxQueueTime. The queue itself drops only the calls of a token that has many.
 func (c calls) takeTurn(ctx context.Context, caller overload.Client) error {
-	waiting := ctx
-	if c.areFull() {
-		var cancel context.CancelFunc
-		waiting, cancel = context.WithTimeout(ctx, maxQueueTime)
-		defer cancel()
-	}
+	waiting, cancel := context.WithTimeout(ctx, maxQueueTime)
+	defer cancel()
 	if c.underWay.Take(waiting, caller, 1) == nil {
 		return nil
 	}
 	return cmp.Or(ctx.Err(), errTooManyCalls)
 }
 
-func (c calls) areFull() bool { return c.underWay.Used() >= c.underWay.Size() }
-
-// enterBehind is enter for a request of a session that is no message. It is not dropped from the queue, because a device
-// sends nothing for a while after a refusal. It moves up to the messages once one of its session waits for it.
-func (c calls) enterBehind(ctx context.Context, caller overload.Client, messageWaits context.Context) error {
-	if c.admitted.TryTake(caller, 1) != nil {
-		return errTooManyCalls
-	}
+// awaitTurn is for a request of a session that is no message. It is not dropped from the queue, because a device sends
+// nothing for a while after a refusal. It reports false once a message of its session waits for it.
+func (c calls) awaitTurn(ctx context.Context, caller overload.Client, messageWaits context.Context) bool {
 	waiting, moveUp := context.WithCancel(ctx)
 	defer moveUp()
 	defer context.AfterFunc(messageWaits, moveUp)()
-	if c.underWay.Await(waiting, caller, 1) == nil ||
-		c.takeTurn(ctx, overload.Client{Class: overload.Write, Principal: caller.Principal}) == nil {
-		return nil
-	}
-	c.admitted.Release(caller, 1)
-	return errTooManyCalls
+	return c.underWay.Await(waiting, caller, 1) == nil
 }
 
 var errTooManyCalls = fmt.Errorf("%w: too many calls are in flight at this gateway", tidemark.ErrOverloaded)

@@ -21,11 +21,19 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 			class := rpc.ClassOf(pb.TimelineService_Read_FullMethodName)
 			return overload.Client{Class: class, Principal: fmt.Sprint(n % 100)}
 		}
-		for n := range maxCallsUnderWay {
-			must(0, c.enter(t.Context(), reader(n)))
+		enter := func(caller overload.Client) error {
+			_, err := c.enter(t.Context(), caller)
+			return err
+		}
+		const reading = maxCallsUnderWay * 7 / 8
+		for n := range reading {
+			must(0, enter(reader(n)))
+		}
+		for n := range maxCallsUnderWay - reading {
+			must(0, enter(overload.Client{Class: overload.Write, Principal: fmt.Sprint(n % 100)}))
 		}
 		for n := range maxCalls - maxCallsUnderWay {
-			go func() { refused <- c.enter(t.Context(), reader(n)) }()
+			go func() { refused <- enter(reader(n)) }()
 		}
 		synctest.Wait()
 		if n := len(refused); n != maxCalls*3/8 || !errors.Is(<-refused, tidemark.ErrOverloaded) {
@@ -33,7 +41,7 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 		}
 		writer := overload.Client{Class: rpc.ClassOf(pb.TimelineService_Append_FullMethodName), Principal: "alice"}
 		entered := make(chan error)
-		go func() { entered <- c.enter(t.Context(), writer) }()
+		go func() { entered <- enter(writer) }()
 		synctest.Wait()
 		c.leave(reader(0))
 		must(0, <-entered) // ahead of all reads that wait

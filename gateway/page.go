@@ -56,10 +56,14 @@ type excerpt struct {
 
 // excerpt returns messages that continue the feed.
 func (f *feed) excerpt(event *client.TailEvent) excerpt {
-	return excerpt{
-		timeline: f.upstream.Timeline, messages: event.Messages, encoded: event.Encoded,
+	e := excerpt{
+		timeline: f.upstream.Timeline, messages: event.Messages,
 		previous: f.at.digest, live: f.live, oldest: oldestShown(event.Messages),
 	}
+	if e.previous != (tidemark.Digest{}) { // the node's bytes always have that digest
+		e.encoded = event.Encoded
+	}
+	return e
 }
 
 // frame returns the messages as the API has them. There must be some.

@@ -67,7 +67,8 @@ func (g *Gateway) sendGathered() {
 	defer g.mu.Unlock()
 	for _, w := range g.gathering {
 		for receipts := range slices.Chunk(slices.Collect(maps.Values(w.gathered)), frameReceipts) {
-			f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipts{Receipts: &pb.Receipts{Receipts: receipts}}})
+			content := &pb.GatewayFrame_Receipts{Receipts: &pb.Receipts{Receipts: receipts}}
+			f := newFrame(&pb.GatewayFrame{Content: content})
 			for s := range w.merging {
 				s.sendIfRoom(f)
 			}

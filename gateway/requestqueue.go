@@ -30,6 +30,8 @@ type request struct {
 type requestQueue struct {
 	waiting []request
 	bytes   int
+	// appending says that the request which was taken last is an append.
+	appending bool
 	// message, if not nil, ends when an append is added.
 	message     context.Context
 	messageCame context.CancelFunc
@@ -51,13 +53,13 @@ func (q *requestQueue) add(r request) error {
 	return nil
 }
 
-// messageWaits returns a context that ends once an append is in the queue.
+// messageWaits returns a context that ends once an append is in the queue, or is being done.
 func (q *requestQueue) messageWaits() context.Context {
 	if q.message == nil {
 		q.message, q.messageCame = context.WithCancel(context.Background())
 	}
 	message := q.message
-	if slices.ContainsFunc(q.waiting, func(r request) bool { return r.GetAppend() != nil }) {
+	if q.appending || slices.ContainsFunc(q.waiting, func(r request) bool { return r.GetAppend() != nil }) {
 		q.messageCame()
 		q.message = nil
 	}
@@ -68,6 +70,7 @@ func (q *requestQueue) messageWaits() context.Context {
 func (q *requestQueue) take() request {
 	first := q.waiting[0]
 	q.bytes -= first.size
+	q.appending = first.GetAppend() != nil
 	if q.waiting = slices.Delete(q.waiting, 0, 1); q.empty() {
 		q.waiting = nil // an idle session keeps no memory for it
 	}

@@ -94,8 +94,8 @@ func (s *session) answer(r *pb.DeviceFrame, hurry <-chan struct{}) *frame {
 	var err error
 	if call, ok := relay.CallOf(r, answer); ok {
 		ctx := context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
-		ctx = multiplex.WithOptions(ctx, multiplex.Options{Hurry: hurry, Undecoded: s.speaksProtobuf()})
-		err = s.gateway.cluster.Invoke(ctx, call.Method, call.Request, call.Reply)
+		options := multiplex.Options{Reply: call.Reply, Hurry: hurry, Undecoded: s.speaksProtobuf()}
+		err = s.gateway.cluster.Invoke(multiplex.WithOptions(ctx, options), call.Method, call.Request, call.Reply)
 	} else {
 		err = s.do(r, answer)
 	}

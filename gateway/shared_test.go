@@ -7,11 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -368,52 +366,6 @@ func TestReceiptsAreMerged(t *testing.T) {
 			if f.GetReceipts() != nil {
 				t.Errorf("after the removal comes %v", f)
 			}
-		}
-	})
-}
-
-func TestMessagesPassOtherRequestsOfSessions(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		c := newCalls()
-		c.underWay.Resize(1)
-		var order []string
-		turns := make(chan struct{})
-		call := func(name, method string, s *session) {
-			go func() {
-				err := c.do(context.WithValue(t.Context(), sessionKey{}, s), name, method, func(context.Context) error {
-					order = append(order, name)
-					<-turns
-					return nil
-				})
-				if err != nil {
-					order = append(order, fmt.Sprint(name, ": ", err))
-				}
-			}()
-			synctest.Wait()
-		}
-		const appends, acks = pb.TimelineService_Append_FullMethodName, pb.TimelineService_Ack_FullMethodName
-		writer := &session{}
-		call("first", appends, &session{})
-		call("late", appends, &session{})
-		call("ack", acks, &session{})
-		call("list before a message", pb.TimelineService_ListCursors_FullMethodName, writer)
-		time.Sleep(2 * maxQueueTime)
-		call("message", appends, &session{})
-		writer.mu.Lock()
-		must(0, writer.in.add(request{DeviceFrame: &pb.DeviceFrame{
-			Request: &pb.DeviceFrame_Append{Append: &pb.AppendRequest{}},
-		}}))
-		writer.mu.Unlock()
-		synctest.Wait()
-		c.congestion.Most = 1
-		for range 4 {
-			turns <- struct{}{}
-			synctest.Wait()
-		}
-		want := fmt.Sprint("first, late: ", errTooManyCalls, ", message, list before a message, ack")
-		if got := strings.Join(order, ", "); got != want {
-			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	})
 }

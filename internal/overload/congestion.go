@@ -12,8 +12,8 @@ const congestionWindow = 100 * time.Millisecond
 // among goroutines, where nothing has priority and nothing is ever refused. With a limit they wait in the pool.
 //
 // The sign of too many is that of CoDel: even the quickest call stays slow. The pool then shrinks by a fifth in each
-// window, and otherwise grows again. If its least size does not help, the cause is no queue but a slower disk or a more
-// distant server, and the longer time becomes the usual one.
+// window, and otherwise grows again. If calls are slow with no more than Least in flight, the cause is no queue but
+// a slower disk or a more distant server, and the longer time becomes the usual one.
 //
 // Set the exported fields before the first use. The methods are safe for concurrent use.
 type Congestion struct {
@@ -46,14 +46,14 @@ func (c *Congestion) Ended(now time.Time, took time.Duration) {
 		c.usual = c.quickest
 	}
 	slow := c.quickest > c.usual+c.Standing
-	switch size := c.Pool.Size(); {
+	switch size, used := c.Pool.Size(), c.Pool.Used(); {
 	case !slow:
 		c.Pool.Resize(min(size+1+size/8, c.Most))
 	case !c.slow:
-	case size == c.Least:
+	case min(size, used) <= c.Least:
 		c.usual = c.quickest
 	default:
-		c.Pool.Resize(max(min(size, c.Pool.Used())*4/5, c.Least))
+		c.Pool.Resize(max(min(size, used)*4/5, c.Least))
 	}
 	c.slow = slow
 	c.quickest = 0

@@ -40,3 +40,14 @@ func TestCongestionFollowsTheServer(t *testing.T) {
 		t.Errorf("a disk that has become slow leaves the limit at %d", last)
 	}
 }
+
+func TestAFewSlowCallsAreNoQueue(t *testing.T) {
+	c := &Congestion{Pool: NewPool(1000, Caps{}), Least: 10, Most: 1000, Standing: 50 * time.Millisecond}
+	now := time.Now()
+	for _, millis := range []time.Duration{5, 120, 120, 120} {
+		now = now.Add(congestionWindow)
+		if c.Ended(now, millis*time.Millisecond); c.Pool.Size() != 1000 {
+			t.Fatalf("one call at a time makes the limit %d", c.Pool.Size())
+		}
+	}
+}

@@ -46,7 +46,9 @@ type Pool struct {
 	size, used int64
 	principals share[string]
 	networks   share[netip.Prefix]
-	lanes      map[laneKey]*lane
+	// reads counts all classes but Write together. It has a limit only in a divided pool.
+	reads share[bool]
+	lanes map[laneKey]*lane
 	// turns has the lanes of each class, the next one first.
 	turns   [classes]list.List
 	granted uint64
@@ -61,6 +63,20 @@ func NewPool(size int64, caps Caps) *Pool {
 	}
 }
 
+// NewDividedPool returns a pool whose caps follow its size: one principal may hold a quarter, and an eighth is kept for
+// writes. However small it gets, calls that take long then leave room for those of others.
+func NewDividedPool(size int64) *Pool {
+	p := NewPool(size, Caps{})
+	p.reads.held = map[bool]int64{}
+	p.divide()
+	return p
+}
+
+func (p *Pool) divide() {
+	p.principals.most = max(p.size/4, 1)
+	p.reads.most = p.size - p.size/8
+}
+
 // Size returns the size of the pool.
 func (p *Pool) Size() int64 {
 	p.mu.Lock()
@@ -72,7 +88,9 @@ func (p *Pool) Size() int64 {
 func (p *Pool) Resize(size int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.size = size
+	if p.size = size; p.reads.most > 0 {
+		p.divide()
+	}
 	p.serve()
 }
 
@@ -97,6 +115,21 @@ func (p *Pool) TryTake(c Client, n int64) error {
 		p.count(c, n)
 	}
 	return err
+}
+
+// TakeNow takes n if nobody waits and Take would not either, and reports that.
+func (p *Pool) TakeNow(c Client, n int64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.takeNow(c, n)
+}
+
+func (p *Pool) takeNow(c Client, n int64) bool {
+	free := len(p.lanes) == 0 && fits(p.used, n, p.size) && p.checkShares(c, n, 1) == nil
+	if free {
+		p.count(c, n)
+	}
+	return free
 }
 
 // Take waits for n. It returns ErrLate if the wait is given up for the sake of others (see lane), or the error of ctx.
@@ -130,8 +163,7 @@ func (p *Pool) take(ctx context.Context, c Client, n int64, patient bool) error 
 		return err
 	}
 	p.mu.Lock()
-	if len(p.lanes) == 0 && fits(p.used, n, p.size) && p.checkShares(c, n, 1) == nil {
-		p.count(c, n)
+	if p.takeNow(c, n) {
 		p.mu.Unlock()
 		return nil
 	}
@@ -219,6 +251,9 @@ func (p *Pool) next(now time.Time) (chosen *lane, w *waiter) {
 
 // firstOf returns the first lane of a class that is within its shares, or nil.
 func (p *Pool) firstOf(class Class, now time.Time) *lane {
+	if !p.reads.allows(class != Write, 1, 1) {
+		return nil
+	}
 	for turn := p.turns[class].Front(); turn != nil; {
 		l := turn.Value.(*lane)
 		turn = turn.Next()
@@ -238,6 +273,8 @@ func (p *Pool) checkShares(c Client, n int64, part float64) error {
 		return ErrPrincipalShare
 	case !p.networks.allows(c.Network, n, part):
 		return ErrNetworkShare
+	case !p.reads.allows(c.Class != Write, n, part):
+		return ErrFull
 	}
 	return nil
 }
@@ -246,6 +283,7 @@ func (p *Pool) count(c Client, n int64) {
 	p.used += n
 	p.principals.add(c.Principal, n)
 	p.networks.add(c.Network, n)
+	p.reads.add(c.Class != Write, n)
 }
 
 func fits(used, n, limit int64) bool { return used == 0 || used+n <= limit }

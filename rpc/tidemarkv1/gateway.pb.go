@@ -432,8 +432,8 @@ type Watch struct {
 	Presence []string `protobuf:"bytes,1,rep,name=presence,proto3" json:"presence,omitempty"`
 	// Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them.
 	Receipts []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// Asks for frames "receipts" in their place: five a second at most for a timeline, with the newest receipt of each
-	// reader. Set it only if the welcome has merges_receipts.
+	// Asks for frames "receipts" in their place: five times a second at most, with the newest receipt of each
+	// reader, and up to 256 readers in a frame. Set it only if the welcome has merges_receipts.
 	MergeReceipts bool `protobuf:"varint,3,opt,name=merge_receipts,json=mergeReceipts,proto3" json:"merge_receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -53,6 +53,8 @@ func (c *Client) Close() {
 
 // Options change how one call is made.
 type Options struct {
+	// Reply is that of the call. Other calls with the same context, such as a question about access, have no options.
+	Reply any
 	// Hurry, if not nil, makes the call patient until it is closed: the call waits up to Patience for the next write.
 	// Both then share one entry of the log.
 	Hurry <-chan struct{}
@@ -73,6 +75,9 @@ func (c *Client) Intercept(
 	callOptions ...grpc.CallOption,
 ) error {
 	o, _ := ctx.Value(optionsKey{}).(Options)
+	if o.Reply != reply {
+		o = Options{}
+	}
 	s, pending := c.prepare(ctx, conn, method, request)
 	if s == nil {
 		return invoke(ctx, method, request, reply, conn, callOptions...)

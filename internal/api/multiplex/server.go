@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/workers"
@@ -40,8 +41,8 @@ type server struct {
 
 	mu      sync.Mutex // guards the fields below
 	answers []*multiplexpb.Answer
-	// open counts the calls that have no answer yet. After closed, none begins.
-	open   int
+	// open cancels the calls that have no answer yet, by their ids. After closed, none begins.
+	open   map[uint64]context.CancelFunc
 	closed bool
 }
 
@@ -49,6 +50,7 @@ type server struct {
 func Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) error {
 	s := &server{
 		Handler: h, downstream: downstream, places: make(chan struct{}, maxCalls), wake: make(chan struct{}, 1),
+		open: map[uint64]context.CancelFunc{},
 	}
 	var cancel context.CancelFunc
 	s.Context, cancel = context.WithCancel(h.Context)
@@ -98,18 +100,19 @@ func (s *server) receive() error {
 		if err != nil {
 			return err
 		}
+		s.cancel(frame.GetCancelled())
 		ofWrites := raftlog.WithCompany(s.Context, countWrites(frame))
 		for _, c := range frame.GetCalls() {
 			session, err := sessions.of(c)
 			if err != nil {
 				return err
 			}
-			if !s.admit() {
-				return io.EOF
-			}
 			ctx := s.Context
 			if isWrite(c.GetMethod()) {
 				ctx = ofWrites
+			}
+			if ctx, err = s.admit(ctx, c); err != nil {
+				return err
 			}
 			s.workers.Go(func() { s.answer(do(ctx, session, c)) })
 		}
@@ -125,31 +128,44 @@ func countWrites(frame *multiplexpb.MultiplexRequest) (n int) {
 	return n
 }
 
-// admit waits for a place, and reports whether the call may begin. answer must then follow.
-func (s *server) admit() bool {
-	select {
-	case s.places <- struct{}{}:
-	case <-s.Context.Done():
-		return false
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.closed {
-		s.open++
-		s.running.Add(1)
-	}
-	return !s.closed
-}
-
 // maxTimeout keeps a number of the gateway from overflowing.
 const maxTimeout = time.Hour
 
-func do(ctx context.Context, session Session, c *multiplexpb.Call) *multiplexpb.Answer {
-	if micros := min(c.GetTimeoutMicros(), uint64(maxTimeout.Microseconds())); micros > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, time.Duration(micros)*time.Microsecond)
-		defer cancel()
+// admit waits for a place, and returns the context of the call. answer must then follow. io.EOF says that no call may
+// begin any more.
+func (s *server) admit(ctx context.Context, c *multiplexpb.Call) (context.Context, error) {
+	select {
+	case s.places <- struct{}{}:
+	case <-s.Context.Done():
+		return nil, io.EOF
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch micros := min(c.GetTimeoutMicros(), uint64(maxTimeout.Microseconds())); {
+	case s.closed:
+		return nil, io.EOF
+	case s.open[c.GetId()] != nil:
+		return nil, tidemark.Invalid("id", "is that of a call without an answer")
+	case micros > 0:
+		ctx, s.open[c.GetId()] = context.WithTimeout(ctx, time.Duration(micros)*time.Microsecond)
+	default:
+		ctx, s.open[c.GetId()] = context.WithCancel(ctx)
+	}
+	s.running.Add(1)
+	return ctx, nil
+}
+
+func (s *server) cancel(ids []uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, id := range ids {
+		if cancel := s.open[id]; cancel != nil {
+			cancel()
+		}
+	}
+}
+
+func do(ctx context.Context, session Session, c *multiplexpb.Call) *multiplexpb.Answer {
 	response, err := session(ctx, c.GetMethod(), c.GetRequest())
 	if err == nil {
 		return &multiplexpb.Answer{Id: c.GetId(), Response: response}
@@ -166,8 +182,10 @@ func (s *server) answer(a *multiplexpb.Answer) {
 	defer s.running.Done()
 	s.mu.Lock()
 	s.answers = append(s.answers, a)
-	s.open--
+	cancel := s.open[a.GetId()]
+	delete(s.open, a.GetId())
 	s.mu.Unlock()
+	cancel()
 	signal(s.wake)
 }
 
@@ -176,7 +194,7 @@ func (s *server) sendAnswers() (more bool, err error) {
 	s.mu.Lock()
 	answers := s.answers
 	s.answers = nil
-	more = !s.closed || s.open > 0
+	more = !s.closed || len(s.open) > 0
 	s.mu.Unlock()
 	for len(answers) > 0 {
 		n := 0

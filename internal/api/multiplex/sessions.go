@@ -51,7 +51,7 @@ func (t *sessionTable) of(c *multiplexpb.Call) (Session, error) {
 		return t.sessions[number], nil
 	}
 	if number > len(t.sessions) || number >= maxSessions {
-		return nil, tidemark.Invalid("session", "is %d; it must follow the others, and be below %d", number, maxSessions)
+		return nil, tidemark.Invalid("session", "is %d; it must be the next one, and below %d", number, maxSessions)
 	}
 	bytes := len(c.GetToken())
 	if number > 0 {

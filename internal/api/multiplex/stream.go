@@ -16,7 +16,7 @@ import (
 	"tidemark/internal/api/multiplex/multiplexpb"
 )
 
-// errNotBegun says that the stream has ended, and that the node has done nothing of the call.
+// errNotBegun says that the stream has ended or is full, and that the node has done nothing of the call.
 var errNotBegun = errors.New("the call was not begun")
 
 // call is one call on a stream.
@@ -24,7 +24,9 @@ type call struct {
 	ctx           context.Context
 	token, method string
 	request       []byte
-	sentAt        time.Time
+	// id is 0 until the call is sent.
+	id     uint64
+	sentAt time.Time
 	// response or err is set before done is closed.
 	response []byte
 	err      error
@@ -49,7 +51,9 @@ type stream struct {
 	// sent has the calls without an answer, by their ids.
 	sent   map[uint64]*call
 	lastID uint64
-	ended  bool
+	// cancelled has the ids for the next frame.
+	cancelled []uint64
+	ended     bool
 }
 
 func newStream(upstream multiplexpb.MultiplexService_MultiplexClient) *stream {
@@ -68,9 +72,20 @@ func (s *stream) do(ctx context.Context, c *call, hurry <-chan struct{}) ([]byte
 		case <-hurry:
 			hurry = nil
 			s.change(func(q *queue) { q.hurry(c) })
-		case <-ctx.Done(): // the node gives the call up at its deadline
+		case <-ctx.Done():
+			s.cancel(c)
 			return nil, status.FromContextError(ctx.Err()).Err()
 		}
+	}
+}
+
+// cancel tells the node. The call's place at the gateway is free now, so its work must not go on.
+func (s *stream) cancel(c *call) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.sent[c.id] != nil {
+		s.cancelled = append(s.cancelled, c.id)
+		signal(s.wake)
 	}
 }
 
@@ -115,6 +130,10 @@ func (s *stream) send(ctx context.Context) {
 func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if cancelled := s.cancelled; cancelled != nil {
+		s.cancelled = nil
+		return &multiplexpb.MultiplexRequest{Cancelled: cancelled}, 0
+	}
 	now := time.Now()
 	switch at, waits := s.queue.due(len(s.sent)); {
 	case !waits:
@@ -129,8 +148,13 @@ func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
 		if c.ctx.Err() != nil {
 			continue
 		}
+		if len(s.sent) >= maxCalls { // the node would stop reading, also the ids of cancelled calls
+			c.end(nil, errNotBegun)
+			continue
+		}
 		s.lastID++
 		s.sent[s.lastID] = c
+		c.id = s.lastID
 		c.sentAt = now
 		item := &items[i]
 		item.Id = s.lastID

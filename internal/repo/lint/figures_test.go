@@ -25,7 +25,7 @@ var settings = map[string][]string{
 	"docs/console.md": {"3 seconds"},
 	"docs/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
 	"docs/gateway.md": {
-		"10 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
+		"10 ms", "15 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
 		"2,000 calls a second", "50 messages a second",
 	},
 	"docs/guarantees.md": {"30 seconds"},
@@ -34,7 +34,7 @@ var settings = map[string][]string{
 	"docs/installing.md": {"300 ms"},
 	"docs/languages.md":  {"1 s", "5 s", "2 seconds", "5 seconds", "7 seconds"},
 	"docs/operating.md":  {"3 seconds", "30 seconds"},
-	"docs/overload.md":   {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "500 TLS handshakes a second", "250 times a second"},
+	"docs/overload.md":   {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "500 TLS handshakes a second", "250 times a second"},
 	"docs/search.md":     {"200 ms", "10 seconds", "30 seconds"},
 	"docs/security.md":   {"30 seconds", "500 handshakes a second"},
 	"docs/sizing.md":     {"15 GETs a second"},

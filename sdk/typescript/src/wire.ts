@@ -290,8 +290,8 @@ export interface Watch {
   /** Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them. */
   receipts?: string[];
   /**
-   * Asks for frames "receipts" in their place: five a second at most for a timeline, with the newest receipt of each
-   * reader. Set it only if the welcome has merges_receipts.
+   * Asks for frames "receipts" in their place: five times a second at most, with the newest receipt of each
+   * reader, and up to 256 readers in a frame. Set it only if the welcome has merges_receipts.
    */
   merge_receipts?: boolean;
 }

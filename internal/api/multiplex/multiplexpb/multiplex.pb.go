@@ -22,8 +22,10 @@ const (
 )
 
 type MultiplexRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Calls         []*Call                `protobuf:"bytes,1,rep,name=calls,proto3" json:"calls,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Calls []*Call                `protobuf:"bytes,1,rep,name=calls,proto3" json:"calls,omitempty"`
+	// The ids of earlier calls that nobody waits for any more. The node cancels them, and still answers each.
+	Cancelled     []uint64 `protobuf:"varint,2,rep,packed,name=cancelled,proto3" json:"cancelled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -61,6 +63,13 @@ func (*MultiplexRequest) Descriptor() ([]byte, []int) {
 func (x *MultiplexRequest) GetCalls() []*Call {
 	if x != nil {
 		return x.Calls
+	}
+	return nil
+}
+
+func (x *MultiplexRequest) GetCancelled() []uint64 {
+	if x != nil {
+		return x.Cancelled
 	}
 	return nil
 }
@@ -264,9 +273,10 @@ var File_internal_api_multiplex_multiplexpb_multiplex_proto protoreflect.FileDes
 
 const file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc = "" +
 	"\n" +
-	"2internal/api/multiplex/multiplexpb/multiplex.proto\x12\x15tidemark.multiplex.v1\"E\n" +
+	"2internal/api/multiplex/multiplexpb/multiplex.proto\x12\x15tidemark.multiplex.v1\"c\n" +
 	"\x10MultiplexRequest\x121\n" +
-	"\x05calls\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05calls\"\xae\x01\n" +
+	"\x05calls\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05calls\x12\x1c\n" +
+	"\tcancelled\x18\x02 \x03(\x04R\tcancelled\"\xae\x01\n" +
 	"\x04Call\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\asession\x18\x02 \x01(\rR\asession\x12\x19\n" +
