@@ -175,8 +175,9 @@ func earlier(a, b time.Time) time.Time {
 // checkUser judges the undelivered events of one user.
 //
 // A hook that is behind judges an entry late, and rightly sends nothing if a device has stored it by then. It judges
-// an inbox in order, though. An entry therefore needs an event if it was never stored, or only after the event for
-// a later entry had arrived.
+// the entries that are due together, and sends their events in the order of the rooms' names. It may be stopped between
+// two of them. An entry therefore needs an event if it was never stored, or only after the event for a later entry had
+// arrived whose room is not before its own.
 func (j *judge) checkUser(user string, events []heard) {
 	acks := slices.DeleteFunc(slices.Clone(j.Acks), func(a Ack) bool { return a.User != user })
 	// begun has when the first event arrived that begins at a message.
@@ -192,7 +193,8 @@ func (j *judge) checkUser(user string, events []heard) {
 			covered[p] = true
 		}
 	}
-	var judgedBy time.Time
+	// later has when the first event for a later entry arrived, by its room.
+	later := map[string]time.Time{}
 	for _, e := range slices.Backward(j.Inboxes[user]) {
 		m := j.message(e.Place)
 		if m == nil {
@@ -200,7 +202,13 @@ func (j *judge) checkUser(user string, events []heard) {
 			continue
 		}
 		at, has := begun[e.Place]
-		judgedBy = earlier(judgedBy, at)
+		later[e.Room] = earlier(later[e.Room], at)
+		var judgedBy time.Time
+		for room, arrived := range later {
+			if room >= e.Room {
+				judgedBy = earlier(judgedBy, arrived)
+			}
+		}
 		due := m.ServerTime.Add(j.Delay)
 		possibly, surely := storing(acks, e)
 		switch {

@@ -179,3 +179,13 @@ func TestEachWrongRecordHasItsAnomaly(t *testing.T) {
 		}
 	}
 }
+
+// b1 and a5 were due together. The hook was stopped after the first event, and the next one found b1 stored.
+func TestAHookMayStopBetweenTheEventsOfTwoRooms(t *testing.T) {
+	r := good()
+	r.Acks = append(r.Acks, ack("b", 1, 40))
+	r.Arrivals[3] = Arrival{At: at(38), Events: []Event{undelivered("bob", "a", 5, 5)}}
+	if found, _ := Check(r); len(found) > 0 {
+		t.Errorf("found %v", found)
+	}
+}
