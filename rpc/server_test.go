@@ -250,7 +250,7 @@ func testReflection(t *testing.T) {
 		names = append(names, service.GetName())
 	}
 	want := []string{"grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection",
-		"grpc.reflection.v1alpha.ServerReflection",
+		"grpc.reflection.v1alpha.ServerReflection", "tidemark.multiplex.v1.MultiplexService",
 		"tidemark.v1.AccessService", "tidemark.v1.ArchiveService", "tidemark.v1.ClusterService",
 		"tidemark.v1.SessionService", "tidemark.v1.TimelineService"}
 	if !slices.Equal(names, want) {

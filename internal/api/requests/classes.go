@@ -17,7 +17,7 @@ var classes = map[overload.Class][]string{
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
 		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants",
 	},
-	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Signal", "GetPresence"},
+	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence"},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
 		"ListAccess", "ListSessions", "ListParticipants", "FindUser",
