@@ -94,6 +94,8 @@ func TestExperimentsOnRealServers(t *testing.T) {
 		participants --participations 10000
 		age --conversations 100 --young 500 --aged 2000 --callers 4 --peers=false
 			--duration 1s --warmup 1s --sustained 2s --quiet 2s`)
+	args = append(args, "rush", "--rush-flags",
+		"--users 60 --online 50 --conversations 4 --largest-group 10 --modes plain --rates 20 --duration 1s --warmup 1s")
 	if err := run(t.Context(), append(args, "--dir", dir, "--page", page), t.Output(), t.Output()); err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +103,7 @@ func TestExperimentsOnRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Count(string(text), "<!-- measured: "); got != 12 {
+	if got := strings.Count(string(text), "<!-- measured: "); got != 13 {
 		t.Errorf("the page has %d sections:\n%s", got, text)
 	}
 	for pattern, want := range map[string]int{"stores/*.tmb": 3, "turns/*": 0} {
