@@ -86,6 +86,8 @@ const (
 	ChangeDeleted
 	// ChangeParticipant added, changed or removed a participant.
 	ChangeParticipant
+	// ChangeDialog may have changed the dialog of a user or, without a user, all dialogs of the timeline.
+	ChangeDialog
 )
 
 // ChangesTrimmedError reports where the retained change feed starts. It is ErrChangesTrimmed.

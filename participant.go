@@ -80,6 +80,8 @@ type Conversation struct {
 	WithoutFanOut bool
 	// PrivateReadMarks hides the cursors of each participant from the others.
 	PrivateReadMarks bool
+	// AlwaysFanOut delivers every append to the recipient set, whether or not it asks for that.
+	AlwaysFanOut bool
 }
 
 // Join adds a participant, or changes one.
@@ -90,6 +92,8 @@ type Join struct {
 	// First is the first SeqID that the user may see: 1 for the whole history, or 0 for what follows the join.
 	// A participant never loses history that it has, so a higher value changes nothing.
 	First SeqID
+	// MarkRead sets the read mark of a new participant to the last message before the join.
+	MarkRead bool
 }
 
 // ParticipantChange is a change of a timeline's participants. Applying it twice has the effect of applying it once.
@@ -101,6 +105,8 @@ type ParticipantChange struct {
 	FanOut, PrivateReadMarks *bool
 	// ExpectedVersion, if not nil, must equal Conversation.Version.
 	ExpectedVersion *uint64
+	// AlwaysFanOut changes that setting of the Conversation, unless it is nil.
+	AlwaysFanOut *bool
 }
 
 // Validate returns an *InvalidError unless the change is valid for the timeline.

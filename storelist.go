@@ -71,6 +71,8 @@ type ChangeRun struct {
 	// User and Role are those of a ChangeParticipant, whose Seq is Participant.First. A removal has no role.
 	User Principal
 	Role ParticipantRole
+	// Actor made a ChangeParticipant. It is empty if that is not known.
+	Actor Principal
 }
 
 // Change is one change of the feed.
@@ -86,6 +88,9 @@ type Change struct {
 	// User and Role are as in ChangeRun.
 	User Principal
 	Role ParticipantRole
+	// Actor is as in ChangeRun. Time is the cluster clock at a ChangeParticipant or a ChangeDialog, and otherwise 0.
+	Actor Principal
+	Time  Time
 }
 
 // ChangesQuery asks for a page of the change feed.
@@ -97,6 +102,8 @@ type ChangesQuery struct {
 	// MaxChanges and MaxBytes bound the page; Message.ReplyBytes counts the bytes. A page may
 	// exceed MaxBytes by having one change, so that a reader always makes progress.
 	MaxChanges, MaxBytes int
+	// WithDialogs adds the changes of dialogs, and WithInboxes the inbox entries of each message.
+	WithDialogs, WithInboxes bool
 }
 
 // ChangesPage is one page of the change feed, read from one consistent view.

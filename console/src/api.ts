@@ -49,8 +49,10 @@ export interface Calls {
   "TimelineService/FindUser": [FindUserRequest, FindUserResponse];
   "TimelineService/Get": [GetRequest, GetResponse];
   "TimelineService/GetTimeline": [GetTimelineRequest, GetTimelineResponse];
+  "TimelineService/GetUnread": [GetUnreadRequest, GetUnreadResponse];
   "TimelineService/Import": [ImportRequest, ImportResponse];
   "TimelineService/ListCursors": [ListCursorsRequest, ListCursorsResponse];
+  "TimelineService/ListDialogs": [ListDialogsRequest, ListDialogsResponse];
   "TimelineService/ListParticipants": [ListParticipantsRequest, ListParticipantsResponse];
   "TimelineService/ListPolicies": [ListPoliciesRequest, ListPoliciesResponse];
   "TimelineService/ListRecipients": [ListRecipientsRequest, ListRecipientsResponse];
@@ -61,7 +63,9 @@ export interface Calls {
   "TimelineService/SetPolicy": [SetPolicyRequest, SetPolicyResponse];
   "TimelineService/SetRecipients": [SetRecipientsRequest, SetRecipientsResponse];
   "TimelineService/Sync": [SyncRequest, SyncResponse];
+  "TimelineService/SyncDialogs": [SyncDialogsRequest, SyncDialogsResponse];
   "TimelineService/Trim": [TrimRequest, TrimResponse];
+  "TimelineService/UpdateDialogs": [UpdateDialogsRequest, UpdateDialogsResponse];
   "TimelineService/UpdateTimeline": [UpdateTimelineRequest, UpdateTimelineResponse];
   "TimelineService/Verify": [VerifyRequest, VerifyResponse];
 }
@@ -631,6 +635,19 @@ export interface GetTimelineResponse {
   applied_index: string;
 }
 
+export interface GetUnreadRequest {
+  users: UnreadQuery[];
+  prefix: string;
+  consistency?: Consistency;
+}
+
+export interface GetUnreadResponse {
+  users: UserUnread[];
+  position: string;
+  applied_index: string;
+  history?: History;
+}
+
 export interface ImportRequest {
   timeline: string;
   items: Message[];
@@ -666,6 +683,26 @@ export interface ListCursorsResponse {
   applied_index: string;
   history?: History;
   failed: TimelineError[];
+}
+
+export interface ListDialogsRequest {
+  user: string;
+  prefix: string;
+  page_size: number;
+  page_token: string;
+  consistency?: Consistency;
+  with_previews: boolean;
+  max_bytes: number;
+  with_hidden: boolean;
+}
+
+export interface ListDialogsResponse {
+  dialogs: Dialog[];
+  totals?: UnreadTotals;
+  next_page_token: string;
+  position: string;
+  applied_index: string;
+  history?: History;
 }
 
 export interface ListParticipantsRequest {
@@ -785,6 +822,7 @@ export interface SetParticipantsRequest {
   private_read_marks?: boolean;
   expected_version?: string;
   message?: AppendRequest;
+  always_fan_out?: boolean;
 }
 
 export interface SetParticipantsResponse {
@@ -843,6 +881,27 @@ export interface SyncResponse {
   failed_ack_count: number;
 }
 
+export interface SyncDialogsRequest {
+  user: string;
+  prefix: string;
+  sync_token: string;
+  consistency?: Consistency;
+  with_previews: boolean;
+  max_bytes: number;
+}
+
+export interface SyncDialogsResponse {
+  dialogs: Dialog[];
+  removed: string[];
+  from_start: boolean;
+  has_more: boolean;
+  sync_token: string;
+  totals?: UnreadTotals;
+  position: string;
+  applied_index: string;
+  history?: History;
+}
+
 export interface TrimRequest {
   timeline: string;
   first_seq_id: string;
@@ -853,6 +912,18 @@ export interface TrimResponse {
   timeline?: Timeline;
   trimmed: string;
   position: string;
+}
+
+export interface UpdateDialogsRequest {
+  user: string;
+  updates: DialogUpdate[];
+  partial_success: boolean;
+}
+
+export interface UpdateDialogsResponse {
+  failed: TimelineError[];
+  position: string;
+  version: string;
 }
 
 export interface UpdateTimelineRequest {
@@ -889,6 +960,8 @@ export interface ChangesRequest {
   consistency?: Consistency;
   without_content: boolean;
   with_participants: boolean;
+  with_dialogs: boolean;
+  with_inboxes: boolean;
 }
 
 export interface ChangesResponse {
@@ -1172,13 +1245,53 @@ export interface UserTrace {
   recipient: boolean;
 }
 
-export type CursorOrder =
-  | "CURSOR_ORDER_UNSPECIFIED"
-  | "CURSOR_ORDER_ACTIVITY";
+export interface UnreadQuery {
+  user: string;
+  timelines: string[];
+  without_totals: boolean;
+  with_stored: boolean;
+}
+
+export interface UserUnread {
+  user: string;
+  totals?: UnreadTotals;
+  timelines: Progress[];
+}
 
 export interface History {
   cluster_id: string;
   epoch: number;
+}
+
+export type CursorOrder =
+  | "CURSOR_ORDER_UNSPECIFIED"
+  | "CURSOR_ORDER_ACTIVITY";
+
+export interface Dialog {
+  timeline: string;
+  role: ParticipantRole;
+  first_seq_id: string;
+  last_seq_id: string;
+  read_seq_id: string;
+  floor_seq_id: string;
+  unread: string;
+  muted: boolean;
+  muted_until?: string;
+  pinned: boolean;
+  marked_unread: boolean;
+  hidden: boolean;
+  hidden_before_seq_id: string;
+  attributes: Record<string, string>;
+  version: string;
+  active_at?: string;
+  preview?: Preview;
+}
+
+export interface UnreadTotals {
+  unread: string;
+  badge: string;
+  unread_dialogs: string;
+  badge_dialogs: string;
 }
 
 export interface Conversation {
@@ -1186,6 +1299,7 @@ export interface Conversation {
   count: string;
   fan_out: boolean;
   private_read_marks: boolean;
+  always_fan_out: boolean;
 }
 
 export interface Policy {
@@ -1228,6 +1342,7 @@ export interface Join {
   user: string;
   role: ParticipantRole;
   first_seq_id: string;
+  mark_read: boolean;
 }
 
 export interface SyncPosition {
@@ -1250,6 +1365,19 @@ export interface SyncTimeline {
   diverged?: Diverged;
 }
 
+export interface DialogUpdate {
+  timeline: string;
+  muted?: boolean;
+  muted_until?: string;
+  pinned?: boolean;
+  marked_unread?: boolean;
+  read_seq_id: string;
+  floor_seq_id: string;
+  hide_before_seq_id: string;
+  set_attributes: Record<string, string>;
+  remove_attributes: string[];
+}
+
 export interface VerifyPoint {
   seq_id: string;
   digest: string;
@@ -1263,7 +1391,12 @@ export interface Change {
   trimmed_first_seq_id?: string;
   deleted_last_seq_id?: string;
   participant?: Participant;
+  dialog?: DialogChange;
   imported: boolean;
+  changed_at?: string;
+  actor: string;
+  inboxes: InboxEntry[];
+  inbox_count: number;
 }
 
 export interface FirstMember {
@@ -1371,6 +1504,19 @@ export interface Revises {
   lost: boolean;
 }
 
+export interface Progress {
+  timeline: string;
+  missing: boolean;
+  listed: boolean;
+  outsider: boolean;
+  visible_seq_id: string;
+  last_seq_id: string;
+  read_seq_id: string;
+  unread: string;
+  muted: boolean;
+  stored_seq_id: string;
+}
+
 export type SyncPriority =
   | "SYNC_PRIORITY_UNSPECIFIED"
   | "SYNC_PRIORITY_NORMAL"
@@ -1385,4 +1531,8 @@ export interface SeqInterval {
 export interface Diverged {
   equal_to_seq_id: string;
   differs_at_seq_id: string;
+}
+
+export interface DialogChange {
+  user: string;
 }

@@ -46,6 +46,9 @@ type DeviceFrame struct {
 	//	*DeviceFrame_Watch
 	//	*DeviceFrame_SetParticipants
 	//	*DeviceFrame_ListParticipants
+	//	*DeviceFrame_UpdateDialogs
+	//	*DeviceFrame_ListDialogs
+	//	*DeviceFrame_SyncDialogs
 	Request       isDeviceFrame_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -239,6 +242,33 @@ func (x *DeviceFrame) GetListParticipants() *ListParticipantsRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetUpdateDialogs() *UpdateDialogsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_UpdateDialogs); ok {
+			return x.UpdateDialogs
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetListDialogs() *ListDialogsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_ListDialogs); ok {
+			return x.ListDialogs
+		}
+	}
+	return nil
+}
+
+func (x *DeviceFrame) GetSyncDialogs() *SyncDialogsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_SyncDialogs); ok {
+			return x.SyncDialogs
+		}
+	}
+	return nil
+}
+
 type isDeviceFrame_Request interface {
 	isDeviceFrame_Request()
 }
@@ -312,6 +342,19 @@ type DeviceFrame_ListParticipants struct {
 	ListParticipants *ListParticipantsRequest `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
 }
 
+type DeviceFrame_UpdateDialogs struct {
+	// Send these three only if the welcome has knows_dialogs.
+	UpdateDialogs *UpdateDialogsRequest `protobuf:"bytes,28,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
+}
+
+type DeviceFrame_ListDialogs struct {
+	ListDialogs *ListDialogsRequest `protobuf:"bytes,29,opt,name=list_dialogs,json=listDialogs,proto3,oneof"`
+}
+
+type DeviceFrame_SyncDialogs struct {
+	SyncDialogs *SyncDialogsRequest `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -343,6 +386,12 @@ func (*DeviceFrame_Watch) isDeviceFrame_Request() {}
 func (*DeviceFrame_SetParticipants) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_ListParticipants) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_UpdateDialogs) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_ListDialogs) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_SyncDialogs) isDeviceFrame_Request() {}
 
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -665,6 +714,9 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Signalled
 	//	*GatewayFrame_SetParticipants
 	//	*GatewayFrame_ListParticipants
+	//	*GatewayFrame_UpdateDialogs
+	//	*GatewayFrame_ListDialogs
+	//	*GatewayFrame_SyncDialogs
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -675,6 +727,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_Receipt
 	//	*GatewayFrame_Presence
 	//	*GatewayFrame_Receipts
+	//	*GatewayFrame_DialogsChanged
 	Content       isGatewayFrame_Content `protobuf_oneof:"content"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -850,6 +903,33 @@ func (x *GatewayFrame) GetListParticipants() *ListParticipantsResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetUpdateDialogs() *UpdateDialogsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_UpdateDialogs); ok {
+			return x.UpdateDialogs
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetListDialogs() *ListDialogsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_ListDialogs); ok {
+			return x.ListDialogs
+		}
+	}
+	return nil
+}
+
+func (x *GatewayFrame) GetSyncDialogs() *SyncDialogsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_SyncDialogs); ok {
+			return x.SyncDialogs
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -940,6 +1020,15 @@ func (x *GatewayFrame) GetReceipts() *Receipts {
 	return nil
 }
 
+func (x *GatewayFrame) GetDialogsChanged() *DialogsChanged {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_DialogsChanged); ok {
+			return x.DialogsChanged
+		}
+	}
+	return nil
+}
+
 type isGatewayFrame_Content interface {
 	isGatewayFrame_Content()
 }
@@ -1001,6 +1090,18 @@ type GatewayFrame_ListParticipants struct {
 	ListParticipants *ListParticipantsResponse `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
 }
 
+type GatewayFrame_UpdateDialogs struct {
+	UpdateDialogs *UpdateDialogsResponse `protobuf:"bytes,28,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
+}
+
+type GatewayFrame_ListDialogs struct {
+	ListDialogs *ListDialogsResponse `protobuf:"bytes,29,opt,name=list_dialogs,json=listDialogs,proto3,oneof"`
+}
+
+type GatewayFrame_SyncDialogs struct {
+	SyncDialogs *SyncDialogsResponse `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -1050,6 +1151,13 @@ type GatewayFrame_Receipts struct {
 	Receipts *Receipts `protobuf:"bytes,27,opt,name=receipts,proto3,oneof"`
 }
 
+type GatewayFrame_DialogsChanged struct {
+	// Comes only after the session has sent sync_dialogs, and asks it to do so again. It is never lost, but one
+	// frame can stand for many changes. None need come for a message that the inbox has, or for the session's own
+	// ack or update_dialogs.
+	DialogsChanged *DialogsChanged `protobuf:"bytes,31,opt,name=dialogs_changed,json=dialogsChanged,proto3,oneof"`
+}
+
 func (*GatewayFrame_Welcome) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Pong) isGatewayFrame_Content() {}
@@ -1078,6 +1186,12 @@ func (*GatewayFrame_SetParticipants) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_ListParticipants) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_UpdateDialogs) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_ListDialogs) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_SyncDialogs) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -1097,6 +1211,8 @@ func (*GatewayFrame_Receipt) isGatewayFrame_Content() {}
 func (*GatewayFrame_Presence) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Receipts) isGatewayFrame_Content() {}
+
+func (*GatewayFrame_DialogsChanged) isGatewayFrame_Content() {}
 
 // Receipts are of one watched timeline, and of different readers.
 type Receipts struct {
@@ -1152,8 +1268,10 @@ type Welcome struct {
 	ExpiresInMillis *uint64 `protobuf:"varint,3,opt,name=expires_in_millis,json=expiresInMillis,proto3,oneof" json:"expires_in_millis,omitempty"`
 	// The gateway knows Watch.merge_receipts.
 	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE.
+	KnowsDialogs  bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
@@ -1210,6 +1328,13 @@ func (x *Welcome) GetExpiresInMillis() uint64 {
 func (x *Welcome) GetMergesReceipts() bool {
 	if x != nil {
 		return x.MergesReceipts
+	}
+	return false
+}
+
+func (x *Welcome) GetKnowsDialogs() bool {
+	if x != nil {
+		return x.KnowsDialogs
 	}
 	return false
 }
@@ -1304,6 +1429,51 @@ func (*Done) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{10}
 }
 
+type DialogsChanged struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The user's grants may have changed. Try again what was refused.
+	Access        bool `protobuf:"varint,1,opt,name=access,proto3" json:"access,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DialogsChanged) Reset() {
+	*x = DialogsChanged{}
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogsChanged) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogsChanged) ProtoMessage() {}
+
+func (x *DialogsChanged) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogsChanged.ProtoReflect.Descriptor instead.
+func (*DialogsChanged) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *DialogsChanged) GetAccess() bool {
+	if x != nil {
+		return x.Access
+	}
+	return false
+}
+
 // PushRequest is the body of POST /v1/push. It is one append, with the rights of the caller.
 type PushRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1330,7 +1500,7 @@ type PushRequest struct {
 
 func (x *PushRequest) Reset() {
 	*x = PushRequest{}
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1342,7 +1512,7 @@ func (x *PushRequest) String() string {
 func (*PushRequest) ProtoMessage() {}
 
 func (x *PushRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_gateway_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1355,7 +1525,7 @@ func (x *PushRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushRequest.ProtoReflect.Descriptor instead.
 func (*PushRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PushRequest) GetMessageId() string {
@@ -1432,7 +1602,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xef\x06\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc7\b\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1451,7 +1621,10 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06signal\x18\x0e \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x12*\n" +
 	"\x05watch\x18\x0f \x01(\v2\x12.tidemark.v1.WatchH\x00R\x05watch\x12P\n" +
 	"\x10set_participants\x18\x19 \x01(\v2#.tidemark.v1.SetParticipantsRequestH\x00R\x0fsetParticipants\x12S\n" +
-	"\x11list_participants\x18\x1a \x01(\v2$.tidemark.v1.ListParticipantsRequestH\x00R\x10listParticipantsB\t\n" +
+	"\x11list_participants\x18\x1a \x01(\v2$.tidemark.v1.ListParticipantsRequestH\x00R\x10listParticipants\x12J\n" +
+	"\x0eupdate_dialogs\x18\x1c \x01(\v2!.tidemark.v1.UpdateDialogsRequestH\x00R\rupdateDialogs\x12D\n" +
+	"\flist_dialogs\x18\x1d \x01(\v2\x1f.tidemark.v1.ListDialogsRequestH\x00R\vlistDialogs\x12D\n" +
+	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogsB\t\n" +
 	"\arequest\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
@@ -1472,8 +1645,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xce\n" +
-	"\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf1\f\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -1490,7 +1662,10 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\flist_cursors\x18\r \x01(\v2 .tidemark.v1.ListCursorsResponseH\x00R\vlistCursors\x12;\n" +
 	"\tsignalled\x18\x0e \x01(\v2\x1b.tidemark.v1.SignalResponseH\x00R\tsignalled\x12Q\n" +
 	"\x10set_participants\x18\x19 \x01(\v2$.tidemark.v1.SetParticipantsResponseH\x00R\x0fsetParticipants\x12T\n" +
-	"\x11list_participants\x18\x1a \x01(\v2%.tidemark.v1.ListParticipantsResponseH\x00R\x10listParticipants\x127\n" +
+	"\x11list_participants\x18\x1a \x01(\v2%.tidemark.v1.ListParticipantsResponseH\x00R\x10listParticipants\x12K\n" +
+	"\x0eupdate_dialogs\x18\x1c \x01(\v2\".tidemark.v1.UpdateDialogsResponseH\x00R\rupdateDialogs\x12E\n" +
+	"\flist_dialogs\x18\x1d \x01(\v2 .tidemark.v1.ListDialogsResponseH\x00R\vlistDialogs\x12E\n" +
+	"\fsync_dialogs\x18\x1e \x01(\v2 .tidemark.v1.SyncDialogsResponseH\x00R\vsyncDialogs\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -1500,20 +1675,24 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x06signal\x18\x16 \x01(\v2\x1a.tidemark.v1.SignalRequestH\x00R\x06signal\x120\n" +
 	"\areceipt\x18\x17 \x01(\v2\x14.tidemark.v1.ReceiptH\x00R\areceipt\x123\n" +
 	"\bpresence\x18\x18 \x01(\v2\x15.tidemark.v1.PresenceH\x00R\bpresence\x123\n" +
-	"\breceipts\x18\x1b \x01(\v2\x15.tidemark.v1.ReceiptsH\x00R\breceiptsB\t\n" +
+	"\breceipts\x18\x1b \x01(\v2\x15.tidemark.v1.ReceiptsH\x00R\breceipts\x12F\n" +
+	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChangedB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
-	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xb8\x01\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xdd\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
 	"\x11expires_in_millis\x18\x03 \x01(\x04H\x00R\x0fexpiresInMillis\x88\x01\x01\x12'\n" +
-	"\x0fmerges_receipts\x18\x04 \x01(\bR\x0emergesReceiptsB\x14\n" +
+	"\x0fmerges_receipts\x18\x04 \x01(\bR\x0emergesReceipts\x12#\n" +
+	"\rknows_dialogs\x18\x05 \x01(\bR\fknowsDialogsB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
 	"\fclock_millis\x18\x02 \x01(\x03R\vclockMillis\"\x06\n" +
-	"\x04Done\"\x83\x03\n" +
+	"\x04Done\"(\n" +
+	"\x0eDialogsChanged\x12\x16\n" +
+	"\x06access\x18\x01 \x01(\bR\x06access\"\x83\x03\n" +
 	"\vPushRequest\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x16\n" +
@@ -1545,7 +1724,7 @@ func file_rpc_tidemarkv1_gateway_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_rpc_tidemarkv1_gateway_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*DeviceFrame)(nil),              // 0: tidemark.v1.DeviceFrame
 	(*Hello)(nil),                    // 1: tidemark.v1.Hello
@@ -1558,82 +1737,96 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*Welcome)(nil),                  // 8: tidemark.v1.Welcome
 	(*Pong)(nil),                     // 9: tidemark.v1.Pong
 	(*Done)(nil),                     // 10: tidemark.v1.Done
-	(*PushRequest)(nil),              // 11: tidemark.v1.PushRequest
-	nil,                              // 12: tidemark.v1.PushRequest.AttributesEntry
-	(*AppendRequest)(nil),            // 13: tidemark.v1.AppendRequest
-	(*AckRequest)(nil),               // 14: tidemark.v1.AckRequest
-	(*SyncRequest)(nil),              // 15: tidemark.v1.SyncRequest
-	(*ReviseRequest)(nil),            // 16: tidemark.v1.ReviseRequest
-	(*ReadRequest)(nil),              // 17: tidemark.v1.ReadRequest
-	(*VerifyRequest)(nil),            // 18: tidemark.v1.VerifyRequest
-	(*ListCursorsRequest)(nil),       // 19: tidemark.v1.ListCursorsRequest
-	(*SignalRequest)(nil),            // 20: tidemark.v1.SignalRequest
-	(*SetParticipantsRequest)(nil),   // 21: tidemark.v1.SetParticipantsRequest
-	(*ListParticipantsRequest)(nil),  // 22: tidemark.v1.ListParticipantsRequest
-	(*Problem)(nil),                  // 23: tidemark.v1.Problem
-	(*AppendResponse)(nil),           // 24: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 25: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 26: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 27: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 28: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 29: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 30: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 31: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 32: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 33: tidemark.v1.ListParticipantsResponse
-	(*TailMessages)(nil),             // 34: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 35: tidemark.v1.TimelineMark
-	(*Receipt)(nil),                  // 36: tidemark.v1.Receipt
-	(*Presence)(nil),                 // 37: tidemark.v1.Presence
+	(*DialogsChanged)(nil),           // 11: tidemark.v1.DialogsChanged
+	(*PushRequest)(nil),              // 12: tidemark.v1.PushRequest
+	nil,                              // 13: tidemark.v1.PushRequest.AttributesEntry
+	(*AppendRequest)(nil),            // 14: tidemark.v1.AppendRequest
+	(*AckRequest)(nil),               // 15: tidemark.v1.AckRequest
+	(*SyncRequest)(nil),              // 16: tidemark.v1.SyncRequest
+	(*ReviseRequest)(nil),            // 17: tidemark.v1.ReviseRequest
+	(*ReadRequest)(nil),              // 18: tidemark.v1.ReadRequest
+	(*VerifyRequest)(nil),            // 19: tidemark.v1.VerifyRequest
+	(*ListCursorsRequest)(nil),       // 20: tidemark.v1.ListCursorsRequest
+	(*SignalRequest)(nil),            // 21: tidemark.v1.SignalRequest
+	(*SetParticipantsRequest)(nil),   // 22: tidemark.v1.SetParticipantsRequest
+	(*ListParticipantsRequest)(nil),  // 23: tidemark.v1.ListParticipantsRequest
+	(*UpdateDialogsRequest)(nil),     // 24: tidemark.v1.UpdateDialogsRequest
+	(*ListDialogsRequest)(nil),       // 25: tidemark.v1.ListDialogsRequest
+	(*SyncDialogsRequest)(nil),       // 26: tidemark.v1.SyncDialogsRequest
+	(*Problem)(nil),                  // 27: tidemark.v1.Problem
+	(*AppendResponse)(nil),           // 28: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 29: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 30: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 31: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 32: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 33: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 34: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 35: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 36: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 37: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 38: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 39: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 40: tidemark.v1.SyncDialogsResponse
+	(*TailMessages)(nil),             // 41: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 42: tidemark.v1.TimelineMark
+	(*Receipt)(nil),                  // 43: tidemark.v1.Receipt
+	(*Presence)(nil),                 // 44: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
 	3,  // 1: tidemark.v1.DeviceFrame.ping:type_name -> tidemark.v1.Ping
 	4,  // 2: tidemark.v1.DeviceFrame.subscribe:type_name -> tidemark.v1.Subscribe
-	13, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
-	14, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
-	15, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
-	16, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
-	17, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
-	18, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
-	19, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
-	20, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
+	14, // 3: tidemark.v1.DeviceFrame.append:type_name -> tidemark.v1.AppendRequest
+	15, // 4: tidemark.v1.DeviceFrame.ack:type_name -> tidemark.v1.AckRequest
+	16, // 5: tidemark.v1.DeviceFrame.sync:type_name -> tidemark.v1.SyncRequest
+	17, // 6: tidemark.v1.DeviceFrame.revise:type_name -> tidemark.v1.ReviseRequest
+	18, // 7: tidemark.v1.DeviceFrame.read:type_name -> tidemark.v1.ReadRequest
+	19, // 8: tidemark.v1.DeviceFrame.verify:type_name -> tidemark.v1.VerifyRequest
+	20, // 9: tidemark.v1.DeviceFrame.list_cursors:type_name -> tidemark.v1.ListCursorsRequest
+	21, // 10: tidemark.v1.DeviceFrame.signal:type_name -> tidemark.v1.SignalRequest
 	2,  // 11: tidemark.v1.DeviceFrame.watch:type_name -> tidemark.v1.Watch
-	21, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
-	22, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
-	5,  // 14: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	5,  // 15: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	8,  // 16: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	9,  // 17: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	10, // 18: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	23, // 19: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	24, // 20: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	25, // 21: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	26, // 22: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	27, // 23: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	28, // 24: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	29, // 25: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	30, // 26: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	31, // 27: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	32, // 28: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	33, // 29: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	34, // 30: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	35, // 31: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	35, // 32: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	35, // 33: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	23, // 34: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	23, // 35: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	20, // 36: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	36, // 37: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	37, // 38: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	7,  // 39: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	36, // 40: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	12, // 41: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	42, // [42:42] is the sub-list for method output_type
-	42, // [42:42] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	22, // 12: tidemark.v1.DeviceFrame.set_participants:type_name -> tidemark.v1.SetParticipantsRequest
+	23, // 13: tidemark.v1.DeviceFrame.list_participants:type_name -> tidemark.v1.ListParticipantsRequest
+	24, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
+	25, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
+	26, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
+	5,  // 17: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	5,  // 18: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	8,  // 19: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	9,  // 20: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	10, // 21: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	27, // 22: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	28, // 23: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	29, // 24: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	30, // 25: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	31, // 26: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	32, // 27: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	33, // 28: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	34, // 29: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	35, // 30: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	36, // 31: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	37, // 32: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	38, // 33: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	39, // 34: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	40, // 35: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	41, // 36: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	42, // 37: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	42, // 38: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	42, // 39: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	27, // 40: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	27, // 41: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	21, // 42: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	43, // 43: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	44, // 44: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	7,  // 45: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	11, // 46: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	43, // 47: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	13, // 48: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	49, // [49:49] is the sub-list for method output_type
+	49, // [49:49] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1661,6 +1854,9 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_Watch)(nil),
 		(*DeviceFrame_SetParticipants)(nil),
 		(*DeviceFrame_ListParticipants)(nil),
+		(*DeviceFrame_UpdateDialogs)(nil),
+		(*DeviceFrame_ListDialogs)(nil),
+		(*DeviceFrame_SyncDialogs)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -1677,6 +1873,9 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Signalled)(nil),
 		(*GatewayFrame_SetParticipants)(nil),
 		(*GatewayFrame_ListParticipants)(nil),
+		(*GatewayFrame_UpdateDialogs)(nil),
+		(*GatewayFrame_ListDialogs)(nil),
+		(*GatewayFrame_SyncDialogs)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),
@@ -1687,6 +1886,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_Receipt)(nil),
 		(*GatewayFrame_Presence)(nil),
 		(*GatewayFrame_Receipts)(nil),
+		(*GatewayFrame_DialogsChanged)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[8].OneofWrappers = []any{}
 	type x struct{}
@@ -1695,7 +1895,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_gateway_proto_rawDesc), len(file_rpc_tidemarkv1_gateway_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

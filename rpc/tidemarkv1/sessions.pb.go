@@ -962,6 +962,10 @@ type AttachResponse struct {
 	// The last SeqId of "_audit/removals" when signals and receipts were sent. The gateway passes them on only after
 	// it has acted on the removals up to there.
 	RemovalsSeqId uint64 `protobuf:"varint,7,opt,name=removals_seq_id,json=removalsSeqId,proto3" json:"removals_seq_id,omitempty"`
+	// Of the gateway's users. None is left out, but those of one user may be merged.
+	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
+	// The dialogs of any user may have changed without a notice.
+	AllDialogs    bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1043,6 +1047,20 @@ func (x *AttachResponse) GetRemovalsSeqId() uint64 {
 		return x.RemovalsSeqId
 	}
 	return 0
+}
+
+func (x *AttachResponse) GetDialogs() []*DialogNotice {
+	if x != nil {
+		return x.Dialogs
+	}
+	return nil
+}
+
+func (x *AttachResponse) GetAllDialogs() bool {
+	if x != nil {
+		return x.AllDialogs
+	}
+	return false
 }
 
 // Receipt is a cursor after an acknowledgement.
@@ -1140,6 +1158,69 @@ func (x *Receipt) GetByReader() bool {
 	return false
 }
 
+// DialogNotice says that dialogs of a user have changed in a way that its inbox does not show.
+type DialogNotice struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The log entry that has changed them, or 0 if the notice is merged or about all users of a timeline.
+	LogIndex uint64 `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
+	// How many commands of that entry have changed them.
+	Commands      uint32 `protobuf:"varint,3,opt,name=commands,proto3" json:"commands,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DialogNotice) Reset() {
+	*x = DialogNotice{}
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogNotice) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogNotice) ProtoMessage() {}
+
+func (x *DialogNotice) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogNotice.ProtoReflect.Descriptor instead.
+func (*DialogNotice) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *DialogNotice) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *DialogNotice) GetLogIndex() uint64 {
+	if x != nil {
+		return x.LogIndex
+	}
+	return 0
+}
+
+func (x *DialogNotice) GetCommands() uint32 {
+	if x != nil {
+		return x.Commands
+	}
+	return 0
+}
+
 type Eviction struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1154,7 +1235,7 @@ type Eviction struct {
 
 func (x *Eviction) Reset() {
 	*x = Eviction{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1166,7 +1247,7 @@ func (x *Eviction) String() string {
 func (*Eviction) ProtoMessage() {}
 
 func (x *Eviction) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1179,7 +1260,7 @@ func (x *Eviction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eviction.ProtoReflect.Descriptor instead.
 func (*Eviction) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Eviction) GetId() uint64 {
@@ -1220,7 +1301,7 @@ type SessionsQuestion struct {
 
 func (x *SessionsQuestion) Reset() {
 	*x = SessionsQuestion{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1232,7 +1313,7 @@ func (x *SessionsQuestion) String() string {
 func (*SessionsQuestion) ProtoMessage() {}
 
 func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1245,7 +1326,7 @@ func (x *SessionsQuestion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsQuestion.ProtoReflect.Descriptor instead.
 func (*SessionsQuestion) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SessionsQuestion) GetId() uint64 {
@@ -1274,7 +1355,7 @@ type SessionsAnswer struct {
 
 func (x *SessionsAnswer) Reset() {
 	*x = SessionsAnswer{}
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1286,7 +1367,7 @@ func (x *SessionsAnswer) String() string {
 func (*SessionsAnswer) ProtoMessage() {}
 
 func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_sessions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1299,7 +1380,7 @@ func (x *SessionsAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionsAnswer.ProtoReflect.Descriptor instead.
 func (*SessionsAnswer) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_sessions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *SessionsAnswer) GetId() uint64 {
@@ -1398,7 +1479,7 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\aunnamed\x18\x06 \x01(\bR\aunnamed\"?\n" +
 	"\vWatchChange\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x14\n" +
-	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xe8\x02\n" +
+	"\x05ended\x18\x02 \x01(\bR\x05ended\"\xbe\x03\n" +
 	"\x0eAttachResponse\x12!\n" +
 	"\fclock_micros\x18\x01 \x01(\x04R\vclockMicros\x124\n" +
 	"\asignals\x18\x02 \x03(\v2\x1a.tidemark.v1.SignalRequestR\asignals\x120\n" +
@@ -1406,7 +1487,10 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\bpresence\x18\x04 \x03(\v2\x15.tidemark.v1.PresenceR\bpresence\x123\n" +
 	"\tevictions\x18\x05 \x03(\v2\x15.tidemark.v1.EvictionR\tevictions\x12;\n" +
 	"\tquestions\x18\x06 \x03(\v2\x1d.tidemark.v1.SessionsQuestionR\tquestions\x12&\n" +
-	"\x0fremovals_seq_id\x18\a \x01(\x04R\rremovalsSeqId\"\xe3\x01\n" +
+	"\x0fremovals_seq_id\x18\a \x01(\x04R\rremovalsSeqId\x123\n" +
+	"\adialogs\x18\b \x03(\v2\x19.tidemark.v1.DialogNoticeR\adialogs\x12\x1f\n" +
+	"\vall_dialogs\x18\t \x01(\bR\n" +
+	"allDialogs\"\xe3\x01\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -1415,7 +1499,11 @@ const file_rpc_tidemarkv1_sessions_proto_rawDesc = "" +
 	"\ffloor_seq_id\x18\x05 \x01(\x04R\n" +
 	"floorSeqId\x12\x1b\n" +
 	"\tlog_index\x18\x06 \x01(\x04R\blogIndex\x12\x1b\n" +
-	"\tby_reader\x18\a \x01(\bR\bbyReader\"k\n" +
+	"\tby_reader\x18\a \x01(\bR\bbyReader\"[\n" +
+	"\fDialogNotice\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1b\n" +
+	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\x12\x1a\n" +
+	"\bcommands\x18\x03 \x01(\rR\bcommands\"k\n" +
 	"\bEviction\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1a\n" +
@@ -1449,7 +1537,7 @@ func file_rpc_tidemarkv1_sessions_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_sessions_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_rpc_tidemarkv1_sessions_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*SignalRequest)(nil),        // 0: tidemark.v1.SignalRequest
 	(*SignalResponse)(nil),       // 1: tidemark.v1.SignalResponse
@@ -1467,42 +1555,44 @@ var file_rpc_tidemarkv1_sessions_proto_goTypes = []any{
 	(*WatchChange)(nil),          // 13: tidemark.v1.WatchChange
 	(*AttachResponse)(nil),       // 14: tidemark.v1.AttachResponse
 	(*Receipt)(nil),              // 15: tidemark.v1.Receipt
-	(*Eviction)(nil),             // 16: tidemark.v1.Eviction
-	(*SessionsQuestion)(nil),     // 17: tidemark.v1.SessionsQuestion
-	(*SessionsAnswer)(nil),       // 18: tidemark.v1.SessionsAnswer
-	(*Session)(nil),              // 19: tidemark.v1.Session
+	(*DialogNotice)(nil),         // 16: tidemark.v1.DialogNotice
+	(*Eviction)(nil),             // 17: tidemark.v1.Eviction
+	(*SessionsQuestion)(nil),     // 18: tidemark.v1.SessionsQuestion
+	(*SessionsAnswer)(nil),       // 19: tidemark.v1.SessionsAnswer
+	(*Session)(nil),              // 20: tidemark.v1.Session
 }
 var file_rpc_tidemarkv1_sessions_proto_depIdxs = []int32{
 	4,  // 0: tidemark.v1.GetPresenceResponse.users:type_name -> tidemark.v1.Presence
-	19, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
+	20, // 1: tidemark.v1.ListSessionsResponse.sessions:type_name -> tidemark.v1.Session
 	7,  // 2: tidemark.v1.ListSessionsResponse.figures:type_name -> tidemark.v1.GatewayFigures
 	8,  // 3: tidemark.v1.GatewayFigures.stages:type_name -> tidemark.v1.StageFigures
 	12, // 4: tidemark.v1.AttachRequest.sessions:type_name -> tidemark.v1.SessionChange
 	13, // 5: tidemark.v1.AttachRequest.watches:type_name -> tidemark.v1.WatchChange
-	18, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
+	19, // 6: tidemark.v1.AttachRequest.answers:type_name -> tidemark.v1.SessionsAnswer
 	0,  // 7: tidemark.v1.AttachResponse.signals:type_name -> tidemark.v1.SignalRequest
 	15, // 8: tidemark.v1.AttachResponse.receipts:type_name -> tidemark.v1.Receipt
 	4,  // 9: tidemark.v1.AttachResponse.presence:type_name -> tidemark.v1.Presence
-	16, // 10: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
-	17, // 11: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
-	5,  // 12: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
-	19, // 13: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
-	7,  // 14: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
-	0,  // 15: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
-	2,  // 16: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
-	5,  // 17: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
-	9,  // 18: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
-	11, // 19: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
-	1,  // 20: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
-	3,  // 21: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
-	6,  // 22: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
-	10, // 23: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
-	14, // 24: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
-	20, // [20:25] is the sub-list for method output_type
-	15, // [15:20] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	17, // 10: tidemark.v1.AttachResponse.evictions:type_name -> tidemark.v1.Eviction
+	18, // 11: tidemark.v1.AttachResponse.questions:type_name -> tidemark.v1.SessionsQuestion
+	16, // 12: tidemark.v1.AttachResponse.dialogs:type_name -> tidemark.v1.DialogNotice
+	5,  // 13: tidemark.v1.SessionsQuestion.request:type_name -> tidemark.v1.ListSessionsRequest
+	20, // 14: tidemark.v1.SessionsAnswer.sessions:type_name -> tidemark.v1.Session
+	7,  // 15: tidemark.v1.SessionsAnswer.figures:type_name -> tidemark.v1.GatewayFigures
+	0,  // 16: tidemark.v1.SessionService.Signal:input_type -> tidemark.v1.SignalRequest
+	2,  // 17: tidemark.v1.SessionService.GetPresence:input_type -> tidemark.v1.GetPresenceRequest
+	5,  // 18: tidemark.v1.SessionService.ListSessions:input_type -> tidemark.v1.ListSessionsRequest
+	9,  // 19: tidemark.v1.SessionService.CloseSession:input_type -> tidemark.v1.CloseSessionRequest
+	11, // 20: tidemark.v1.SessionService.Attach:input_type -> tidemark.v1.AttachRequest
+	1,  // 21: tidemark.v1.SessionService.Signal:output_type -> tidemark.v1.SignalResponse
+	3,  // 22: tidemark.v1.SessionService.GetPresence:output_type -> tidemark.v1.GetPresenceResponse
+	6,  // 23: tidemark.v1.SessionService.ListSessions:output_type -> tidemark.v1.ListSessionsResponse
+	10, // 24: tidemark.v1.SessionService.CloseSession:output_type -> tidemark.v1.CloseSessionResponse
+	14, // 25: tidemark.v1.SessionService.Attach:output_type -> tidemark.v1.AttachResponse
+	21, // [21:26] is the sub-list for method output_type
+	16, // [16:21] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_sessions_proto_init() }
@@ -1517,7 +1607,7 @@ func file_rpc_tidemarkv1_sessions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_sessions_proto_rawDesc), len(file_rpc_tidemarkv1_sessions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

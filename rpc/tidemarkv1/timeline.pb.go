@@ -4039,8 +4039,12 @@ type ChangesRequest struct {
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// Also delivers the changes of participants.
 	WithParticipants bool `protobuf:"varint,6,opt,name=with_participants,json=withParticipants,proto3" json:"with_participants,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Also delivers the changes of dialogs. The caller gets them where it has the verb read.
+	WithDialogs bool `protobuf:"varint,7,opt,name=with_dialogs,json=withDialogs,proto3" json:"with_dialogs,omitempty"`
+	// Each appended message comes with its entries in inboxes.
+	WithInboxes   bool `protobuf:"varint,8,opt,name=with_inboxes,json=withInboxes,proto3" json:"with_inboxes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ChangesRequest) Reset() {
@@ -4122,6 +4126,20 @@ func (x *ChangesRequest) GetWithoutContent() bool {
 func (x *ChangesRequest) GetWithParticipants() bool {
 	if x != nil {
 		return x.WithParticipants
+	}
+	return false
+}
+
+func (x *ChangesRequest) GetWithDialogs() bool {
+	if x != nil {
+		return x.WithDialogs
+	}
+	return false
+}
+
+func (x *ChangesRequest) GetWithInboxes() bool {
+	if x != nil {
+		return x.WithInboxes
 	}
 	return false
 }
@@ -4261,9 +4279,20 @@ type Change struct {
 	//	*Change_TrimmedFirstSeqId
 	//	*Change_DeletedLastSeqId
 	//	*Change_Participant
+	//	*Change_Dialog
 	Change isChange_Change `protobuf_oneof:"change"`
 	// The message in appended is history that Import has brought, with a server time of the past.
-	Imported      bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
+	Imported bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
+	// Only with participant and dialog: the cluster clock at the change.
+	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
+	// Only with participant: the principal that made the change. It is empty without authentication,
+	// and for a change before feature level 16.
+	Actor string `protobuf:"bytes,11,opt,name=actor,proto3" json:"actor,omitempty"`
+	// Only with with_inboxes: where the message or revision entry was delivered, as far as the caller
+	// may read those inboxes. An entry may have been trimmed since: gone is never set.
+	Inboxes []*InboxEntry `protobuf:"bytes,12,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// The number of all its inboxes.
+	InboxCount    uint32 `protobuf:"varint,13,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4364,11 +4393,48 @@ func (x *Change) GetParticipant() *Participant {
 	return nil
 }
 
+func (x *Change) GetDialog() *DialogChange {
+	if x != nil {
+		if x, ok := x.Change.(*Change_Dialog); ok {
+			return x.Dialog
+		}
+	}
+	return nil
+}
+
 func (x *Change) GetImported() bool {
 	if x != nil {
 		return x.Imported
 	}
 	return false
+}
+
+func (x *Change) GetChangedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ChangedAt
+	}
+	return nil
+}
+
+func (x *Change) GetActor() string {
+	if x != nil {
+		return x.Actor
+	}
+	return ""
+}
+
+func (x *Change) GetInboxes() []*InboxEntry {
+	if x != nil {
+		return x.Inboxes
+	}
+	return nil
+}
+
+func (x *Change) GetInboxCount() uint32 {
+	if x != nil {
+		return x.InboxCount
+	}
+	return 0
 }
 
 type isChange_Change interface {
@@ -4402,6 +4468,11 @@ type Change_Participant struct {
 	Participant *Participant `protobuf:"bytes,7,opt,name=participant,proto3,oneof"`
 }
 
+type Change_Dialog struct {
+	// Only with with_dialogs.
+	Dialog *DialogChange `protobuf:"bytes,9,opt,name=dialog,proto3,oneof"`
+}
+
 func (*Change_Appended) isChange_Change() {}
 
 func (*Change_GoneSeqId) isChange_Change() {}
@@ -4411,6 +4482,8 @@ func (*Change_TrimmedFirstSeqId) isChange_Change() {}
 func (*Change_DeletedLastSeqId) isChange_Change() {}
 
 func (*Change_Participant) isChange_Change() {}
+
+func (*Change_Dialog) isChange_Change() {}
 
 type AckRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5575,6 +5648,7 @@ type Conversation struct {
 	Count            uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
 	FanOut           bool   `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	PrivateReadMarks bool   `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
+	AlwaysFanOut     bool   `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -5637,6 +5711,13 @@ func (x *Conversation) GetPrivateReadMarks() bool {
 	return false
 }
 
+func (x *Conversation) GetAlwaysFanOut() bool {
+	if x != nil {
+		return x.AlwaysFanOut
+	}
+	return false
+}
+
 // Join adds a participant, or changes one.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5646,7 +5727,10 @@ type Join struct {
 	Role ParticipantRole `protobuf:"varint,2,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
 	// The first SeqId that the user may see: 1 for the whole history, or 0 for what follows the join.
 	// A participant never loses history that it has.
-	FirstSeqId    uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// Sets the read mark of a new participant to the last message before the join, so its history is
+	// not unread. It needs feature level 16.
+	MarkRead      bool `protobuf:"varint,4,opt,name=mark_read,json=markRead,proto3" json:"mark_read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5702,6 +5786,13 @@ func (x *Join) GetFirstSeqId() uint64 {
 	return 0
 }
 
+func (x *Join) GetMarkRead() bool {
+	if x != nil {
+		return x.MarkRead
+	}
+	return false
+}
+
 type SetParticipantsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// It is created if it does not exist, unless the call only removes. It must not begin with "inbox/".
@@ -5718,7 +5809,10 @@ type SetParticipantsRequest struct {
 	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
 	// Appended in the same log entry, for the participants after the change. It has no timeline of its
 	// own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
-	Message       *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	Message *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	// Every append goes to the recipient set, whether or not it asks for that. It needs fan-out, and
+	// feature level 16.
+	AlwaysFanOut  *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5800,6 +5894,13 @@ func (x *SetParticipantsRequest) GetMessage() *AppendRequest {
 		return x.Message
 	}
 	return nil
+}
+
+func (x *SetParticipantsRequest) GetAlwaysFanOut() bool {
+	if x != nil && x.AlwaysFanOut != nil {
+		return *x.AlwaysFanOut
+	}
+	return false
 }
 
 type SetParticipantsResponse struct {
@@ -8432,6 +8533,1339 @@ func (x *ListTimelinesResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
+// Dialog is the state of one user in one conversation. A participant has one from its join to its
+// removal. Another user has one while it has a cursor. Timelines below "inbox/" and "settings/" have none.
+type Dialog struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// Absent for a user who is no participant.
+	Role ParticipantRole `protobuf:"varint,2,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
+	// The first SeqId that the timeline has for the user, and its last one.
+	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	LastSeqId  uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// These three are as in the user's Cursor.
+	ReadSeqId  uint64 `protobuf:"varint,5,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	FloorSeqId uint64 `protobuf:"varint,6,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	Unread     uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
+	Muted      bool   `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
+	// When the cluster will end the mute; absent if it has no end.
+	MutedUntil *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	Pinned     bool                   `protobuf:"varint,10,opt,name=pinned,proto3" json:"pinned,omitempty"`
+	// A reminder that changes no count of messages. It ends when the read mark or the floor rises.
+	MarkedUnread bool `protobuf:"varint,11,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
+	// The user has hidden the conversation, and no message has come since.
+	Hidden bool `protobuf:"varint,12,opt,name=hidden,proto3" json:"hidden,omitempty"`
+	// The highest DialogUpdate.hide_before_seq_id so far, or 0.
+	HiddenBeforeSeqId uint64 `protobuf:"varint,13,opt,name=hidden_before_seq_id,json=hiddenBeforeSeqId,proto3" json:"hidden_before_seq_id,omitempty"`
+	// The app's own. Other participants do not see them.
+	Attributes map[string]string `protobuf:"bytes,14,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Rises when the user's role, marks or settings change. A message does not change it.
+	Version uint64 `protobuf:"varint,15,opt,name=version,proto3" json:"version,omitempty"`
+	// The server time of the newest message that is not silent. Lists are ordered by it.
+	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
+	// Only with with_previews.
+	Preview       *Preview `protobuf:"bytes,17,opt,name=preview,proto3" json:"preview,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Dialog) Reset() {
+	*x = Dialog{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Dialog) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Dialog) ProtoMessage() {}
+
+func (x *Dialog) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
+func (*Dialog) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+}
+
+func (x *Dialog) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Dialog) GetRole() ParticipantRole {
+	if x != nil {
+		return x.Role
+	}
+	return ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED
+}
+
+func (x *Dialog) GetFirstSeqId() uint64 {
+	if x != nil {
+		return x.FirstSeqId
+	}
+	return 0
+}
+
+func (x *Dialog) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *Dialog) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *Dialog) GetFloorSeqId() uint64 {
+	if x != nil {
+		return x.FloorSeqId
+	}
+	return 0
+}
+
+func (x *Dialog) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *Dialog) GetMuted() bool {
+	if x != nil {
+		return x.Muted
+	}
+	return false
+}
+
+func (x *Dialog) GetMutedUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return nil
+}
+
+func (x *Dialog) GetPinned() bool {
+	if x != nil {
+		return x.Pinned
+	}
+	return false
+}
+
+func (x *Dialog) GetMarkedUnread() bool {
+	if x != nil {
+		return x.MarkedUnread
+	}
+	return false
+}
+
+func (x *Dialog) GetHidden() bool {
+	if x != nil {
+		return x.Hidden
+	}
+	return false
+}
+
+func (x *Dialog) GetHiddenBeforeSeqId() uint64 {
+	if x != nil {
+		return x.HiddenBeforeSeqId
+	}
+	return 0
+}
+
+func (x *Dialog) GetAttributes() map[string]string {
+	if x != nil {
+		return x.Attributes
+	}
+	return nil
+}
+
+func (x *Dialog) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Dialog) GetActiveAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ActiveAt
+	}
+	return nil
+}
+
+func (x *Dialog) GetPreview() *Preview {
+	if x != nil {
+		return x.Preview
+	}
+	return nil
+}
+
+// UnreadTotals are sums over the dialogs of a user that the caller may see.
+type UnreadTotals struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// All unread messages.
+	Unread uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
+	// Those in dialogs that are not muted.
+	Badge uint64 `protobuf:"varint,2,opt,name=badge,proto3" json:"badge,omitempty"`
+	// The dialogs that have unread messages, or are marked as unread.
+	UnreadDialogs uint64 `protobuf:"varint,3,opt,name=unread_dialogs,json=unreadDialogs,proto3" json:"unread_dialogs,omitempty"`
+	// Those of them that are not muted.
+	BadgeDialogs  uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnreadTotals) Reset() {
+	*x = UnreadTotals{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnreadTotals) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnreadTotals) ProtoMessage() {}
+
+func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
+func (*UnreadTotals) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *UnreadTotals) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *UnreadTotals) GetBadge() uint64 {
+	if x != nil {
+		return x.Badge
+	}
+	return 0
+}
+
+func (x *UnreadTotals) GetUnreadDialogs() uint64 {
+	if x != nil {
+		return x.UnreadDialogs
+	}
+	return 0
+}
+
+func (x *UnreadTotals) GetBadgeDialogs() uint64 {
+	if x != nil {
+		return x.BadgeDialogs
+	}
+	return 0
+}
+
+// DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins.
+type DialogUpdate struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Muted    *bool                  `protobuf:"varint,2,opt,name=muted,proto3,oneof" json:"muted,omitempty"`
+	// Only with muted set to true. A time that has passed ends the mute.
+	MutedUntil   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	Pinned       *bool                  `protobuf:"varint,4,opt,name=pinned,proto3,oneof" json:"pinned,omitempty"`
+	MarkedUnread *bool                  `protobuf:"varint,5,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"`
+	// These two only rise, as in AckItem. 0 changes nothing.
+	ReadSeqId  uint64 `protobuf:"varint,6,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	// Raises the floor to this SeqId, and hides the conversation while it has no message from there on.
+	// Give one more than the last SeqId that the user has seen.
+	HideBeforeSeqId uint64 `protobuf:"varint,8,opt,name=hide_before_seq_id,json=hideBeforeSeqId,proto3" json:"hide_before_seq_id,omitempty"`
+	// A dialog has at most 1,024 bytes of keys and values.
+	SetAttributes    map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	RemoveAttributes []string          `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *DialogUpdate) Reset() {
+	*x = DialogUpdate{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogUpdate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogUpdate) ProtoMessage() {}
+
+func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
+func (*DialogUpdate) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+}
+
+func (x *DialogUpdate) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *DialogUpdate) GetMuted() bool {
+	if x != nil && x.Muted != nil {
+		return *x.Muted
+	}
+	return false
+}
+
+func (x *DialogUpdate) GetMutedUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return nil
+}
+
+func (x *DialogUpdate) GetPinned() bool {
+	if x != nil && x.Pinned != nil {
+		return *x.Pinned
+	}
+	return false
+}
+
+func (x *DialogUpdate) GetMarkedUnread() bool {
+	if x != nil && x.MarkedUnread != nil {
+		return *x.MarkedUnread
+	}
+	return false
+}
+
+func (x *DialogUpdate) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *DialogUpdate) GetFloorSeqId() uint64 {
+	if x != nil {
+		return x.FloorSeqId
+	}
+	return 0
+}
+
+func (x *DialogUpdate) GetHideBeforeSeqId() uint64 {
+	if x != nil {
+		return x.HideBeforeSeqId
+	}
+	return 0
+}
+
+func (x *DialogUpdate) GetSetAttributes() map[string]string {
+	if x != nil {
+		return x.SetAttributes
+	}
+	return nil
+}
+
+func (x *DialogUpdate) GetRemoveAttributes() []string {
+	if x != nil {
+		return x.RemoveAttributes
+	}
+	return nil
+}
+
+type UpdateDialogsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller needs what an Ack of this reader needs.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// 1 to 100, each of another timeline. All or nothing, unless partial_success is set. One fails with
+	// TIMELINE_NOT_FOUND or PERMISSION_DENIED as an AckItem does, and with INVALID_ARGUMENT if the user
+	// has no dialog there.
+	Updates []*DialogUpdate `protobuf:"bytes,2,rep,name=updates,proto3" json:"updates,omitempty"`
+	// An update that fails is in failed, and the others are done.
+	PartialSuccess bool `protobuf:"varint,3,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *UpdateDialogsRequest) Reset() {
+	*x = UpdateDialogsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateDialogsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateDialogsRequest) ProtoMessage() {}
+
+func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
+func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+}
+
+func (x *UpdateDialogsRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UpdateDialogsRequest) GetUpdates() []*DialogUpdate {
+	if x != nil {
+		return x.Updates
+	}
+	return nil
+}
+
+func (x *UpdateDialogsRequest) GetPartialSuccess() bool {
+	if x != nil {
+		return x.PartialSuccess
+	}
+	return false
+}
+
+type UpdateDialogsResponse struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Failed   []*TimelineError       `protobuf:"bytes,1,rep,name=failed,proto3" json:"failed,omitempty"`
+	Position []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// The version of the dialogs that the call has changed. An answer whose applied_index is at least
+	// this shows the updates.
+	Version       uint64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateDialogsResponse) Reset() {
+	*x = UpdateDialogsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateDialogsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateDialogsResponse) ProtoMessage() {}
+
+func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
+func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+}
+
+func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
+	if x != nil {
+		return x.Failed
+	}
+	return nil
+}
+
+func (x *UpdateDialogsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *UpdateDialogsResponse) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+type ListDialogsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller needs what ListCursors of this reader needs, and sees the same timelines.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// Only timelines whose ids begin with it, in the totals too.
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// At most 1,000; 0 is 100.
+	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// next_page_token of the page before. A dialog that has moved up since is not listed again.
+	PageToken    string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency  *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	WithPreviews bool         `protobuf:"varint,6,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// A page ends there, but has at least one dialog. At most 4 MiB; 0 is 2 MiB.
+	MaxBytes      uint32 `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	WithHidden    bool   `protobuf:"varint,8,opt,name=with_hidden,json=withHidden,proto3" json:"with_hidden,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDialogsRequest) Reset() {
+	*x = ListDialogsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDialogsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDialogsRequest) ProtoMessage() {}
+
+func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
+func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+}
+
+func (x *ListDialogsRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ListDialogsRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *ListDialogsRequest) GetPageSize() uint32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *ListDialogsRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+func (x *ListDialogsRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+func (x *ListDialogsRequest) GetWithPreviews() bool {
+	if x != nil {
+		return x.WithPreviews
+	}
+	return false
+}
+
+func (x *ListDialogsRequest) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
+func (x *ListDialogsRequest) GetWithHidden() bool {
+	if x != nil {
+		return x.WithHidden
+	}
+	return false
+}
+
+type ListDialogsResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Dialogs []*Dialog              `protobuf:"bytes,1,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
+	Totals  *UnreadTotals          `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
+	// Empty on the last page.
+	NextPageToken string   `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	Position      []byte   `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64   `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	History       *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDialogsResponse) Reset() {
+	*x = ListDialogsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDialogsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDialogsResponse) ProtoMessage() {}
+
+func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
+func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *ListDialogsResponse) GetDialogs() []*Dialog {
+	if x != nil {
+		return x.Dialogs
+	}
+	return nil
+}
+
+func (x *ListDialogsResponse) GetTotals() *UnreadTotals {
+	if x != nil {
+		return x.Totals
+	}
+	return nil
+}
+
+func (x *ListDialogsResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *ListDialogsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *ListDialogsResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *ListDialogsResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+type SyncDialogsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// These two are as in ListDialogsRequest.
+	User   string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// That of the last answer that the client has stored. Without one, all dialogs come.
+	SyncToken    string       `protobuf:"bytes,3,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
+	Consistency  *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	WithPreviews bool         `protobuf:"varint,5,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// An answer ends there, or after 1,000 dialogs. At most 4 MiB; 0 is 2 MiB.
+	MaxBytes      uint32 `protobuf:"varint,6,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncDialogsRequest) Reset() {
+	*x = SyncDialogsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncDialogsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncDialogsRequest) ProtoMessage() {}
+
+func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
+func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *SyncDialogsRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *SyncDialogsRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *SyncDialogsRequest) GetSyncToken() string {
+	if x != nil {
+		return x.SyncToken
+	}
+	return ""
+}
+
+func (x *SyncDialogsRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+func (x *SyncDialogsRequest) GetWithPreviews() bool {
+	if x != nil {
+		return x.WithPreviews
+	}
+	return false
+}
+
+func (x *SyncDialogsRequest) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
+type SyncDialogsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Those that are new or may have changed in any field, in no order, and the hidden ones too.
+	Dialogs []*Dialog `protobuf:"bytes,1,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
+	// Timelines in which the user has no dialog any more.
+	Removed []string `protobuf:"bytes,2,rep,name=removed,proto3" json:"removed,omitempty"`
+	// The whole list begins with this answer. When has_more is false, drop the dialogs that have not
+	// come since. It is set without a token, and if the token is too old, or of another history, user,
+	// prefix or set of grants.
+	FromStart bool `protobuf:"varint,3,opt,name=from_start,json=fromStart,proto3" json:"from_start,omitempty"`
+	// Call again at once, with the new token.
+	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
+	// Store it together with the dialogs. It is good on every node.
+	SyncToken string `protobuf:"bytes,5,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
+	// Absent with has_more.
+	Totals        *UnreadTotals `protobuf:"bytes,6,opt,name=totals,proto3" json:"totals,omitempty"`
+	Position      []byte        `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64        `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	History       *History      `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncDialogsResponse) Reset() {
+	*x = SyncDialogsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncDialogsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncDialogsResponse) ProtoMessage() {}
+
+func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
+func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+}
+
+func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
+	if x != nil {
+		return x.Dialogs
+	}
+	return nil
+}
+
+func (x *SyncDialogsResponse) GetRemoved() []string {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *SyncDialogsResponse) GetFromStart() bool {
+	if x != nil {
+		return x.FromStart
+	}
+	return false
+}
+
+func (x *SyncDialogsResponse) GetHasMore() bool {
+	if x != nil {
+		return x.HasMore
+	}
+	return false
+}
+
+func (x *SyncDialogsResponse) GetSyncToken() string {
+	if x != nil {
+		return x.SyncToken
+	}
+	return ""
+}
+
+func (x *SyncDialogsResponse) GetTotals() *UnreadTotals {
+	if x != nil {
+		return x.Totals
+	}
+	return nil
+}
+
+func (x *SyncDialogsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *SyncDialogsResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *SyncDialogsResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+type GetUnreadRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 to 1,000, with at most 4,000 timelines together. The rights are those of ListDialogs.
+	Users []*UnreadQuery `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// The totals cover only timelines whose ids begin with it.
+	Prefix        string       `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Consistency   *Consistency `protobuf:"bytes,3,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetUnreadRequest) Reset() {
+	*x = GetUnreadRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetUnreadRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetUnreadRequest) ProtoMessage() {}
+
+func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
+func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+}
+
+func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *GetUnreadRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *GetUnreadRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+type UnreadQuery struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// Also asks how far the user is in these. They may be inboxes.
+	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	// Leaves the totals out, which saves counting them.
+	WithoutTotals bool `protobuf:"varint,3,opt,name=without_totals,json=withoutTotals,proto3" json:"without_totals,omitempty"`
+	// Asks for Progress.stored_seq_id, which costs a scan of the user's devices in each timeline.
+	WithStored    bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnreadQuery) Reset() {
+	*x = UnreadQuery{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnreadQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnreadQuery) ProtoMessage() {}
+
+func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
+func (*UnreadQuery) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+}
+
+func (x *UnreadQuery) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UnreadQuery) GetTimelines() []string {
+	if x != nil {
+		return x.Timelines
+	}
+	return nil
+}
+
+func (x *UnreadQuery) GetWithoutTotals() bool {
+	if x != nil {
+		return x.WithoutTotals
+	}
+	return false
+}
+
+func (x *UnreadQuery) GetWithStored() bool {
+	if x != nil {
+		return x.WithStored
+	}
+	return false
+}
+
+type GetUnreadResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In the order of the request.
+	Users         []*UserUnread `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	Position      []byte        `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64        `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	History       *History      `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetUnreadResponse) Reset() {
+	*x = GetUnreadResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetUnreadResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetUnreadResponse) ProtoMessage() {}
+
+func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
+func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+}
+
+func (x *GetUnreadResponse) GetUsers() []*UserUnread {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *GetUnreadResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *GetUnreadResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *GetUnreadResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+type UserUnread struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	User   string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Totals *UnreadTotals          `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
+	// In the order of the request.
+	Timelines     []*Progress `protobuf:"bytes,3,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UserUnread) Reset() {
+	*x = UserUnread{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserUnread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserUnread) ProtoMessage() {}
+
+func (x *UserUnread) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
+func (*UserUnread) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+}
+
+func (x *UserUnread) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *UserUnread) GetTotals() *UnreadTotals {
+	if x != nil {
+		return x.Totals
+	}
+	return nil
+}
+
+func (x *UserUnread) GetTimelines() []*Progress {
+	if x != nil {
+		return x.Timelines
+	}
+	return nil
+}
+
+// Progress says how far a user is in a timeline, whether or not it has a dialog there.
+type Progress struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// The timeline does not exist, or the caller may not see the user's cursors there. Nothing else is set.
+	Missing bool `protobuf:"varint,2,opt,name=missing,proto3" json:"missing,omitempty"`
+	// The user has a dialog. Without one, unread is 0.
+	Listed bool `protobuf:"varint,3,opt,name=listed,proto3" json:"listed,omitempty"`
+	// The timeline has or had participants, and the user is neither one of them nor in its recipient set.
+	Outsider bool `protobuf:"varint,4,opt,name=outsider,proto3" json:"outsider,omitempty"`
+	// The first SeqId that counts for the user: what is before it is trimmed, cleared or before the join.
+	VisibleSeqId uint64 `protobuf:"varint,5,opt,name=visible_seq_id,json=visibleSeqId,proto3" json:"visible_seq_id,omitempty"`
+	LastSeqId    uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	ReadSeqId    uint64 `protobuf:"varint,7,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	Unread       uint64 `protobuf:"varint,8,opt,name=unread,proto3" json:"unread,omitempty"`
+	Muted        bool   `protobuf:"varint,9,opt,name=muted,proto3" json:"muted,omitempty"`
+	// Only with with_stored: the highest delivered mark of the user and its devices.
+	StoredSeqId   uint64 `protobuf:"varint,10,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Progress) Reset() {
+	*x = Progress{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Progress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Progress) ProtoMessage() {}
+
+func (x *Progress) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Progress.ProtoReflect.Descriptor instead.
+func (*Progress) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+}
+
+func (x *Progress) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Progress) GetMissing() bool {
+	if x != nil {
+		return x.Missing
+	}
+	return false
+}
+
+func (x *Progress) GetListed() bool {
+	if x != nil {
+		return x.Listed
+	}
+	return false
+}
+
+func (x *Progress) GetOutsider() bool {
+	if x != nil {
+		return x.Outsider
+	}
+	return false
+}
+
+func (x *Progress) GetVisibleSeqId() uint64 {
+	if x != nil {
+		return x.VisibleSeqId
+	}
+	return 0
+}
+
+func (x *Progress) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *Progress) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *Progress) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *Progress) GetMuted() bool {
+	if x != nil {
+		return x.Muted
+	}
+	return false
+}
+
+func (x *Progress) GetStoredSeqId() uint64 {
+	if x != nil {
+		return x.StoredSeqId
+	}
+	return 0
+}
+
+// DialogChange says that a dialog may have changed, appeared or gone. Ask for its state. A message or
+// a revision that goes to the recipient set makes no such change.
+type DialogChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for all users who have a dialog there: the timeline has new attributes, was trimmed, or has
+	// entries that did not go to its recipient set.
+	User          string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DialogChange) Reset() {
+	*x = DialogChange{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogChange) ProtoMessage() {}
+
+func (x *DialogChange) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
+func (*DialogChange) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+}
+
+func (x *DialogChange) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 type Consistency_Linearizable struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -8440,7 +9874,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8452,7 +9886,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8477,7 +9911,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8489,7 +9923,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8523,7 +9957,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8535,7 +9969,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8874,14 +10308,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vTailTrimmed\x12 \n" +
 	"\ffirst_seq_id\x18\x01 \x01(\x04R\n" +
 	"firstSeqId\"\x12\n" +
-	"\x10TailUnsubscribed\"\xf5\x01\n" +
+	"\x10TailUnsubscribed\"\xbb\x02\n" +
 	"\x0eChangesRequest\x12\x1c\n" +
 	"\bposition\x18\x01 \x01(\fH\x00R\bposition\x12\x12\n" +
 	"\x03now\x18\x02 \x01(\bH\x00R\x03now\x12\x16\n" +
 	"\x06prefix\x18\x03 \x01(\tR\x06prefix\x12:\n" +
 	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12'\n" +
 	"\x0fwithout_content\x18\x05 \x01(\bR\x0ewithoutContent\x12+\n" +
-	"\x11with_participants\x18\x06 \x01(\bR\x10withParticipantsB\a\n" +
+	"\x11with_participants\x18\x06 \x01(\bR\x10withParticipants\x12!\n" +
+	"\fwith_dialogs\x18\a \x01(\bR\vwithDialogs\x12!\n" +
+	"\fwith_inboxes\x18\b \x01(\bR\vwithInboxesB\a\n" +
 	"\x05start\"\x99\x02\n" +
 	"\x0fChangesResponse\x12-\n" +
 	"\achanges\x18\x01 \x03(\v2\x13.tidemark.v1.ChangeR\achanges\x12\x1a\n" +
@@ -8892,7 +10328,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ahistory\x18\x06 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12\x1e\n" +
 	"\n" +
 	"exceptions\x18\a \x01(\fR\n" +
-	"exceptions\"\xde\x02\n" +
+	"exceptions\"\xb8\x04\n" +
 	"\x06Change\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\fR\bposition\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x122\n" +
@@ -8900,8 +10336,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vgone_seq_id\x18\x04 \x01(\x04H\x00R\tgoneSeqId\x121\n" +
 	"\x14trimmed_first_seq_id\x18\x05 \x01(\x04H\x00R\x11trimmedFirstSeqId\x12/\n" +
 	"\x13deleted_last_seq_id\x18\x06 \x01(\x04H\x00R\x10deletedLastSeqId\x12<\n" +
-	"\vparticipant\x18\a \x01(\v2\x18.tidemark.v1.ParticipantH\x00R\vparticipant\x12\x1a\n" +
-	"\bimported\x18\b \x01(\bR\bimportedB\b\n" +
+	"\vparticipant\x18\a \x01(\v2\x18.tidemark.v1.ParticipantH\x00R\vparticipant\x123\n" +
+	"\x06dialog\x18\t \x01(\v2\x19.tidemark.v1.DialogChangeH\x00R\x06dialog\x12\x1a\n" +
+	"\bimported\x18\b \x01(\bR\bimported\x129\n" +
+	"\n" +
+	"changed_at\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\tchangedAt\x12\x14\n" +
+	"\x05actor\x18\v \x01(\tR\x05actor\x121\n" +
+	"\ainboxes\x18\f \x03(\v2\x17.tidemark.v1.InboxEntryR\ainboxes\x12\x1f\n" +
+	"\vinbox_count\x18\r \x01(\rR\n" +
+	"inboxCountB\b\n" +
 	"\x06change\"\x91\x01\n" +
 	"\n" +
 	"AckRequest\x12\x16\n" +
@@ -9008,17 +10452,19 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x04 \x01(\x04R\n" +
 	"firstSeqId\x127\n" +
-	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\x85\x01\n" +
+	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\xab\x01\n" +
 	"\fConversation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x17\n" +
 	"\afan_out\x18\x03 \x01(\bR\x06fanOut\x12,\n" +
-	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\"n\n" +
+	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\x12$\n" +
+	"\x0ealways_fan_out\x18\x05 \x01(\bR\falwaysFanOut\"\x8b\x01\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
-	"firstSeqId\"\xe0\x02\n" +
+	"firstSeqId\x12\x1b\n" +
+	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\x9e\x03\n" +
 	"\x16SetParticipantsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12#\n" +
 	"\x03add\x18\x02 \x03(\v2\x11.tidemark.v1.JoinR\x03add\x12\x16\n" +
@@ -9026,11 +10472,13 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\afan_out\x18\x04 \x01(\bH\x00R\x06fanOut\x88\x01\x01\x121\n" +
 	"\x12private_read_marks\x18\x05 \x01(\bH\x01R\x10privateReadMarks\x88\x01\x01\x12.\n" +
 	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x124\n" +
-	"\amessage\x18\a \x01(\v2\x1a.tidemark.v1.AppendRequestR\amessageB\n" +
+	"\amessage\x18\a \x01(\v2\x1a.tidemark.v1.AppendRequestR\amessage\x12)\n" +
+	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
-	"\x11_expected_version\"\xab\x01\n" +
+	"\x11_expected_versionB\x11\n" +
+	"\x0f_always_fan_out\"\xab\x01\n" +
 	"\x17SetParticipantsResponse\x12=\n" +
 	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
 	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
@@ -9259,7 +10707,139 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex*U\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xd2\x05\n" +
+	"\x06Dialog\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
+	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
+	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
+	"firstSeqId\x12\x1e\n" +
+	"\vlast_seq_id\x18\x04 \x01(\x04R\tlastSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\x05 \x01(\x04R\treadSeqId\x12 \n" +
+	"\ffloor_seq_id\x18\x06 \x01(\x04R\n" +
+	"floorSeqId\x12\x16\n" +
+	"\x06unread\x18\a \x01(\x04R\x06unread\x12\x14\n" +
+	"\x05muted\x18\b \x01(\bR\x05muted\x12;\n" +
+	"\vmuted_until\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"mutedUntil\x12\x16\n" +
+	"\x06pinned\x18\n" +
+	" \x01(\bR\x06pinned\x12#\n" +
+	"\rmarked_unread\x18\v \x01(\bR\fmarkedUnread\x12\x16\n" +
+	"\x06hidden\x18\f \x01(\bR\x06hidden\x12/\n" +
+	"\x14hidden_before_seq_id\x18\r \x01(\x04R\x11hiddenBeforeSeqId\x12C\n" +
+	"\n" +
+	"attributes\x18\x0e \x03(\v2#.tidemark.v1.Dialog.AttributesEntryR\n" +
+	"attributes\x12\x18\n" +
+	"\aversion\x18\x0f \x01(\x04R\aversion\x127\n" +
+	"\tactive_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x12.\n" +
+	"\apreview\x18\x11 \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x1a=\n" +
+	"\x0fAttributesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x88\x01\n" +
+	"\fUnreadTotals\x12\x16\n" +
+	"\x06unread\x18\x01 \x01(\x04R\x06unread\x12\x14\n" +
+	"\x05badge\x18\x02 \x01(\x04R\x05badge\x12%\n" +
+	"\x0eunread_dialogs\x18\x03 \x01(\x04R\runreadDialogs\x12#\n" +
+	"\rbadge_dialogs\x18\x04 \x01(\x04R\fbadgeDialogs\"\xa3\x04\n" +
+	"\fDialogUpdate\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x19\n" +
+	"\x05muted\x18\x02 \x01(\bH\x00R\x05muted\x88\x01\x01\x12;\n" +
+	"\vmuted_until\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"mutedUntil\x12\x1b\n" +
+	"\x06pinned\x18\x04 \x01(\bH\x01R\x06pinned\x88\x01\x01\x12(\n" +
+	"\rmarked_unread\x18\x05 \x01(\bH\x02R\fmarkedUnread\x88\x01\x01\x12\x1e\n" +
+	"\vread_seq_id\x18\x06 \x01(\x04R\treadSeqId\x12 \n" +
+	"\ffloor_seq_id\x18\a \x01(\x04R\n" +
+	"floorSeqId\x12+\n" +
+	"\x12hide_before_seq_id\x18\b \x01(\x04R\x0fhideBeforeSeqId\x12S\n" +
+	"\x0eset_attributes\x18\t \x03(\v2,.tidemark.v1.DialogUpdate.SetAttributesEntryR\rsetAttributes\x12+\n" +
+	"\x11remove_attributes\x18\n" +
+	" \x03(\tR\x10removeAttributes\x1a@\n" +
+	"\x12SetAttributesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
+	"\x06_mutedB\t\n" +
+	"\a_pinnedB\x10\n" +
+	"\x0e_marked_unread\"\x88\x01\n" +
+	"\x14UpdateDialogsRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x123\n" +
+	"\aupdates\x18\x02 \x03(\v2\x19.tidemark.v1.DialogUpdateR\aupdates\x12'\n" +
+	"\x0fpartial_success\x18\x03 \x01(\bR\x0epartialSuccess\"\x81\x01\n" +
+	"\x15UpdateDialogsResponse\x122\n" +
+	"\x06failed\x18\x01 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\x04R\aversion\"\x9b\x02\n" +
+	"\x12ListDialogsRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1b\n" +
+	"\tpage_size\x18\x03 \x01(\rR\bpageSize\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x04 \x01(\tR\tpageToken\x12:\n" +
+	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12#\n" +
+	"\rwith_previews\x18\x06 \x01(\bR\fwithPreviews\x12\x1b\n" +
+	"\tmax_bytes\x18\a \x01(\rR\bmaxBytes\x12\x1f\n" +
+	"\vwith_hidden\x18\b \x01(\bR\n" +
+	"withHidden\"\x90\x02\n" +
+	"\x13ListDialogsResponse\x12-\n" +
+	"\adialogs\x18\x01 \x03(\v2\x13.tidemark.v1.DialogR\adialogs\x121\n" +
+	"\x06totals\x18\x02 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x12&\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12.\n" +
+	"\ahistory\x18\x06 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\xdd\x01\n" +
+	"\x12SyncDialogsRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1d\n" +
+	"\n" +
+	"sync_token\x18\x03 \x01(\tR\tsyncToken\x12:\n" +
+	"\vconsistency\x18\x04 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12#\n" +
+	"\rwith_previews\x18\x05 \x01(\bR\fwithPreviews\x12\x1b\n" +
+	"\tmax_bytes\x18\x06 \x01(\rR\bmaxBytes\"\xdb\x02\n" +
+	"\x13SyncDialogsResponse\x12-\n" +
+	"\adialogs\x18\x01 \x03(\v2\x13.tidemark.v1.DialogR\adialogs\x12\x18\n" +
+	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x1d\n" +
+	"\n" +
+	"from_start\x18\x03 \x01(\bR\tfromStart\x12\x19\n" +
+	"\bhas_more\x18\x04 \x01(\bR\ahasMore\x12\x1d\n" +
+	"\n" +
+	"sync_token\x18\x05 \x01(\tR\tsyncToken\x121\n" +
+	"\x06totals\x18\x06 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x12\x1a\n" +
+	"\bposition\x18\a \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\b \x01(\x04R\fappliedIndex\x12.\n" +
+	"\ahistory\x18\t \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\x96\x01\n" +
+	"\x10GetUnreadRequest\x12.\n" +
+	"\x05users\x18\x01 \x03(\v2\x18.tidemark.v1.UnreadQueryR\x05users\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12:\n" +
+	"\vconsistency\x18\x03 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\x87\x01\n" +
+	"\vUnreadQuery\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
+	"\ttimelines\x18\x02 \x03(\tR\ttimelines\x12%\n" +
+	"\x0ewithout_totals\x18\x03 \x01(\bR\rwithoutTotals\x12\x1f\n" +
+	"\vwith_stored\x18\x04 \x01(\bR\n" +
+	"withStored\"\xb3\x01\n" +
+	"\x11GetUnreadResponse\x12-\n" +
+	"\x05users\x18\x01 \x03(\v2\x17.tidemark.v1.UserUnreadR\x05users\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\x12.\n" +
+	"\ahistory\x18\x04 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\"\x88\x01\n" +
+	"\n" +
+	"UserUnread\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x121\n" +
+	"\x06totals\x18\x02 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x123\n" +
+	"\ttimelines\x18\x03 \x03(\v2\x15.tidemark.v1.ProgressR\ttimelines\"\xac\x02\n" +
+	"\bProgress\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
+	"\amissing\x18\x02 \x01(\bR\amissing\x12\x16\n" +
+	"\x06listed\x18\x03 \x01(\bR\x06listed\x12\x1a\n" +
+	"\boutsider\x18\x04 \x01(\bR\boutsider\x12$\n" +
+	"\x0evisible_seq_id\x18\x05 \x01(\x04R\fvisibleSeqId\x12\x1e\n" +
+	"\vlast_seq_id\x18\x06 \x01(\x04R\tlastSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\a \x01(\x04R\treadSeqId\x12\x16\n" +
+	"\x06unread\x18\b \x01(\x04R\x06unread\x12\x14\n" +
+	"\x05muted\x18\t \x01(\bR\x05muted\x12\"\n" +
+	"\rstored_seq_id\x18\n" +
+	" \x01(\x04R\vstoredSeqId\"\"\n" +
+	"\fDialogChange\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user*U\n" +
 	"\tDirection\x12\x19\n" +
 	"\x15DIRECTION_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11DIRECTION_FORWARD\x10\x01\x12\x16\n" +
@@ -9286,7 +10866,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
 	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
-	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xa8\x10\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xf0\x12\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -9305,7 +10885,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\rSetRecipients\x12!.tidemark.v1.SetRecipientsRequest\x1a\".tidemark.v1.SetRecipientsResponse\x12Y\n" +
 	"\x0eListRecipients\x12\".tidemark.v1.ListRecipientsRequest\x1a#.tidemark.v1.ListRecipientsResponse\x12\\\n" +
 	"\x0fSetParticipants\x12#.tidemark.v1.SetParticipantsRequest\x1a$.tidemark.v1.SetParticipantsResponse\x12_\n" +
-	"\x10ListParticipants\x12$.tidemark.v1.ListParticipantsRequest\x1a%.tidemark.v1.ListParticipantsResponse\x12G\n" +
+	"\x10ListParticipants\x12$.tidemark.v1.ListParticipantsRequest\x1a%.tidemark.v1.ListParticipantsResponse\x12V\n" +
+	"\rUpdateDialogs\x12!.tidemark.v1.UpdateDialogsRequest\x1a\".tidemark.v1.UpdateDialogsResponse\x12P\n" +
+	"\vListDialogs\x12\x1f.tidemark.v1.ListDialogsRequest\x1a .tidemark.v1.ListDialogsResponse\x12P\n" +
+	"\vSyncDialogs\x12\x1f.tidemark.v1.SyncDialogsRequest\x1a .tidemark.v1.SyncDialogsResponse\x12J\n" +
+	"\tGetUnread\x12\x1d.tidemark.v1.GetUnreadRequest\x1a\x1e.tidemark.v1.GetUnreadResponse\x12G\n" +
 	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12Y\n" +
 	"\x0eUpdateTimeline\x12\".tidemark.v1.UpdateTimelineRequest\x1a#.tidemark.v1.UpdateTimelineResponse\x12;\n" +
 	"\x04Trim\x12\x18.tidemark.v1.TrimRequest\x1a\x19.tidemark.v1.TrimResponse\x12Y\n" +
@@ -9329,7 +10913,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 123)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -9433,36 +11017,53 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*GetTimelineResponse)(nil),      // 99: tidemark.v1.GetTimelineResponse
 	(*ListTimelinesRequest)(nil),     // 100: tidemark.v1.ListTimelinesRequest
 	(*ListTimelinesResponse)(nil),    // 101: tidemark.v1.ListTimelinesResponse
-	nil,                              // 102: tidemark.v1.Message.AttributesEntry
-	nil,                              // 103: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 104: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 105: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 106: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 107: tidemark.v1.Consistency.Local
-	nil,                              // 108: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 109: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 110: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 111: tidemark.v1.RevisedContent.AttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 112: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 113: google.protobuf.Duration
+	(*Dialog)(nil),                   // 102: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 103: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 104: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 105: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 106: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 107: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 108: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 109: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 110: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 111: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 112: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 113: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 114: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 115: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 116: tidemark.v1.DialogChange
+	nil,                              // 117: tidemark.v1.Message.AttributesEntry
+	nil,                              // 118: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 119: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 120: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 121: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 122: tidemark.v1.Consistency.Local
+	nil,                              // 123: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 124: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 125: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 126: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 127: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 128: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 129: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 130: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	102, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	112, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	112, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	117, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	129, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	129, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	9,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	7,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	8,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	112, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	103, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	112, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	129, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	118, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	129, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	11,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	112, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	129, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	10,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	15,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	12,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	16,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	104, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	119, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	16,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	10,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	19,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -9472,10 +11073,10 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	16,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	23,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	16,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	105, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	106, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	107, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	112, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	120, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	121, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	122, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	129, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	25,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	27,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
@@ -9516,122 +11117,156 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	24,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
 	6,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
 	65,  // 68: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	53,  // 69: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	55,  // 70: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	17,  // 71: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	112, // 72: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	112, // 73: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	56,  // 74: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	6,   // 75: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	108, // 76: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 77: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	25,  // 78: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 79: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	55,  // 80: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	24,  // 81: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	17,  // 82: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	25,  // 83: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 84: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	112, // 85: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 86: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	67,  // 87: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	10,  // 88: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	66,  // 89: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	12,  // 90: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	25,  // 91: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	65,  // 92: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	66,  // 93: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	74,  // 94: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	112, // 95: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	112, // 96: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	109, // 97: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	110, // 98: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	75,  // 99: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	6,   // 100: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	82,  // 101: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	55,  // 102: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	83,  // 103: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	80,  // 104: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	81,  // 105: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	85,  // 106: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	111, // 107: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	112, // 108: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	75,  // 109: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	113, // 110: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	113, // 111: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	113, // 112: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	113, // 113: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	89,  // 114: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	6,   // 115: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	6,   // 116: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	75,  // 117: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 118: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	89,  // 119: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	75,  // 120: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 121: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	75,  // 122: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 123: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	5,   // 124: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	75,  // 125: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	10,  // 126: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	13,  // 127: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	18,  // 128: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	26,  // 129: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	29,  // 130: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	31,  // 131: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	37,  // 132: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	40,  // 133: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	78,  // 134: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	84,  // 135: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	49,  // 136: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	52,  // 137: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	57,  // 138: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	59,  // 139: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	61,  // 140: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	63,  // 141: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	68,  // 142: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	70,  // 143: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	72,  // 144: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	76,  // 145: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	87,  // 146: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	96,  // 147: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	90,  // 148: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	94,  // 149: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	92,  // 150: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	98,  // 151: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	100, // 152: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	12,  // 153: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	14,  // 154: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	22,  // 155: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	28,  // 156: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	30,  // 157: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	34,  // 158: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	39,  // 159: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	42,  // 160: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	79,  // 161: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	86,  // 162: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	50,  // 163: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	54,  // 164: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	58,  // 165: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	60,  // 166: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	62,  // 167: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	64,  // 168: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	69,  // 169: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	71,  // 170: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	73,  // 171: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	77,  // 172: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	88,  // 173: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	97,  // 174: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	91,  // 175: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	95,  // 176: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	93,  // 177: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	99,  // 178: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	101, // 179: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	153, // [153:180] is the sub-list for method output_type
-	126, // [126:153] is the sub-list for method input_type
-	126, // [126:126] is the sub-list for extension type_name
-	126, // [126:126] is the sub-list for extension extendee
-	0,   // [0:126] is the sub-list for field type_name
+	116, // 69: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	129, // 70: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	82,  // 71: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	53,  // 72: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	55,  // 73: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	17,  // 74: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	129, // 75: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	129, // 76: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	56,  // 77: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	6,   // 78: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	123, // 79: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 80: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	25,  // 81: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 82: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	55,  // 83: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	24,  // 84: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	17,  // 85: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	25,  // 86: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 87: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	129, // 88: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 89: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	67,  // 90: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	10,  // 91: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	66,  // 92: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	12,  // 93: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	25,  // 94: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	65,  // 95: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	66,  // 96: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	74,  // 97: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	129, // 98: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	129, // 99: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	124, // 100: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	125, // 101: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	75,  // 102: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	6,   // 103: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	82,  // 104: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	55,  // 105: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	83,  // 106: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	80,  // 107: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	81,  // 108: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	85,  // 109: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	126, // 110: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	129, // 111: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	75,  // 112: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	130, // 113: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	130, // 114: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	130, // 115: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	130, // 116: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	89,  // 117: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	6,   // 118: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	6,   // 119: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	75,  // 120: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 121: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	89,  // 122: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	75,  // 123: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 124: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	75,  // 125: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	25,  // 126: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	5,   // 127: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	75,  // 128: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 129: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	129, // 130: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	127, // 131: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	129, // 132: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	56,  // 133: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	129, // 134: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	128, // 135: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	104, // 136: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	17,  // 137: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	25,  // 138: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	102, // 139: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	103, // 140: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	24,  // 141: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	25,  // 142: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	102, // 143: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	103, // 144: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	24,  // 145: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	112, // 146: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	25,  // 147: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	114, // 148: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	24,  // 149: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	103, // 150: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	115, // 151: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	10,  // 152: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	13,  // 153: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	18,  // 154: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	26,  // 155: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	29,  // 156: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	31,  // 157: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	37,  // 158: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	40,  // 159: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	78,  // 160: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	84,  // 161: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	49,  // 162: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	52,  // 163: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	57,  // 164: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	59,  // 165: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	61,  // 166: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	63,  // 167: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	68,  // 168: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	70,  // 169: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	105, // 170: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	107, // 171: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	109, // 172: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	111, // 173: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	72,  // 174: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	76,  // 175: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	87,  // 176: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	96,  // 177: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	90,  // 178: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	94,  // 179: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	92,  // 180: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	98,  // 181: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	100, // 182: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	12,  // 183: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	14,  // 184: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	22,  // 185: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	28,  // 186: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	30,  // 187: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	34,  // 188: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	39,  // 189: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	42,  // 190: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	79,  // 191: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	86,  // 192: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	50,  // 193: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	54,  // 194: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	58,  // 195: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	60,  // 196: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	62,  // 197: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	64,  // 198: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	69,  // 199: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	71,  // 200: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	106, // 201: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	108, // 202: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	110, // 203: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	113, // 204: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	73,  // 205: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	77,  // 206: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	88,  // 207: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	97,  // 208: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	91,  // 209: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	95,  // 210: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	93,  // 211: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	99,  // 212: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	101, // 213: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	183, // [183:214] is the sub-list for method output_type
+	152, // [152:183] is the sub-list for method input_type
+	152, // [152:152] is the sub-list for extension type_name
+	152, // [152:152] is the sub-list for extension extendee
+	0,   // [0:152] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -9690,6 +11325,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*Change_TrimmedFirstSeqId)(nil),
 		(*Change_DeletedLastSeqId)(nil),
 		(*Change_Participant)(nil),
+		(*Change_Dialog)(nil),
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[47].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[49].OneofWrappers = []any{}
@@ -9709,14 +11345,15 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[81].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[90].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[101].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[116].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   106,
+			NumMessages:   123,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -37,6 +37,10 @@ const (
 	TimelineService_ListRecipients_FullMethodName   = "/tidemark.v1.TimelineService/ListRecipients"
 	TimelineService_SetParticipants_FullMethodName  = "/tidemark.v1.TimelineService/SetParticipants"
 	TimelineService_ListParticipants_FullMethodName = "/tidemark.v1.TimelineService/ListParticipants"
+	TimelineService_UpdateDialogs_FullMethodName    = "/tidemark.v1.TimelineService/UpdateDialogs"
+	TimelineService_ListDialogs_FullMethodName      = "/tidemark.v1.TimelineService/ListDialogs"
+	TimelineService_SyncDialogs_FullMethodName      = "/tidemark.v1.TimelineService/SyncDialogs"
+	TimelineService_GetUnread_FullMethodName        = "/tidemark.v1.TimelineService/GetUnread"
 	TimelineService_FindUser_FullMethodName         = "/tidemark.v1.TimelineService/FindUser"
 	TimelineService_UpdateTimeline_FullMethodName   = "/tidemark.v1.TimelineService/UpdateTimeline"
 	TimelineService_Trim_FullMethodName             = "/tidemark.v1.TimelineService/Trim"
@@ -117,6 +121,16 @@ type TimelineServiceClient interface {
 	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user.
 	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
+	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
+	// feature level 16, and has reconciled its older data.
+	UpdateDialogs(ctx context.Context, in *UpdateDialogsRequest, opts ...grpc.CallOption) (*UpdateDialogsResponse, error)
+	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+	ListDialogs(ctx context.Context, in *ListDialogsRequest, opts ...grpc.CallOption) (*ListDialogsResponse, error)
+	// SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+	SyncDialogs(ctx context.Context, in *SyncDialogsRequest, opts ...grpc.CallOption) (*SyncDialogsResponse, error)
+	// GetUnread returns the unread totals of up to 1,000 users.
+	GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
@@ -342,6 +356,46 @@ func (c *timelineServiceClient) ListParticipants(ctx context.Context, in *ListPa
 	return out, nil
 }
 
+func (c *timelineServiceClient) UpdateDialogs(ctx context.Context, in *UpdateDialogsRequest, opts ...grpc.CallOption) (*UpdateDialogsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(UpdateDialogsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_UpdateDialogs_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) ListDialogs(ctx context.Context, in *ListDialogsRequest, opts ...grpc.CallOption) (*ListDialogsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListDialogsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_ListDialogs_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) SyncDialogs(ctx context.Context, in *SyncDialogsRequest, opts ...grpc.CallOption) (*SyncDialogsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SyncDialogsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_SyncDialogs_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetUnreadResponse)
+	err := c.cc.Invoke(ctx, TimelineService_GetUnread_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(FindUserResponse)
@@ -501,6 +555,16 @@ type TimelineServiceServer interface {
 	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user.
 	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
+	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
+	// feature level 16, and has reconciled its older data.
+	UpdateDialogs(context.Context, *UpdateDialogsRequest) (*UpdateDialogsResponse, error)
+	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+	ListDialogs(context.Context, *ListDialogsRequest) (*ListDialogsResponse, error)
+	// SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+	SyncDialogs(context.Context, *SyncDialogsRequest) (*SyncDialogsResponse, error)
+	// GetUnread returns the unread totals of up to 1,000 users.
+	GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
@@ -584,6 +648,18 @@ func (UnimplementedTimelineServiceServer) SetParticipants(context.Context, *SetP
 }
 func (UnimplementedTimelineServiceServer) ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListParticipants not implemented")
+}
+func (UnimplementedTimelineServiceServer) UpdateDialogs(context.Context, *UpdateDialogsRequest) (*UpdateDialogsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method UpdateDialogs not implemented")
+}
+func (UnimplementedTimelineServiceServer) ListDialogs(context.Context, *ListDialogsRequest) (*ListDialogsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListDialogs not implemented")
+}
+func (UnimplementedTimelineServiceServer) SyncDialogs(context.Context, *SyncDialogsRequest) (*SyncDialogsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SyncDialogs not implemented")
+}
+func (UnimplementedTimelineServiceServer) GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetUnread not implemented")
 }
 func (UnimplementedTimelineServiceServer) FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindUser not implemented")
@@ -928,6 +1004,78 @@ func _TimelineService_ListParticipants_Handler(srv interface{}, ctx context.Cont
 	return interceptor(ctx, in, info, handler)
 }
 
+func _TimelineService_UpdateDialogs_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UpdateDialogsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).UpdateDialogs(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_UpdateDialogs_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).UpdateDialogs(ctx, req.(*UpdateDialogsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_ListDialogs_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListDialogsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).ListDialogs(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_ListDialogs_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).ListDialogs(ctx, req.(*ListDialogsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_SyncDialogs_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SyncDialogsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).SyncDialogs(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_SyncDialogs_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).SyncDialogs(ctx, req.(*SyncDialogsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_GetUnread_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetUnreadRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).GetUnread(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_GetUnread_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).GetUnread(ctx, req.(*GetUnreadRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _TimelineService_FindUser_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(FindUserRequest)
 	if err := dec(in); err != nil {
@@ -1156,6 +1304,22 @@ var TimelineService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListParticipants",
 			Handler:    _TimelineService_ListParticipants_Handler,
+		},
+		{
+			MethodName: "UpdateDialogs",
+			Handler:    _TimelineService_UpdateDialogs_Handler,
+		},
+		{
+			MethodName: "ListDialogs",
+			Handler:    _TimelineService_ListDialogs_Handler,
+		},
+		{
+			MethodName: "SyncDialogs",
+			Handler:    _TimelineService_SyncDialogs_Handler,
+		},
+		{
+			MethodName: "GetUnread",
+			Handler:    _TimelineService_GetUnread_Handler,
 		},
 		{
 			MethodName: "FindUser",

@@ -32,6 +32,10 @@ export interface DeviceFrame {
   watch?: Watch;
   set_participants?: SetParticipantsRequest;
   list_participants?: ListParticipantsRequest;
+  /** Send these three only if the welcome has knows_dialogs. */
+  update_dialogs?: UpdateDialogsRequest;
+  list_dialogs?: ListDialogsRequest;
+  sync_dialogs?: SyncDialogsRequest;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -53,6 +57,9 @@ export interface GatewayFrame {
   signalled?: SignalResponse;
   set_participants?: SetParticipantsResponse;
   list_participants?: ListParticipantsResponse;
+  update_dialogs?: UpdateDialogsResponse;
+  list_dialogs?: ListDialogsResponse;
+  sync_dialogs?: SyncDialogsResponse;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -74,6 +81,12 @@ export interface GatewayFrame {
   presence?: Presence;
   /** Stands for a frame "receipt" for each of them. */
   receipts?: Receipts;
+  /**
+   * Comes only after the session has sent sync_dialogs, and asks it to do so again. It is never lost, but one
+   * frame can stand for many changes. None need come for a message that the inbox has, or for the session's own
+   * ack or update_dialogs.
+   */
+  dialogs_changed?: DialogsChanged;
 }
 
 export interface Hello {
@@ -316,6 +329,11 @@ export interface SetParticipantsRequest {
    * own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
    */
   message?: AppendRequest;
+  /**
+   * Every append goes to the recipient set, whether or not it asks for that. It needs fan-out, and
+   * feature level 16.
+   */
+  always_fan_out?: boolean;
 }
 
 export interface ListParticipantsRequest {
@@ -330,6 +348,47 @@ export interface ListParticipantsRequest {
   consistency?: Consistency;
 }
 
+export interface UpdateDialogsRequest {
+  /** The caller needs what an Ack of this reader needs. */
+  user?: string;
+  /**
+   * 1 to 100, each of another timeline. All or nothing, unless partial_success is set. One fails with
+   * TIMELINE_NOT_FOUND or PERMISSION_DENIED as an AckItem does, and with INVALID_ARGUMENT if the user
+   * has no dialog there.
+   */
+  updates?: DialogUpdate[];
+  /** An update that fails is in failed, and the others are done. */
+  partial_success?: boolean;
+}
+
+export interface ListDialogsRequest {
+  /** The caller needs what ListCursors of this reader needs, and sees the same timelines. */
+  user?: string;
+  /** Only timelines whose ids begin with it, in the totals too. */
+  prefix?: string;
+  /** At most 1,000; 0 is 100. */
+  page_size?: number;
+  /** next_page_token of the page before. A dialog that has moved up since is not listed again. */
+  page_token?: string;
+  consistency?: Consistency;
+  with_previews?: boolean;
+  /** A page ends there, but has at least one dialog. At most 4 MiB; 0 is 2 MiB. */
+  max_bytes?: number;
+  with_hidden?: boolean;
+}
+
+export interface SyncDialogsRequest {
+  /** These two are as in ListDialogsRequest. */
+  user?: string;
+  prefix?: string;
+  /** That of the last answer that the client has stored. Without one, all dialogs come. */
+  sync_token?: string;
+  consistency?: Consistency;
+  with_previews?: boolean;
+  /** An answer ends there, or after 1,000 dialogs. At most 4 MiB; 0 is 2 MiB. */
+  max_bytes?: number;
+}
+
 export interface Welcome {
   user?: string;
   /** Send a ping, or any other frame, at least this often. A device that is silent for twice as long is dropped. */
@@ -338,6 +397,8 @@ export interface Welcome {
   expires_in_millis?: string;
   /** The gateway knows Watch.merge_receipts. */
   merges_receipts?: boolean;
+  /** The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE. */
+  knows_dialogs?: boolean;
 }
 
 export interface Pong {
@@ -509,6 +570,48 @@ export interface ListParticipantsResponse {
   recipients_version?: string;
 }
 
+export interface UpdateDialogsResponse {
+  failed?: TimelineError[];
+  position?: string;
+  /**
+   * The version of the dialogs that the call has changed. An answer whose applied_index is at least
+   * this shows the updates.
+   */
+  version?: string;
+}
+
+export interface ListDialogsResponse {
+  dialogs?: Dialog[];
+  totals?: UnreadTotals;
+  /** Empty on the last page. */
+  next_page_token?: string;
+  position?: string;
+  applied_index?: string;
+  history?: History;
+}
+
+export interface SyncDialogsResponse {
+  /** Those that are new or may have changed in any field, in no order, and the hidden ones too. */
+  dialogs?: Dialog[];
+  /** Timelines in which the user has no dialog any more. */
+  removed?: string[];
+  /**
+   * The whole list begins with this answer. When has_more is false, drop the dialogs that have not
+   * come since. It is set without a token, and if the token is too old, or of another history, user,
+   * prefix or set of grants.
+   */
+  from_start?: boolean;
+  /** Call again at once, with the new token. */
+  has_more?: boolean;
+  /** Store it together with the dialogs. It is good on every node. */
+  sync_token?: string;
+  /** Absent with has_more. */
+  totals?: UnreadTotals;
+  position?: string;
+  applied_index?: string;
+  history?: History;
+}
+
 export interface TailMessages {
   messages?: Message[];
   /** The digest before the first of messages. */
@@ -544,6 +647,11 @@ export interface Presence {
 /** Receipts are of one watched timeline, and of different readers. */
 export interface Receipts {
   receipts?: Receipt[];
+}
+
+export interface DialogsChanged {
+  /** The user's grants may have changed. Try again what was refused. */
+  access?: boolean;
 }
 
 /** Follow asks for the messages of a timeline, which need not exist yet. */
@@ -666,6 +774,32 @@ export interface Join {
    * A participant never loses history that it has.
    */
   first_seq_id?: string;
+  /**
+   * Sets the read mark of a new participant to the last message before the join, so its history is
+   * not unread. It needs feature level 16.
+   */
+  mark_read?: boolean;
+}
+
+/** DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins. */
+export interface DialogUpdate {
+  timeline?: string;
+  muted?: boolean;
+  /** Only with muted set to true. A time that has passed ends the mute. */
+  muted_until?: string;
+  pinned?: boolean;
+  marked_unread?: boolean;
+  /** These two only rise, as in AckItem. 0 changes nothing. */
+  read_seq_id?: string;
+  floor_seq_id?: string;
+  /**
+   * Raises the floor to this SeqId, and hides the conversation while it has no message from there on.
+   * Give one more than the last SeqId that the user has seen.
+   */
+  hide_before_seq_id?: string;
+  /** A dialog has at most 1,024 bytes of keys and values. */
+  set_attributes?: Record<string, string>;
+  remove_attributes?: string[];
 }
 
 export interface Cursor {
@@ -813,6 +947,7 @@ export interface Conversation {
   count?: string;
   fan_out?: boolean;
   private_read_marks?: boolean;
+  always_fan_out?: boolean;
 }
 
 /** Participant is a user in a conversation. */
@@ -823,6 +958,53 @@ export interface Participant {
   /** The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there. */
   first_seq_id?: string;
   joined_at?: string;
+}
+
+/**
+ * Dialog is the state of one user in one conversation. A participant has one from its join to its
+ * removal. Another user has one while it has a cursor. Timelines below "inbox/" and "settings/" have none.
+ */
+export interface Dialog {
+  timeline?: string;
+  /** Absent for a user who is no participant. */
+  role?: ParticipantRole;
+  /** The first SeqId that the timeline has for the user, and its last one. */
+  first_seq_id?: string;
+  last_seq_id?: string;
+  /** These three are as in the user's Cursor. */
+  read_seq_id?: string;
+  floor_seq_id?: string;
+  unread?: string;
+  muted?: boolean;
+  /** When the cluster will end the mute; absent if it has no end. */
+  muted_until?: string;
+  pinned?: boolean;
+  /** A reminder that changes no count of messages. It ends when the read mark or the floor rises. */
+  marked_unread?: boolean;
+  /** The user has hidden the conversation, and no message has come since. */
+  hidden?: boolean;
+  /** The highest DialogUpdate.hide_before_seq_id so far, or 0. */
+  hidden_before_seq_id?: string;
+  /** The app's own. Other participants do not see them. */
+  attributes?: Record<string, string>;
+  /** Rises when the user's role, marks or settings change. A message does not change it. */
+  version?: string;
+  /** The server time of the newest message that is not silent. Lists are ordered by it. */
+  active_at?: string;
+  /** Only with with_previews. */
+  preview?: Preview;
+}
+
+/** UnreadTotals are sums over the dialogs of a user that the caller may see. */
+export interface UnreadTotals {
+  /** All unread messages. */
+  unread?: string;
+  /** Those in dialogs that are not muted. */
+  badge?: string;
+  /** The dialogs that have unread messages, or are marked as unread. */
+  unread_dialogs?: string;
+  /** Those of them that are not muted. */
+  badge_dialogs?: string;
 }
 
 /**

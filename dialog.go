@@ -1,0 +1,160 @@
+package tidemark
+
+import (
+	"slices"
+	"strings"
+)
+
+// The limits of dialogs.
+const (
+	// MaxDialogUpdates bounds the updates of one call, which must fit into one log entry with their attributes.
+	MaxDialogUpdates = 100
+	// MaxDialogAttributesBytes bounds the keys and values of a dialog. Each read mark writes them again.
+	MaxDialogAttributesBytes = 1 << 10
+	// MaxUnreadUsers and MaxUnreadTimelines bound one call for unread totals, and with that the size of its answer.
+	MaxUnreadUsers, MaxUnreadTimelines = 1000, 4000
+)
+
+const (
+	// SettingsPrefix begins the id of the timeline with a user's settings.
+	SettingsPrefix = "settings/"
+	// MuteTypePrefix and the id of a timeline are the type of the setting that mutes it, with the payload "true".
+	MuteTypePrefix = "mute/"
+	// HiddenDevice names the reader whose floor is Dialog.HiddenBefore: USER#tidemark.hidden.
+	HiddenDevice = "tidemark.hidden"
+)
+
+// HasDialogs reports whether users can have a dialog in the timeline. Inboxes, settings and the cluster's own
+// timelines are no conversations.
+func (id TimelineID) HasDialogs() bool {
+	return !strings.HasPrefix(string(id), InboxPrefix) && !strings.HasPrefix(string(id), SettingsPrefix) &&
+		!id.Reserved()
+}
+
+// Dialog is the state of one user in one conversation. A participant has one from its join to its removal. Another
+// user has one while it has a cursor.
+type Dialog struct {
+	Timeline TimelineID
+	// Role is 0 for a user who is no participant.
+	Role ParticipantRole
+	// First is the first SeqID that the timeline has for the user, and Last its last one.
+	First, Last SeqID
+	// Read and Floor are those of the user's Cursor.
+	Read, Floor SeqID
+	Unread      uint64
+	Muted       bool
+	// MutedUntil is when the cluster will end the mute, or 0 if it has no end.
+	MutedUntil Time
+	Pinned     bool
+	// MarkedUnread is a reminder that changes no count of messages. It ends when Read or Floor rises.
+	MarkedUnread bool
+	// Hidden says that the user has hidden the conversation before HiddenBefore, and that no message has come since.
+	Hidden       bool
+	HiddenBefore SeqID
+	// Attributes are the app's own. Other participants do not see them.
+	Attributes Attributes
+	// Version rises when the user's role, marks or settings change. A message does not change it.
+	Version uint64
+	// ActiveTime is the server time of the newest message that is not silent.
+	ActiveTime Time
+}
+
+// UnreadTotals are sums over the dialogs of a user.
+type UnreadTotals struct {
+	// Unread counts all unread messages, and Badge those in dialogs that are not muted.
+	Unread, Badge uint64
+	// UnreadDialogs counts the dialogs that have unread messages or are marked as unread, and BadgeDialogs those of
+	// them that are not muted.
+	UnreadDialogs, BadgeDialogs uint64
+}
+
+// UnreadQuery asks for the totals of a user, and for its progress in some timelines, which may be inboxes.
+type UnreadQuery struct {
+	User      Principal
+	Timelines []TimelineID
+	// WithoutTotals saves counting them. WithStored asks for Progress.Stored.
+	WithoutTotals, WithStored bool
+}
+
+// UserUnread is the answer to an UnreadQuery. Timelines is in the order of the query.
+type UserUnread struct {
+	User      Principal
+	Totals    UnreadTotals
+	Timelines []Progress
+}
+
+// Progress says how far a user is in a timeline, whether or not it has a dialog there.
+type Progress struct {
+	Timeline TimelineID
+	// Missing says that the timeline does not exist, or that the caller may not see the user's cursors there.
+	Missing bool
+	// Listed says that the user has a dialog. Without one, Unread is 0.
+	Listed bool
+	// Outsider says that the timeline has or had participants, and that the user is neither one of them nor in its
+	// recipient set.
+	Outsider bool
+	// Visible is the first SeqID that counts for the user: what is before it is trimmed, cleared or before the join.
+	Visible    SeqID
+	Last, Read SeqID
+	Unread     uint64
+	Muted      bool
+	// Stored is the highest delivered mark of the user and its devices.
+	Stored SeqID
+}
+
+// DialogUpdate changes a dialog. A field that is zero changes nothing.
+type DialogUpdate struct {
+	Timeline                    TimelineID
+	Muted, Pinned, MarkedUnread *bool
+	// MutedUntil goes with a Muted that is true. A time that has passed ends the mute.
+	MutedUntil Time
+	// Read and Floor only rise.
+	Read, Floor SeqID
+	// HideBefore raises the floor, and hides the conversation while it has no message from there on. Give one more
+	// than the last SeqID that the user has seen.
+	HideBefore SeqID
+	// SetAttributes are ordered by key.
+	SetAttributes    Attributes
+	RemoveAttributes []string
+}
+
+// Validate returns an *InvalidError unless the update is valid.
+func (u *DialogUpdate) Validate() error {
+	if err := u.Timeline.Validate("timeline"); err != nil {
+		return err
+	}
+	switch {
+	case !u.Timeline.HasDialogs():
+		return Invalid("timeline", "must be a conversation: inboxes, settings and the cluster's own have no dialogs")
+	case u.MutedUntil != 0 && (u.Muted == nil || !*u.Muted):
+		return Invalid("muted_until", "goes only with muted set to true")
+	case u.MutedUntil < 0:
+		return Invalid("muted_until", "must be after 1970")
+	case u.Muted == nil && u.Pinned == nil && u.MarkedUnread == nil && u.Read|u.Floor|u.HideBefore == 0 &&
+		len(u.SetAttributes)+len(u.RemoveAttributes) == 0:
+		return Invalid("timeline", "is all that the update has: give a setting, a mark or an attribute")
+	}
+	return u.validateAttributes()
+}
+
+func (u *DialogUpdate) validateAttributes() error {
+	if err := validateSize("set_attributes", u.SetAttributes.Size(), MaxDialogAttributesBytes); err != nil {
+		return err
+	}
+	if err := u.SetAttributes.Validate("set_attributes"); err != nil {
+		return err
+	}
+	removed := len(strings.Join(u.RemoveAttributes, ""))
+	if err := validateSize("remove_attributes", removed, MaxDialogAttributesBytes); err != nil {
+		return err
+	}
+	for _, key := range u.RemoveAttributes {
+		if err := (Attributes{{Key: key}}).Validate("remove_attributes"); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(u.SetAttributes, func(a Attribute) bool { return a.Key == key }) {
+			return Invalid("remove_attributes", "has %q, which is in set_attributes too", key)
+		}
+	}
+	return nil
+}
