@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -55,6 +56,25 @@ type Change struct {
 	Imported bool
 	// Participant is that of a ChangeParticipant, without JoinedTime. It has no role after a removal.
 	Participant *tidemark.Participant
+	// User is the user of a ChangeDialog. It is empty if the dialogs of all users of the timeline may have changed.
+	User tidemark.Principal
+	// Time is the cluster clock at a ChangeParticipant or a ChangeDialog.
+	Time time.Time
+	// Actor made a ChangeParticipant. It is empty without authentication, and before feature level 16.
+	Actor tidemark.Principal
+	// InboxCount is how many inboxes got Message. It needs [ChangesWithInboxes].
+	InboxCount int
+	// inboxes is a pointer because programs compare changes with ==.
+	inboxes *[]tidemark.InboxEntry
+}
+
+// Inboxes returns the entries that refer to Message, in the inboxes that the client may read. It needs
+// [ChangesWithInboxes]. An entry may have been trimmed since: Gone is never set.
+func (c Change) Inboxes() []tidemark.InboxEntry {
+	if c.inboxes == nil {
+		return nil
+	}
+	return *c.inboxes
 }
 
 // ChangeBatch is a run of changes that arrived together.
@@ -81,6 +101,8 @@ type changesOptions struct {
 	prefix       string
 	consistency  *Consistency
 	participants bool
+	dialogs      bool
+	inboxes      bool
 }
 
 // ChangesFrom starts after the position p, usually that of the last change that the program has
@@ -107,6 +129,17 @@ func ChangesOf(prefix string) ChangesOption {
 // A deletion removes all participants without such changes.
 func ChangesWithParticipants() ChangesOption {
 	return func(o *changesOptions) { o.participants = true }
+}
+
+// ChangesWithDialogs adds a change whenever a dialog may have changed, appeared or gone. A message or a revision that
+// goes to the recipient set makes none. Ask [Client.GetUnread] or [Client.SyncDialogs] for the state.
+func ChangesWithDialogs() ChangesOption {
+	return func(o *changesOptions) { o.dialogs = true }
+}
+
+// ChangesWithInboxes says for each message where it was delivered; see [Change.Inboxes].
+func ChangesWithInboxes() ChangesOption {
+	return func(o *changesOptions) { o.inboxes = true }
 }
 
 // ChangesAt sets the consistency that each node must reach before it starts to serve the feed.
@@ -213,7 +246,10 @@ func (f *Changes) serve(node *endpoint) (answered int, failed *failure) {
 
 // request asks for the changes after position.
 func (f *Changes) request() *pb.ChangesRequest {
-	request := &pb.ChangesRequest{Prefix: f.options.prefix, WithParticipants: f.options.participants}
+	request := &pb.ChangesRequest{
+		Prefix: f.options.prefix, WithParticipants: f.options.participants, WithDialogs: f.options.dialogs,
+		WithInboxes: f.options.inboxes,
+	}
 	switch {
 	case !f.position.IsZero():
 		request.Start = &pb.ChangesRequest_Position{Position: f.position.Token()}
@@ -273,6 +309,12 @@ func changeOf(c *changesReplyChange) (change Change, err error) {
 	if change.Position, err = tidemark.ParseChangePosition("position", c.GetPosition()); err != nil {
 		return change, err
 	}
+	change.Time = timeOf(c.GetChangedAt())
+	change.Actor = tidemark.Principal(c.GetActor())
+	change.InboxCount = int(c.GetInboxCount())
+	if len(c.GetInboxes()) > 0 {
+		change.inboxes = new(inboxEntriesOf(c.GetInboxes()))
+	}
 	if c.appended != nil {
 		change.Kind, change.SeqID, change.Message = tidemark.ChangeAppended, c.appended.SeqID, c.appended
 		change.Imported = c.GetImported()
@@ -289,6 +331,8 @@ func changeOf(c *changesReplyChange) (change Change, err error) {
 		change.Kind = tidemark.ChangeParticipant
 		change.Participant = new(participantOf(what.Participant))
 		change.SeqID = change.Participant.First
+	case *pb.Change_Dialog:
+		change.Kind, change.User = tidemark.ChangeDialog, tidemark.Principal(what.Dialog.GetUser())
 	default:
 		return change, fmt.Errorf("%w: unknown kind of change in timeline %q; upgrade the SDK",
 			tidemark.ErrNewerFormat, change.Timeline)

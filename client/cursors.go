@@ -91,7 +91,8 @@ func (c *Client) ack(ctx context.Context, request *pb.AckRequest) ([]Cursor, err
 // DeleteCursors removes the cursors of a reader in 1 to 1,024 timelines, and returns how many
 // existed. Retention policies no longer wait for the reader there, and ReaderCursors no longer
 // lists the timelines. An acknowledgement creates a new cursor without the former marks.
-// DeleteCursors is idempotent.
+// DeleteCursors is idempotent. The own cursor of a participant is its dialog, which lasts until its
+// removal: to delete it fails with [tidemark.ErrInvalid].
 func (c *Client) DeleteCursors(
 	ctx context.Context, reader tidemark.ReaderID, timelines ...tidemark.TimelineID,
 ) (int, error) {

@@ -44,6 +44,8 @@
 //   - To follow: [Client.Follow] for one timeline, [Tail] for up to 100,000 on one stream, and
 //     [Changes] for every change of every timeline.
 //   - For unread counts and read receipts: [Client.Ack] and [Client.Conversations].
+//   - For a user's list of conversations and its badge: [Client.Dialogs], [Client.SyncDialogs],
+//     [Client.UpdateDialogs] and [Client.GetUnread].
 //   - To bring a device up to date: [Client.Sync].
 //   - To operate a cluster: [Client.Cluster].
 //

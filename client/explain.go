@@ -79,13 +79,7 @@ func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Expla
 			AppliedIndex:   reply.GetAppliedIndex(),
 			PushedTo:       reply.GetPushedTo(),
 			Truncated:      reply.GetTruncated(),
-		}
-		for _, entry := range reply.GetInboxes() {
-			e.Inboxes = append(e.Inboxes, tidemark.InboxEntry{
-				Inbox: tidemark.TimelineID(entry.GetInbox()),
-				SeqID: tidemark.SeqID(entry.GetSeqId()),
-				Gone:  entry.GetGone(),
-			})
+			Inboxes:        inboxEntriesOf(reply.GetInboxes()),
 		}
 		for _, cursor := range reply.GetCursors() {
 			e.Cursors = append(e.Cursors, cursorOf(cursor))

@@ -248,6 +248,24 @@ func timeOf(t *timestamppb.Timestamp) time.Time {
 	return t.AsTime()
 }
 
+func timeOr(t *timestamppb.Timestamp, absent tidemark.Time) tidemark.Time {
+	if t == nil {
+		return absent
+	}
+	return tidemark.Time(t.AsTime().UnixNano())
+}
+
+func inboxEntriesOf(given []*pb.InboxEntry) (entries []tidemark.InboxEntry) {
+	for _, entry := range given {
+		entries = append(entries, tidemark.InboxEntry{
+			Inbox: tidemark.TimelineID(entry.GetInbox()),
+			SeqID: tidemark.SeqID(entry.GetSeqId()),
+			Gone:  entry.GetGone(),
+		})
+	}
+	return entries
+}
+
 func digestOf(b []byte) (digest tidemark.Digest) {
 	copy(digest[:], b)
 	return digest

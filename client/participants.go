@@ -44,11 +44,13 @@ func (c *Client) SetParticipants(
 	}
 	request := &pb.SetParticipantsRequest{
 		Timeline: string(timeline), FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
-		ExpectedVersion: change.ExpectedVersion,
+		ExpectedVersion: change.ExpectedVersion, AlwaysFanOut: change.AlwaysFanOut,
 	}
 	for _, join := range change.Add {
-		request.Add = append(request.Add,
-			&pb.Join{User: string(join.User), Role: pb.ParticipantRole(join.Role), FirstSeqId: uint64(join.First)})
+		request.Add = append(request.Add, &pb.Join{
+			User: string(join.User), Role: pb.ParticipantRole(join.Role), FirstSeqId: uint64(join.First),
+			MarkRead: join.MarkRead,
+		})
 	}
 	for _, user := range change.Remove {
 		request.Remove = append(request.Remove, string(user))
@@ -142,17 +144,14 @@ func (c *Client) participants(
 func conversationOf(c *pb.Conversation) tidemark.Conversation {
 	return tidemark.Conversation{
 		Version: c.GetVersion(), Count: c.GetCount(), WithoutFanOut: c != nil && !c.GetFanOut(),
-		PrivateReadMarks: c.GetPrivateReadMarks(),
+		PrivateReadMarks: c.GetPrivateReadMarks(), AlwaysFanOut: c.GetAlwaysFanOut(),
 	}
 }
 
 func participantOf(p *pb.Participant) tidemark.Participant {
-	joined := tidemark.NoTime
-	if p.GetJoinedAt() != nil {
-		joined = tidemark.Time(p.GetJoinedAt().AsTime().UnixNano())
-	}
 	return tidemark.Participant{
 		Timeline: tidemark.TimelineID(p.GetTimeline()), User: tidemark.Principal(p.GetUser()),
-		Role: tidemark.ParticipantRole(p.GetRole()), First: tidemark.SeqID(p.GetFirstSeqId()), JoinedTime: joined,
+		Role: tidemark.ParticipantRole(p.GetRole()), First: tidemark.SeqID(p.GetFirstSeqId()),
+		JoinedTime: timeOr(p.GetJoinedAt(), tidemark.NoTime),
 	}
 }

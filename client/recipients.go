@@ -19,7 +19,8 @@ type RecipientSet struct {
 
 // SetRecipients changes the recipient set of a timeline: the inboxes that an append with [FanOut]
 // delivers to. It creates the timeline if it does not exist. A set holds up to 10,000 inboxes, and
-// one call changes up to 1,000.
+// one call changes up to 1,000. To drop the inbox of a participant fails with [tidemark.ErrInvalid];
+// remove the user with [Client.SetParticipants].
 //
 // It is idempotent unless the change has an ExpectedVersion. In that case a retry after an unknown
 // outcome may fail because of its own earlier success, with a [*tidemark.VersionConflictError].

@@ -45,6 +45,15 @@ func CallOf(frame *pb.DeviceFrame, answer *pb.GatewayFrame) (Call, bool) {
 		reply := &pb.ListParticipantsResponse{}
 		answer.Content = &pb.GatewayFrame_ListParticipants{ListParticipants: reply}
 		return Call{pb.TimelineService_ListParticipants_FullMethodName, r.ListParticipants, reply}, true
+	case *pb.DeviceFrame_UpdateDialogs:
+		answer.Content = &pb.GatewayFrame_UpdateDialogs{UpdateDialogs: &pb.UpdateDialogsResponse{}}
+		return Call{pb.TimelineService_UpdateDialogs_FullMethodName, r.UpdateDialogs, answer.GetUpdateDialogs()}, true
+	case *pb.DeviceFrame_ListDialogs:
+		answer.Content = &pb.GatewayFrame_ListDialogs{ListDialogs: &pb.ListDialogsResponse{}}
+		return Call{pb.TimelineService_ListDialogs_FullMethodName, r.ListDialogs, answer.GetListDialogs()}, true
+	case *pb.DeviceFrame_SyncDialogs:
+		answer.Content = &pb.GatewayFrame_SyncDialogs{SyncDialogs: &pb.SyncDialogsResponse{}}
+		return Call{pb.TimelineService_SyncDialogs_FullMethodName, r.SyncDialogs, answer.GetSyncDialogs()}, true
 	case *pb.DeviceFrame_Signal:
 		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
 		return Call{pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled()}, true
