@@ -1,5 +1,5 @@
 // Package switchboard connects the gateways with each other, in the memory of the leader. It knows who is online, and
-// passes on what is never stored: signals, receipts and questions about sessions.
+// passes on what is never stored: signals, receipts, notices of changed dialogs and questions about sessions.
 //
 // All that it knows comes from the streams of the gateways that are attached now, and goes with them. A new leader
 // therefore begins empty, and is whole when each gateway has found it. The package decides nothing about access.
@@ -7,6 +7,7 @@ package switchboard
 
 import (
 	"cmp"
+	"hash/maphash"
 	"slices"
 	"sync"
 	"time"
@@ -20,18 +21,21 @@ import (
 // DefaultSettleTime is longer than a gateway takes to give up a leader that has become silent.
 const DefaultSettleTime = 8 * time.Second
 
-// Board is the switchboard of one node. Its methods are safe for concurrent use, and only Serve and ListSessions wait.
+// Board is the switchboard of one node. Its methods are safe for concurrent use. Only Serve, ListSessions and
+// PassDialogs wait.
 type Board struct {
 	settleTime time.Duration
 	// began is the zero of the clock that gateways go by.
 	began time.Time
+	desk  newsDesk
 
 	mu sync.Mutex // guards the fields below, and all lines
 	// leading is since when the node leads; zero if it does not.
 	leading time.Time
 	lines   map[*line]struct{}
 	// users has the sessions of each user, the oldest first.
-	users map[string][]session
+	users     map[string][]session
+	newsTimes newsTimes
 	// asked counts the questions, and answers has those that are open.
 	asked   uint64
 	answers map[uint64]chan<- answer
@@ -50,6 +54,7 @@ func New(settleTime time.Duration) *Board {
 	return &Board{
 		settleTime: cmp.Or(settleTime, DefaultSettleTime), began: time.Now(),
 		lines: map[*line]struct{}{}, users: map[string][]session{}, answers: map[uint64]chan<- answer{},
+		desk: newsDesk{wake: make(chan struct{}, 1)}, newsTimes: newsTimes{seed: maphash.MakeSeed()},
 	}
 }
 
@@ -127,6 +132,7 @@ func (b *Board) presenceOf(user string) *pb.Presence {
 func (b *Board) begin(user string, s session) {
 	sessions := append(b.users[user], s)
 	s.line.sessions++
+	b.notifyLate(user, s)
 	slices.SortStableFunc(sessions, func(x, y session) int { return cmp.Compare(x.began, y.began) })
 	same := func(other session) bool { return other.device == s.device }
 	out, replaced := slices.IndexFunc(sessions, same), true
@@ -172,6 +178,7 @@ func (b *Board) setSessions(user string, sessions []session) {
 	before := len(b.users[user])
 	if b.users[user] = sessions; len(sessions) == 0 {
 		delete(b.users, user)
+		b.desk.want(len(b.users) > 0)
 	}
 	if len(sessions) == before {
 		return

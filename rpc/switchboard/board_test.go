@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"path"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,7 +43,7 @@ func (g *gateway) Send(response *pb.AttachResponse) error {
 	}
 }
 
-// attach attaches a gateway that may hear of everything but the timeline "secret".
+// attach attaches a gateway that may hear of everything but the timeline and the user "secret".
 func attach(t *testing.T, b *Board, first *pb.AttachRequest) *gateway {
 	ctx, cancel := context.WithCancel(t.Context())
 	g := &gateway{
@@ -51,7 +52,7 @@ func attach(t *testing.T, b *Board, first *pb.AttachRequest) *gateway {
 	}
 	go func() {
 		defer cancel()
-		g.ended <- b.Serve(ctx, g, func(_ tidemark.Verbs, id tidemark.TimelineID) bool { return id != "secret" })
+		g.ended <- b.Serve(ctx, g, func(_ tidemark.Verbs, id tidemark.TimelineID) bool { return path.Base(string(id)) != "secret" })
 	}()
 	<-g.responses
 	first.Gateway, first.MaxDevices, first.Instance = "g", 2, cmp.Or(first.Instance, rand.Uint64())

@@ -39,6 +39,10 @@ type line struct {
 	watches map[string]struct{}
 	// stale are the watched users whose presence the gateway has yet to be told.
 	stale map[string]struct{}
+	// merged are the users whose notice stands for any number of changes.
+	merged map[string]struct{}
+	// since is when the line began, by the board's clock.
+	since int64
 	// next waits to be sent. waiting is the size of what may be left out.
 	next    *pb.AttachResponse
 	waiting int
@@ -69,7 +73,7 @@ func (b *Board) Serve(ctx context.Context, stream Stream, has func(tidemark.Verb
 	defer end(nil)
 	l := &line{
 		watches: map[string]struct{}{}, stale: map[string]struct{}{}, next: &pb.AttachResponse{},
-		wake: make(chan struct{}, 1), end: end,
+		wake: make(chan struct{}, 1), end: end, merged: map[string]struct{}{}, since: b.clock(),
 	}
 	b.mu.Lock()
 	b.lines[l] = struct{}{}
@@ -232,7 +236,8 @@ func (b *Board) news(l *line) *pb.AttachResponse {
 			delete(l.stale, user)
 		}
 	}
-	response.ClockMicros = uint64(time.Since(b.began).Microseconds())
+	l.takeMerged(response)
+	response.ClockMicros = uint64(b.clock())
 	return response
 }
 
@@ -250,6 +255,9 @@ func hide(response *pb.AttachResponse, has func(tidemark.Verbs, tidemark.Timelin
 	})
 	response.Receipts = slices.DeleteFunc(response.Receipts, func(r *pb.Receipt) bool {
 		return !has(tidemark.VerbRead, tidemark.TimelineID(r.GetTimeline()))
+	})
+	response.Dialogs = slices.DeleteFunc(response.Dialogs, func(n *pb.DialogNotice) bool {
+		return forbidden(tidemark.InboxPrefix + n.GetUser())
 	})
 	response.Presence = slices.DeleteFunc(response.Presence, func(p *pb.Presence) bool {
 		return !has(tidemark.VerbRead, tidemark.TimelineID(tidemark.PresencePrefix+p.GetUser()))
