@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/api/affinity"
 	"tidemark/internal/auth/authn"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -109,7 +111,7 @@ func (g *Gateway) identify(token, claimed string) (*pb.WhoAmIResponse, error) {
 	if err := checkToken(token); err != nil {
 		return nil, err
 	}
-	who, err := g.cluster.whoIs(g.ctx, token)
+	who, err := g.cluster.whoIs(affinity.With(g.ctx, cmp.Or(claimed, token)), token)
 	if err == nil && claimed != "" && claimed != who.GetPrincipal() {
 		return nil, fmt.Errorf("%w: the token is that of another user", tidemark.ErrPermissionDenied)
 	}
@@ -121,6 +123,7 @@ func (s *session) welcome(who *pb.WhoAmIResponse, token string) *pb.Welcome {
 	g := s.gateway
 	welcome := &pb.Welcome{
 		User: who.GetPrincipal(), HeartbeatMillis: uint32(g.options.Heartbeat.Milliseconds()), MergesReceipts: true,
+		KnowsDialogs: true,
 	}
 	var left *time.Duration
 	if who.GetExpiresAt() != nil {

@@ -18,6 +18,8 @@ const (
 	maxChanges = 2048
 	// maxAnswers bounds those that wait. The leader waits for none that is behind more.
 	maxAnswers = 32
+	// The rates of two clocks differ by less than one part in clockTolerance.
+	clockTolerance = 1000
 )
 
 // attachment is the gateway's line to the others, by way of the leader's switchboard. It implements client.Gateway.
@@ -33,6 +35,8 @@ type attachment struct {
 	watches map[string]watchChange
 	// leaderZero is when the leader's clock read zero, or a little later, as a time since Gateway.began.
 	leaderZero time.Duration
+	// heardAt is when the last response came.
+	heardAt time.Time
 }
 
 // watchChange says whether a watch has ended, and whether the leader knows of it from before.
@@ -151,6 +155,9 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		response.Receipts = nil
 	}
 	a.mu.Lock()
+	// A session must never seem younger than it is, even if the leader's clock is slower: it would miss notices.
+	a.leaderZero += time.Since(a.heardAt) / clockTolerance
+	a.heardAt = time.Now()
 	if first || zero < a.leaderZero { // the response with the least delay is the best one
 		a.leaderZero = zero
 	}
@@ -161,6 +168,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 		a.passReceipt(receipt)
 	}
 	a.mu.Unlock()
+	a.passNotices(response, first)
 	for _, signal := range response.GetSignals() {
 		for _, timeline := range signal.GetTimelines() {
 			a.hub.signal(tidemark.TimelineID(timeline), signal)

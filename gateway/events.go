@@ -152,7 +152,9 @@ func (s *session) begin(r *http.Request, following web.Subscriptions) error {
 	if _, err := s.signIn(user, device, query.Get("app_version")); err != nil {
 		return err
 	}
+	defer s.dropPermits()
 	for _, sub := range subscriptions {
+		s.askPermits(sub.timeline)
 		if err := s.subscribe(sub); err != nil {
 			return &tidemark.TimelineError{Timeline: sub.timeline, Err: err}
 		}

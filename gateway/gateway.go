@@ -58,6 +58,7 @@ type Options struct {
 	// MaxDevices bounds the sessions of one user, at all gateways. Beyond it the oldest one is closed.
 	MaxDevices int
 	// SessionRate is how many sessions may begin in a second. Others wait, or are told when to come again.
+	// It is also the pace at which sessions learn of a change of dialogs that concerns many.
 	SessionRate int
 	// Heartbeat is how often a device must send something.
 	Heartbeat time.Duration
@@ -120,6 +121,8 @@ type Gateway struct {
 	began       time.Time
 	connections *overload.Pool
 	attachment  *attachment
+	// A change for everybody has its own queue, so it does not delay those that name their users.
+	named, everybody *noticeQueue
 	// backlog is that of the Listener, or nil.
 	backlog atomic.Pointer[overload.Backlog]
 	// accessChanges counts the changes of access that the gateway has heard of.
@@ -165,7 +168,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	g := &Gateway{
 		options: o, sessions: map[*session]struct{}{}, users: map[string][]*session{},
 		begins:  rate.NewLimiter(rate.Limit(o.SessionRate), max(1, o.SessionRate/10)),
-		watched: map[string]*watched{}, began: time.Now(),
+		watched: map[string]*watched{}, began: time.Now(), named: newNoticeQueue(), everybody: newNoticeQueue(),
 		trail:       trailReader{changed: make(chan struct{}, 1), removalsHeard: make(chan struct{})},
 		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
@@ -208,6 +211,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		return nil, err
 	}
 	g.background.Go(g.checkIdleSessions)
+	g.startNotices()
 	g.cluster.probe(ctx)
 	g.background.Go(func() { g.cluster.watch(g.ctx) })
 	g.background.Go(func() { g.cluster.own.Sessions().Attach(g.ctx, g.attachment) })

@@ -69,7 +69,7 @@ func (g *Gateway) applyRemoval(removal *client.Message) {
 			s.doubtParticipation(tidemark.TimelineID(timeline))
 		}
 	case tidemark.RemovalOfReadMarks:
-		g.apply(change{grants: true, scope: timeline})
+		g.apply(change{grants: true, scope: timeline, ofReadMarks: true})
 	default:
 		g.apply(anyChange)
 	}

@@ -39,7 +39,7 @@ func (s *session) startWorker() {
 	}
 }
 
-func (s *session) hasWork() bool { return !s.in.empty() && s.out.hasRoom() }
+func (s *session) hasWork() bool { return (!s.in.empty() || s.hasRetry()) && s.out.hasRoom() }
 
 func (s *session) messageWaits() context.Context {
 	s.mu.Lock()
@@ -49,19 +49,30 @@ func (s *session) messageWaits() context.Context {
 
 // work does one request after the other, until none can be done now.
 func (s *session) work() {
-	for next, ok := s.takeWork(); ok; next, ok = s.takeWork() {
+	for next, due, ok := s.takeWork(); ok; next, due, ok = s.takeWork() {
+		if next.DeviceFrame == nil {
+			s.retry(due)
+			continue
+		}
 		s.postponement.arrived = next.arrived
 		s.serve(next.DeviceFrame)
 	}
 }
 
-func (s *session) takeWork() (request, bool) {
+// takeWork returns the retries that are due, or else a request.
+func (s *session) takeWork() (next request, due retries, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.working = s.hasWork(); !s.working {
-		return request{}, false
+		return next, due, false
 	}
-	return s.in.take(), true
+	if !s.hasRetry() {
+		return s.in.take(), due, true
+	}
+	due = s.retries
+	s.retries.access = false
+	s.retries.watches = false
+	return next, due, true
 }
 
 // serve does a request, or begins it. An acknowledgement that only raises marks has the same effect before and after
@@ -95,6 +106,10 @@ func (s *session) answer(r *pb.DeviceFrame, hurry <-chan struct{}) *frame {
 	if call, ok := relay.CallOf(r, answer); ok {
 		ctx := context.WithValue(withToken(s.gateway.ctx, s.credentials.currentToken()), sessionKey{}, s)
 		options := multiplex.Options{Reply: call.Reply, Hurry: hurry, Undecoded: s.speaksProtobuf()}
+		if s.beginCall(r) {
+			options.Undecoded = false
+			defer s.endWrite(answer)
+		}
 		err = s.gateway.cluster.Invoke(multiplex.WithOptions(ctx, options), call.Method, call.Request, call.Reply)
 	} else {
 		err = s.do(r, answer)
@@ -125,10 +140,7 @@ func (s *session) greet(r *pb.DeviceFrame) error {
 		return err
 	}
 	s.send(newFrame(&pb.GatewayFrame{Id: r.GetId(), Content: &pb.GatewayFrame_Welcome{Welcome: welcome}}))
-	if err := s.subscribeAll(hello.GetSubscribe()); err != nil {
-		return err
-	}
-	return s.subscribeToBroadcast()
+	return s.subscribeFirst(hello.GetSubscribe())
 }
 
 // do does a request that is no call of the API, and fills in the answer unless it is "done".
@@ -141,6 +153,7 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	case *pb.DeviceFrame_Subscribe:
 		return s.subscribeAll(r.Subscribe.GetTimelines())
 	case *pb.DeviceFrame_Unsubscribe:
+		s.choseBroadcast = s.choseBroadcast || r.Unsubscribe == broadcastTimeline
 		s.unsubscribe(tidemark.TimelineID(r.Unsubscribe))
 		return nil
 	case *pb.DeviceFrame_Watch:

@@ -45,14 +45,18 @@ type session struct {
 
 	credentials credentials
 	acks        waitingAcks
-	// postponement belongs to the worker.
-	postponement postponement
+	// These belong to the worker. choseBroadcast says that the device has subscribed or unsubscribed there itself.
+	postponement   postponement
+	permits        permits
+	choseBroadcast bool
 
 	mu            sync.Mutex // guards the fields below
 	subscriptions []*subscription
 	out           sendQueue
 	in            requestQueue
 	doubts        doubts
+	notices       notices
+	retries       retries
 	// writing, working and checking say that the goroutine runs.
 	writing, working, checking bool
 	// closed never turns false again. goodbye is set with it.

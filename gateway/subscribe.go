@@ -24,6 +24,22 @@ func (s *session) subscribeAll(asked []*pb.Follow) error {
 			return err
 		}
 	}
+	for some := range slices.Chunk(subscriptions, maxSessionChecks) {
+		if err := s.subscribeTogether(some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *session) subscribeTogether(subscriptions []*subscription) error {
+	var timelines []tidemark.TimelineID
+	for _, sub := range subscriptions {
+		timelines = append(timelines, sub.timeline)
+		s.choseBroadcast = s.choseBroadcast || sub.timeline == broadcastTimeline
+	}
+	s.askPermits(timelines...)
+	defer s.dropPermits()
 	for _, sub := range subscriptions {
 		switch err := s.subscribe(sub); {
 		case isRefusal(err):
@@ -53,19 +69,18 @@ func (s *session) newSubscription(asked *pb.Follow) (*subscription, error) {
 var errTooManySubscriptions = fmt.Errorf("%w: a session has at most %d subscriptions",
 	tidemark.ErrPermissionDenied, maxSubscriptions)
 
-// subscribe replaces any subscription to the same timeline, so a request can be repeated.
+// subscribe replaces any subscription to the same timeline, so a request can be repeated. It follows askPermits.
 func (s *session) subscribe(sub *subscription) error {
 	g := s.gateway
 	s.unsubscribe(sub.timeline)
-	changes := s.changes()
-	decision, err := g.may(g.ctx, s.credentials.currentToken(), tidemark.VerbTail, sub.timeline)
-	if err != nil {
-		return err
+	changes, permit := s.permits.changes, s.permits.find(sub.timeline)
+	if permit.err != nil {
+		return permit.err
 	}
 	if sub.from.seq > 0 {
 		g.metrics.resumes.Inc()
 	}
-	sub.first = decision.First(tidemark.VerbTail)
+	sub.first = permit.first
 	skips := !sub.newest && sub.from.seq < sub.first-1
 	if skips {
 		sub.from = place{seq: sub.first - 1}
@@ -115,11 +130,14 @@ func (s *session) unsubscribe(id tidemark.TimelineID) {
 	}
 }
 
-// subscribeToBroadcast follows broadcasts from now on, unless the device follows them already or may not.
+// subscribeToBroadcast follows broadcasts from now on, unless the device follows them already, has made its
+// own choice, or may not.
 func (s *session) subscribeToBroadcast() error {
-	if s.subscriptionTo(broadcastTimeline) != nil {
+	if s.choseBroadcast || s.subscriptionTo(broadcastTimeline) != nil {
 		return nil
 	}
+	s.askPermits(broadcastTimeline)
+	defer s.dropFailures()
 	if err := s.subscribe(&subscription{session: s, timeline: broadcastTimeline, newest: true}); !isRefusal(err) {
 		return err
 	}

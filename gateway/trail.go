@@ -87,6 +87,8 @@ type change struct {
 	// grants says that verbs have changed on timelines that begin with scope, and narrows that some may be lost.
 	grants, narrows bool
 	scope           string
+	// ofReadMarks says that only the right to receipts has changed, which no device needs to know.
+	ofReadMarks bool
 }
 
 var anyChange = change{credentials: true, grants: true, narrows: true}
@@ -178,6 +180,13 @@ func (g *Gateway) apply(c change) {
 	sessions := g.sessionsOfAll(c.users)
 	for _, s := range sessions {
 		s.doubt(&c, c.users != nil || c.key != "")
+	}
+	switch {
+	case !c.grants || c.ofReadMarks:
+	case c.users == nil:
+		g.everybody.add(sessions, true)
+	default:
+		g.named.add(sessions, true)
 	}
 	if c.users == nil && c.key == "" {
 		select {

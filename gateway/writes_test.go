@@ -21,10 +21,11 @@ import (
 	"tidemark/rpc/web"
 )
 
-// storingNoContent are the calls that a gateway forwards unchecked. They read, move cursors, or are never stored.
+// storingNoContent are the calls that a gateway forwards unchecked. They read, change the user's own marks and
+// settings, or are never stored.
 var storingNoContent = []string{
 	"Ack", "Get", "GetPresence", "GetTimeline", "ListCursors", "ListParticipants", "ListTimelines", "Read", "Signal",
-	"Sync", "Verify",
+	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs",
 }
 
 func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {

@@ -3,6 +3,7 @@ package multiplex
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -69,6 +70,15 @@ func WithOptions(ctx context.Context, o Options) context.Context {
 	return context.WithValue(ctx, optionsKey{}, o)
 }
 
+type togetherKey struct{}
+
+// Together returns the context of n calls that begin at about the same time. Their frame waits a moment for the last.
+func Together(ctx context.Context, n int) context.Context {
+	missing := new(atomic.Int64)
+	missing.Store(int64(n))
+	return context.WithValue(ctx, togetherKey{}, missing)
+}
+
 // Intercept is a grpc.UnaryClientInterceptor, and must be the innermost one.
 func (c *Client) Intercept(
 	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
@@ -113,7 +123,9 @@ func (c *Client) prepare(ctx context.Context, conn *grpc.ClientConn, method stri
 	if err != nil {
 		return nil, nil // gRPC reports it in its own words, which the SDK knows
 	}
-	return s, &call{ctx: ctx, token: token, method: method, request: encoded, done: make(chan struct{})}
+	pending := &call{ctx: ctx, token: token, method: method, request: encoded, done: make(chan struct{})}
+	pending.missing, _ = ctx.Value(togetherKey{}).(*atomic.Int64)
+	return s, pending
 }
 
 // streamOf returns the stream of a connection, or else nil. It then opens one for later calls.

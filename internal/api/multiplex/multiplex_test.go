@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -107,4 +108,15 @@ func TestWhenFramesLeave(t *testing.T) {
 	}
 	expect("more than a frame", 1, 0, frameCalls)
 	expect("the rest", frameCalls, 0, 1)
+}
+
+func TestAFrameWaitsForCallsThatComeTogether(t *testing.T) {
+	now, missing := time.Now(), Together(t.Context(), 3).Value(togetherKey{}).(*atomic.Int64)
+	var q queue
+	for i, want := range []time.Time{now.Add(togetherWait), now.Add(togetherWait), {}} {
+		q.add(&call{missing: missing}, false, now.Add(time.Duration(i)))
+		if due, _ := q.due(0); !due.Equal(want) {
+			t.Errorf("after call %d the frame is due at %v, want %v", i, due, want)
+		}
+	}
 }

@@ -13,6 +13,8 @@ const (
 	Patience = 30 * time.Millisecond
 	// maxGathering bounds the time between two frames of a busy stream.
 	maxGathering = 15 * time.Millisecond
+	// togetherWait is the longest that a frame waits for the other calls of Together.
+	togetherWait = time.Millisecond
 	// worthwhileCalls wait for nothing: the costs of the frame are a small part of theirs.
 	worthwhileCalls = 64
 )
@@ -25,6 +27,8 @@ type queue struct {
 	// ready go into the next frame, and patient wait for a write since patientSince.
 	ready, patient []*call
 	patientSince   time.Time
+	// heldUntil is zero unless all of ready wait for other calls of Together.
+	heldUntil time.Time
 	// writes says that one of ready is a write.
 	writes bool
 	// sentAt is when the last frame left, and shared says that it had several calls.
@@ -38,6 +42,11 @@ func isWrite(method string) bool { return requests.ClassOf(method) == overload.W
 
 func (q *queue) add(c *call, patient bool, now time.Time) {
 	if !patient {
+		if c.missing == nil || c.missing.Add(-1) <= 0 {
+			q.heldUntil = time.Time{}
+		} else if len(q.ready) == 0 {
+			q.heldUntil = now.Add(togetherWait)
+		}
 		q.ready = append(q.ready, c)
 		q.writes = q.writes || isWrite(c.method)
 		return
@@ -64,6 +73,8 @@ func (q *queue) release() {
 // due returns when the next frame leaves, and false if no call waits.
 func (q *queue) due(inFlight int) (time.Time, bool) {
 	switch {
+	case len(q.ready) > 0 && !q.heldUntil.IsZero():
+		return q.heldUntil, true
 	case len(q.ready)+len(q.patient) >= worthwhileCalls || len(q.ready) > 0 && inFlight == 0 && !q.shared:
 		return time.Time{}, true
 	case len(q.ready) > 0:

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	statuspb "google.golang.org/genproto/googleapis/rpc/status"
@@ -24,6 +25,8 @@ type call struct {
 	ctx           context.Context
 	token, method string
 	request       []byte
+	// missing, if not nil, counts the calls of Together that have not come.
+	missing *atomic.Int64
 	// id is 0 until the call is sent.
 	id     uint64
 	sentAt time.Time

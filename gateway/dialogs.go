@@ -1,0 +1,75 @@
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"tidemark"
+	"tidemark/internal/api/affinity"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+var errNoDialogs = fmt.Errorf("%w: a node does not know dialogs", tidemark.ErrUpgradeIncomplete)
+
+func isAboutDialogs(request any) bool {
+	switch request.(type) {
+	case *pb.UpdateDialogsRequest, *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest:
+		return true
+	}
+	return false
+}
+
+// forwardDialogs is forward for the calls about dialogs.
+func (c *cluster) forwardDialogs(ctx context.Context, method string, request, reply proto.Message) error {
+	switch request := request.(type) {
+	case *pb.UpdateDialogsRequest:
+		if err := c.guard.judgeUpdates(ctx, request); err != nil {
+			return err
+		}
+	case *pb.ListDialogsRequest:
+		request.MaxBytes = boundAnswer(request.GetMaxBytes())
+		ctx = affinity.With(ctx, request.GetUser())
+	case *pb.SyncDialogsRequest:
+		request.MaxBytes = boundAnswer(request.GetMaxBytes())
+		ctx = affinity.With(ctx, request.GetUser())
+	case *pb.GetUnreadRequest:
+		if users := request.GetUsers(); len(users) > 0 {
+			ctx = affinity.With(ctx, users[0].GetUser())
+		}
+	}
+	err := c.forward(ctx, method, request, reply)
+	if status.Code(err) == codes.Unimplemented {
+		return errNoDialogs
+	}
+	return err
+}
+
+// judgeUpdates counts each mute against the rate of its user, because it appends a message to the user's settings. The
+// other updates overwrite one record, as an acknowledgement does.
+func (g *guard) judgeUpdates(ctx context.Context, request *pb.UpdateDialogsRequest) error {
+	mutes := 0
+	for _, update := range request.GetUpdates() {
+		if update.Muted != nil {
+			mutes++
+		}
+	}
+	if g == nil || g.rates == nil || mutes == 0 {
+		return nil
+	}
+	s, _ := ctx.Value(sessionKey{}).(*session)
+	user, err := g.userOf(ctx, s, request.GetUser())
+	if err != nil || slices.Contains(g.unchecked, user) {
+		return err
+	}
+	// A device does not know the burst, and must be able to send what it has gathered while offline.
+	if wait := g.rates.take(user, min(mutes, g.rates.burst)); wait > 0 {
+		g.metrics.rateLimited.Add(float64(mutes))
+		return rateLimited("mutes", wait)
+	}
+	return nil
+}
