@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	me      = "alice"
-	myInbox = "inbox/alice"
+	me         = "alice"
+	myInbox    = "inbox/alice"
+	mySettings = "settings/alice"
 )
 
 // model is a cluster as docs/guarantees.md describes it. The user is a recipient of every conversation.
@@ -27,6 +28,13 @@ type model struct {
 	// old has it know nothing of previews. previewRoom, if not 0, is how many of them fit into an answer.
 	old         bool
 	previewRoom int
+	// upgrading has it refuse the calls about dialogs. grants counts the changes of the user's grants.
+	upgrading bool
+	grants    int
+	// mutes has the end of each mute, or 0. tokens are those that it has given out.
+	mutes   map[string]int64
+	tokens  []modelToken
+	version uint64
 }
 
 type modelLog struct {
@@ -39,17 +47,26 @@ type modelLog struct {
 	// role is the user's. removed says that it has lost one, and may do nothing.
 	role    string
 	removed bool
+	// barred says that the user has lost its grant, and nothing else.
+	barred bool
 	// others are the participants beside the user, and version is that of the recipient set.
 	others  []*pb.Participant
 	version uint64
 }
 
-type modelCursor struct{ delivered, read, floor uint64 }
+type modelCursor struct {
+	delivered, read, floor uint64
+	pinned, marked         bool
+	attributes             map[string]string
+	version                uint64
+}
 
 func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
 
 func (m *model) clone() *model {
-	c := &model{epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}}
+	c := &model{
+		epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}, mutes: maps.Clone(m.mutes), version: m.version,
+	}
 	for id, l := range m.logs {
 		copied := *l
 		copied.entries = slices.Clone(l.entries)
@@ -90,7 +107,7 @@ func (m *model) add(entry *pb.Message) *pb.Message {
 func (m *model) fanOut(entry *pb.Message) *pb.Message {
 	m.clock += 1_000_003
 	if m.add(entry); strings.HasPrefix(entry.Timeline, "conv/") &&
-		(!m.refuses(entry.Timeline) || entry.GetRevises().GetRedacted()) {
+		(!m.logs[entry.Timeline].removed || entry.GetRevises().GetRedacted()) {
 		if entry.SeqId%7 == 0 {
 			m.clock++
 		}
@@ -119,6 +136,9 @@ func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
 	}
 	switch before := m.find(r.Timeline, r.MessageId); {
 	case before == nil:
+		if id, mutes := strings.CutPrefix(r.Type, "mute/"); mutes && r.Timeline == mySettings {
+			m.mute(id, string(r.Payload) == "true", 0)
+		}
 		return m.fanOut(entry), ""
 	case slices.Equal(contentHash(before), contentHash(entry)):
 		return before, ""
@@ -224,7 +244,7 @@ func (m *model) listCursors(r *pb.ListCursorsRequest) *pb.ListCursorsResponse {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.logs)) {
-		if _, has := m.logs[id].cursors[me]; has && len(r.Timelines) == 0 && id > r.PageToken {
+		if _, has := m.logs[id].cursors[me]; has && !m.refuses(id) && len(r.Timelines) == 0 && id > r.PageToken {
 			if page.Cursors = append(page.Cursors, m.listed(id, r)); len(page.Cursors) == 2 {
 				page.NextPageToken = id
 				break
@@ -249,13 +269,17 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 			continue
 		}
 		c := l.cursors[r.Reader]
+		c.marked = c.marked && item.GetReadSeqId() <= c.read && item.GetFloorSeqId() <= c.floor
+		before := c
 		if r.Rewind {
 			c.read = item.GetReadSeqId()
 		}
-		l.cursors[r.Reader] = modelCursor{
-			max(c.delivered, item.GetDeliveredSeqId()), max(c.read, item.GetReadSeqId()),
-			max(c.floor, item.GetFloorSeqId()),
+		c.delivered = max(c.delivered, item.GetDeliveredSeqId())
+		c.read, c.floor = max(c.read, item.GetReadSeqId()), max(c.floor, item.GetFloorSeqId())
+		if c.read != before.read || c.floor != before.floor {
+			c.version = m.nextVersion()
 		}
+		l.cursors[r.Reader] = c
 	}
 	return answer
 }
@@ -329,6 +353,10 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	case *pb.DeviceFrame_Revise:
 		entry, reason = m.revise(r.Revise)
 		answer.Content = &pb.GatewayFrame_Revise{Revise: &pb.ReviseResponse{SeqId: entry.GetSeqId()}}
+	case *pb.DeviceFrame_SyncDialogs:
+		answer.Content = &pb.GatewayFrame_SyncDialogs{SyncDialogs: m.syncDialogs(r.SyncDialogs)}
+	case *pb.DeviceFrame_UpdateDialogs:
+		answer.Content = &pb.GatewayFrame_UpdateDialogs{UpdateDialogs: m.updateDialogs(r.UpdateDialogs.Updates...)}
 	case *pb.DeviceFrame_Ack:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
 	case *pb.DeviceFrame_Sync:

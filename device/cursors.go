@@ -1,7 +1,6 @@
 package device
 
 import (
-	"maps"
 	"slices"
 
 	pb "tidemark/rpc/tidemarkv1"
@@ -26,7 +25,7 @@ func (r *Replica) takeCursor(t *timeline, c *pb.Cursor, had uint64) {
 		return
 	}
 	if r.isFeed(t.ID) {
-		if r.raiseFloor(t, c.GetFirstSeqId()); r.isFarBehind(t, last) {
+		if r.raiseFloor(t, c.GetFirstSeqId()); r.isFarBehind(t, last) || r.link.dialogs && r.link.live {
 			t.Announced = max(t.Announced, last)
 		}
 		return
@@ -47,7 +46,8 @@ func (r *Replica) takeCursor(t *timeline, c *pb.Cursor, had uint64) {
 	}
 	// An answer that is older than what the device knows is asked for again.
 	behind := c.GetReadSeqId() < t.Read || t.Rewound || t.Cleared > 0
-	t.Stale = t.overtaken || last < t.Complete || behind && !t.unackable
+	t.Stale = t.overtaken || last < t.Complete || behind && !t.unackable ||
+		t.unseen && r.link.dialogs && r.link.hasPreviews()
 	if r.takeMarks(t, c.GetReadSeqId(), floor); t.Stale {
 		return
 	}
@@ -60,41 +60,15 @@ func (r *Replica) takeCursor(t *timeline, c *pb.Cursor, had uint64) {
 	t.uncounted = false
 }
 
-// list asks for one page of the user's conversations.
-func (r *Replica) list() {
+// beginList precedes the request for the first page of a list.
+func (r *Replica) beginList() {
 	l := r.link
-	if l.pageToken == "" {
-		l.listed = true
-		l.unlisted = map[string]uint64{}
-		for id, t := range r.timelines {
-			l.unlisted[id] = t.Announced
-			t.overtaken = false
-		}
+	l.listed, l.pageToken = true, ""
+	l.unlisted = map[string]uint64{}
+	for id, t := range r.timelines {
+		l.unlisted[id] = t.Announced
+		t.overtaken = false
 	}
-	frame := cursorsRequest(r.config.User, nil)
-	request := frame.GetListCursors()
-	request.PageSize = maxCursors
-	request.PageToken = l.pageToken
-	if l.hasPreviews() {
-		addPreviews(request)
-	}
-	l.pageToken = ""
-	r.ask(counting, frame, func(f *pb.GatewayFrame) {
-		page := f.GetListCursors()
-		if page == nil {
-			l.listed = false
-			r.cursorsFailed(request, f.GetProblem())
-			return
-		}
-		r.takeHistory(page.GetHistory())
-		l.learnVersion(page)
-		for _, c := range page.GetCursors() {
-			r.takeListed(c)
-		}
-		if l.pageToken = page.GetNextPageToken(); l.pageToken == "" {
-			r.endList()
-		}
-	})
 }
 
 func (r *Replica) takeListed(c *pb.Cursor) {
@@ -110,6 +84,7 @@ func (r *Replica) takeListed(c *pb.Cursor) {
 	case t.Left && t.overtaken: // the answer is older than the removal
 		return
 	case t.Left:
+		t.returned = t.returned || t.LeftAt == 0 // the device had concluded the removal, so no join may follow
 		r.readmit(t)
 		t.overtaken = false
 	}
@@ -117,27 +92,32 @@ func (r *Replica) takeListed(c *pb.Cursor) {
 	r.takeCursor(t, c, had)
 }
 
-// endList asks about each timeline that has left the list. It may have been deleted, or the user removed.
-func (r *Replica) endList() {
-	for _, id := range slices.Sorted(maps.Keys(r.link.unlisted)) {
-		t := r.change(id)
-		if t != nil && (t.mayBeUnknown() || r.account.Missed && (t.Left || t.Role != "" || r.isConversation(id))) {
-			t.mayMissRecalls(t.Complete + 1)
-		}
-		if t == nil || t.Left || r.isFeed(id) {
-			continue
-		}
-		if t.Stale = true; t.Role != "" && t.overtaken { // the answer may be older than the join
-			continue
-		}
-		// What was missed or lost may have told of a join too.
-		unsure := r.account.Missed || t.Doubt == Restored
-		if t.Listed = false; t.Role != "" || unsure && r.isConversation(id) && t.Announced > 0 {
-			t.unaccounted = true
-			t.unseen = true
-			t.refused = false
-		}
+// takeUnlisted asks about a timeline that is not in the list. It may have been deleted, or the user removed. With
+// mayBeRemoved, a participant who is then refused counts as removed.
+func (r *Replica) takeUnlisted(t *timeline, mayBeRemoved bool) {
+	if t.mayBeUnknown() || r.account.Missed && (t.Left || t.Role != "" || r.isConversation(t.ID)) {
+		t.mayMissRecalls(t.Complete + 1)
 	}
+	if t.Left || r.isFeed(t.ID) {
+		t.Listed = false
+		return
+	}
+	t.Stale = true
+	if t.Role != "" && t.overtaken { // the answer may be older than the join
+		return
+	}
+	t.Listed = false
+	// What was missed or lost may have told of a join too.
+	unsure := r.account.Missed || t.Doubt == Restored
+	if t.Role != "" && (mayBeRemoved || unsure) || unsure && r.isConversation(t.ID) && t.Announced > 0 {
+		t.unaccounted = true
+		t.unseen = true
+		t.refused = false
+	}
+}
+
+// endList follows the last page of a list.
+func (r *Replica) endList() {
 	if r.link.listed { // otherwise the list is read again
 		r.leaveAgain()
 		r.setMissed(false)

@@ -311,6 +311,36 @@ func (d *Device) Hide(timeline string) error {
 	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Hide(now, timeline) })
 }
 
+// UpdateDialog is Replica.UpdateDialog.
+func (d *Device) UpdateDialog(timeline string, u DialogUpdate) error {
+	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.UpdateDialog(now, timeline, u) })
+}
+
+// Mute takes a conversation out of the badge and of notifications, or ends that.
+func (d *Device) Mute(timeline string, muted bool) error {
+	return d.UpdateDialog(timeline, DialogUpdate{Muted: &muted})
+}
+
+// MuteUntil mutes a conversation until a time. One that has passed ends the mute.
+func (d *Device) MuteUntil(timeline string, until time.Time) error {
+	return d.UpdateDialog(timeline, DialogUpdate{Muted: new(true), MutedUntilMillis: max(1, until.UnixMilli())})
+}
+
+// Pin puts a conversation before the others in the list, or ends that.
+func (d *Device) Pin(timeline string, pinned bool) error {
+	return d.UpdateDialog(timeline, DialogUpdate{Pinned: &pinned})
+}
+
+// SetMarkedUnread sets or ends a reminder. Unlike MarkUnread, it moves no read mark. It ends when that rises.
+func (d *Device) SetMarkedUnread(timeline string, marked bool) error {
+	return d.UpdateDialog(timeline, DialogUpdate{MarkedUnread: &marked})
+}
+
+// SetDialogAttributes sets some of Timeline.DialogAttributes. An empty value removes its key.
+func (d *Device) SetDialogAttributes(timeline string, attributes map[string]string) error {
+	return d.UpdateDialog(timeline, DialogUpdate{Attributes: attributes})
+}
+
 // Forget is Replica.Forget.
 func (d *Device) Forget(timeline string) error {
 	return d.do(func(r *Replica, now time.Time) (Output, error) { return r.Forget(now, timeline) })

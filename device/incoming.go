@@ -22,7 +22,9 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	case *pb.GatewayFrame_Head:
 		if t := r.known(news.Head.GetTimeline()); t != nil && !r.plantedHoleForgotten() {
 			t.Announced = max(t.Announced, news.Head.GetSeqId())
-			r.link.listed = r.link.listed && t.ID != r.inbox() // receipts were left out too
+			if t.ID == r.inbox() {
+				r.link.doubtCursors() // receipts were left out too
+			}
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		if t := r.known(news.CaughtUp.GetTimeline()); t != nil {
@@ -42,6 +44,8 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 		for _, receipt := range news.Receipts.GetReceipts() {
 			r.takeReceipt(&pb.GatewayFrame{Content: &pb.GatewayFrame_Receipt{Receipt: receipt}})
 		}
+	case *pb.GatewayFrame_DialogsChanged:
+		r.takeDialogsChanged(news.DialogsChanged)
 	case *pb.GatewayFrame_Signal, *pb.GatewayFrame_Presence:
 		r.emit(Event{Kind: News, Frame: f})
 	}
@@ -141,6 +145,10 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 			r.redactCopies(t, m.Message)
 		}
 		r.recallAgain(t, m.Message)
+		r.takeMutes(m.Message)
+		if source := r.timelines[m.GetSource().GetTimeline()]; source != nil && source.Listed && !source.subscribed {
+			r.resync() // it has a count, but does not get its messages out of the inbox
+		}
 		if !m.GetSilent() {
 			t.ActivityMillis = max(t.ActivityMillis, millisOf(m.GetServerTime()))
 		}
@@ -291,14 +299,15 @@ func (r *Replica) takeHistory(h *pb.History) {
 		for id := range r.timelines {
 			t := r.change(id)
 			t.Doubt = Restored
+			t.Dialog.HiddenBefore = 0
 			r.unpark(t, everything.Last)
 		}
 		r.doubtAudiences()
 		r.resendSent()
-		if r.account.Restored = len(r.account.Quit) > 0; r.account.Restored {
-			r.link.listed = false
+		if r.account.Restored = len(r.account.Quit) > 0; r.account.Restored || r.link.dialogs {
+			r.relist()
 		}
 	}
 	r.account.History = history
-	r.batch.Puts[accountKey] = encode(r.account)
+	r.storeAccount()
 }

@@ -12,8 +12,11 @@ import (
 // Tick does what has become due.
 func (r *Replica) Tick(now time.Time) (Output, error) { return r.step(now, func() {}) }
 
-// Connected says that a gateway has welcomed the device. It ends any earlier connection.
-func (r *Replica) Connected(now time.Time) (Output, error) {
+// Connected is Welcomed for a gateway that does not know dialogs.
+func (r *Replica) Connected(now time.Time) (Output, error) { return r.Welcomed(now, nil) }
+
+// Welcomed says that a gateway has welcomed the device. It ends any earlier connection.
+func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
 	return r.step(now, func() {
 		r.disconnect()
 		r.link = &link{waiting: map[uint64]func(*pb.GatewayFrame){}, busy: map[string]bool{}, previews: maxPreviews}
@@ -27,6 +30,7 @@ func (r *Replica) Connected(now time.Time) (Output, error) {
 			t.revised = nil
 			r.pending[id] = t
 		}
+		r.beginListing(welcome.GetKnowsDialogs())
 	})
 }
 
@@ -73,11 +77,12 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 		if t == nil {
 			t = r.create(id, 0)
 		}
-		if priority == OnScreen && t.Priority != OnScreen { // a receipt may have been lost, or the attributes changed
+		// Without a dialog, a receipt may have been lost, or the attributes changed.
+		if priority == OnScreen && t.Priority != OnScreen && !r.isSynced(t) {
 			t.Stale = true
 			t.unseen = true
 		}
-		t.probed = t.probed && t.Priority > Background
+		t.probed = t.probed && (t.Priority > Background || r.isSynced(t))
 		t.Priority, t.refused, t.unfollowable = priority, false, false
 	})
 }
@@ -97,6 +102,7 @@ func (r *Replica) MarkRead(now time.Time, id string, seq uint64) (Output, error)
 	return r.step(now, func() {
 		if t := r.change(id); t != nil && min(seq, t.Complete) > t.Read {
 			t.Read, t.uncounted = min(seq, t.Complete), true
+			t.endReminder()
 		}
 	})
 }

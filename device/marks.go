@@ -50,6 +50,7 @@ func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 		if floor := max(t.Complete, t.Newest.GetSeqId()) + 1; floor > t.Floor {
 			t.Cleared = floor
 			t.ClearedTo = floor
+			t.endReminder()
 			r.raiseFloor(t, floor)
 		}
 		if hide {
@@ -62,32 +63,6 @@ func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 // hasUnsentMarks reports whether the cluster's count is not the user's yet.
 func (t *timeline) hasUnsentMarks() bool {
 	return !t.unackable && (t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0)
-}
-
-// mayBeHidden reports whether another device may have hidden the timeline. Only an empty one can be. Without
-// previews, only one with no entry at all is known to be empty.
-func (t *timeline) mayBeHidden(previews bool) bool {
-	return t.Listed && !t.hiddenAsked && t.HiddenAt < t.Floor && t.Newest == nil && t.Unread == 0 &&
-		(t.Floor > 1 || t.Complete == 0) && (previews || t.Announced < t.Floor)
-}
-
-func (r *Replica) askHidden(timelines []*timeline) {
-	var ids []string
-	for _, t := range timelines {
-		ids = append(ids, t.ID)
-	}
-	r.ask(counting, cursorsRequest(r.hiddenReader(), ids), func(f *pb.GatewayFrame) {
-		if f.GetListCursors() == nil && mayPass(f.GetProblem()) {
-			r.pause(f.GetProblem())
-			return
-		}
-		for _, t := range timelines {
-			t.hiddenAsked = true
-		}
-		for _, c := range f.GetListCursors().GetCursors() {
-			r.takeHidden(c.GetTimeline(), c.GetFloorSeqId())
-		}
-	})
 }
 
 func (r *ledger) takeHidden(id string, floor uint64) {
@@ -105,7 +80,7 @@ func (r *Replica) takeReceipt(f *pb.GatewayFrame) {
 	case r.config.User:
 		t := r.change(receipt.GetTimeline())
 		if t == nil {
-			r.link.listed = false // the user has joined
+			r.link.doubtCursors() // the user has joined
 			break
 		}
 		if receipt.GetReadSeqId() < t.ReadAcked { // it is late, or the mark was moved back: the cursor tells
@@ -154,11 +129,11 @@ func (r *Replica) ack(kind string, timelines []*timeline) {
 			r.pause(f.GetProblem())
 			return
 		}
-		failed := map[string]string{}
-		for _, item := range f.GetAck().GetFailed() {
-			failed[item.GetTimeline()] = item.GetError().GetReason()
-		}
+		failed := reasonsOf(f.GetAck().GetFailed())
 		for i, t := range asked {
+			if kind != ackingStored && r.link.dialogs && failed[t.ID] == "" {
+				r.marked(t.ID)
+			}
 			if !t.current() {
 				continue
 			}
@@ -172,6 +147,27 @@ func (r *Replica) ack(kind string, timelines []*timeline) {
 			}
 		}
 	})
+}
+
+func reasonsOf(failed []*pb.TimelineError) map[string]string {
+	reasons := map[string]string{}
+	for _, item := range failed {
+		reasons[item.GetTimeline()] = item.GetError().GetReason()
+	}
+	return reasons
+}
+
+// marked follows a mark of this device, of which the gateway tells nothing. It may have made a dialog, or ended a
+// reminder. If it was refused before, the count is that of the cluster's older mark.
+func (r *Replica) marked(id string) {
+	t := r.change(id)
+	if t == nil || !r.mayHaveDialog(id) {
+		return
+	}
+	t.uncounted = true
+	if !t.Dialog.Exists || t.Dialog.MarkedUnread && t.Unsent.MarkedUnread == nil {
+		r.resync()
+	}
 }
 
 func (t *timeline) ackItem(kind string) *pb.AckItem {

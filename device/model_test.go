@@ -34,6 +34,8 @@ type dice struct {
 	backup *model
 	// harsh allows what the device learns of only when it connects: trims, deletions, restores.
 	harsh bool
+	// mixed has gateways with and without dialogs, and a cluster that gets them late.
+	mixed bool
 }
 
 // somewhere returns a timeline, and one of its SeqIds or 0.
@@ -126,6 +128,9 @@ func (d *dice) app() {
 func (d *dice) network() {
 	switch n := d.IntN(100); {
 	case !d.connected:
+		if d.mixed {
+			d.dialogs = d.IntN(3) > 0
+		}
 		d.connect()
 	case n < 25 && len(d.requests) > 0:
 		d.syncLimit = 1 + d.Uint64N(8)
@@ -184,6 +189,8 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 		MaxBehind: []uint64{0, 0, 6}[d.IntN(3)], ConditionalEdits: d.IntN(2) == 0, Pushes: d.IntN(4) == 0,
 	})
 	d.recording = recording
+	d.dialogs, d.mixed = seed%8 >= 2, seed%8 >= 6
+	d.cluster.upgrading = d.mixed && d.IntN(2) == 0
 	defer func() {
 		fault := recover()
 		if broken, _ = fault.(violation); fault != nil && broken == "" {
@@ -202,12 +209,17 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.app()
 		case n < 24:
 			d.accident()
+		case n < 30 && (d.dialogs || d.mixed):
+			d.changeDialog()
 		default:
+			d.notice()
 			d.network()
 		}
 	}
 	d.storeFails, d.syncLimit = false, 0
+	d.grantAll()
 	d.settle()
+	d.checkDialogs()
 	if d.checkComplete(); !d.harsh {
 		for _, id := range modelTimelines[:3] {
 			d.checkUnread(id)

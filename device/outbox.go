@@ -75,6 +75,10 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 		if salted {
 			op.Attributes = r.addSalt(&op)
 		}
+		if t := r.mutedBy(op.Timeline, op.Type); t != nil && op.Kind == Append { // it replaces an earlier Mute
+			r.change(t.ID)
+			t.Unsent.Muted, t.Unsent.MutedUntilMillis = nil, 0
+		}
 		r.enqueue(op)
 	})
 }
@@ -130,6 +134,7 @@ func (r *postbox) setState(op *Operation, state State) {
 	if op.State = state; state == Sent {
 		r.rebase(op)
 	}
+	r.noteMute(op)
 	r.storeOperation(op)
 	r.emit(Event{Kind: Outbox, Timeline: op.Timeline, Operation: new(*op)})
 }
@@ -153,6 +158,9 @@ func (r *postbox) end(op *Operation, reason string) {
 
 func (r *postbox) remove(op *Operation) {
 	r.outbox = slices.DeleteFunc(r.outbox, func(other *Operation) bool { return other == op })
+	if op.State != Sent {
+		r.noteMute(op)
+	}
 	r.deleteKey(outboxKey(op.Order))
 	r.emit(Event{Kind: Removed, Timeline: op.Timeline, Operation: new(*op)})
 }

@@ -30,6 +30,7 @@ func (r *Replica) takeParticipation(m *pb.Message) {
 	if tidemark.TimelineID(id).Validate("timeline") != nil || r.isFeed(id) {
 		return
 	}
+	r.resync()
 	switch t := r.change(id); said["event"] {
 	case tidemark.EventJoined:
 		r.setQuit(id, false)
@@ -128,6 +129,7 @@ func (r *Replica) depart(t *timeline) {
 	t.Cleared = 0
 	t.Hiding = false
 	t.ClearedTo = 0
+	t.Unsent = DialogUpdate{}
 	t.Audience = Audience{} // the user's own removal has changed them
 	if r.account.Missed || t.Doubt == Restored {
 		t.mayMissRecalls(t.Complete + 1)
@@ -148,17 +150,22 @@ func (r *postbox) settleLeft(t *timeline) {
 	}
 }
 
+func roleOf(role pb.ParticipantRole) string {
+	if role == pb.ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED {
+		return ""
+	}
+	return strings.ToLower(strings.TrimPrefix(role.String(), "PARTICIPANT_ROLE_"))
+}
+
 // takeRole takes the role of a preview.
 func (r *Replica) takeRole(t *timeline, c *pb.Cursor) {
-	role := ""
-	if said := c.GetPreview().GetRole(); said != pb.ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED {
-		role = strings.ToLower(strings.TrimPrefix(said.String(), "PARTICIPANT_ROLE_"))
-	}
+	role := roleOf(c.GetPreview().GetRole())
 	switch {
 	case role == t.Role:
 	case role == "":
 		r.concludeRemoval(t)
 	default:
+		t.refusals = refusals{}
 		kind := Changed
 		if t.Role == "" {
 			kind = Joined
@@ -183,12 +190,12 @@ func (r *Replica) concludeRemoval(t *timeline) bool {
 
 // setMissed notes whether a part of the inbox was missed that the list has not made up for.
 func (r *Replica) setMissed(missed bool) {
-	if missed && r.link != nil {
-		r.link.listed = false
+	if missed {
+		r.relist()
 	}
 	if r.account.Missed != missed {
 		r.account.Missed = missed
-		r.batch.Puts[accountKey] = encode(r.account)
+		r.storeAccount()
 	}
 }
 
@@ -230,6 +237,7 @@ func (r *Replica) Forget(now time.Time, id string) (Output, error) {
 		r.unpark(t, everything.Last)
 		r.unfollow(t)
 		t.turn++
+		r.setForgotten(id, t.Dialog.Exists)
 		r.deleteKey(timelinePrefix + id)
 		r.deleteKey(previewPrefix + id)
 		delete(r.timelines, id)

@@ -13,8 +13,10 @@ import (
 
 // This file adds participants and previews to the model, as a cluster with grants for participants has them.
 
-// refuses reports whether the user was removed from a timeline.
-func (m *model) refuses(id string) bool { return m.logs[id] != nil && m.logs[id].removed }
+// refuses reports whether the user was removed from a timeline, or has lost its grant.
+func (m *model) refuses(id string) bool {
+	return m.logs[id] != nil && (m.logs[id].removed || m.logs[id].barred)
+}
 
 func denied(id string) *pb.Problem {
 	return &pb.Problem{Title: "PERMISSION_DENIED", Status: 403, Metadata: map[string]string{"timeline": id}}
@@ -22,6 +24,9 @@ func denied(id string) *pb.Problem {
 
 // refusal returns why a request fails as a whole, or nil.
 func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
+	if m.upgrading && isAboutDialogs(f) {
+		return &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 503, RetryAfterMillis: new(uint32(1000))}
+	}
 	list := f.GetListCursors()
 	if m.old && (list.GetWithPreviews() || f.GetSetParticipants() != nil || f.GetListParticipants() != nil) {
 		panic(violation(fmt.Sprint("an older gateway ends the connection after ", f)))
@@ -102,6 +107,7 @@ func (w *world) join(id, role string, first uint64) {
 		c.floor = 0
 	}
 	c.floor = max(c.floor, first)
+	c.version = m.nextVersion()
 	l.cursors[me] = c
 	l.role = role
 	l.first = first

@@ -80,16 +80,8 @@ func (t *timeline) dropPreview() {
 // addPreviews names the bound of a gateway's answers itself: an older one passes the request on as it is.
 func addPreviews(request *pb.ListCursorsRequest) {
 	request.WithPreviews = true
-	request.MaxBytes = 256 << 10
+	request.MaxBytes = maxAnswerBytes
 }
 
 // hasPreviews reports whether previews may be asked for. An older gateway ends a connection in JSON that does.
 func (l *link) hasPreviews() bool { return l.modern && l.previews > 0 }
-
-// learnVersion looks for a field that came with previews and participants.
-func (l *link) learnVersion(page *pb.ListCursorsResponse) {
-	if !l.modern && len(page.GetCursors()) > 0 && page.GetCursors()[0].GetFirstSeqId() > 0 {
-		l.modern = true
-		l.listed = false // what was listed so far has no previews
-	}
-}

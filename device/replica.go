@@ -72,6 +72,8 @@ type postbox struct {
 	ledger
 	// outbox is by Order.
 	outbox []*Operation
+	// mutesDue is when a mute may change without a change of its timeline, in milliseconds since 1970.
+	mutesDue int64
 }
 
 // ledger is what a device has stored, and what the present step changes of that. It knows neither the outbox nor a
@@ -177,13 +179,19 @@ func (r *Replica) Timeline(id string) (Timeline, bool) {
 	return Timeline{}, false
 }
 
-// Timelines returns all, the one with the newest message first.
+// Timelines returns all: the pinned ones and then the others, each with the newest message first.
 func (r *Replica) Timelines() []Timeline {
 	all := make([]Timeline, 0, len(r.timelines))
 	for _, t := range r.timelines {
 		all = append(all, t.Timeline)
 	}
 	slices.SortFunc(all, func(a, b Timeline) int {
+		switch {
+		case a.Pinned && !b.Pinned:
+			return -1
+		case b.Pinned && !a.Pinned:
+			return 1
+		}
 		return cmp.Or(cmp.Compare(b.ActivityMillis, a.ActivityMillis), cmp.Compare(a.ID, b.ID))
 	})
 	return all
@@ -206,6 +214,7 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 	r.now, r.out, r.batch = now, Output{}, Batch{Puts: map[string][]byte{}}
 	r.touched, r.written = map[string]touch{}, map[string]map[uint64]*pb.Message{}
 	input()
+	r.reviewMutes()
 	r.out.Changed = slices.Sorted(maps.Keys(r.touched))
 	for _, id := range r.out.Changed {
 		if r.timelines[id] != nil { // unless it was forgotten
@@ -213,6 +222,9 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 		}
 	}
 	r.expire()
+	if r.mutesDue <= maxMillis {
+		r.wakeAt(time.UnixMilli(max(r.mutesDue, now.UnixMilli())))
+	}
 	if r.link != nil {
 		r.request()
 	}
@@ -245,7 +257,11 @@ func (r *Replica) settle(t touch) {
 		r.settleLeft(t.timeline)
 	}
 	t.Stale = t.Stale && !r.isFeed(t.ID)
-	t.Hidden = t.HiddenAt >= t.Floor && t.Newest == nil && t.Unread == 0
+	if t.isNew && slices.Contains(r.account.Forgotten, t.ID) { // only the whole list has its settings
+		r.setForgotten(t.ID, false)
+		r.relist()
+	}
+	r.settleDialog(t.timeline)
 	if t.Unread != t.before.Unread {
 		r.emit(Event{Kind: Unread, Timeline: t.ID, From: t.before.Unread, To: t.Unread})
 	}
@@ -279,6 +295,8 @@ func (r *ledger) create(id string, after uint64) *timeline {
 	r.timelines[id], r.touched[id] = t, touch{t, t.Timeline, true}
 	return t
 }
+
+func (r *ledger) storeAccount() { r.batch.Puts[accountKey] = encode(r.account) }
 
 func (r *ledger) deleteKey(key string) {
 	delete(r.batch.Puts, key)

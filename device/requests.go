@@ -22,6 +22,8 @@ const (
 	// These bound the items of one request.
 	maxCursors, maxAcks, maxSubscribes, maxPulled, maxIntervals = 400, 256, 256, 256, 64
 	pullMessages                                                = 1000
+	// maxAnswerBytes is the bound of a gateway.
+	maxAnswerBytes = 256 << 10
 )
 
 // One request of each kind is under way at a time. Lists and counts are one kind, so that an answer is older only
@@ -46,10 +48,9 @@ type link struct {
 	// greeted says that the history is known, and live that the inbox has caught up. Nothing else is asked
 	// before the first, and nothing is listed before the second.
 	greeted, live bool
-	// listed says that the list was asked for. unlisted has the Announced of what it has not shown yet.
-	listed    bool
-	pageToken string
-	unlisted  map[string]uint64
+	listing
+	// grants counts the changes of the user's grants.
+	grants int
 	// modern says that the cluster and the gateway know previews and participants. previews bounds those of a count.
 	modern   bool
 	previews int
@@ -63,12 +64,15 @@ type link struct {
 
 // ask sends a request. kind may be empty.
 func (r *Replica) ask(kind string, request *pb.DeviceFrame, answered func(*pb.GatewayFrame)) {
-	l := r.link
+	l, grants := r.link, r.link.grants
 	l.lastID++
 	request.Id, l.busy[kind] = l.lastID, true
 	l.waiting[l.lastID] = func(f *pb.GatewayFrame) {
 		l.busy[kind] = false
 		answered(f)
+		if l.grants != grants { // a refusal may be older than the change
+			r.endRefusals()
+		}
 	}
 	r.out.Frames = append(r.out.Frames, request)
 }
@@ -118,7 +122,7 @@ func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 
 // needs are the timelines that need each kind of request, by priority and then by id.
 type needs struct {
-	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, askHidden, audience []*timeline
+	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, update, askHidden, audience []*timeline
 }
 
 func byPriority(a, b *timeline) int {
@@ -147,7 +151,9 @@ func (r *Replica) findNeeds() (n needs) {
 			(t.ID != broadcast || r.config.WithoutPushes))
 		add(&n.ackRead, sure && t.hasUnsentMarks())
 		add(&n.hide, sure && !t.unackable && t.Hiding && t.Cleared == 0)
-		add(&n.askHidden, !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))
+		needed = needed || !t.Unsent.IsZero()
+		add(&n.update, sure && !t.Unsent.IsZero() && r.mayUpdate(t))
+		add(&n.askHidden, !r.link.dialogs && !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))
 		add(&n.audience, sure && r.needsAudience(t))
 		if !needed {
 			delete(r.pending, t.ID)
@@ -168,9 +174,9 @@ func (r *Replica) request() {
 		r.wakeAt(l.pausedUntil)
 		return
 	}
-	if !l.greeted {
+	if !l.greeted || r.mayBeFlooded() {
 		if !l.busy[counting] {
-			r.askCursors([]*timeline{r.timelines[r.inbox()]})
+			r.greet()
 		}
 		return
 	}
@@ -201,13 +207,16 @@ func (r *Replica) request() {
 	if due(ackingRead, n.hide) {
 		r.ack(hiding, n.hide)
 	}
+	if due(ackingRead, n.update) && !r.now.Before(l.outboxPausedUntil) {
+		r.updateDialogs(n.update)
+	}
 	if due(counting, n.askHidden) {
 		r.askHidden(n.askHidden[:min(len(n.askHidden), maxCursors)])
 	}
 	if due(ackingStored, n.ackStored) && r.isAckDue() {
 		r.ack(ackingStored, n.ackStored)
 	}
-	if l.live && !l.busy[counting] && (!l.listed || l.pageToken != "") && r.mayList() {
+	if l.live && !l.busy[counting] && r.mayList() {
 		r.list()
 	}
 }

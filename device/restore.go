@@ -245,7 +245,7 @@ func (r *ledger) setQuit(id string, quit bool) {
 	default:
 		return
 	}
-	r.batch.Puts[accountKey] = encode(r.account)
+	r.storeAccount()
 }
 
 // leaveAgain follows a whole list. After a restore it repeats each Leave that was undone: the conversation is listed,
@@ -264,7 +264,7 @@ func (r *Replica) leaveAgain() {
 	}
 	if r.account.Restored {
 		r.account.Restored = false
-		r.batch.Puts[accountKey] = encode(r.account)
+		r.storeAccount()
 	}
 }
 

@@ -24,7 +24,7 @@ func (r *ledger) addSalt(op *Operation) map[string]string {
 	}
 	if r.account.SaltKey == "" {
 		r.account.SaltKey = tidemark.NewSalt()
-		r.batch.Puts[accountKey] = encode(r.account)
+		r.storeAccount()
 	}
 	hash := sha256.Sum256([]byte(r.account.SaltKey + "\n" + op.Timeline + "\n" + op.ID))
 	all := map[string]string{tidemark.SaltAttribute: base64.RawURLEncoding.EncodeToString(hash[:tidemark.SaltBytes])}

@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +48,8 @@ type input struct {
 	Last       uint64            `json:"last,omitempty"`
 	Count      int               `json:"count,omitempty"`
 	Operation  *Operation        `json:"operation,omitempty"`
+	Update     *DialogUpdate     `json:"update,omitempty"`
+	Dialogs    bool              `json:"dialogs,omitempty"`
 	StoreFails bool              `json:"store_fails,omitempty"`
 }
 
@@ -110,7 +114,9 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "tick":
 		return p.Tick(now)
 	case "connected":
-		return p.Connected(now)
+		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs})
+	case "update_dialog":
+		return p.UpdateDialog(now, in.Timeline, *in.Update)
 	case "disconnected":
 		return p.Disconnected(now)
 	case "receive":
@@ -220,6 +226,21 @@ func describeListing(t Timeline) (text string) {
 	}
 	if t.Hidden {
 		text += " hidden"
+	}
+	if t.Muted {
+		text += fmt.Sprint(" muted=", t.MutedUntilMillis)
+	}
+	if t.Pinned {
+		text += " pinned"
+	}
+	if t.MarkedUnread {
+		text += " marked"
+	}
+	for _, key := range slices.Sorted(maps.Keys(t.DialogAttributes)) {
+		text += fmt.Sprintf(" %s:%.8s", key, t.DialogAttributes[key])
+	}
+	if !t.Unsent.IsZero() {
+		text += " unsent"
 	}
 	return text
 }

@@ -123,7 +123,7 @@ func (d *Device) connect(ctx context.Context, end context.CancelCauseFunc) error
 	}
 	interval := min(max(time.Duration(welcome.GetHeartbeatMillis())*time.Millisecond, time.Second/10), maxPingInterval)
 	silence.Reset(interval + pongTime)
-	d.begin(s)
+	d.begin(s, welcome)
 	frames := make(chan *pb.GatewayFrame, maxBatchFrames)
 	var parts sync.WaitGroup
 	parts.Go(func() { end(s.write(conn)) })
@@ -175,14 +175,15 @@ func (d *Device) greet(ctx context.Context) (conn Conn, _ *pb.Welcome, err error
 	return conn, f.GetWelcome(), err
 }
 
-func (d *Device) begin(s *session) {
+func (d *Device) begin(s *session, welcome *pb.Welcome) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.session = s; s.ctx.Err() == nil {
 		d.status.ClusterAvailable = true
 		d.setPhase(Online, nil)
 	}
-	if _ = d.doLocked((*Replica).Connected); d.watch != nil {
+	_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { return r.Welcomed(now, welcome) })
+	if d.watch != nil {
 		s.watch(d.watch)
 	}
 }

@@ -62,6 +62,11 @@ type account struct {
 	// has changed since the list was compared with them.
 	Quit     []string `json:"quit,omitempty"`
 	Restored bool     `json:"restored,omitempty"`
+	// Token is that of the last sync of the dialogs, or empty if the whole list has to be read. Forgotten has the
+	// dialogs that it covers and the device has dropped. InboxMillis is when a sync last followed the inbox's cursor.
+	Token       string   `json:"token,omitempty"`
+	Forgotten   []string `json:"forgotten,omitempty"`
+	InboxMillis int64    `json:"inbox_millis,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

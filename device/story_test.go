@@ -205,6 +205,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, restoreStories)
 	maps.Copy(all, recallStories)
 	maps.Copy(all, unverifiedStories)
+	maps.Copy(all, dialogStories)
 	return all
 }
 
@@ -217,17 +218,33 @@ func TestStories(t *testing.T) {
 	for name, story := range allStories() {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(script{Name: name})
-			defer func() {
-				if broken := recover(); broken != nil {
-					t.Errorf("%v\n%s", broken, format(&w.script))
-				}
-			}()
-			story(w)
-			if w.checkEqual(); *update {
+			w.tellStory(t, story)
+			if *update {
 				must(0, os.WriteFile(scripts+"/"+name+".json", format(&w.script), 0o644))
 			}
 		})
 	}
+}
+
+// The stories that begin with a gateway without dialogs must also hold with one that has them.
+func TestStoriesWithDialogs(t *testing.T) {
+	for name, story := range allStories() {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(script{Name: name})
+			w.dialogs = true
+			w.tellStory(t, story)
+		})
+	}
+}
+
+func (w *world) tellStory(t *testing.T, story func(*world)) {
+	defer func() {
+		if broken := recover(); broken != nil {
+			t.Fatalf("%v\n%s", broken, format(&w.script))
+		}
+	}()
+	story(w)
+	w.checkEqual()
 }
 
 func TestTenThousandHoles(t *testing.T) {

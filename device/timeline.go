@@ -58,12 +58,12 @@ type Timeline struct {
 	// ActivityMillis is the server time of the newest message, since 1970.
 	ActivityMillis int64 `json:"activity_millis"`
 	Doubt          Doubt `json:"doubt"`
-	// Listed says that the user has a cursor in it. FromNow says that Complete has yet to be learnt.
+	// Listed says that the user has a dialog in it. FromNow says that Complete has yet to be learnt.
 	Listed  bool `json:"listed"`
 	FromNow bool `json:"from_now"`
 
 	// Newest is the newest message that is not silent, or nil. It need not be among the stored ones. Attributes are
-	// those of the timeline when it was last listed or opened. Nobody may change either.
+	// those of the timeline. Nobody may change either.
 	Newest     *pb.Message       `json:"-"`
 	Attributes map[string]string `json:"attributes,omitempty"`
 	// Role is "reader", "writer" or "moderator" for a participant, and else empty.
@@ -79,6 +79,17 @@ type Timeline struct {
 	Rewound bool   `json:"rewound,omitempty"`
 	Cleared uint64 `json:"cleared,omitempty"`
 	Hiding  bool   `json:"hiding,omitempty"`
+
+	// These are the user's settings, the same on all devices. MutedUntilMillis is the end of the mute since 1970, or 0.
+	// MarkedUnread is a reminder that changes no count. DialogAttributes are the app's own; nobody may change them.
+	Muted            bool              `json:"muted,omitempty"`
+	MutedUntilMillis int64             `json:"muted_until_millis,omitempty"`
+	Pinned           bool              `json:"pinned,omitempty"`
+	MarkedUnread     bool              `json:"marked_unread,omitempty"`
+	DialogAttributes map[string]string `json:"dialog_attributes,omitempty"`
+	// Dialog is what the cluster has of them, and Unsent what it has yet to learn.
+	Dialog Dialog       `json:"dialog,omitzero"`
+	Unsent DialogUpdate `json:"unsent,omitzero"`
 
 	// These are for a restore. ClearedTo is the floor of this device's last Clear. Recalled has the ids of recalled
 	// messages that the cluster has lost, and that their senders may send again. Nobody may change it.
@@ -126,14 +137,20 @@ type timeline struct {
 
 // access holds for one connection and one participation.
 type access struct {
-	// refused stops all requests, and the next two only their own.
-	subscribed, refused, unfollowable, unackable bool
-	// resubscribed says that a refused subscription was tried again.
-	resubscribed bool
+	refusals
+	subscribed bool
 	// probed says that the user's cursor was asked for, and hiddenAsked that of hiddenDevice.
 	probed, hiddenAsked bool
 	// unaccounted says that a conversation has left the list, and the inbox has not said why.
 	unaccounted bool
+}
+
+// refusals hold until the user's grants or role change, at the longest.
+type refusals struct {
+	// refused stops all requests, and the next three only their own.
+	refused, unfollowable, unackable, unsettable bool
+	// resubscribed says that a refused subscription was tried again.
+	resubscribed bool
 }
 
 // asked is a timeline in a request.
@@ -251,7 +268,7 @@ const (
 	// Outbox has an Operation in its new state. Removed has one that has left the outbox.
 	Outbox  EventKind = "outbox"
 	Removed EventKind = "removed"
-	// Refused says that the cluster does not serve the timeline, for a Reason of docs/errors.md.
+	// Refused says that the cluster does not serve the timeline or take a DialogUpdate, for a Reason of docs/errors.md.
 	Refused EventKind = "refused"
 	// News has a Frame that is never stored: a signal, a receipt or a presence.
 	News EventKind = "news"

@@ -28,7 +28,7 @@ func (r *Replica) doubtByInbox(inbox *timeline, equal, kept uint64, lost bool) {
 		}
 		t.LeftAt = 0
 	}
-	r.link.listed = false // the list shows which removals the restore has undone
+	r.relist() // the list shows which removals the restore has undone
 }
 
 // keptOf returns up to where the cluster has the entries of a timeline, by an answer that differs.

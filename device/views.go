@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -72,7 +73,7 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 }
 
 // Timelines observes the list of conversations: all timelines but the inbox, those of pushes and the hidden
-// ones, the one with the newest message first.
+// ones. The pinned ones come before the others, each with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true}, func() []Timeline {
 		all := slices.DeleteFunc(d.replica.Timelines(), func(t Timeline) bool {
@@ -83,6 +84,29 @@ func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 		}
 		return all
 	})
+}
+
+// Totals observes the sums over the user's dialogs, with what the cluster has yet to learn. It costs no request.
+func (d *Device) Totals(ctx context.Context) iter.Seq[tidemark.UnreadTotals] {
+	return observe(ctx, d, topic{timelines: true}, func() tidemark.UnreadTotals {
+		return TotalsOf(d.replica.Timelines())
+	})
+}
+
+// TotalsOf sums timelines as the cluster does: only those count in which the user has a dialog.
+func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
+	for _, t := range timelines {
+		if !t.Listed || !tidemark.TimelineID(t.ID).HasDialogs() || t.Unread == 0 && !t.MarkedUnread {
+			continue
+		}
+		totals.Unread += t.Unread
+		totals.UnreadDialogs++
+		if !t.Muted {
+			totals.Badge += t.Unread
+			totals.BadgeDialogs++
+		}
+	}
+	return totals
 }
 
 // Window is a part of a timeline without a gap.
@@ -188,23 +212,23 @@ type Folder struct {
 	Timelines []string
 	Match     func(Timeline) bool
 	Children  []*Folder
-	// Muted has all in it give a red dot, but no number.
+	// Muted has all in it give a red dot, but no number, as a muted conversation does.
 	Muted bool
 }
 
 // Badge is what a folder shows.
 type Badge struct {
 	Unread uint64
-	// Dot says that anything in it is unread, muted or not.
+	// Dot says that anything in it is unread or marked as unread, muted or not.
 	Dot bool
 }
 
 // Badge sums the folder and all below it. A conversation counts once, in however many of them it is.
 func (f *Folder) Badge(timelines []Timeline) (b Badge) {
 	for _, t := range timelines {
-		if t.Unread > 0 {
+		if t.Unread > 0 || t.MarkedUnread {
 			has, loud := f.has(t)
-			if b.Dot = b.Dot || has; loud {
+			if b.Dot = b.Dot || has; loud && !t.Muted {
 				b.Unread += t.Unread
 			}
 		}

@@ -32,6 +32,9 @@ type world struct {
 	tails         map[string]uint64
 	// syncLimit is that of model.answer.
 	syncLimit uint64
+	// dialogs says that the gateway of the next connection knows them, and session is what the present one knows.
+	dialogs bool
+	session modelSession
 
 	// shown is the last SeqId of each timeline that the app was told of, and events all that it was told.
 	shown  map[string]uint64
@@ -51,7 +54,7 @@ func newWorld(s script) *world {
 	s.User, s.Device = me, "phone"
 	return &world{
 		player: newPlayer(&s), script: s, now: 1000, recording: true, shown: map[string]uint64{},
-		cluster: &model{epoch: 1, logs: map[string]*modelLog{}},
+		cluster: &model{epoch: 1, logs: map[string]*modelLog{}, mutes: map[string]int64{}},
 	}
 }
 
@@ -67,6 +70,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 	w.checkFrames(out.Frames)
 	if in.Do == "forget" && err == nil {
 		delete(w.shown, in.Timeline)
+		w.session.forgot = true
 	}
 	if w.failed != nil {
 		w.connected = false
@@ -141,7 +145,8 @@ const reusedID = "reused"
 
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
-	w.do(input{Do: "connected"})
+	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
+	w.do(input{Do: "connected", Dialogs: w.session.dialogs})
 }
 
 func (w *world) disconnect() {
@@ -157,7 +162,9 @@ func (w *world) serve() {
 		w.subscribe(follow)
 	}
 	delete(w.tails, f.GetUnsubscribe())
+	w.notice()
 	w.answers = append(w.answers, w.cluster.answer(f, w.syncLimit))
+	w.served(f)
 	w.push()
 }
 
@@ -199,7 +206,7 @@ func (w *world) push() {
 		if l == nil || !w.connected {
 			continue
 		}
-		if l.removed {
+		if w.cluster.refuses(id) {
 			w.deny(id)
 			continue
 		}
@@ -265,10 +272,14 @@ func (w *world) pass(millis int64) {
 	}
 }
 
+// farMillis is the time from which a wake is for the end of a mute, or for another try of dialogs.
+const farMillis = 30_000
+
 // settle lets everything arrive, until nothing more happens.
 func (w *world) settle() {
 	for steps := 0; ; steps++ {
 		w.require(steps < 2000, "the device never comes to rest")
+		w.notice()
 		switch {
 		case !w.connected:
 			w.connect()
@@ -280,7 +291,7 @@ func (w *world) settle() {
 			all := w.news
 			w.news = nil
 			w.do(input{Do: "receive"}, all...)
-		case w.wake != 0:
+		case w.wake != 0 && w.wake < w.now+farMillis:
 			w.now = max(w.now, w.wake)
 			w.do(input{Do: "tick"})
 		default:
@@ -375,6 +386,7 @@ func (w *world) checkEqual() {
 	for _, op := range w.outbox {
 		w.require(op.Reason != "", "the outbox still has %+v", op)
 	}
+	w.checkDialogs()
 	reopened := must(OpenReplica(&w.store, w.config))
 	for id, t := range reopened.timelines {
 		l := w.cluster.log(id)

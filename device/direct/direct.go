@@ -1,7 +1,7 @@
 // Package direct connects a device to the nodes by gRPC, without a gateway. It is for backends and bots.
 //
 // The device gets the frames that a gateway would send, but for those that only gateways pass on: signals, presence
-// and receipts. It therefore learns the read marks of its user's other devices only when it connects.
+// and receipts. Nothing tells it of changes of its user's dialogs, so it asks for them every 10 seconds.
 //
 // The package imports no server code.
 package direct
@@ -25,6 +25,8 @@ const (
 	callTimeout = 10 * time.Second
 	// heartbeat is how often the device asks whether the cluster is available.
 	heartbeat = 25 * time.Second
+	// pollInterval is how often the device syncs its dialogs. With nothing new, that costs a node a few look-ups.
+	pollInterval = 10 * time.Second
 	// maxRequests is how many may wait for their turn, as at a gateway.
 	maxRequests = 32
 )
@@ -60,6 +62,7 @@ type session struct {
 	ctx     context.Context
 	end     context.CancelCauseFunc
 	running sync.WaitGroup
+	polling sync.Once
 	// A ping does not wait for other requests.
 	requests, pings chan *pb.DeviceFrame
 	frames          chan *pb.GatewayFrame
@@ -118,6 +121,20 @@ func (s *session) serve(requests <-chan *pb.DeviceFrame) {
 				answer.Content = &pb.GatewayFrame_Problem{Problem: problemOf(err)}
 			}
 			s.send(answer)
+			if answer.GetSyncDialogs() != nil {
+				s.polling.Do(func() { s.running.Go(s.poll) })
+			}
+		case <-s.ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *session) poll() {
+	for {
+		select {
+		case <-time.After(pollInterval):
+			s.send(&pb.GatewayFrame{Content: &pb.GatewayFrame_DialogsChanged{DialogsChanged: &pb.DialogsChanged{}}})
 		case <-s.ctx.Done():
 			return
 		}
@@ -133,7 +150,9 @@ func (s *session) do(r *pb.DeviceFrame, answer *pb.GatewayFrame) error {
 	}
 	switch r := r.GetRequest().(type) {
 	case *pb.DeviceFrame_Hello:
-		welcome := &pb.Welcome{User: r.Hello.GetUser(), HeartbeatMillis: uint32(heartbeat.Milliseconds())}
+		welcome := &pb.Welcome{
+			User: r.Hello.GetUser(), HeartbeatMillis: uint32(heartbeat.Milliseconds()), KnowsDialogs: true,
+		}
 		answer.Content = &pb.GatewayFrame_Welcome{Welcome: welcome}
 		return nil
 	case *pb.DeviceFrame_Ping:

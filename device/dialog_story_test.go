@@ -1,0 +1,233 @@
+package device
+
+import (
+	"strings"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+const second = "conv/b"
+
+// withDialogs has the user in three conversations with a message each, at a gateway that knows dialogs.
+func (w *world) withDialogs() {
+	w.dialogs = true
+	w.settle()
+	for _, id := range []string{group, second, "conv/c"} {
+		w.join(id, "writer", 1)
+		w.write(id, "bob", 1)
+	}
+	w.settle()
+	w.events, w.session.calls = nil, nil
+}
+
+// called requires the requests of this connection since the last call.
+func (w *world) called(want string) {
+	w.settle()
+	got := strings.Join(w.session.calls, " ")
+	w.session.calls = nil
+	w.require(got == want, "the requests were %q, want %q", got, want)
+}
+
+func (w *world) restart() {
+	w.connected = false
+	w.do(input{Do: "restart"})
+}
+
+func (w *world) sums(want tidemark.UnreadTotals) {
+	got := TotalsOf(w.Timelines())
+	w.require(got == want, "the totals are %+v, want %+v", got, want)
+}
+
+// syncing returns when the answer to a sync is on its way.
+func (w *world) syncing() {
+	w.pass(1000)
+	w.notice()
+	w.deliver(len(w.news) - 1)
+	w.serve()
+	w.require(w.answers[0].GetSyncDialogs() != nil, "the answer is %v", w.answers[0])
+}
+
+var dialogStories = map[string]func(*world){
+	"an-app-start-is-one-sync": func(w *world) {
+		w.configure(func(s *script) { s.MaxBehind, s.Pushes = 5, true })
+		w.do(input{Do: "follow", Timeline: mySettings, Priority: Followed})
+		w.withDialogs()
+		w.restart()
+		w.do(input{Do: "follow", Timeline: group, Priority: OnScreen})
+		w.called("sync_dialogs subscribe")
+		w.write(second, "bob", 1)
+		w.called("ack")
+		w.do(input{Do: "mark_read", Timeline: second, Last: 2})
+		w.called("ack")
+		w.restart()
+		w.write(second, "bob", 1)
+		w.called("sync_dialogs subscribe ack")
+		w.told("arrived conv/b 2 m4 text-m4", "arrived conv/b 3 m5 text-m5")
+		w.restart()
+		w.cluster.logs[myInbox].first = 3
+		w.pass(inboxLife.Milliseconds())
+		w.settle()
+		w.told("trimmed inbox/alice 1 3")
+	},
+	"a-connected-device-learns-of-changes": func(w *world) {
+		w.withDialogs()
+		w.cluster.logs[group].title = "Climbing"
+		w.cluster.logs[group].first = 2
+		w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: second, Pinned: new(true)})
+		w.markElsewhere(second, 1, 0)
+		w.news = []*pb.GatewayFrame{dialogsChanged(false), dialogsChanged(false)} // the receipt is lost
+		w.called("sync_dialogs")
+		w.has(group, "title=Climbing", "floor=2")
+		w.has(second, "pinned", "unread=0")
+	},
+	"settings-work-offline": func(w *world) {
+		w.withDialogs()
+		w.disconnect()
+		w.do(input{Do: "mark_read", Timeline: group, Last: 1})
+		w.update(group, DialogUpdate{Pinned: new(true), MarkedUnread: new(true)})
+		w.update(second, DialogUpdate{Muted: new(true), MutedUntilMillis: 100_000})
+		w.update(second, DialogUpdate{Attributes: map[string]string{"folder": "work", "__proto__": "x", "old": ""}})
+		w.restart()
+		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 1, UnreadDialogs: 3, BadgeDialogs: 2})
+		w.require(w.Timelines()[0].ID == group, "the pinned one is not the first")
+		w.called("sync_dialogs subscribe ack update_dialogs")
+		w.checkDialogs()
+		w.has(group, "pinned", "marked")
+		w.has(second, "muted=100000", "folder:work")
+		w.write(group, "bob", 1)
+		w.settle()
+		w.restart()
+		w.do(input{Do: "mark_read", Timeline: group, Last: 2})
+		w.pass(100_000)
+		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 2, UnreadDialogs: 2, BadgeDialogs: 2})
+		w.settle()
+	},
+	"bad-settings-change-nothing": func(w *world) {
+		w.withDialogs()
+		long := strings.Repeat("x", 600)
+		w.update("conv/unknown", DialogUpdate{Pinned: new(true)})
+		w.update(myInbox, DialogUpdate{Pinned: new(true)})
+		w.update(group, DialogUpdate{Muted: new(false), MutedUntilMillis: 5})
+		w.update(group, DialogUpdate{Muted: new(true), MutedUntilMillis: maxMillis + 1})
+		w.update(group, DialogUpdate{Attributes: map[string]string{"": "x"}})
+		w.update(group, DialogUpdate{Attributes: map[string]string{"a": long, "b": long}})
+		w.called("")
+		w.update(group, DialogUpdate{Pinned: new(true), Attributes: map[string]string{"a": long}})
+		w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: group, SetAttributes: map[string]string{"b": long}})
+		w.settle()
+		w.told("refused conv/a INVALID_ARGUMENT")
+		w.has(group, "pinned b:xxxxxxxx")
+	},
+	"a-setting-and-a-mute-are-one-state": func(w *world) {
+		w.withDialogs()
+		w.disconnect()
+		w.update(group, DialogUpdate{Muted: new(false)})
+		w.setMute(group, true)
+		w.setMute(second, true)
+		w.update(second, DialogUpdate{Muted: new(false)})
+		w.setMute("conv/c", true)
+		w.do(input{Do: "discard", Timeline: mySettings, ID: "m6"})
+		for range 2 {
+			w.has(group, "muted=0")
+			w.sums(tidemark.UnreadTotals{Unread: 3, Badge: 2, UnreadDialogs: 3, BadgeDialogs: 2})
+			w.settle()
+		}
+	},
+	"an-overtaken-dialog-outlasts-a-restart": func(w *world) {
+		w.withDialogs()
+		w.cluster.logs[group].title = "Climbing"
+		w.syncing()
+		ended := &pb.Problem{Title: "DIVERGED", Status: 409, Metadata: map[string]string{"timeline": group}}
+		w.do(input{Do: "receive"}, &pb.GatewayFrame{Content: &pb.GatewayFrame_Ended{Ended: ended}})
+		w.answer()
+		w.restart()
+		w.settle()
+		w.has(group, "title=Climbing")
+	},
+	"a-sync-waits-for-the-inbox": func(w *world) {
+		w.withDialogs()
+		w.join("conv/d", "writer", 1)
+		w.write("conv/d", "bob", 1)
+		w.syncing()
+		w.settle()
+		w.told("joined conv/d writer 1", "arrived conv/d 1 m4 text-m4")
+	},
+	"a-forgotten-dialog-comes-back-whole": func(w *world) {
+		w.withDialogs()
+		w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: group, Muted: new(true)})
+		for _, back := range []func(){w.restart, func() { w.write(group, "bob", 1) }} {
+			w.settle()
+			w.do(input{Do: "forget", Timeline: group})
+			back()
+			w.settle()
+			w.has(group, "muted=0")
+		}
+		w.dismiss(group, tidemark.EventRemoved)
+		w.deliver(0)
+		w.do(input{Do: "forget", Timeline: group})
+		w.settle()
+		w.restart()
+		w.called("sync_dialogs subscribe")
+		w.join(group, "writer", 3)
+		w.settle()
+		w.has(group, "muted=0")
+	},
+	"a-grant-ends-a-refusal": func(w *world) {
+		w.withDialogs()
+		w.show(group)
+		w.bar(group, true)
+		w.do(input{Do: "mark_read", Timeline: group, Last: 1})
+		w.update(group, DialogUpdate{Pinned: new(true)})
+		w.settle()
+		w.neverTold(Left)
+		w.bar(group, false)
+		w.settle()
+		w.checkDialogs()
+		w.has(group, "read=1", "pinned")
+		// The grant is back before its refusal has come, and the token does not show it.
+		w.cluster.logs[second].barred = true
+		w.do(input{Do: "mark_read", Timeline: second, Last: 1})
+		w.serve()
+		w.cluster.logs[second].barred = false
+		w.do(input{Do: "receive"}, dialogsChanged(true))
+		w.settle()
+	},
+	"settings-wait-for-an-upgrade": func(w *world) {
+		w.dialogs = false
+		w.join(group, "writer", 1)
+		w.cluster.append(&pb.AppendRequest{
+			Timeline: mySettings, MessageId: "s", Sender: me, Type: "mute/" + group, Payload: []byte("true"),
+		})
+		w.do(input{Do: "follow", Timeline: mySettings, Priority: Followed})
+		w.settle()
+		w.update(group, DialogUpdate{Pinned: new(true)})
+		w.settle()
+		w.dialogs, w.cluster.upgrading = true, true
+		w.restart()
+		w.settle()
+		w.has(group, "muted=0", "pinned", "unsent")
+		w.session.calls = nil
+		w.pass(60_000)
+		w.called("sync_dialogs")
+		w.cluster.upgrading = false
+		w.pass(60_000)
+		w.settle()
+		w.require(w.cluster.dialogs()[group].Pinned, "the cluster was not told")
+	},
+	"a-flood-of-pushes-is-skipped": func(w *world) {
+		w.configure(func(s *script) { s.MaxBehind = 2 })
+		w.dialogs = true
+		w.settle()
+		w.disconnect()
+		for range 7 {
+			w.pushTo(myInbox, &pb.Message{})
+		}
+		for w.connect(); len(w.requests) > 0; w.answer() {
+			w.serve()
+		}
+		w.deliver(0, 1, 2)
+		w.settle()
+		w.told("skipped inbox/alice 4 7")
+	},
+}
