@@ -35,6 +35,9 @@ func (t *transition) ack(a *Ack) (result AckResult, err error) {
 	}
 	result.Cursors = make([]tidemark.Cursor, len(valid))
 	for i, item := range valid {
+		if item.Read != nil || item.Floor != nil {
+			t.batch.Dialogs().Named(item.Timeline, a.Reader)
+		}
 		if result.Cursors[i], err = t.move(a, item, &result.Heads[i]); err != nil {
 			return AckResult{}, err
 		}
@@ -158,6 +161,11 @@ func (t *transition) deleteCursors(c *DeleteCursors) (result DeleteCursorsResult
 		err := tidemark.Invalid("cursors", "has %d cursors; limit is %d cursors", n, rule9DeleteCursors)
 		return DeleteCursorsResult{Err: err}, nil
 	}
+	if c.IdleSince == tidemark.NoTime {
+		if refusal, err := t.keepsDialogs(c.Cursors); refusal != nil || err != nil {
+			return DeleteCursorsResult{Err: refusal}, err
+		}
+	}
 	for i := range c.Cursors {
 		name := &c.Cursors[i]
 		head, exists, err := t.batch.Head(name.Timeline)
@@ -186,11 +194,14 @@ func (t *transition) deleteCursors(c *DeleteCursors) (result DeleteCursorsResult
 }
 
 // isIdle reports whether a reader has acknowledged nothing since a time although it lacked a
-// message from before it. A reader that has every message of a quiet timeline is not idle.
+// message from before it. A reader that has every message of a quiet timeline is not idle, and neither is a participant.
 func (t *transition) isIdle(h *tidemark.Head, c *tidemark.Cursor, since tidemark.Time) (bool, error) {
 	next := max(c.Delivered+1, h.First)
 	if c.UpdatedTime >= since || next > h.Last {
 		return false, nil
+	}
+	if lasts, err := t.lasts(h, c.Reader); lasts || err != nil {
+		return false, err
 	}
 	appended, err := t.batch.ServerTime(h.Number, next)
 	return err == nil && appended < since, err

@@ -139,11 +139,17 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 	head.Digest = message.Digest
 	t.batch.PutHead(*head)
 	result := AppendResult{SeqID: message.SeqID, ServerTime: message.ServerTime, Digest: message.Digest}
-	if a.FanOut.None() && !a.AdvanceSender {
-		return result, nil
+	fanOut, err := t.fanOutOf(a)
+	if err == nil {
+		err = t.batch.Dialogs().Appended(d.Timeline, fanOut.Recipients)
 	}
-	var err error
-	result.Inboxes, result.RecipientsVersion, err = t.deliver(&a.FanOut, &message, head.Number)
+	if err == nil {
+		err = t.batch.Dialogs().TakeSetting(head, &message)
+	}
+	if err != nil || fanOut.None() && !a.AdvanceSender {
+		return result, err
+	}
+	result.Inboxes, result.RecipientsVersion, err = t.deliver(&fanOut, &message, head.Number)
 	if err == nil && a.AdvanceSender {
 		err = t.advance(head, &message, a.BoundCursors)
 	}

@@ -164,6 +164,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 		if at == 0 {
 			r.decodeGroup(e, decoded.commands, i)
 		}
+		r.batch.BeginCommand(e.Index, i)
 		if results[i], err = t.apply(&scratch.group[at]); err != nil {
 			archived, ok := errors.AsType[*query.ArchivedError](err)
 			if !ok {
@@ -176,7 +177,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 		r.applied.Time = max(r.applied.Time, t.time)
 	}
 	r.batch.EndEntry(e.Index, t.time, r.batch.Level() >= LevelChangeFeed)
-	r.bytes += t.delivered * deliveredBytes
+	r.bytes += (t.delivered + r.batch.Dialogs().Journaled()) * deliveredBytes
 	return results
 }
 
@@ -249,6 +250,10 @@ func (t *transition) apply(c *command) (any, error) {
 		return t.act(c.act)
 	case kindParticipants:
 		return boxed(t.setParticipants(c.participants))
+	case kindUpdateDialogs:
+		return boxed(t.updateDialogs(c.updateDialogs))
+	case kindTendDialogs:
+		return boxed(t.tendDialogs(c.tendDialogs))
 	case kindArchive:
 		return boxed(t.archiving().archive(c.archive))
 	case kindThaw:
@@ -276,6 +281,11 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 		if before < LevelSettle || before < LevelCleanUp && c.Level >= LevelCleanUp {
 			// Nothing says what earlier deletions and edits have left.
 			if err := t.unsettle(); err != nil {
+				return RaiseLevelResult{}, err
+			}
+		}
+		if before < LevelDialogs && c.Level >= LevelDialogs {
+			if err := t.batch.Dialogs().BeginReconciling(); err != nil {
 				return RaiseLevelResult{}, err
 			}
 		}

@@ -34,7 +34,9 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 		head = t.batch.CreateTimeline(c.Timeline, t.time)
 	}
 	if !slices.Equal(before, after) {
-		err = t.batch.SetAttributes(head.Number, after)
+		if err = t.batch.SetAttributes(head.Number, after); err == nil {
+			err = t.batch.Dialogs().Touch(head.Timeline)
+		}
 	}
 	return UpdateTimelineResult{Head: head, Attributes: after}, err
 }

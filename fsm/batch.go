@@ -104,10 +104,10 @@ func (t *transition) planItem(p *plan, a *Append, item itemIndex) error {
 
 // planFanOut counts the references that the item delivers, for the expected SeqIDs of later items.
 func (t *transition) planFanOut(p *plan, a *Append, timeline *plannedTimeline) error {
-	if a.FanOut.None() {
-		return nil
+	fanOut, err := t.fanOutOf(a)
+	if err != nil || fanOut.None() {
+		return err
 	}
-	fanOut := a.FanOut
 	fanOut.Recipients = fanOut.Recipients && timeline.exists // a new timeline has no recipient set
 	targets, _, err := t.targets(&fanOut, timeline.head.Number)
 	if err != nil {

@@ -63,7 +63,8 @@ type NameCluster struct{ ID tidemark.ClusterID }
 type NameClusterResult struct{ History tidemark.History }
 
 // DeleteCursors deletes cursors. It ignores a cursor or timeline that does not exist. It needs
-// LevelIdleCursors. Its result is a DeleteCursorsResult.
+// LevelIdleCursors. From LevelDialogs on, it is refused if it names a participant's dialog, or spares
+// that if it has IdleSince. Its result is a DeleteCursorsResult.
 type DeleteCursors struct {
 	// Cursors are at most tidemark.MaxDeleteCursors.
 	Cursors []CursorName

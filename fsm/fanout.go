@@ -7,6 +7,14 @@ import (
 	"tidemark/pebblestore"
 )
 
+// fanOutOf returns the fan-out that an append asks for, or that its conversation does.
+func (t *transition) fanOutOf(a *Append) (fanOut tidemark.FanOut, err error) {
+	if fanOut = a.FanOut; !fanOut.Recipients {
+		fanOut.Recipients, err = t.batch.Dialogs().AlwaysFansOut(a.Draft.Timeline)
+	}
+	return fanOut, err
+}
+
 // deliver adds a reference to a newly appended message to each inbox of the fan-out. It returns the
 // number of inboxes and the version of the recipient set.
 func (t *transition) deliver(fanOut *tidemark.FanOut, message *tidemark.Message, source uint64) (int, uint64, error) {
@@ -70,6 +78,9 @@ func (t *transition) deliverTo(
 		head.Digest = tidemark.NextReferenceDigest(head.Digest, head.Last, head.LastTime, message.ID, &from)
 		t.batch.PutReference(&head, message, source)
 		t.batch.PutHead(head)
+		if err := t.batch.Dialogs().Referenced(inbox); err != nil {
+			return err
+		}
 		list = append(list, pebblestore.Delivery{Inbox: head.Number, SeqID: head.Last, Route: route(inbox)})
 	}
 	if len(list) > 0 && t.batch.Level() >= LevelRevisions {
@@ -144,6 +155,9 @@ func (t *transition) setRecipients(c *SetRecipients) (SetRecipientsResult, error
 	}
 	if exists && slices.Equal(next, set.Inboxes) && set.Version > 0 {
 		return SetRecipientsResult{Version: set.Version, Count: uint64(len(next))}, nil
+	}
+	if refusal, err := t.keepsInboxes(&head, set.Inboxes, next); refusal != nil || err != nil {
+		return SetRecipientsResult{Err: refusal}, err
 	}
 	if !exists {
 		head = t.batch.CreateTimeline(c.Timeline, t.time)

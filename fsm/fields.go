@@ -38,6 +38,8 @@ const (
 	kindThaw          = 23
 	kindTendArchive   = 24
 	kindCleanUp       = 25
+	kindUpdateDialogs = 26
+	kindTendDialogs   = 27
 )
 
 // kindNames has the name of each kind, for errors.
@@ -66,6 +68,8 @@ var kindNames = [...]string{
 	kindThaw:          "thaw",
 	kindTendArchive:   "tend_archive",
 	kindCleanUp:       "clean_up",
+	kindUpdateDialogs: "update_dialogs",
+	kindTendDialogs:   "tend_dialogs",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -124,13 +128,15 @@ type command struct {
 	tidy           Tidy
 	settle         Settle
 	// These are large and rare. As values they would make every append clear more memory.
-	changeAccess *ChangeAccess
-	act          *Act
-	participants *SetParticipants
-	archive      *Archive
-	thaw         *Thaw
-	tendArchive  *TendArchive
-	cleanUp      *CleanUp
+	changeAccess  *ChangeAccess
+	act           *Act
+	participants  *SetParticipants
+	archive       *Archive
+	thaw          *Thaw
+	tendArchive   *TendArchive
+	cleanUp       *CleanUp
+	updateDialogs *UpdateDialogs
+	tendDialogs   *TendDialogs
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -181,6 +187,10 @@ func (cmd *command) fields(c *coder.Coder) {
 		allocated(&cmd.thaw).fields(c)
 	case kindTendArchive:
 		allocated(&cmd.tendArchive).fields(c)
+	case kindUpdateDialogs:
+		allocated(&cmd.updateDialogs).fields(c)
+	case kindTendDialogs:
+		allocated(&cmd.tendDialogs).fields(c)
 	}
 }
 
@@ -250,6 +260,7 @@ func (s *SetParticipants) fields(c *coder.Coder) {
 		coder.Text(c, 1, &join.User)
 		coder.Number(c, 2, &join.Role)
 		coder.Number(c, 3, &join.First)
+		coder.Flag(c, 4, &join.MarkRead)
 	}
 	coder.Texts(c, 3, &s.Change.Remove)
 	coder.Setting(c, 4, &s.Change.FanOut)
@@ -258,6 +269,8 @@ func (s *SetParticipants) fields(c *coder.Coder) {
 	for a := range coder.Message(c, 7, "append", &s.Message) {
 		a.fields(c)
 	}
+	coder.Setting(c, 8, &s.Change.AlwaysFanOut)
+	coder.Text(c, 9, &s.Actor)
 }
 
 func (t *Trim) fields(c *coder.Coder) {

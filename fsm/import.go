@@ -278,8 +278,14 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 		message.Silent = t.isSilent(&message.Draft)
 		t.batch.PutMessage(head.Number, &message.Message, message.content)
 		head.Bytes += uint64(message.Size())
+		if err := t.batch.Dialogs().TakeSetting(head, &message.Message); err != nil {
+			return err
+		}
 	}
 	for _, seq := range slices.Sorted(maps.Keys(chain.revised)) {
+		if err := t.reviseSetting(head, chain.revised[seq]); err != nil {
+			return err
+		}
 		t.batch.ReplaceMessage(head.Number, chain.revised[seq])
 		head.Bytes += uint64(chain.revised[seq].Size())
 	}
@@ -289,7 +295,19 @@ func (t importing) writeImport(c *Import, chain *importChain, first tidemark.Tim
 			return err
 		}
 	}
-	return nil
+	return t.batch.Dialogs().Touch(c.Timeline)
+}
+
+// reviseSetting is called before a message gets its new content.
+func (t importing) reviseSetting(head *tidemark.Head, revised *tidemark.Message) error {
+	former, err := t.batch.Message(head.Number, revised.SeqID)
+	if err != nil {
+		return err
+	}
+	if err := t.batch.Dialogs().DropSetting(head, &former); err != nil {
+		return err
+	}
+	return t.batch.Dialogs().TakeSetting(head, revised)
 }
 
 // businessError refuses a command. It is the same on every replica, so it is a result, and does not

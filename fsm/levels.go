@@ -78,7 +78,11 @@ const (
 	LevelRecallReach uint32 = 15
 	// LevelImportedIDs makes an import look for its ids in all runs, and lets an export have an id twice.
 	LevelImportedIDs uint32 = 15
+
+	// LevelDialogs adds dialogs and their commands, and keeps the cursors and inboxes of participants until they are
+	// removed. The entry that raises the level begins to reconcile older data.
+	LevelDialogs uint32 = pebblestore.DialogLevel
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 15
+const Level uint32 = 16

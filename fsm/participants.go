@@ -19,6 +19,9 @@ type SetParticipants struct {
 	// Message, if not nil, is appended to the timeline after the change, so those who join get it and those who
 	// leave do not. It is judged before the change. If it is a retry, so is the command, which then changes nothing.
 	Message *Append
+	// Actor is who makes the change, for the change feed. It may be empty. A name needs LevelDialogs, as do
+	// Change.AlwaysFanOut and the MarkRead of a join.
+	Actor tidemark.Principal
 }
 
 // SetParticipantsResult is the outcome of a SetParticipants.
@@ -39,13 +42,18 @@ type participantPlan struct {
 	// before and after are the conversation around the change. after has the old version.
 	before, after tidemark.Conversation
 	edits         []participantEdit
+	// strays are users to remove who are no participants, but may have an inbox in the set, or cursors.
+	strays []tidemark.Principal
 	// recipients is the new recipient set, or nil if it stays.
 	recipients *pebblestore.RecipientSet
 	message    verdict
 }
 
 // participantEdit changes one record. A record without a role does not exist.
-type participantEdit struct{ before, after tidemark.Participant }
+type participantEdit struct {
+	before, after tidemark.Participant
+	markRead      bool
+}
 
 func (p *participantPlan) changes() bool { return len(p.edits) > 0 || p.after != p.before }
 
@@ -58,7 +66,11 @@ func (t *transition) setParticipants(c *SetParticipants) (result SetParticipants
 	if business, ok := err.(businessError); ok {
 		return SetParticipantsResult{Err: business.error}, nil
 	}
+	if err == nil {
+		err = t.changeRecipients(c.Timeline, &plan)
+	}
 	if err == nil && plan.changes() {
+		t.batch.SetActor(c.Actor)
 		err = t.changeParticipants(c.Timeline, &plan)
 	}
 	if err == nil && c.Message != nil {
@@ -97,17 +109,22 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if change.PrivateReadMarks != nil {
 		p.after.PrivateReadMarks = *change.PrivateReadMarks
 	}
+	if change.AlwaysFanOut != nil {
+		p.after.AlwaysFanOut = *change.AlwaysFanOut
+	}
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}
 	switch {
+	case p.after.AlwaysFanOut && p.after.WithoutFanOut:
+		return p, businessError{tidemark.Invalid("always_fan_out", "needs fan_out: turn both off, or fan_out on")}
 	case p.after.Count > rule13Participants:
 		return p, businessError{tidemark.Invalid("add", "would make %d participants; limit is %d",
 			p.after.Count, rule13Participants)}
 	case p.after.Count > rule3Recipients && !p.after.WithoutFanOut:
 		return p, businessError{errTooManyInboxes(int(p.after.Count))}
 	}
-	return p, t.planRecipients(&p)
+	return p, t.planRecipients(c, &p)
 }
 
 func errTooManyInboxes(count int) error {
@@ -151,7 +168,7 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 			}
 		}
 		if after != before {
-			p.edits = append(p.edits, participantEdit{before, after})
+			p.edits = append(p.edits, participantEdit{before, after, join.MarkRead && before.Role == 0})
 		}
 	}
 	for _, user := range c.Change.Remove {
@@ -160,8 +177,11 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 			return err
 		}
 		if before.Role != 0 {
-			p.edits = append(p.edits, participantEdit{before, tidemark.Participant{Timeline: c.Timeline, User: user}})
+			after := tidemark.Participant{Timeline: c.Timeline, User: user}
+			p.edits = append(p.edits, participantEdit{before: before, after: after})
 			p.after.Count--
+		} else if t.removesStray(c, p, user) {
+			p.strays = append(p.strays, user)
 		}
 	}
 	return nil
@@ -169,10 +189,11 @@ func (t *transition) planEdits(c *SetParticipants, p *participantPlan) error {
 
 // planRecipients keeps the inboxes of all participants in the recipient set of a conversation with fan-out, and out
 // of it otherwise. Other inboxes stay. That of a user who is removed leaves the set in both cases.
-func (t *transition) planRecipients(p *participantPlan) (err error) {
+func (t *transition) planRecipients(c *SetParticipants, p *participantPlan) (err error) {
 	set := &pebblestore.RecipientSet{}
 	var affected []tidemark.Participant
-	if p.exists && p.changes() {
+	reconciles := t.batch.Level() >= LevelDialogs
+	if p.exists && (reconciles || p.changes()) {
 		if set, err = t.batch.Recipients(p.head.Number); err != nil {
 			return err
 		}
@@ -194,6 +215,14 @@ func (t *transition) planRecipients(p *participantPlan) (err error) {
 			inboxes = append(inboxes, tidemark.InboxOf(after.User))
 		}
 	}
+	for _, user := range p.strays {
+		removed = append(removed, tidemark.InboxOf(user))
+	}
+	if reconciles && !p.after.WithoutFanOut {
+		for _, join := range c.Change.Add {
+			inboxes = append(inboxes, tidemark.InboxOf(join.User))
+		}
+	}
 	change := tidemark.RecipientChange{Add: inboxes}
 	if p.after.WithoutFanOut {
 		change = tidemark.RecipientChange{Remove: inboxes}
@@ -209,19 +238,27 @@ func (t *transition) planRecipients(p *participantPlan) (err error) {
 	return nil
 }
 
-// changeParticipants writes what the plan has decided.
-func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPlan) error {
-	if !p.exists {
+// changeRecipients writes the part of a plan that needs no new version of the conversation.
+func (t *transition) changeRecipients(id tidemark.TimelineID, p *participantPlan) error {
+	if !p.exists && p.changes() {
 		p.head = t.batch.CreateTimeline(id, t.time)
 		p.exists = true
 	}
-	p.after.Version++
-	t.batch.PutConversation(p.head.Number, &p.after)
-	if p.recipients != nil {
-		if err := t.batch.SetRecipients(p.head.Number, p.recipients); err != nil {
+	for _, user := range p.strays {
+		if err := t.deleteCursorsOf(&p.head, user); err != nil {
 			return err
 		}
 	}
+	if p.recipients == nil {
+		return nil
+	}
+	return t.batch.SetRecipients(p.head.Number, p.recipients)
+}
+
+// changeParticipants writes the rest of what the plan has decided.
+func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPlan) error {
+	p.after.Version++
+	t.batch.PutConversation(p.head.Number, &p.after)
 	var removed, widened []tidemark.Principal
 	for i := range p.edits {
 		edit := &p.edits[i]
@@ -233,6 +270,9 @@ func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPl
 		} else if edit.after.First < edit.before.First {
 			widened = append(widened, edit.after.User) // a gateway would go on hiding edits of the older messages
 		}
+	}
+	if err := t.refreshDialogs(p); err != nil {
+		return err
 	}
 	if len(removed) > 0 {
 		t.batch.PutHead(p.head) // that wakes the timeline's tails, and those of the removed users end
@@ -260,6 +300,9 @@ func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit)
 	case edit.after.First != edit.before.First:
 		err = t.setFloor(head, edit)
 	}
+	if err == nil && t.batch.Level() >= LevelDialogs {
+		err = t.batch.Dialogs().Refresh(head.Number, &edit.after, true)
+	}
 	if err != nil {
 		return err
 	}
@@ -282,6 +325,10 @@ func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error 
 	}
 	if edit.after.First > 1 {
 		cursor.Floor = max(cursor.Floor, edit.after.First)
+	}
+	if edit.markRead {
+		cursor.Read = head.Last
+		cursor.Delivered = head.Last
 	}
 	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
 	t.batch.PutCursor(head.Number, cursor)

@@ -141,6 +141,9 @@ func (t *transition) execRevise(
 	} else {
 		revision.Original = target.Hash(tidemark.HashPayload(target.Payload))
 	}
+	if err := t.batch.Dialogs().DropSetting(head, target); err != nil {
+		return ReviseResult{}, err
+	}
 	head.Bytes -= uint64(target.Size())
 	target.Type, target.Attributes, target.Payload = c.Draft.Type, c.Draft.Attributes, c.Draft.Payload
 	target.Revision = revision
@@ -169,6 +172,9 @@ func (t *transition) execRevise(
 	t.batch.PutHead(*head)
 
 	inboxes, err := t.deliverRevision(head, target, entry)
+	if err == nil {
+		err = t.batch.Dialogs().TakeSetting(head, target)
+	}
 	if err == nil && c.Redact {
 		err = t.batch.PutRedacted(head.Number, target.SeqID, pebblestore.CountedUser(target))
 	}

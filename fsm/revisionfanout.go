@@ -35,6 +35,9 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 		}
 	}
 	if err == nil {
+		err = t.tellDialogsOfRevision(head, targets)
+	}
+	if err == nil {
 		err = t.deliverTo(targets, entry, head.Number, unrecorded)
 	}
 	for i := range holders {
@@ -43,6 +46,19 @@ func (t *transition) deliverRevision(head *tidemark.Head, target, entry *tidemar
 		}
 	}
 	return len(targets), err
+}
+
+// tellDialogsOfRevision takes the inboxes that get the revision entry, ordered by name.
+func (t *transition) tellDialogsOfRevision(head *tidemark.Head, targets []tidemark.TimelineID) error {
+	set, err := t.batch.Recipients(head.Number)
+	if err != nil {
+		return err
+	}
+	missed := slices.ContainsFunc(set.Inboxes, func(inbox tidemark.TimelineID) bool {
+		_, reached := slices.BinarySearch(targets, inbox)
+		return !reached
+	})
+	return t.batch.Dialogs().Appended(head.Timeline, len(set.Inboxes) > 0 && !missed)
 }
 
 // markRevised marks an inbox's reference to a message that was just revised. targets are the inboxes that have got

@@ -34,6 +34,9 @@ func (t *transition) trim(c *Trim) (TrimResult, error) {
 		}
 		t.delivered += references
 		t.batch.PutHead(*head)
+		if err := t.batch.Dialogs().Touch(head.Timeline); err != nil {
+			return TrimResult{}, err
+		}
 	}
 	trimmed := uint64(head.First - before)
 	t.delivered += int(trimmed)

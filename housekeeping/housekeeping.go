@@ -144,6 +144,7 @@ func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 		if k.Archive != nil {
 			moving.Go(func() { k.mover.run(ctx) })
 		}
+		moving.Go(func() { k.tendDialogs(ctx) })
 		k.run(ctx)
 		moving.Wait()
 	}()

@@ -203,6 +203,9 @@ func (r *retention) trimTimeline(ctx context.Context, id tidemark.TimelineID) er
 			r.passedOver = true
 			return nil // the clocks do not say what is old
 		}
+		if err != nil {
+			policy.CursorMaxIdle = 0 // nor who is idle
+		}
 		trim, entries, err := r.nextTrim(ctx, id, &policy, timeOf(now))
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil

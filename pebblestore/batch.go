@@ -1,7 +1,6 @@
 package pebblestore
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -33,8 +32,9 @@ type Batch struct {
 	changesUpkeep bool
 	// nextNumber is the number of the next timeline, or 0 if the batch has created none.
 	nextNumber uint64
-	// cursorFound says whether the cursor that was looked for last exists.
-	cursorFound bool
+	// entry is the log entry that is being applied, and news is what the watcher of dialogs gets at the commit.
+	entry logEntry
+	news  []query.DialogNews
 	// now is the time of the garbage that the batch makes.
 	now tidemark.Time
 }
@@ -58,8 +58,7 @@ type stage struct {
 	touched []uint64
 	// changes are those since the last EndEntry.
 	changes []query.ChangeRun
-	// cursor is the key of the cursor that was looked for last.
-	cursor []byte
+	cursor  lastCursor
 	// key and value are memory for what is being written.
 	key, value []byte
 }
@@ -87,7 +86,7 @@ type writer struct {
 
 func newWriter(o *Options) writer {
 	return writer{
-		heads:      newResident[headRow](o.ResidentBytes / 5 * 4),
+		heads:      newResident[headRow](o.ResidentBytes / 4 * 3),
 		sent:       newResident[sentRow](o.ResidentBytes / 10),
 		absent:     make(map[absentID]bool),
 		sentEpochs: make(map[uint64]uint32),
@@ -134,13 +133,14 @@ func (s *Store) NewBatch() *Batch {
 	clear(last.heads)
 	b := &Batch{stage: stage{
 		store: s, engine: opened, number: last.number + 1,
-		heads: last.heads[:0], changes: last.changes[:0], cursor: last.cursor[:0], key: last.key, value: last.value,
+		heads: last.heads[:0], changes: last.changes[:0], key: last.key, value: last.value,
 	}}
 	if b.number == 0 { // all rows say that they were changed in an earlier batch
 		w.forget()
 		b.number = 1
 	}
 	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index()}
+	b.entry.index = opened.Index() + 1
 	b.warm()
 	return b
 }
@@ -289,63 +289,6 @@ func (b *stage) putEntry(number uint64, n int) []byte {
 	return b.engine.Put(b.key, n)
 }
 
-// Cursor returns a reader's cursor as this batch leaves it, and false if it does not exist. Its Timeline
-// may be empty.
-func (b *Batch) Cursor(number uint64, reader tidemark.ReaderID) (tidemark.Cursor, bool, error) {
-	if b.err != nil {
-		return tidemark.Cursor{}, false, b.err
-	}
-	c, found, err := b.view.cursor(number, reader)
-	if err == nil {
-		b.cursor, b.cursorFound = append(b.cursor[:0], b.view.key...), found
-	}
-	return c, found, err
-}
-
-// hasCursor reports whether a cursor exists, and leaves its key in b.key.
-func (b *Batch) hasCursor(number uint64, reader tidemark.ReaderID) bool {
-	b.key = appendCursorKey(b.key[:0], number, reader)
-	if !bytes.Equal(b.key, b.cursor) { // callers mostly read a cursor before they write it
-		if _, _, err := b.Cursor(number, reader); err != nil {
-			b.fail(err)
-			return false
-		}
-	}
-	return b.cursorFound
-}
-
-// PutCursor writes a cursor, and the timeline into its reader's index. The caller ensures that marks
-// only rise.
-func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
-	if b.err != nil {
-		return
-	}
-	left, err := b.view.remains(number)
-	b.fail(err)
-	found := b.hasCursor(number, c.Reader)
-	if b.err != nil {
-		return
-	}
-	b.value = appendStampedCursor(b.value[:0], &c, left.stamp(c.Reader))
-	b.engine.Set(b.key, b.value)
-	if !found {
-		b.engine.Set(appendReaderKey(b.key[:0], c.Reader, number), nil)
-	}
-	b.cursorFound = true
-	b.touched = append(b.touched, number)
-}
-
-// DeleteCursor deletes a cursor, which need not exist.
-func (b *Batch) DeleteCursor(number uint64, reader tidemark.ReaderID) {
-	if b.err != nil || !b.hasCursor(number, reader) {
-		return
-	}
-	b.engine.Delete(b.key)
-	b.engine.Delete(appendReaderKey(b.key[:0], reader, number))
-	b.cursorFound = false
-	b.touched = append(b.touched, number)
-}
-
 // SetApplied sets the applied record that the batch leads to. Its index is at least the present one.
 func (b *Batch) SetApplied(a raftlog.Applied) { b.applied = &a }
 
@@ -380,6 +323,7 @@ func (b *Batch) Commit() error {
 	b.store.touched.committed(b.heads, b.touched)
 	b.store.shared.share(&b.store.writer.heads, record)
 	b.end()
+	b.store.publishNews(b.news)
 	return nil
 }
 
@@ -401,7 +345,7 @@ func (b *stage) end() {
 		return
 	}
 	b.store.writer.batch = stage{
-		number: b.number, heads: b.heads, changes: b.changes, cursor: b.cursor, key: b.key, value: b.value,
+		number: b.number, heads: b.heads, changes: b.changes, key: b.key, value: b.value,
 		view: view{rows: rows{key: b.view.key}},
 	}
 	b.engine.Discard()

@@ -61,18 +61,34 @@ func (f feed) adopt(p tidemark.ChangePosition) tidemark.ChangePosition {
 	return p
 }
 
-func appendChanges(b []byte, now tidemark.Time, runs []query.ChangeRun) []byte {
-	b = appendTime(append(b, recordVersion), now)
+// kindWithActor is how a tidemark.ChangeParticipant is stored whose actor is known.
+const kindWithActor = tidemark.ChangeParticipant | 0x80
+
+// appendChanges takes an ordinal of 0 for a record without one.
+func appendChanges(b []byte, now tidemark.Time, ordinal uint64, runs []query.ChangeRun) []byte {
+	if ordinal == 0 {
+		b = appendTime(append(b, recordVersion), now)
+	} else {
+		b = binary.AppendUvarint(appendTime(append(b, countedChangesVersion), now), ordinal)
+	}
 	for i := range runs {
 		r := &runs[i]
-		b = append(b, byte(r.Kind))
+		kind := r.Kind
+		if r.Actor != "" {
+			kind = kindWithActor
+		}
+		b = append(b, byte(kind))
 		b = binary.AppendUvarint(b, r.Timeline)
 		b = binary.AppendUvarint(b, uint64(r.Seq))
-		switch r.Kind {
+		switch kind {
 		case tidemark.ChangeAppended:
 			b = binary.AppendUvarint(b, r.Count)
 		case tidemark.ChangeParticipant:
 			b = appendText(append(b, byte(r.Role)), r.User)
+		case kindWithActor:
+			b = appendText(appendText(append(b, byte(r.Role)), r.User), r.Actor)
+		case tidemark.ChangeDialog:
+			b = appendText(b, r.User)
 		}
 	}
 	return b
@@ -81,10 +97,9 @@ func appendChanges(b []byte, now tidemark.Time, runs []query.ChangeRun) []byte {
 // decodeChanges appends the runs of a record to runs.
 func decodeChanges(key, record []byte, runs []query.ChangeRun) (now tidemark.Time, _ []query.ChangeRun, err error) {
 	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
+	if now, _, err = d.changesHeader(key); err != nil {
 		return 0, nil, err
 	}
-	now = d.time()
 	d.bad = d.bad || len(d.rest) == 0
 	for len(d.rest) > 0 && !d.bad {
 		r := query.ChangeRun{
@@ -94,10 +109,16 @@ func decodeChanges(key, record []byte, runs []query.ChangeRun) (now tidemark.Tim
 		case tidemark.ChangeAppended:
 			r.Count = d.uvarint()
 			d.bad = d.bad || r.Count == 0 || r.Seq == 0
-		case tidemark.ChangeParticipant:
+		case tidemark.ChangeParticipant, kindWithActor:
 			r.Role = tidemark.ParticipantRole(d.u8())
 			r.User = tidemark.Principal(d.text())
 			d.bad = d.bad || r.Role > tidemark.Moderator || r.User == ""
+			if r.Kind == kindWithActor {
+				r.Kind = tidemark.ChangeParticipant
+				r.Actor = tidemark.Principal(d.text())
+			}
+		case tidemark.ChangeDialog:
+			r.User = tidemark.Principal(d.text())
 		case tidemark.ChangeTrimmed, tidemark.ChangeDeleted:
 		default:
 			if !d.bad {
@@ -132,7 +153,8 @@ func (b *Batch) EndEntry(index uint64, now tidemark.Time, listed bool) {
 	if len(runs) == 0 || !listed || b.err != nil {
 		return
 	}
-	b.value = appendChanges(b.value[:0], now, runs)
+	ordinal := b.nextOrdinal(index, runs)
+	b.value = appendChanges(b.value[:0], now, ordinal, runs)
 	b.engine.Set(appendChangeKey(b.key[:0], index), b.value)
 }
 

@@ -196,13 +196,16 @@ func (r *changeReader) timeline(number uint64) (t changedTimeline, err error) {
 }
 
 // changeBytes is the size of a change in a reply, without its names and its message.
-const changeBytes = 64
+const changeBytes = 80
 
 // read adds the changes of a run to the page, or reports that the page is full. Next is then the position after the
 // last added change.
 func (r *changeReader) read(run *listedRun) (full bool, err error) {
+	if run.Kind == tidemark.ChangeDialog && !r.query.WithDialogs {
+		return false, nil
+	}
 	t, err := r.timeline(run.Timeline)
-	if err != nil || !strings.HasPrefix(string(t.id), r.query.Prefix) {
+	if err != nil || !strings.HasPrefix(string(t.id), r.query.Prefix) && !query.IsPersonal(run.Kind, t.id) {
 		return false, err
 	}
 	v, positioned := r.view, false
@@ -212,12 +215,15 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 		}
 		change := query.Change{
 			Kind: run.Kind, Timeline: t.id, Seq: run.Seq + tidemark.SeqID(i), Position: run.at,
-			User: run.User, Role: run.Role,
+			User: run.User, Role: run.Role, Actor: run.Actor,
+		}
+		if run.Kind == tidemark.ChangeParticipant || run.Kind == tidemark.ChangeDialog {
+			change.Time = run.time
 		}
 		if change.Position.Offset += i + 1; i == run.Count-1 {
 			change.Position = run.behind
 		}
-		cost := changeBytes + len(t.id) + len(run.User)
+		cost := changeBytes + len(t.id) + len(run.User) + len(run.Actor)
 		if run.Kind == tidemark.ChangeAppended && change.Seq >= t.first {
 			record, err := r.record(run, change.Seq, &positioned)
 			if err != nil {
@@ -229,6 +235,14 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 			}
 			change.Message = &message
 			cost += message.ReplyBytes()
+		}
+		if change.Message != nil && r.query.WithInboxes {
+			bytes, err := r.addInboxes(run.Timeline, &change)
+			if err != nil {
+				return false, err
+			}
+			cost += bytes
+			positioned = false
 		}
 		if r.size += cost; r.size > r.query.MaxBytes && len(r.page.Changes) > 0 {
 			return true, nil
@@ -242,6 +256,34 @@ func (r *changeReader) read(run *listedRun) (full bool, err error) {
 	}
 	return false, nil
 }
+
+// addInboxes notes where the message of a change went, and returns the size of that in a reply.
+func (r *changeReader) addInboxes(number uint64, c *query.Change) (bytes int, err error) {
+	const entryBytes = 18
+	list, err := r.view.deliveries(number, c.Seq)
+	if err != nil || len(list) == 0 {
+		return 0, err
+	}
+	delivered := query.Delivered{Count: len(list)}
+	for _, d := range list {
+		inbox, err := r.ids.find(r.view, r.page.Next.Feed, d.Inbox)
+		if err != nil {
+			return 0, err
+		}
+		if bytes += entryBytes + len(inbox); bytes > maxDeliveredBytes {
+			break
+		}
+		delivered.Inboxes = append(delivered.Inboxes, tidemark.InboxEntry{Inbox: inbox, SeqID: d.SeqID})
+	}
+	if r.page.Delivered == nil {
+		r.page.Delivered = make(map[tidemark.ChangePosition]query.Delivered)
+	}
+	r.page.Delivered[c.Position] = delivered
+	return bytes, nil
+}
+
+// maxDeliveredBytes keeps a change below the 4 MiB that clients accept. Only a redaction can have more inboxes.
+const maxDeliveredBytes = tidemark.MaxPageBytes - tidemark.MaxPayloadBytes - 64<<10
 
 // record returns that of a message of a run. positioned says that the iterator stands on the message before it.
 func (r *changeReader) record(run *listedRun, seq tidemark.SeqID, positioned *bool) ([]byte, error) {
@@ -276,8 +318,8 @@ func (s *Store) ChangesEnd() (tidemark.ChangePosition, error) {
 	return tidemark.ChangePosition{Feed: f.id, Index: v.index + 1}, nil
 }
 
-// ChangesTrimPoint returns the first log entry whose changes must be kept: those of the last maxEntries entries of
-// the log (0 for no limit) whose leader's time is at least oldest. It returns 0 if there are no changes before that
+// ChangesTrimPoint returns the first log entry whose changes must be kept: those of the last maxEntries entries that
+// count (0 for no limit) whose leader's time is at least oldest. It returns 0 if there are no changes before that
 // entry. A trim is itself an entry, and therefore never causes another trim. At most 262,144 records are read for
 // their time; more reports that there may be more to trim afterwards.
 func (s *Store) ChangesTrimPoint(maxEntries uint64, oldest tidemark.Time) (keep uint64, more bool, err error) {
@@ -291,9 +333,8 @@ func (s *Store) ChangesTrimPoint(maxEntries uint64, oldest tidemark.Time) (keep 
 		return 0, false, err
 	}
 	applied := v.index
-	keep = f.first
-	if maxEntries > 0 && applied >= maxEntries {
-		keep = max(keep, applied-maxEntries+1)
+	if keep, err = v.firstWithRoom(f.first, maxEntries); err != nil {
+		return 0, false, err
 	}
 	records := 0
 	err = v.scanSeries(appendChangeKey(nil, keep), func(key, record []byte) (bool, error) {
@@ -332,13 +373,6 @@ func (s *Store) ChangesTrimPoint(maxEntries uint64, oldest tidemark.Time) (keep 
 
 // changesTime reads only the time of a record of changes.
 func changesTime(key, record []byte) (tidemark.Time, error) {
-	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
-		return 0, err
-	}
-	t := d.time()
-	if d.bad {
-		return 0, damaged(key, "record is malformed")
-	}
-	return t, nil
+	t, _, err := (&decoder{rest: record}).changesHeader(key)
+	return t, err
 }

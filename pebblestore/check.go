@@ -55,6 +55,8 @@ type CheckReport struct {
 //     they name is there or was;
 //   - each recipient set has as many inboxes as it says;
 //   - each conversation has as many participants as it says, each in its user's index, which has no others;
+//   - each participant has a dialog once they are reconciled, journals count the dialogs, and each dialog is polled
+//     unless its user's inbox gets the messages;
 //   - each cursor is within its timeline, Read at most Delivered, and is in its
 //     reader's index, which has no others.
 //
@@ -91,6 +93,8 @@ type checker struct {
 	deletedCursors uint64
 	// participants counts those of all timelines so far.
 	participants uint64
+	dialogs      dialogCounts
+	dialogState  dialogState
 	// archived counts the entries in the runs of the timeline, and archive has the sums of all timelines so far.
 	archived uint64
 	archive  query.ArchiveState
@@ -122,7 +126,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations, c.checkGarbage,
+		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkJournals,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -133,7 +137,7 @@ func (c *checker) run(s *Store) (err error) {
 
 // checkSingles checks the tables that have only one key, and that there are no unknown tables.
 func (c *checker) checkSingles() (err error) {
-	for _, key := range [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed, keySettled} {
+	for _, key := range [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed, keySettled, keyDialogState, keyFeedCount} {
 		value, found, err := c.look.find(key)
 		if err != nil {
 			return err
@@ -150,6 +154,10 @@ func (c *checker) checkSingles() (err error) {
 			_, err = decodeLevel(value)
 		case key[0] == tableSettled:
 			_, err = c.look.search()
+		case key[0] == tableDialogState:
+			c.dialogState, err = c.look.dialogState()
+		case key[0] == tableFeedCount:
+			_, _, err = c.look.feedCount()
 		}
 		if err != nil {
 			return err
@@ -168,7 +176,7 @@ func (c *checker) checkSingles() (err error) {
 func (c *checker) checkStrays(table byte) error {
 	switch {
 	case table >= tableEnd, table == tableLevel, table == tableFeed, table == tableSettled, table == tableArchive,
-		table <= tableNextNumber:
+		table == tableDialogState, table == tableFeedCount, table <= tableNextNumber:
 	default:
 		return nil
 	}

@@ -40,6 +40,11 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 		if !bytes.Equal(indexed, record) {
 			return damaged(entry, "entry is missing, or not that of the participant")
 		}
+		if c.dialogState.ready() {
+			if err := c.mustHave(appendCursorKey(nil, h.Number, tidemark.ReaderID(key[numberPrefixBytes:]))); err != nil {
+				return err
+			}
+		}
 		count++
 	}
 	if err := w.ended(); err != nil {

@@ -115,7 +115,7 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("the digest alone is %s, and with the message %s", digest, m.Digest)
 		}
 		c, err := decodeCursor(appendCursorKey(nil, 1, ""), record)
-		check("cursor", err, appendStampedCursor(nil, &c.Cursor, c.deletions))
+		check("cursor", err, appendCursorRecord(nil, &c))
 		_, _ = decodeCursor(key, record)
 		a, err := decodeApplied(record)
 		check("applied", err, appendApplied(nil, &a))

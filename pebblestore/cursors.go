@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"tidemark"
 )
@@ -12,6 +13,8 @@ const (
 	cursorVersion = 2
 	// stampedVersion is that of a cursor that lies among those of a deleted timeline.
 	stampedVersion = 3
+	// dialogVersion is that of a dialog.
+	dialogVersion = 4
 )
 
 // cursorRecord is a cursor as it is stored. It may be among the remains of a deletion.
@@ -19,6 +22,7 @@ type cursorRecord struct {
 	tidemark.Cursor
 	// deletions is what remains.stamp returned when the cursor was written.
 	deletions uint64
+	dialogPart
 }
 
 func appendCursor(b []byte, c *tidemark.Cursor) []byte { return appendStampedCursor(b, c, 0) }
@@ -31,6 +35,10 @@ func appendStampedCursor(b []byte, c *tidemark.Cursor, deletions uint64) []byte 
 	case c.Floor > 0:
 		version = cursorVersion
 	}
+	return appendVersionedCursor(b, version, c, deletions)
+}
+
+func appendVersionedCursor(b []byte, version byte, c *tidemark.Cursor, deletions uint64) []byte {
 	b = append(b, version)
 	b = binary.AppendUvarint(b, uint64(c.Delivered))
 	b = binary.AppendUvarint(b, uint64(c.Read))
@@ -38,7 +46,7 @@ func appendStampedCursor(b []byte, c *tidemark.Cursor, deletions uint64) []byte 
 	if version >= cursorVersion {
 		b = binary.AppendUvarint(b, uint64(c.Floor))
 	}
-	if version == stampedVersion {
+	if version >= stampedVersion {
 		b = binary.AppendUvarint(b, deletions)
 	}
 	return b
@@ -51,7 +59,7 @@ func decodeCursor(key, record []byte) (cursorRecord, error) {
 		return cursorRecord{}, damaged(key, "key is malformed")
 	}
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(stampedVersion, key)
+	version, err := d.versionUpTo(dialogVersion, key)
 	if err != nil {
 		return cursorRecord{}, err
 	}
@@ -62,8 +70,11 @@ func decodeCursor(key, record []byte) (cursorRecord, error) {
 	if version >= cursorVersion {
 		c.Floor = tidemark.SeqID(d.uvarint())
 	}
-	if version == stampedVersion {
+	if version >= stampedVersion {
 		c.deletions = d.uvarint()
+	}
+	if version == dialogVersion {
+		c.dialogPart = d.dialogPart()
 	}
 	d.bad = d.bad || version == cursorVersion && c.Floor == 0 || version == stampedVersion && c.deletions == 0
 	if err := d.finish(key); err != nil {
@@ -75,22 +86,48 @@ func decodeCursor(key, record []byte) (cursorRecord, error) {
 	return c, nil
 }
 
-// cursor leaves the key of the cursor in v.key.
-func (v *rows) cursor(number uint64, reader tidemark.ReaderID) (_ tidemark.Cursor, found bool, err error) {
+// cursor leaves the key of the cursor's record in v.key.
+func (v *rows) cursor(number uint64, reader tidemark.ReaderID) (tidemark.Cursor, bool, error) {
+	return viewCursor(v.storedCursor, number, reader)
+}
+
+// viewCursor returns a cursor that is stored, or that is the view of what a dialog hides.
+func viewCursor(
+	stored func(uint64, tidemark.ReaderID) (cursorRecord, bool, error), number uint64, reader tidemark.ReaderID,
+) (tidemark.Cursor, bool, error) {
+	c, found, err := stored(number, reader)
+	if found {
+		return c.Cursor, true, nil
+	}
+	if user, hides := hiderOf(reader); err == nil && hides {
+		c, _, err = stored(number, user)
+	}
+	hidden, found := c.hiddenCursor()
+	return hidden, found, err
+}
+
+// storedCursor returns the record of a cursor that exists.
+func (v *rows) storedCursor(number uint64, reader tidemark.ReaderID) (cursorRecord, bool, error) {
 	left, err := v.remains(number)
 	if err != nil {
-		return tidemark.Cursor{}, false, err
+		return cursorRecord{}, false, err
 	}
+	c, found, err := v.anyCursor(number, reader)
+	if !found || left.hides(&c) {
+		return cursorRecord{}, false, err
+	}
+	return c, true, nil
+}
+
+// anyCursor is storedCursor, and also finds the remains of a deletion.
+func (v *rows) anyCursor(number uint64, reader tidemark.ReaderID) (cursorRecord, bool, error) {
 	v.key = appendCursorKey(v.key[:0], number, reader)
 	record, found, err := v.find(v.key)
-	if err != nil || !found {
-		return tidemark.Cursor{}, false, err
+	if !found {
+		return cursorRecord{}, false, err
 	}
 	c, err := decodeCursor(v.key, record)
-	if err != nil || left.hides(&c) {
-		return tidemark.Cursor{}, false, err
-	}
-	return c.Cursor, true, nil
+	return c, err == nil, err
 }
 
 // cursors visits those of a timeline whose readers begin with a prefix, from the reader from on, until visit returns
@@ -110,16 +147,23 @@ func (v *rows) cursors(number uint64, prefix, from tidemark.ReaderID, visit func
 
 // timelinesOf returns up to limit numbers, from a given one on, of timelines in which the reader has a cursor.
 func (v *rows) timelinesOf(reader tidemark.ReaderID, from uint64, limit int) (numbers []uint64, err error) {
+	user, hides := hiderOf(reader)
 	for {
 		wanted := limit - len(numbers)
 		indexed, err := v.indexOfReader(reader, from, wanted)
+		if err == nil && hides { // most of its cursors are views of the user's
+			var more []uint64
+			more, err = v.indexOfReader(user, from, wanted)
+			indexed = slices.Compact(slices.Sorted(slices.Values(append(indexed, more...))))
+			indexed = indexed[:min(len(indexed), wanted)]
+		}
 		if err != nil {
 			return nil, err
 		}
 		for _, number := range indexed {
 			left, err := v.remains(number)
 			exists := true
-			if err == nil && left.deletions > 0 {
+			if err == nil && (hides || left.deletions > 0) {
 				_, exists, err = v.cursor(number, reader)
 			}
 			if err != nil {
@@ -138,8 +182,12 @@ func (v *rows) timelinesOf(reader tidemark.ReaderID, from uint64, limit int) (nu
 
 // indexOfReader is timelinesOf with the cursors that are remains.
 func (v *rows) indexOfReader(reader tidemark.ReaderID, from uint64, limit int) (numbers []uint64, err error) {
-	prefix := appendReaderPrefix(nil, reader)
-	err = v.scan(prefix, appendReaderKey(nil, reader, from), func(key, _ []byte) (bool, error) {
+	return v.indexed(appendReaderKey(nil, reader, from), limit)
+}
+
+// indexed returns up to limit numbers from a key on, of one reader in tableReader or tablePolled.
+func (v *rows) indexed(from []byte, limit int) (numbers []uint64, err error) {
+	err = v.scan(from[:len(from)-8], from, func(key, _ []byte) (bool, error) {
 		_, number, ok := splitReaderKey(key)
 		if !ok {
 			return false, damaged(key, "key is malformed")

@@ -55,6 +55,13 @@
 //	                                      first seq uvarint: a participation that has ended
 //	0x1f  number u64                      remains of a deleted timeline; see remains.go
 //	0x20  number u64  last seq u64        run without users and ids: it was dropped, and references to it may count
+//	0x21                                  state of the dialogs; see reconcile.go
+//	0x22  user                            journal of the user's dialogs
+//	0x23  length u8  user  number u64     nothing: the polled dialogs of a user
+//	0x24  number u64  timeline id         mute, under the number of its user's settings
+//	0x25  until i64  number u64  timeline id
+//	                                      nothing: the mutes that end, by time
+//	0x26                                  ordinal u64 of the newest record of changes; see feedroom.go
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -93,9 +100,10 @@
 // Version 3 has a summary (summary.go). After the digest come:
 //
 //	flags u8                  bit 0: it is deleted; bit 3: the senders below are all; bit 5: dedupe entries
-//	                          may have 0x00 and a seq u64 after the id
+//	                          may have 0x00 and a seq u64 after the id; bit 7: it has a conversation record
 //	trimmed digest 16 bytes   only with bit 1
 //	until i64                 only with bit 4: the latest of its runs
+//	stamp uvarint             only with bit 6: the log index of its last change
 //	ceiling text              only with bit 2; at most 20 bytes, and the last one is not 0
 //	up to two senders:        length u8  user of up to 15 bytes  ordinal uvarint; of a
 //	                          longer user 0xff and the first 15 bytes of its SHA-256
@@ -162,6 +170,26 @@
 //	floor uvarint       from version 2, where it is not 0
 //	deletions uvarint   only in version 3: the count in the remains of its timeline
 //
+// Version 4 is a dialog. It has all of these, and then:
+//
+//	log index of its last change uvarint  flags u8 (bit 0: pinned; bit 1: marked as unread; bit 2: polled)
+//	hidden before uvarint  until the end: key text, value text
+//
+// Journal:
+//
+//	version u8  dialogs uvarint  polled uvarint
+//	for changes, and for removals: forgotten log index uvarint  count u8
+//	                    then for each: timeline number uvarint  log index uvarint, less the one before
+//
+// Mute:
+//
+//	version u8  seq of its message uvarint  muted u8  until uvarint, or 0
+//
+// State of the dialogs:
+//
+//	version u8  number uvarint  end uvarint  part u8  after text  seq uvarint
+//	unjournaled log index uvarint  some conversation always fans out u8
+//
 // Remains of a deleted timeline:
 //
 //	version u8  first seq uvarint, before which its runs and delivery lists are remains
@@ -178,7 +206,7 @@
 //
 // Conversation record:
 //
-//	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks)
+//	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks; bit 2: always fan out)
 //	version of the participants uvarint  count uvarint
 //
 // Retention policy:
@@ -222,9 +250,12 @@
 // Changes of a log entry, in the order of its commands; see changes.go:
 //
 //	version u8  leader's time i64
+//	ordinal uvarint     only in version 2
 //	runs until the end: kind u8  timeline number uvarint  seq uvarint
 //	count uvarint       only of appended messages (kind 1): how many, from seq on
 //	role u8  user text  only of a participant (kind 4), whose first seq is seq; role 0 is a removal
+//	actor text          after these two, if the kind is 0x84 in place of 4
+//	user text           only of a dialog (kind 5); empty for all
 //
 // Kind 2 is a trim, with the first seq that is retained, and kind 3 a deletion, with the last seq.
 //

@@ -80,9 +80,9 @@ func (s *dueSearch) entry(seq tidemark.SeqID, age time.Duration) error {
 func (s *dueSearch) cursors(idle, grace time.Duration) error {
 	// The last signs of life of the readers that wait at each entry.
 	waiting := make(map[tidemark.SeqID][]tidemark.Time)
-	err := s.view.cursors(s.head.Number, "", "", func(c *tidemark.Cursor) bool {
-		if next := max(c.Delivered+1, s.head.First); next <= s.head.Last {
-			waiting[next] = append(waiting[next], c.UpdatedTime)
+	err := s.view.waiters(s.head, func(w waiter) bool {
+		if w.next <= s.head.Last {
+			waiting[w.next] = append(waiting[w.next], w.UpdatedTime)
 		}
 		return true
 	})

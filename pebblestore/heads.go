@@ -109,6 +109,9 @@ func (b *Batch) PutHead(h tidemark.Head) {
 	} else {
 		row.set(&h)
 	}
+	if stamp := &row.summary.stamp; *stamp != 0 {
+		*stamp = max(*stamp, b.entry.index)
+	}
 	b.changeHead(residentHead{h.Timeline, row})
 }
 
@@ -159,6 +162,19 @@ func (b *Batch) headOf(number uint64) (tidemark.Head, error) {
 	}
 	h, _, err := b.AnyHead(id)
 	return h, err
+}
+
+// residentOf returns the row of the timeline with a number, even if it was deleted.
+func (b *Batch) residentOf(number uint64) (residentHead, error) {
+	if b.found.row == nil || b.found.row.number != number {
+		if _, err := b.headOf(number); err != nil {
+			return residentHead{}, err
+		}
+	}
+	if b.found.row == nil || b.found.row.number != number {
+		return residentHead{}, damaged(appendNumberKey(nil, number), "no head has this number")
+	}
+	return b.found, nil
 }
 
 // writeHeads writes the changed heads.

@@ -32,7 +32,7 @@ func decodeLevel(record []byte) (uint32, error) {
 	return binary.BigEndian.Uint32(record), nil
 }
 
-// loadLevel reads the feature level of a state that has just come into force.
+// loadLevel reads the feature level of a state that has just come into force, and which features it uses.
 func (s *Store) loadLevel() error {
 	v, err := s.view()
 	if err != nil {
@@ -45,5 +45,10 @@ func (s *Store) loadLevel() error {
 		level, err = decodeLevel(record)
 	}
 	s.level.Store(level)
+	if err != nil || level < DialogLevel {
+		return err
+	}
+	state, err := v.dialogState()
+	s.someAlwaysFanOut.Store(state.someAlwaysFanOut)
 	return err
 }

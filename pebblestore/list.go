@@ -2,7 +2,6 @@ package pebblestore
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"tidemark"
@@ -136,77 +135,38 @@ func (s sight) CursorsIn(
 
 // Conversations lists the cursors of a reader by activity: the timeline with the newest last message comes first.
 // The page starts after a position from an earlier page (nil for the first page). A timeline with activity since
-// then does not appear again, except on the next first page. The cost is four lookups for each timeline of the
-// reader, of which there can be tidemark.MaxConversations.
+// then does not appear again, except on the next first page. A reader can have tidemark.MaxConversations.
+// The order of a user is cached. That of a device costs five lookups for each of its timelines.
 func (s sight) Conversations(
 	reader tidemark.ReaderID, after *query.Activity, limit int,
 ) (page query.CursorPage, err error) {
 	if err := validateLimit(limit); err != nil {
 		return page, err
 	}
-	v, err := s.view()
-	if err != nil {
-		return page, err
-	}
-	defer v.close()
-	page.Applied = v.index
-	places, err := v.activities(reader)
-	if err != nil {
-		return page, err
-	}
-	slices.SortFunc(places, func(a, b query.Activity) int { return -compareActivity(a, b) })
+	var from *query.DialogPlace
 	if after != nil {
-		n, found := slices.BinarySearchFunc(places, *after,
-			func(a, b query.Activity) int { return -compareActivity(a, b) })
-		if found {
-			n++
+		from = &query.DialogPlace{Activity: *after}
+	}
+	cached := cacheReader{sight: s}
+	defer cached.close()
+	err = cached.with(tidemark.Principal(reader), func(v *view, cache *userCache) error {
+		page.Applied = v.index
+		order, err := v.cursorOrder(reader, cache)
+		if err != nil {
+			return err
 		}
-		places = places[n:]
-	}
-	if page.More = len(places) > limit; page.More {
-		places = places[:limit]
-	}
-	for _, place := range places {
-		if err := v.addReaderCursor(&page, reader, place.Number); err != nil {
-			return query.CursorPage{}, err
+		var places []query.DialogPlace
+		places, page.More = order.page(from, limit)
+		for i := 0; i < len(places) && err == nil; i++ {
+			err = v.addReaderCursor(&page, reader, places[i].Number)
 		}
-	}
-	return page, nil
+		return err
+	})
+	return page, err
 }
 
 func compareActivity(a, b query.Activity) int {
 	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Number, b.Number))
-}
-
-// activities returns the positions of all timelines in which the reader has a cursor.
-func (v *view) activities(reader tidemark.ReaderID) ([]query.Activity, error) {
-	numbers, err := v.timelinesOf(reader, 1, tidemark.MaxConversations+1)
-	if err != nil {
-		return nil, err
-	}
-	if len(numbers) > tidemark.MaxConversations {
-		return nil, tidemark.Invalid("order", "by activity is for readers of at most %d timelines",
-			tidemark.MaxConversations)
-	}
-	places := make([]query.Activity, len(numbers))
-	for i, number := range numbers {
-		id, err := v.timelineID(number)
-		if err != nil {
-			return nil, err
-		}
-		h, err := v.listedHead(id)
-		if err != nil {
-			return nil, err
-		}
-		if _, err := v.narrowListed(&h); err != nil {
-			return nil, err
-		}
-		places[i].Number = number
-		if places[i].Time, err = v.lastMessageTime(&h); err != nil {
-			return nil, err
-		}
-	}
-	return places, nil
 }
 
 // lastMessageTime returns the server time of the newest message of a timeline, or of its first entry if it has no

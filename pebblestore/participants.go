@@ -12,6 +12,7 @@ import (
 const (
 	flagWithoutFanOut byte = 1 << iota
 	flagPrivateReadMarks
+	flagAlwaysFanOut
 )
 
 func appendParticipantKey(b []byte, number uint64, user tidemark.Principal) []byte {
@@ -70,7 +71,7 @@ func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 }
 
 func appendConversation(b []byte, c *tidemark.Conversation) []byte {
-	var flags byte
+	flags := flagIf(c.AlwaysFanOut, flagAlwaysFanOut)
 	if c.WithoutFanOut {
 		flags |= flagWithoutFanOut
 	}
@@ -88,9 +89,10 @@ func decodeConversation(key, record []byte) (c tidemark.Conversation, err error)
 	flags := d.u8()
 	c.WithoutFanOut = flags&flagWithoutFanOut != 0
 	c.PrivateReadMarks = flags&flagPrivateReadMarks != 0
+	c.AlwaysFanOut = flags&flagAlwaysFanOut != 0
 	c.Version = d.uvarint()
 	c.Count = d.uvarint()
-	d.bad = d.bad || c.Version == 0 || flags&^(flagWithoutFanOut|flagPrivateReadMarks) != 0
+	d.bad = d.bad || c.Version == 0 || flags&^(flagWithoutFanOut|flagPrivateReadMarks|flagAlwaysFanOut) != 0
 	return c, d.finish(key)
 }
 
@@ -188,6 +190,9 @@ func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
 		b.value = appendConversation(b.value[:0], c)
 		b.engine.Set(appendNumberPrefix(b.key[:0], tableConversation, number), b.value)
 	}
+	if b.err == nil && b.Level() >= DialogLevel {
+		b.fail(b.Dialogs().noteConversation(number, c))
+	}
 }
 
 // PutParticipant writes a participant with its entries in the user's index and in the change feed. One without a
@@ -221,6 +226,7 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 	}
 	b.changes = append(b.changes, query.ChangeRun{
 		Kind: tidemark.ChangeParticipant, Timeline: number, Seq: p.First, Count: 1, User: p.User, Role: p.Role,
+		Actor: b.entry.actor,
 	})
 }
 

@@ -172,7 +172,7 @@ func (v *view) kept(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (fi
 		first = min(first, young)
 	}
 	if (p.AckedByAll || len(p.AckedBy) > 0) && first > h.First {
-		acked, err := v.ackedTo(h, p)
+		acked, err := v.ackedTo(h, p, now)
 		if err != nil {
 			return 0, err
 		}
@@ -186,23 +186,38 @@ func (v *view) kept(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (fi
 	return max(first, h.First), nil
 }
 
-// ackedTo returns the last message that all readers named by the policy have received.
-func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy) (tidemark.SeqID, error) {
-	acked := h.Last
+// ackedTo returns the last message that all readers named by the policy have received. An idle participant keeps its
+// dialog, but holds as little back as a reader whose cursor the policy has removed.
+func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (acked tidemark.SeqID, err error) {
+	acked = h.Last
 	for _, reader := range p.AckedBy {
 		c, err := v.cursorOrNone(h, reader)
 		if err != nil {
 			return 0, err
 		}
-		acked = min(acked, c.Delivered)
+		w, err := v.waiterOf(h, &c)
+		if err != nil {
+			return 0, err
+		}
+		acked = min(acked, w.next-1)
 	}
 	if !p.AckedByAll {
 		return acked, nil
 	}
+	var isIdle func(waiter) bool
+	if p.CursorMaxIdle > 0 {
+		before := now - tidemark.Time(p.CursorMaxIdle) - tidemark.Time(tidemark.CursorLifeInterval)
+		if isIdle, err = v.idleSince(h, before); err != nil {
+			return 0, err
+		}
+	}
 	cursors := 0
-	err := v.cursors(h.Number, "", "", func(c *tidemark.Cursor) bool {
+	err = v.waiters(h, func(w waiter) bool {
+		if w.lasting && isIdle != nil && isIdle(w) {
+			return true
+		}
 		cursors++
-		acked = min(acked, c.Delivered)
+		acked = min(acked, w.next-1)
 		return acked >= h.First
 	})
 	if cursors == 0 {
@@ -236,7 +251,7 @@ func (v *view) beyondBytes(h *tidemark.Head, first tidemark.SeqID, bytes uint64)
 }
 
 // IdleCursors returns up to limit readers who have acknowledged nothing in a timeline since a given time, although
-// there was a message for them. It returns none if the timeline no longer exists.
+// there was a message for them. It leaves out participants, and returns none if the timeline no longer exists.
 func (s *Store) IdleCursors(
 	id tidemark.TimelineID, before tidemark.Time, limit int,
 ) (readers []tidemark.ReaderID, err error) {
@@ -249,13 +264,13 @@ func (s *Store) IdleCursors(
 	if err != nil || !found {
 		return nil, err
 	}
-	young, err := v.firstSince(&h, before)
-	if err != nil || young == h.First {
+	isIdle, err := v.idleSince(&h, before)
+	if isIdle == nil {
 		return nil, err
 	}
-	err = v.cursors(h.Number, "", "", func(c *tidemark.Cursor) bool {
-		if c.UpdatedTime < before && c.Delivered+1 < young {
-			readers = append(readers, c.Reader)
+	err = v.waiters(&h, func(w waiter) bool {
+		if !w.lasting && isIdle(w) {
+			readers = append(readers, w.Reader)
 		}
 		return len(readers) < limit
 	})

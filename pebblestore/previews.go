@@ -51,15 +51,23 @@ func (v *view) preview(c *tidemark.Cursor, last tidemark.SeqID) (p query.Preview
 	if err != nil {
 		return p, err
 	}
-	if p.Attributes, err = v.attributes(h.Number); err != nil {
-		return p, err
-	}
-	participant, err := v.participant(&h, tidemark.Principal(c.Reader.User()))
+	participant, err := v.participantRecord(&h, tidemark.Principal(c.Reader.User()))
 	if err != nil {
 		return p, err
 	}
-	p.Role = participant.Role
-	seq, err := v.newestAloud(&h, max(h.First, c.Floor, participant.First), min(last, h.Last))
+	participant.narrow(&h)
+	return v.previewIn(&h, c, participant.Role, min(last, h.Last))
+}
+
+// previewIn takes the head as the cursor's user sees it. No message is after last.
+func (v *view) previewIn(
+	h *tidemark.Head, c *tidemark.Cursor, role tidemark.ParticipantRole, last tidemark.SeqID,
+) (p query.Preview, err error) {
+	p.Role = role
+	if p.Attributes, err = v.attributes(h.Number); err != nil {
+		return p, err
+	}
+	seq, err := v.newestAloud(h, firstVisible(h, c), last)
 	if err != nil || seq == 0 {
 		return p, err
 	}

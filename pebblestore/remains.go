@@ -179,12 +179,11 @@ func (c *cleanup) deleteCursors() error {
 	}
 	for i := range min(len(cursors), stepCursors) {
 		cursor := &cursors[i]
-		b.key = appendCursorKey(b.key[:0], c.number, cursor.Reader)
-		if c.hides(cursor) {
-			b.engine.Delete(b.key)
-			b.engine.Delete(appendReaderKey(b.key[:0], cursor.Reader, c.number))
-		} else {
-			b.engine.Set(b.key, appendCursor(b.value[:0], &cursor.Cursor))
+		if !c.hides(cursor) {
+			cursor.deletions = 0
+			b.engine.Set(appendCursorKey(b.key[:0], c.number, cursor.Reader), appendCursorRecord(b.value[:0], cursor))
+		} else if err := b.eraseCursor(c.number, cursor); err != nil {
+			return err
 		}
 	}
 	c.writes += len(cursors)

@@ -215,7 +215,7 @@ func (b *stage) trimSent(number uint64, user string, upTo tidemark.SeqID) error 
 
 // unread counts what the reader of the cursor has not read; see tidemark.CursorPage.
 func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
-	from := max(c.Read+1, c.Floor, h.First)
+	from := max(c.Read+1, firstVisible(h, c))
 	if from > h.Last {
 		return 0, nil
 	}

@@ -31,15 +31,15 @@ func (s *sharedHeads) share(heads *resident[headRow], record []byte) {
 func (s *sharedHeads) withdraw() { s.share(nil, nil) }
 
 // find returns a head as of the commit with that record. If it returns false, the timeline may still exist.
-func (s *sharedHeads) find(id tidemark.TimelineID, record []byte) (tidemark.Head, bool) {
+func (s *sharedHeads) find(id tidemark.TimelineID, record []byte) (tidemark.Head, summary, bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.heads == nil || &s.record[0] != &record[0] {
-		return tidemark.Head{}, false
+		return tidemark.Head{}, summary{}, false
 	}
 	row := s.heads.peek(string(id))
 	if row == nil {
-		return tidemark.Head{}, false
+		return tidemark.Head{}, summary{}, false
 	}
-	return row.head(id), true
+	return row.head(id), row.summary, true
 }

@@ -67,8 +67,20 @@ func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (er
 	if p.Role == 0 {
 		return &tidemark.TimelineError{Timeline: id, Err: errNoParticipant}
 	}
-	if p.First <= h.First {
+	if !p.narrow(h) {
 		return nil
+	}
+	if v.firstSeen == nil {
+		v.firstSeen = make(map[uint64]tidemark.SeqID)
+	}
+	v.firstSeen[h.Number] = p.First
+	return nil
+}
+
+// narrow has a head begin at the participant's first entry, and reports whether that has changed it.
+func (p *participantRecord) narrow(h *tidemark.Head) bool {
+	if p.First <= h.First {
+		return false
 	}
 	h.TrimmedDigest = p.previous
 	h.First = p.First
@@ -76,11 +88,7 @@ func (v *view) narrow(id tidemark.TimelineID, h *tidemark.Head, exists bool) (er
 	if h.Entries() == 0 {
 		h.LastTime = p.JoinedTime
 	}
-	if v.firstSeen == nil {
-		v.firstSeen = make(map[uint64]tidemark.SeqID)
-	}
-	v.firstSeen[h.Number] = p.First
-	return nil
+	return true
 }
 
 // narrowListed is narrow for a listing, which marks a timeline as hidden instead of failing.

@@ -96,6 +96,7 @@ func (s *Store) Install(in *Incoming) error {
 	s.shared.withdraw()
 	s.writer.forget()
 	s.touched.replaced()
+	s.dialogs.clear()
 	if err := s.loadLevel(); err != nil && !errors.Is(err, tidemark.ErrStopping) {
 		return fmt.Errorf("install snapshot: %w", err)
 	}

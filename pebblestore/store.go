@@ -9,6 +9,7 @@ import (
 
 	"tidemark/internal/auth/access"
 	"tidemark/internal/failstop/progress"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore/engine"
 )
@@ -33,6 +34,11 @@ type Store struct {
 	touched touched
 	upkeep  upkeep
 	feedIDs feedIDs
+	dialogs dialogCache
+	// dialogWatcher is that of WatchDialogs.
+	dialogWatcher atomic.Pointer[func([]query.DialogNews)]
+	// someAlwaysFanOut is that of dialogState, or is set a little earlier.
+	someAlwaysFanOut atomic.Bool
 }
 
 type decodedApplied struct {
@@ -51,6 +57,7 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 	s := &Store{db: db, dir: dir, writer: newWriter(&o)}
 	s.sight.store = s
+	s.dialogs.limit = o.ResidentBytes / 20
 	if err := s.load(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", dir, joined(err, db.Close()))
 	}
@@ -88,10 +95,12 @@ func layout() engine.Layout {
 		Migrate:   migrate,
 		Installed: installed,
 		Time:      appliedTime,
-		Purged:    []byte{tableMessage, tableAttributes},
+		Purged:    []byte{tableMessage, tableCursor, tableAttributes},
 		Cuts:      []byte{tableMessage, tableDedupe, tableCursor},
 		// Nearly each request of a device looks some of these up.
-		Cached: []byte{tableCursor, tableNumber, tableAttributes, tableParticipant, tableConversation},
+		Cached: []byte{
+			tableCursor, tableNumber, tableAttributes, tableParticipant, tableConversation, tableDialogState, tableMute,
+		},
 	}
 }
 

@@ -28,7 +28,11 @@ type summary struct {
 	// archived says that the timeline has or had runs, and until is the latest of their times of that name.
 	// shadowed says that a thaw has brought back a message whose id was taken; see appendShadow.
 	archived, shadowed bool
-	until              tidemark.Time
+	// conversation says that the timeline has that record. It is set from DialogLevel on.
+	conversation bool
+	until        tidemark.Time
+	// stamp is the log index at which the head or the attributes have changed last, or 0 if there never was a dialog.
+	stamp uint64
 	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
 	senders [2]recentSender
 }
@@ -115,10 +119,12 @@ func (s *summary) sent(key userKey, ordinal uint64) {
 }
 
 const (
-	flagCeiling    byte = 1 << 2
-	flagAllSenders byte = 1 << 3
-	flagArchived   byte = 1 << 4
-	flagShadowed   byte = 1 << 5
+	flagCeiling      byte = 1 << 2
+	flagAllSenders   byte = 1 << 3
+	flagArchived     byte = 1 << 4
+	flagShadowed     byte = 1 << 5
+	flagStamp        byte = 1 << 6
+	flagConversation byte = 1 << 7
 )
 
 func (s *summary) flags() (flags byte) {
@@ -134,12 +140,15 @@ func (s *summary) flags() (flags byte) {
 	if s.shadowed {
 		flags |= flagShadowed
 	}
-	return flags
+	return flags | flagIf(s.stamp != 0, flagStamp) | flagIf(s.conversation, flagConversation)
 }
 
 func (s *summary) append(b []byte) []byte {
 	if s.archived {
 		b = appendTime(b, s.until)
+	}
+	if s.stamp != 0 {
+		b = binary.AppendUvarint(b, s.stamp)
 	}
 	if s.hasCeiling {
 		b = appendText(b, bytes.TrimRight(s.ceiling[:], "\x00"))
@@ -160,6 +169,10 @@ func (d *decoder) summary(flags byte) (s summary) {
 	s.shadowed = flags&flagShadowed != 0
 	if s.archived = flags&flagArchived != 0; s.archived {
 		s.until = d.time()
+	}
+	s.conversation = flags&flagConversation != 0
+	if flags&flagStamp != 0 {
+		s.stamp = d.uvarint()
 	}
 	if s.hasCeiling {
 		ceiling := d.text()
@@ -183,23 +196,21 @@ func (b *Batch) summarized(number uint64) (*headRow, error) {
 	if b.Level() < SummaryLevel {
 		return nil, nil
 	}
-	if b.found.row == nil || b.found.row.number != number {
-		if _, err := b.headOf(number); err != nil {
-			return nil, err
-		}
+	h, err := b.residentOf(number)
+	if err != nil {
+		return nil, err
 	}
-	if b.found.row == nil || b.found.row.number != number {
-		return nil, damaged(appendNumberKey(nil, number), "no head has this number")
-	}
-	b.changeHead(b.found)
-	return b.found.row, nil
+	b.changeHead(h)
+	return h.row, nil
 }
 
 // resetSummary is called for a timeline that has no ids and no senders.
 func (b *Batch) resetSummary(number uint64) {
 	row, err := b.summarized(number)
 	if row != nil {
+		stamp := row.summary.stamp // dialogs may be among the remains
 		row.summary = emptySummary
+		row.summary.stamp = min(stamp, b.entry.index)
 	}
 	b.fail(err)
 }

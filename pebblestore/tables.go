@@ -42,6 +42,12 @@ const (
 	tableFormer
 	tableRemains
 	tableDroppedRun
+	tableDialogState
+	tableJournal
+	tablePolled
+	tableMute
+	tableMuteEnd
+	tableFeedCount
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -130,6 +136,12 @@ func tables() [tableEnd]table {
 		tableDroppedRun: {
 			numbered: true, describe: sequenced("dropped run up to entry %d"), check: (*checker).checkDroppedRuns,
 		},
+		tableDialogState: {describe: always("state of the dialogs")},
+		tableJournal:     {Table: engine.Table{Shape: engine.Hashed}, describe: named("journal of user %q")},
+		tablePolled:      {describe: describePolledKey},
+		tableMute:        {numbered: true, deleted: true, describe: numberedName("mute of %q in"), check: (*checker).checkMutes},
+		tableMuteEnd:     {describe: named("end of a mute %q")},
+		tableFeedCount:   {Table: engine.Table{Shape: engine.Hashed}, describe: always("count of the change feed")},
 	}
 }
 

@@ -232,6 +232,9 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	if b.err != nil {
 		return 0, false, b.err
 	}
+	if err := b.Dialogs().deleting(h); err != nil {
+		return 0, false, err
+	}
 	stepwise := b.Level() >= RemainsLevel
 	if stepwise {
 		writes, left, err = b.leaveRemains(h)
@@ -261,7 +264,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.engine.Delete(appendAttributesKey(b.key[:0], h.Number))
 	b.store.writer.forgetTimeline(h.Number)
 	b.store.writer.recipients.changed(h.Timeline, h.Number)
-	b.cursor = b.cursor[:0]
+	b.cursor = lastCursor{}
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
 	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
 	return deleteWrites + writes, left, nil

@@ -15,6 +15,7 @@ type upkeep struct {
 	policies     atomic.Pointer[remembered[[]tidemark.Policy]]
 	search       atomic.Pointer[remembered[query.Search]]
 	remains      atomic.Pointer[remembered[query.Remains]]
+	dialogs      atomic.Pointer[remembered[query.DialogChores]]
 }
 
 // remembered is what the records were after so many changes.

@@ -103,13 +103,18 @@ func (v *view) head(id tidemark.TimelineID) (h tidemark.Head, found bool, err er
 
 // anyHead is head, and also returns the heads of deleted timelines.
 func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err error) {
+	h, _, found, err = v.summarizedHead(id)
+	return h, found, err
+}
+
+// summarizedHead is anyHead with the summary.
+func (v *view) summarizedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
 	if v.shared != nil {
-		if h, found = v.shared.find(id, v.engine.Record()); found {
-			return h, true, nil
+		if h, s, found = v.shared.find(id, v.engine.Record()); found {
+			return h, s, true, nil
 		}
 	}
-	h, _, found, err = v.storedHead(id)
-	return h, found, err
+	return v.storedHead(id)
 }
 
 // storedHead reads the record of a head.

@@ -287,12 +287,11 @@ func (c *checker) checkCursors(h *tidemark.Head) error {
 			return damaged(key, "delivered %d or floor %d is past the last message %d", cursor.Delivered, cursor.Floor,
 				h.Last)
 		}
-		_, found, err := c.look.find(appendReaderKey(nil, cursor.Reader, h.Number))
-		if err != nil {
+		if err := c.mustHave(appendReaderKey(nil, cursor.Reader, h.Number)); err != nil {
 			return err
 		}
-		if !found {
-			return damaged(appendReaderKey(nil, cursor.Reader, h.Number), "entry is missing")
+		if err := c.checkDialog(h, &cursor); err != nil {
+			return err
 		}
 	}
 	return w.ended()

@@ -28,6 +28,8 @@ func (s *Server) Changes(
 func parseChanges(req *tidemarkv1.ChangesRequest) (r service.ChangesRequest, err error) {
 	r.Prefix, r.Waits, r.WithoutContent = req.GetPrefix(), req.GetConsistency() != nil, req.GetWithoutContent()
 	r.WithParticipants = req.GetWithParticipants()
+	r.WithDialogs = req.GetWithDialogs()
+	r.WithInboxes = req.GetWithInboxes()
 	switch start := req.GetStart().(type) {
 	case *tidemarkv1.ChangesRequest_Position:
 		r.From, err = tidemark.ParseChangePosition("position", start.Position)
@@ -50,6 +52,12 @@ func toChangesResponse(changes *service.Changes) *tidemarkv1.ChangesResponse {
 	for i := range changes.Changes {
 		change := toChange(&changes.Changes[i])
 		change.Imported = changes.Imported[changes.Changes[i].Position]
+		delivered := changes.Delivered[changes.Changes[i].Position]
+		change.InboxCount = uint32(delivered.Count)
+		for _, e := range delivered.Inboxes {
+			entry := &tidemarkv1.InboxEntry{Inbox: string(e.Inbox), SeqId: uint64(e.SeqID)}
+			change.Inboxes = append(change.Inboxes, entry)
+		}
 		response.Changes = append(response.Changes, change)
 	}
 	return response
@@ -70,6 +78,11 @@ func toChange(c *query.Change) *tidemarkv1.Change {
 		out.Change = &tidemarkv1.Change_Participant{Participant: toParticipant(&tidemark.Participant{
 			Timeline: c.Timeline, User: c.User, Role: c.Role, First: c.Seq, JoinedTime: tidemark.NoTime,
 		})}
+		out.ChangedAt = toTimestamp(c.Time)
+		out.Actor = string(c.Actor)
+	case c.Kind == tidemark.ChangeDialog:
+		out.Change = &tidemarkv1.Change_Dialog{Dialog: &tidemarkv1.DialogChange{User: string(c.User)}}
+		out.ChangedAt = toTimestamp(c.Time)
 	}
 	return out
 }

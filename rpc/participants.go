@@ -21,6 +21,7 @@ func (s *Server) SetParticipants(
 func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParticipants, error) {
 	c := &fsm.SetParticipants{Timeline: tidemark.TimelineID(req.GetTimeline()), Change: tidemark.ParticipantChange{
 		FanOut: req.FanOut, PrivateReadMarks: req.PrivateReadMarks, ExpectedVersion: req.ExpectedVersion,
+		AlwaysFanOut: req.AlwaysFanOut,
 	}}
 	for i, join := range req.GetAdd() {
 		role := join.GetRole()
@@ -29,7 +30,7 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 		}
 		c.Change.Add = append(c.Change.Add, tidemark.Join{
 			User: tidemark.Principal(join.GetUser()), Role: tidemark.ParticipantRole(role),
-			First: tidemark.SeqID(join.GetFirstSeqId()),
+			First: tidemark.SeqID(join.GetFirstSeqId()), MarkRead: join.GetMarkRead(),
 		})
 	}
 	for _, user := range req.GetRemove() {
@@ -56,6 +57,7 @@ func toSetParticipantsResponse(set service.ParticipantsSet) *tidemarkv1.SetParti
 func toConversation(c *tidemark.Conversation) *tidemarkv1.Conversation {
 	return &tidemarkv1.Conversation{
 		Version: c.Version, Count: c.Count, FanOut: !c.WithoutFanOut, PrivateReadMarks: c.PrivateReadMarks,
+		AlwaysFanOut: c.AlwaysFanOut,
 	}
 }
 

@@ -128,6 +128,8 @@ type Command struct {
 	//	*Command_Thaw
 	//	*Command_TendArchive
 	//	*Command_CleanUp
+	//	*Command_UpdateDialogs
+	//	*Command_TendDialogs
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -386,6 +388,24 @@ func (x *Command) GetCleanUp() *CleanUp {
 	return nil
 }
 
+func (x *Command) GetUpdateDialogs() *UpdateDialogs {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_UpdateDialogs); ok {
+			return x.UpdateDialogs
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTendDialogs() *TendDialogs {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_TendDialogs); ok {
+			return x.TendDialogs
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -486,6 +506,14 @@ type Command_CleanUp struct {
 	CleanUp *CleanUp `protobuf:"bytes,25,opt,name=clean_up,json=cleanUp,proto3,oneof"`
 }
 
+type Command_UpdateDialogs struct {
+	UpdateDialogs *UpdateDialogs `protobuf:"bytes,26,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
+}
+
+type Command_TendDialogs struct {
+	TendDialogs *TendDialogs `protobuf:"bytes,27,opt,name=tend_dialogs,json=tendDialogs,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -533,6 +561,10 @@ func (*Command_Thaw) isCommand_Kind() {}
 func (*Command_TendArchive) isCommand_Kind() {}
 
 func (*Command_CleanUp) isCommand_Kind() {}
+
+func (*Command_UpdateDialogs) isCommand_Kind() {}
+
+func (*Command_TendDialogs) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -1117,7 +1149,10 @@ type SetParticipants struct {
 	// If present, the change fails unless this is the version of the participants.
 	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
 	// Appended to the timeline after the change.
-	Message       *Append `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	Message *Append `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
+	// These two need feature level 16.
+	AlwaysFanOut  *bool  `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
+	Actor         []byte `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1201,6 +1236,20 @@ func (x *SetParticipants) GetMessage() *Append {
 	return nil
 }
 
+func (x *SetParticipants) GetAlwaysFanOut() bool {
+	if x != nil && x.AlwaysFanOut != nil {
+		return *x.AlwaysFanOut
+	}
+	return false
+}
+
+func (x *SetParticipants) GetActor() []byte {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
 // Join adds a participant, or changes one.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1208,7 +1257,9 @@ type Join struct {
 	// 1 reader, 2 writer, 3 moderator; 0 keeps the role.
 	Role uint32 `protobuf:"varint,2,opt,name=role,proto3" json:"role,omitempty"`
 	// The first SeqId that the user may see; 0 for the next one.
-	FirstSeqId    uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// Needs feature level 16.
+	MarkRead      bool `protobuf:"varint,4,opt,name=mark_read,json=markRead,proto3" json:"mark_read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1262,6 +1313,13 @@ func (x *Join) GetFirstSeqId() uint64 {
 		return x.FirstSeqId
 	}
 	return 0
+}
+
+func (x *Join) GetMarkRead() bool {
+	if x != nil {
+		return x.MarkRead
+	}
+	return false
 }
 
 // Trim removes the oldest entries of a timeline, at most 1,000 of those before first_seq_id.
@@ -3051,6 +3109,256 @@ func (x *TendArchive) GetRemove() []byte {
 	return nil
 }
 
+// UpdateDialogs needs feature level 16.
+type UpdateDialogs struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Items         []*DialogItem          `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
+	Partial       bool                   `protobuf:"varint,3,opt,name=partial,proto3" json:"partial,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateDialogs) Reset() {
+	*x = UpdateDialogs{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateDialogs) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateDialogs) ProtoMessage() {}
+
+func (x *UpdateDialogs) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateDialogs.ProtoReflect.Descriptor instead.
+func (*UpdateDialogs) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *UpdateDialogs) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *UpdateDialogs) GetItems() []*DialogItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *UpdateDialogs) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
+type DialogItem struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline []byte                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Muted    *bool                  `protobuf:"varint,2,opt,name=muted,proto3,oneof" json:"muted,omitempty"`
+	// Nanoseconds since 1970; 0 for no end.
+	MutedUntil      uint64       `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	Pinned          *bool        `protobuf:"varint,4,opt,name=pinned,proto3,oneof" json:"pinned,omitempty"`
+	MarkedUnread    *bool        `protobuf:"varint,5,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"`
+	ReadSeqId       uint64       `protobuf:"varint,6,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	FloorSeqId      uint64       `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	HideBeforeSeqId uint64       `protobuf:"varint,8,opt,name=hide_before_seq_id,json=hideBeforeSeqId,proto3" json:"hide_before_seq_id,omitempty"`
+	Set             []*Attribute `protobuf:"bytes,9,rep,name=set,proto3" json:"set,omitempty"`
+	Remove          [][]byte     `protobuf:"bytes,10,rep,name=remove,proto3" json:"remove,omitempty"`
+	// The item fails unless the user is a participant.
+	Participant   bool `protobuf:"varint,11,opt,name=participant,proto3" json:"participant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DialogItem) Reset() {
+	*x = DialogItem{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DialogItem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DialogItem) ProtoMessage() {}
+
+func (x *DialogItem) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DialogItem.ProtoReflect.Descriptor instead.
+func (*DialogItem) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *DialogItem) GetTimeline() []byte {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *DialogItem) GetMuted() bool {
+	if x != nil && x.Muted != nil {
+		return *x.Muted
+	}
+	return false
+}
+
+func (x *DialogItem) GetMutedUntil() uint64 {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return 0
+}
+
+func (x *DialogItem) GetPinned() bool {
+	if x != nil && x.Pinned != nil {
+		return *x.Pinned
+	}
+	return false
+}
+
+func (x *DialogItem) GetMarkedUnread() bool {
+	if x != nil && x.MarkedUnread != nil {
+		return *x.MarkedUnread
+	}
+	return false
+}
+
+func (x *DialogItem) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *DialogItem) GetFloorSeqId() uint64 {
+	if x != nil {
+		return x.FloorSeqId
+	}
+	return 0
+}
+
+func (x *DialogItem) GetHideBeforeSeqId() uint64 {
+	if x != nil {
+		return x.HideBeforeSeqId
+	}
+	return 0
+}
+
+func (x *DialogItem) GetSet() []*Attribute {
+	if x != nil {
+		return x.Set
+	}
+	return nil
+}
+
+func (x *DialogItem) GetRemove() [][]byte {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *DialogItem) GetParticipant() bool {
+	if x != nil {
+		return x.Participant
+	}
+	return false
+}
+
+// TendDialogs needs feature level 16. Without end_mutes it reconciles the next part of the older data.
+type TendDialogs struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Ends the mutes up to this time, in nanoseconds since 1970.
+	EndMutes uint64 `protobuf:"varint,1,opt,name=end_mutes,json=endMutes,proto3" json:"end_mutes,omitempty"`
+	// The settings of this timeline are passed over up to skip_seq_id.
+	Number        uint64 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	SkipSeqId     uint64 `protobuf:"varint,3,opt,name=skip_seq_id,json=skipSeqId,proto3" json:"skip_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TendDialogs) Reset() {
+	*x = TendDialogs{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TendDialogs) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TendDialogs) ProtoMessage() {}
+
+func (x *TendDialogs) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TendDialogs.ProtoReflect.Descriptor instead.
+func (*TendDialogs) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *TendDialogs) GetEndMutes() uint64 {
+	if x != nil {
+		return x.EndMutes
+	}
+	return 0
+}
+
+func (x *TendDialogs) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *TendDialogs) GetSkipSeqId() uint64 {
+	if x != nil {
+		return x.SkipSeqId
+	}
+	return 0
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -3060,7 +3368,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\x9a\v\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xa6\f\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -3088,7 +3396,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aarchive\x18\x16 \x01(\v2\x18.tidemark.fsm.v1.ArchiveH\x00R\aarchive\x12+\n" +
 	"\x04thaw\x18\x17 \x01(\v2\x15.tidemark.fsm.v1.ThawH\x00R\x04thaw\x12A\n" +
 	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchive\x125\n" +
-	"\bclean_up\x18\x19 \x01(\v2\x18.tidemark.fsm.v1.CleanUpH\x00R\acleanUpB\x06\n" +
+	"\bclean_up\x18\x19 \x01(\v2\x18.tidemark.fsm.v1.CleanUpH\x00R\acleanUp\x12G\n" +
+	"\x0eupdate_dialogs\x18\x1a \x01(\v2\x1e.tidemark.fsm.v1.UpdateDialogsH\x00R\rupdateDialogs\x12A\n" +
+	"\ftend_dialogs\x18\x1b \x01(\v2\x1c.tidemark.fsm.v1.TendDialogsH\x00R\vtendDialogsB\x06\n" +
 	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -3149,7 +3459,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"\xda\x02\n" +
+	"\x11_expected_version\"\xae\x03\n" +
 	"\x0fSetParticipants\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
 	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
@@ -3157,16 +3467,20 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\afan_out\x18\x04 \x01(\bH\x00R\x06fanOut\x88\x01\x01\x121\n" +
 	"\x12private_read_marks\x18\x05 \x01(\bH\x01R\x10privateReadMarks\x88\x01\x01\x12.\n" +
 	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x121\n" +
-	"\amessage\x18\a \x01(\v2\x17.tidemark.fsm.v1.AppendR\amessageB\n" +
+	"\amessage\x18\a \x01(\v2\x17.tidemark.fsm.v1.AppendR\amessage\x12)\n" +
+	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01\x12\x14\n" +
+	"\x05actor\x18\t \x01(\fR\x05actorB\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
-	"\x11_expected_version\"P\n" +
+	"\x11_expected_versionB\x11\n" +
+	"\x0f_always_fan_out\"m\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
-	"firstSeqId\"Z\n" +
+	"firstSeqId\x12\x1b\n" +
+	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"Z\n" +
 	"\x04Trim\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12%\n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04H\x00R\n" +
@@ -3337,7 +3651,34 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vcompared_in\x18\x0f \x01(\x04R\n" +
 	"comparedIn\x12\x18\n" +
 	"\amissing\x18\x10 \x01(\x04R\amissing\x12\x16\n" +
-	"\x06remove\x18\x11 \x01(\fR\x06removeB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\x06remove\x18\x11 \x01(\fR\x06remove\"p\n" +
+	"\rUpdateDialogs\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
+	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\xa9\x03\n" +
+	"\n" +
+	"DialogItem\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
+	"\x05muted\x18\x02 \x01(\bH\x00R\x05muted\x88\x01\x01\x12\x1f\n" +
+	"\vmuted_until\x18\x03 \x01(\x04R\n" +
+	"mutedUntil\x12\x1b\n" +
+	"\x06pinned\x18\x04 \x01(\bH\x01R\x06pinned\x88\x01\x01\x12(\n" +
+	"\rmarked_unread\x18\x05 \x01(\bH\x02R\fmarkedUnread\x88\x01\x01\x12\x1e\n" +
+	"\vread_seq_id\x18\x06 \x01(\x04R\treadSeqId\x12 \n" +
+	"\ffloor_seq_id\x18\a \x01(\x04R\n" +
+	"floorSeqId\x12+\n" +
+	"\x12hide_before_seq_id\x18\b \x01(\x04R\x0fhideBeforeSeqId\x12,\n" +
+	"\x03set\x18\t \x03(\v2\x1a.tidemark.fsm.v1.AttributeR\x03set\x12\x16\n" +
+	"\x06remove\x18\n" +
+	" \x03(\fR\x06remove\x12 \n" +
+	"\vparticipant\x18\v \x01(\bR\vparticipantB\b\n" +
+	"\x06_mutedB\t\n" +
+	"\a_pinnedB\x10\n" +
+	"\x0e_marked_unread\"b\n" +
+	"\vTendDialogs\x12\x1b\n" +
+	"\tend_mutes\x18\x01 \x01(\x04R\bendMutes\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x1e\n" +
+	"\vskip_seq_id\x18\x03 \x01(\x04R\tskipSeqIdB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -3351,7 +3692,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -3387,6 +3728,9 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Archive)(nil),         // 31: tidemark.fsm.v1.Archive
 	(*Thaw)(nil),            // 32: tidemark.fsm.v1.Thaw
 	(*TendArchive)(nil),     // 33: tidemark.fsm.v1.TendArchive
+	(*UpdateDialogs)(nil),   // 34: tidemark.fsm.v1.UpdateDialogs
+	(*DialogItem)(nil),      // 35: tidemark.fsm.v1.DialogItem
+	(*TendDialogs)(nil),     // 36: tidemark.fsm.v1.TendDialogs
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -3413,24 +3757,28 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	32, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
 	33, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
 	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
-	3,  // 24: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 25: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 26: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 27: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 28: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 29: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 30: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 31: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 32: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 33: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 34: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 35: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 36: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	37, // [37:37] is the sub-list for method output_type
-	37, // [37:37] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	34, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
+	36, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
+	3,  // 26: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 27: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 28: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 29: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 30: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 31: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 32: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 33: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 34: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 35: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 36: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 37: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 38: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	35, // 39: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 40: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	41, // [41:41] is the sub-list for method output_type
+	41, // [41:41] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -3463,6 +3811,8 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_Thaw)(nil),
 		(*Command_TendArchive)(nil),
 		(*Command_CleanUp)(nil),
+		(*Command_UpdateDialogs)(nil),
+		(*Command_TendDialogs)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -3476,13 +3826,14 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[19].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[20].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[23].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[35].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   34,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -215,6 +215,14 @@ func (f *fetching) Previews(page *query.CursorPage, maxBytes int) ([]query.Previ
 	return fetched(f, func(r query.Reads) ([]query.Preview, error) { return r.Previews(page, maxBytes) })
 }
 
+func (f *fetching) Dialogs(q *query.DialogQuery, after *query.DialogPlace, withHidden bool) (query.DialogPage, error) {
+	return fetched(f, func(r query.Reads) (query.DialogPage, error) { return r.Dialogs(q, after, withHidden) })
+}
+
+func (f *fetching) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (query.DialogPage, error) {
+	return fetched(f, func(r query.Reads) (query.DialogPage, error) { return r.SyncDialogs(q, has) })
+}
+
 func (f *fetching) Feed(q query.ChangesQuery) (query.FeedPage, error) {
 	return fetched(f, func(r query.Reads) (query.FeedPage, error) { return r.Feed(q) })
 }

@@ -7,6 +7,8 @@ type FeedPage struct {
 	ChangesPage
 	// Imported has the positions of the changes whose messages are imported history.
 	Imported map[tidemark.ChangePosition]bool
+	// Delivered has the inboxes of the changes that have any, if the query asks for them.
+	Delivered map[tidemark.ChangePosition]Delivered
 }
 
 // MarkImported adds the position of a change to Imported.

@@ -7,6 +7,8 @@ type Viewer struct {
 	User tidemark.Principal
 	// Limited reports whether a timeline is one of these. It must not wait.
 	Limited func(tidemark.TimelineID) bool
+	// Rights is the same for two viewers only if Limited is. If it is empty, nothing is cached for the viewer.
+	Rights string
 }
 
 // Sight reads a store as one Viewer sees it, or as it is. Each call judges the participation in the view that it
@@ -31,6 +33,7 @@ type Sight interface {
 	Conversations(reader tidemark.ReaderID, after *Activity, limit int) (CursorPage, error)
 
 	ParticipantSight
+	DialogSight
 }
 
 // ParticipantSight is the part of a Sight that is about participants.

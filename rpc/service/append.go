@@ -86,6 +86,19 @@ func validateAppend(a *fsm.Append) error {
 // needsFanOut reports whether an append asks for what came with fsm.LevelFanOut.
 func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
+// mayFanOut is needsFanOut, and also asks the append's conversation.
+func (ap *appender) mayFanOut(a *fsm.Append) bool { return needsFanOut(a) || ap.reachesSet(a) }
+
+// reachesSet reports whether an append goes to the recipient set. After an error of the store it says so, and
+// counting that set meets the error again.
+func (ap *appender) reachesSet(a *fsm.Append) bool {
+	if a.FanOut.Recipients {
+		return true
+	}
+	always, err := ap.store.AlwaysFansOut(a.Draft.Timeline)
+	return always || err != nil
+}
+
 // appended returns the result of an append, which has an outcome that long after it was proposed.
 func (ap *appender) appended(ctx context.Context, given any, took time.Duration) (fsm.AppendResult, error) {
 	result, err := resultAs[fsm.AppendResult](given)
@@ -103,7 +116,7 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 // inboxes in one call, and waits for room among the deliveries in flight. The caller releases
 // what it returns when the appends have their outcome.
 func (ap *appender) admitFanOut(ctx context.Context, appends ...*fsm.Append) (inboxes int64, err error) {
-	if !slices.ContainsFunc(appends, needsFanOut) {
+	if !slices.ContainsFunc(appends, ap.mayFanOut) {
 		return 0, nil
 	}
 	if err := ap.levels.need(ctx, fsm.LevelFanOut); err != nil {
@@ -111,7 +124,7 @@ func (ap *appender) admitFanOut(ctx context.Context, appends ...*fsm.Append) (in
 	}
 	for _, a := range appends {
 		inboxes += int64(len(a.FanOut.Inboxes))
-		if !a.FanOut.Recipients {
+		if !ap.reachesSet(a) {
 			continue
 		}
 		count, err := ap.store.CountRecipients(a.Draft.Timeline)

@@ -146,7 +146,7 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		a.next.refuse(received.Tag, err)
 		return received.More || a.propose(true)
 	}
-	if needsFanOut(received.Append) {
+	if a.service.appender.mayFanOut(received.Append) {
 		return a.takeFanOut(received)
 	}
 	command := received.command()

@@ -29,6 +29,8 @@ type ChangesRequest struct {
 	WithoutContent bool
 	// WithParticipants adds the changes of participants, which the consumers of older versions do not know.
 	WithParticipants bool
+	// WithDialogs and WithInboxes are those of tidemark.ChangesQuery.
+	WithDialogs, WithInboxes bool
 }
 
 // Changes is one response of the change feed.
@@ -36,6 +38,8 @@ type Changes struct {
 	query.ChangesPage
 	// Imported has the positions of the changes whose messages are imported history.
 	Imported map[tidemark.ChangePosition]bool
+	// Delivered has the inboxes of the changes, if they were asked for.
+	Delivered map[tidemark.ChangePosition]query.Delivered
 	// CaughtUp says that the page ends with the last change that the node has applied.
 	CaughtUp  bool
 	Staleness time.Duration
@@ -63,6 +67,7 @@ func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Cha
 	}
 	f := changesStream{service: s, send: send, withoutContent: r.WithoutContent, next: query.ChangesQuery{
 		From: r.From, Prefix: r.Prefix, MaxChanges: tail.ResponseEvents, MaxBytes: tail.ResponseBytes,
+		WithDialogs: r.WithDialogs, WithInboxes: r.WithInboxes,
 	}}
 	f.withParticipants = r.WithParticipants
 	return orCause(ctx, f.run(ctx))
@@ -145,7 +150,7 @@ func (f *changesStream) read(ctx context.Context) (query.FeedPage, error) {
 			return page, err
 		}
 		f.next.From = page.Next
-		if err := f.hide(ctx, &page.ChangesPage); err != nil || run == nil {
+		if err := f.hide(ctx, &page); err != nil || run == nil {
 			return page, err
 		}
 		if err := f.fetch(ctx, held, run, &page); err != nil {
@@ -181,7 +186,7 @@ func (f *changesStream) fetch(ctx context.Context, held holding, run *query.Run,
 
 // hide takes what the caller may not see out of a page. It fails if the caller may no longer follow
 // the feed.
-func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error {
+func (f *changesStream) hide(ctx context.Context, page *query.FeedPage) error {
 	for i, c := range page.Changes {
 		if f.withoutContent && c.Message != nil {
 			page.Changes[i].Message = new(envelopeOf(c.Message))
@@ -194,9 +199,18 @@ func (f *changesStream) hide(ctx context.Context, page *query.ChangesPage) error
 			f.exceptions = p.Exceptions(tidemark.VerbRead|tidemark.VerbChanges, f.next.Prefix)
 		}
 		page.Changes = slices.DeleteFunc(page.Changes, func(c query.Change) bool {
+			if query.IsPersonal(c.Kind, c.Timeline) {
+				return !p.On(c.Timeline).Has(tidemark.VerbRead)
+			}
 			return !c.Timeline.SelectedBy(f.next.Prefix) || p.On(c.Timeline)&verbs == 0 ||
-				c.Kind == tidemark.ChangeParticipant && !f.withParticipants
+				c.Kind == tidemark.ChangeParticipant && !f.withParticipants ||
+				c.Kind == tidemark.ChangeDialog && !p.On(c.Timeline).Has(tidemark.VerbRead)
 		})
+		for position, delivered := range page.Delivered {
+			delivered.Inboxes = slices.DeleteFunc(delivered.Inboxes,
+				func(e tidemark.InboxEntry) bool { return !p.On(e.Inbox).Has(tidemark.VerbRead) })
+			page.Delivered[position] = delivered
+		}
 		return followsChanges(f.next.Prefix, f.withoutContent)(p)
 	})
 }
@@ -210,7 +224,7 @@ func (f *changesStream) respond(page *query.FeedPage) error {
 		return nil
 	}
 	response := &Changes{
-		ChangesPage: page.ChangesPage, Imported: page.Imported, CaughtUp: caughtUp,
+		ChangesPage: page.ChangesPage, Imported: page.Imported, Delivered: page.Delivered, CaughtUp: caughtUp,
 		Staleness: f.service.node.Staleness(),
 		History:   f.service.store.Applied().History, Exceptions: f.exceptions,
 	}

@@ -83,22 +83,27 @@ func (k *acker) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError
 		}
 	}
 	return onLeader(ctx, k.leader, func(ctx context.Context) (Acked, error) {
-		w, err := propose[fsm.AckResult](ctx, k.proposer, a.Encode())
-		if err == nil {
-			err = k.guard.counted(ctx, w.Result.Err)
-		}
-		if err != nil {
-			return Acked{}, err
-		}
-		acked := Acked{
-			Cursors: w.Result.Cursors, Heads: w.Result.Heads, Failed: append(failed, w.Result.Failed...),
-			Position: w.Position,
-		}
-		if k.onAck != nil {
-			k.onAck(ctx, &a, &acked)
-		}
-		return acked, nil
+		return k.propose(ctx, a.Encode(), &a, failed)
 	})
+}
+
+// propose proposes a command that moves cursors, and has receipts sent as for a.
+func (k *acker) propose(ctx context.Context, command []byte, a *Ack, failed []*tidemark.TimelineError) (Acked, error) {
+	w, err := propose[fsm.AckResult](ctx, k.proposer, command)
+	if err == nil {
+		err = k.guard.counted(ctx, w.Result.Err)
+	}
+	if err != nil {
+		return Acked{}, err
+	}
+	acked := Acked{
+		Cursors: w.Result.Cursors, Heads: w.Result.Heads, Failed: append(failed, w.Result.Failed...),
+		Position: w.Position,
+	}
+	if k.onAck != nil {
+		k.onAck(ctx, a, &acked)
+	}
+	return acked, nil
 }
 
 // ackAnywhere is ack for a read that carries an acknowledgement: if another node leads, it is done

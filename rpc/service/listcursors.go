@@ -53,7 +53,11 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	if err != nil {
 		return list, err
 	}
-	page, sight := &list.CursorPage, s.guard.sight(ctx, p, either(tidemark.VerbRead, r.Reader == ""))
+	viewer := viewerOf(p, either(tidemark.VerbRead, r.Reader == ""))
+	if viewer != nil && r.ByActivity {
+		viewer.Rights = p.Fingerprint(tidemark.VerbRead, "")
+	}
+	page, sight := &list.CursorPage, s.guard.history.sight(ctx, viewer)
 	switch {
 	case r.CountOnly:
 		list.Count, page.Applied, err = sight.CountCursors(r.Timeline, r.ReadAtLeast)

@@ -23,15 +23,20 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err := prepareParticipants(c); err != nil {
 		return set, err
 	}
+	var actor tidemark.Principal
 	err = s.guard.authorize(ctx, func(p *access.Permissions) error {
 		set.Left = leaves(p, &c.Change) && !p.On(c.Timeline).Has(tidemark.VerbRecipients)
+		actor = p.Principal()
 		return setsParticipants(p, c, set.Left)
 	})
 	if err != nil {
 		return set, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelParticipants); err != nil {
+	if err := s.levels.need(ctx, levelOf(&c.Change)); err != nil {
 		return set, err
+	}
+	if s.store.Level() >= fsm.LevelDialogs {
+		c.Actor = actor
 	}
 	set.Written, err = onLeader(ctx, s.leader, func(
 		ctx context.Context,
@@ -54,6 +59,14 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	return set, err
 }
 
+// levelOf returns the feature level that a change needs.
+func levelOf(c *tidemark.ParticipantChange) uint32 {
+	if c.AlwaysFanOut != nil || slices.ContainsFunc(c.Add, func(join tidemark.Join) bool { return join.MarkRead }) {
+		return fsm.LevelDialogs
+	}
+	return fsm.LevelParticipants
+}
+
 // prepareParticipants validates a command, and addresses its message to the participants.
 func prepareParticipants(c *fsm.SetParticipants) error {
 	if err := c.Change.Validate(c.Timeline); err != nil || c.Message == nil {
@@ -71,7 +84,8 @@ func prepareParticipants(c *fsm.SetParticipants) error {
 	if err := validateAppend(m); err != nil {
 		return Within("message", err)
 	}
-	if size, limit := len(c.Encode()), raftlog.MaxEntryBytes-entryOverhead; size > limit {
+	const actorBytes = tidemark.MaxPrincipalBytes + 4
+	if size, limit := len(c.Encode())+actorBytes, raftlog.MaxEntryBytes-entryOverhead; size > limit {
 		return tidemark.Invalid("message", "and the users take %d bytes when encoded; limit is %d bytes", size, limit)
 	}
 	return nil
@@ -80,7 +94,7 @@ func prepareParticipants(c *fsm.SetParticipants) error {
 // leaves reports whether a change removes the caller, and does nothing else.
 func leaves(p *access.Permissions, c *tidemark.ParticipantChange) bool {
 	return slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) && len(c.Add) == 0 &&
-		c.FanOut == nil && c.PrivateReadMarks == nil && c.ExpectedVersion == nil
+		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil
 }
 
 // setsParticipants is the rule of SetParticipants. Anybody may leave.

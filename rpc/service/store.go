@@ -18,6 +18,7 @@ type Store interface {
 	ChangeStore
 	AuditStore
 	ParticipantStore
+	DialogStore
 	Applied() raftlog.Applied
 	// Level returns the feature level of the cluster, as far as this node has applied.
 	Level() uint32
@@ -88,6 +89,22 @@ type ParticipantStore interface {
 	ListedInboxes(tidemark.TimelineID, tidemark.SeqID) ([]tidemark.TimelineID, error)
 	// Traces returns the next step of a search for what all timelines have of a user.
 	Traces(tidemark.Principal, query.TracePosition) (query.TracePage, error)
+}
+
+// DialogStore reads dialogs.
+type DialogStore interface {
+	query.DialogSight
+	// DialogsReady returns tidemark.ErrUpgradeIncomplete until older data is reconciled.
+	DialogsReady() error
+	// Unread answers the queries, each within the scope of its user.
+	Unread(context.Context, []tidemark.UnreadQuery,
+		func(tidemark.Principal) query.DialogScope) (answers []tidemark.UserUnread, applied uint64, err error)
+	// AlwaysFansOut reports whether a timeline has that setting.
+	AlwaysFansOut(tidemark.TimelineID) (bool, error)
+	// WatchDialogs sets the one function that gets the news of each commit. It must not block, or keep the slice.
+	WatchDialogs(func([]query.DialogNews))
+	// DialogUsers pages the users who have a dialog in a timeline, after one of them ("" for the start).
+	DialogUsers(id tidemark.TimelineID, after tidemark.Principal, limit int) ([]tidemark.Principal, error)
 }
 
 // ChangeStore reads the change feed.

@@ -4039,7 +4039,8 @@ type ChangesRequest struct {
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// Also delivers the changes of participants.
 	WithParticipants bool `protobuf:"varint,6,opt,name=with_participants,json=withParticipants,proto3" json:"with_participants,omitempty"`
-	// Also delivers the changes of dialogs. The caller gets them where it has the verb read.
+	// Also delivers the changes of dialogs. The caller gets them where it has the verb read. A user's
+	// mark in an inbox and the deletion of its settings count as such, whatever the prefix.
 	WithDialogs bool `protobuf:"varint,7,opt,name=with_dialogs,json=withDialogs,proto3" json:"with_dialogs,omitempty"`
 	// Each appended message comes with its entries in inboxes.
 	WithInboxes   bool `protobuf:"varint,8,opt,name=with_inboxes,json=withInboxes,proto3" json:"with_inboxes,omitempty"`

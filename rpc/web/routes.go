@@ -90,6 +90,26 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.SetParticipantsRequest{}, Response: &pb.SetParticipantsResponse{},
 	call: pb.TimelineService_SetParticipants_FullMethodName, serve: (*Door).servePlain,
 }, {
+	Name: "getDialogs", Method: http.MethodGet, Path: "/v1/dialogs",
+	Summary: "List the dialogs of a user by activity, with the unread totals.",
+	Request: &pb.ListDialogsRequest{}, Response: &pb.ListDialogsResponse{}, Reads: true,
+	Query: []string{"user", "prefix", "page_size", "page_token", "with_previews", "max_bytes", "with_hidden"},
+	call:  pb.TimelineService_ListDialogs_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postDialogs", Method: http.MethodPost, Path: "/v1/dialogs",
+	Summary: "Mute, pin, hide and mark conversations for a user.",
+	Request: &pb.UpdateDialogsRequest{}, Response: &pb.UpdateDialogsResponse{},
+	call: pb.TimelineService_UpdateDialogs_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postDialogsSync", Method: http.MethodPost, Path: "/v1/dialogs/sync",
+	Summary: "Get what has changed in the dialogs of a user.",
+	Request: &pb.SyncDialogsRequest{}, Response: &pb.SyncDialogsResponse{},
+	call: pb.TimelineService_SyncDialogs_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "postUnread", Method: http.MethodPost, Path: "/v1/unread", Summary: "Get the unread totals of many users.",
+	Request: &pb.GetUnreadRequest{}, Response: &pb.GetUnreadResponse{},
+	call: pb.TimelineService_GetUnread_FullMethodName, serve: (*Door).servePlain,
+}, {
 	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",
 	Request: &pb.AckRequest{}, Response: &pb.AckResponse{},
 	call: pb.TimelineService_Ack_FullMethodName, serve: (*Door).servePlain,

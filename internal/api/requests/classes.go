@@ -15,12 +15,14 @@ var classes = map[overload.Class][]string{
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
-		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants",
+		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants", "UpdateDialogs",
 	},
-	overload.Sync: {"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence"},
+	overload.Sync: {
+		"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence", "SyncDialogs",
+	},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
-		"ListAccess", "ListSessions", "ListParticipants", "FindUser",
+		"ListAccess", "ListSessions", "ListParticipants", "FindUser", "ListDialogs", "GetUnread",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup", "VerifyArchive", "ThawArchive"},

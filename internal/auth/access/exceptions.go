@@ -31,3 +31,14 @@ func (p *Permissions) Exceptions(verbs tidemark.Verbs, prefix string) []byte {
 	sum := sha256.Sum256([]byte(strings.Join(lines, "\n")))
 	return sum[:16]
 }
+
+// Fingerprint is the same for two permissions only if they allow the verbs on the same timelines with a prefix, both
+// outright and to a participant. It is never empty.
+func (p *Permissions) Fingerprint(verbs tidemark.Verbs, prefix string) string {
+	outright := p.Exceptions(verbs, prefix)
+	b := append([]byte{byte(len(outright))}, outright...)
+	if p.asParticipant != nil {
+		b = append(append(b, '+'), p.asParticipant.Exceptions(verbs, prefix)...)
+	}
+	return string(b)
+}

@@ -1,0 +1,111 @@
+package pebblestore
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tidemark"
+)
+
+// A dialog is the record of a user's own cursor, grown by the user's settings. DESIGN.md explains how readers find
+// the dialogs that have changed.
+
+// DialogLevel is the feature level from which the cursors of users are dialogs. Nodes of lower levels cannot read them.
+const DialogLevel uint32 = 16
+
+// DialogSettings are what a user has set in a dialog, beside the marks of its cursor and the mute.
+type DialogSettings struct {
+	Pinned, MarkedUnread bool
+	HiddenBefore         tidemark.SeqID
+	Attributes           tidemark.Attributes
+}
+
+func (s *DialogSettings) equal(other *DialogSettings) bool {
+	return s.Pinned == other.Pinned && s.MarkedUnread == other.MarkedUnread && s.HiddenBefore == other.HiddenBefore &&
+		slices.Equal(s.Attributes, other.Attributes)
+}
+
+// dialogPart is what the record of a dialog has beyond a cursor.
+type dialogPart struct {
+	DialogSettings
+	// version is the log index of the last change. It is 0 in a cursor that is no dialog, or not yet.
+	version uint64
+	// polled says that the timeline can change without a trace in the user's inbox or journal.
+	polled bool
+}
+
+const (
+	flagPinned byte = 1 << iota
+	flagMarkedUnread
+	flagPolled
+)
+
+func flagIf(set bool, flag byte) byte {
+	if set {
+		return flag
+	}
+	return 0
+}
+
+func appendCursorRecord(b []byte, c *cursorRecord) []byte {
+	if c.version == 0 {
+		return appendStampedCursor(b, &c.Cursor, c.deletions)
+	}
+	b = appendVersionedCursor(b, dialogVersion, &c.Cursor, c.deletions)
+	b = binary.AppendUvarint(b, c.version)
+	b = append(b, flagIf(c.Pinned, flagPinned)|flagIf(c.MarkedUnread, flagMarkedUnread)|flagIf(c.polled, flagPolled))
+	b = binary.AppendUvarint(b, uint64(c.HiddenBefore))
+	for _, attribute := range c.Attributes {
+		b = appendText(appendText(b, attribute.Key), attribute.Value)
+	}
+	return b
+}
+
+// dialogPart reads the rest of the record.
+func (d *decoder) dialogPart() (p dialogPart) {
+	p.version = d.uvarint()
+	flags := d.u8()
+	p.Pinned = flags&flagPinned != 0
+	p.MarkedUnread = flags&flagMarkedUnread != 0
+	p.polled = flags&flagPolled != 0
+	p.HiddenBefore = tidemark.SeqID(d.uvarint())
+	for len(d.rest) > 0 && !d.bad {
+		p.Attributes = append(p.Attributes, tidemark.Attribute{Key: string(d.text()), Value: string(d.text())})
+	}
+	d.bad = d.bad || p.version == 0 || flags&^(flagPinned|flagMarkedUnread|flagPolled) != 0
+	return p
+}
+
+// isUser reports whether a reader is a user, and not one of its devices.
+func isUser(reader tidemark.ReaderID) bool { return !strings.Contains(string(reader), "#") }
+
+const hiddenSuffix = "#" + tidemark.HiddenDevice
+
+// hiderOf returns the user whose DialogSettings.HiddenBefore is the floor of a reader, if there is one.
+func hiderOf(reader tidemark.ReaderID) (tidemark.ReaderID, bool) {
+	user, ok := strings.CutSuffix(string(reader), hiddenSuffix)
+	return tidemark.ReaderID(user), ok && isUser(tidemark.ReaderID(user))
+}
+
+// hiddenCursor returns the view that released devices have of HiddenBefore, and false if nothing was hidden.
+func (c *cursorRecord) hiddenCursor() (tidemark.Cursor, bool) {
+	if c.HiddenBefore == 0 {
+		return tidemark.Cursor{}, false
+	}
+	return tidemark.Cursor{Reader: c.Reader + hiddenSuffix, Floor: c.HiddenBefore, UpdatedTime: c.UpdatedTime}, true
+}
+
+// appendPolledKey has the form of a key of the readers' index.
+func appendPolledKey(b []byte, user tidemark.ReaderID, number uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(append(b, tablePolled, byte(len(user))), user...), number)
+}
+
+func describePolledKey(key []byte) string {
+	user, number, ok := splitReaderKey(key)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("entry of the polled dialog of %q in timeline number %d", user, number)
+}

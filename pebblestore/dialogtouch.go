@@ -1,0 +1,223 @@
+package pebblestore
+
+import (
+	"math"
+	"strings"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// This file is about the changes of a timeline that concern all its dialogs. The limits decide what a command writes,
+// so they must not change.
+const (
+	// MaxJournaledParticipants is the size up to which such a change is written to the journal of each participant.
+	// The dialogs of a larger conversation are polled.
+	MaxJournaledParticipants = 200
+	// maxEntryJournals bounds those writes in one log entry. Beyond it, all users compare all their dialogs once.
+	maxEntryJournals = 20_000
+	// alwaysChanged is the stamp of a timeline with references. Its counts change with the timelines that they refer to.
+	alwaysChanged = math.MaxUint64
+)
+
+// IsJournaled reports whether the participants of a conversation learn of all its changes by their inboxes and journals.
+func IsJournaled(c *tidemark.Conversation) bool {
+	return !c.WithoutFanOut && c.Count <= MaxJournaledParticipants
+}
+
+func (d DialogBatch) needsPolling(number uint64, user tidemark.ReaderID) (bool, error) {
+	v := &d.batch.view
+	c, err := v.conversation(number)
+	if err != nil || c.Count == 0 || !IsJournaled(&c) {
+		return true, err
+	}
+	h, err := d.batch.residentOf(number)
+	if err != nil || !h.timeline.HasDialogs() {
+		return true, err
+	}
+	if _, found, err := v.find(appendParticipantKey(nil, number, tidemark.Principal(user))); !found {
+		return true, err
+	}
+	receives, err := v.isRecipient(number, tidemark.Principal(user))
+	return !receives, err
+}
+
+func (v *rows) isRecipient(number uint64, user tidemark.Principal) (bool, error) {
+	_, found, err := v.find(appendRecipientKey(nil, number, tidemark.InboxOf(user)))
+	return found, err
+}
+
+// startStamps has the head of a timeline say from now on when it has changed last.
+func (d DialogBatch) startStamps(number uint64) error {
+	h, err := d.batch.residentOf(number)
+	if err == nil && h.row.summary.stamp == 0 {
+		h.row.summary.stamp = d.batch.entry.index
+		d.batch.changeHead(h)
+	}
+	return err
+}
+
+// noteConversation has the head of a timeline say that it has that record.
+func (d DialogBatch) noteConversation(number uint64, c *tidemark.Conversation) error {
+	h, err := d.batch.residentOf(number)
+	if err != nil {
+		return err
+	}
+	if !h.row.summary.conversation {
+		h.row.summary.conversation = true
+		d.batch.changeHead(h)
+	}
+	if !c.AlwaysFanOut {
+		return nil
+	}
+	d.batch.store.someAlwaysFanOut.Store(true)
+	return d.editState(func(s *dialogState) { s.someAlwaysFanOut = true })
+}
+
+// conversationOf spares the appends to other timelines the look-up.
+func (d DialogBatch) conversationOf(row *headRow) (tidemark.Conversation, error) {
+	if row == nil || !row.summary.conversation {
+		return tidemark.Conversation{}, nil
+	}
+	return d.batch.view.conversation(row.number)
+}
+
+// AlwaysFansOut reports whether a timeline has that setting.
+func (d DialogBatch) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
+	row, err := d.batch.headRow(id)
+	if err != nil {
+		return false, err
+	}
+	c, err := d.conversationOf(row)
+	return c.AlwaysFanOut, err
+}
+
+// AlwaysFansOut reports whether a timeline has that setting. It reads nothing in a cluster that never used it.
+func (s *Store) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
+	if !s.someAlwaysFanOut.Load() {
+		return false, nil
+	}
+	return viewed(s, func(v *view) (bool, error) {
+		h, summary, _, err := v.summarizedHead(id)
+		if err != nil || !summary.conversation {
+			return false, err
+		}
+		c, err := v.conversation(h.Number)
+		return c.AlwaysFanOut, err
+	})
+}
+
+// Appended is called when a timeline has got an entry. toSet says that its whole recipient set gets it too.
+func (d DialogBatch) Appended(id tidemark.TimelineID, toSet bool) error {
+	row, err := d.batch.headRow(id)
+	if row == nil || row.summary.stamp == 0 {
+		return err
+	}
+	if toSet {
+		if c, err := d.conversationOf(row); err != nil || !c.WithoutFanOut {
+			return err
+		}
+	}
+	return d.Touch(id)
+}
+
+// Referenced is Appended for a reference.
+func (d DialogBatch) Referenced(id tidemark.TimelineID) error {
+	row, err := d.batch.headRow(id)
+	if row == nil || row.summary.stamp == 0 {
+		return err
+	}
+	row.summary.stamp = alwaysChanged
+	return d.Touch(id)
+}
+
+// Touch says that a timeline has changed in a way that no inbox shows.
+func (d DialogBatch) Touch(id tidemark.TimelineID) error {
+	b := d.batch
+	row, err := b.headRow(id)
+	if row == nil || row.summary.stamp == 0 || !id.HasDialogs() || b.entry.touched[row.number] {
+		return err
+	}
+	if b.entry.touched == nil {
+		b.entry.touched = make(map[uint64]bool)
+	}
+	b.entry.touched[row.number] = true
+	h := row.head(id)
+	b.PutHead(h)
+	if err := d.announce(h.Number, ""); err != nil {
+		return err
+	}
+	c, err := d.conversationOf(row)
+	if err != nil || c.Count == 0 || !IsJournaled(&c) {
+		return err
+	}
+	if b.entry.journaled += c.Count; b.entry.journaled > maxEntryJournals {
+		return d.editState(func(s *dialogState) { s.unjournaled = b.entry.index })
+	}
+	participants, err := b.view.participants(&h, "", MaxJournaledParticipants)
+	note := func(j *journal) { j.changed.add(h.Number, b.entry.index) }
+	for i := 0; i < len(participants) && err == nil; i++ {
+		err = b.editJournal(tidemark.ReaderID(participants[i].User), note)
+	}
+	return err
+}
+
+// Journaled returns about how many journals Touch has written for the log entry.
+func (d DialogBatch) Journaled() int { return int(d.batch.entry.journaled) }
+
+// WatchDialogs has the writer call watch after each commit that has news. It replaces the watcher before, and nil
+// ends that. watch must not block, or keep the slice. News without a timeline and a user is about anybody's dialogs.
+func (s *Store) WatchDialogs(watch func([]query.DialogNews)) {
+	if watch == nil {
+		s.dialogWatcher.Store(nil)
+	} else {
+		s.dialogWatcher.Store(&watch)
+	}
+}
+
+// Named tells the watcher that a command is about a reader's dialog, even if it changes nothing. A gateway counts the
+// commands of a log entry to learn whether all changes are those of one session.
+func (d DialogBatch) Named(id tidemark.TimelineID, reader tidemark.ReaderID) {
+	if isUser(reader) && id.HasDialogs() && d.batch.Level() >= DialogLevel {
+		d.tellWatcher(id, tidemark.Principal(reader))
+	}
+}
+
+func (d DialogBatch) tellWatcher(id tidemark.TimelineID, user tidemark.Principal) {
+	b := d.batch
+	news := query.DialogNews{Index: b.entry.index, Command: b.entry.command, Timeline: id, User: user}
+	if n := len(b.news); n == 0 || b.news[n-1] != news {
+		b.news = append(b.news, news)
+	}
+}
+
+// publishNews is called when a batch is visible.
+func (s *Store) publishNews(news []query.DialogNews) {
+	watch := s.dialogWatcher.Load()
+	if watch == nil || len(news) == 0 {
+		return
+	}
+	for i := range news { // the names would keep their whole log entries in memory
+		news[i].Timeline = tidemark.TimelineID(strings.Clone(string(news[i].Timeline)))
+		news[i].User = tidemark.Principal(strings.Clone(string(news[i].User)))
+	}
+	(*watch)(news)
+}
+
+// DialogUsers returns up to limit users who have a dialog in a timeline, in byte order after one ("" for the start).
+// There are none if the timeline does not exist.
+func (s *Store) DialogUsers(id tidemark.TimelineID, after tidemark.Principal, limit int) ([]tidemark.Principal, error) {
+	return viewed(s, func(v *view) (users []tidemark.Principal, err error) {
+		h, found, err := v.head(id)
+		if !found {
+			return nil, err
+		}
+		err = v.cursors(h.Number, "", tidemark.ReaderID(after+"\x00"), func(c *tidemark.Cursor) bool {
+			if isUser(c.Reader) {
+				users = append(users, tidemark.Principal(c.Reader))
+			}
+			return len(users) < limit
+		})
+		return users, err
+	})
+}

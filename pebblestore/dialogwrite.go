@@ -1,0 +1,215 @@
+package pebblestore
+
+import (
+	"slices"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// DialogBatch is the only writer of dialogs, and of all that tells of their changes: journals, the index of polled
+// dialogs, the stamps of heads and the change feed. Below DialogLevel no head has a stamp, so Touch and Appended do
+// nothing. The other writes need that level.
+type DialogBatch struct{ batch *Batch }
+
+// Dialogs returns the part of the batch that writes dialogs.
+func (b *Batch) Dialogs() DialogBatch { return DialogBatch{b} }
+
+// logEntry is what a batch knows of the log entry that it applies.
+type logEntry struct {
+	index   uint64
+	command int
+	// actor is who has sent the command, if that is known.
+	actor tidemark.Principal
+	// touched has the timelines of Touch, and journaled counts the journals that it has written.
+	touched   map[uint64]bool
+	journaled uint64
+	// quiet keeps changes of dialogs out of the feed and the news.
+	quiet bool
+}
+
+// BeginCommand says that the next writes are those of a command of the log entry with the index.
+func (b *Batch) BeginCommand(index uint64, command int) {
+	if b.entry.index != index {
+		b.entry = logEntry{index: index}
+	}
+	b.entry.command = command
+	b.entry.actor = ""
+}
+
+// SetActor names who makes the changes of participants until the next command. A name needs DialogLevel.
+func (b *Batch) SetActor(actor tidemark.Principal) { b.entry.actor = actor }
+
+// Settings returns those of a user's dialog, and false if the user has none.
+func (d DialogBatch) Settings(number uint64, user tidemark.Principal) (DialogSettings, bool, error) {
+	c, found, err := d.batch.storedCursor(number, tidemark.ReaderID(user))
+	return c.DialogSettings, found, err
+}
+
+// EditSettings changes those of a dialog that exists.
+func (d DialogBatch) EditSettings(number uint64, user tidemark.Principal, edit func(*DialogSettings)) error {
+	return d.edit(number, tidemark.ReaderID(user), func(c *cursorRecord) bool {
+		before := c.DialogSettings
+		edit(&c.DialogSettings)
+		return !c.equal(&before)
+	})
+}
+
+// Refresh brings a user's dialog in line with its participation, and gives it a new version if changed is set. A
+// participant without a dialog gets one.
+func (d DialogBatch) Refresh(number uint64, p *tidemark.Participant, changed bool) error {
+	user := tidemark.ReaderID(p.User)
+	before, found, err := d.batch.storedCursor(number, user)
+	if err != nil {
+		return err
+	}
+	if !found {
+		c := tidemark.Cursor{Reader: user, UpdatedTime: d.batch.now}
+		if p.First > 1 {
+			c.Floor = p.First
+		}
+		return d.setMarks(number, &c)
+	}
+	polled, err := d.needsPolling(number, user)
+	if err != nil || polled == before.polled && (!changed || before.version == d.batch.entry.index) {
+		return err
+	}
+	return d.edit(number, user, func(c *cursorRecord) bool {
+		c.polled = polled
+		return true
+	})
+}
+
+func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor) error {
+	return d.edit(number, marks.Reader, func(c *cursorRecord) bool {
+		moved := marks.Read != c.Read || marks.Floor != c.Floor
+		c.MarkedUnread = c.MarkedUnread && marks.Read <= c.Read && marks.Floor <= c.Floor
+		c.Cursor = *marks
+		return moved
+	})
+}
+
+// hideAs sets HiddenBefore if the reader is the view of that in some dialog, and reports whether it is.
+func (d DialogBatch) hideAs(number uint64, reader tidemark.ReaderID, before tidemark.SeqID) bool {
+	user, ok := hiderOf(reader)
+	if !ok || d.batch.Level() < DialogLevel {
+		return false
+	}
+	_, found, err := d.batch.storedCursor(number, user)
+	if found {
+		err = d.EditSettings(number, tidemark.Principal(user), func(s *DialogSettings) { s.HiddenBefore = before })
+	}
+	d.batch.fail(err)
+	return found
+}
+
+// edit writes a dialog, which it makes of a plain cursor or of nothing if it has to. change reports whether the user's
+// devices must learn of what it did.
+func (d DialogBatch) edit(number uint64, user tidemark.ReaderID, change func(*cursorRecord) bool) error {
+	b := d.batch
+	before, found, err := b.storedCursor(number, user)
+	if err == nil && !found {
+		err = d.eraseRemains(number, user)
+	}
+	c := before
+	if err == nil && before.version == 0 {
+		err = d.adopt(number, &c)
+	}
+	if err != nil {
+		return err
+	}
+	if !change(&c) && before.version != 0 {
+		return b.writeCursor(number, &c)
+	}
+	c.version = b.entry.index
+	if err := b.writeCursor(number, &c); err != nil {
+		return err
+	}
+	if len(before.Attributes) > 0 && !slices.Equal(before.Attributes, c.Attributes) {
+		b.engine.Purge(appendCursorKey(b.key[:0], number, user))
+	}
+	err = b.editJournal(user, func(j *journal) {
+		if before.version == 0 {
+			j.dialogs++
+		}
+		if c.polled != before.polled {
+			d.setPolled(j, number, user, c.polled)
+		}
+		j.changed.add(number, c.version)
+	})
+	if err != nil {
+		return err
+	}
+	return d.announce(number, user)
+}
+
+// eraseRemains removes the dialog that a deletion has left in the place of a new one. The journal still counts it.
+func (d DialogBatch) eraseRemains(number uint64, user tidemark.ReaderID) error {
+	v := &d.batch.view
+	if left, err := v.remains(number); err != nil || left.deletions == 0 {
+		return err
+	}
+	c, found, err := v.anyCursor(number, user)
+	if !found {
+		return err
+	}
+	return d.batch.eraseCursor(number, &c)
+}
+
+// adopt prepares a cursor to become a dialog. It takes in what the user has hidden before that.
+func (d DialogBatch) adopt(number uint64, c *cursorRecord) error {
+	b := d.batch
+	hidden, found, err := b.view.storedCursor(number, c.Reader+hiddenSuffix)
+	if found {
+		c.HiddenBefore = hidden.Floor
+		err = b.eraseCursor(number, &hidden)
+	}
+	if err != nil {
+		return err
+	}
+	if c.polled, err = d.needsPolling(number, c.Reader); err != nil {
+		return err
+	}
+	return d.startStamps(number)
+}
+
+// removed is called when the record of a dialog was deleted.
+func (d DialogBatch) removed(number uint64, c *cursorRecord) error {
+	err := d.batch.editJournal(c.Reader, func(j *journal) {
+		j.dialogs--
+		if c.polled {
+			d.setPolled(j, number, c.Reader, false)
+		}
+		j.removed.add(number, d.batch.entry.index)
+	})
+	if err != nil {
+		return err
+	}
+	return d.announce(number, c.Reader)
+}
+
+func (d DialogBatch) setPolled(j *journal, number uint64, user tidemark.ReaderID, polled bool) {
+	key := appendPolledKey(nil, user, number)
+	if polled {
+		j.polled++
+		d.batch.engine.Set(key, nil)
+	} else {
+		j.polled--
+		d.batch.engine.Delete(key)
+	}
+}
+
+// announce tells the change feed and the watcher of a change. An empty user stands for all of the timeline.
+func (d DialogBatch) announce(number uint64, user tidemark.ReaderID) error {
+	b := d.batch
+	h, err := b.residentOf(number)
+	if err != nil || b.entry.quiet || h.timeline.Reserved() {
+		return err
+	}
+	run := query.ChangeRun{Kind: tidemark.ChangeDialog, Timeline: number, Count: 1, User: tidemark.Principal(user)}
+	if n := len(b.changes); n == 0 || b.changes[n-1] != run {
+		b.changes = append(b.changes, run)
+	}
+	d.Named(h.timeline, user)
+	return nil
+}

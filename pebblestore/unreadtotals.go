@@ -1,0 +1,163 @@
+package pebblestore
+
+import (
+	"context"
+
+	"tidemark"
+	"tidemark/internal/query"
+)
+
+// share is what one dialog adds to the totals.
+type share struct {
+	unread uint64
+	muted  bool
+}
+
+// tally has the totals of a scope, and the shares of the dialogs that are unread or marked so.
+type tally struct {
+	shares map[uint64]share
+	totals tidemark.UnreadTotals
+}
+
+// count adds a share to the totals, or with the sign -1 takes it away.
+func (t *tally) count(s share, sign int64) {
+	t.totals.Unread += uint64(sign) * s.unread
+	t.totals.UnreadDialogs += uint64(sign)
+	if !s.muted {
+		t.totals.Badge += uint64(sign) * s.unread
+		t.totals.BadgeDialogs += uint64(sign)
+	}
+}
+
+// update counts the dialog in one timeline again.
+func (t *tally) update(u *userView, scope *query.DialogScope, number uint64) error {
+	if before, counted := t.shares[number]; counted {
+		t.count(before, -1)
+		delete(t.shares, number)
+	}
+	s, shown, err := u.dialogIn(scope, number)
+	if !shown {
+		return err
+	}
+	unread, err := u.view.unread(&s.head, &s.cursor.Cursor)
+	if err != nil || unread == 0 && !s.cursor.MarkedUnread {
+		return err
+	}
+	mute, err := u.mute(s.head.Timeline)
+	if t.shares == nil {
+		t.shares = make(map[uint64]share)
+	}
+	t.shares[number] = share{unread, mute.muted}
+	t.count(t.shares[number], 1)
+	return err
+}
+
+func (c *userCache) tally(u *userView, scope *query.DialogScope) (*tally, error) {
+	d, err := c.derive(u, derivedKey{ofTotals, scope.Prefix, scope.Rights}, func(d *derived, numbers []uint64) error {
+		for _, number := range numbers {
+			if err := d.tally.update(u, scope, number); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return &d.tally, err
+}
+
+func (c *userCache) totals(u *userView, scope *query.DialogScope) (tidemark.UnreadTotals, error) {
+	t, err := c.tally(u, scope)
+	return t.totals, err
+}
+
+// Unread answers the queries, each within the scope of its user and from one view. applied covers all answers. It
+// needs no archive, and returns tidemark.ErrUpgradeIncomplete until the dialogs are reconciled.
+func (s *Store) Unread(
+	ctx context.Context, queries []tidemark.UnreadQuery, scopeOf func(tidemark.Principal) query.DialogScope,
+) (answers []tidemark.UserUnread, applied uint64, err error) {
+	reader := cacheReader{sight: s.sight}
+	defer reader.close()
+	answers = make([]tidemark.UserUnread, len(queries))
+	for i := range queries {
+		if err := ctx.Err(); err != nil {
+			return nil, 0, err
+		}
+		scope := scopeOf(queries[i].User)
+		err := reader.with(scope.User, func(v *view, cache *userCache) (err error) {
+			applied = v.index
+			answers[i], err = v.unreadOf(&queries[i], &scope, cache)
+			return err
+		})
+		if err != nil {
+			return nil, 0, err
+		}
+	}
+	return answers, applied, nil
+}
+
+func (v *view) unreadOf(
+	q *tidemark.UnreadQuery, scope *query.DialogScope, cache *userCache,
+) (answer tidemark.UserUnread, err error) {
+	u, counted := &userView{view: v, user: tidemark.ReaderID(q.User)}, &tally{}
+	if q.WithoutTotals {
+		_, err = v.readyDialogState()
+	} else if u, err = v.openUser(q.User); err == nil {
+		counted, err = cache.tally(u, scope)
+	}
+	answer = tidemark.UserUnread{User: q.User, Totals: counted.totals}
+	for i := 0; i < len(q.Timelines) && err == nil; i++ {
+		var p tidemark.Progress
+		p, err = u.progress(q.Timelines[i], q.WithStored, scope, counted)
+		answer.Timelines = append(answer.Timelines, p)
+	}
+	return answer, err
+}
+
+// progress takes the unread count from counted if that has it.
+func (u *userView) progress(
+	id tidemark.TimelineID, withStored bool, scope *query.DialogScope, counted *tally,
+) (p tidemark.Progress, err error) {
+	s, err := u.standingIn(id)
+	h, c := &s.head, &s.cursor.Cursor
+	if err != nil || h.Number == 0 || !scope.Allows(id, s.role != 0) {
+		return tidemark.Progress{Timeline: id, Missing: true}, err
+	}
+	mute, err := u.mute(id)
+	p = tidemark.Progress{
+		Timeline: id, Listed: s.listed && id.HasDialogs(), Visible: firstVisible(h, c), Last: h.Last, Read: c.Read,
+		Muted: mute.muted, Unread: counted.shares[h.Number].unread,
+	}
+	if err == nil && s.listed && p.Unread == 0 {
+		p.Unread, err = u.view.unread(h, c)
+	}
+	if err == nil && s.role == 0 && id.HasDialogs() {
+		p.Outsider, err = u.isOutsider(h.Number)
+	}
+	if err == nil && withStored {
+		p.Stored, err = u.stored(h, c.Delivered)
+	}
+	return p, err
+}
+
+// isOutsider is for a user who is no participant.
+func (u *userView) isOutsider(number uint64) (bool, error) {
+	if c, err := u.view.conversation(number); err != nil || c.Version == 0 {
+		return false, err
+	}
+	receives, err := u.view.isRecipient(number, tidemark.Principal(u.user))
+	return !receives, err
+}
+
+// stored raises the user's own delivered mark to the highest one of its devices.
+func (u *userView) stored(h *tidemark.Head, mark tidemark.SeqID) (tidemark.SeqID, error) {
+	if mark == h.Last {
+		return mark, nil
+	}
+	devices := u.user + "#"
+	err := u.view.cursors(h.Number, devices, devices, func(c *tidemark.Cursor) bool {
+		if _, hides := hiderOf(c.Reader); !hides {
+			mark = max(mark, c.Delivered)
+		}
+		return mark < h.Last
+	})
+	return mark, err
+}
