@@ -265,7 +265,11 @@ func (m *model) ack(r *pb.AckRequest) *pb.AckResponse {
 		}
 		if l == nil || max(item.GetDeliveredSeqId(), item.GetReadSeqId()) > l.last() ||
 			item.GetFloorSeqId() > l.last()+1 {
-			answer.Failed = append(answer.Failed, notFound(item.Timeline))
+			failed := notFound(item.Timeline)
+			if l != nil {
+				failed.Error.Reason = "INVALID_ARGUMENT"
+			}
+			answer.Failed = append(answer.Failed, failed)
 			continue
 		}
 		c := l.cursors[r.Reader]

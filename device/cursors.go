@@ -104,6 +104,9 @@ func (r *Replica) takeUnlisted(t *timeline, mayBeRemoved bool) {
 	}
 	t.Stale = true
 	if t.Role != "" && t.overtaken { // the answer may be older than the join
+		if r.link.dialogs {
+			r.relist()
+		}
 		return
 	}
 	t.Listed = false

@@ -193,6 +193,18 @@ var dialogStories = map[string]func(*world){
 		w.do(input{Do: "receive"}, dialogsChanged(true))
 		w.settle()
 	},
+	"a-lost-grant-keeps-what-is-unsent": func(w *world) {
+		w.withDialogs()
+		w.restart()
+		w.bar(group, true)
+		w.do(input{Do: "hide", Timeline: group})
+		w.update(group, DialogUpdate{Muted: new(true)})
+		w.settle()
+		w.bar(group, false)
+		w.settle()
+		w.told("left conv/a", "joined conv/a writer 1")
+		w.has(group, "hidden", "muted=0")
+	},
 	"settings-wait-for-an-upgrade": func(w *world) {
 		w.dialogs = false
 		w.join(group, "writer", 1)

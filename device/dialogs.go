@@ -267,6 +267,9 @@ func (r *Replica) endSync(token string) {
 			// A connected device hears of a removal. What leaves the list otherwise has lost its grant.
 			r.takeUnlisted(t, !l.synced)
 		}
+		if !l.listed {
+			return
+		}
 	}
 	if l.inboxAsked {
 		r.account.InboxMillis = r.now.UnixMilli()

@@ -139,7 +139,8 @@ func (r *Replica) ack(kind string, timelines []*timeline) {
 			}
 			r.change(t.ID)
 			if reason, fails := failed[t.ID]; fails {
-				if t.unackable = true; reason != "PERMISSION_DENIED" {
+				t.unackable = t.unackable || reason != "TIMELINE_NOT_FOUND" // the verify tells whether that lasts
+				if reason != "PERMISSION_DENIED" {
 					t.Doubt = max(t.Doubt, Suspected)
 				}
 			} else if !t.unackable {

@@ -184,7 +184,10 @@ func (r *Replica) concludeRemoval(t *timeline) bool {
 		return false
 	}
 	r.emit(Event{Kind: Left, Timeline: t.ID})
+	before := t.Timeline
 	r.depart(t)
+	// The user may only have lost a grant for a while.
+	t.Rewound, t.Cleared, t.Hiding, t.Unsent = before.Rewound, before.Cleared, before.Hiding, before.Unsent
 	return true
 }
 

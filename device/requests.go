@@ -333,7 +333,9 @@ func (r *Replica) pull(timelines []*timeline) {
 			r.merge(all, f.GetSync())
 		case at < 0:
 			r.pause(p)
-		case all[at].current():
+		case !all[at].current():
+		case p.GetTitle() == "PERMISSION_DENIED" && r.concludeRemoval(r.change(all[at].ID)):
+		default:
 			all[at].refused = r.failedFor(r.change(all[at].ID), p)
 		}
 	})
