@@ -1,9 +1,11 @@
+import { relist } from "./dialogs.js";
 import { millisOf, num } from "./encoding.js";
+import { learnVersion } from "./fallback.js";
 import { raiseFloor, takeHistory } from "./incoming.js";
 import { ask, pause } from "./link.js";
 import { takeMarks } from "./marks.js";
 import { joinedAfter, placeJoined, readmit, setMissed } from "./participation.js";
-import { hasPreviews, learnVersion, takePreview, withPreviews } from "./preview.js";
+import { hasPreviews, takePreview, withPreviews } from "./preview.js";
 import { hasContent, mayMissRecalls } from "./recalls.js";
 import { leaveAgain } from "./restore.js";
 import { isFarBehind } from "./skip.js";
@@ -27,7 +29,7 @@ async function takeCursor(r: State, t: Tracked, c: Cursor, had = 0): Promise<voi
   if (frozen(t)) return;
   if (r.isFeed(t.id)) {
     await raiseFloor(r, t, num(c.first_seq_id));
-    if (isFarBehind(r, t, last)) t.announced = Math.max(t.announced, last);
+    if (isFarBehind(r, t, last) || (r.listing.dialogs && r.link!.live)) t.announced = Math.max(t.announced, last);
     return;
   }
   t.announced = Math.max(t.announced, last);
@@ -46,6 +48,7 @@ async function takeCount(r: State, t: Tracked, c: Cursor): Promise<void> {
   // An answer that is older than what the device knows is asked for again.
   const behind = read < t.read || !!t.rewound || !!t.cleared;
   t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
+  t.stale ||= t.unseen && r.listing.dialogs && hasPreviews(r);
   await takeMarks(r, t, read, floor);
   if (t.stale) return;
   // An older cluster tells of a trim below what the device has by nothing but this.
@@ -62,30 +65,16 @@ function asking(timelines: Tracked[]): Map<string, number> {
   return new Map(timelines.map((t) => [t.id, t.announced]));
 }
 
-/** Asks for one page of the user's conversations. */
-export function list(r: State): void {
+/** Precedes the request for the first page of a list. */
+export function beginList(r: State): void {
   const l = r.link!;
-  if (!l.pageToken) {
-    l.listed = true;
-    l.unlisted = asking([...r.timelines.values()]);
-  }
-  const previews = hasPreviews(r) && withPreviews;
-  const request = { reader: r.config.user, page_size: maxCursors, page_token: l.pageToken, ...previews };
+  l.listed = true;
   l.pageToken = "";
-  ask(r, "count", { list_cursors: request }, async ({ list_cursors: page, problem }) => {
-    if (!page) {
-      l.listed = false;
-      return cursorsFailed(r, request, problem);
-    }
-    takeHistory(r, page.history);
-    learnVersion(r, page);
-    for (const c of page.cursors ?? []) await takeListed(r, c);
-    l.pageToken = page.next_page_token ?? "";
-    if (!l.pageToken) await endList(r);
-  });
+  l.unlisted = asking([...r.timelines.values()]);
 }
 
-async function takeListed(r: State, c: Cursor): Promise<void> {
+/** Takes an entry of the list. */
+export async function takeListed(r: State, c: Cursor): Promise<void> {
   const id = c.timeline ?? "";
   const had = r.link!.unlisted.get(id);
   r.link!.unlisted.delete(id);
@@ -94,6 +83,7 @@ async function takeListed(r: State, c: Cursor): Promise<void> {
   t ??= await r.create(id, num(c.last_seq_id));
   if (t.left) {
     if (t.overtaken) return; // the answer is older than the removal
+    t.returned ||= !t.leftAt; // the device had concluded the removal, so no join may follow
     readmit(r, t);
     t.overtaken = false;
   }
@@ -101,32 +91,43 @@ async function takeListed(r: State, c: Cursor): Promise<void> {
   await takeCursor(r, t, c, had);
 }
 
-/** Asks about each timeline that has left the list. It may have been deleted, or the user removed. */
-async function endList(r: State): Promise<void> {
-  for (const id of r.link!.unlisted.keys()) {
-    const t = r.change(id);
-    if (!t) continue;
-    if (mayBeUnknown(t) || (r.account.missed && (t.left || t.role || r.isConversation(id)))) {
-      mayMissRecalls(t, t.complete + 1);
-    }
-    if (t.left || r.isFeed(id)) continue;
-    t.stale = true;
-    if (t.role && t.overtaken) continue; // the answer may be older than the join
-    t.listed = false;
-    // What was missed or lost may have told of a join too.
-    if (t.role || ((r.account.missed || t.doubt === Doubt.Restored) && r.isConversation(id) && t.announced > 0)) {
-      t.unaccounted = true;
-      t.unseen = true;
-      t.refused = false;
-    }
+/**
+ * Asks about a timeline that is not in the list. It may have been deleted, or the user removed. With mayBeRemoved, a
+ * participant who is then refused counts as removed.
+ */
+export function takeUnlisted(r: State, t: Tracked, mayBeRemoved: boolean): void {
+  if (mayBeUnknown(t) || (r.account.missed && (t.left || t.role || r.isConversation(t.id)))) {
+    mayMissRecalls(t, t.complete + 1);
   }
+  if (t.left || r.isFeed(t.id)) {
+    t.listed = false;
+    return;
+  }
+  t.stale = true;
+  if (t.role && t.overtaken) {
+    // The answer may be older than the join.
+    if (r.listing.dialogs) relist(r);
+    return;
+  }
+  t.listed = false;
+  // What was missed or lost may have told of a join too.
+  const unsure = r.account.missed || t.doubt === Doubt.Restored;
+  if ((t.role && (mayBeRemoved || unsure)) || (unsure && r.isConversation(t.id) && t.announced > 0)) {
+    t.unaccounted = true;
+    t.unseen = true;
+    t.refused = false;
+  }
+}
+
+/** Follows the last page of a list. */
+export async function endList(r: State): Promise<void> {
   if (!r.link!.listed) return; // the list is read again
   await leaveAgain(r);
   setMissed(r, false);
 }
 
 /** Asks for fewer previews if they did not fit, and for none if a node does not know them. */
-function cursorsFailed(r: State, request: ListCursorsRequest, p?: Problem): void {
+export function cursorsFailed(r: State, request: ListCursorsRequest, p?: Problem): void {
   if (!request.with_previews || p?.title !== "INVALID_ARGUMENT") return pause(r, p);
   r.gateway.previews = Math.floor(((request.timelines?.length ?? 0) + 2) / 4);
 }

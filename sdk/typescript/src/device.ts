@@ -4,11 +4,12 @@ import type { Interval } from "./intervals.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
 import type { Dialer } from "./session.js";
-import { checkContent, checkInterval, checkNames, checkOptions, checkSubmission } from "./shapes.js";
+import { checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate } from "./shapes.js";
 import type { Store } from "./store.js";
 import { silentAttribute } from "./timeline.js";
-import type { Config, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import type { Config, DialogUpdate, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
 import { checkSeq } from "./validate.js";
+import { totalsOf, type Totals } from "./views.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Options are what a Device is made of. */
@@ -151,6 +152,46 @@ export class Device {
     return this.#engine.run("markUnread", timeline, seq);
   }
 
+  /**
+   * Changes the user's settings in a conversation on all devices. It fails if the device does not know the
+   * conversation, or the user has left it. If the cluster does not take the update, the event "refused" follows.
+   */
+  async updateDialog(timeline: string, update: DialogUpdate): Promise<void> {
+    checkUpdate(update);
+    return this.#engine.run("updateDialog", timeline, { ...update, attributes: { ...update.attributes } });
+  }
+
+  /** Takes a conversation out of the badge and of notifications, or ends that. */
+  mute(timeline: string, muted: boolean): Promise<void> {
+    return this.#setAll(timeline, { muted });
+  }
+
+  /** Mutes a conversation until a time, in milliseconds since 1970. One that has passed ends the mute. */
+  muteUntil(timeline: string, millis: number): Promise<void> {
+    return this.#setAll(timeline, { muted: millis !== 0, mutedUntilMillis: millis });
+  }
+
+  /** Puts a conversation before the others in the list, or ends that. */
+  pin(timeline: string, pinned: boolean): Promise<void> {
+    return this.#setAll(timeline, { pinned });
+  }
+
+  /** Sets or ends a reminder. Unlike markUnread, it moves no read mark. It ends when that rises. */
+  setMarkedUnread(timeline: string, markedUnread: boolean): Promise<void> {
+    return this.#setAll(timeline, { markedUnread });
+  }
+
+  /** Sets some of a timeline's dialogAttributes. An empty value removes its key. */
+  setDialogAttributes(timeline: string, attributes: Record<string, string>): Promise<void> {
+    return this.#setAll(timeline, { attributes });
+  }
+
+  /** An argument that was left out would otherwise change nothing, without a word. */
+  async #setAll(timeline: string, update: DialogUpdate): Promise<void> {
+    checkUpdate(update, Object.keys(update));
+    return this.updateDialog(timeline, update);
+  }
+
   /** Takes the messages that a timeline has so far away from the user, on all devices. */
   clear(timeline: string): Promise<void> {
     return this.#engine.run("clear", timeline);
@@ -211,11 +252,18 @@ export class Device {
   }
 
   /**
-   * Observes the list of conversations: all timelines but the inbox, those of `pushes` and the hidden ones, the one
-   * with the newest message first.
+   * Observes the list of conversations: all timelines but the inbox, those of `pushes` and the hidden ones. The pinned
+   * ones come before the others, each with the newest message first.
    */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {
     return this.#engine.observe({ of: "timelines" }, observer);
+  }
+
+  /** Observes the sums over the user's dialogs, with what the cluster has yet to learn. It costs no request. */
+  totals(observer: (totals: Totals) => void): Unsubscribe {
+    // A tab of an older version that holds the store answers with the list.
+    const take = (result: Timeline[] | Totals) => observer(Array.isArray(result) ? totalsOf(result) : result);
+    return this.#engine.observe({ of: "timelines", totals: true }, take);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Interval } from "./intervals.js";
-import type { ConditionalDraft, Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import type { ConditionalDraft, DialogUpdate, Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /**
@@ -52,6 +52,7 @@ export interface Commands {
   markUnread(timeline: string, seq: number): void;
   clear(timeline: string): void;
   hide(timeline: string): void;
+  updateDialog(timeline: string, update: DialogUpdate): void;
   forget(timeline: string): void;
   watch(presence: string[], receipts: string[]): void;
   call(request: DeviceFrame): GatewayFrame;
@@ -64,6 +65,7 @@ export interface Commands {
 /** Query is what an observer looks at. */
 export type Query =
   | { of: "status" | "outbox" | "timelines" }
+  | { of: "timelines"; totals: true }
   | { of: "window"; timeline: string; last: number; count: number };
 
 /** Results has the type of each query's result. */

@@ -78,7 +78,8 @@ class EventConn implements Conn {
   async #do(request: DeviceFrame): Promise<GatewayFrame> {
     const { hello, subscribe, unsubscribe, watch, renew } = request;
     if (hello) return this.#greet(hello);
-    return subscribe || unsubscribe || watch || renew ? this.#feed!.change(request) : (await this.#post(request))[0];
+    if (subscribe || unsubscribe || watch || renew) return this.#feed!.change(request);
+    return (await this.#feed!.call?.(request)) ?? (await this.#post(request))[0];
   }
 
   async #greet(hello: Hello): Promise<GatewayFrame> {

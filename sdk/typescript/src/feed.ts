@@ -8,6 +8,8 @@ import type { DeviceFrame, Follow, GatewayFrame, Hello, Problem, Watch } from ".
 export interface Feed {
   /** Does a subscribe, an unsubscribe, a watch or a renew, and returns the answer. */
   change(request: DeviceFrame): Promise<GatewayFrame>;
+  /** Does a call within the session if that matters and is possible. Otherwise it returns nothing. */
+  call?(request: DeviceFrame): Promise<GatewayFrame | undefined>;
   /** Opens its streams again, each where it stands. */
   reopen(): Promise<unknown>;
 }

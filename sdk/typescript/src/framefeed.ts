@@ -18,6 +18,8 @@ export class FrameFeed implements Feed {
   #lastId = 0;
   /** The gateway's name for the stream, while that is open. */
   #id?: string;
+  /** The device has synced its dialogs, so each stream has to tell of their changes. */
+  #syncs = false;
 
   constructor(readonly line: Line) {}
 
@@ -38,6 +40,7 @@ export class FrameFeed implements Feed {
     if (Object.keys(line.watch).length > 0) frames.push({ watch: line.watch });
     const [response, answered] = await this.#post("/v1/events", frames.concat(request ?? []), signal);
     if (response.status === 404 || response.status === 405) return void stream.stop.abort();
+    if (response.status === 400 && request?.sync_dialogs) return void stream.stop.abort();
     if (!response.ok) return { goodbye: await refusalOf(response) };
     const take = (name: string, data: GatewayFrame) => {
       if (name === "stream") this.#id = data.id;
@@ -48,6 +51,8 @@ export class FrameFeed implements Feed {
     const answer = request ? answers.pop() : answers[0];
     const problem = answers.find((f) => f.problem)?.problem;
     if (problem) throw offline(`the stream could not be resumed: ${problem.title}: ${problem.detail}`);
+    // The new session tells of changes only after a sync, and one may have been lost between the streams.
+    if (this.#syncs && !request?.sync_dialogs) line.tell({ dialogs_changed: {} });
     return answer;
   }
 
@@ -72,6 +77,16 @@ export class FrameFeed implements Feed {
     // The device asks for these again. Until then they must not spoil the next stream.
     if (answer.problem) request.subscribe?.timelines?.forEach((follow) => line.following.delete(follow.timeline!));
     return answer;
+  }
+
+  /** A session hears of changed dialogs once after each sync of its own, and not of those that it has made itself. */
+  async call(request: DeviceFrame): Promise<GatewayFrame | undefined> {
+    const { sync_dialogs: sync, update_dialogs: update, ack } = request;
+    this.#syncs ||= !!sync;
+    if (!this.#syncs || !(sync || update || (ack && ack.reader === this.line.hello.user))) return undefined;
+    const answer = await this.#ask(request);
+    if (answer !== unanswered) return answer;
+    return sync && this.reopen(request);
   }
 
   /** Returns the answer of the open stream, unless that cannot be reached. */

@@ -1,6 +1,8 @@
 import { doubtAudiences } from "./audience.js";
+import { relist, resync, takeDialogsChanged } from "./dialogs.js";
 import { contentHash, follows } from "./digest.js";
 import { millisOf, nanosOf, num, seqOf } from "./encoding.js";
+import { doubtCursors, takeMutes } from "./fallback.js";
 import { find, span, union, without, type Intervals } from "./intervals.js";
 import { takeReceipt } from "./marks.js";
 import { echo, forgetSent, resendSent } from "./outbox.js";
@@ -9,7 +11,6 @@ import { mayMissRecalls, redactCopies } from "./recalls.js";
 import { recallAgain } from "./restore.js";
 import { broadcast, frozen, isOwnRevision, suspect, withContent } from "./state.js";
 import type { Parked, State, Tracked } from "./state.js";
-import { accountKey } from "./store.js";
 import { Doubt } from "./timeline.js";
 import { count } from "./unread.js";
 import { keepUnverified } from "./unverified.js";
@@ -36,6 +37,8 @@ export async function takeNews(r: State, f: GatewayFrame): Promise<void> {
     await takeReceipt(r, f);
   } else if (f.receipts) {
     for (const receipt of f.receipts.receipts ?? []) await takeReceipt(r, { receipt });
+  } else if (f.dialogs_changed) {
+    takeDialogsChanged(r, f.dialogs_changed);
   } else if (f.signal || f.presence) {
     r.emit({ kind: "news", frame: f });
   }
@@ -50,7 +53,7 @@ function known(r: State, id?: string): Tracked | undefined {
 
 function head(r: State, t: Tracked, last: number): void {
   t.announced = Math.max(t.announced, last);
-  if (t.id === r.inbox) r.link!.listed = false; // receipts were left out too
+  if (t.id === r.inbox) doubtCursors(r); // receipts were left out too
 }
 
 async function caughtUp(r: State, t: Tracked, last: number): Promise<void> {
@@ -115,6 +118,9 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   if (isParticipation(r, m)) return takeParticipation(r, m);
   if (m.revises?.redacted) await redactCopies(r, t, m);
   await recallAgain(r, t, m);
+  takeMutes(r, [m]);
+  const source = r.timelines.get(m.source?.timeline ?? "");
+  if (source?.listed && !source.subscribed) resync(r); // it has a count, but does not get its messages out of the inbox
   if (!m.silent) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
   r.emit({ kind: "arrived", timeline: t.id, new: m });
 }
@@ -235,13 +241,14 @@ export function takeHistory(r: State, { cluster_id = "", epoch = 0 }: History = 
     for (const id of r.timelines.keys()) {
       const t = r.change(id)!;
       t.doubt = Doubt.Restored;
+      t.dialog &&= { ...t.dialog, hiddenBefore: 0 };
       unpark(r, t);
     }
     doubtAudiences(r);
     resendSent(r);
     r.account.restored = !!r.account.quit?.length || undefined;
-    if (r.account.restored) r.link!.listed = false;
+    if (r.account.restored || r.listing.dialogs) relist(r);
   }
   r.account.history = history;
-  r.batch.puts.set(accountKey, JSON.stringify(r.account));
+  r.storeAccount();
 }

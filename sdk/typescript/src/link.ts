@@ -1,4 +1,4 @@
-import { longAgo, suspect, type State, type Tracked } from "./state.js";
+import { longAgo, noRefusals, suspect, type State, type Tracked } from "./state.js";
 import type { DeviceFrame, GatewayFrame, Problem } from "./wire.js";
 
 /** In milliseconds. It follows a failure that names no time. */
@@ -30,15 +30,35 @@ export class Link {
   outboxPausedUntil?: number;
   /** When stored messages are acknowledged. */
   ackAt?: number;
+  /** Counts the changes of the user's grants. */
+  grants = 0;
+}
+
+/** Listing is what a connection knows of dialogs. */
+export interface Listing {
+  /** The list comes by sync_dialogs. Otherwise the device tries that at retryAt, if ever. */
+  dialogs: boolean;
+  retryAt?: number;
+  /** Asks for another sync, at syncAt or later. synced says that one has ended. */
+  changed?: boolean;
+  syncAt?: number;
+  synced?: boolean;
+  /** A sync is the first request. inboxFrom is where the inbox stood then. */
+  resumes?: boolean;
+  inboxFrom?: number;
+  /** The device has asked where the inbox ends since the last sync. */
+  inboxAsked?: boolean;
 }
 
 /** Sends a request. */
 export function ask(r: State, kind: RequestKind, request: DeviceFrame, answered: Answered): void {
   const l = r.link!;
+  const { grants } = l;
   l.busy.add(kind);
-  l.waiting.set(++l.lastId, (f) => {
+  l.waiting.set(++l.lastId, async (f) => {
     l.busy.delete(kind);
-    return answered(f);
+    await answered(f);
+    if (l.grants !== grants) endRefusals(r); // a refusal may be older than the change
   });
   r.out.frames.push({ id: String(l.lastId), ...request });
 }
@@ -74,4 +94,14 @@ export function failedFor(r: State, t: Tracked, p?: Problem): boolean {
     return true;
   }
   return false;
+}
+
+/** Has the device try again all that the cluster has refused. */
+export function endRefusals(r: State): void {
+  const refusals = Object.keys(noRefusals) as (keyof typeof noRefusals)[];
+  for (const t of r.timelines.values()) {
+    if (refusals.some((name) => t[name])) Object.assign(r.change(t.id)!, noRefusals);
+    // A refused list of participants counts as too long.
+    if (t.audience?.tooMany) r.change(t.id)!.audience = { ...t.audience, tooMany: undefined };
+  }
 }

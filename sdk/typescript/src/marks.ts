@@ -1,6 +1,9 @@
+import { resync } from "./dialogs.js";
 import { num, seqOf } from "./encoding.js";
+import { doubtCursors } from "./fallback.js";
 import { raiseFloor } from "./incoming.js";
 import { ask, mayPass, pause } from "./link.js";
+import { endReminder } from "./settings.js";
 import { askedOf, suspect, type State, type Tracked } from "./state.js";
 import type { AckItem, GatewayFrame } from "./wire.js";
 
@@ -11,7 +14,7 @@ const maxAcks = 256;
  * Returns the reader whose floor says up to where the user has hidden a conversation. As a cursor it reaches the other
  * devices by a receipt, needs no grant of its own, and goes with the participation.
  */
-const hiddenReader = (r: State) => r.config.user + "#tidemark.hidden";
+export const hiddenReader = (r: State): string => r.config.user + "#tidemark.hidden";
 
 /** Moves the read mark back to before a message. */
 export function markUnread(t: Tracked, seq: number): void {
@@ -28,6 +31,7 @@ export async function clear(r: State, t: Tracked, hide: boolean): Promise<void> 
   if (floor > t.floor) {
     t.cleared = floor;
     t.clearedTo = floor;
+    endReminder(t);
     await raiseFloor(r, t, floor);
   }
   if (hide) {
@@ -40,27 +44,8 @@ export async function clear(r: State, t: Tracked, hide: boolean): Promise<void> 
 export const hasUnsentMarks = (t: Tracked): boolean =>
   !t.unackable && (t.read > t.readAcked || !!t.rewound || !!t.cleared);
 
-/**
- * Reports whether another device may have hidden the timeline. Only an empty one can be. Without previews, only one
- * with no entry at all is known to be empty.
- */
-export function mayBeHidden(t: Tracked, previews: boolean): boolean {
-  if (!previews && t.announced >= t.floor) return false;
-  const empty = !t.newest && t.unread === 0 && (t.floor > 1 || t.complete === 0);
-  return t.listed && !t.hiddenAsked && (t.hiddenAt ?? 0) < t.floor && empty;
-}
-
-/** Asks whether they are hidden. */
-export function askHidden(r: State, timelines: Tracked[]): void {
-  const list_cursors = { reader: hiddenReader(r), timelines: timelines.map((t) => t.id) };
-  ask(r, "count", { list_cursors }, ({ list_cursors: page, problem }) => {
-    if (!page && mayPass(problem)) return pause(r, problem);
-    for (const t of timelines) t.hiddenAsked = true;
-    for (const c of page?.cursors ?? []) takeHidden(r, c);
-  });
-}
-
-function takeHidden(r: State, { timeline = "", floor_seq_id }: { timeline?: string; floor_seq_id?: string }): void {
+/** Takes the floor of the hidden reader. */
+export function takeHidden(r: State, { timeline = "", floor_seq_id }: AckItem): void {
   const t = r.timelines.get(timeline);
   if (t && num(floor_seq_id) > (t.hiddenAt ?? 0)) r.change(timeline)!.hiddenAt = num(floor_seq_id);
 }
@@ -77,7 +62,7 @@ export async function takeReceipt(r: State, frame: GatewayFrame): Promise<void> 
       t.overtaken = true;
     }
     if (t) await takeMarks(r, t, num(receipt.read_seq_id), num(receipt.floor_seq_id));
-    else r.link!.listed = false; // the user has joined
+    else doubtCursors(r); // the user has joined
   }
   r.emit({ kind: "news", frame });
 }
@@ -111,16 +96,28 @@ export function ack(r: State, kind: AckKind, timelines: Tracked[]): void {
     if (!f.ack && (kind !== "hide" || mayPass(f.problem))) return pause(r, f.problem);
     const failed = new Map(f.ack?.failed?.map((item) => [item.timeline, item.error?.reason]));
     for (const [i, t] of asked.entries()) {
+      if (kind !== "ack stored" && r.listing.dialogs && !failed.has(t.id)) marked(r, t.id);
       if (!isCurrent(t.id)) continue;
       r.change(t.id);
       if (failed.has(t.id)) {
-        t.unackable = true;
+        t.unackable ||= failed.get(t.id) !== "TIMELINE_NOT_FOUND"; // the verify tells whether that lasts
         if (failed.get(t.id) !== "PERMISSION_DENIED") suspect(t);
       } else if (!t.unackable) {
         acked(t, kind, items[i]!, rewind);
       }
     }
   });
+}
+
+/**
+ * Follows a mark of this device, of which the gateway tells nothing. It may have made a dialog, or ended a reminder. If
+ * it was refused before, the count is that of the cluster's older mark.
+ */
+function marked(r: State, id: string): void {
+  const t = r.change(id);
+  if (!t || !r.mayHaveDialog(id)) return;
+  t.uncounted = true;
+  if (!t.dialog?.exists || (t.dialog.markedUnread && t.unsent?.markedUnread === undefined)) resync(r);
 }
 
 function ackItem(t: Tracked, kind: AckKind): AckItem {

@@ -4,6 +4,7 @@ import { conflict, rebase } from "./edits.js";
 import { seqOf, sizeOf } from "./encoding.js";
 import { ask, mayPass, pauseOutbox } from "./link.js";
 import { isDone, setQuit } from "./restore.js";
+import { noteMute } from "./settings.js";
 import { withContent, type State, type Tracked } from "./state.js";
 import { outboxKey } from "./store.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
@@ -42,6 +43,7 @@ export function storeOperation(r: State, op: Operation): void {
 function setState(r: State, op: Operation, state: Operation["state"]): void {
   op.state = state;
   if (state === "sent") rebase(r, op);
+  noteMute(r, op);
   storeOperation(r, op);
   r.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
 }
@@ -58,6 +60,7 @@ export function end(r: State, op: Operation, reason: string): void {
 /** Takes an operation out. It replaces the array, so a loop over the outbox may call it. */
 export function remove(r: State, op: Operation): void {
   r.outbox = r.outbox.filter((other) => other !== op);
+  if (op.state !== "sent") noteMute(r, op);
   r.deleteKey(outboxKey(op.order));
   r.emit({ kind: "removed", timeline: op.timeline, operation: { ...op } });
 }

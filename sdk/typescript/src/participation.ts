@@ -1,6 +1,7 @@
 // The inbox tells of joins, changes and removals, in order with the messages. Where the device has missed a part of
 // the inbox, it concludes them from the list of conversations.
 
+import { relist, resync, setForgotten } from "./dialogs.js";
 import { millisOf, num, seqOf } from "./encoding.js";
 import { drain, raiseFloor, unpark } from "./incoming.js";
 import { span } from "./intervals.js";
@@ -10,8 +11,8 @@ import { mayMissRecalls, takeLacks } from "./recalls.js";
 import { unfollow } from "./requests.js";
 import { setQuit } from "./restore.js";
 import { jump } from "./skip.js";
-import { noAccess, type State, type Tracked } from "./state.js";
-import { accountKey, previewKey, timelineKey } from "./store.js";
+import { noAccess, noRefusals, type State, type Tracked } from "./state.js";
+import { previewKey, timelineKey } from "./store.js";
 import { Doubt, type Role } from "./timeline.js";
 import { isTimeline } from "./validate.js";
 import { vanished } from "./verify.js";
@@ -32,6 +33,7 @@ export function isParticipation(r: State, m: Message): boolean {
 export async function takeParticipation(r: State, m: Message): Promise<void> {
   const { timeline = "", event } = m.attributes ?? {};
   if (!isTimeline(timeline) || r.isFeed(timeline)) return;
+  resync(r);
   const t = r.change(timeline);
   if (event === "joined" || event === "changed") {
     if (event === "joined") setQuit(r, timeline, false);
@@ -116,6 +118,7 @@ export async function depart(r: State, t: Tracked): Promise<void> {
   t.cleared = undefined;
   t.hiding = undefined;
   t.clearedTo = undefined;
+  t.unsent = undefined;
   t.audience = undefined; // the user's own removal has changed them
   if (r.account.missed || t.doubt === Doubt.Restored) mayMissRecalls(t, t.complete + 1);
 }
@@ -130,12 +133,18 @@ export function settleLeft(r: State, t: Tracked): void {
   for (const op of r.outbox) if (op.timeline === t.id && op.state === "sent") remove(r, op);
 }
 
+/** Returns the role that the cluster names, if any. */
+export function roleOf(named?: string): Role | undefined {
+  const said = String(named ?? "").replace("PARTICIPANT_ROLE_", "").toLowerCase();
+  return said && said !== "unspecified" ? (said as Role) : undefined;
+}
+
 /** Takes the role of a preview. */
 export async function takeRole(r: State, t: Tracked, c: Cursor): Promise<void> {
-  const said = String(c.preview?.role ?? "").replace("PARTICIPANT_ROLE_", "").toLowerCase();
-  const role = said && said !== "unspecified" ? (said as Role) : undefined;
+  const role = roleOf(c.preview?.role);
   if (role === t.role) return;
   if (!role) return void (await concludeRemoval(r, t));
+  Object.assign(t, noRefusals);
   const kind = t.role ? "changed" : "joined";
   t.role = role;
   if (r.account.missed || t.returned) r.emit({ kind, timeline: t.id, role, to: num(c.first_seq_id) });
@@ -149,16 +158,18 @@ export async function takeRole(r: State, t: Tracked, c: Cursor): Promise<void> {
 export async function concludeRemoval(r: State, t: Tracked): Promise<boolean> {
   if (!t.unaccounted) return false;
   r.emit({ kind: "left", timeline: t.id });
+  const { rewound, cleared, hiding, unsent } = t;
   await depart(r, t);
+  Object.assign(t, { rewound, cleared, hiding, unsent }); // the user may only have lost a grant for a while
   return true;
 }
 
 /** Notes whether a part of the inbox was missed that the list has not made up for. */
 export function setMissed(r: State, missed: boolean): void {
-  if (missed && r.link) r.link.listed = false;
+  if (missed) relist(r);
   if (!!r.account.missed === missed) return;
   r.account.missed = missed;
-  r.batch.puts.set(accountKey, JSON.stringify(r.account));
+  r.storeAccount();
 }
 
 /** Takes the end of a subscription. */
@@ -185,6 +196,7 @@ export function forget(r: State, t: Tracked): void {
   unpark(r, t);
   unfollow(r, t);
   t.turn++;
+  setForgotten(r, t.id, !!t.dialog?.exists);
   r.deleteKey(timelineKey(t.id));
   r.deleteKey(previewKey(t.id));
   r.timelines.delete(t.id);

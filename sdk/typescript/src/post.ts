@@ -8,6 +8,8 @@ const methods = {
   revise: "TimelineService/Revise", read: "TimelineService/Read", verify: "TimelineService/Verify",
   list_cursors: "TimelineService/ListCursors", signal: "SessionService/Signal",
   set_participants: "TimelineService/SetParticipants", list_participants: "TimelineService/ListParticipants",
+  sync_dialogs: "TimelineService/SyncDialogs", update_dialogs: "TimelineService/UpdateDialogs",
+  list_dialogs: "TimelineService/ListDialogs",
 } as const;
 
 /** Makes the call of a frame by the protocol Connect. Returns the answer as a frame, and the gateway's Date header. */

@@ -5,7 +5,7 @@ import { millisOf, num, seqOf } from "./encoding.js";
 import { takeRole } from "./participation.js";
 import type { State, Tracked } from "./state.js";
 import { previewKey } from "./store.js";
-import type { Cursor, ListCursorsResponse } from "./wire.js";
+import type { Cursor } from "./wire.js";
 
 /**
  * How many previews a connection asks for by name at first. Such an answer has one page, and fails if they do not
@@ -49,10 +49,3 @@ export function dropPreview(t: Tracked): void {
 
 /** Reports whether previews may be asked for. An older gateway ends a connection in JSON that does. */
 export const hasPreviews = (r: State): boolean => r.gateway.modern && r.gateway.previews > 0;
-
-/** Looks for a field that came with previews and participants. */
-export function learnVersion(r: State, page: ListCursorsResponse): void {
-  if (r.gateway.modern || num(page.cursors?.[0]?.first_seq_id) === 0) return;
-  r.gateway.modern = true;
-  r.link!.listed = false; // what was listed so far has no previews
-}

@@ -2,6 +2,7 @@ import { num } from "./encoding.js";
 import { fill, raiseFloor, take, takeHistory } from "./incoming.js";
 import { span, union, without, type Intervals } from "./intervals.js";
 import { ask, failedFor, pause } from "./link.js";
+import { concludeRemoval } from "./participation.js";
 import { askedOf, frozen, longAgo, suspect, type State, type Tracked } from "./state.js";
 import { Priority } from "./timeline.js";
 import type { SyncPosition, SyncResponse } from "./wire.js";
@@ -57,11 +58,13 @@ export function pull(r: State, timelines: Tracked[]): void {
   });
   r.stats.pulls++;
   const isCurrent = askedOf(asked);
-  ask(r, "pull", { sync: { reader: r.config.user, limit: pullMessages, have } }, ({ sync, problem }) => {
+  ask(r, "pull", { sync: { reader: r.config.user, limit: pullMessages, have } }, async ({ sync, problem }) => {
     if (sync) return merge(r, asked, isCurrent, sync);
     const t = asked.find(({ id }) => id === problem?.metadata?.timeline);
     if (!t) return pause(r, problem);
-    if (isCurrent(t.id)) t.refused = failedFor(r, r.change(t.id)!, problem);
+    if (!isCurrent(t.id)) return;
+    if (problem?.title === "PERMISSION_DENIED" && (await concludeRemoval(r, r.change(t.id)!))) return;
+    t.refused = failedFor(r, r.change(t.id)!, problem);
   });
 }
 

@@ -1,3 +1,4 @@
+import { beginListing, relist, setForgotten } from "./dialogs.js";
 import { conflict, knownRevision, prepareEdit } from "./edits.js";
 import { compareText, num } from "./encoding.js";
 import type { Window } from "./engine.js";
@@ -13,15 +14,17 @@ import { dropUnreached } from "./recalls.js";
 import { request } from "./requests.js";
 import { diverged } from "./restore.js";
 import { addSalt } from "./salt.js";
+import { endReminder, replaceMute, reviewMutes, settleDialog, unsentAfter } from "./settings.js";
+import { checkUpdate } from "./shapes.js";
 import { isFarBehind, skip } from "./skip.js";
 import { broadcast, longAgo, noAccess, State, track, type Output, type Tracked } from "./state.js";
 import { corrupt, messageKey, openAccount, scanRecords, timelineKey, type Store } from "./store.js";
 import { newTimeline, optionalFields, Priority, type Config, type Draft, type Operation } from "./timeline.js";
-import type { ConditionalDraft, Stats, Timeline } from "./timeline.js";
+import type { ConditionalDraft, DialogUpdate, Stats, Timeline } from "./timeline.js";
 import { recount } from "./unread.js";
 import { check, checkConfig, checkDraft, checkSeq, checkTimeline } from "./validate.js";
 import { isMessage, windowOf } from "./window.js";
-import type { GatewayFrame, Message } from "./wire.js";
+import type { GatewayFrame, Message, Welcome } from "./wire.js";
 
 const blank = newTimeline("");
 const requiredFields = Object.keys(blank) as (keyof Timeline)[];
@@ -85,10 +88,11 @@ export class Replica {
     return this.#r.timelines.get(id)?.saved;
   }
 
-  /** Returns all timelines, the one with the newest message first. */
+  /** Returns all timelines: the pinned ones and then the others, each with the newest message first. */
   timelines(): Timeline[] {
     const all = Array.from(this.#r.timelines.values(), (t) => t.saved!);
-    return all.sort((a, b) => b.activityMillis - a.activityMillis || compareText(a.id, b.id));
+    return all.sort((a, b) =>
+      Number(!a.pinned) - Number(!b.pinned) || b.activityMillis - a.activityMillis || compareText(a.id, b.id));
   }
 
   /** Returns the operations in their order. */
@@ -113,8 +117,13 @@ export class Replica {
     return this.#step(now, () => {});
   }
 
-  /** Says that a gateway has welcomed the device. It ends any earlier connection. */
+  /** Is welcomed for a gateway that does not know dialogs. */
   connected(now: number): Promise<Output> {
+    return this.welcomed(now, {});
+  }
+
+  /** Says that a gateway has welcomed the device. It ends any earlier connection. */
+  welcomed(now: number, welcome: Welcome): Promise<Output> {
     return this.#step(now, async (r) => {
       disconnect(r);
       r.link = new Link();
@@ -129,6 +138,7 @@ export class Replica {
         t.revised = undefined;
         r.pending.add(t);
       }
+      beginListing(r, !!welcome.knows_dialogs);
     });
   }
 
@@ -157,12 +167,12 @@ export class Replica {
     check(valid, "priority", "must be 0 to 2, and not be given for the inbox");
     return this.#step(now, async (r) => {
       const t = r.change(id) ?? (await r.create(id, 0));
-      if (priority === Priority.OnScreen && t.priority !== priority) {
-        // A receipt may have been lost, or the attributes changed.
+      if (priority === Priority.OnScreen && t.priority !== priority && !r.isSynced(t)) {
+        // Without a dialog, a receipt may have been lost, or the attributes changed.
         t.stale = true;
         t.unseen = true;
       }
-      t.probed &&= t.priority > Priority.Background;
+      t.probed &&= t.priority > Priority.Background || r.isSynced(t);
       t.priority = priority;
       t.refused = t.unfollowable = false;
     });
@@ -184,6 +194,7 @@ export class Replica {
       if (Math.min(seq, t.complete) <= t.read) return;
       t.read = Math.min(seq, t.complete);
       t.uncounted = true;
+      endReminder(t);
     });
   }
 
@@ -192,6 +203,18 @@ export class Replica {
     checkSeq("seq", seq);
     check(seq > 0, "seq", "must be the SeqId of the first message that is unread again");
     return this.#change(now, id, (t) => markUnread(t, seq));
+  }
+
+  /**
+   * Changes the user's settings in a conversation on all devices. It fails, and changes nothing, if the update is
+   * invalid, the device does not know the conversation, or the user has left it.
+   */
+  async updateDialog(now: number, id: string, update: DialogUpdate): Promise<Output> {
+    checkUpdate(update);
+    const unsent = unsentAfter(this.#r, id, update);
+    return this.#change(now, id, (t) => {
+      t.unsent = unsent;
+    });
   }
 
   /** Takes the messages that a timeline has so far away from the user, on all devices. */
@@ -231,6 +254,7 @@ export class Replica {
     }
     return this.#step(now, async (r) => {
       if (!r.timelines.has(draft.timeline)) await r.create(draft.timeline, 0);
+      replaceMute(r, draft);
       const prepared = draft.kind === "edit" ? await prepareEdit(r, draft) : draft;
       enqueue(r, salted && draft.kind !== "leave" ? await addSalt(r, prepared) : prepared);
     });
@@ -289,8 +313,10 @@ export class Replica {
       r.out = { frames: [], events: [], changed: [] };
       r.batch = { deletes: [], puts: new Map() };
       await input(r);
+      reviewMutes(r);
       for (const t of [...r.touched].sort((a, b) => compareText(a.id, b.id))) await settle(r, t);
       expire(r);
+      if (r.mutesDue < Infinity) r.wakeAt(Math.max(r.mutesDue, now));
       if (r.link) await request(r);
       for (const [id, messages] of r.written) {
         for (const [seq, m] of messages) r.batch.puts.set(messageKey(id, seq), JSON.stringify(m));
@@ -318,7 +344,11 @@ async function settle(r: State, t: Tracked): Promise<void> {
   await recount(r, t);
   if (t.left) settleLeft(r, t);
   t.stale &&= !r.isFeed(t.id);
-  t.hidden = ((t.hiddenAt ?? 0) >= t.floor && !t.newest && t.unread === 0) || undefined;
+  if (!t.saved && r.account.forgotten?.includes(t.id)) {
+    setForgotten(r, t.id, false);
+    relist(r); // only the whole list has its settings
+  }
+  settleDialog(r, t);
   const from = t.saved?.unread ?? 0;
   if (t.unread !== from) r.emit({ kind: "unread", timeline: t.id, from, to: t.unread });
   if (t.announced <= t.complete) t.holeSince = longAgo;

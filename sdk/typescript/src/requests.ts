@@ -1,12 +1,15 @@
 import { askAudience, needsAudience } from "./audience.js";
-import { askCursors, list, maxCursors } from "./cursors.js";
+import { askCursors, maxCursors } from "./cursors.js";
+import { greet, list, mayBeFlooded } from "./dialogs.js";
 import { compareText } from "./encoding.js";
+import { askHidden, mayBeHidden } from "./fallback.js";
 import { ask, pause, type RequestKind } from "./link.js";
-import { ack, askHidden, hasUnsentMarks, mayBeHidden } from "./marks.js";
+import { ack, hasUnsentMarks } from "./marks.js";
 import { sendOutbox } from "./outbox.js";
 import { hasPreviews } from "./preview.js";
 import { history, pull } from "./pull.js";
 import { mayList } from "./restore.js";
+import { mayUpdate, updateDialogs } from "./settings.js";
 import { mustProbe } from "./skip.js";
 import { broadcast, frozen, type State, type Tracked } from "./state.js";
 import { Doubt, Priority } from "./timeline.js";
@@ -19,8 +22,8 @@ const ackDelay = 200;
 /** Bounds the items of one request. */
 const maxSubscribes = 256;
 
-/** The last two needs take turns with requests of another kind. */
-type Need = RequestKind | "hide" | "ask hidden";
+/** The last three needs take turns with requests of another kind. */
+type Need = RequestKind | "hide" | "update" | "ask hidden";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(r: State): Map<Need, Tracked[]> {
@@ -48,7 +51,9 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
     add("ack stored", acks && !frozen(t) && !t.unackable && t.complete > t.delivered);
     add("ack read", sure && hasUnsentMarks(t));
     add("hide", sure && !t.unackable && !!t.hiding && !t.cleared);
-    add("ask hidden", !frozen(t) && !t.stale && mayBeHidden(t, hasPreviews(r)));
+    needed ||= !!t.unsent;
+    add("update", sure && !!t.unsent && mayUpdate(r, t));
+    add("ask hidden", !r.listing.dialogs && !frozen(t) && !t.stale && mayBeHidden(t, hasPreviews(r)));
     add("audience", sure && needsAudience(r, t));
     if (!needed) r.pending.delete(t);
   }
@@ -59,8 +64,8 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
 export async function request(r: State): Promise<void> {
   const l = r.link!;
   if (r.now < l.pausedUntil) return r.wakeAt(l.pausedUntil);
-  if (!l.greeted) {
-    if (!l.busy.has("count")) askCursors(r, [r.timelines.get(r.inbox)!]);
+  if (!l.greeted || mayBeFlooded(r)) {
+    if (!l.busy.has("count")) greet(r);
     return;
   }
   const needs = findNeeds(r);
@@ -75,9 +80,10 @@ export async function request(r: State): Promise<void> {
   ifDue("audience", (r, [t]) => askAudience(r, t!));
   ifDue("ack read", (r, timelines) => ack(r, "ack read", timelines));
   ifDue("ack read", (r, timelines) => ack(r, "hide", timelines), "hide");
+  if (r.now >= (l.outboxPausedUntil ?? r.now)) ifDue("ack read", updateDialogs, "update");
   ifDue("count", (r, timelines) => askHidden(r, timelines.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (r, timelines) => isAckDue(r) && ack(r, "ack stored", timelines));
-  if (l.live && !l.busy.has("count") && (!l.listed || l.pageToken) && mayList(r)) list(r);
+  if (l.live && !l.busy.has("count") && mayList(r)) list(r);
 }
 
 function subscribe(r: State, all: Tracked[]): void {

@@ -7,7 +7,6 @@ import { num, seqOf, userOf } from "./encoding.js";
 import { find, span } from "./intervals.js";
 import { end, enqueue, nextOrder, operation, remove, requeue, storeOperation, waits } from "./outbox.js";
 import type { State, Tracked } from "./state.js";
-import { accountKey } from "./store.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
 import type { Message, Problem } from "./wire.js";
 
@@ -15,7 +14,7 @@ import type { Message, Problem } from "./wire.js";
 export const diverged = "DIVERGED";
 
 /** Bounds Timeline.recalled and Account.quit. */
-const maxRemembered = 256;
+export const maxRemembered = 256;
 
 /** Lost is an operation that repeats something. */
 export type Lost = ConditionalDraft & Partial<Pick<Operation, "maybe" | "restored" | "reason">>;
@@ -180,7 +179,7 @@ export function restoreFloor(t: Tracked, equal: number, first: number): void {
 export function setQuit(r: State, id: string, quit: boolean): void {
   if (!quit && !r.account.quit?.includes(id)) return;
   r.account.quit = (quit ? remember : except)(r.account.quit, id);
-  r.batch.puts.set(accountKey, JSON.stringify(r.account));
+  r.storeAccount();
 }
 
 /**
@@ -199,7 +198,7 @@ export async function leaveAgain(r: State): Promise<void> {
   }
   if (!r.account.restored) return;
   r.account.restored = undefined;
-  r.batch.puts.set(accountKey, JSON.stringify(r.account));
+  r.storeAccount();
 }
 
 /** Holds the list back until the inbox has told of all joins since a restore, if leaveAgain needs that. */

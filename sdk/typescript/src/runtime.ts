@@ -11,6 +11,7 @@ import type { Session } from "./session.js";
 import type { Output } from "./state.js";
 import { wipe } from "./store.js";
 import { newTimeline, type Timeline } from "./timeline.js";
+import { totalsOf } from "./views.js";
 import type { GatewayFrame, Message } from "./wire.js";
 
 /** Bounds the frames of one transaction. */
@@ -61,7 +62,7 @@ export class Runtime implements Engine {
       connected: (session) =>
         this.#start((r, now) => {
           this.#session = session;
-          return r.connected(now);
+          return r.welcomed(now, session.welcome);
         }),
       frame: (frame) => this.#receive(frame),
       disconnected: () => {
@@ -87,6 +88,7 @@ export class Runtime implements Engine {
     markUnread: (timeline, seq) => this.#step((r, now) => r.markUnread(now, timeline, seq)),
     clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
     hide: (timeline) => this.#step((r, now) => r.hide(now, timeline)),
+    updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
     forget: (timeline) => this.#step((r, now) => r.forget(now, timeline)),
     watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
     call: (request) => this.#connection.call(request),
@@ -193,6 +195,7 @@ export class Runtime implements Engine {
   async #evaluate(query: Query): Promise<unknown> {
     const r = this.#replica;
     if (query.of === "outbox") return r.outbox().map(withoutSalt);
+    if ("totals" in query) return totalsOf(r.timelines());
     if (query.of !== "window") return r.timelines().filter((t) => !t.hidden && !r.isFeed(t.id)).map(timelineForApp);
     const [window, wanted] = await r.window(query.timeline, query.last, query.count);
     if (wanted) this.#passOn(await r.load(this.#now(), query.timeline, wanted));

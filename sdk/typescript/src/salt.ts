@@ -5,7 +5,6 @@
 import { toBase64, utf8 } from "./encoding.js";
 import { randomBytes, sha256 } from "./platform.js";
 import type { State } from "./state.js";
-import { accountKey } from "./store.js";
 import type { ConditionalDraft, Event } from "./timeline.js";
 
 const saltAttribute = "tidemark.salt";
@@ -27,7 +26,7 @@ export async function addSalt(r: State, draft: ConditionalDraft): Promise<Condit
   if (draft.kind === "recall" || draft.attributes?.[saltAttribute] !== undefined) return draft;
   if (!r.account.saltKey) {
     r.account.saltKey = toText(randomBytes(saltBytes));
-    r.batch.puts.set(accountKey, JSON.stringify(r.account));
+    r.storeAccount();
   }
   const hash = await sha256(utf8(`${r.account.saltKey}\n${draft.timeline}\n${draft.id}`));
   const attributes = { ...draft.attributes, [saltAttribute]: toText(hash.subarray(0, saltBytes)) };

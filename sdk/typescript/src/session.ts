@@ -92,8 +92,8 @@ export class Session {
   #clock?: Clock;
   /** The watch that the gateway has yet to confirm. */
   #wish?: Watch;
-  /** It is undefined for a gateway that would refuse the field. */
-  #mergesReceipts?: boolean;
+  /** The answer to the hello, once it has come. */
+  welcome: Welcome = {};
 
   constructor(readonly options: Options, readonly owner: Owner) {
     this.#expectFrame(welcomeTime);
@@ -107,7 +107,7 @@ export class Session {
     this.#conn = dial({ frame: (f) => this.#take(f), closed: (error) => this.end(error) });
     this.#ask({ hello: { user, device, token, app_version: appVersion } }, (f) => {
       if (!f.welcome) return this.end(offline("the gateway has sent no welcome"));
-      this.#mergesReceipts = f.welcome.merges_receipts || undefined;
+      this.welcome = f.welcome;
       this.owner.welcomed();
       this.#ping(Math.min(Math.max(f.welcome.heartbeat_millis ?? 0, 100), maxPingInterval));
       this.#renew(f.welcome);
@@ -162,7 +162,7 @@ export class Session {
 
   #sendWish(): void {
     const watch = this.#wish;
-    this.#ask({ watch: { ...watch, merge_receipts: this.#mergesReceipts } }, ({ problem }) => {
+    this.#ask({ watch: { ...watch, merge_receipts: this.welcome.merges_receipts || undefined } }, ({ problem }) => {
       if (problem && mayPass(problem)) this.#after(defaultPause, () => this.#sendWish());
       else if (this.#wish !== watch) this.#sendWish();
       else this.#wish = undefined;

@@ -4,6 +4,7 @@
 import type { Content, Submission } from "./device.js";
 import type { Interval } from "./intervals.js";
 import type { SharedOptions } from "./tabs.js";
+import type { DialogUpdate } from "./timeline.js";
 import { check } from "./validate.js";
 
 /** Rule is what a value must be, in words and as a test. */
@@ -31,6 +32,10 @@ const content: Shape<Content> = {
 
 const submission: Shape<Submission> = {
   ...content, kind: text, timeline: text, id: text, target: amount, clientTime: text, expectedRevision: amount,
+};
+
+const update: Shape<DialogUpdate> = {
+  muted: flag, mutedUntilMillis: amount, pinned: flag, markedUnread: flag, attributes: content.attributes,
 };
 
 const interval: Shape<Interval> = { first: amount, last: amount };
@@ -61,6 +66,11 @@ export const checkContent = (given: Content): void => checkShape("the content", 
 /** Throws unless it is a submission. */
 export function checkSubmission(given: Submission): void {
   checkShape("the submission", given, submission, ["kind", "timeline"]);
+}
+
+/** Throws unless it is an update of a dialog, with the fields that are required. */
+export function checkUpdate(given: DialogUpdate, required?: string[]): void {
+  checkShape("the update", given, update, required);
 }
 
 /** Throws unless it is an interval. */

@@ -7,7 +7,9 @@ import { unfollow } from "./requests.js";
 import { frozen, type State, type Tracked } from "./state.js";
 import { Priority } from "./timeline.js";
 
-const maySkip = (r: State, t: Tracked) => !!r.config.maxBehind && (r.isConversation(t.id) || t.id === r.inbox);
+/** Reports whether maxBehind applies to a timeline. */
+export const maySkip = (r: State, t: Tracked): boolean =>
+  !!r.config.maxBehind && (r.isConversation(t.id) || t.id === r.inbox);
 
 /** Reports whether a timeline that ends at a SeqId is not caught up with, by maxBehind. */
 export function isFarBehind(r: State, t: Tracked, last: number): boolean {

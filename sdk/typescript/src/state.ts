@@ -1,9 +1,10 @@
 import { initialDigest } from "./digest.js";
 import { num, seqOf } from "./encoding.js";
 import { find, span, union, within, without, type Interval, type Intervals } from "./intervals.js";
-import type { Link } from "./link.js";
-import { corrupt, messageKey, scanRecords, type Account, type Batch, type Store } from "./store.js";
-import { Doubt, newTimeline, type Config, type Event, type Operation, type Stats, type Timeline } from "./timeline.js";
+import type { Link, Listing } from "./link.js";
+import { accountKey, corrupt, messageKey, scanRecords, type Account, type Batch, type Store } from "./store.js";
+import { Doubt, hasDialogs, newTimeline } from "./timeline.js";
+import type { Config, Event, Operation, Stats, Timeline } from "./timeline.js";
 import type { DeviceFrame, Message } from "./wire.js";
 
 /** Output is the result of a step. The store has all that it tells of. */
@@ -55,11 +56,12 @@ export interface Tracked extends Timeline, Access {
 
 /** Access holds for one connection and one participation. */
 interface Access {
-  /** refused stops all requests, and the next two only their own. */
+  /** refused stops all requests, and the next three only their own. */
   subscribed: boolean;
   refused: boolean;
   unfollowable: boolean;
   unackable: boolean;
+  unsettable?: boolean;
   /** A refused subscription was tried again. */
   resubscribed: boolean;
   /** The user's cursor was asked for, and whether the timeline is hidden. */
@@ -69,10 +71,14 @@ interface Access {
   unaccounted: boolean;
 }
 
+/** Refusals hold until the user's grants or role change, at the longest. */
+export const noRefusals = {
+  refused: false, unfollowable: false, unackable: false, unsettable: false, resubscribed: false,
+};
+
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
-  subscribed: false, refused: false, unfollowable: false, unackable: false, resubscribed: false, probed: false,
-  hiddenAsked: false, unaccounted: false,
+  ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false,
 };
 
 /** Returns what reports, for the timelines of a request, whether the answer about one still counts. */
@@ -130,6 +136,10 @@ export class State {
    * previews bounds those of a count. unfollowed are subscriptions that the device has given up.
    */
   gateway = { modern: false, previews: 0, unfollowed: [] as string[] };
+  listing: Listing = { dialogs: false };
+  /** When a mute may change without a change of its timeline. */
+  mutesDue = 0;
+  readonly settings: string;
   readonly inbox: string;
   readonly deviceInbox: string;
 
@@ -141,6 +151,7 @@ export class State {
   readonly written = new Map<string, Map<number, Message>>();
 
   constructor(readonly config: Config, readonly store: Store, readonly account: Account) {
+    this.settings = "settings/" + config.user;
     this.inbox = "inbox/" + config.user;
     this.deviceInbox = `${this.inbox}/${config.device}`;
   }
@@ -152,6 +163,15 @@ export class State {
 
   isConversation(id: string): boolean {
     return id.startsWith(this.config.conversations || "conv/");
+  }
+
+  mayHaveDialog(id: string): boolean {
+    return hasDialogs(id) && !this.isFeed(id);
+  }
+
+  /** Reports whether the cluster tells of each change of a timeline by itself. */
+  isSynced(t: Timeline): boolean {
+    return !!this.account.token && !!t.dialog?.exists;
   }
 
   hasWholeInbox(): boolean {
@@ -180,6 +200,10 @@ export class State {
     this.timelines.set(id, t);
     this.touched.add(t);
     return t;
+  }
+
+  storeAccount(): void {
+    this.batch.puts.set(accountKey, JSON.stringify(this.account));
   }
 
   deleteKey(key: string): void {

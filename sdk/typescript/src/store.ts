@@ -62,6 +62,12 @@ export interface Account {
   quit?: string[];
   /** The history has changed since the list was compared with them. */
   restored?: boolean;
+  /** That of the last sync of the dialogs, unless the whole list has to be read. */
+  token?: string;
+  /** The dialogs that the token covers and the device has dropped. */
+  forgotten?: string[];
+  /** When a sync last followed the inbox's cursor. */
+  inboxMillis?: number;
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */

@@ -89,13 +89,13 @@ export interface Timeline {
   /** The server time of the newest message, since 1970. */
   activityMillis: number;
   doubt: Doubt;
-  /** The user has a cursor in it. */
+  /** The user has a dialog in it. */
   listed: boolean;
   /** complete has yet to be learnt. */
   fromNow: boolean;
   /** The newest message that is not silent. It need not be among the stored ones. */
   newest?: Message;
-  /** Those of the timeline when it was last listed or opened. */
+  /** Those of the timeline. */
   attributes?: Record<string, string>;
   /** That of a participant. */
   role?: Role;
@@ -110,6 +110,18 @@ export interface Timeline {
   rewound?: boolean;
   cleared?: number;
   hiding?: boolean;
+  /** These are the user's settings, the same on all devices. Each is absent unless it is set. */
+  muted?: boolean;
+  /** The end of the mute, since 1970. */
+  mutedUntilMillis?: number;
+  pinned?: boolean;
+  /** A reminder that changes no count. */
+  markedUnread?: boolean;
+  /** The app's own. */
+  dialogAttributes?: Record<string, string>;
+  /** What the cluster has of the settings, and what it has yet to learn. */
+  dialog?: Dialog;
+  unsent?: DialogUpdate;
   /**
    * These are for a restore. clearedTo is the floor of this device's last clear. recalled has the ids of recalled
    * messages that the cluster has lost, and that their senders may send again.
@@ -126,6 +138,29 @@ export interface Timeline {
   /** The server time after which a restore may have lost entries, until they are compared. */
   lostAfterMillis?: number;
 }
+
+/** DialogUpdate changes the user's settings in a conversation. A field that is absent changes nothing. */
+export interface DialogUpdate {
+  muted?: boolean;
+  /** Goes with a muted that is true. It is the end of the mute, since 1970. */
+  mutedUntilMillis?: number;
+  pinned?: boolean;
+  markedUnread?: boolean;
+  /** They are set key by key. An empty value removes its key. A dialog has at most 1,024 bytes of them. */
+  attributes?: Record<string, string>;
+}
+
+/**
+ * Dialog is what the cluster has last said of the user's settings in a conversation. Apps show the fields of Timeline,
+ * which include what the user has changed since.
+ */
+export interface Dialog extends DialogUpdate {
+  exists?: boolean;
+  hiddenBefore?: number;
+}
+
+/** Reports whether users can have a dialog in a timeline. Inboxes, settings and the cluster's own have none. */
+export const hasDialogs = (id: string): boolean => !/^(inbox\/|settings\/|_)/.test(id);
 
 /** Audience is what a device knows of those who could read what it has written in a timeline. */
 export interface Audience {
@@ -145,6 +180,7 @@ export interface Audience {
 export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
   "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis",
+  "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -247,7 +283,7 @@ export type Event =
   | { kind: "unread"; timeline: string; from: number; to: number }
   /** An operation has a new state, or has left the outbox. */
   | { kind: "outbox" | "removed"; timeline: string; operation: Operation }
-  /** The cluster does not serve the timeline, for a reason of docs/errors.md. */
+  /** The cluster does not serve the timeline or take a DialogUpdate, for a reason of docs/errors.md. */
   | { kind: "refused"; timeline: string; reason: string }
   /** The user has become a participant, or its role or its first SeqId `to` has changed. */
   | { kind: "joined" | "changed"; timeline: string; role: Role; to: number }

@@ -2,6 +2,7 @@
 // the restored cluster has what happened before the last inbox entry that it has kept.
 
 import { participantsChanged } from "./audience.js";
+import { relist } from "./dialogs.js";
 import { millisOf, seqOf } from "./encoding.js";
 import { span } from "./intervals.js";
 import { lostOperations, repeat } from "./restore.js";
@@ -22,7 +23,7 @@ export async function doubtByInbox(
     r.change(t.id)!.leftAt = undefined;
     if (after && leftAt > kept) t.lostAfterMillis = Math.min(after, t.lostAfterMillis ?? after);
   }
-  r.link!.listed = false; // the list shows which removals the restore has undone
+  relist(r); // the list shows which removals the restore has undone
 }
 
 /**

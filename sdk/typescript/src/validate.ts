@@ -9,7 +9,8 @@ export function check(kept: boolean, field: string, rule: string): void {
   if (!kept) throw new DeviceError("INVALID_ARGUMENT", `${field} ${rule}`);
 }
 
-function checkText(field: string, text: string, limit: number): void {
+/** Throws unless it is a text of at most so many bytes. */
+export function checkText(field: string, text: string, limit: number): void {
   check(typeof text === "string" && !/\p{Cs}/u.test(text), field, "must be valid Unicode");
   check(utf8(text).length <= limit, field, `must have at most ${limit} bytes`);
 }

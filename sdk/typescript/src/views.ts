@@ -1,5 +1,5 @@
 import { nanosOf } from "./encoding.js";
-import type { Timeline } from "./timeline.js";
+import { hasDialogs, type Timeline } from "./timeline.js";
 import type { Message } from "./wire.js";
 
 /**
@@ -17,6 +17,26 @@ export function interleave(messages: readonly Message[]): Message[] {
   return messages.map((m) => (m.client_time ? bySender.get(m.sender)!.pop()![1] : m));
 }
 
+const isUnread = (t: Timeline) => t.unread > 0 || t.markedUnread;
+
+/** Totals are sums over the user's dialogs. */
+export interface Totals {
+  /** All unread messages, and those in dialogs that are not muted. */
+  unread: number;
+  badge: number;
+  /** The dialogs that have unread messages or are marked as unread, and those of them that are not muted. */
+  unreadDialogs: number;
+  badgeDialogs: number;
+}
+
+/** Sums timelines as the cluster does: only those count in which the user has a dialog. */
+export function totalsOf(timelines: readonly Timeline[]): Totals {
+  const unread = timelines.filter((t) => t.listed && isUnread(t) && hasDialogs(t.id));
+  const loud = unread.filter((t) => !t.muted);
+  const sum = (all: Timeline[]) => all.reduce((count, t) => count + t.unread, 0);
+  return { unread: sum(unread), badge: sum(loud), unreadDialogs: unread.length, badgeDialogs: loud.length };
+}
+
 /** Folder is a node of a tree of unread counts. */
 export interface Folder {
   /** Its own conversations. */
@@ -24,20 +44,20 @@ export interface Folder {
   /** Makes it a virtual node, which has all that match. */
   match?: (timeline: Timeline) => boolean;
   children?: readonly Folder[];
-  /** All in it give a red dot, but no number. */
+  /** All in it give a red dot, but no number, as a muted conversation does. */
   muted?: boolean;
 }
 
 /** Badge is what a folder shows. */
 export interface Badge {
   unread: number;
-  /** Anything in it is unread, muted or not. */
+  /** Anything in it is unread or marked as unread, muted or not. */
   dot: boolean;
 }
 
 /** Sums a folder and all below it. A conversation counts once, in however many of them it is. */
 export function badge(folder: Folder, timelines: readonly Timeline[]): Badge {
-  const unread = timelines.filter((t) => t.unread > 0);
+  const unread = timelines.filter(isUnread);
   return {
     unread: unread.reduce((sum, t) => (has(folder, t, true) ? sum + t.unread : sum), 0),
     dot: unread.some((t) => has(folder, t, false)),
@@ -45,6 +65,6 @@ export function badge(folder: Folder, timelines: readonly Timeline[]): Badge {
 }
 
 function has(folder: Folder, t: Timeline, loud: boolean): boolean {
-  if (loud && folder.muted) return false;
+  if (loud && (folder.muted || t.muted)) return false;
   return !!(folder.timelines?.includes(t.id) || folder.match?.(t) || folder.children?.some((c) => has(c, t, loud)));
 }

@@ -28,6 +28,8 @@ interface Input {
   last?: number;
   count?: number;
   operation?: Parameters<Replica["submit"]>[1] & { client_time?: string; expected_revision?: number };
+  update?: Parameters<Replica["updateDialog"]>[2] & { muted_until_millis?: number; marked_unread?: boolean };
+  dialogs?: boolean;
   store_fails?: boolean;
 }
 
@@ -68,7 +70,11 @@ export class Player {
     switch (input.do) {
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
-      case "connected": return r.connected(at);
+      case "connected": return r.welcomed(at, { knows_dialogs: input.dialogs });
+      case "update_dialog": {
+        const { muted_until_millis: mutedUntilMillis, marked_unread: markedUnread, ...others } = input.update!;
+        return r.updateDialog(at, timeline, { ...others, mutedUntilMillis, markedUnread });
+      }
       case "disconnected": return r.disconnected(at);
       case "receive": return r.receive(at, ...(input.frames ?? []));
       case "follow": return r.follow(at, timeline, input.priority ?? 0);
@@ -120,8 +126,9 @@ export async function firstDifference(script: Script, store: Store = new Memory(
 function plain(value: unknown, name = ""): unknown {
   if (Array.isArray(value)) return value.length > 0 ? value.map((item) => plain(item)) : undefined;
   if (name === "attributes") return value && Object.keys(value).length > 0 ? value : undefined;
+  if (["muted", "pinned", "marked_unread"].includes(name)) return value; // false is a change too
   if (!value || (value === "0" && /seq_id$|^first$|^last$/.test(name))) return undefined;
-  if (name === "client_time") return String(nanosOf(String(value)));
+  if (name === "client_time" || name === "muted_until") return String(nanosOf(String(value)));
   if (typeof value !== "object") return value;
   const fields = Object.entries(value).map(([key, field]) => [key, plain(field, key)]);
   return Object.fromEntries(fields.filter(([, field]) => field !== undefined));
@@ -152,6 +159,9 @@ function describeTimeline(id: string, t?: Timeline): string {
     id, `[${intervals.join()}]`, ...fields.map((field) => `${field}=${t[field]}`),
     t.newest && `newest=${seqOf(t.newest)}:${textOf(t.newest)}`, t.attributes?.title && `title=${t.attributes.title}`,
     t.role && `role=${t.role}`, t.left && "left", t.hidden && "hidden",
+    t.muted && `muted=${t.mutedUntilMillis ?? 0}`, t.pinned && "pinned", t.markedUnread && "marked",
+    ...Object.entries(t.dialogAttributes ?? {}).map(([key, value]) => `${key}:${value.slice(0, 8)}`).sort(),
+    t.unsent && "unsent",
   ];
   return words.filter(Boolean).join(" ");
 }

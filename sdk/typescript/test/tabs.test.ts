@@ -80,3 +80,22 @@ test("a store that cannot be opened fails the tab", async (t) => {
   await (await openIndexedDB(t.name)).commit({ deletes: [], puts: new Map([["a", "{"]]) });
   await assert.rejects(openTabs(t, 1), { reason: "CORRUPT" });
 });
+
+test("a tab changes settings and observes the totals by way of the holder", async (t) => {
+  const { stage, tabs } = await openTabs(t, 2);
+  const tab = tabs[1]!;
+  await stage.answer("list_cursors", { list_cursors: {} });
+  stage.say({ caught_up: { timeline: tab.inbox } });
+  const cursors = [{ timeline: "conv/1", last_seq_id: "2", unread: "2" }];
+  await stage.answer("list_cursors", { list_cursors: { cursors } });
+  await until(tab.totals.bind(tab), (totals) => totals.badge === 2);
+  const muted = until(tab.totals.bind(tab), (totals) => totals.badge === 0);
+  await tab.mute("conv/1", true);
+  assert.deepEqual(await muted, { unread: 2, badge: 0, unreadDialogs: 1, badgeDialogs: 0 });
+  for (const wrong of [
+    () => tab.pin("conv/2", true),
+    () => tab.pin("conv/1", undefined as never),
+    () => tab.muteUntil("conv/1", new Date() as never),
+    () => tab.updateDialog("conv/1", { marked_unread: true } as never),
+  ]) await assert.rejects(wrong, { reason: "INVALID_ARGUMENT" });
+});
