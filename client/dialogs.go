@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/internal/api/affinity"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -171,6 +172,7 @@ func (c *Client) listDialogs(
 		User: string(user), Prefix: o.prefix, PageSize: uint32(o.pageSize), PageToken: pageToken,
 		Consistency: c.requestConsistency(o.consistency), WithPreviews: o.previews, WithHidden: o.hidden,
 	}
+	ctx = atOneNode(ctx, string(user))
 	reply, err := ask(ctx, c, call{name: "ListDialogs"}, pb.TimelineServiceClient.ListDialogs, request)
 	if err != nil {
 		return DialogPage{}, err
@@ -195,6 +197,7 @@ func (c *Client) SyncDialogs(
 		User: string(user), Prefix: o.prefix, SyncToken: token, Consistency: c.requestConsistency(o.consistency),
 		WithPreviews: o.previews,
 	}
+	ctx = atOneNode(ctx, string(user))
 	reply, err := ask(ctx, c, call{name: "SyncDialogs"}, pb.TimelineServiceClient.SyncDialogs, request)
 	if err != nil {
 		return DialogChanges{}, err
@@ -229,6 +232,7 @@ func (c *Client) GetUnread(
 			WithStored: q.WithStored,
 		})
 	}
+	ctx = atOneNode(ctx, "") // A user comes in calls with different others.
 	reply, err := ask(ctx, c, call{name: "GetUnread"}, pb.TimelineServiceClient.GetUnread, request)
 	if err != nil {
 		return nil, err
@@ -241,6 +245,15 @@ func (c *Client) GetUnread(
 		}
 	}
 	return answers, nil
+}
+
+// atOneNode sends the reads with one name to the node that has cached their totals and order. It keeps an affinity
+// that the caller has set.
+func atOneNode(ctx context.Context, name string) context.Context {
+	if _, set := affinity.Choose(ctx, 1); set {
+		return ctx
+	}
+	return affinity.With(ctx, name)
 }
 
 func dialogUpdateOf(u *tidemark.DialogUpdate) *pb.DialogUpdate {

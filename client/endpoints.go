@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"tidemark"
+	"tidemark/internal/api/affinity"
 	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -211,6 +212,16 @@ func (e *endpoints) find(address string) *endpoint {
 func (e *endpoints) any() *endpoint {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	return e.anyLocked()
+}
+
+// preferred returns the endpoint that ctx has an affinity for, unless it is bad, and otherwise any.
+func (e *endpoints) preferred(ctx context.Context) *endpoint {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if i, ok := affinity.Choose(ctx, len(e.given)); ok && !e.given[i].bad {
+		return e.given[i]
+	}
 	return e.anyLocked()
 }
 

@@ -77,7 +77,7 @@ func do[T any](
 		if err := r.ended(ctx); err != nil {
 			return result, err
 		}
-		node := r.choose()
+		node := r.choose(ctx)
 		result, f := once(ctx, &r, node, attempt)
 		if f == nil {
 			c.nodes.succeeded(node)
@@ -169,12 +169,14 @@ func (r *retrier) skipLastMoment(ctx context.Context) {
 	}
 }
 
-func (r *retrier) choose() *endpoint {
+func (r *retrier) choose(ctx context.Context) *endpoint {
 	switch {
 	case r.call.node != nil:
 		return r.call.node
 	case r.call.write && !r.call.named:
 		return r.c.nodes.writer()
+	case r.wait.failures == 0:
+		return r.c.nodes.preferred(ctx)
 	default:
 		return r.c.nodes.any()
 	}
