@@ -98,6 +98,7 @@ type Server struct {
 	leader  *leaderConnections
 	members *memberConnections
 	board   *switchboard.Board
+	news    dialogNews
 
 	inProcess *inProcess
 	retention *retention
@@ -269,6 +270,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 		s.grpc.Stop()
 		<-drained
 	}
+	s.news.running.Wait()
 	s.service.Archive.Close()
 	s.leader.close()
 	s.members.close()

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -130,6 +131,7 @@ func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked
 func (s *Server) Attach(stream switchboard.Stream) error {
 	ctx := callContext(stream.Context())
 	err := s.service.Attach(ctx, func(ctx context.Context) error {
+		s.news.once.Do(s.passDialogs)
 		ordered := afterRemovals{stream, s.service}
 		return s.board.Serve(ctx, ordered, func(verbs tidemark.Verbs, id tidemark.TimelineID) bool {
 			return s.service.Has(ctx, verbs, id)
@@ -146,6 +148,22 @@ func (s *Server) Attach(stream switchboard.Stream) error {
 	defer s.leader.release(connection)
 	s.metrics.forwarded.WithLabelValues("Attach").Inc()
 	return s.relayAttach(stream, connection)
+}
+
+// dialogNews begins with the first gateway that attaches, so a node without gateways does nothing for them.
+type dialogNews struct {
+	once    sync.Once
+	running sync.WaitGroup
+}
+
+// passDialogs gives the store's news to the switchboard until the service stops.
+func (s *Server) passDialogs() {
+	store := s.options.Store
+	store.WatchDialogs(s.board.DialogsChanged)
+	s.news.running.Go(func() {
+		defer store.WatchDialogs(nil)
+		s.board.PassDialogs(s.service.Stopping(), store.DialogUsers)
+	})
 }
 
 // afterRemovals tells a gateway which removals of participants precede the signals and receipts of a response.

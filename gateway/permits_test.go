@@ -1,0 +1,67 @@
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"tidemark"
+	"tidemark/internal/testbed/bubble"
+)
+
+const followFeeds = `"subscribe": {"timelines": [{"timeline": "inbox/bob"}, {"timeline": "inbox/bob/d"}, ` +
+	`{"timeline": "broadcast"}]}`
+
+func TestAnAppStartAsksOneNodeEachQuestionOnce(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := messengerWorld(t, 3)
+		var mu sync.Mutex
+		calls, nodes := map[string]int{}, map[string]bool{}
+		count := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
+			invoke grpc.UnaryInvoker, options ...grpc.CallOption,
+		) error {
+			if tokenOf(ctx) != "" {
+				mu.Lock()
+				calls[path.Base(method)]++
+				nodes[conn.Target()] = true
+				mu.Unlock()
+			}
+			return invoke(ctx, method, request, reply, conn, options...)
+		}
+		s := w.gateway(func(o *Options) { o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(count)) })
+		d := s.connect(`"token": %q, "user": "bob", "device": "d"`, w.key("b", "bob", 0))
+		d.ok(followFeeds)
+		d.ok(syncBob)
+		mu.Lock()
+		defer mu.Unlock()
+		if fmt.Sprint(calls) != "map[Can:3 SyncDialogs:1 WhoAmI:1]" || len(nodes) != 1 {
+			t.Errorf("got %v at %v", calls, nodes)
+		}
+	})
+}
+
+func TestPermitsEndWithAChangeOfAccess(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := messengerWorld(t, 1)
+		d := w.gateway(nil).connect(`"token": %q, "device": "d"`, w.key("b", "bob", 0))
+		d.ok(`"unsubscribe": "broadcast"`) // so the hello is done
+		w.grant(tidemark.Grant{Subject: "bob", Verbs: tidemark.VerbTail, Scope: "inbox/bob", Exact: true, Deny: true})
+		w.grant(tidemark.Grant{Subject: "bob", Verbs: tidemark.VerbTail, Scope: broadcastTimeline})
+		time.Sleep(permitLife / 4)
+		d.ok(followFeeds)
+		var refused []string
+		for _, f := range d.received() {
+			if f.GetEnded() != nil {
+				refused = append(refused, f.GetEnded().GetMetadata()["timeline"])
+			}
+		}
+		if fmt.Sprint(refused) != "[inbox/bob]" {
+			t.Errorf("%v are refused", refused)
+		}
+	})
+}
