@@ -80,8 +80,9 @@ func messageOf(m client.Message) message {
 }
 
 func (b backend) join(ctx context.Context, r request) (any, error) {
-	user := tidemark.Join{User: tidemark.Principal(r.user), First: 1}
-	set, err := b.db.SetParticipants(ctx, r.room, tidemark.ParticipantChange{Add: []tidemark.Join{user}})
+	user := tidemark.Join{User: tidemark.Principal(r.user), First: 1, MarkRead: true}
+	change := tidemark.ParticipantChange{Add: []tidemark.Join{user}, AlwaysFanOut: new(true)}
+	set, err := b.db.SetParticipants(ctx, r.room, change)
 	return map[string]any{"members": set.Count}, err
 }
 
@@ -93,7 +94,7 @@ func (b backend) leave(ctx context.Context, r request) (any, error) {
 
 func (b backend) send(ctx context.Context, r request) (any, error) {
 	draft := client.Draft{Timeline: r.room, ID: r.key, Sender: r.user, Type: "text", Payload: r.body}
-	sent, err := b.db.Append(ctx, draft, client.FanOut(), client.AdvanceSenderCursor())
+	sent, err := b.db.Append(ctx, draft, client.AdvanceSenderCursor())
 	if err != nil {
 		return nil, err
 	}
@@ -126,11 +127,11 @@ func (b backend) inbox(ctx context.Context, r request) (any, error) {
 
 func (b backend) unread(ctx context.Context, r request) (any, error) {
 	rooms := []map[string]any{}
-	for cursor, err := range b.db.Conversations(ctx, tidemark.ReaderID(r.user)) {
+	for dialog, err := range b.db.Dialogs(ctx, tidemark.Principal(r.user)) {
 		if err != nil {
 			return nil, err
 		}
-		rooms = append(rooms, map[string]any{"room": cursor.Timeline, "unread": cursor.Unread})
+		rooms = append(rooms, map[string]any{"room": dialog.Timeline, "unread": dialog.Unread})
 	}
 	return rooms, nil
 }
