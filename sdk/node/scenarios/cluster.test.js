@@ -56,3 +56,32 @@ test("a tail of more timelines than a request takes", async () => {
   await client.append({ timeline: `${name}/1099`, payload: "hello" });
   assert.equal(String((await take(events, 1))[0].messages[0].payload), "hello");
 });
+
+test("dialogs", async () => {
+  const timeline = newName();
+  const user = `bob-${timeline}`;
+  await client.append({ timeline, payload: "old" });
+  await client.setParticipants(timeline, { add: [{ user, firstSeqId: 1, markRead: true }], alwaysFanOut: true });
+  assert.equal((await client.append({ timeline, payload: "new" })).inboxes, 1);
+  const { dialogs, syncToken } = await client.syncDialogs(user, { withPreviews: true });
+  assert.deepEqual(dialogs.map((d) => [d.unread, String(d.preview.newest.payload)]), [[1n, "new"]]);
+  assert.deepEqual((await client.syncDialogs(user, { syncToken, withPreviews: true })).dialogs, []);
+
+  const mutedUntil = new Date("2200-01-01");
+  const updates = [timeline, `${timeline}/none`].map((id) => ({ timeline: id, muted: true, mutedUntil }));
+  await assert.rejects(client.updateDialogs(user, updates), { reason: "TIMELINE_NOT_FOUND" });
+  assert.equal((await client.listDialogs(user)).totals.badge, 1n);
+  const { failed } = await client.updateDialogs(user, updates, { partialSuccess: true });
+  assert.deepEqual(failed.map((f) => f.timeline), [`${timeline}/none`]);
+  assert.deepEqual((await take(client.dialogs(user))).map((d) => d.mutedUntil), [mutedUntil]);
+  const [plain, detailed] = await client.getUnread([user, { user, timelines: [timeline] }]);
+  assert.deepEqual([plain.totals.unread, plain.totals.badge, detailed.timelines[0].muted], [1n, 0n, true]);
+
+  const changes = [];
+  for await (const batch of client.changes({ prefix: timeline, withDialogs: true, withInboxes: true })) {
+    changes.push(...batch.changes);
+    if (changes.some((change) => change.appended?.seqId === 2n)) break;
+  }
+  assert.ok(changes.some((change) => change.dialog?.user === user));
+  assert.deepEqual(changes.flatMap((change) => change.inboxes.map((entry) => entry.inbox)), [`inbox/${user}`]);
+});

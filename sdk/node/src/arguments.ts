@@ -49,6 +49,21 @@ export const changesOptions = options<api.ChangesOptions>({
   after: is.must('the bytes of a position, or "now"', (value) => value === "now" || value instanceof Uint8Array),
   prefix: is.text,
   withParticipants: is.flag,
+  withDialogs: is.flag,
+  withInboxes: is.flag,
+});
+
+const forUnread = { ...forRead, prefix: is.text };
+const forDialogs = { ...forUnread, ...forPages, withPreviews: is.flag, withHidden: is.flag };
+
+export const unreadOptions = options<api.UnreadOptions>(forUnread);
+export const dialogsOptions = options<api.DialogsOptions>(forDialogs);
+export const listDialogsOptions = options<api.ListDialogsOptions>({ ...forDialogs, pageToken: is.text });
+export const updateDialogsOptions = options<api.UpdateDialogsOptions>({ ...forCall, partialSuccess: is.flag });
+export const syncDialogsOptions = options<api.SyncDialogsOptions>({
+  ...forUnread,
+  syncToken: is.text,
+  withPreviews: is.flag,
 });
 
 // A whole Message or Appended is a start too, so their other fields are no mistake.
@@ -123,11 +138,14 @@ export const trimTarget: is.Check = (field, value) => {
   }
 };
 
-const join = is.shape<api.Join>("a join", { user: is.text, role: is.text, firstSeqId: is.count }, ["user"]);
+const join = is.shape<api.Join>("a join", { user: is.text, role: is.text, firstSeqId: is.count, markRead: is.flag }, [
+  "user",
+]);
 
 export const participantsChange = is.shape<api.ParticipantsChange>("a change of participants", {
   add: is.arrayOf((field, value) => (typeof value === "string" ? is.text : join)(field, value)),
   remove: names,
   expectedVersion: is.count,
+  alwaysFanOut: is.flag,
   message: is.shape<NonNullable<api.ParticipantsChange["message"]>>("a message", ofMessage, ["payload"]),
 });

@@ -30,10 +30,10 @@ export const number = must("a number", (value) => typeof value === "number");
 export const bytes = must("a Uint8Array", types.isUint8Array);
 export const content = must("a string of valid Unicode or a Uint8Array", (v) => isText(v) || types.isUint8Array(v));
 export const date = must("a valid Date", (value) => types.isDate(value) && !Number.isNaN(value.getTime()));
+export const array = must("an array", Array.isArray);
 export const callback = must("a function", (value) => typeof value === "function");
 
 const numeric = must("a bigint or a number", (value) => typeof value === "bigint" || typeof value === "number");
-const array = must("an array", Array.isArray);
 const record = must("a plain object", isRecord);
 
 export const count: Check = (field, value) => {

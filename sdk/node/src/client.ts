@@ -61,7 +61,43 @@ export interface ChangesOptions extends StreamOptions {
   after?: Uint8Array | "now";
   prefix?: string;
   withParticipants?: boolean;
+  /** Adds a change whenever a dialog may have changed, appeared or gone. */
+  withDialogs?: boolean;
+  /** Each message comes with its entries in inboxes. */
+  withInboxes?: boolean;
 }
+
+export interface UnreadOptions extends ReadOptions {
+  /** Only timelines whose ids begin with it count. */
+  prefix?: string;
+}
+
+export interface DialogsOptions extends UnreadOptions, PageOptions {
+  withPreviews?: boolean;
+  withHidden?: boolean;
+}
+
+export interface ListDialogsOptions extends DialogsOptions {
+  /** The `nextPageToken` of the page before. */
+  pageToken?: string;
+}
+
+export interface SyncDialogsOptions extends UnreadOptions {
+  /** That of the last reply that was stored. Without one, all dialogs come. */
+  syncToken?: string;
+  withPreviews?: boolean;
+}
+
+export interface UpdateDialogsOptions extends CallOptions {
+  /** The reply's `failed` has the updates that were refused, and the others are done. */
+  partialSuccess?: boolean;
+}
+
+/** Changes the fields that it has. */
+export type DialogUpdate = pb.DeepPartial<pb.DialogUpdate> & { timeline: string };
+
+/** Can also ask how far the user is in some timelines. */
+export type UnreadQuery = pb.DeepPartial<pb.UnreadQuery> & { user: string };
 
 /** Names a message, and says who revises it. */
 export interface Revision {
@@ -84,12 +120,16 @@ export interface Join {
   role?: Role;
   /** The first SeqId that the user may see: 1 for the whole history. By default it sees only later messages. */
   firstSeqId?: Count;
+  /** A new participant has read the messages before its join. */
+  markRead?: boolean;
 }
 
 export interface ParticipantsChange {
   add?: readonly (string | Join)[];
   remove?: readonly string[];
   expectedVersion?: Count;
+  /** Delivers every append to the inboxes, whether or not it asks for that. By default the setting stays. */
+  alwaysFanOut?: boolean;
   /** Is appended in the same step, such as "Bob has left". */
   message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime">;
 }
@@ -201,7 +241,7 @@ export class Client {
     }
   }
 
-  async *#pages<M extends "listTimelines" | "listCursors" | "listParticipants">(
+  async *#pages<M extends "listTimelines" | "listCursors" | "listParticipants" | "listDialogs">(
     method: M,
     request: Request<M>,
     options: PageOptions = {},
@@ -254,8 +294,8 @@ export class Client {
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<pb.ChangesResponse, void> {
     shapes.changesOptions("", options);
-    const { after, prefix, withParticipants, signal } = options;
-    const request = pb.ChangesRequest.fromPartial({ prefix, withParticipants });
+    const { after, prefix, withParticipants, withDialogs, withInboxes, signal } = options;
+    const request = pb.ChangesRequest.fromPartial({ prefix, withParticipants, withDialogs, withInboxes });
     if (after === "now") request.now = true;
     else if (after?.length) request.position = Buffer.from(after);
     yield* changes(this.#nodes, request, signal);
@@ -318,6 +358,7 @@ export class Client {
       add: (change.add ?? []).map((join) => joinOf(typeof join === "string" ? { user: join } : join)),
       remove: [...(change.remove ?? [])],
       expectedVersion: toCount("expectedVersion", change.expectedVersion),
+      alwaysFanOut: change.alwaysFanOut,
       message: change.message && toRequest(encode({ ...change.message, timeline: "" })),
     };
     return this.#write("setParticipants", request, options);
@@ -334,6 +375,54 @@ export class Client {
     is.text("user", user);
     for await (const page of this.#pages("listParticipants", { user }, options)) yield* page.participants;
   }
+
+  /** Mutes, pins, hides and marks up to 100 conversations for one user, by default all or none. */
+  async updateDialogs(
+    user: string,
+    updates: readonly DialogUpdate[],
+    options: UpdateDialogsOptions = {},
+  ): Promise<pb.UpdateDialogsResponse> {
+    is.text("user", user);
+    is.array("updates", updates);
+    shapes.updateDialogsOptions("", options);
+    const { partialSuccess, ...rest } = options;
+    return this.#call("updateDialogs", { user, updates: [...updates], partialSuccess }, rest);
+  }
+
+  /** Yields the user's dialogs: the pinned ones, then the others, each by latest activity. */
+  async *dialogs(user: string, options: DialogsOptions = {}): AsyncGenerator<pb.Dialog, void> {
+    is.text("user", user);
+    shapes.dialogsOptions("", options);
+    const { prefix, withPreviews, withHidden, pageSize = 100, ...rest } = options;
+    const request = { user, prefix, withPreviews, withHidden };
+    for await (const page of this.#pages("listDialogs", request, { ...rest, pageSize })) yield* page.dialogs;
+  }
+
+  /** Returns one page of `dialogs`, with the user's `totals` and the `nextPageToken`. */
+  async listDialogs(user: string, options: ListDialogsOptions = {}): Promise<pb.ListDialogsResponse> {
+    is.text("user", user);
+    shapes.listDialogsOptions("", options);
+    const { prefix, withPreviews, withHidden, pageSize, pageToken, ...rest } = options;
+    return this.#call("listDialogs", { user, prefix, withPreviews, withHidden, pageSize, pageToken }, rest);
+  }
+
+  /** Returns what has changed since the reply that had the token, or all dialogs. Repeat it while `hasMore`. */
+  async syncDialogs(user: string, options: SyncDialogsOptions = {}): Promise<pb.SyncDialogsResponse> {
+    is.text("user", user);
+    shapes.syncDialogsOptions("", options);
+    const { prefix, withPreviews, syncToken, ...rest } = options;
+    return this.#call("syncDialogs", { user, prefix, withPreviews, syncToken }, rest);
+  }
+
+  /** Returns the unread totals of up to 1,000 users, in their order. */
+  async getUnread(users: readonly (string | UnreadQuery)[], options: UnreadOptions = {}): Promise<pb.UserUnread[]> {
+    is.array("users", users);
+    shapes.unreadOptions("", options);
+    if (users.length === 0) return [];
+    const { prefix, ...rest } = options;
+    const queries = users.map((user) => (typeof user === "string" ? { user } : user));
+    return (await this.#call("getUnread", { users: queries, prefix }, rest)).users;
+  }
 }
 
 function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Revision): Request<"revise"> {
@@ -346,7 +435,7 @@ function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Re
   };
 }
 
-function joinOf({ user, role, firstSeqId }: Join): pb.DeepPartial<pb.Join> {
+function joinOf({ user, role, firstSeqId, markRead }: Join): pb.DeepPartial<pb.Join> {
   if (!roles.has(role)) throw invalid("role", `must be "reader", "writer" or "moderator", not ${role}`);
-  return { user, role: roles.get(role), firstSeqId: toCount("firstSeqId", firstSeqId) };
+  return { user, role: roles.get(role), firstSeqId: toCount("firstSeqId", firstSeqId), markRead };
 }

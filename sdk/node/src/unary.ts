@@ -35,7 +35,7 @@ function appendsOf(method: Method, request: Traits): pb.AppendRequest[] {
 function writes(method: Method, request: Traits): boolean {
   if (method === "read") return request.ack !== undefined;
   if (method === "sync") return Boolean(request.acks?.length);
-  return !request.dryRun && !/^(get|list|verify|explain|findUser)/.test(method);
+  return !request.dryRun && !/^(get|list|verify|explain|findUser|syncDialogs)/.test(method);
 }
 
 /** Whether a write may be sent again although an earlier attempt may have been applied. */

@@ -60,6 +60,11 @@ test("each method refuses an unknown option", async (t) => {
     setParticipants: [timeline, {}],
     participants: [timeline],
     participations: ["bob"],
+    updateDialogs: ["bob", []],
+    dialogs: ["bob"],
+    listDialogs: ["bob"],
+    syncDialogs: ["bob"],
+    getUnread: [["bob"]],
   };
   const withoutOptions = ["constructor", "close", "position", "observe"];
   const all = Object.getOwnPropertyNames(Client.prototype);

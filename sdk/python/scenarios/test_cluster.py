@@ -65,3 +65,30 @@ def test_a_tail_of_more_timelines_than_a_request_takes(client, name):
         assert all(events.next(60).caught_up for _ in range(1100))
         client.append(f"{name}/1099", "hello")
         assert events.next(60).messages[0].payload == b"hello"
+
+
+def test_dialogs(client, name):
+    bob = f"bob-{name}"
+    client.append(name, "old")
+    client.set_participants(name, add=[bob], whole_history=True, mark_read=True, always_fan_out=True)
+    assert client.append(name, "new").inboxes == 1
+    first = client.sync_dialogs(bob, with_previews=True)
+    assert [(d.unread, d.preview.newest.payload) for d in first.dialogs] == [(1, b"new")]
+    assert not client.sync_dialogs(bob, first.sync_token, with_previews=True).dialogs
+
+    end = datetime(2200, 1, 1, tzinfo=UTC)
+    updates = [pb.DialogUpdate(timeline=t, muted=True, muted_until=end) for t in (name, f"{name}/none")]
+    with pytest.raises(tidemark.TimelineNotFoundError):
+        client.update_dialogs(bob, updates)
+    assert client.list_dialogs(bob).totals.badge == 1
+    assert [f.timeline for f in client.update_dialogs(bob, updates, partial_success=True).failed] == [f"{name}/none"]
+    assert [d.muted_until.ToDatetime(UTC) for d in client.dialogs(bob)] == [end]
+    plain, detailed = client.get_unread([bob, pb.UnreadQuery(user=bob, timelines=[name])])
+    assert (plain.totals.unread, plain.totals.badge, detailed.timelines[0].muted) == (1, 0, True)
+
+    changes = []
+    with client.changes(prefix=name, with_dialogs=True, with_inboxes=True) as feed:
+        while not any(change.appended.seq_id == 2 for change in changes):
+            changes += feed.next(60).changes
+    assert bob in [change.dialog.user for change in changes]
+    assert [entry.inbox for change in changes for entry in change.inboxes] == [f"inbox/{bob}"]

@@ -25,6 +25,11 @@ METHODS = {
     "set_participants": ("conv/1",),
     "participants": ("conv/1",),
     "participations": ("bob",),
+    "update_dialogs": ("bob", []),
+    "dialogs": ("bob",),
+    "list_dialogs": ("bob",),
+    "sync_dialogs": ("bob",),
+    "get_unread": (["bob"],),
     "observe": (b"",),
 }
 

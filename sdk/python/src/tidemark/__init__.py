@@ -1,7 +1,7 @@
 """The Python SDK of Tidemark: `Client` for threads, `AsyncClient` for asyncio, and `pb` for the generated messages."""
 
 from ._append import Appended, AppendOptions
-from ._async_client import AsyncClient, CallOptions, ReadOptions, Role
+from ._async_client import AsyncClient, CallOptions, DialogListOptions, ReadOptions, Role
 from ._client import Client, Stream
 from ._follow import After, TailEvent
 from ._ids import new_message_id
@@ -53,6 +53,7 @@ __all__ = [
     "ClosedError",
     "Consistency",
     "DeadlineExceededError",
+    "DialogListOptions",
     "DiskFullError",
     "DivergedError",
     "HistoryChangedError",

@@ -41,6 +41,15 @@ class ReadOptions(CallOptions, total=False):
     consistency: Consistency | None
 
 
+class DialogListOptions(ReadOptions, total=False):
+    """The keyword arguments of a list of dialogs."""
+
+    # Only timelines whose ids begin with it, in the totals too.
+    prefix: str
+    with_previews: bool
+    with_hidden: bool
+
+
 class AsyncClient:
     """A client of one cluster. Share it among the tasks of one event loop, and close it at the end.
 
@@ -231,13 +240,21 @@ class AsyncClient:
 
     @checked
     def changes(
-        self, *, after: bytes | Literal["now"] = b"", prefix: str = "", with_participants: bool = False
+        self,
+        *,
+        after: bytes | Literal["now"] = b"",
+        prefix: str = "",
+        with_participants: bool = False,
+        with_dialogs: bool = False,
+        with_inboxes: bool = False,
     ) -> AsyncStream[pb.ChangesResponse]:
         """Yields the change feed in batches, for ever, by default from the first change that is retained.
 
         Store the `position` of a batch or a change in one transaction with its effect, and pass it as `after`.
         """
-        request = pb.ChangesRequest(prefix=prefix, with_participants=with_participants)
+        request = pb.ChangesRequest(
+            prefix=prefix, with_participants=with_participants, with_dialogs=with_dialogs, with_inboxes=with_inboxes
+        )
         if after == "now":
             request.now = True
         elif after:
@@ -341,20 +358,27 @@ class AsyncClient:
         whole_history: bool = False,
         expected_version: int | None = None,
         message: pb.AppendRequest | None = None,
+        mark_read: bool = False,
+        always_fan_out: bool | None = None,
         **options: Unpack[CallOptions],
     ) -> pb.SetParticipantsResponse:
         """Adds, changes and removes up to 1,000 users, all or none.
 
-        `role` and `whole_history` apply to the users that `add` names by a str. By default a new one is a writer and
-        sees only later messages. `message`, such as "Bob has left", is appended in the same step.
+        `role`, `whole_history` and `mark_read` apply to the users that `add` names by a str. By default a new one is a
+        writer and sees only later messages. With `mark_read`, its history is not unread. `always_fan_out` delivers
+        every append to the inboxes. `message`, such as "Bob has left", is appended in the same step.
         """
         request = pb.SetParticipantsRequest(
-            timeline=timeline, remove=remove, expected_version=expected_version, message=message
+            timeline=timeline,
+            remove=remove,
+            expected_version=expected_version,
+            message=message,
+            always_fan_out=always_fan_out,
         )
         role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
         for user in add or ():
             join = (
-                pb.Join(user=user, role=role_name, first_seq_id=1 if whole_history else 0)
+                pb.Join(user=user, role=role_name, first_seq_id=1 if whole_history else 0, mark_read=mark_read)
                 if isinstance(user, str)
                 else user
             )
@@ -380,6 +404,77 @@ class AsyncClient:
         """Yields the user's place in each of its conversations, in byte order of the timelines."""
         request = pb.ListParticipantsRequest(user=user, page_size=page_size)
         return AsyncStream(self._pages(request, "participants", options))
+
+    @checked
+    async def update_dialogs(
+        self,
+        user: str,
+        updates: Iterable[pb.DialogUpdate],
+        *,
+        partial_success: bool = False,
+        **options: Unpack[CallOptions],
+    ) -> pb.UpdateDialogsResponse:
+        """Mutes, pins, hides and marks up to 100 conversations for one user, all or none.
+
+        With `partial_success`, the reply's `failed` has the updates that were refused, and the others are done.
+        """
+        request = pb.UpdateDialogsRequest(user=user, updates=updates, partial_success=partial_success)
+        check_message(request)
+        reply: pb.UpdateDialogsResponse = await self._call(request, options)
+        return reply
+
+    @checked
+    def dialogs(
+        self, user: str, *, page_size: int = 100, **options: Unpack[DialogListOptions]
+    ) -> AsyncStream[pb.Dialog]:
+        """Yields the user's dialogs: the pinned ones, then the others, each by latest activity."""
+        return AsyncStream(self._pages(_dialogs_request(user, page_size, "", options), "dialogs", options))
+
+    @checked
+    async def list_dialogs(
+        self, user: str, *, page_size: int = 100, page_token: str = "", **options: Unpack[DialogListOptions]
+    ) -> pb.ListDialogsResponse:
+        """Returns one page of `dialogs`, with the user's `totals` and the `next_page_token`."""
+        reply: pb.ListDialogsResponse = await self._call(
+            _dialogs_request(user, page_size, page_token, options), options
+        )
+        return reply
+
+    @checked
+    async def sync_dialogs(
+        self,
+        user: str,
+        sync_token: str = "",
+        *,
+        prefix: str = "",
+        with_previews: bool = False,
+        **options: Unpack[ReadOptions],
+    ) -> pb.SyncDialogsResponse:
+        """Returns what has changed since the reply that had the token, or all dialogs. Repeat it while `has_more`."""
+        request = pb.SyncDialogsRequest(user=user, sync_token=sync_token, prefix=prefix, with_previews=with_previews)
+        reply: pb.SyncDialogsResponse = await self._call(request, options)
+        return reply
+
+    @checked
+    async def get_unread(
+        self, users: Iterable[str | pb.UnreadQuery], *, prefix: str = "", **options: Unpack[ReadOptions]
+    ) -> list[pb.UserUnread]:
+        """Returns the unread totals of up to 1,000 users, in their order. A query can ask about timelines too."""
+        queries = [pb.UnreadQuery(user=user) if isinstance(user, str) else user for user in users]
+        request = pb.GetUnreadRequest(users=queries, prefix=prefix)
+        check_message(request)
+        return list((await self._call(request, options)).users) if queries else []
+
+
+def _dialogs_request(user: str, page_size: int, page_token: str, options: DialogListOptions) -> pb.ListDialogsRequest:
+    return pb.ListDialogsRequest(
+        user=user,
+        page_size=page_size,
+        page_token=page_token,
+        prefix=options.get("prefix"),
+        with_previews=options.get("with_previews", False),
+        with_hidden=options.get("with_hidden", False),
+    )
 
 
 def _positive(name: str, value: float) -> float:

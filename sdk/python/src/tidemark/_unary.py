@@ -19,7 +19,7 @@ _METHODS = {
     for method in pb.DESCRIPTOR.services_by_name["TimelineService"].methods
     if not method.server_streaming
 }
-_READS = ("Get", "List", "Verify", "Explain", "FindUser")
+_READS = ("Get", "List", "Verify", "Explain", "FindUser", "SyncDialogs")
 
 
 def _writes(method: str, request: Message) -> bool:

@@ -684,20 +684,24 @@ class TailUnsubscribed(_message.Message):
     def __init__(self) -> None: ...
 
 class ChangesRequest(_message.Message):
-    __slots__ = ("position", "now", "prefix", "consistency", "without_content", "with_participants")
+    __slots__ = ("position", "now", "prefix", "consistency", "without_content", "with_participants", "with_dialogs", "with_inboxes")
     POSITION_FIELD_NUMBER: _ClassVar[int]
     NOW_FIELD_NUMBER: _ClassVar[int]
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
     WITH_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    WITH_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    WITH_INBOXES_FIELD_NUMBER: _ClassVar[int]
     position: bytes
     now: bool
     prefix: str
     consistency: Consistency
     without_content: bool
     with_participants: bool
-    def __init__(self, position: _Optional[bytes] = ..., now: _Optional[bool] = ..., prefix: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ..., with_participants: _Optional[bool] = ...) -> None: ...
+    with_dialogs: bool
+    with_inboxes: bool
+    def __init__(self, position: _Optional[bytes] = ..., now: _Optional[bool] = ..., prefix: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ..., with_participants: _Optional[bool] = ..., with_dialogs: _Optional[bool] = ..., with_inboxes: _Optional[bool] = ...) -> None: ...
 
 class ChangesResponse(_message.Message):
     __slots__ = ("changes", "position", "caught_up", "applied_index", "staleness_millis", "history", "exceptions")
@@ -718,7 +722,7 @@ class ChangesResponse(_message.Message):
     def __init__(self, changes: _Optional[_Iterable[_Union[Change, _Mapping]]] = ..., position: _Optional[bytes] = ..., caught_up: _Optional[bool] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., exceptions: _Optional[bytes] = ...) -> None: ...
 
 class Change(_message.Message):
-    __slots__ = ("position", "timeline", "appended", "gone_seq_id", "trimmed_first_seq_id", "deleted_last_seq_id", "participant", "imported")
+    __slots__ = ("position", "timeline", "appended", "gone_seq_id", "trimmed_first_seq_id", "deleted_last_seq_id", "participant", "dialog", "imported", "changed_at", "actor", "inboxes", "inbox_count")
     POSITION_FIELD_NUMBER: _ClassVar[int]
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     APPENDED_FIELD_NUMBER: _ClassVar[int]
@@ -726,7 +730,12 @@ class Change(_message.Message):
     TRIMMED_FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     DELETED_LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     PARTICIPANT_FIELD_NUMBER: _ClassVar[int]
+    DIALOG_FIELD_NUMBER: _ClassVar[int]
     IMPORTED_FIELD_NUMBER: _ClassVar[int]
+    CHANGED_AT_FIELD_NUMBER: _ClassVar[int]
+    ACTOR_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    INBOX_COUNT_FIELD_NUMBER: _ClassVar[int]
     position: bytes
     timeline: str
     appended: Message
@@ -734,8 +743,13 @@ class Change(_message.Message):
     trimmed_first_seq_id: int
     deleted_last_seq_id: int
     participant: Participant
+    dialog: DialogChange
     imported: bool
-    def __init__(self, position: _Optional[bytes] = ..., timeline: _Optional[str] = ..., appended: _Optional[_Union[Message, _Mapping]] = ..., gone_seq_id: _Optional[int] = ..., trimmed_first_seq_id: _Optional[int] = ..., deleted_last_seq_id: _Optional[int] = ..., participant: _Optional[_Union[Participant, _Mapping]] = ..., imported: _Optional[bool] = ...) -> None: ...
+    changed_at: _timestamp_pb2.Timestamp
+    actor: str
+    inboxes: _containers.RepeatedCompositeFieldContainer[InboxEntry]
+    inbox_count: int
+    def __init__(self, position: _Optional[bytes] = ..., timeline: _Optional[str] = ..., appended: _Optional[_Union[Message, _Mapping]] = ..., gone_seq_id: _Optional[int] = ..., trimmed_first_seq_id: _Optional[int] = ..., deleted_last_seq_id: _Optional[int] = ..., participant: _Optional[_Union[Participant, _Mapping]] = ..., dialog: _Optional[_Union[DialogChange, _Mapping]] = ..., imported: _Optional[bool] = ..., changed_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., actor: _Optional[str] = ..., inboxes: _Optional[_Iterable[_Union[InboxEntry, _Mapping]]] = ..., inbox_count: _Optional[int] = ...) -> None: ...
 
 class AckRequest(_message.Message):
     __slots__ = ("reader", "items", "rewind", "partial_success")
@@ -941,29 +955,33 @@ class Participant(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class Conversation(_message.Message):
-    __slots__ = ("version", "count", "fan_out", "private_read_marks")
+    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out")
     VERSION_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
+    ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     version: int
     count: int
     fan_out: bool
     private_read_marks: bool
-    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ...) -> None: ...
+    always_fan_out: bool
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ...) -> None: ...
 
 class Join(_message.Message):
-    __slots__ = ("user", "role", "first_seq_id")
+    __slots__ = ("user", "role", "first_seq_id", "mark_read")
     USER_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
     FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MARK_READ_FIELD_NUMBER: _ClassVar[int]
     user: str
     role: ParticipantRole
     first_seq_id: int
-    def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ...) -> None: ...
+    mark_read: bool
+    def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., mark_read: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsRequest(_message.Message):
-    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message")
+    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ADD_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
@@ -971,6 +989,7 @@ class SetParticipantsRequest(_message.Message):
     PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_VERSION_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     add: _containers.RepeatedCompositeFieldContainer[Join]
     remove: _containers.RepeatedScalarFieldContainer[str]
@@ -978,7 +997,8 @@ class SetParticipantsRequest(_message.Message):
     private_read_marks: bool
     expected_version: int
     message: AppendRequest
-    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ...) -> None: ...
+    always_fan_out: bool
+    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsResponse(_message.Message):
     __slots__ = ("conversation", "message", "position")
@@ -1442,3 +1462,259 @@ class ListTimelinesResponse(_message.Message):
     position: bytes
     applied_index: int
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class Dialog(_message.Message):
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    ROLE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    MUTED_FIELD_NUMBER: _ClassVar[int]
+    MUTED_UNTIL_FIELD_NUMBER: _ClassVar[int]
+    PINNED_FIELD_NUMBER: _ClassVar[int]
+    MARKED_UNREAD_FIELD_NUMBER: _ClassVar[int]
+    HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    HIDDEN_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    ACTIVE_AT_FIELD_NUMBER: _ClassVar[int]
+    PREVIEW_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    role: ParticipantRole
+    first_seq_id: int
+    last_seq_id: int
+    read_seq_id: int
+    floor_seq_id: int
+    unread: int
+    muted: bool
+    muted_until: _timestamp_pb2.Timestamp
+    pinned: bool
+    marked_unread: bool
+    hidden: bool
+    hidden_before_seq_id: int
+    attributes: _containers.ScalarMap[str, str]
+    version: int
+    active_at: _timestamp_pb2.Timestamp
+    preview: Preview
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ...) -> None: ...
+
+class UnreadTotals(_message.Message):
+    __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs")
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    BADGE_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    BADGE_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    unread: int
+    badge: int
+    unread_dialogs: int
+    badge_dialogs: int
+    def __init__(self, unread: _Optional[int] = ..., badge: _Optional[int] = ..., unread_dialogs: _Optional[int] = ..., badge_dialogs: _Optional[int] = ...) -> None: ...
+
+class DialogUpdate(_message.Message):
+    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes")
+    class SetAttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    MUTED_FIELD_NUMBER: _ClassVar[int]
+    MUTED_UNTIL_FIELD_NUMBER: _ClassVar[int]
+    PINNED_FIELD_NUMBER: _ClassVar[int]
+    MARKED_UNREAD_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    HIDE_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SET_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    muted: bool
+    muted_until: _timestamp_pb2.Timestamp
+    pinned: bool
+    marked_unread: bool
+    read_seq_id: int
+    floor_seq_id: int
+    hide_before_seq_id: int
+    set_attributes: _containers.ScalarMap[str, str]
+    remove_attributes: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class UpdateDialogsRequest(_message.Message):
+    __slots__ = ("user", "updates", "partial_success")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    UPDATES_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    updates: _containers.RepeatedCompositeFieldContainer[DialogUpdate]
+    partial_success: bool
+    def __init__(self, user: _Optional[str] = ..., updates: _Optional[_Iterable[_Union[DialogUpdate, _Mapping]]] = ..., partial_success: _Optional[bool] = ...) -> None: ...
+
+class UpdateDialogsResponse(_message.Message):
+    __slots__ = ("failed", "position", "version")
+    FAILED_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    position: bytes
+    version: int
+    def __init__(self, failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., position: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ListDialogsRequest(_message.Message):
+    __slots__ = ("user", "prefix", "page_size", "page_token", "consistency", "with_previews", "max_bytes", "with_hidden")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    WITH_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    prefix: str
+    page_size: int
+    page_token: str
+    consistency: Consistency
+    with_previews: bool
+    max_bytes: int
+    with_hidden: bool
+    def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ..., with_hidden: _Optional[bool] = ...) -> None: ...
+
+class ListDialogsResponse(_message.Message):
+    __slots__ = ("dialogs", "totals", "next_page_token", "position", "applied_index", "history")
+    DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    TOTALS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    dialogs: _containers.RepeatedCompositeFieldContainer[Dialog]
+    totals: UnreadTotals
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    history: History
+    def __init__(self, dialogs: _Optional[_Iterable[_Union[Dialog, _Mapping]]] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+
+class SyncDialogsRequest(_message.Message):
+    __slots__ = ("user", "prefix", "sync_token", "consistency", "with_previews", "max_bytes")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    SYNC_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    WITH_PREVIEWS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    prefix: str
+    sync_token: str
+    consistency: Consistency
+    with_previews: bool
+    max_bytes: int
+    def __init__(self, user: _Optional[str] = ..., prefix: _Optional[str] = ..., sync_token: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., with_previews: _Optional[bool] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+
+class SyncDialogsResponse(_message.Message):
+    __slots__ = ("dialogs", "removed", "from_start", "has_more", "sync_token", "totals", "position", "applied_index", "history")
+    DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    REMOVED_FIELD_NUMBER: _ClassVar[int]
+    FROM_START_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    SYNC_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    TOTALS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    dialogs: _containers.RepeatedCompositeFieldContainer[Dialog]
+    removed: _containers.RepeatedScalarFieldContainer[str]
+    from_start: bool
+    has_more: bool
+    sync_token: str
+    totals: UnreadTotals
+    position: bytes
+    applied_index: int
+    history: History
+    def __init__(self, dialogs: _Optional[_Iterable[_Union[Dialog, _Mapping]]] = ..., removed: _Optional[_Iterable[str]] = ..., from_start: _Optional[bool] = ..., has_more: _Optional[bool] = ..., sync_token: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+
+class GetUnreadRequest(_message.Message):
+    __slots__ = ("users", "prefix", "consistency")
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    users: _containers.RepeatedCompositeFieldContainer[UnreadQuery]
+    prefix: str
+    consistency: Consistency
+    def __init__(self, users: _Optional[_Iterable[_Union[UnreadQuery, _Mapping]]] = ..., prefix: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class UnreadQuery(_message.Message):
+    __slots__ = ("user", "timelines", "without_totals", "with_stored")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_TOTALS_FIELD_NUMBER: _ClassVar[int]
+    WITH_STORED_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    timelines: _containers.RepeatedScalarFieldContainer[str]
+    without_totals: bool
+    with_stored: bool
+    def __init__(self, user: _Optional[str] = ..., timelines: _Optional[_Iterable[str]] = ..., without_totals: _Optional[bool] = ..., with_stored: _Optional[bool] = ...) -> None: ...
+
+class GetUnreadResponse(_message.Message):
+    __slots__ = ("users", "position", "applied_index", "history")
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    users: _containers.RepeatedCompositeFieldContainer[UserUnread]
+    position: bytes
+    applied_index: int
+    history: History
+    def __init__(self, users: _Optional[_Iterable[_Union[UserUnread, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ...) -> None: ...
+
+class UserUnread(_message.Message):
+    __slots__ = ("user", "totals", "timelines")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    TOTALS_FIELD_NUMBER: _ClassVar[int]
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    totals: UnreadTotals
+    timelines: _containers.RepeatedCompositeFieldContainer[Progress]
+    def __init__(self, user: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., timelines: _Optional[_Iterable[_Union[Progress, _Mapping]]] = ...) -> None: ...
+
+class Progress(_message.Message):
+    __slots__ = ("timeline", "missing", "listed", "outsider", "visible_seq_id", "last_seq_id", "read_seq_id", "unread", "muted", "stored_seq_id")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    MISSING_FIELD_NUMBER: _ClassVar[int]
+    LISTED_FIELD_NUMBER: _ClassVar[int]
+    OUTSIDER_FIELD_NUMBER: _ClassVar[int]
+    VISIBLE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    MUTED_FIELD_NUMBER: _ClassVar[int]
+    STORED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    missing: bool
+    listed: bool
+    outsider: bool
+    visible_seq_id: int
+    last_seq_id: int
+    read_seq_id: int
+    unread: int
+    muted: bool
+    stored_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., missing: _Optional[bool] = ..., listed: _Optional[bool] = ..., outsider: _Optional[bool] = ..., visible_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., stored_seq_id: _Optional[int] = ...) -> None: ...
+
+class DialogChange(_message.Message):
+    __slots__ = ("user",)
+    USER_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    def __init__(self, user: _Optional[str] = ...) -> None: ...

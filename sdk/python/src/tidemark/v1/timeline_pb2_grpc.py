@@ -133,6 +133,26 @@ class TimelineServiceStub:
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.ListParticipantsRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListParticipantsResponse.FromString,
                 _registered_method=True)
+        self.UpdateDialogs = channel.unary_unary(
+                '/tidemark.v1.TimelineService/UpdateDialogs',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsResponse.FromString,
+                _registered_method=True)
+        self.ListDialogs = channel.unary_unary(
+                '/tidemark.v1.TimelineService/ListDialogs',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.ListDialogsRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListDialogsResponse.FromString,
+                _registered_method=True)
+        self.SyncDialogs = channel.unary_unary(
+                '/tidemark.v1.TimelineService/SyncDialogs',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.SyncDialogsRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.SyncDialogsResponse.FromString,
+                _registered_method=True)
+        self.GetUnread = channel.unary_unary(
+                '/tidemark.v1.TimelineService/GetUnread',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.FromString,
+                _registered_method=True)
         self.FindUser = channel.unary_unary(
                 '/tidemark.v1.TimelineService/FindUser',
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.SerializeToString,
@@ -337,6 +357,36 @@ class TimelineServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def UpdateDialogs(self, request, context):
+        """UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/dialogs.md. It can
+        be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
+        feature level 16, and has reconciled its older data.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListDialogs(self, request, context):
+        """ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SyncDialogs(self, request, context):
+        """SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetUnread(self, request, context):
+        """GetUnread returns the unread totals of up to 1,000 users.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def FindUser(self, request, context):
         """FindUser searches all timelines for what they have of a user, one step in each call. It needs
         the verb admin.
@@ -494,6 +544,26 @@ def add_TimelineServiceServicer_to_server(servicer, server):
                     servicer.ListParticipants,
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListParticipantsRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.ListParticipantsResponse.SerializeToString,
+            ),
+            'UpdateDialogs': grpc.unary_unary_rpc_method_handler(
+                    servicer.UpdateDialogs,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsResponse.SerializeToString,
+            ),
+            'ListDialogs': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListDialogs,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.ListDialogsRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.ListDialogsResponse.SerializeToString,
+            ),
+            'SyncDialogs': grpc.unary_unary_rpc_method_handler(
+                    servicer.SyncDialogs,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.SyncDialogsRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.SyncDialogsResponse.SerializeToString,
+            ),
+            'GetUnread': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetUnread,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.SerializeToString,
             ),
             'FindUser': grpc.unary_unary_rpc_method_handler(
                     servicer.FindUser,
@@ -1036,6 +1106,114 @@ class TimelineService:
             '/tidemark.v1.TimelineService/ListParticipants',
             tidemark_dot_v1_dot_timeline__pb2.ListParticipantsRequest.SerializeToString,
             tidemark_dot_v1_dot_timeline__pb2.ListParticipantsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def UpdateDialogs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tidemark.v1.TimelineService/UpdateDialogs',
+            tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.UpdateDialogsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListDialogs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tidemark.v1.TimelineService/ListDialogs',
+            tidemark_dot_v1_dot_timeline__pb2.ListDialogsRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.ListDialogsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SyncDialogs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tidemark.v1.TimelineService/SyncDialogs',
+            tidemark_dot_v1_dot_timeline__pb2.SyncDialogsRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.SyncDialogsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetUnread(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tidemark.v1.TimelineService/GetUnread',
+            tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -27,10 +27,15 @@ import tidemark.api.AppendRequest;
 import tidemark.api.ChangesRequest;
 import tidemark.api.Consistency;
 import tidemark.api.Cursor;
+import tidemark.api.Dialog;
+import tidemark.api.DialogUpdate;
 import tidemark.api.Direction;
 import tidemark.api.GetRequest;
+import tidemark.api.GetUnreadRequest;
 import tidemark.api.ListCursorsRequest;
 import tidemark.api.ListCursorsResponse;
+import tidemark.api.ListDialogsRequest;
+import tidemark.api.ListDialogsResponse;
 import tidemark.api.ListParticipantsRequest;
 import tidemark.api.ListParticipantsResponse;
 import tidemark.api.ListTimelinesRequest;
@@ -43,10 +48,16 @@ import tidemark.api.ReviseRequest;
 import tidemark.api.ReviseResponse;
 import tidemark.api.SetParticipantsRequest;
 import tidemark.api.SetParticipantsResponse;
+import tidemark.api.SyncDialogsRequest;
+import tidemark.api.SyncDialogsResponse;
 import tidemark.api.Timeline;
 import tidemark.api.TimelineServiceGrpc;
 import tidemark.api.TrimRequest;
 import tidemark.api.TrimResponse;
+import tidemark.api.UnreadQuery;
+import tidemark.api.UpdateDialogsRequest;
+import tidemark.api.UpdateDialogsResponse;
+import tidemark.api.UserUnread;
 
 /**
  * A connection to a cluster. It is thread-safe, and a process usually needs one.
@@ -225,6 +236,44 @@ public final class TidemarkClient implements AutoCloseable {
   public Pages<Participant> participants(ListParticipantsRequest request) {
     return new Pages<>(() -> list(
         TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
+  }
+
+  /** Mutes, pins, hides and marks up to 100 conversations for one user, all or none. */
+  public UpdateDialogsResponse updateDialogs(String user, DialogUpdate... updates) {
+    return updateDialogs(UpdateDialogsRequest.newBuilder().setUser(user).addAllUpdates(List.of(updates)).build());
+  }
+
+  /** Changes dialogs. With {@code partial_success}, the reply names the refused updates, and the others are done. */
+  public UpdateDialogsResponse updateDialogs(UpdateDialogsRequest request) {
+    return call(TimelineServiceGrpc.getUpdateDialogsMethod(), request);
+  }
+
+  /** Lists the dialogs of a user: the pinned ones, then the others, each by latest activity. */
+  public Pages<Dialog> dialogs(ListDialogsRequest request) {
+    return new Pages<>(
+        () -> list(TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
+  }
+
+  /** Returns one page of {@link #dialogs}, with the user's totals and the token of the next page. */
+  public ListDialogsResponse listDialogs(ListDialogsRequest request) {
+    return call(TimelineServiceGrpc.getListDialogsMethod(), request);
+  }
+
+  /** Returns what has changed since the reply that had the token, or all dialogs. Repeat it while {@code has_more}. */
+  public SyncDialogsResponse syncDialogs(SyncDialogsRequest request) {
+    return call(TimelineServiceGrpc.getSyncDialogsMethod(), request);
+  }
+
+  /** Returns the unread totals of up to 1,000 users, in their order. */
+  public List<UserUnread> getUnread(List<String> users) {
+    var request = GetUnreadRequest.newBuilder();
+    users.forEach(user -> request.addUsers(UnreadQuery.newBuilder().setUser(user)));
+    return users.isEmpty() ? List.of() : getUnread(request.build());
+  }
+
+  /** Returns the unread totals of users, and how far each is in some timelines, in the order of the request. */
+  public List<UserUnread> getUnread(GetUnreadRequest request) {
+    return call(TimelineServiceGrpc.getGetUnreadMethod(), request).getUsersList();
   }
 
   /** All listings have the same fields for pages. */

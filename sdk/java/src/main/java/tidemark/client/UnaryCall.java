@@ -31,9 +31,10 @@ final class UnaryCall<Q extends Message, R extends Message> {
       Metadata.Key.of("tidemark-if-history-of-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final Set<String> READS = Set.of("Get", "GetTimeline", "Verify", "Explain", "FindUser", "ListCursors",
-      "ListRecipients", "ListParticipants", "ListPolicies", "ListTimelines");
-  private static final Set<String> IDEMPOTENT_WRITES =
-      Set.of("Append", "AppendBatch", "Revise", "DeleteCursors", "UpdateTimeline", "Trim", "SetPolicy", "Import");
+      "ListRecipients", "ListParticipants", "ListPolicies", "ListTimelines", "ListDialogs", "SyncDialogs",
+      "GetUnread");
+  private static final Set<String> IDEMPOTENT_WRITES = Set.of("Append", "AppendBatch", "Revise", "DeleteCursors",
+      "UpdateTimeline", "Trim", "SetPolicy", "Import", "UpdateDialogs");
 
   /** What a second attempt may do. */
   private enum Effect {
