@@ -99,7 +99,7 @@ func TestClusterAppStartIsOneSmallCall(t *testing.T) {
 func TestClusterRefusalsEndWithTheirReason(t *testing.T) {
 	m := newMessenger(t)
 	const hall = "hall"
-	grant := tidemark.Grant{Subject: tidemark.Principal("bob").Subject(), Verbs: tidemark.ParticipantVerbs, Scope: hall}
+	grant := tidemark.Grant{Subject: "bob", Verbs: tidemark.ParticipantVerbs, Scope: hall}
 	must(m.sdk.Access().Grant(within(t), grant))
 	m.join(hall, "bob")
 	m.write(hall, "hello")
