@@ -21,8 +21,6 @@ const maxGapEntries = 1000
 // observe counts and logs each failure of the archive. The SDK retries in silence while it is unavailable, and the
 // streams go on without the messages of a damaged object.
 func (s *Server) observe(attempt client.Attempt) {
-	s.pace.observe(attempt)
-	s.keptPace.observe(attempt)
 	var reason, message string
 	switch {
 	case errors.Is(attempt.Err, tidemark.ErrArchiveUnavailable):
@@ -91,7 +89,7 @@ func (s *stream) afterDamage(ctx context.Context) (tidemark.ChangePosition, erro
 
 // peek returns the first batch of a feed.
 func (s *stream) peek(ctx context.Context, start client.ChangesOption) (client.ChangeBatch, error) {
-	feed, err := s.openFeedAt(start)
+	feed, err := s.openFeed(start, client.ChangesWithParticipants())
 	if err != nil {
 		return client.ChangeBatch{}, err
 	}

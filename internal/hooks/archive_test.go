@@ -40,11 +40,10 @@ func newColdChat(t *testing.T, err error) (*world, *faults) {
 	return w, a
 }
 
-// unary fails for conv/cold, and with a damaged archive also for bob's settings.
+// unary fails for conv/cold.
 func (a *faults) unary(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-	explain, _ := r.(*pb.ExplainRequest)
-	read, _ := r.(*pb.ReadRequest)
-	if explain.GetTimeline() == "conv/cold" || isDamaged(a.err) && read.GetTimeline() == "settings/bob" {
+	request, _ := r.(*pb.SyncRequest)
+	if slices.ContainsFunc(request.GetHave(), func(p *pb.SyncPosition) bool { return p.GetTimeline() == "conv/cold" }) {
 		return nil, a.err
 	}
 	return next(ctx, r)
@@ -111,7 +110,7 @@ func TestDamagedMessageIsAGap(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w, a := newColdChat(t, tidemark.ErrArchiveDamaged)
 		s := w.serve()
-		w.chat("conv/cold", "cannot be explained")
+		w.chat("conv/cold", "cannot be read")
 		w.chat("conv/1", "before")
 		time.Sleep(time.Second) // both wait to become due
 		a.through.Store(must(w.Append(w.ctx, client.Draft{Timeline: "other"})).Position.Index + 1)

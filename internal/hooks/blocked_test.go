@@ -213,7 +213,7 @@ func TestBadNotificationHoldsUpNoOtherConversation(t *testing.T) {
 		must(w.Ack(w.ctx, "bob", client.AckItem{Timeline: "conv/1", Read: 1}))
 		w.expect()
 		must(Skip(w.ctx, w.Client, "test", nil))
-		w.expect("withdrawn bob conv/1 read 1 0/0")
+		w.expect("withdrawn bob conv/1 read 1 0/0", "badge bob 0")
 		if n := w.status().Refused; n != 2 {
 			t.Errorf("want the notifications of both users given up; %d are", n)
 		}

@@ -12,7 +12,7 @@ import (
 
 const (
 	// roundInterval is the least time between two readings of the feed. Changes that come meanwhile share a request.
-	roundInterval = 50 * time.Millisecond
+	roundInterval = 100 * time.Millisecond
 	// maxContentAge bounds how long messages wait in the buffers of the feed. They may be redacted meanwhile.
 	maxContentAge = time.Second
 	// drainedAfter is a wait for the feed which shows that its buffers are empty. Opening it anew would gain nothing
@@ -26,7 +26,7 @@ const (
 func (s *stream) sendChanges(ctx context.Context) error {
 	began := time.Now()
 	defer func() { pause.For(ctx, roundInterval-time.Since(began)) }()
-	feed, err := s.openFeed()
+	feed, err := s.openFeed(client.ChangesFrom(s.position), client.ChangesWithParticipants())
 	if err != nil {
 		return err
 	}
@@ -124,6 +124,8 @@ func (o *Options) eventOf(c *client.Change) (e Event, wanted bool) {
 	case tidemark.ChangeParticipant:
 		p := c.Participant
 		e = Event{ID: e.ID, Type: TypeParticipants, Timeline: c.Timeline, User: string(p.User), Removed: p.Role == 0}
+		e.ChangedAt = c.Time
+		e.Actor = string(c.Actor)
 		if !e.Removed {
 			e.Role = p.Role.String()
 			e.FirstSeqID = p.First

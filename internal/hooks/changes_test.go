@@ -187,3 +187,20 @@ func TestPositionOfAnotherHistorySendsAGap(t *testing.T) {
 		w.expect("gap history_changed", "message conv/1 1 hello")
 	})
 }
+
+func TestParticipantsHaveTimeAndActor(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newWorld(t, 1, rpctest.Options{Secure: true})
+		w.options.Events = []string{TypeParticipants}
+		w.serve().stop()
+		joined := time.Now()
+		w.join("conv/1", "bob")
+		time.Sleep(5 * time.Second)
+		w.serve()
+		w.awaitEvents(1)
+		me := must(w.Access().WhoAmI(w.ctx)).GetPrincipal()
+		if e := w.backend.events()[0]; e.Actor != me || e.ChangedAt.Sub(joined).Abs() > time.Second {
+			t.Errorf("%s added Bob at %v, and the event is %+v", me, joined, e)
+		}
+	})
+}

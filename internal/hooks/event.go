@@ -19,6 +19,7 @@ const (
 	TypeParticipants = "participants"
 	TypeUndelivered  = "undelivered"
 	TypeWithdrawn    = "withdrawn"
+	TypeBadge        = "badge"
 	TypePresence     = "presence"
 	TypeGap          = "gap"
 )
@@ -42,12 +43,16 @@ type Event struct {
 	Inbox      tidemark.TimelineID `json:"inbox,omitempty"`
 	InboxSeqID tidemark.SeqID      `json:"inbox_seq_id,omitzero,string"`
 
+	ChangedAt time.Time `json:"changed_at,omitzero"`
+	Actor     string    `json:"actor,omitempty"`
+
 	Message *Message `json:"message,omitempty"`
 	Gone    bool     `json:"gone,omitzero"`
 
-	Unread  *uint64 `json:"unread,omitzero"`
-	Badge   *uint64 `json:"badge,omitzero"`
-	Devices *int    `json:"devices,omitempty"`
+	Unread       *uint64 `json:"unread,omitzero"`
+	Badge        *uint64 `json:"badge,omitzero"`
+	BadgeVersion uint64  `json:"badge_version,omitzero,string"`
+	Devices      *int    `json:"devices,omitempty"`
 
 	Reason   string    `json:"reason,omitempty"`
 	Stream   string    `json:"stream,omitempty"`

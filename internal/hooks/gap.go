@@ -153,6 +153,11 @@ func (s *stream) sendGap(ctx context.Context, gap Event, to tidemark.ChangePosit
 	gap.To = to.String()
 	gap.ID = idOf(append([]any{gap.Type, gap.Stream, gap.From, gap.To}, occasion...)...)
 	s.noteGap(&gap)
+	if s.beforeGap != nil {
+		if err := s.beforeGap(ctx, &gap); err != nil {
+			return err
+		}
+	}
 	if err := s.sendAll(ctx, []Event{gap}); err != nil {
 		return err
 	}

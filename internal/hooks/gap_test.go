@@ -138,7 +138,7 @@ func TestNotificationsAfterARestore(t *testing.T) {
 		}
 		before := notifyAndRead("lost")
 		restore(0)
-		w.expect("gap history_changed")
+		w.expect("gap history_changed", "badge alice 0", "badge bob 0")
 		if after := notifyAndRead("new"); after == before {
 			t.Error("a backend would take the second withdrawal for a repeat of the first")
 		}

@@ -260,8 +260,10 @@ func summary(e *Event) string {
 		add(true, m.Body)
 		add(m.Redacted, "redacted")
 	}
-	if e.Badge != nil {
+	if e.Unread != nil {
 		add(true, *e.Unread, "/", *e.Badge)
+	} else if e.Badge != nil {
+		add(true, *e.Badge)
 	}
 	if e.Devices != nil {
 		add(true, *e.Devices)

@@ -21,7 +21,7 @@ const (
 	skippedAnswer = "skipped by an operator"
 )
 
-// subjectOf names what an event is in order with: its timeline, or for presence its user.
+// subjectOf names what an event is in order with: its timeline, or for presence and a badge its user.
 func subjectOf(e *Event) string { return cmp.Or(string(e.Timeline), e.User, e.Type) }
 
 // heldQueues are the timelines whose events wait behind a bad one. Each has a queue in the cluster, so the stream's

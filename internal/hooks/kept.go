@@ -7,12 +7,17 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
+
 	"tidemark"
 	"tidemark/client"
 )
 
 // keptAtOnce keeps a batch of events within tidemark.MaxBatchBytes, also with the longest names.
 const keptAtOnce = 256
+
+// keptReads bounds the reads in flight for kept events. More would delay the messages of users.
+const keptReads = 4
 
 // draftOf returns an event as the hook keeps it: without content, because no redaction would reach a copy.
 func (s *Server) draftOf(e *Event, id tidemark.TimelineID) (client.Draft, error) {
@@ -66,29 +71,85 @@ func (s *Server) readKept(
 	return page.Messages[0].SeqID, events, nil
 }
 
-// sendKept is post for events without content.
+// sendKept is post for events without content. The notification of a user who has left is settled without a request.
 func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n int, err error) {
-	kept = kept[:min(len(kept), placesAtOnce)]
-	events, err := eventsOf(ctx, t.keptPace, kept, func(ctx context.Context, e Event) (*Event, error) {
-		return &e, t.restoreContent(ctx, &e)
-	})
-	if err != nil {
-		size.halve(len(kept)) // one of the messages may be denied
-		return len(kept), err
+	events := slices.Clone(kept[:min(len(kept), keptAtOnce)])
+	if n, err = t.refreshCounts(ctx, events); err != nil {
+		return 0, err
 	}
-	return t.post(ctx, size, events)
+	if n == 0 {
+		return 1, t.recordDoubt(ctx, events[:1])
+	}
+	if err := t.restoreContent(ctx, events[:n]); err != nil {
+		size.halve(n) // one of the messages may be denied
+		return n, err
+	}
+	if n, err = t.post(ctx, size, events[:n]); err != nil {
+		return n, err
+	}
+	return n, t.recordDoubt(ctx, events[:n])
 }
 
-// restoreContent gives a kept event its message as that is now.
-func (s *Server) restoreContent(ctx context.Context, e *Event) error {
-	if e.Message == nil {
-		return nil
+// refreshCounts gives kept events the counts of now. It returns how many come before the first notification of a user
+// who has left.
+func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err error) {
+	var counted []*Event
+	var queries []tidemark.UnreadQuery
+	for i := range events {
+		if e := &events[i]; e.Badge != nil && isUser(e.User) {
+			q := tidemark.UnreadQuery{User: tidemark.Principal(e.User)}
+			if e.Timeline != "" {
+				q.Timelines = []tidemark.TimelineID{e.Timeline}
+			}
+			counted = append(counted, e)
+			queries = append(queries, q)
+		}
 	}
-	id, seq := e.Timeline, e.SeqID
-	if e.Inbox != "" { // the inbox shows no edit that its user must not see
-		id, seq = e.Inbox, e.InboxSeqID
+	states, err := s.cluster.GetUnread(ctx, queries, client.DialogPrefix(s.options.Prefix))
+	if err != nil && !lacksDialogs(err) {
+		return 0, err
 	}
-	m, err := s.cluster.Get(ctx, id, seq)
+	var outside []ref
+	for i, state := range states {
+		e := counted[i]
+		e.Badge = &state.Totals.Badge
+		for _, in := range state.Timelines {
+			e.Unread = &in.Unread
+			if in.Outsider && e.Type == TypeUndelivered {
+				outside = append(outside, sourceOf(e))
+			}
+		}
+	}
+	removals, err := s.findRemovals(ctx, outside)
+	for n < len(events) && !slices.Contains(removals[sourceOf(&events[n])], events[n].Timeline) {
+		n++
+	}
+	return n, err
+}
+
+// sourceOf returns where to read the message of an event. An inbox shows no edit that its user must not see.
+func sourceOf(e *Event) ref {
+	if e.Inbox != "" {
+		return ref{e.Inbox, e.InboxSeqID}
+	}
+	return ref{e.Timeline, e.SeqID}
+}
+
+// restoreContent gives kept events their messages as those are now.
+func (s *Server) restoreContent(ctx context.Context, events []Event) error {
+	calls, ctx := errgroup.WithContext(ctx)
+	calls.SetLimit(keptReads)
+	for i := range events {
+		if events[i].Message != nil {
+			calls.Go(func() error { return s.restoreMessage(ctx, &events[i]) })
+		}
+	}
+	return calls.Wait()
+}
+
+func (s *Server) restoreMessage(ctx context.Context, e *Event) error {
+	source := sourceOf(e)
+	m, err := s.cluster.Get(ctx, source.timeline, source.seq)
 	switch {
 	case isGone(err):
 		e.setMessage(nil, false)

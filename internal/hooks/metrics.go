@@ -71,9 +71,9 @@ func newMetrics(s *Server) *metrics {
 		stored:  counter("inbox_stored_total", "Those of the due inbox entries that a device had stored."),
 		unknown: counter("inbox_unknown_total", "Inbox entries that were not judged, because their inbox is denied."),
 		forgotten: counter("notices_forgotten_total",
-			"Notices that newer ones have displaced within a day. They get no withdrawal."),
+			"Notices that newer ones have displaced; see --max-notices."),
 	}
-	for _, kind := range append(Selectable(), TypeWithdrawn, TypeGap) {
+	for _, kind := range append(Selectable(), TypeWithdrawn, TypeBadge, TypeGap) {
 		m.events.WithLabelValues(kind)
 	}
 	for _, outcome := range []string{outcomeTaken, outcomeRefused, outcomeFailed} {

@@ -49,6 +49,12 @@ type Options struct {
 	FromStart bool
 	// UndeliveredAfter is the time in which a device must store a message.
 	UndeliveredAfter time.Duration
+	// NotifyUnread also notifies of a message that is stored, unless the user has read it in that time.
+	NotifyUnread bool
+	// MaxNotices bounds the users and their notified conversations that the server remembers, together.
+	MaxNotices int
+	// maxWaiting bounds the messages that are read from the feed before they are judged.
+	maxWaiting int
 
 	// Batch bounds the events of a request, RequestTimeout its time, and MaxBackoff the pause after a failure.
 	Batch                      int
@@ -71,6 +77,8 @@ func DefaultOptions() Options {
 	return Options{
 		Events:           []string{TypeMessage, TypeRevision, TypeDeleted, TypeParticipants},
 		UndeliveredAfter: 10 * time.Second,
+		MaxNotices:       500_000,
+		maxWaiting:       50_000,
 		Batch:            500,
 		RequestTimeout:   15 * time.Second,
 		MaxBackoff:       time.Minute,
@@ -86,6 +94,9 @@ func Selectable() []string {
 
 // maxBatch is about a page of the change feed, which a request never exceeds.
 const maxBatch = 1000
+
+// mostNotices need tens of gigabytes.
+const mostNotices = 100_000_000
 
 var validName = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
 
@@ -120,6 +131,9 @@ func (o *Options) Check() error {
 	if o.Batch < 1 || o.Batch > maxBatch {
 		return fmt.Errorf("--batch must be 1 to %d; it is %d", maxBatch, o.Batch)
 	}
+	if o.MaxNotices < 1 || o.MaxNotices > mostNotices {
+		return fmt.Errorf("--max-notices must be 1 to %d; it is %d", mostNotices, o.MaxNotices)
+	}
 	for _, d := range []struct {
 		flag               string
 		value, least, most time.Duration
@@ -145,6 +159,9 @@ func (o *Options) checkSelection() error {
 		if !slices.Contains(Selectable(), event) {
 			return fmt.Errorf("--events has %q; there are %s", event, known)
 		}
+	}
+	if o.NotifyUnread && !o.wants(TypeUndelivered) {
+		return errors.New("--notify-unread needs undelivered in --events")
 	}
 	if strings.HasPrefix(o.Prefix, Prefix) {
 		return fmt.Errorf("--prefix must not begin with %q: the timelines of hooks send no events", Prefix)

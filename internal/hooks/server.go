@@ -32,8 +32,9 @@ type Server struct {
 	cluster  *client.Client
 	endpoint *endpoint
 	metrics  *metrics
-	// pace is that of notifications. Kept events have their own, because their reads may wait for the archive.
-	pace, keptPace *pace
+	// lastLedger is that of this server's last term, in lastHistory. It outlasts a restore of an older backup.
+	lastLedger  *ledger
+	lastHistory tidemark.History
 	// principal is the sender of what the server appends. Any other one would need the verb append-as.
 	principal string
 	// active is nil while the server stands by.
@@ -47,12 +48,11 @@ func New(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	o.Events = slices.Compact(slices.Sorted(slices.Values(o.Events)))
-	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name), pace: newPace(), keptPace: newPace()}
+	s = &Server{options: &o, logger: o.Logger.With("hook", o.Name)}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	own := []client.Option{
 		client.WithLogger(o.Logger), client.WithObserver(s.observe),
-		client.WithDialOptions(
-			grpc.WithChainUnaryInterceptor(explainFully), grpc.WithStaticStreamWindowSize(readAhead)),
+		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)),
 	}
 	if s.cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (s *Server) signIn(ctx context.Context) error {
 	}
 	if o.wants(TypeUndelivered) {
 		needs = append(needs,
-			need{ackAny, o.Prefix}, need{read | ackAny, tidemark.InboxPrefix}, need{read, settingsPrefix})
+			need{ackAny, o.Prefix}, need{read | ackAny, tidemark.InboxPrefix}, need{read, tidemark.SettingsPrefix})
 	}
 	for _, n := range needs {
 		id := tidemark.TimelineID(n.prefix)

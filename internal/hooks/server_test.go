@@ -175,7 +175,7 @@ func TestGrants(t *testing.T) {
 		w.eventually("both are refused", func() bool { return w.status().Refused == 2 })
 		w.backend.answerBy(nil)
 		must(Resend(w.ctx, w.Client, "test"))
-		w.expect("message conv/1 1 hello", "undelivered bob conv/1 from 1 1 hello 1/1")
+		w.expect("message conv/1 1 hello", "undelivered bob conv/1 from 1 1 hello 1/1", "badge bob 1")
 		must(w.Ack(w.ctx, "bob", client.AckItem{Timeline: "conv/1", Read: 1}))
 		w.expect("withdrawn bob conv/1 read 1 0/0")
 		if n := s.metric("inbox_unknown_total"); n != 1 || w.status().Failing {

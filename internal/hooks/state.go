@@ -16,7 +16,7 @@ import (
 //
 //	hooks/NAME          a message for each term, and the attributes "state", "resend" and "skip"
 //	hooks/NAME/refused  the events that the endpoint has refused
-//	hooks/NAME/notices  the undelivered events that can still be withdrawn
+//	hooks/NAME/notices  the badges that were sent, and the notifications that can be withdrawn
 //	hooks/NAME/held/…   for each stream and timeline, the events that wait behind a bad one
 const Prefix = "hooks/"
 

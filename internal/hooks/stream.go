@@ -42,6 +42,8 @@ type stream struct {
 	probed map[string]bool
 	// unproven counts the events that were held since the endpoint last took a request.
 	unproven int
+	// beforeGap may be nil.
+	beforeGap func(context.Context, *Event) error
 
 	mu       sync.Mutex
 	position tidemark.ChangePosition
@@ -151,18 +153,14 @@ type changeFeed struct {
 	lost *lostError
 }
 
-// openFeed reads the change feed from the stream's position. It shows every redaction that was acknowledged before.
-func (s *stream) openFeed() (*changeFeed, error) {
-	changes, err := s.openFeedAt(client.ChangesFrom(s.position))
+// openFeed opens the change feed. It shows every redaction that was acknowledged before.
+func (s *stream) openFeed(options ...client.ChangesOption) (*changeFeed, error) {
+	options = append(options, client.ChangesOf(s.options.Prefix), client.ChangesAt(client.Linearizable()))
+	changes, err := s.cluster.Changes(options...)
 	if err != nil {
 		return nil, err
 	}
 	return &changeFeed{Changes: changes}, nil
-}
-
-func (s *stream) openFeedAt(start client.ChangesOption) (*client.Changes, error) {
-	return s.cluster.Changes(start, client.ChangesOf(s.options.Prefix),
-		client.ChangesWithParticipants(), client.ChangesAt(client.Linearizable()))
 }
 
 // next returns the next batch of the feed, and warns when grants begin to hide timelines.

@@ -39,6 +39,8 @@ type term struct {
 	// resendThrough and skipped are the resendAttribute and the skipAttribute as of the last report.
 	resendThrough atomic.Uint64
 	skipped       atomic.Pointer[[]string]
+	// hasDoubts says that somebody else may have written to the journal of StreamUndelivered.
+	hasDoubts atomic.Bool
 
 	stateMu sync.Mutex
 	// state lacks what the streams know.
@@ -127,7 +129,9 @@ func (s *stream) round() func(context.Context) error {
 	case StreamChanges:
 		return s.sendChanges
 	case StreamUndelivered:
-		return (&undelivered{stream: s}).follow
+		u := &undelivered{stream: s}
+		s.beforeGap = u.oweSweep
+		return u.follow
 	case streamPresence:
 		return (&presence{stream: s, online: map[string]int{}}).sendChanged
 	case streamHeld:

@@ -3,195 +3,251 @@ package hooks
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 )
 
 const (
-	// maxWaiting bounds the messages that are read from the feed before they are due. The rest waits in the cluster.
-	maxWaiting = 1024
-	// dueInterval is how often the stream looks for what is due, unless it is behind.
-	dueInterval = 100 * time.Millisecond
+	// tick is the time for which work is gathered into one batch, unless the stream is behind.
+	tick = 250 * time.Millisecond
 	// clockInterval is how often the stream asks for the cluster clock.
 	clockInterval = time.Minute
+	// upgradeBackoff bounds the backoff while the cluster lacks dialogs.
+	upgradeBackoff = 2 * time.Second
 )
 
-// undelivered is StreamUndelivered. It follows the change feed at a distance of Options.UndeliveredAfter, so its
-// position is all that it must keep of pending messages.
+// undelivered is StreamUndelivered. Its ledger knows what the endpoint has heard of each user, and the change feed says
+// whose state may have changed. It asks the cluster for the state of these users, and sends the difference.
+//
+// A comparison can be repeated, so the position before the oldest unfinished work is all that it must keep of the feed.
 type undelivered struct {
 	*stream
-	// notices is nil until they are loaded.
-	notices *notices
+	// journal is nil until it is loaded.
+	journal *journal
+	// backlog is nil at first, and after a gap.
+	*backlog
 	// clusterTime is what the cluster clock showed at askedAt, or a little before.
 	clusterTime, askedAt time.Time
 }
 
-// waiting is a message or a recall that is not judged yet.
-type waiting struct {
-	// position is that after the change.
-	position tidemark.ChangePosition
-	timeline tidemark.TimelineID
-	// seq is the message, also for a recall.
-	seq        tidemark.SeqID
-	recalled   bool
-	serverTime time.Time
-}
-
 // follow is a round of the stream. It returns only after a failure.
-func (u *undelivered) follow(ctx context.Context) (err error) {
-	if u.notices == nil {
-		if u.notices, err = loadNotices(ctx, u.Server); err != nil {
+func (u *undelivered) follow(ctx context.Context) error {
+	if u.backlog == nil {
+		if err := u.start(ctx); err != nil {
 			return err
 		}
 	}
-	feed, err := u.openFeed()
-	if err != nil {
-		return err
-	}
-	defer feed.Close()
-	var q queue
-	for {
+	for ctx.Err() == nil {
 		if err := u.readClock(ctx); err != nil {
 			return err
 		}
-		if err := u.fill(ctx, feed, &q); err != nil {
+		if err := u.readFeed(ctx); err != nil {
 			return err
 		}
-		if err := u.judgeDue(ctx, &q); err != nil {
+		began := time.Now()
+		u.publish()
+		more, err := u.step(ctx)
+		u.publish()
+		if errors.Is(err, errOtherWriter) {
+			continue
+		}
+		if err != nil {
 			return err
 		}
-		if err := u.withdrawRead(ctx); err != nil {
-			return err
+		if u.broken != nil && len(u.queue.messages)+u.suspects.count() == 0 {
+			cause := u.broken
+			u.backlog = nil
+			return cause
 		}
-		if len(q.waiting) == 0 && !q.end.IsZero() || len(q.waiting) > 0 && !u.isDue(q.waiting[0]) {
-			u.succeeded()
+		if !more && !u.behind {
+			pause.For(ctx, tick-time.Since(began))
 		}
 	}
+	return ctx.Err()
 }
 
-// queue is what was read from the feed.
-type queue struct {
-	waiting []waiting
-	// end is the position after the last batch; zero before the first.
-	end tidemark.ChangePosition
+// start begins at the stream's position, with the users whose last events may not have arrived.
+func (u *undelivered) start(ctx context.Context) error {
+	_, err := u.cluster.GetUnread(ctx, []tidemark.UnreadQuery{{User: "nobody", WithoutTotals: true}},
+		client.DialogPrefix(u.options.Prefix))
+	if lacksDialogs(err) {
+		u.backoff = min(u.backoff, upgradeBackoff)
+		return fmt.Errorf("notifications wait until all nodes are upgraded and the cluster has dialogs: %w", err)
+	}
+	if err != nil {
+		return err
+	}
+	if err := u.load(ctx); err != nil {
+		return err
+	}
+	u.backlog = &backlog{
+		queue: newQueue(u.options.maxWaiting), suspects: newSuspects(),
+		queued: u.position, seen: u.position, unreadDue: u.complete, deleted: map[tidemark.TimelineID]tidemark.SeqID{},
+	}
+	if u.journal.sweep {
+		u.beginSweep()
+		return nil
+	}
+	for user, a := range u.journal.accounts {
+		if a.certainty != answered {
+			u.suspectEverywhere(user)
+		}
+	}
+	return nil
+}
+
+func lacksDialogs(err error) bool {
+	return errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented
+}
+
+func (u *undelivered) load(ctx context.Context) error {
+	if u.journal != nil {
+		return nil
+	}
+	j, err := loadJournal(ctx, u.Server)
+	if err != nil {
+		return err
+	}
+	// The restored journal lacks what the endpoint has heard since the backup.
+	if u.lastLedger != nil && u.lastHistory != u.history {
+		for user, a := range u.lastLedger.accounts {
+			j.adopt(user, nil)
+			for _, n := range a.notices {
+				j.adopt(user, n)
+			}
+		}
+	}
+	u.journal = j
+	u.lastLedger = j.ledger
+	u.lastHistory = u.history
+	return nil
+}
+
+// oweSweep records that all users must be compared. It runs before a gap moves the position.
+func (u *undelivered) oweSweep(ctx context.Context, gap *Event) error {
+	if err := u.load(ctx); err != nil {
+		return err
+	}
+	u.backlog = nil
+	j := u.journal
+	if err := j.catchUp(ctx, func(string) {}); err != nil {
+		return err
+	}
+	j.sweep = true
+	if gap.Reason == reasonHistory {
+		j.partial = true
+		for user, a := range j.accounts {
+			if a.stamp != 0 {
+				j.adopt(user, nil)
+			}
+		}
+	}
+	return j.save(ctx)
+}
+
+func (u *undelivered) beginSweep() {
+	u.journal.sweep = true
+	w := u.suspects.addWalk(hint{}, origin{u.queued, time.Now()})
+	w.known = slices.Collect(maps.Keys(u.journal.accounts))
+	w.lists = u.journal.partial
+}
+
+func (u *undelivered) suspectEverywhere(user string) {
+	w := u.suspects.addWalk(hint{}, origin{u.queued, time.Now()})
+	w.known = append(w.known, user)
+}
+
+// step compares one batch of users, and reports whether more work is due.
+func (u *undelivered) step(ctx context.Context) (more bool, err error) {
+	j := u.journal
+	if u.hasDoubts.Swap(false) || j.last < j.end {
+		if err := j.catchUp(ctx, u.suspectEverywhere); err != nil {
+			u.hasDoubts.Store(true)
+			return false, err
+		}
+	}
+	if err := u.findSuspects(ctx); err != nil {
+		return false, err
+	}
+	b := u.nextBatch()
+	done, err := u.notify(ctx, b)
+	u.queue.prune()
+	u.suspects.prune()
+	if err != nil {
+		return false, err
+	}
+	if done {
+		u.succeeded()
+	}
+	// Under load, the answers are saved with the next batch. If they are lost, the next server repeats some events.
+	if len(b.users) == 0 || u.idleTime() > tick {
+		if err := j.save(ctx); err != nil {
+			return false, err
+		}
+	}
+	if j.size() > j.limit {
+		u.metrics.forgotten.Add(float64(j.shrink()))
+		u.lines.Warn(u.logger, "forgotten", "the server has reached --max-notices, and now sends badges to all users")
+	}
+	return !done || b.isFull() || u.suspects.count() > 0, j.compact(ctx)
+}
+
+// publish moves the position and the lag up to the oldest work that remains.
+func (u *undelivered) publish() {
+	oldest := origin{u.queued, u.unreadDue}
+	for _, lane := range u.queue.lanes {
+		if len(lane) > 0 {
+			oldest.lower(origin{lane[0].before, u.dueAt(lane[0].serverTime)})
+		}
+	}
+	if sweeping := u.suspects.oldest(&oldest); !sweeping {
+		u.journal.sweep = false
+	}
+	u.advance(oldest.before)
+	u.setComplete(oldest.due)
+	u.metrics.notices.Set(float64(u.journal.notices))
+}
+
+// idleTime returns how long the stream has nothing to do, up to maxFeedWait.
+func (u *undelivered) idleTime() time.Duration {
+	if u.suspects.count() > 0 || u.journal.nextBase > 0 {
+		return 0
+	}
+	idle := maxFeedWait
+	for i, lane := range u.queue.lanes {
+		if len(lane) > 0 {
+			idle = min(idle, time.Until(u.dueAt(lane[0].serverTime))+headStart(i))
+		}
+	}
+	return idle
 }
 
 func (u *undelivered) readClock(ctx context.Context) error {
 	if !u.askedAt.IsZero() && time.Since(u.askedAt) < clockInterval {
 		return nil
 	}
-	status, err := u.cluster.Cluster().Status(ctx)
+	node, err := u.cluster.Cluster().Status(ctx)
 	if err != nil {
 		return err
 	}
-	u.clusterTime = status.GetClusterTime().AsTime()
+	u.clusterTime = node.GetClusterTime().AsTime()
+	if !u.askedAt.IsZero() {
+		u.hasDoubts.Store(true) // a server that was replaced may have sent one more batch
+	}
 	u.askedAt = time.Now()
 	return nil
 }
 
 // dueAt returns when a message is due by this machine's clock, however far off that is.
-func (u *undelivered) dueAt(w waiting) time.Time {
-	return u.askedAt.Add(w.serverTime.Sub(u.clusterTime) + u.options.UndeliveredAfter)
-}
-
-func (u *undelivered) isDue(w waiting) bool { return !u.dueAt(w).After(time.Now()) }
-
-// fill reads the feed for dueInterval. It returns sooner if the queue is full and has work.
-func (u *undelivered) fill(ctx context.Context, feed *changeFeed, q *queue) error {
-	reading, cancel := context.WithTimeout(ctx, dueInterval)
-	defer cancel()
-	for len(q.waiting) < maxWaiting {
-		batch, err := u.next(reading, feed)
-		if errors.Is(err, context.DeadlineExceeded) && reading.Err() != nil {
-			break
-		}
-		if isDamaged(err) && len(q.waiting) > 0 { // the gap begins after them, and the feed repeats its error
-			break
-		}
-		if isDamaged(err) && !q.end.IsZero() {
-			u.advance(q.end)
-		}
-		if err != nil {
-			return err
-		}
-		for i := range batch.Changes {
-			if w, ok := waitingOf(&batch.Changes[i]); ok {
-				q.waiting = append(q.waiting, w)
-			}
-		}
-		q.end = batch.Position
-		if batch.CaughtUp && len(q.waiting) == 0 {
-			u.setComplete(time.Now().Add(u.options.UndeliveredAfter))
-		}
-	}
-	if len(q.waiting) > 0 && !u.isDue(q.waiting[len(q.waiting)-1]) {
-		<-reading.Done()
-	}
-	return ctx.Err()
-}
-
-func waitingOf(c *client.Change) (w waiting, ok bool) {
-	m := c.Message
-	if m == nil || c.Imported || isOwn(c.Timeline) {
-		return w, false
-	}
-	w = waiting{position: c.Position, timeline: c.Timeline, seq: c.SeqID, serverTime: m.ServerTime}
-	if m.Revises != nil {
-		w.seq = m.Revises.SeqID
-		w.recalled = m.Revises.Redacted
-		return w, w.recalled
-	}
-	return w, notifies(m)
-}
-
-// notifies reports whether a user should hear of a message, or of an entry of an inbox.
-func notifies(m *client.Message) bool {
-	return m.Revises == nil && !m.Silent && (m.Revision == nil || !m.Revision.Redacted) &&
-		(m.Source == nil || !m.Source.Gone)
-}
-
-// judgeDue sends the events of the first waiting messages that are due, and advances past them.
-func (u *undelivered) judgeDue(ctx context.Context, q *queue) error {
-	due := slices.IndexFunc(q.waiting, func(w waiting) bool { return !u.isDue(w) })
-	if due < 0 {
-		due = len(q.waiting)
-	}
-	if len(q.waiting) > 0 {
-		u.setComplete(u.dueAt(q.waiting[0]))
-	}
-	if due > 0 {
-		found, err := u.findMissed(ctx, q.waiting[:due])
-		if err != nil {
-			return err
-		}
-		judged := q.waiting[:found.messages]
-		if err := u.notify(ctx, found); err != nil {
-			return err
-		}
-		if err := u.withdrawRecalled(ctx, judged); err != nil {
-			return err
-		}
-		u.count(found)
-		u.advance(judged[len(judged)-1].position)
-		u.recovered()
-		clear(u.probed)
-		q.waiting = slices.Delete(q.waiting, 0, len(judged))
-	}
-	if len(q.waiting) == 0 && !q.end.IsZero() {
-		u.advance(q.end)
-	}
-	return nil
-}
-
-func (u *undelivered) count(found *findings) {
-	u.metrics.due.Add(float64(found.due))
-	u.metrics.stored.Add(float64(found.stored))
-	u.metrics.unknown.Add(float64(found.unknown))
-	if found.unknown > 0 {
-		u.lines.Warn(u.logger, "unknown", "some inboxes are denied to this server, and get no undelivered events",
-			"entries", found.unknown)
-	}
+func (u *undelivered) dueAt(serverTime time.Time) time.Time {
+	return u.askedAt.Add(serverTime.Sub(u.clusterTime) + u.options.UndeliveredAfter)
 }

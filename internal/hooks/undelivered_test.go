@@ -1,15 +1,24 @@
 package hooks
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // newChat returns a world whose hook sends undelivered events only, with alice and bob in conv/1 and conv/2.
@@ -34,6 +43,14 @@ func (w *world) mute(user, timeline, value string) {
 
 func (w *world) ack(reader tidemark.ReaderID, item client.AckItem) { must(w.Ack(w.ctx, reader, item)) }
 
+func (w *world) read(user tidemark.ReaderID, timeline tidemark.TimelineID, seq tidemark.SeqID) {
+	w.ack(user, client.AckItem{Timeline: timeline, Read: seq})
+}
+
+func (w *world) leave(timeline tidemark.TimelineID, users ...tidemark.Principal) {
+	must(w.SetParticipants(w.ctx, timeline, tidemark.ParticipantChange{Remove: users}))
+}
+
 func TestUndeliveredComesOnceWithTheNewestMessage(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newChat(t)
@@ -51,7 +68,7 @@ func TestUndeliveredComesOnceWithTheNewestMessage(t *testing.T) {
 		w.expect("undelivered bob conv/1 from 3 3 three 3/4")
 		w.chat("conv/1", "four")
 		w.ack("bob#phone", client.AckItem{Timeline: "conv/1", Delivered: 4})
-		w.expect()
+		w.expect("badge bob 5")
 		if due, stored := s.metric("inbox_due_total"), s.metric("inbox_stored_total"); due != 5 || stored != 1 ||
 			s.metric("lag_seconds") != 0 {
 			t.Errorf("%v were due, and %v stored; the lag is %v", due, stored, s.metric("lag_seconds"))
@@ -106,7 +123,7 @@ func TestWhatIsUndelivered(t *testing.T) {
 		"nothing after a removal": {func(w *world) {
 			must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{Remove: []tidemark.Principal{"bob"}}))
 			w.chat("conv/1", "behind his back")
-		}, "undelivered bob conv/1 from 1 1 hello 0/0", 0},
+		}, "", 0},
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			w := newChat(t)
@@ -143,7 +160,6 @@ func TestUndeliveredPushes(t *testing.T) {
 	})
 }
 
-// Explain lists 1,000 inboxes by default.
 func TestUndeliveredInALargeConversation(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newChat(t)
@@ -175,9 +191,8 @@ func TestWithdrawals(t *testing.T) {
 		w.expect("withdrawn bob conv/1 read 1 1/1")
 		must(w.DeleteTimeline(w.ctx, "conv/1"))
 		w.expect("withdrawn bob conv/1 deleted 3 0/0")
-		time.Sleep(trimInterval)
-		if journal := must(w.Timeline(w.ctx, "hooks/test/notices")); journal.Count > 0 || s.metric("notices") > 0 {
-			t.Errorf("%d records and %v notices are left", journal.Count, s.metric("notices"))
+		if n := s.metric("notices"); n > 0 {
+			t.Errorf("%v notices are left", n)
 		}
 	})
 }
@@ -216,39 +231,89 @@ func TestUndeliveredIsJudgedAgainAfterAFailure(t *testing.T) {
 		first := w.backend.tried()[0].events[1]
 		w.ack("bob", client.AckItem{Timeline: "conv/1", Read: 1})
 		w.backend.answerBy(nil)
-		w.eventually("it has come", func() bool { return len(w.backend.events()) > 0 })
-		if last := w.backend.events()[0]; last.ID != first.ID {
-			t.Errorf("%s became %s", first.ID, last.ID)
+		w.expect("withdrawn bob conv/1 read 1 0/1", "undelivered bob conv/2 from 1 1 still waiting 1/1")
+		tried := w.backend.tried()
+		if last := tried[len(tried)-1].events; last[len(last)-1].ID != first.ID {
+			t.Errorf("%s became %s", first.ID, last[len(last)-1].ID)
 		}
-		w.expect("undelivered bob conv/2 from 1 1 still waiting 1/1", "withdrawn bob conv/1 read 1 0/1")
 		if due := s.metric("inbox_due_total"); due != 2 {
 			t.Errorf("%v were due", due)
 		}
 	})
 }
 
-func TestNoticesAreBounded(t *testing.T) {
+func TestNotifyUnread(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		s := newChat(t).serve()
-		all := &notices{server: s.Server, byPlace: map[place]notice{}, trimmedAt: time.Now()}
-		put := func(inbox tidemark.TimelineID, record tidemark.SeqID, age time.Duration) {
-			shownAt := time.Now().Add(-age)
-			all.put(notice{place: place{Inbox: inbox}, Shown: []entry{{}}, ShownAt: shownAt, record: record})
-		}
-		put("displaced", 1, 0)
-		put("kept", 2, noticeLife)
-		put("old", maxRecords+1, noticeLife+time.Second)
-		check(all.expire(t.Context()))
-		if _, kept := all.byPlace[place{Inbox: "kept"}]; !kept || len(all.byPlace) != 1 ||
-			s.metric("notices_forgotten_total") != 1 {
-			t.Errorf("left are %v", all.byPlace)
-		}
-		var n notice
-		for seq := range tidemark.SeqID(100) {
-			n.show(&Event{SeqID: seq + 1})
-		}
-		if len(n.Shown) != maxShown || n.Shown[maxShown-1].Seq != 100 {
-			t.Errorf("a notice has %v", n.Shown)
+		w := newChat(t)
+		w.options.NotifyUnread = true
+		s := w.serve()
+		w.chat("conv/1", "only stored")
+		w.chat("conv/2", "read")
+		w.ack("bob#laptop", client.AckItem{Timeline: "inbox/bob", Delivered: 4})
+		w.read("bob", "conv/2", 1)
+		w.expect("undelivered bob conv/1 from 1 1 only stored 1/1")
+		if stored := s.metric("inbox_stored_total"); stored != 2 {
+			t.Errorf("%v were stored", stored)
 		}
 	})
+}
+
+// Without participants nobody leaves, so only the inbox knows that the edit is not for Bob.
+func TestEditReachesOnlyItsRecipients(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.serve()
+		inboxes := []tidemark.TimelineID{"inbox/bob", "inbox/carol"}
+		must(w.SetRecipients(w.ctx, "room", tidemark.RecipientChange{Add: inboxes}))
+		w.chat("room", "one")
+		w.chat("room", "two")
+		must(w.SetRecipients(w.ctx, "room", tidemark.RecipientChange{Remove: inboxes[:1]}))
+		must(w.Revise(w.ctx, "room", 2, client.Content{Payload: []byte("secret")}))
+		w.expect("undelivered bob room from 1 1 one 0/0", "undelivered carol room from 1 2 secret 0/0")
+	})
+}
+
+func TestGuestIsNotifiedAndHasNotLeft(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.serve()
+		w.say("conv/1", "alice", "hello", client.FanOutTo("inbox/guest"))
+		w.join("conv/2", "guest")
+		w.leave("conv/2", "guest")
+		w.expect("undelivered guest conv/1 from 1 1 hello 0/0")
+		w.say("conv/1", "alice", "again", client.FanOutTo("inbox/guest"))
+		w.expect("undelivered guest conv/1 from 2 2 again 0/0")
+	})
+}
+
+func TestNotificationsWaitForDialogs(t *testing.T) {
+	for name, refusal := range map[string]error{
+		"old node": status.Error(codes.Unimplemented, "unknown method"), "low level": tidemark.ErrUpgradeIncomplete,
+	} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			var upgraded atomic.Bool
+			refuse := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+				if _, asks := r.(*pb.GetUnreadRequest); asks && !upgraded.Load() {
+					return nil, refusal
+				}
+				return next(ctx, r)
+			}
+			w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
+				o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(refuse))
+			}})
+			w.options.Events = []string{TypeMessage, TypeUndelivered}
+			w.join("conv/1", "alice", "bob")
+			s := w.serve()
+			w.chat("conv/1", "hello")
+			w.expect("message conv/1 1 hello")
+			if h := w.status(); !h.Failing || !strings.Contains(h.LastError, "wait until all nodes are upgraded") {
+				t.Errorf("the status is %+v", h)
+			}
+			s.stop()
+			w.serve()
+			w.expect()
+			upgraded.Store(true)
+			w.expect("undelivered bob conv/1 from 1 1 hello 1/1")
+		})
+	}
 }

@@ -32,6 +32,7 @@ type devFlags struct {
 	nodes, gateways, basePort int
 	dataDir                   string
 	hooks, beforeAppend       string
+	hooksNotifyUnread         bool
 	secure, chat, search      bool
 	archive                   bool
 	origins                   []string
@@ -110,6 +111,8 @@ func devCommand(a *app) *cobra.Command {
 	flags.BoolVar(&f.search, "search", false, "run a search server")
 	flags.BoolVar(&f.archive, "archive", false, "give the nodes an archive in --data-dir")
 	flags.StringVar(&f.hooks, "hooks", "", "run a hook server that posts all events to this `address`")
+	flags.BoolVar(&f.hooksNotifyUnread, "hooks-notify-unread", false,
+		"have --hooks notify of messages that are not read in time, even if a device has stored them")
 	flags.StringVar(&f.beforeAppend, "before-append", "", "have the gateways ask this `address` before a device writes")
 	flags.StringSliceVar(&f.origins, "origins", nil,
 		"other sites whose pages may call the gateways and the search server, `http://HOST:PORT`,…")

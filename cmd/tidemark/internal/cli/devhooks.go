@@ -34,6 +34,9 @@ func checkHooks(a *app, f devFlags) error {
 			return exit.Usagef("--%s %v", flag, err)
 		}
 	}
+	if f.hooksNotifyUnread && f.hooks == "" {
+		return exit.Usagef("--hooks-notify-unread needs --hooks")
+	}
 	if f.gateways == 0 && a.onCommandLine("before-append") {
 		return exit.Usagef("--before-append needs --gateways or --chat: only a gateway asks before an append")
 	}
@@ -59,7 +62,7 @@ func startHooks(
 	cmd := exec.Command(binary, "hooks", "serve", "--name", "dev", "--url", f.hooks, "--insecure",
 		"--secret-file", f.hooksSecretFile(), "--events", strings.Join(hooks.Selectable(), ","),
 		"--undelivered-after", "3s", "--max-backoff", "2s", "--hooks-admin-listen", f.hooksAdmin(),
-		"--endpoints", strings.Join(cluster.Endpoints(), ","),
+		fmt.Sprint("--notify-unread=", f.hooksNotifyUnread), "--endpoints", strings.Join(cluster.Endpoints(), ","),
 		"--log-level", a.global.logLevel, "--log-format", a.global.logFormat)
 	if certificates := cluster.Certificates; certificates != nil {
 		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {

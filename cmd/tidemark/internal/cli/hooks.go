@@ -68,6 +68,10 @@ credentials again when they change, and on SIGHUP.`,
 	flags.BoolVar(&cfg.FromStart, "from-start", false, "begin a new hook at the oldest change that is kept, not now")
 	flags.DurationVar(&cfg.UndeliveredAfter, "undelivered-after", cfg.UndeliveredAfter,
 		"time in which a device must store a message, up to 24h")
+	flags.BoolVar(&cfg.NotifyUnread, "notify-unread", false,
+		"send undelivered unless the user has read the message in time, even if a device has stored it")
+	flags.IntVar(&cfg.MaxNotices, "max-notices", cfg.MaxNotices,
+		"most users and notified conversations to remember, together")
 	flags.IntVar(&cfg.Batch, "batch", cfg.Batch, "most events in one request, 1 to 1000")
 	flags.DurationVar(&cfg.RequestTimeout, "request-timeout", cfg.RequestTimeout, "time limit of one request")
 	flags.DurationVar(&cfg.MaxBackoff, "max-backoff", cfg.MaxBackoff,

@@ -21,6 +21,7 @@ var hooksRanges = map[string]ends{
 	"lease":             {"999ms", "1s", "10m", "10m1ns"},
 	"max-backoff":       {"999us", "1ms", "1h", "1h1ns"},
 	"request-timeout":   {"999us", "1ms", "10m", "10m1ns"},
+	"max-notices":       {"0", "1", "100000000", "100000001"},
 	"undelivered-after": {"-1ns", "0s", "24h", "24h1ns"},
 }
 
@@ -52,6 +53,8 @@ func TestHooksRefuseWrongSettings(t *testing.T) {
 		serve + " --url http://192.0.2.1/hooks":                    "confirm with --insecure",
 		serve + " --url-ca ca.crt":                                 "--url-ca needs a --url with https",
 		serve + " --events message,typing":                         `--events has "typing"`,
+		serve + " --notify-unread":                                 "needs undelivered in --events",
+		"dev --data-dir=unused --hooks-notify-unread":              "needs --hooks",
 		serve + " --events=":                                       "--events must have",
 		serve + " --prefix hooks/h":                                "--prefix must not begin",
 		serve + " --secret-file=":                                  "--secret-file must be given",

@@ -1,0 +1,194 @@
+package hooks
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// maxFeedWait bounds how long the feed holds up other work.
+const maxFeedWait = 2 * time.Second
+
+// backlog is what StreamUndelivered has read from the feed, and not finished.
+type backlog struct {
+	queue    *queue
+	suspects *suspects
+	// The queue has the messages before queued, and the suspects cover the changes before seen. seen runs ahead only
+	// while the queue is full, so a long Options.UndeliveredAfter delays no withdrawal.
+	queued, seen tidemark.ChangePosition
+	// unreadDue is the earliest time at which a message after queued can be due.
+	unreadDue time.Time
+	// behind says that the feed has more changes, and that there is room for them.
+	behind bool
+	// broken is why the feed cannot continue at queued. The gap follows when the backlog is empty.
+	broken error
+	// deleted has the last SeqIDs of deleted timelines, for the suspects that wait.
+	deleted map[tidemark.TimelineID]tidemark.SeqID
+}
+
+// readFeed adds the changes up to now. If there is nothing to do then, it waits for the next one.
+//
+// Each call opens the feed anew. A feed that stays open would cost its node a response for each log entry.
+func (u *undelivered) readFeed(ctx context.Context) (err error) {
+	u.behind = false
+	if u.suspects.count() == 0 || len(u.deleted) > maxSuspects {
+		clear(u.deleted)
+	}
+	if u.broken == nil && !u.queue.isFull() {
+		if err = u.read(ctx, true); isGap(err) {
+			u.broken = err
+		}
+	}
+	if err == nil && u.broken == nil && u.queue.isFull() {
+		err = u.read(ctx, false)
+	}
+	if isGap(err) {
+		return nil
+	}
+	return err
+}
+
+func isGap(err error) bool { return isDamaged(err) || errors.Is(err, tidemark.ErrChangesTrimmed) }
+
+func (u *undelivered) read(ctx context.Context, queues bool) error {
+	hasRoom := func() bool { return u.suspects.count() < maxSuspects && !(queues && u.queue.isFull()) }
+	if !hasRoom() {
+		return nil
+	}
+	at, opened := u.seen, time.Now()
+	if queues {
+		at = u.queued
+	}
+	options := []client.ChangesOption{client.ChangesFrom(at), client.ChangesWithDialogs()}
+	if queues {
+		options = append(options, client.ChangesWithInboxes())
+	}
+	feed, err := u.openFeed(options...)
+	if err != nil {
+		return err
+	}
+	defer feed.Close()
+	// Without other work, a slow archive gets all the time that it needs.
+	patience := clockInterval
+	if len(u.queue.messages)+u.suspects.count() > 0 {
+		patience = maxFeedWait
+	}
+	for hasChanges := false; hasRoom(); {
+		batch, ok, err := u.nextWithin(ctx, feed, patience)
+		if !ok {
+			return err
+		}
+		u.take(&batch, at, queues)
+		at = batch.Position
+		hasChanges = hasChanges || len(batch.Changes) > 0
+		if !batch.CaughtUp {
+			if u.behind = time.Since(opened) > tick; u.behind {
+				return nil
+			}
+			continue
+		}
+		if queues {
+			u.unreadDue = opened.Add(u.options.UndeliveredAfter)
+		}
+		if patience = min(u.idleTime(), maxFeedWait-time.Since(opened)); hasChanges || patience <= 0 {
+			return nil
+		}
+	}
+	return nil
+}
+
+// nextWithin reports false without an error if no batch comes in time.
+func (s *stream) nextWithin(
+	ctx context.Context, feed *changeFeed, patience time.Duration,
+) (batch client.ChangeBatch, ok bool, err error) {
+	waiting, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	batch, err = s.next(waiting, feed)
+	if errors.Is(err, context.DeadlineExceeded) && waiting.Err() != nil {
+		return batch, false, ctx.Err()
+	}
+	return batch, err == nil, err
+}
+
+// take adds a batch that begins at a position.
+func (u *undelivered) take(batch *client.ChangeBatch, at tidemark.ChangePosition, queues bool) {
+	u.noteScope(batch.Exceptions)
+	now := time.Now()
+	for i := range batch.Changes {
+		c := &batch.Changes[i]
+		if !isOwn(c.Timeline) && u.seen.Before(c.Position) {
+			u.note(c, origin{at, now})
+		}
+		if !isOwn(c.Timeline) && queues && notifies(c.Message) && !c.Imported {
+			u.queue.add(c, at)
+			u.unreadDue = u.dueAt(c.Message.ServerTime)
+			u.countUnknown(c.InboxCount - len(c.Inboxes()))
+		}
+		at = c.Position
+	}
+	if queues {
+		u.queued = batch.Position
+	}
+	if u.seen.Before(batch.Position) {
+		u.seen = batch.Position
+	}
+}
+
+// noteScope begins a sweep if another prefix or a grant has changed which timelines a badge counts.
+func (u *undelivered) noteScope(exceptions []byte) {
+	j, scope := u.journal, idOf(u.options.Prefix, exceptions)
+	if j.scope == "" {
+		j.saved.scope = scope // this alone is not worth a record
+	} else if j.scope != scope {
+		u.beginSweep()
+	}
+	j.scope = scope
+}
+
+func (u *undelivered) countUnknown(entries int) {
+	if entries > 0 {
+		u.metrics.unknown.Add(float64(entries))
+		u.lines.Warn(u.logger, "unknown", "some inboxes are denied to this server, and get no undelivered events",
+			"entries", entries)
+	}
+}
+
+// note adds the suspects of a change. The recipients of a new message are compared when it is due.
+func (u *undelivered) note(c *client.Change, from origin) {
+	h := hint{timeline: c.Timeline}
+	switch m := c.Message; {
+	case c.Kind == tidemark.ChangeDeleted:
+		u.deleted[c.Timeline] = c.SeqID
+	case m != nil && m.Revises != nil && m.Revises.Redacted:
+		h.recalled = m.Revises.SeqID
+		u.markRecalled(ref{c.Timeline, h.recalled})
+	case c.Kind != tidemark.ChangeDialog && c.Kind != tidemark.ChangeTrimmed:
+		return
+	}
+	j := u.journal
+	if user := string(c.User); user != "" {
+		if j.follows(user) {
+			u.suspects.add(user, h, from, true)
+		}
+		return
+	}
+	lists := c.Timeline.HasDialogs() && c.Kind != tidemark.ChangeDeleted && (j.partial || len(j.accounts) > 0)
+	if lists || j.holders[c.Timeline] != nil {
+		w := u.suspects.addWalk(h, from)
+		w.lists = w.lists || lists
+	}
+}
+
+func (u *undelivered) markRecalled(m ref) {
+	if w := u.queue.messages[m]; w != nil {
+		w.gone = true
+	}
+	for n := range u.journal.holders[m.timeline] {
+		for i := range n.shown {
+			n.shown[i].recalled = n.shown[i].recalled || n.shown[i].seq == m.seq
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package hooks
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+)
+
+// itemsAtOnce bounds the places and suspects of a batch. A direct message waits for at most one batch.
+const itemsAtOnce = 256
+
+// batch has the users that one step compares, the most urgent first.
+type batch struct {
+	users  []*comparison
+	byUser map[string]*comparison
+	places []*duePlace
+	// cutoff is the last server time that is due.
+	cutoff time.Time
+	items  int
+}
+
+// comparison is one user in a batch.
+type comparison struct {
+	user string
+	// account and suspect may be nil.
+	account *account
+	suspect *suspect
+	places  []*duePlace
+	// notices are those that may be obsolete.
+	notices []*notice
+
+	query tidemark.UnreadQuery
+	state tidemark.UserUnread
+	// end is the number of the batch's events up to the last one of this user.
+	end int
+}
+
+// duePlace is a place whose first entries are due.
+type duePlace struct {
+	*pending
+	of *comparison
+	// due is the number of these entries. counted and stored are what they add to the metrics.
+	due, counted, stored int
+	// missed are the entries that need an event, and those after them that the event may show.
+	missed []entry
+	// message is that of the last missed entry, once it is read.
+	message *client.Message
+}
+
+func (u *undelivered) nextBatch() *batch {
+	b := &batch{
+		byUser: map[string]*comparison{},
+		cutoff: u.clusterTime.Add(time.Since(u.askedAt) - u.options.UndeliveredAfter),
+	}
+	u.queue.fill(b, directLane)
+	u.queue.fill(b, groupLane)
+	b.addSuspects(u.suspects.urgent)
+	u.queue.fill(b, largeLane)
+	b.addSuspects(u.suspects.bulk)
+	for _, c := range b.users {
+		c.account = u.journal.accounts[c.user]
+		c.suspect = u.suspects.byUser[c.user]
+		c.prepare()
+	}
+	return b
+}
+
+func (b *batch) isFull() bool { return b.items >= itemsAtOnce }
+
+func (b *batch) user(name string) *comparison {
+	c := b.byUser[name]
+	if c == nil {
+		c = &comparison{user: name}
+		b.byUser[name] = c
+		b.users = append(b.users, c)
+	}
+	return c
+}
+
+func (b *batch) addPlace(p *pending) {
+	user, _ := ownerOf(p.inbox)
+	c := b.user(user)
+	if slices.ContainsFunc(c.places, func(d *duePlace) bool { return d.pending == p }) {
+		return
+	}
+	d := &duePlace{pending: p, of: c, due: 1}
+	for d.due < len(p.entries) && !p.entries[d.due].serverTime.After(b.cutoff) {
+		d.due++
+	}
+	c.places = append(c.places, d)
+	b.places = append(b.places, d)
+	b.items++
+}
+
+func (b *batch) addSuspects(suspects []*suspect) {
+	for _, s := range suspects {
+		if b.isFull() {
+			return
+		}
+		if b.byUser[s.user] == nil {
+			b.user(s.user)
+			b.items++
+		}
+	}
+}
+
+// prepare makes the query. It leaves out the totals of a user without an account, who mostly needs no event.
+func (c *comparison) prepare() {
+	slices.SortFunc(c.places, func(a, b *duePlace) int { return a.compare(b.place) })
+	var asked []tidemark.TimelineID
+	for _, d := range c.places {
+		asked = append(asked, d.timeline, d.inbox)
+	}
+	for _, h := range c.hints() {
+		asked = append(asked, h.timeline)
+	}
+	if c.account == nil {
+		asked = append(asked, c.inbox())
+	} else {
+		changed := asked
+		for _, n := range c.account.notices {
+			if c.suspect != nil && c.suspect.everywhere || slices.Contains(changed, n.timeline) {
+				c.notices = append(c.notices, n)
+				asked = append(asked, n.timeline, n.inbox)
+			}
+		}
+	}
+	slices.Sort(asked)
+	c.query = tidemark.UnreadQuery{
+		User: tidemark.Principal(c.user), Timelines: slices.Compact(asked), WithoutTotals: c.account == nil,
+		WithStored: len(c.places) > 0,
+	}
+}
+
+func (c *comparison) inbox() tidemark.TimelineID { return tidemark.InboxOf(tidemark.Principal(c.user)) }
+
+func (c *comparison) hints() []hint {
+	if c.suspect == nil {
+		return nil
+	}
+	return c.suspect.hints
+}
+
+// progress returns the user's state in a timeline of the query.
+func (c *comparison) progress(id tidemark.TimelineID) *tidemark.Progress {
+	i, _ := slices.BinarySearch(c.query.Timelines, id)
+	return &c.state.Timelines[i]
+}
+
+// ask sets the state of each user.
+func (s *Server) ask(ctx context.Context, users []*comparison) error {
+	for len(users) > 0 {
+		var queries []tidemark.UnreadQuery
+		timelines := 0
+		for _, c := range users {
+			if timelines += len(c.query.Timelines); timelines > tidemark.MaxUnreadTimelines {
+				break
+			}
+			queries = append(queries, c.query)
+		}
+		states, err := s.cluster.GetUnread(ctx, queries, client.DialogPrefix(s.options.Prefix))
+		if err != nil {
+			return err
+		}
+		for i := range states {
+			users[i].state = states[i]
+		}
+		users = users[len(queries):]
+	}
+	return nil
+}

@@ -1,0 +1,280 @@
+package hooks
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"tidemark"
+)
+
+const (
+	// maxUserNotices keeps the query about one user within tidemark.MaxUnreadTimelines.
+	maxUserNotices = 1000
+	// maxShown bounds the messages of one notice. An older one is withdrawn only together with later ones.
+	maxShown = 32
+	// evictionSample is among how many users the one with the oldest event is forgotten.
+	evictionSample = 16
+	// unknownBadge is above every true badge.
+	unknownBadge = math.MaxUint64
+)
+
+// place is a conversation in an inbox. For a message that was appended to an inbox itself, both are the same.
+type place struct{ inbox, timeline tidemark.TimelineID }
+
+func (p place) compare(q place) int {
+	return cmp.Or(cmp.Compare(p.timeline, q.timeline), cmp.Compare(p.inbox, q.inbox))
+}
+
+// event returns what undelivered events and withdrawals have in common.
+func (p place) event(kind string, seq tidemark.SeqID, unread uint64) Event {
+	user, device := ownerOf(p.inbox)
+	return Event{
+		Type: kind, Timeline: p.timeline, SeqID: seq, User: user, Device: device, Inbox: p.inbox, Unread: &unread,
+	}
+}
+
+// ownerOf returns the user of inbox/USER or inbox/USER/DEVICE. The user is empty for any other timeline.
+func ownerOf(inbox tidemark.TimelineID) (user, device string) {
+	name, isInbox := strings.CutPrefix(string(inbox), tidemark.InboxPrefix)
+	if isInbox {
+		user, device, _ = strings.Cut(name, "/")
+	}
+	return user, device
+}
+
+// isUser rules out the names that the cluster refuses. One of them would make a whole batch fail for ever.
+func isUser(name string) bool {
+	return name != "" && tidemark.Principal(name).ValidateUser("user") == nil
+}
+
+// shown is a message that an undelivered event has shown.
+type shown struct {
+	seq, inboxSeq tidemark.SeqID
+	// recalled is not in the journal, because the stream's position stays before the recall until it is withdrawn.
+	recalled bool
+}
+
+// notice is what the endpoint has heard of a place.
+type notice struct {
+	place
+	// shown has the messages that the endpoint may have, in order.
+	shown []shown
+	// covered is the message of the last event that the endpoint has answered. Those up to it need no event.
+	covered tidemark.SeqID
+	// guest says that the user never took part in the conversation: the append has named its inbox.
+	guest bool
+}
+
+// show adds a message, and reports whether it is new.
+func (n *notice) show(m shown) bool {
+	at, found := slices.BinarySearchFunc(n.shown, m, func(a, b shown) int { return cmp.Compare(a.seq, b.seq) })
+	if found {
+		isNew := n.shown[at].inboxSeq != m.inboxSeq // a restore has given the SeqID to another message
+		n.shown[at].inboxSeq = m.inboxSeq
+		return isNew
+	}
+	n.shown = slices.Insert(n.shown, at, m)
+	n.shown = slices.Delete(n.shown, 0, max(0, len(n.shown)-maxShown))
+	return true
+}
+
+// certainty says whether the endpoint has the badge of an account. The journal stores these numbers.
+type certainty uint8
+
+const (
+	// answered: it has the badge.
+	answered certainty = iota
+	// sending: it has the badge, or none of the events that carry it.
+	sending
+	// doubted: it may have any badge, and may drop an undelivered event as a repeat.
+	doubted
+)
+
+// account is what the endpoint has heard of a user.
+type account struct {
+	user      string
+	certainty certainty
+	// badge is that of the last event. noticeBadge leaves badge events out, which older endpoints ignore.
+	badge, noticeBadge uint64
+	// stamp sets the ids of the last events apart from those of earlier ones that said the same. It is a SeqID of the
+	// journal, or 0 if the next events need a new one.
+	stamp tidemark.SeqID
+	// notices has the oldest first.
+	notices []*notice
+}
+
+// find returns the notice of a place, or nil. The account may be nil.
+func (a *account) find(p place) *notice {
+	if a != nil {
+		for _, n := range a.notices {
+			if n.place == p {
+				return n
+			}
+		}
+	}
+	return nil
+}
+
+func (a *account) doubt() {
+	a.certainty = doubted
+	a.noticeBadge = unknownBadge
+	a.stamp = 0
+}
+
+// ledger has an account for each user who was ever notified, up to a limit.
+type ledger struct {
+	header
+	metrics  *metrics
+	accounts map[string]*account
+	// holders finds the notices of a timeline.
+	holders map[tidemark.TimelineID]map[*notice]*account
+	// notices counts them all. limit bounds the accounts and notices together.
+	notices, limit int
+	// unsaved has the accounts and places that the journal lacks. The zero place stands for the account alone.
+	unsaved map[rowKey]struct{}
+}
+
+type rowKey struct {
+	account *account
+	place   place
+}
+
+func newLedger(s *Server) *ledger {
+	return &ledger{
+		metrics: s.metrics, limit: s.options.MaxNotices, accounts: map[string]*account{},
+		holders: map[tidemark.TimelineID]map[*notice]*account{}, unsaved: map[rowKey]struct{}{},
+	}
+}
+
+func (l *ledger) size() int { return len(l.accounts) + l.notices }
+
+// follows reports whether the endpoint may have a badge of the user.
+func (l *ledger) follows(user string) bool {
+	return l.accounts[user] != nil || l.partial && isUser(user)
+}
+
+// account returns that of a user, which it adds if necessary.
+func (l *ledger) account(user string) *account {
+	a := l.accounts[user]
+	if a == nil {
+		// A name from the feed may share its memory with a whole page.
+		a = &account{user: strings.Clone(user), noticeBadge: unknownBadge}
+		l.accounts[a.user] = a
+	}
+	return a
+}
+
+// notice returns that of a place, which it adds if necessary.
+func (l *ledger) notice(a *account, p place) *notice {
+	if n := a.find(p); n != nil {
+		return n
+	}
+	if len(a.notices) == maxUserNotices {
+		l.metrics.forgotten.Inc()
+		l.remove(a, a.notices[0])
+	}
+	n := &notice{place: place{
+		tidemark.TimelineID(strings.Clone(string(p.inbox))), tidemark.TimelineID(strings.Clone(string(p.timeline))),
+	}}
+	a.notices = append(a.notices, n)
+	if l.holders[n.timeline] == nil {
+		l.holders[n.timeline] = map[*notice]*account{}
+	}
+	l.holders[n.timeline][n] = a
+	l.notices++
+	return n
+}
+
+func (l *ledger) remove(a *account, n *notice) {
+	a.notices = slices.DeleteFunc(a.notices, func(other *notice) bool { return other == n })
+	delete(l.holders[n.timeline], n)
+	if len(l.holders[n.timeline]) == 0 {
+		delete(l.holders, n.timeline)
+	}
+	l.notices--
+}
+
+func (l *ledger) touch(a *account, p place) { l.unsaved[rowKey{a, p}] = struct{}{} }
+
+// intend notes events of one user before they are sent, because the endpoint may act on a request whose answer is lost.
+// A retry with the same badge changes nothing.
+func (l *ledger) intend(a *account, badge uint64, stamp tidemark.SeqID, first place) {
+	switch {
+	case a.certainty == answered:
+		a.certainty = sending
+	case a.badge != badge:
+		a.doubt()
+	case a.stamp != 0:
+		return
+	}
+	a.badge = badge
+	a.stamp = stamp
+	l.touch(a, first)
+}
+
+// answer notes that the endpoint has answered an event. isLast says that no other one of its user follows.
+func (l *ledger) answer(e *Event, isLast bool) {
+	a, p := l.account(e.User), place{e.Inbox, e.Timeline}
+	switch n := a.find(p); {
+	case n == nil:
+	case e.Type == TypeUndelivered:
+		n.covered = e.SeqID
+	default:
+		n.shown = slices.DeleteFunc(n.shown, func(m shown) bool {
+			return m.seq == e.SeqID || m.seq < e.SeqID && e.Reason != reasonRecalled && e.Reason != reasonLost
+		})
+	}
+	if e.Type != TypeBadge && a.isToldBy(e) {
+		a.noticeBadge = a.badge
+	}
+	if isLast {
+		a.certainty = answered
+	}
+	l.touch(a, p)
+}
+
+// isToldBy reports whether the event is certain to bring its badge to all devices of the user.
+func (a *account) isToldBy(e *Event) bool {
+	return e.Device == "" && (e.Type != TypeUndelivered || a.certainty != doubted)
+}
+
+// adopt adds what another server, or this one before a restore, has shown to a user. The notice may be nil.
+func (l *ledger) adopt(user string, theirs *notice) {
+	a := l.account(user)
+	a.doubt()
+	l.touch(a, place{})
+	if theirs == nil || len(theirs.shown) == 0 {
+		return
+	}
+	n := l.notice(a, theirs.place)
+	n.guest = theirs.guest
+	for _, m := range theirs.shown {
+		n.show(shown{seq: m.seq, inboxSeq: m.inboxSeq})
+	}
+	l.touch(a, n.place)
+}
+
+// shrink forgets users until the ledger is within its limit, and returns how many notices they had.
+func (l *ledger) shrink() (forgotten int) {
+	for l.size() > l.limit {
+		var oldest *account
+		sampled := 0
+		for _, a := range l.accounts {
+			if oldest == nil || a.stamp < oldest.stamp {
+				oldest = a
+			}
+			if sampled++; sampled == evictionSample {
+				break
+			}
+		}
+		forgotten += len(oldest.notices)
+		for len(oldest.notices) > 0 {
+			l.remove(oldest, oldest.notices[0])
+		}
+		delete(l.accounts, oldest.user)
+		l.partial = true
+	}
+	return forgotten
+}
