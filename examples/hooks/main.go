@@ -70,6 +70,8 @@ func handle(e event) {
 		fmt.Printf("notify %s of %q, badge %d\n", e.User, e.Message.Body, e.Badge)
 	case "withdrawn":
 		fmt.Printf("withdraw from %s (%s), badge %d\n", e.User, e.Reason, e.Badge)
+	case "badge":
+		fmt.Printf("set the badge of %s to %d\n", e.User, e.Badge)
 	case "gap":
 		fmt.Println("events are missing:", e.Reason)
 	}

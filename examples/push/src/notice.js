@@ -3,16 +3,17 @@
 import { createHash } from "node:crypto";
 
 /**
- * The fields of `undelivered` and `withdrawn` that are used. docs/hooks.md has all.
+ * The fields of `undelivered`, `withdrawn` and `badge` that are used. docs/hooks.md has all.
  * @typedef {object} HookEvent
  * @property {string} id
  * @property {string} type
  * @property {string} user
  * @property {string} [device] Only for a push to one device.
- * @property {string} timeline
- * @property {string} seq_id
- * @property {number} unread
+ * @property {string} [timeline] A badge has none of these three.
+ * @property {string} [seq_id]
+ * @property {number} [unread]
  * @property {number} badge
+ * @property {string} [reason]
  * @property {{ sender?: string, type?: string, body?: string }} [message]
  */
 
@@ -21,7 +22,7 @@ import { createHash } from "node:crypto";
  * @typedef {object} Notice
  * @property {string} tag 32 characters of URL-safe base64, which name neither the user nor the conversation.
  * @property {string} device
- * @property {string} conversation
+ * @property {string} conversation Empty if the notice only sets the badge.
  * @property {number} seq
  * @property {string} title
  * @property {string} body
@@ -41,7 +42,7 @@ function shortened(text, limit) {
 }
 
 /** @type {(event: HookEvent) => string} */
-export const tagOf = ({ user, timeline }) =>
+const tagOf = ({ user, timeline = "" }) =>
   createHash("sha256").update(`${user}\n${timeline}`).digest("base64url").slice(0, 32);
 
 /**
@@ -50,13 +51,15 @@ export const tagOf = ({ user, timeline }) =>
  * @returns {Notice}
  */
 export function noticeOf(event, device) {
-  const { message, unread, badge } = event;
+  const { message, badge, reason, timeline = "" } = event;
+  // A muted conversation shows no count. Nor does a lost message, whose SeqId would hide the next notices.
+  const unread = reason === "muted" || reason === "lost" ? 0 : (event.unread ?? 0);
   const sender = message?.sender?.replace(/^user:|#.*/gs, "");
   const count = unread === 1 ? "1 unread message" : `${unread} unread messages`;
   const text = message?.type === "text" && message.body;
   return {
-    tag: tagOf(event), device, conversation: event.timeline, seq: Number(event.seq_id), unread, badge,
+    tag: tagOf(event), device, conversation: timeline, seq: Number(event.seq_id ?? 0), unread, badge,
     title: shortened(sender || "Tidemark chat", maxTitle), body: text ? shortened(text, maxBody) : count,
-    withdrawn: event.type === "withdrawn",
+    withdrawn: event.type !== "undelivered",
   };
 }

@@ -1,6 +1,6 @@
 // Sends each event to each subscription of its user.
 
-import { noticeOf, tagOf } from "./notice.js";
+import { noticeOf } from "./notice.js";
 
 /** @import { HookEvent } from "./notice.js" */
 /** @import { Records, Subscription } from "./records.js" */
@@ -10,7 +10,7 @@ import { noticeOf, tagOf } from "./notice.js";
 const maxAttempts = 5;
 /** A repeated request has some hundred events, so this many notices are enough to recognize it. */
 const remembered = 100_000;
-/** How many conversations are served at a time. */
+/** How many users are served at a time. */
 const workers = 32;
 
 export class Notifier {
@@ -31,7 +31,8 @@ export class Notifier {
   }
 
   /**
-   * Takes the events of one request. Those of a conversation go in order. It throws if the request has to be repeated.
+   * Takes the events of one request. Those of a user go in order, because the last badge counts.
+   * It throws if the request has to be repeated.
    * @param {HookEvent[]} events
    * @returns {Promise<void>}
    */
@@ -46,13 +47,13 @@ export class Notifier {
    */
   async #take(events) {
     /** @type {Map<string, HookEvent[]>} */
-    const byTag = new Map();
+    const byUser = new Map();
     for (const event of events) {
       if (event.type === "gap") console.error("the hook server has missed events:", JSON.stringify(event));
-      if (event.type !== "undelivered" && event.type !== "withdrawn") continue;
-      byTag.set(tagOf(event), [...(byTag.get(tagOf(event)) ?? []), event]);
+      if (!["undelivered", "withdrawn", "badge"].includes(event.type)) continue;
+      byUser.set(event.user, [...(byUser.get(event.user) ?? []), event]);
     }
-    await forEach([...byTag.values()], async (ofOne) => {
+    await forEach([...byUser.values()], async (ofOne) => {
       await forEach(await this.#records.subscriptions(ofOne[0].user), async (to) => {
         for (const event of ofOne) {
           if (!event.device || event.device === to.device) await this.#notify(event, to);

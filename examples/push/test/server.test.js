@@ -71,6 +71,18 @@ test("each browser of the user gets the notice, encrypted and signed, and then i
   assert.ok(!first.body.includes("a secret"));
 });
 
+test("a badge and a mute show nothing, and the badges of a user keep their order", async () => {
+  const browser = push.service.browser(503);
+  await subscribe("hal", "laptop", browser);
+  const events = [
+    undelivered("hal", "", { type: "withdrawn", reason: "muted", message: undefined, badge: 9 }),
+    { id: randomUUID(), type: "badge", user: "user:hal", badge: 4 },
+  ];
+  assert.deepEqual([await post(events), await post(events)], [503, 204]);
+  assert.deepEqual(browser.pushes.map(({ notice: n }) => [n.conversation, n.withdrawn, n.unread, n.badge]),
+    [["conv/1", true, 0, 9], ["conv/1", true, 0, 9], ["", true, 0, 4]]);
+});
+
 test("a request with another secret, or an old one, sends nothing", async () => {
   const browser = push.service.browser();
   await subscribe("dee", "laptop", browser);
