@@ -127,7 +127,8 @@ func (c *HookedChat) write(ctx context.Context, random *rand.Rand, id string) {
 	}
 }
 
-// store has a device of a user acknowledge all of a room or of the inbox, or keeps the user offline for a while.
+// store has a device of a user acknowledge all of a room or of the inbox, or has the user read a room, or keeps the
+// user offline for a while.
 func (c *HookedChat) store(ctx context.Context, random *rand.Rand, user int) {
 	if random.IntN(12) == 0 {
 		c.env.linger(ctx, random, 3*HookDelay)
@@ -147,8 +148,13 @@ func (c *HookedChat) store(ctx context.Context, random *rand.Rand, user int) {
 	}
 	reader := tidemark.ReaderID(ack.User + []string{"#phone", "#laptop"}[random.IntN(2)])
 	ack.Seq = uint64(head.Last)
+	item := client.AckItem{Timeline: id, Delivered: head.Last}
+	if ack.Read = ack.Room != "" && random.IntN(3) == 0; ack.Read {
+		reader = tidemark.ReaderID(ack.User)
+		item.Read = head.Last
+	}
 	ack.Began = time.Now()
-	_, err = c.sdk.Ack(ctx, reader, client.AckItem{Timeline: id, Delivered: head.Last})
+	_, err = c.sdk.Ack(ctx, reader, item)
 	ack.Ended = time.Now()
 	ack.Outcome, _ = writeOutcome(err)
 	c.mu.Lock()
@@ -173,8 +179,9 @@ func (c *HookedChat) finish(ctx context.Context, ends map[string]uint64) error {
 	return err
 }
 
-// readArrivals fails until both events of the last message have arrived. The hook is then past all others.
-func (c *HookedChat) readArrivals(context.Context) (err error) {
+// readArrivals fails until both events of the last message have arrived, and the badges are true. The hook is then past
+// all other messages.
+func (c *HookedChat) readArrivals(ctx context.Context) (err error) {
 	if c.record.Arrivals, err = hooked.ReadJournal(c.journal); err != nil {
 		return err
 	}
@@ -184,6 +191,21 @@ func (c *HookedChat) readArrivals(context.Context) (err error) {
 		if !slices.ContainsFunc(c.record.Arrivals, hasLast) {
 			return fmt.Errorf("the last %s event has not arrived", kind)
 		}
+	}
+	queries := make([]tidemark.UnreadQuery, hookedUsers)
+	for i := range queries {
+		queries[i].User = tidemark.Principal(hookedUser(i))
+	}
+	states, err := c.sdk.GetUnread(ctx, queries, client.DialogPrefix(HookPrefix), client.Linearizable())
+	if err != nil {
+		return err
+	}
+	c.record.Badges = map[string]uint64{}
+	for _, state := range states {
+		c.record.Badges[string(state.User)] = state.Totals.Badge
+	}
+	if !c.record.BadgesAgree() {
+		return errors.New("a badge is not true yet")
 	}
 	return nil
 }

@@ -22,6 +22,8 @@ const (
 	Unnotified = "undelivered-missing"
 	// Needless is an undelivered event that came too early, or for a message that needs none.
 	Needless = "undelivered-needless"
+	// StaleBadge is a user whose newest badge is not its total.
+	StaleBadge = "badge-stale"
 )
 
 const (
@@ -69,9 +71,13 @@ func Check(record *Record) ([]checker.Anomaly, Counts) {
 	j := &judge{Record: record, described: map[string]int{}}
 	var messages []heard
 	undelivered := map[string][]heard{}
-	for _, h := range j.deduplicate() {
+	events := j.deduplicate()
+	for _, h := range events {
 		p := Place{h.Room, h.Seq}
 		switch m := j.message(p); {
+		case h.Type == TypeBadge:
+		case h.Type == TypeWithdrawn:
+			j.checkWithdrawal(h)
 		case h.Type != TypeMessage && h.Type != TypeUndelivered:
 			j.add(Wrong, p, "nothing in the run explains an event of the type %q", h.Type)
 		case m == nil || h.Message.ID != m.ID || h.Message.Body != m.ID:
@@ -85,6 +91,7 @@ func Check(record *Record) ([]checker.Anomaly, Counts) {
 		}
 	}
 	j.checkMessages(messages)
+	j.checkBadges(events)
 	users := slices.Concat(slices.Collect(maps.Keys(j.Inboxes)), slices.Collect(maps.Keys(undelivered)))
 	slices.Sort(users)
 	for _, user := range slices.Compact(users) {

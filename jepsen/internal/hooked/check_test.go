@@ -96,6 +96,8 @@ func TestGoodRecordPassesAndIsCounted(t *testing.T) {
 	}
 }
 
+var withdrawn = Event{ID: "withdrawn", Type: TypeWithdrawn, User: "bob", Room: "a", Seq: 4}
+
 type change struct {
 	name   string
 	change func(*Record)
@@ -115,6 +117,7 @@ var changes = map[string][]change{
 		{"a skipped one comes later", func(r *Record) { r.Arrivals[0].Events = nil }},
 	},
 	Wrong: {
+		{"withdrawn, but only stored", func(r *Record) { r.arrive(50, withdrawn) }},
 		{"a repetition has another id", func(r *Record) { r.Arrivals[4].Events[0].ID = "other" }},
 		{"a message that nobody sent", func(r *Record) { r.arrive(50, message("a", 6)) }},
 		{"a gap", func(r *Record) { r.arrive(50, Event{ID: "gap", Type: "gap"}) }},
@@ -147,7 +150,24 @@ var changes = map[string][]change{
 		{"no recipient", func(r *Record) { r.arrive(50, undelivered("carol", "b", 1, 1)) }},
 		{"too early", func(r *Record) { r.Arrivals[3].At = at(23.5) }},
 	},
+	StaleBadge: {
+		{"the total has changed", func(r *Record) { r.Badges = map[string]uint64{"bob": 1} }},
+		{"the true badge has a known id", func(r *Record) {
+			r.Badges = map[string]uint64{"bob": 1}
+			r.arrive(50, Event{ID: "x", Type: TypeBadge, User: "bob", Badge: 2, BadgeVersion: 1})
+			r.arrive(51, Event{ID: "x", Type: TypeBadge, User: "bob", Badge: 1, BadgeVersion: 2})
+		}},
+	},
 	"": {
+		{"an old badge comes late, and Carol was never notified", func(r *Record) {
+			r.Badges = map[string]uint64{"bob": 1, "carol": 3}
+			r.arrive(50, Event{ID: "new", Type: TypeBadge, User: "bob", Badge: 1, BadgeVersion: 2})
+			r.arrive(51, Event{ID: "old", Type: TypeBadge, User: "bob", Badge: 2, BadgeVersion: 1})
+		}},
+		{"read and withdrawn", func(r *Record) {
+			r.Acks[2].Read = true
+			r.arrive(50, withdrawn)
+		}},
 		{"stored late, with an event", func(r *Record) { r.arrive(38, undelivered("bob", "a", 5, 5)) }},
 		{"maybe stored, without an event", func(r *Record) { r.Acks[1].Outcome = history.Unknown }},
 		{"maybe stored, with an event", func(r *Record) {

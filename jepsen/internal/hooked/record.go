@@ -1,5 +1,6 @@
 // Package hooked judges what a backend has heard from a hook: each message at least once and in its timeline's order,
-// and an undelivered event for exactly those that no device has stored in time. It also is that backend.
+// an undelivered event for exactly those that no device has stored in time, and in the end each true badge. It also is
+// that backend.
 //
 // All times are those of this machine's clock, which the nodes' clocks must follow.
 package hooked
@@ -27,6 +28,8 @@ type Record struct {
 	Rooms   map[string]Room
 	Inboxes map[string][]Entry
 	Refused []Event
+	// Badges are the totals of the users when the last arrival was read.
+	Badges map[string]uint64
 }
 
 // Place is that of a message.
@@ -71,24 +74,30 @@ type Ack struct {
 	Place
 	Began, Ended time.Time
 	Outcome      history.Outcome
+	// Read says that the user has also read it.
+	Read bool `json:",omitempty"`
 }
 
 // The types of events that are judged, and the type of message that the receiver refuses.
 const (
 	TypeMessage     = "message"
 	TypeUndelivered = "undelivered"
+	TypeWithdrawn   = "withdrawn"
+	TypeBadge       = "badge"
 	TypePoison      = "poison"
 )
 
 // Event is the part of an event that is judged, as docs/hooks.md describes it.
 type Event struct {
-	ID      string `json:"id"`
-	Type    string `json:"type"`
-	Room    string `json:"timeline"`
-	Seq     uint64 `json:"seq_id,string"`
-	User    string `json:"user,omitempty"`
-	First   uint64 `json:"first_seq_id,string,omitempty"`
-	Message struct {
+	ID           string `json:"id"`
+	Type         string `json:"type"`
+	Room         string `json:"timeline"`
+	Seq          uint64 `json:"seq_id,string"`
+	User         string `json:"user,omitempty"`
+	First        uint64 `json:"first_seq_id,string,omitempty"`
+	Badge        uint64 `json:"badge,omitempty"`
+	BadgeVersion uint64 `json:"badge_version,string,omitempty"`
+	Message      struct {
 		ID   string `json:"message_id"`
 		Type string `json:"type"`
 		Body string `json:"body"`
