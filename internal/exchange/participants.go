@@ -10,6 +10,9 @@ import (
 type Conversation struct {
 	FanOut           *bool `json:"fan_out,omitempty"`
 	PrivateReadMarks *bool `json:"private_read_marks,omitempty"`
+	// AlwaysFanOut is false if the line has FanOut without it. An export has it only if it is true, because earlier
+	// versions refuse the field.
+	AlwaysFanOut *bool `json:"always_fan_out,omitempty"`
 }
 
 // Participant is a user in the timeline. Its line follows the timeline's messages.
@@ -38,6 +41,10 @@ func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
 	if c := r.Conversation; c != nil {
 		change.FanOut = c.FanOut
 		change.PrivateReadMarks = c.PrivateReadMarks
+		change.AlwaysFanOut = c.AlwaysFanOut
+		if c.AlwaysFanOut == nil && c.FanOut != nil {
+			change.AlwaysFanOut = new(false)
+		}
 	}
 	if p := r.Participant; p != nil {
 		join := tidemark.Join{User: tidemark.Principal(p.User), First: tidemark.SeqID(p.FirstSeqID)}

@@ -30,7 +30,7 @@ type Kind byte
 const (
 	// earliest has the earliest time of a timeline's messages, or NoTime. It exists only between two passes.
 	earliest Kind = iota + 1
-	// Settings has Source, Name, FanOut or PrivateReadMarks.
+	// Settings has Source, Name, FanOut, AlwaysFanOut or PrivateReadMarks.
 	Settings
 	// Message has Draft and Time.
 	Message
@@ -66,6 +66,7 @@ type Entry struct {
 	Source                   Source
 	Name                     string
 	FanOut, PrivateReadMarks *bool
+	AlwaysFanOut             *bool
 
 	// ordinal counts the entries in the order of the input. file is the index of File.
 	ordinal, file uint64
@@ -76,7 +77,7 @@ func appendEntry(b []byte, e *Entry) []byte {
 	for _, n := range [...]uint64{
 		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
 		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
-		uint64(e.Join.Role), uint64(e.Join.First), uint64(len(e.Attributes)),
+		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), uint64(len(e.Attributes)),
 	} {
 		b = binary.AppendUvarint(b, n)
 	}
@@ -147,6 +148,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.MadeID = d.number() == flagTrue
 	e.FanOut = d.flag()
 	e.PrivateReadMarks = d.flag()
+	e.AlwaysFanOut = d.flag()
 	e.Join.Role = tidemark.ParticipantRole(d.number())
 	e.Join.First = tidemark.SeqID(d.number())
 	attributes := d.number()

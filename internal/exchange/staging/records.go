@@ -60,6 +60,7 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 	if r.Conversation != nil {
 		err = s.Add(Entry{
 			Place: at, Kind: Settings, Draft: of, FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
+			AlwaysFanOut: change.AlwaysFanOut,
 		})
 	}
 	if err != nil || r.Participant == nil {

@@ -94,7 +94,8 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	}
 	change.FanOut = m.setting("fan-out", change.FanOut, !m.conversation.WithoutFanOut)
 	change.PrivateReadMarks = m.setting("private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
-	if len(change.Add) == 0 && change.FanOut == nil && change.PrivateReadMarks == nil {
+	change.AlwaysFanOut = m.setting("fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
+	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
 	}
 	set, err := m.c.SetParticipants(ctx, m.id, change)
@@ -117,6 +118,10 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 		err = nil // The attributes are full. Later imports take this change for one of the cluster.
 	}
 	return joined, err
+}
+
+func hasSettings(change *tidemark.ParticipantChange) bool {
+	return change.FanOut != nil || change.PrivateReadMarks != nil || change.AlwaysFanOut != nil
 }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.

@@ -86,7 +86,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.begin(ctx, nil); err != nil {
 		return err
 	}
-	if t.change.FanOut != nil || t.change.PrivateReadMarks != nil {
+	if hasSettings(&t.change) {
 		if err := t.addMembers(ctx, nil); err != nil {
 			return err
 		}
@@ -158,6 +158,9 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 	if e.FanOut != nil {
 		t.change.FanOut = e.FanOut
 		t.fanOutGiven = true
+	}
+	if e.AlwaysFanOut != nil {
+		t.change.AlwaysFanOut = e.AlwaysFanOut
 	}
 	if e.PrivateReadMarks != nil {
 		t.change.PrivateReadMarks = e.PrivateReadMarks

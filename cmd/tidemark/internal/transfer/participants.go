@@ -23,10 +23,11 @@ func (e *Export) participants(
 	if err != nil {
 		return 0, err
 	}
-	err = lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: &exchange.Conversation{
-		FanOut: new(!settings.WithoutFanOut), PrivateReadMarks: &settings.PrivateReadMarks,
-	}})
-	if err != nil {
+	line := &exchange.Conversation{FanOut: new(!settings.WithoutFanOut), PrivateReadMarks: &settings.PrivateReadMarks}
+	if settings.AlwaysFanOut {
+		line.AlwaysFanOut = new(true)
+	}
+	if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: line}); err != nil {
 		return 0, err
 	}
 	for p, err := range c.Participants(ctx, head.ID, client.Session()) {
