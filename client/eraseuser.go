@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -23,9 +24,9 @@ type UserErased struct {
 // erasingCalls is how many calls of one EraseUser are in flight.
 const erasingCalls = 32
 
-// EraseUser removes a user from all conversations, redacts every message that it has sent, removes its cursors and
-// its place in recipient sets, and deletes its inboxes. It needs the verb admin. Revoke the user's credentials first,
-// or it can go on writing where grants allow that.
+// EraseUser removes a user from all conversations, redacts every message that it has sent, removes its dialogs,
+// mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb admin. Revoke the user's
+// credentials first, or it can go on writing where grants allow that.
 //
 // It searches all timelines, which can take long. After an error, call it again: what is done is not done twice.
 // progress may be nil; it is called after each step. The text leaves the files by the cluster's deadline for erasing.
@@ -41,7 +42,7 @@ func (c *Client) EraseUser(
 	e := &userEraser{c: c, user: user, progress: progress}
 	// A caller without the verb admin must be refused before it has removed anything.
 	_, err := e.find(ctx, "")
-	for _, step := range []func(context.Context) error{e.leave, e.search, e.deleteInboxes} {
+	for _, step := range []func(context.Context) error{e.leave, e.search, e.redactMutes, e.deleteInboxes} {
 		if err == nil {
 			err = e.unlessDamaged(step(ctx))
 		}
@@ -154,6 +155,25 @@ func (e *userEraser) erase(ctx context.Context, calls *errgroup.Group, trace *pb
 			return counted(&e.cursors, n, err)
 		})
 	}
+}
+
+// redactMutes removes the mutes that the search does not find, because a backend has sent them under another name.
+func (e *userEraser) redactMutes(ctx context.Context) error {
+	settings := tidemark.TimelineID(tidemark.SettingsPrefix + e.user)
+	for m, err := range e.c.Messages(ctx, settings, Linearizable()) {
+		if errors.Is(err, tidemark.ErrTimelineNotFound) {
+			return nil
+		}
+		if err == nil && m.Revises == nil && m.Source == nil && strings.HasPrefix(m.Type, tidemark.MuteTypePrefix) {
+			_, err = e.c.Redact(ctx, settings, m.SeqID)
+			err = counted(&e.messages, 1, err)
+		}
+		if err != nil {
+			return err
+		}
+		e.report()
+	}
+	return nil
 }
 
 // deleteInboxes comes last, because each step before it may add to the user's inbox.
