@@ -82,8 +82,8 @@ export function Changes({ params: { prefix } }: { params: Params }) {
               <Table name="Changes" rows={changes} id={(c) => c.position} empty="No change yet." columns={{
                 Timeline: (c) => <TimelineLink id={c.timeline} />,
                 Change: whatOf,
-                Time: (c) => c.appended && <Time of={c.appended.server_time} />,
-                Sender: (c) => c.appended?.sender,
+                Time: (c) => (c.appended ?? c.changed_at) && <Time of={c.appended?.server_time ?? c.changed_at} />,
+                Sender: (c) => c.appended?.sender ?? c.actor,
                 Content: (c) => c.appended && <Content of={c.appended} shown={shown} />,
               }} />
             </>

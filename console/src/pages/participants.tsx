@@ -8,6 +8,7 @@ import { useLoad } from "../load.js";
 import { explainingAge, isTooOld, roleName, roleNames, roleOf, tooOld } from "../participation.js";
 import { go, href, type Params } from "../route.js";
 import { Facts, Form, Note, pageSize, Section, Show, Table, Time, TimelineLink, usePages, type Fields } from "../ui.js";
+import { Dialogs } from "./dialogs.js";
 
 export const UserLink = ({ user }: { user: string }) => <a href={href("conversations", { user })}>{user}</a>;
 
@@ -48,13 +49,16 @@ function joining(timeline: string, fields: Fields, history: string, values: Para
   return {
     fields: {
       ...fields, role: { label: "Role", options: roleNames }, sees: { label: "Sees", options: [history, wholeHistory] },
+      ...(!values.user && { earlier: { label: "Earlier messages are", options: ["unread", "read"] } }),
     },
     values,
-    command: ({ user = values.user, role, sees }: Params) => command("participants", timeline,
-      `--add=${user || "USER"}`, `--role=${role}`, sees === wholeHistory && "--history=all"),
-    run(signal: AbortSignal, { user = values.user, role, sees }: Params) {
+    command: ({ user = values.user, role, sees, earlier }: Params) => command("participants", timeline,
+      `--add=${user || "USER"}`, `--role=${role}`, sees === wholeHistory && "--history=all",
+      earlier === "read" && "--mark-read"),
+    run(signal: AbortSignal, { user = values.user, role, sees, earlier }: Params) {
       const first_seq_id = sees === wholeHistory ? "1" : "0";
-      return change({ timeline, add: [{ user, role: roleOf(role!), first_seq_id }] }, signal);
+      const mark_read = earlier === "read" || undefined; // an older node refuses the field
+      return change({ timeline, add: [{ user, role: roleOf(role!), first_seq_id, mark_read }] }, signal);
     },
   };
 }
@@ -87,6 +91,7 @@ const Settings = ({ of }: { of: Conversation }) => (
   <Facts of={{
     Count: `${plural(of.count, "participant")}, in version ${of.version}`,
     "Fan-out": of.fan_out ? "to the inbox of each participant" : "off: participants read the timeline itself",
+    Delivers: of.fan_out && (of.always_fan_out ? "every append" : "the appends that ask for fan-out"),
     "Read marks": of.private_read_marks ? "private" : "shown to all participants",
   }} />
 );
@@ -135,6 +140,8 @@ export const Conversations = ({ params: { user } }: { params: Params }) => (
       fields={{ user: { label: "User", required: true } }} values={{ user }} button="List"
       send={(values) => go("conversations", values)}
     />
-    {user ? <ConversationsOf user={user} /> : <p class="soft">Name a user to see where it is a participant.</p>}
+    {user
+      ? <><Dialogs user={user} /><ConversationsOf user={user} /></>
+      : <p class="soft">Name a user to see its dialogs, and where it is a participant.</p>}
   </>
 );
