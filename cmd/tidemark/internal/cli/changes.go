@@ -2,8 +2,10 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +22,8 @@ type feedFlags struct {
 	prefix       string
 	follow       bool
 	participants bool
+	dialogs      bool
+	inboxes      bool
 	limit        int
 }
 
@@ -53,6 +57,12 @@ node. Each change is one line of JSON with -o json too.`,
 			if f.participants {
 				options = append(options, client.ChangesWithParticipants())
 			}
+			if f.dialogs {
+				options = append(options, client.ChangesWithDialogs())
+			}
+			if f.inboxes {
+				options = append(options, client.ChangesWithInboxes())
+			}
 			return a.changes(cmd.Context(), &f, from, options)
 		},
 	}
@@ -61,7 +71,9 @@ node. Each change is one line of JSON with -o json too.`,
 	flags.BoolVar(&f.now, "now", false, "start after the newest change")
 	flags.StringVar(&f.prefix, "prefix", "", prefixUsage)
 	flags.BoolVar(&f.follow, "follow", false, "continue with new changes until Ctrl-C")
-	flags.BoolVar(&f.participants, "participants", false, "also print who joins, changes and leaves")
+	flags.BoolVar(&f.participants, "participants", false, "also print who joins, changes and leaves, when and by whom")
+	flags.BoolVar(&f.dialogs, "dialogs", false, "also print whose dialog may have changed, and when")
+	flags.BoolVar(&f.inboxes, "inboxes", false, "print how many inboxes got each message, and in JSON which")
 	flags.IntVar(&f.limit, "limit", 0, "stop after this many changes; 0 for no limit")
 	cmd.MarkFlagsMutuallyExclusive("from", "now")
 	return cmd
@@ -82,7 +94,7 @@ func (a *app) changes(
 		return err
 	}
 	defer feed.Close()
-	p := feedPrinter{app: a, left: f.limit, feed: from.Feed}
+	p := feedPrinter{app: a, left: f.limit, feed: from.Feed, times: f.participants || f.dialogs, inboxes: f.inboxes}
 	print := func(ctx context.Context, progress func()) error {
 		for {
 			batch, err := feed.Next(ctx)
@@ -113,6 +125,8 @@ func (a *app) changes(
 type feedPrinter struct {
 	app    *app
 	headed bool
+	// times and inboxes add columns to the table.
+	times, inboxes bool
 	// left is the number of changes still to print; 0 for all.
 	left int
 	// at is the position after the last change that was printed.
@@ -123,7 +137,7 @@ type feedPrinter struct {
 	exceptions []byte
 }
 
-// changeDocument is a change in JSON. Change is appended, gone, trimmed, deleted, participant or removed.
+// changeDocument is a change in JSON. Change is appended, gone, trimmed, deleted, participant, removed or dialog.
 type changeDocument struct {
 	Position string `json:"position"`
 	Timeline string `json:"timeline"`
@@ -132,9 +146,19 @@ type changeDocument struct {
 	// before a deletion.
 	SeqID   uint64           `json:"seq_id,string"`
 	Message *exchange.Record `json:"message,omitempty"`
-	// User and Role are those of a participant, whose first message is SeqID.
-	User string `json:"user,omitempty"`
-	Role string `json:"role,omitempty"`
+	// User and Role are those of a participant, whose first message is SeqID. User is also that of a dialog, and empty
+	// for all dialogs of the timeline.
+	User       string             `json:"user,omitempty"`
+	Role       string             `json:"role,omitempty"`
+	ChangedAt  time.Time          `json:"changed_at,omitzero"`
+	Actor      string             `json:"actor,omitempty"`
+	Inboxes    []deliveryDocument `json:"inboxes,omitempty"`
+	InboxCount int                `json:"inbox_count,omitempty"`
+}
+
+type deliveryDocument struct {
+	Inbox tidemark.TimelineID `json:"inbox"`
+	SeqID uint64              `json:"seq_id,string"`
 }
 
 // print returns done after the last change that was asked for.
@@ -175,35 +199,28 @@ func (p *feedPrinter) warnOfExceptions(exceptions []byte) {
 func (p *feedPrinter) change(t *table, c *client.Change) error {
 	what := map[tidemark.ChangeKind]string{
 		tidemark.ChangeAppended: "appended", tidemark.ChangeTrimmed: "trimmed", tidemark.ChangeDeleted: "deleted",
+		tidemark.ChangeDialog: "dialog",
 	}[c.Kind]
 	if c.Kind == tidemark.ChangeAppended && c.Message == nil {
 		what = "gone"
 	}
-	var user, role string
+	user, role := string(c.User), ""
 	if c.Participant != nil {
 		user, role = string(c.Participant.User), c.Participant.Role.String()
 		if what = "participant"; role == "" {
 			what = "removed"
 		}
 	}
-	if p.app.global.output == outputTable {
-		if !p.headed {
-			p.headed = true
-			t.row("TIMELINE", "CHANGE", "SEQ", "SENDER", "PAYLOAD")
-		}
-		cells := []any{c.Timeline, what, c.SeqID}
-		if c.Message != nil {
-			cells = append(cells, c.Message.Sender, contentText(c.Message))
-		}
-		if c.Participant != nil {
-			cells = append(cells, user, role)
-		}
-		t.row(cells...)
-		return nil
-	}
 	document := changeDocument{
 		Position: c.Position.String(), Timeline: string(c.Timeline), Change: what, SeqID: uint64(c.SeqID),
-		User: user, Role: role,
+		User: user, Role: role, ChangedAt: c.Time, Actor: string(c.Actor), InboxCount: c.InboxCount,
+	}
+	if p.app.global.output == outputTable {
+		p.row(t, c, &document)
+		return nil
+	}
+	for _, entry := range c.Inboxes() {
+		document.Inboxes = append(document.Inboxes, deliveryDocument{entry.Inbox, uint64(entry.SeqID)})
 	}
 	if c.Message != nil {
 		record, err := recordOf(c.Message)
@@ -213,4 +230,32 @@ func (p *feedPrinter) change(t *table, c *client.Change) error {
 		document.Message = &record
 	}
 	return p.app.printJSONLine(document)
+}
+
+func (p *feedPrinter) row(t *table, c *client.Change, d *changeDocument) {
+	heading := []any{"TIMELINE", "CHANGE", "SEQ", "SENDER", "PAYLOAD"}
+	cells := []any{c.Timeline, d.Change}
+	at := c.Time
+	switch {
+	case c.Message != nil:
+		cells = append(cells, c.SeqID, c.Message.Sender, contentText(c.Message))
+		at = c.Message.ServerTime
+	case c.Kind == tidemark.ChangeDialog:
+		cells = append(cells, "-", cmp.Or(d.User, "(all users)"), "")
+	default:
+		cells = append(cells, c.SeqID, d.User, d.Role)
+	}
+	if p.times {
+		heading = append(heading, "TIME", "ACTOR")
+		cells = append(cells, at, cmp.Or(d.Actor, "-"))
+	}
+	if p.inboxes {
+		heading = append(heading, "INBOXES")
+		cells = append(cells, c.InboxCount)
+	}
+	if !p.headed {
+		p.headed = true
+		t.row(heading...)
+	}
+	t.row(cells...)
 }

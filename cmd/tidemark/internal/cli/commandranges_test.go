@@ -42,6 +42,9 @@ var commandRanges = []commandRange{
 	{"changes", "limit", counts, "", ""},
 	{"cursors NAME" + local, "max-staleness", durations, "", ""},
 	{"cursors NAME", "read-at-least", unsigned, "", ""},
+	{"dialog NAME --user nobody", "mute-for", ends{"0s", "1ns", "100y", "100y1s"}, "no dialog", "no dialog"},
+	{"dialogs bob", "limit", counts, "", ""},
+	{"dialogs bob" + local, "max-staleness", durations, "", ""},
 	{"explain NAME", "seq", seqIDs, "", "does not exist"},
 	{"get NAME 1" + local, "max-staleness", durations, "", ""},
 	{"get NAME", "seq", seqIDs, "", "does not exist"},
@@ -81,6 +84,7 @@ var commandRanges = []commandRange{
 	{"timelines --sort bytes", "top", ends{"0", "1", "1000", "1001"}, "", ""},
 	{"trim NAME", "first", seqIDs, "", "limit is 1 to 2"},
 	{"trim NAME", "keep", unsigned, "", ""},
+	{"unread bob" + local, "max-staleness", durations, "", ""},
 	{"verify NAME" + local, "max-staleness", durations, "", ""},
 }
 

@@ -90,7 +90,10 @@ func leaveCommand(a *app) *cobra.Command {
 		Use:   "leave TIMELINE… --reader R",
 		Short: "Remove a reader's cursors",
 		Long: `Remove a reader's cursors from timelines. Retention that waits for all readers then no longer
-waits for this one. It is no error if the reader has no cursor.`,
+waits for this one. It is no error if the reader has no cursor.
+
+The cluster refuses to remove the own cursor of a participant, which is its dialog. To take a user out
+of a conversation, use "tidemark participants --remove".`,
 		Example: "  tidemark leave conv/42 --reader alice#phone",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -210,13 +213,17 @@ func countCursors(
 // printPartial prints the cursors that a call has returned, and returns its error for the others.
 func (a *app) printPartial(cursors []client.Cursor, err error) error {
 	if len(cursors) == 0 && err != nil {
-		// The text of a PartialError says that the others are done.
-		if partial, ok := errors.AsType[*client.PartialError](err); ok {
-			return errors.Join(partial.Unwrap()...)
-		}
-		return err
+		return withoutOthers(err)
 	}
 	return errors.Join(printCursors(a, cursors), err)
+}
+
+// withoutOthers is for a call in which no timeline has succeeded: the text of a PartialError says that others are done.
+func withoutOthers(err error) error {
+	if partial, ok := errors.AsType[*client.PartialError](err); ok {
+		return errors.Join(partial.Unwrap()...)
+	}
+	return err
 }
 
 func printCursors(a *app, cursors []client.Cursor) error {

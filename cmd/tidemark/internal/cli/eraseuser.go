@@ -17,7 +17,8 @@ func eraseUserCommand(a *app) *cobra.Command {
 		Use:   "erase-user USER",
 		Short: "Redact all messages of a user, and remove it everywhere",
 		Long: `Remove a user from all conversations and recipient sets, redact every message that it has sent, and
-delete its cursors and inboxes, for good. It needs the verb admin. Revoke the user's credentials first.
+delete its dialogs, mutes, cursors and inboxes, for good. It needs the verb admin. Revoke the user's
+credentials first.
 
 The command searches all timelines. If it is interrupted, run it again: it skips what is done. The text
 leaves the files within --erase-within, or at once with "tidemark erase". The user's name stays as the

@@ -321,7 +321,8 @@ trimmed since then, the command reports where the timeline begins now. It verifi
 The file appears under its name only when it is complete. The summary goes to standard error.
 A timeline that needs a damaged object of the archive is named and left out, and the command then fails.
 
-An export has the participants, but no cursors, recipient sets, attributes of timelines or policies.`,
+An export has the participants, but no cursors, recipient sets, attributes of timelines or policies.
+Of dialogs it has only the mutes, which are messages below settings/.`,
 		Example: `  tidemark export messages.jsonl.gz
   tidemark export --prefix conv/ > conversations.jsonl`,
 		Args: cobra.MaximumNArgs(1),
@@ -415,7 +416,7 @@ func printExported(a *app, summary transfer.Exported) error {
 		if summary.Participants > 0 {
 			t.row("exported " + counted(summary.Participants, "participant"))
 		}
-		t.row("left out: cursors, recipient sets, attributes of timelines, policies")
+		t.row("left out: cursors, recipient sets, attributes of timelines, policies, dialogs but for their mutes")
 		for _, trimmed := range summary.Trimmed {
 			t.row(fmt.Sprintf("%s was trimmed during the export: it begins with message %d",
 				trimmed.Timeline, trimmed.First))

@@ -19,6 +19,7 @@ type participantFlags struct {
 	user, role, history        string
 	message, sender, messageID string
 	fanOut, privateReadMarks   bool
+	alwaysFanOut, markRead     bool
 	expected                   uint64
 }
 
@@ -34,8 +35,8 @@ a setting, change them instead, in one step of at most 1,000 users. It is safe t
 A participant has what the grants with --participants allow, from its join to its removal. A writer
 reads and writes, a reader only reads, and a moderator also redacts the messages of others. Adding a
 participant again changes only what --role and --history all say.`,
-		Example: `  tidemark participants conv/42 --add alice --add bob
-  tidemark participants conv/42 --add carol --role moderator --history all
+		Example: `  tidemark participants conv/42 --add alice --add bob --always-fan-out
+  tidemark participants conv/42 --add carol --role moderator --history all --mark-read
   tidemark participants conv/42 --remove bob --message "bob has left"
   tidemark participants conv/42
   tidemark participants --user alice`,
@@ -49,6 +50,9 @@ participant again changes only what --role and --history all say.`,
 	flags.StringArrayVar(&f.remove, "remove", nil, "remove this `user`; may be repeated")
 	flags.StringVar(&f.role, "role", "", "`role` of the added users: reader, writer or moderator; new ones are writers")
 	flags.StringVar(&f.history, "history", "none", "earlier messages that the added users see: `all|none`")
+	flags.BoolVar(&f.markRead, "mark-read", false, "mark the earlier messages as read for the users who are new")
+	flags.BoolVar(&f.alwaysFanOut, "always-fan-out", false,
+		"deliver every append to the inboxes, whether or not it asks for that; =false ends this")
 	flags.BoolVar(&f.fanOut, "fan-out", true,
 		"deliver to the inboxes of up to 10,000 participants; --fan-out=false allows 1,000,000")
 	flags.BoolVar(&f.privateReadMarks, "private-read-marks", false,
@@ -62,10 +66,11 @@ participant again changes only what --role and --history all say.`,
 
 func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []string) error {
 	given := cmd.Flags().Changed
-	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks")
+	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks") ||
+		given("always-fan-out")
 	switch {
-	case len(f.add) == 0 && (given("role") || given("history")):
-		return exit.Usagef("--role and --history go with --add")
+	case len(f.add) == 0 && (given("role") || given("history") || given("mark-read")):
+		return exit.Usagef("--role, --history and --mark-read go with --add")
 	case !given("message") && (given("sender") || given("message-id")):
 		return exit.Usagef("--sender and --message-id go with --message")
 	case !changes && (given("message") || given("expected-version")):
@@ -95,7 +100,7 @@ func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []strin
 
 // change returns what the flags ask for. given reports whether a flag was given.
 func (f *participantFlags) change(given func(string) bool) (change tidemark.ParticipantChange, err error) {
-	var join tidemark.Join
+	join := tidemark.Join{MarkRead: f.markRead}
 	if given("role") {
 		if join.Role, err = tidemark.ParseParticipantRole("--role", f.role); err != nil {
 			return change, err
@@ -121,6 +126,9 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	if given("private-read-marks") {
 		change.PrivateReadMarks = &f.privateReadMarks
 	}
+	if given("always-fan-out") {
+		change.AlwaysFanOut = &f.alwaysFanOut
+	}
 	if given("expected-version") {
 		change.ExpectedVersion = &f.expected
 	}
@@ -139,15 +147,17 @@ func setParticipants(
 		if set.Version == 0 { // the caller has removed itself, or the timeline has never had participants
 			return a.printOne(map[string]any{"timeline": id}, func(t *table) { t.row("not in " + string(id)) })
 		}
-		return a.printOne(struct {
+		document := struct {
 			Timeline         string `json:"timeline"`
 			Version          uint64 `json:"version,string"`
 			Count            uint64 `json:"count,string"`
 			FanOut           bool   `json:"fan_out"`
 			PrivateReadMarks bool   `json:"private_read_marks"`
-		}{string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks}, func(t *table) {
-			t.row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS")
-			t.row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks)
+			AlwaysFanOut     bool   `json:"always_fan_out"`
+		}{string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut}
+		return a.printOne(document, func(t *table) {
+			t.row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS", "ALWAYS FAN-OUT")
+			t.row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut)
 		})
 	})
 }

@@ -19,7 +19,10 @@ func recipientsCommand(a *app) *cobra.Command {
 		Use:   "recipients TIMELINE",
 		Short: "List or change the recipient set of a timeline",
 		Long: `List the recipient set of a timeline: the inboxes that "append --fan-out" delivers to. With --add,
---remove or --replace, change the set instead, in one step of at most 1,000 inboxes.`,
+--remove or --replace, change the set instead, in one step of at most 1,000 inboxes.
+
+The cluster refuses a change that drops the inbox of a participant. To take a user out of a
+conversation, use "tidemark participants --remove".`,
 		Example: `  tidemark recipients conv/42 --add inbox/alice --add inbox/bob
   tidemark recipients conv/42`,
 		Args: cobra.ExactArgs(1),

@@ -1,0 +1,209 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/exit"
+)
+
+// longestMute keeps the end of a mute within the range of tidemark.Time.
+const longestMute = 100 * 365 * 24 * time.Hour
+
+// dialogFlags are the flags of dialog.
+type dialogFlags struct {
+	user                 string
+	mute, pin, hide      oppositeFlags
+	muteFor              time.Duration
+	muteUntil            string
+	markUnread, markRead bool
+	set, remove          []string
+}
+
+// oppositeFlags are two flags such as --pin and --unpin.
+type oppositeFlags struct {
+	name    string
+	on, off bool
+}
+
+func (o *oppositeFlags) register(cmd *cobra.Command, name, onUsage, offUsage string) {
+	o.name = name
+	cmd.Flags().BoolVar(&o.on, name, false, onUsage)
+	cmd.Flags().BoolVar(&o.off, "un"+name, false, offUsage)
+	cmd.MarkFlagsMutuallyExclusive(name, "un"+name)
+}
+
+// value returns nil if the setting is to stay. --pin=false is the same as --unpin.
+func (o *oppositeFlags) value(given func(string) bool) *bool {
+	if given(o.name) || o.off {
+		return &o.on
+	}
+	return nil
+}
+
+func dialogCommand(a *app) *cobra.Command {
+	var f dialogFlags
+	cmd := &cobra.Command{
+		Use:        "dialog TIMELINE --user USER",
+		SuggestFor: []string{"mute", "unmute", "pin", "hide"},
+		Short:      "Show, mute, pin, hide or mark a conversation for one user",
+		Long: `Change the dialog of a user in a conversation, and print it. Without a change, only print it. All
+devices of the user see the change. A muted dialog keeps its unread count, but is not in the badge.
+
+--hide also clears the present messages for the user. --unhide does not bring them back;
+"tidemark ack --floor 0 --rewind" does.`,
+		Example: `  tidemark dialog conv/42 --user alice --pin --mute-for 8h
+  tidemark dialog conv/42 --user alice --unmute --set folder=work
+  tidemark dialog conv/42 --user alice`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			change, err := f.change(tidemark.TimelineID(args[0]), cmd.Flags().Changed)
+			if err != nil {
+				return &exit.UsageError{Err: err}
+			}
+			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				dialog, err := change.apply(ctx, c)
+				if err != nil {
+					return err
+				}
+				return printDialog(a, dialog)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.user, "user", "", "`name` of the user")
+	f.mute.register(cmd, "mute", "mute the conversation without an end", "end the mute")
+	flags.DurationVar(&f.muteFor, "mute-for", 0, "mute it for this long")
+	flags.StringVar(&f.muteUntil, "mute-until", "", "mute it until this time, in `RFC3339`")
+	f.pin.register(cmd, "pin", "list it before those that are not pinned", "remove the pin")
+	f.hide.register(cmd, "hide", "clear it, and leave it out of the list until its next message", "list it again")
+	flags.BoolVar(&f.markUnread, "mark-unread", false, "mark it as unread, which changes no count of messages")
+	flags.BoolVar(&f.markRead, "mark-read", false, "mark all its messages as read, and undo --mark-unread")
+	flags.StringArrayVar(&f.set, "set", nil, "attribute of the dialog to set, `KEY=VALUE`; may be repeated")
+	flags.StringArrayVar(&f.remove, "remove", nil, "`key` of an attribute to remove; may be repeated")
+	cmd.MarkFlagsMutuallyExclusive("mute-for", "mute-until", "unmute")
+	cmd.MarkFlagsMutuallyExclusive("mark-unread", "mark-read")
+	if err := cmd.MarkFlagRequired("user"); err != nil {
+		panic(err)
+	}
+	return cmd
+}
+
+// dialogChange is what the flags ask for. hidden and markRead depend on the state of the dialog.
+type dialogChange struct {
+	user     tidemark.Principal
+	update   tidemark.DialogUpdate
+	hidden   *bool
+	markRead bool
+}
+
+func (f *dialogFlags) change(id tidemark.TimelineID, given func(string) bool) (*dialogChange, error) {
+	user := tidemark.Principal(f.user)
+	if err := errors.Join(id.Validate("TIMELINE"), user.ValidateUser("--user")); err != nil {
+		return nil, err
+	}
+	attributes, err := parseAttributes("--set", f.set)
+	if err != nil {
+		return nil, err
+	}
+	update := tidemark.DialogUpdate{
+		Timeline: id, Muted: f.mute.value(given), Pinned: f.pin.value(given),
+		SetAttributes: tidemark.AttributesFromMap(attributes), RemoveAttributes: f.remove,
+	}
+	if update.MutedUntil, err = f.endOfMute(given); err != nil {
+		return nil, err
+	}
+	if update.MutedUntil != 0 && update.Muted == nil {
+		update.Muted = new(true)
+	}
+	if given("mark-unread") || f.markRead {
+		update.MarkedUnread = &f.markUnread
+	}
+	return &dialogChange{user: user, update: update, hidden: f.hide.value(given), markRead: f.markRead}, nil
+}
+
+// endOfMute returns 0 if no flag gives one. It refuses a time of the past, which would end a mute.
+func (f *dialogFlags) endOfMute(given func(string) bool) (tidemark.Time, error) {
+	switch {
+	case given("mute-for"):
+		if f.muteFor <= 0 || f.muteFor > longestMute {
+			return 0, fmt.Errorf("--mute-for must be positive and at most 100y; it is %v", f.muteFor)
+		}
+		return tidemark.TimeOf("--mute-for", time.Now().Add(f.muteFor))
+	case given("mute-until"):
+		end, err := parseTime("--mute-until", f.muteUntil)
+		if err != nil {
+			return 0, err
+		}
+		if !end.After(time.Now()) {
+			return 0, fmt.Errorf("--mute-until must be in the future; it is %q", f.muteUntil)
+		}
+		return tidemark.TimeOf("--mute-until", end)
+	}
+	return 0, nil
+}
+
+// apply returns the dialog after the change.
+func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dialog, error) {
+	dialog, err := d.find(ctx, c)
+	if err != nil {
+		return dialog, err
+	}
+	u := d.update
+	if d.markRead {
+		u.Read = dialog.Last
+	}
+	if d.hidden != nil && *d.hidden {
+		u.HideBefore = dialog.Last + 1
+	}
+	updates := u.Muted != nil || u.Pinned != nil || u.MarkedUnread != nil || u.HideBefore != 0 ||
+		len(u.SetAttributes)+len(u.RemoveAttributes) > 0
+	if !updates && d.hidden == nil {
+		return dialog, nil
+	}
+	if updates {
+		if _, err := c.UpdateDialogs(ctx, d.user, u); err != nil {
+			return dialog, withoutOthers(err)
+		}
+	}
+	if d.hidden != nil && !*d.hidden { // An update can only raise HiddenBefore.
+		marker := tidemark.ReaderID(string(d.user) + "#" + tidemark.HiddenDevice)
+		if _, err := c.DeleteCursors(ctx, marker, u.Timeline); err != nil {
+			return dialog, fmt.Errorf("--unhide failed, any other changes are done: %w", err)
+		}
+	}
+	if dialog, err = d.find(ctx, c); err != nil {
+		return dialog, fmt.Errorf("the change is done, but reading the dialog again failed: %w", err)
+	}
+	return dialog, nil
+}
+
+func (d *dialogChange) find(ctx context.Context, c *client.Client) (client.Dialog, error) {
+	id := d.update.Timeline
+	for dialog, err := range c.Dialogs(ctx, d.user, client.DialogPrefix(string(id)), client.HiddenDialogs()) {
+		if err != nil || dialog.Timeline == id {
+			return dialog, err
+		}
+	}
+	return client.Dialog{}, fmt.Errorf(
+		`%s has no dialog in %q that you may see; "tidemark participants" adds a user to a conversation`, d.user, id)
+}
+
+func printDialog(a *app, dialog client.Dialog) error {
+	document, err := dialogDocumentOf(&dialog)
+	if err != nil {
+		return err
+	}
+	return a.printOne(document, func(t *table) {
+		dialogRows(t, []client.Dialog{dialog}, false)
+		for _, attribute := range dialog.Attributes {
+			t.row("attribute " + attribute.Key + "=" + attribute.Value)
+		}
+	})
+}
