@@ -37,6 +37,8 @@ type fleet struct {
 	sign    signer
 	checker *checker
 	traffic traffic
+	// receiver gets the notifications of the users who have no phone here.
+	receiver receiver
 	// lastError is the last failure that a phone has retried after.
 	lastError atomic.Pointer[error]
 	phones    []*phone
@@ -167,6 +169,9 @@ func (t *traffic) sent(f *pb.DeviceFrame) {
 }
 
 func (t *traffic) received(f *pb.GatewayFrame) {
+	if lacksDialogs(f.GetProblem()) { // it is no sign of overload
+		return
+	}
 	if field := f.ProtoReflect().WhichOneof(frameFields); field != nil { // a newer gateway may have more
 		t.frames[field.Number()].Add(1)
 	}

@@ -27,7 +27,7 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 		t := p.thread(news.Head.GetTimeline())
 		if t.announce(news.Head.GetSeqId()); t == p.inbox {
 			l.streamed = news.Head.GetSeqId()
-			l.listed = false
+			l.listed = l.listed && l.dialogs
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		t := p.thread(news.CaughtUp.GetTimeline())
@@ -42,6 +42,8 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 			t.subscribed = false
 			p.pause(news.Ended, now)
 		}
+	case *pb.GatewayFrame_DialogsChanged:
+		p.takeDialogsChanged(news.DialogsChanged, now)
 	case *pb.GatewayFrame_Receipt:
 		p.takeReceipt(news.Receipt)
 	case *pb.GatewayFrame_Receipts:
@@ -143,20 +145,24 @@ func (p *phone) takeCursors(f *pb.GatewayFrame) {
 		p.wrong("may not read %s: %s", failed.GetTimeline(), failed.GetError().GetReason())
 	}
 	for _, c := range f.GetListCursors().GetCursors() {
-		t := p.thread(c.GetTimeline())
-		if t == nil || t == p.inbox {
-			continue
-		}
-		// An answer that is older than what the phone knows is asked for again.
-		outdated := c.GetLastSeqId() < t.complete
-		t.stale = outdated || c.GetReadSeqId() < t.read
-		t.announce(c.GetLastSeqId())
-		t.takeRead(c.GetReadSeqId())
-		if c.GetPreview() != nil {
-			t.unseen = outdated
-		}
-		if newest := c.GetPreview().GetNewest(); t.digest == nil && newest.GetSeqId() == t.complete {
-			t.digest = newest.GetDigest()
-		}
+		p.takeCursor(c)
+	}
+}
+
+func (p *phone) takeCursor(c *pb.Cursor) {
+	t := p.thread(c.GetTimeline())
+	if t == nil || t == p.inbox {
+		return
+	}
+	// An answer that is older than what the phone knows is asked for again.
+	outdated := c.GetLastSeqId() < t.complete
+	t.stale = outdated || c.GetReadSeqId() < t.read
+	t.announce(c.GetLastSeqId())
+	t.takeRead(c.GetReadSeqId())
+	if c.GetPreview() != nil {
+		t.unseen = outdated
+	}
+	if newest := c.GetPreview().GetNewest(); t.digest == nil && newest.GetSeqId() == t.complete {
+		t.digest = newest.GetDigest()
 	}
 }

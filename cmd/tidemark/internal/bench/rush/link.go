@@ -36,10 +36,9 @@ type link struct {
 	// waiting has the requests without an answer, the oldest first, and busy their kinds.
 	waiting []question
 	busy    [kinds]bool
-	// greeted says that the first answer has come, live that the inbox has caught up, and listed that the list was
-	// asked for.
-	greeted, live, listed bool
-	pageToken             string
+	// greeted says that the first answer has come, and live that the inbox has caught up.
+	greeted, live bool
+	listing
 	// streamed is the last SeqId of the inbox that the subscription has told of.
 	streamed uint64
 	// These are the requests of the app that have yet to be sent.
@@ -95,6 +94,7 @@ func (p *phone) connect() error {
 	defer l.timer.Stop()
 	p.step(func(now time.Time) {
 		p.link = l
+		p.beginListing(welcome.GetKnowsDialogs())
 		l.pingAt = now
 		l.welcomed(welcome, now)
 		l.watchDue = p.onScreen != nil
@@ -213,6 +213,8 @@ func (p *phone) answer(f *pb.GatewayFrame, now time.Time) {
 		if p.failingSince = (time.Time{}); q.answered != nil {
 			q.answered(f)
 		}
+	case q.kind == counting && lacksDialogs(f.GetProblem()) && (l.dialogs || !l.retryAt.IsZero()):
+		p.fallBack(now)
 	case q.kind == signalling: // a signal may be lost
 		p.refused(f.GetProblem())
 	default:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"os"
@@ -118,7 +117,7 @@ func (l *local) grant(ctx context.Context) error {
 }
 
 // startFull starts a search server, and a hook that posts to a backend in this process.
-func (l *local) startFull(ctx context.Context) error {
+func (l *local) startFull(ctx context.Context, receiver http.Handler) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	addresses, err := localcluster.FreeAddresses(4)
@@ -133,9 +132,7 @@ func (l *local) startFull(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.backend = &http.Server{Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body) // the hook repeats a request that breaks
-	})}
+	l.backend = &http.Server{Handler: receiver}
 	go l.backend.Serve(listener)
 	secret, certificates := filepath.Join(l.dir, "hooks.secret"), l.cluster.Certificates
 	if err := os.WriteFile(secret, []byte(signature.NewSecret()), 0o600); err != nil {

@@ -33,6 +33,8 @@ type phone struct {
 	// touched are the threads that may need a request, by id. A phone that looked at all would be too slow.
 	touched []*thread
 	outbox  []*outgoing
+	// syncToken is that of the last sync of the dialogs, or empty. It outlasts a start of the app.
+	syncToken string
 	// link is nil without a connection.
 	link    *link
 	typedAt time.Time
@@ -120,8 +122,10 @@ func (p *phone) open(conversation int) {
 		}
 		p.onScreen = t
 		t.read = t.complete
-		t.stale = true
-		t.unseen = true
+		if p.syncToken == "" { // otherwise the gateway tells of each change
+			t.stale = true
+			t.unseen = true
+		}
 		if first := t.complete - min(t.complete, screenLines) + 1; first < t.oldest {
 			t.wanted = first
 		}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
 	gateways "tidemark/gateway"
@@ -36,7 +37,8 @@ const testHistory = 25
 // world is a node and a gateway in virtual time.
 type world struct {
 	*fleet
-	t *testing.T
+	t   *testing.T
+	sdk *client.Client
 	// tap is between user 0 and the gateway.
 	tap *tap
 }
@@ -67,7 +69,7 @@ func newWorld(t *testing.T, reads float64) *world {
 		handler.Close()
 	})
 	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(t)}}
-	w := &world{fleet: newFleet(t.Context(), p, must(Issuer{}.signer())), t: t, tap: &tap{}}
+	w := &world{fleet: newFleet(t.Context(), p, must(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{}}
 	direct := device.WebSocket(web, "http://"+listener.Addr().String())
 	w.dial = func(ctx context.Context) (device.Conn, error) {
 		conn, err := direct(ctx)
@@ -89,6 +91,22 @@ type tap struct {
 	requests []string
 	// change returns what arrives in place of a frame; may be nil.
 	change func(*pb.GatewayFrame) []*pb.GatewayFrame
+	// servers makes the frames those of older servers.
+	servers string
+}
+
+const newServers, oldGateway, oldCluster = "new servers", "an old gateway", "an old cluster"
+
+func (t *tap) age(f *pb.GatewayFrame) []*pb.GatewayFrame {
+	switch {
+	case t.servers == oldGateway && f.GetWelcome() != nil:
+		f.GetWelcome().KnowsDialogs = false
+	case t.servers == oldCluster && f.GetSyncDialogs() != nil:
+		f.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 400}}
+	case t.servers == oldCluster && f.GetDialogsChanged() != nil:
+		return nil
+	}
+	return []*pb.GatewayFrame{f}
 }
 
 func (t *tap) take() []string {
@@ -132,9 +150,9 @@ func (c *tapped) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 		if err != nil {
 			return nil, err
 		}
-		c.next = []*pb.GatewayFrame{f}
 		c.mu.Lock()
-		if c.chosen && c.change != nil {
+		c.next = c.age(f)
+		if c.chosen && len(c.next) > 0 && c.change != nil {
 			c.next = c.change(f)
 		}
 		c.mu.Unlock()
@@ -150,6 +168,9 @@ func withoutChance(f *pb.DeviceFrame) string {
 	f.Id = 0
 	for _, follow := range f.GetSubscribe().GetTimelines() {
 		follow.Digest = fmt.Append(nil, len(follow.GetDigest()))
+	}
+	if s := f.GetSyncDialogs(); s.GetSyncToken() != "" {
+		s.SyncToken = "kept"
 	}
 	if a := f.GetAppend(); a != nil {
 		a.MessageId = fmt.Sprint(len(a.GetMessageId()))
@@ -295,6 +316,20 @@ func playDay(w *world, a app) []scene {
 			w.write(1, 0)
 		}},
 	}
+	switch w.tap.servers {
+	case newServers:
+		day = append(day, scene{name: "another device pins a conversation", play: func() {
+			pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
+			must(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
+		}})
+	case oldCluster:
+		day = append(day, scene{name: "the upgrade ends", play: func() {
+			w.tap.mu.Lock()
+			w.tap.servers = newServers
+			w.tap.mu.Unlock()
+			time.Sleep(dialogsRetry)
+		}})
+	}
 	for i := range day {
 		day[i].play()
 		time.Sleep(1100 * time.Millisecond)
@@ -305,14 +340,19 @@ func playDay(w *world, a app) []scene {
 }
 
 func TestPhonesSendWhatTheDeviceLayerSends(t *testing.T) {
-	for _, reads := range []float64{0, 1} {
-		bubble.Subtest(t, fmt.Sprint("reads=", reads), func(t *testing.T) {
-			w := newWorld(t, reads)
+	for _, c := range []struct {
+		servers string
+		reads   float64
+	}{{newServers, 0}, {newServers, 1}, {oldGateway, 0}, {oldGateway, 1}, {oldCluster, 1}} {
+		bubble.Subtest(t, fmt.Sprint(c.servers, ", reads=", c.reads), func(t *testing.T) {
+			w := newWorld(t, c.reads)
+			w.tap.servers = c.servers
 			light := playDay(w, lightApp(w))
 			if err := w.settle(); err != nil {
 				t.Error(err)
 			}
-			w = newWorld(t, reads)
+			w = newWorld(t, c.reads)
+			w.tap.servers = c.servers
 			for i, want := range playDay(w, realApp(w)) {
 				if got := light[i].requests; !slices.Equal(got, want.requests) || len(got) == 0 {
 					t.Errorf("%s. A phone sends\n\t%s\nand the device layer\n\t%s",

@@ -45,6 +45,8 @@ type Result struct {
 	Receipts float64 `json:"receipt_frames_per_message"`
 	Watchers int     `json:"watchers"`
 	Modes    []*Mode `json:"modes"`
+	// FullOverPlain divides the sustained rates of the two modes. It is 0 unless both have one.
+	FullOverPlain float64 `json:"full_over_plain_rate,omitempty"`
 }
 
 // Mode has the steps of one mode, by their rates.
@@ -82,6 +84,11 @@ func (m *Mode) busiest() (busiest Step) {
 }
 
 func (r *Report) compare() {
+	for _, result := range r.Results {
+		if plain := result.mode(Plain).Sustained; plain > 0 {
+			result.FullOverPlain = float64(result.mode(Full).Sustained) / float64(plain)
+		}
+	}
 	if len(r.Results) < 2 {
 		return
 	}
@@ -107,9 +114,9 @@ func (r *Report) compare() {
 
 // Tables implements bench.Report.
 func (r *Report) Tables() []bench.Table {
-	steps := bench.Table{Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,OUTCOME")}
-	costs := bench.Table{Head: head("RUN,RATE,CPU/MESSAGE,BY SERVER,CALLS,REQUESTS,BYTES UP,DOWN,LOGGED")}
-	modes := bench.Table{Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS")}
+	steps := bench.Table{Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,LAG GREW,OUTCOME")}
+	costs := bench.Table{Head: head("RUN,RATE,CPU/MESSAGE,BY SERVER,CALLS,REQUESTS,BYTES UP,DOWN,LOGGED,EVENTS")}
+	modes := bench.Table{Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS,RATE/PLAIN")}
 	others := bench.Table{Head: head("SERVERS,VERSION,CPU/BARE APPEND,IDLE CPU/SECOND,MEMORY/DEVICE,RECEIPTS/MESSAGE")}
 	for _, result := range r.Results {
 		for _, m := range result.Modes {
@@ -154,7 +161,8 @@ func (r *Report) runName(result *Result, m *Mode) string {
 func (m *Step) latencyRow(name string) []string {
 	return []string{
 		name, strconv.Itoa(m.Rate), decimals(m.Carried, 0), decimals(m.Deliveries, 1), measure.Rounded(m.Latency.P50),
-		measure.Rounded(m.Latency.P99), measure.Rounded(m.Latency.Max), measure.Rounded(m.Starts.P99), m.verdict(),
+		measure.Rounded(m.Latency.P99), measure.Rounded(m.Latency.Max), measure.Rounded(m.Starts.P99),
+		measure.Rounded(m.LagGrowth), m.verdict(),
 	}
 }
 
@@ -167,6 +175,7 @@ func (m *Step) costRow(name string) []string {
 		name, strconv.Itoa(m.Rate), measure.Rounded(m.CPU), cmp.Or(strings.Join(each, ", "), "-"),
 		decimals(counters(m.Calls).sum(), 1), decimals(counters(m.Requests).sum(), 1),
 		decimals(m.Bytes[fromDevices], 0), decimals(m.Bytes[toDevices], 0), decimals(m.Bytes[raftLogs], 0),
+		decimals(counters(m.Events).sum(), 1),
 	}
 }
 
@@ -182,5 +191,9 @@ func (r *Report) modeRow(result *Result, m *Mode) []string {
 		appends = decimals(cpu.Seconds()/result.BareAppend.Seconds(), 1)
 	}
 	acks := decimals(m.busiest().Requests["ack"], 1) // under overload, one has the marks of several messages
-	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), acks, appends}
+	ratio := "-"
+	if m.Name == Full && result.FullOverPlain > 0 {
+		ratio = decimals(result.FullOverPlain, 2)
+	}
+	return []string{r.runName(result, m), sustained, measure.Rounded(cpu), acks, appends, ratio}
 }

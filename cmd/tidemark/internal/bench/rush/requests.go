@@ -34,7 +34,6 @@ const (
 	quietOnScreen, quietBackground = 100 * time.Millisecond, 500 * time.Millisecond
 	maxSending, maxItems           = 8, 256
 	pullMessages                   = 1000
-	listPage, listBytes            = 400, 256 << 10
 )
 
 // readersPage is how many cursors the app asks for to show who has read what.
@@ -54,10 +53,9 @@ func (p *phone) request(now time.Time) {
 		p.sendOutbox()
 		p.ackRead()
 		p.ackStored(now)
-		p.list()
+		p.list(now)
 	} else if !l.busy[counting] {
-		p.ask(cursorsRequest(p.name, false, p.inbox.id),
-			question{kind: counting, answered: func(*pb.GatewayFrame) { l.greeted = true }})
+		p.askFirst(now)
 	}
 	if p.requestForApp(); len(l.waiting) == 0 { // what has failed is not tried again
 		p.failingSince = time.Time{}
@@ -150,26 +148,6 @@ func (p *phone) count() {
 		}
 	}
 	p.ask(cursorsRequest(p.name, threads[0].unseen, ids...), question{kind: counting, answered: p.takeCursors})
-}
-
-// list asks for the next page of the user's conversations.
-func (p *phone) list() {
-	l := p.link
-	if !l.live || l.busy[counting] || l.listed && l.pageToken == "" {
-		return
-	}
-	request := cursorsRequest(p.name, true)
-	request.GetListCursors().PageSize = listPage
-	request.GetListCursors().PageToken = l.pageToken
-	l.listed = true
-	l.pageToken = ""
-	p.ask(request, question{kind: counting, failed: func() { l.listed = false }, answered: func(f *pb.GatewayFrame) {
-		p.takeCursors(f)
-		if l.pageToken = f.GetListCursors().GetNextPageToken(); l.pageToken == "" && !p.startedAt.IsZero() {
-			p.started(time.Since(p.startedAt))
-			p.startedAt = time.Time{}
-		}
-	}})
 }
 
 // pull asks for what all threads lack, as soon as one of them has waited long enough.

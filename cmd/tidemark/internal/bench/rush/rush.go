@@ -77,7 +77,7 @@ func (c *Config) prepareFiles() error {
 func (r *run) measureModes(l *local) error {
 	if slices.Contains(r.Modes, Full) {
 		r.say("starting a hook and a search server")
-		if err := l.startFull(r.fleet.ctx); err != nil {
+		if err := l.startFull(r.fleet.ctx, &r.fleet.receiver); err != nil {
 			return err
 		}
 		if err := cmp.Or(r.measureMode(Full), l.stopFull()); err != nil {

@@ -9,6 +9,8 @@ import (
 	"encoding/xml"
 	"fmt"
 	"maps"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -151,8 +153,11 @@ func TestReportComparesAndDraws(t *testing.T) {
 	if !maps.Equal(r.Ratios, want) {
 		t.Errorf("got %v", r.Ratios)
 	}
+	if old, now := r.Results[0].FullOverPlain, r.Results[1].FullOverPlain; old != 0 || now != 0.2 {
+		t.Errorf("full over plain is %v and %v", old, now)
+	}
 	tables := fmt.Sprint(r.Tables())
-	for _, row := range []string{"baseline plain 100/s", "baseline full none", "measured plain at least 500/s"} {
+	for _, row := range []string{"baseline plain 100/s", "baseline full none", "measured plain at least 500/s", "- 0.20]"} {
 		if !strings.Contains(tables, row) {
 			t.Errorf("%q is not in %s", row, tables)
 		}
@@ -161,6 +166,27 @@ func TestReportComparesAndDraws(t *testing.T) {
 	if err := xml.Unmarshal(svg, new(struct{})); err != nil || !strings.Contains(string(svg), "measured plain p99") ||
 		strings.Contains(string(svg), "NaN") {
 		t.Errorf("%v: %s", err, svg)
+	}
+}
+
+func TestReceiverCountsEventsAndSeesLateNotifications(t *testing.T) {
+	var r receiver
+	sent := time.Now().Add(-undeliveredAfter - time.Hour).Format(time.RFC3339Nano)
+	body := `{"events":[{"type":"undelivered","message":{"server_time":"` + sent + `"}},
+		{"type":"undelivered","gone":true},{"type":"withdrawn","reason":"left"},{"type":"badge","badge":0}]}`
+	for body, want := range map[string]int{body: http.StatusOK, body[:len(body)-1]: http.StatusServiceUnavailable} {
+		w := httptest.NewRecorder()
+		if r.ServeHTTP(w, httptest.NewRequest("POST", "/", strings.NewReader(body))); w.Code != want {
+			t.Errorf("%s: got %d", body, w.Code)
+		}
+	}
+	for _, lag := range []time.Duration{time.Hour, 0} {
+		s := &sample{lags: counters{}}
+		r.take(s)
+		if !maps.Equal(s.events, counters{"undelivered": 2, "withdrawn": 1, "badge": 1}) ||
+			seconds(s.lags[hooks]).Truncate(time.Hour) != lag {
+			t.Errorf("got %v and %v; want a lag of %v", s.events, s.lags, lag)
+		}
 	}
 }
 

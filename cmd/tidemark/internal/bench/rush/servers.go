@@ -89,6 +89,8 @@ type sample struct {
 	cpu, resident, applied counters
 	// calls are those of the nodes by method. requests and frames are those of the devices by kind.
 	calls, requests, frames, bytes counters
+	// events are those of a local hook, by type.
+	events counters
 	// lags are in seconds.
 	lags    counters
 	loadCPU float64
@@ -113,6 +115,7 @@ func takeSample(ctx context.Context, servers []server, f *fleet) (*sample, error
 	}
 	waited, _ := f.behind()
 	s.lags = counters{"devices": waited.Seconds()}
+	f.receiver.take(s)
 	s.loadCPU = ownCPU()
 	if err := reading.Wait(); err != nil {
 		return nil, err

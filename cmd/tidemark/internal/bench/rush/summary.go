@@ -38,9 +38,13 @@ type Step struct {
 	Frames     map[string]float64 `json:"frames_per_message"`
 	Bytes      map[string]float64 `json:"bytes_per_message"`
 	LogEntries float64            `json:"log_entries_per_message"`
+	// Events are those that a local hook has posted, by type.
+	Events map[string]float64 `json:"events_per_message,omitempty"`
 	// Resident is the most memory that each server had.
 	Resident map[string]int64 `json:"resident_bytes"`
 	Lags     map[string]Lag   `json:"lags"`
+	// LagGrowth is the most by which any of them has grown, or 0.
+	LagGrowth time.Duration `json:"lag_growth_ns"`
 }
 
 // Lag is how far something was behind in the first and in the last third of a step. Each is the least value there,
@@ -81,7 +85,7 @@ func (s *step) summary(gaveUp bool) Step {
 		CPU: seconds(cpu.sum()), CPUByServer: durations(cpu), LoadCPU: seconds((last.loadCPU - first.loadCPU) / n),
 		Calls: last.calls.since(first.calls, n), Requests: last.requests.since(first.requests, n),
 		Frames: last.frames.since(first.frames, n), Bytes: last.bytes.since(first.bytes, n),
-		LogEntries: (to - from) / n, Resident: map[string]int64{},
+		LogEntries: (to - from) / n, Events: last.events.since(first.events, n), Resident: map[string]int64{},
 	}
 	m.Carried = carried / m.Lasted.Seconds()
 	var lags []counters
@@ -94,6 +98,9 @@ func (s *step) summary(gaveUp bool) Step {
 		}
 	}
 	m.Lags = lagsOf(lags)
+	for _, lag := range m.Lags {
+		m.LagGrowth = max(m.LagGrowth, lag.Last-lag.First)
+	}
 	if m.Reason = m.fault(s.Limit); m.Reason == "" && gaveUp {
 		m.Reason = "messages fell behind"
 	}
