@@ -22,9 +22,9 @@ import (
 type backend struct {
 	server *httptest.Server
 	down   atomic.Bool
-	// notifies turns on the events for notifications. They cost some calls for each message, so a bulk has none.
-	notifies bool
-	stopHook func()
+	// notifiesUnread also notifies the users whose devices have stored a message.
+	notifiesUnread bool
+	stopHook       func()
 
 	mu sync.Mutex
 	// heard has the first arrival of each event since the last restore, and seen their ids.
@@ -36,10 +36,14 @@ type backend struct {
 	owedGap bool
 	// judged is how many of the heard events were compared with the reference.
 	judged int
+	// badges has the last event with a badge for each user, also from before a restore.
+	badges map[user]hooks.Event
 }
 
 func newBackend(w *world) *backend {
-	b := &backend{notifies: w.bulk == 0, seen: map[string]bool{}, before: map[roomID]int{}}
+	b := &backend{
+		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
+	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
 	w.t.Cleanup(func() { b.stopHook() })
@@ -59,9 +63,8 @@ func (b *backend) startHook(w *world) {
 	o.MaxBackoff = 2 * round
 	o.Lease = 3 * time.Second
 	o.UndeliveredAfter = 2 * round
-	if b.notifies {
-		o.Events = append(o.Events, hooks.TypeUndelivered)
-	}
+	o.NotifyUnread = b.notifiesUnread
+	o.Events = append(o.Events, hooks.TypeUndelivered)
 	server := must(hooks.New(o))
 	ctx, cancel := context.WithCancel(w.ctx)
 	ended := make(chan error, 1)
@@ -87,7 +90,19 @@ func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if !b.seen[e.ID] {
 			b.seen[e.ID] = true
 			b.heard = append(b.heard, e)
+			if e.Badge != nil {
+				b.badges[user(e.User)] = e
+			}
 		}
+	}
+}
+
+// requireBadges fails if the judge of badges had nothing to compare.
+func (b *backend) requireBadges() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if len(b.badges) == 0 {
+		failf("nobody was ever notified")
 	}
 }
 

@@ -160,7 +160,7 @@ func markRead(w *world) bool {
 		return false
 	}
 	seq := pick(w, messages[max(0, len(messages)-3):])
-	r.markRead(u, seq)
+	defer r.markRead(u, seq)
 	p := w.somePhone(s, u)
 	if p == nil || !p.online {
 		w.log(s, "%s reads %s up to %d", u, r.id, seq)
@@ -168,13 +168,13 @@ func markRead(w *world) bool {
 		return true
 	}
 	w.log(s, "%s reads %s up to %d", p, r.id, seq)
-	p.open(w, r)
+	p.awaitEnd(w, r)
 	check(p.MarkRead(string(r.id), uint64(seq)))
 	await(func() error {
-		if got, want := s.readMark(w, r.id, u), r.members[u].read; got != want {
+		if got, want := s.readMark(w, r.id, u), max(m.read, seq); got != want {
 			return fmt.Errorf("the read mark of %s in %s is %d; want %d", u, r.id, got, want)
 		}
-		return nil
+		return p.hasSent(r)
 	})
 	return true
 }
@@ -188,7 +188,7 @@ var roles = []tidemark.ParticipantRole{0, 0, tidemark.Reader, tidemark.Writer, t
 func addParticipant(w *world) bool {
 	s := w.someSite()
 	r := w.someRoom(s)
-	join := tidemark.Join{User: pick(w, users), Role: pick(w, roles), First: seqID(w.IntN(2))}
+	join := tidemark.Join{User: pick(w, users), Role: pick(w, roles), First: seqID(w.IntN(2)), MarkRead: w.chance(3)}
 	w.log(s, "the backend adds %+v to %s", join, r.id)
 	s.join(r, join)
 	change := tidemark.ParticipantChange{Add: []tidemark.Join{join}, FanOut: new(r.id != channel)}

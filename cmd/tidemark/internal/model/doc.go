@@ -4,6 +4,9 @@
 // hook with its backend. It shuffles the steps of all features, and applies each to the product and to the reference.
 // The judges then compare what users, devices, the backend, the files and the bucket have.
 //
+// After each step, a user's list, counts and badge must agree in the cluster, on each connected device and in the last
+// notification. Every fourth seed waits for devices and badges only now and then, so that its steps overtake them.
+//
 //	go test ./cmd/tidemark/internal/model -model.seeds 200
 //	go test ./cmd/tidemark/internal/model -model.first 17 -model.seeds 1 -v
 //

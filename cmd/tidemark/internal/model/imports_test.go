@@ -63,9 +63,6 @@ func importHistory(w *world) bool {
 	x := exportOf(w, r.id)
 	w.log(s, "%d messages of %v are imported into %s", len(x.messages), x.members, r.id)
 	admit(w, s, r, func() { runImporter(w, s, r, x) })
-	for _, p := range w.phones {
-		p.reconnect() // imported messages pass no inbox
-	}
 	return true
 }
 

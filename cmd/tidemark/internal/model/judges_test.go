@@ -3,8 +3,6 @@ package model
 import (
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"tidemark"
 	"tidemark/client"
@@ -16,8 +14,11 @@ func judgeAll(w *world) bool {
 	for _, s := range w.judged() {
 		judgeSite(w, s)
 	}
-	judgePhones(w)
+	w.live.judge(func() error { return w.lazy.compare(w) })
+	await(func() error { return w.lazy.isQuiet(w) })
 	w.backend.judge(w)
+	judgeScreens(w)
+	judgePhones(w)
 	return true
 }
 
@@ -27,6 +28,7 @@ func judgeSite(w *world, s *site) {
 		return s.admin.Cluster().Archive().Verify(w.ctx, "", token)
 	})
 	check(s.compareHeads(w))
+	s.judge(func() error { return s.compareLists(w) })
 	for _, id := range roomIDs {
 		if r := s.rooms[id]; r.exists {
 			check(s.compareParticipants(w, r))
@@ -37,7 +39,6 @@ func judgeSite(w *world, s *site) {
 		for _, id := range roomIDs {
 			check(s.compareRoom(w, u, s.rooms[id]))
 		}
-		check(s.compareList(w, u))
 		lines, _ := s.readInbox(w, u)
 		check(difference(fmt.Sprintf("the inbox of %s in %s", u, s.name), lines, s.inbox(u)))
 		await(func() error { return s.compareInboxCounts(w, u) })
@@ -84,22 +85,6 @@ func (s *site) comparePage(w *world, c *client.Client, r *room, from seqID, read
 		lines = append(lines, entryLine(m.SeqID, string(m.Payload)))
 	}
 	return difference(fmt.Sprintf("%s of %s for %s", r.id, s.name, reader), lines, r.page(from))
-}
-
-func (s *site) compareList(w *world, u user) error {
-	var lines []string
-	for c, err := range s.clients[u].Conversations(w.ctx, tidemark.ReaderID(u), client.WithPreviews()) {
-		check(err)
-		newest := ""
-		if m := c.Preview.Newest; m != nil {
-			newest = entryLine(m.SeqID, string(m.Payload))
-		}
-		if strings.HasPrefix(string(c.Timeline), "conv/") {
-			lines = append(lines, listLine(c.Timeline, c.Preview.Role, c.Unread, newest))
-		}
-	}
-	slices.Sort(lines)
-	return difference(fmt.Sprintf("the list of %s in %s", u, s.name), lines, s.list(u))
 }
 
 // readInbox returns the lines of an inbox with their SeqIDs. Like the reference, it leaves out references to recalls.

@@ -40,6 +40,21 @@ var steps = []step{
 	{1, eraseUser},
 	{4, switchPhone},
 
+	{3, act(reading)},
+	{3, act(rewinding)},
+	{2, act(clearing)},
+	{3, act(hiding)},
+	{6, act(muting)},
+	{2, act(pinning)},
+	{3, act(reminding)},
+	{1, act(filing)},
+	{2, muteBySetting},
+	{3, changeOffline},
+	{5, appendPlainly},
+	{2, switchAlwaysFanOut},
+	{2, setTitle},
+	{1, splitParticipant},
+
 	{5, pause},
 	{1, outlastGrace},
 	{2, restartNode},
@@ -67,6 +82,7 @@ func TestWholeProduct(t *testing.T) {
 			judgeAll(w)
 			eraseNow(w)
 			judgeAll(w)
+			w.backend.requireBadges()
 		})
 	}
 }

@@ -30,25 +30,33 @@ type phone struct {
 	leaves  map[roomID]bool
 	// marks has the highest read marks that the user has had in any history.
 	marks map[roomID]seqID
+	// cleared has the floor of the phone's last clear in each room.
+	cleared map[roomID]seqID
 }
 
 func newPhone(w *world, u user) *phone {
 	p := &phone{
-		ctx: w.ctx, user: u, store: &device.Memory{}, online: true, marks: map[roomID]seqID{},
+		ctx: w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]seqID{},
 		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
 		recalls: map[tidemark.MessageID]bool{}, leaves: map[roomID]bool{},
 	}
+	p.start(w)
+	return p
+}
+
+// start starts the app on the phone's store.
+func (p *phone) start(w *world) {
+	p.online = true
 	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(w.t)}}
 	p.Device = must(device.Open(device.Options{
-		Config: device.Config{User: string(u), Device: "phone", OverwritingEdits: true, WithoutPushes: true},
+		Config: device.Config{User: string(p.user), Device: "phone", OverwritingEdits: true, WithoutPushes: true},
 		Store:  p.store,
 		Dial:   device.WebSocket(web, "http://"+w.gateway.address),
-		Token:  func(context.Context) (string, error) { return w.keys[u], nil },
+		Token:  func(context.Context) (string, error) { return w.keys[p.user], nil },
 	}))
 	w.t.Cleanup(p.Close)
 	await(p.isIdle)
-	return p
 }
 
 func (p *phone) reader() string { return string(p.user) + "#phone" }
@@ -156,7 +164,7 @@ func switchPhone(w *world) bool {
 }
 
 // open waits until the phone shows all messages of a room, if its user is a participant. The phone may still show
-// messages that were trimmed: it learns of that when it connects.
+// messages that were just trimmed or cleared.
 func (p *phone) open(w *world, r *room) {
 	m, isMember := r.members[p.user]
 	if !isMember {
@@ -166,7 +174,7 @@ func (p *phone) open(w *world, r *room) {
 		await(func() error { return p.compareRole(r) })
 		check(p.Follow(string(r.id), device.Followed))
 	}
-	await(func() error { return p.compareWindow(r, r.start(m)) })
+	await(func() error { return p.compareWindow(r, r.visible(m)) })
 }
 
 func (p *phone) openAll(w *world) {
@@ -199,7 +207,7 @@ func (p *phone) compareWindow(r *room, from seqID) error {
 			lines = append(lines, entryLine(seq, string(m.GetPayload())))
 		}
 	}
-	want := r.window(r.start(r.members[p.user]))
+	want := r.window(r.visible(r.members[p.user]))
 	if err := difference(fmt.Sprintf("%s on %s", r.id, p), lines, want); err != nil {
 		return fmt.Errorf("%w: %+v", err, window.Timeline)
 	}

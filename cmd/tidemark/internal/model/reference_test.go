@@ -53,6 +53,10 @@ type room struct {
 	imported seqID
 	// events are those that a hook owes its backend.
 	events []string
+	// mutes has the end of each mute, or 0. They outlast a removal and a deletion.
+	mutes        map[user]tidemark.Time
+	title        string
+	alwaysFanOut bool
 }
 
 type member struct {
@@ -60,6 +64,10 @@ type member struct {
 	first, read seqID
 	// joined is the last SeqID at the time of the join.
 	joined seqID
+	// floor is where the user has joined or cleared the room, or 0.
+	floor, hiddenBefore seqID
+	pinned, reminder    bool
+	folder              string
 }
 
 // entry is a message or a revision entry.
@@ -73,8 +81,9 @@ type entry struct {
 	silent, recalled, deleted bool
 	// revises is the message of a revision entry, and revision the newest such entry of a message.
 	revises, revision seqID
-	// recipients got it in their inboxes.
+	// recipients got it in their inboxes. A plain one has none.
 	recipients []user
+	plain      bool
 }
 
 // delivery is an entry of an inbox: a reference, or an event of a participation.
@@ -93,6 +102,7 @@ func newReference() *reference {
 	for _, id := range roomIDs {
 		ref.rooms[id] = &room{
 			id: id, first: 1, members: map[user]member{}, left: map[user]seqID{}, removed: map[user]bool{},
+			mutes: map[user]tidemark.Time{},
 		}
 	}
 	return ref
@@ -108,6 +118,7 @@ func (ref *reference) clone() *reference {
 		copied.members = maps.Clone(r.members)
 		copied.left = maps.Clone(r.left)
 		copied.removed = maps.Clone(r.removed)
+		copied.mutes = maps.Clone(r.mutes)
 		copied.events = slices.Clone(r.events)
 		c.rooms[id] = &copied
 	}
@@ -164,6 +175,14 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	if j.First != 0 {
 		m.first = min(m.first, j.First)
 	}
+	if !isMember && j.MarkRead {
+		m.read = r.last()
+	}
+	if m.first != before.first && m.floor <= before.first { // more history does not undo a clear
+		if m.floor = m.first; m.first == 1 {
+			m.floor = 0
+		}
+	}
 	if m != before {
 		r.exists = true
 		r.members[j.User] = m
@@ -199,6 +218,8 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	}
 	clear(r.members)
 	clear(r.left)
+	r.title = ""
+	r.alwaysFanOut = false
 	r.exists = false
 	r.wasDeleted = true
 	r.first = r.last() + 1
@@ -212,7 +233,7 @@ func (ref *reference) add(r *room, e entry) {
 		about = seq
 	}
 	for _, u := range r.users() {
-		if r.id != channel && r.members[u].first <= about && !e.recalled {
+		if r.id != channel && r.members[u].first <= about && !e.recalled && !e.plain {
 			e.recipients = append(e.recipients, u)
 			ref.notify(u, delivery{room: r.id, seq: seq})
 		}
@@ -230,12 +251,6 @@ func (ref *reference) revise(r *room, seq seqID, text string) {
 	target.text = text
 	target.recalled = text == ""
 	target.revision = r.last()
-}
-
-func (r *room) markRead(u user, seq seqID) {
-	m := r.members[u]
-	m.read = max(m.read, seq)
-	r.members[u] = m
 }
 
 // trimPoint returns where a room begins once its policy was applied. Only imported messages are older than MaxAge.

@@ -93,9 +93,14 @@ func eraseUser(w *world) bool {
 			defer func() { w.phones[i] = newPhone(w, u) }()
 		}
 	}
+	if t := w.tablets[u]; t != nil {
+		check(t.Logout())
+		defer func() { w.tablets[u] = newTablet(w, u) }()
+	}
 	changes := s.changesDuring(w, func() { must(s.admin.EraseUser(w.ctx, u, nil)) })
 	for _, id := range roomIDs {
 		r := s.rooms[id]
+		delete(r.mutes, u)
 		if s.remove(r, u); r.left[u] > 0 {
 			r.left[u] = 0
 		}

@@ -25,7 +25,7 @@ func (p *phone) noteLoss(w *world, lost *site, restored *reference) {
 		if !isMember {
 			continue
 		}
-		for _, seq := range r.messages(r.start(m)) {
+		for _, seq := range r.messages(r.visible(m)) {
 			switch e := r.at(seq); {
 			case p.recalls[e.id] && e.recalled:
 				p.lostRecalls[e.id] = id
@@ -134,6 +134,7 @@ func (p *phone) takeReadMarks(w *world) {
 	for id := range p.unverified {
 		if r := w.live.rooms[id]; r.has(p.user) {
 			r.markRead(p.user, min(p.marks[id], w.live.readMark(w, id, p.user)))
+			p.takeClear(w, r)
 		}
 	}
 	if inbox := tidemark.InboxOf(p.user); p.marks[inbox] > 0 && len(w.live.inboxes[p.user]) > 0 {
@@ -143,6 +144,20 @@ func (p *phone) takeReadMarks(w *world) {
 		for i := 0; i < len(seqs) && seqs[i] <= mark; i++ {
 			w.live.inboxes[p.user][i].read = true
 		}
+	}
+}
+
+// takeClear applies the phone's last clear or hide, if it has repeated that.
+func (p *phone) takeClear(w *world, r *room) {
+	floor := p.cleared[r.id]
+	isRepeated := func(reader tidemark.ReaderID) bool {
+		return must(w.live.admin.CursorsIn(w.ctx, reader, []roomID{r.id}))[0].Floor == floor
+	}
+	if isRepeated(tidemark.ReaderID(p.user)) {
+		r.changeDialog(p.user, dialogChange{action: clearing, floor: floor})
+	}
+	if isRepeated(hiddenReader(p.user)) {
+		r.changeDialog(p.user, dialogChange{action: hiding, seq: floor})
 	}
 }
 

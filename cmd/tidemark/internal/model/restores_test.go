@@ -67,6 +67,10 @@ func restoreInPlace(w *world) bool {
 			w.undone[e.id] = w.undone[e.id] || e.recalled
 		}
 	}
+	for u, t := range w.tablets {
+		check(t.Logout())
+		defer func() { w.tablets[u] = newTablet(w, u) }()
+	}
 	w.gateway.stop()
 	w.backend.stopHook()
 	lost.destroy()

@@ -132,6 +132,7 @@ func (s *site) signIn(w *world) {
 var grants = []struct{ subject, verbs, scope string }{
 	{"role:everyone", "read,tail,append,revise,ack", "conv/"},
 	{"role:everyone", "read,tail,ack", "inbox/{sub}"},
+	{"role:everyone", "read,tail,append,ack", "settings/{sub}"},
 	{"gateway", "audit", ""},
 	{"gateway", "read,tail", ""},
 	{"gateway", "append,append-as", "presence/"},

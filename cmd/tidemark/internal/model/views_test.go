@@ -57,7 +57,7 @@ func (e *entry) isUnreadTo(u user) bool { return !e.silent && !e.recalled && !e.
 // summary returns the unread count of a member, and the newest message that is not silent.
 func (r *room) summary(u user) (unread uint64, newest string) {
 	m := r.members[u]
-	for _, seq := range r.messages(r.start(m)) {
+	for _, seq := range r.messages(r.visible(m)) {
 		e := r.at(seq)
 		if !e.silent {
 			newest = entryLine(seq, e.text)
@@ -67,22 +67,6 @@ func (r *room) summary(u user) (unread uint64, newest string) {
 		}
 	}
 	return unread, newest
-}
-
-func listLine(id roomID, role any, unread uint64, newest string) string {
-	return fmt.Sprintf("%s as %v, %d unread, newest %s", id, role, unread, newest)
-}
-
-// list returns a user's conversations, by name.
-func (ref *reference) list(u user) (lines []string) {
-	for _, id := range roomIDs {
-		r := ref.rooms[id]
-		if m, isMember := r.members[u]; isMember {
-			unread, newest := r.summary(u)
-			lines = append(lines, listLine(id, m.role, unread, newest))
-		}
-	}
-	return lines
 }
 
 // isGoneTo reports whether an inbox has lost an entry: it was trimmed, or edited after the user had left.

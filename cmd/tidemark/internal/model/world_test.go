@@ -43,8 +43,13 @@ type world struct {
 
 	gateway *gatewayServer
 	phones  []*phone
+	tablets map[user]*tablet
 	backend *backend
 	exports map[roomID]*export
+	// eager syncs after each step, and lazy only when all is judged.
+	eager, lazy mirror
+	// hurried says that a step does not wait for the devices and the badges.
+	hurried bool
 
 	// nodes is the size of the live cluster. bulk is the size of the next batch, or 0 for a small one.
 	nodes, bulk int
@@ -61,7 +66,8 @@ func newWorld(t *testing.T, seed uint64) *world {
 	w := &world{
 		Rand: rand.New(rand.NewPCG(seed, 1)), t: t, ctx: ctx, began: time.Now(), bucket: buckettest.Memory(),
 		keys: map[user]string{}, exports: map[roomID]*export{}, entitled: map[user]map[string]bool{}, nodes: 1,
-		undone: map[tidemark.MessageID]bool{},
+		undone: map[tidemark.MessageID]bool{}, tablets: map[user]*tablet{}, eager: newMirror(), lazy: newMirror(),
+		hurried: seed%4 == 0,
 	}
 	// Each expensive variant has a third of the seeds.
 	switch seed % 3 {
@@ -81,6 +87,9 @@ func newWorld(t *testing.T, seed uint64) *world {
 	for _, u := range users[:3] {
 		w.phones = append(w.phones, newPhone(w, u))
 	}
+	for _, u := range users[:2] {
+		w.tablets[u] = newTablet(w, u)
+	}
 	applyPolicy(w, w.live, tidemark.Policy{Prefix: "conv/", ArchiveAfter: archiveAfter, KeepHot: 2})
 	for range 6 {
 		addParticipant(w)
@@ -89,13 +98,17 @@ func newWorld(t *testing.T, seed uint64) *world {
 	return w
 }
 
-// afterStep waits for the trims that the step has made due, so the next step knows where each room begins.
+// afterStep waits for the trims that the step has made due, so the next step knows where each room begins. It then
+// judges the lists.
 func (w *world) afterStep() {
 	w.learn()
 	for _, s := range w.judged() {
 		s.awaitRetention(w)
 	}
 	time.Sleep(time.Duration(1+w.IntN(40)) * time.Millisecond)
+	if judgeLists(w); !w.hurried {
+		judgeScreens(w)
+	}
 }
 
 // learn notes what each user may see now, and has read.

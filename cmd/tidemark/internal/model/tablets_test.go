@@ -1,0 +1,107 @@
+package model
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/http"
+
+	"tidemark/device"
+	"tidemark/internal/testbed/bubble"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+// The gate TestModelWithReleasedDevices compiles this file against the device layer of the release 418f1f6, so it may
+// use only what that has. Otherwise the tree's device layer plays that part, and is told of no dialogs.
+
+// tablet is a user's second device, which knows only cursors and settings. It writes no messages, and its app is
+// installed anew after a restore.
+type tablet struct {
+	*device.Device
+	user user
+}
+
+func newTablet(w *world, u user) *tablet {
+	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(w.t)}}
+	dial := device.WebSocket(web, "http://"+w.gateway.address)
+	t := &tablet{user: u, Device: must(device.Open(device.Options{
+		Config: device.Config{User: string(u), Device: "tablet", WithoutPushes: true},
+		Store:  &device.Memory{},
+		Token:  func(context.Context) (string, error) { return w.keys[u], nil },
+		Dial: func(ctx context.Context) (device.Conn, error) {
+			conn, err := dial(ctx)
+			return withoutDialogs{conn}, err
+		},
+	}))}
+	w.t.Cleanup(t.Close)
+	check(t.Follow(t.Settings(), device.Followed))
+	return t
+}
+
+type withoutDialogs struct{ device.Conn }
+
+func (c withoutDialogs) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
+	frame, err := c.Conn.Receive(ctx)
+	if welcome := frame.GetWelcome(); welcome != nil {
+		welcome.KnowsDialogs = false
+	}
+	return frame, err
+}
+
+func (t *tablet) timeline(w *world, id roomID) device.Timeline {
+	return now(t.Window(w.ctx, string(id), 0, 0)).Timeline
+}
+
+// judge lets the tablet reconnect once. Only then does it learn of titles, trims and messages without fan-out.
+func (t *tablet) judge(w *world) {
+	if t.compareList(w) != nil {
+		t.SetOnline(true)
+		await(func() error { return t.compareList(w) })
+	}
+}
+
+func (t *tablet) compareList(w *world) error {
+	settings := map[string]string{}
+	for _, m := range now(t.Window(w.ctx, t.Settings(), 0, math.MaxInt)).Messages {
+		settings[m.GetType()] = string(m.GetPayload())
+	}
+	want := w.live.rows(t.user).reduced(func(line *row) { line.extras = extras{} })
+	for _, id := range roomIDs {
+		shown := t.timeline(w, id)
+		got := row{
+			room: id, role: shown.Role, visible: seqID(shown.Floor), read: seqID(shown.Read), unread: shown.Unread,
+			title: shown.Attributes["title"], hidden: shown.Hidden, muted: settings["mute/"+shown.ID] == "true",
+		}
+		if m := shown.Newest; m != nil {
+			got.newest = entryLine(seqID(m.GetSeqId()), string(m.GetPayload()))
+		}
+		if shown.Listed != w.live.rooms[id].has(t.user) || shown.Listed && got != want[id] {
+			return fmt.Errorf("%s#tablet:\n got %+v\nwant %+v\nfrom %+v", t.user, got, want[id], shown)
+		}
+	}
+	return nil
+}
+
+// change returns when the cluster has it.
+func (t *tablet) change(w *world, r *room, c dialogChange) {
+	w.log(w.live, "%s#tablet changes %s: %+v", t.user, r.id, c)
+	t.SetOnline(true)
+	await(func() error {
+		if shown := t.timeline(w, r.id); seqID(shown.Complete) != r.last() {
+			return fmt.Errorf("%s#tablet lacks entry %d: %+v", t.user, r.last(), shown)
+		}
+		return t.compareList(w)
+	})
+	if c.action == muting {
+		must(t.Set("mute/"+string(r.id), fmt.Append(nil, c.on)))
+	} else {
+		check(moveMarks(t, string(r.id), c))
+	}
+	await(func() error {
+		shown, outbox := t.timeline(w, r.id), now(t.Outbox(w.ctx))
+		if len(outbox) > 0 || shown.Read > shown.ReadAcked || shown.Rewound || shown.Cleared > 0 || shown.Hiding {
+			return fmt.Errorf("%s#tablet has not sent its change: %+v, %+v", t.user, shown, outbox)
+		}
+		return nil
+	})
+}
