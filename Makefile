@@ -146,7 +146,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
-	$(MAKE) model sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres jepsen-soak
+	$(MAKE) model sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-upgrade jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build

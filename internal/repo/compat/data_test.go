@@ -114,6 +114,7 @@ func TestStoredData(t *testing.T) {
 func testDataDirectory(t *testing.T, f *fixture) {
 	c := f.node(t)
 	c.start()
+	f.wantDialogs(c)
 	f.wantAnswers(c, "")
 	if isMessenger(f.release) {
 		f.wantHookToContinue(c)
@@ -145,6 +146,7 @@ func testBackup(t *testing.T, f *fixture) {
 		"--log-store", f.logStore, "--initial-cluster", node.ID + "=" + node.RaftListen}, files)...)
 	c.useArchive(f.release, f.dir)
 	c.start()
+	f.wantDialogs(c)
 	f.wantAnswers(c, "")
 	if isMessenger(f.release) {
 		f.wantMessengerToContinue(c)

@@ -15,8 +15,8 @@ import (
 // deviceLogStore names the fixture that also has the stores of devices.
 const deviceLogStore = "wal"
 
-// devicePrograms use a store by the device layer of some sources. Each takes the arguments "show STORE",
-// "fill STORE GATEWAY" and "send STORE GATEWAY"; see testdata/device/main.go. The keys are the stores' file names.
+// devicePrograms use a store by the device layer of some sources. Each takes the arguments that
+// testdata/device/main.go describes. The keys are the stores' file names.
 var devicePrograms = map[string]func(t *testing.T, sources string) (command []string){
 	"bbolt": func(t *testing.T, sources string) []string {
 		binary := filepath.Join(t.TempDir(), "device")

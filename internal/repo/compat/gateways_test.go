@@ -25,32 +25,42 @@ func TestGatewaysAndNodesOfTheLastRelease(t *testing.T) {
 		"old nodes":   {old, today(t)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			public, private := writeSigningKeys(t)
-			tokens := []string{"--jwt-issuer", "chat", "--jwt-audience", "tidemark", "--jwt-principal-prefix", "user:"}
-			c := describe(t, programs.nodes, today(t), 3, append(tokens, "--jwt-keys", public)...)
-			check(t, c.Secure())
-			c.start()
-			c.cli("grant role:everyone read,tail,append,ack conv/ --participants")
-			c.cli("grant role:everyone read,tail,ack inbox/{sub}")
+			c, rush := startMessenger(t, programs.nodes)
 			at := must(localcluster.FreeAddresses(2))(t)
 			files := must(c.Certificates.IssueNode("g1", []string{"127.0.0.1"}, time.Hour))(t)
-			cluster := []string{
-				"--endpoints", strings.Join(c.Endpoints(), ","), "--ca", files.CA, "--token-file", c.Certificates.KeyFile(),
-			}
 			gateway := must(localcluster.StartGateway(within(t), programs.gateway, c.dir, "g1", at[0], at[1],
-				append(cluster, "--device-cert", files.Cert, "--device-key", files.Key)...))(t)
+				append(c.adminFlags(), "--device-cert", files.Cert, "--device-key", files.Key)...))(t)
 			defer gateway.Kill()
 			var metrics []string
 			for _, node := range c.Nodes {
 				metrics = append(metrics, node.HTTPListen)
 			}
-			output(t, c.dir, c.client, slices.Concat([]string{
-				"bench", "rush", "--text", inTree(t, "testdata", "irc-sample.jsonl.gz"), "--users", "20", "--online", "12",
-				"--conversations", "6", "--starts", "0.3", "--rates", "40", "--warmup", "0s", "--duration", "1s",
-				"--limit", "1m", "--gateway-urls", c.url(at[0]), "--gateway-ca", files.CA, "--signing-key", private,
-				"--http", strings.Join(metrics, ","),
-			}, cluster, tokens)...)
+			output(t, c.dir, c.client, append(rush, "--users", "20", "--online", "12", "--conversations", "6",
+				"--rates", "40", "--duration", "1s", "--gateway-urls", c.url(at[0]), "--http", strings.Join(metrics, ","))...)
 		})
+	}
+}
+
+// startMessenger starts three secure nodes for users with tokens. It returns the first arguments of a rush hour there.
+func startMessenger(t *testing.T, nodes string) (c *cluster, rush []string) {
+	public, private := writeSigningKeys(t)
+	tokens := []string{"--jwt-issuer", "chat", "--jwt-audience", "tidemark", "--jwt-principal-prefix", "user:"}
+	c = describe(t, nodes, today(t), 3, append(tokens, "--jwt-keys", public)...)
+	check(t, c.Secure())
+	c.start()
+	c.cli("grant role:everyone read,tail,append,ack conv/ --participants")
+	c.cli("grant role:everyone read,tail,ack inbox/{sub}")
+	return c, slices.Concat([]string{
+		"bench", "rush", "--text", inTree(t, "testdata", "irc-sample.jsonl.gz"), "--starts", "0.3", "--warmup", "0s",
+		"--limit", "1m", "--gateway-ca", c.Certificates.AdminFiles.CA, "--signing-key", private,
+	}, c.adminFlags(), tokens)
+}
+
+// adminFlags reach all nodes of a secure cluster.
+func (c *cluster) adminFlags() []string {
+	return []string{
+		"--endpoints", strings.Join(c.Endpoints(), ","), "--ca", c.Certificates.AdminFiles.CA,
+		"--token-file", c.Certificates.KeyFile(),
 	}
 }
 

@@ -40,7 +40,7 @@ type hook struct {
 }
 
 // startHook starts a hook server. Its endpoint refuses the requests that takes returns false for.
-func (c *cluster) startHook(binary string, takes func(body []byte) bool) *hook {
+func (c *cluster) startHook(binary string, takes func(body []byte) bool, flags ...string) *hook {
 	c.t.Helper()
 	h := &hook{c: c, admin: must(localcluster.FreeAddresses(1))(c.t)[0]}
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -60,6 +60,7 @@ func (c *cluster) startHook(binary string, takes func(body []byte) bool) *hook {
 	cmd := exec.Command(binary, append(c.flags(), "hooks", "serve", "--name", "backend", "--prefix", "conv/",
 		"--from-start", "--lease", "3s", "--url", endpoint.URL, "--secret-file", secret,
 		"--hooks-admin-listen", h.admin)...)
+	cmd.Args = append(cmd.Args, flags...)
 	h.Process = must(child.Start("hook", filepath.Join(c.dir, "hook.log"), cmd, nil))(c.t)
 	c.t.Cleanup(func() { check(c.t, h.Kill()) })
 	check(c.t, h.WaitReady(within(c.t), func(ctx context.Context) error {

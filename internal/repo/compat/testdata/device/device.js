@@ -1,7 +1,8 @@
 // Does for a device's IndexedDB what main.go does for its bbolt store. It runs in the folder of a built package.
 // STORE is a file with the database as IndexedDB shows it: version, object stores, keys and values.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { Device, openIndexedDB, Priority, Replica, webSocket } from "@tidemark/device";
+import { createInterface } from "node:readline";
+import { Device, openIndexedDB, Priority, Replica, textOf, webSocket } from "@tidemark/device";
 import "fake-indexeddb/auto";
 import WebSocket from "ws";
 
@@ -66,6 +67,38 @@ async function fill(device) {
   await device.send(conversation, { payload: "offline 2", type: "text/plain" });
 }
 
+async function windowOf(device, id, count) {
+  let stop;
+  const window = await new Promise((resolve) => (stop = device.window(id, 0, count, resolve)));
+  stop();
+  return window;
+}
+
+async function obey(device) {
+  const settings = "settings/" + config.user;
+  const hasDialogs = "mute" in device;
+  if (!hasDialogs) await device.follow(settings, Priority.Followed);
+  const verbs = {
+    read: (id, seq) => device.markRead(id, seq),
+    unread: (id, seq) => device.markUnread(id, seq),
+    clear: (id) => device.clear(id),
+    hide: (id) => device.hide(id),
+    mute: (id, on) => (hasDialogs ? device.mute(id, on === 1) : device.set("mute/" + id, String(on === 1))),
+  };
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [id, command, number] = line.split(" ");
+    await verbs[command]?.(id, Number(number));
+    const t = (await windowOf(device, id, 0)).timeline;
+    let muted = Boolean(t?.muted);
+    if (!hasDialogs) {
+      const setting = (await windowOf(device, settings, 100)).messages.findLast((m) => m.type === "mute/" + id);
+      muted = setting !== undefined && textOf(setting) === "true";
+    }
+    console.log(`read ${t?.read}, unread ${t?.unread}, muted ${muted}, hidden ${Boolean(t?.hidden)}`);
+  }
+  await device.close();
+}
+
 if (existsSync(file)) await load(JSON.parse(readFileSync(file, "utf8")));
 const store = await openIndexedDB(name);
 if (verb === "show") {
@@ -73,6 +106,8 @@ if (verb === "show") {
   const messages = {};
   for (const { id } of replica.timelines()) messages[id] = await replica.messages(id);
   console.log(JSON.stringify({ timelines: replica.timelines(), outbox: replica.outbox(), messages }));
+} else if (verb === "obey") {
+  await obey(await Device.open({ ...config, device: file, store, dial: webSocket(gateway, WebSocket) }));
 } else {
   const device = await Device.open({ ...config, store, dial: webSocket(gateway, WebSocket) });
   await (verb === "fill" ? fill(device) : until(device, (w) => w.pending.length === 0));

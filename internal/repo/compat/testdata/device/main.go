@@ -3,11 +3,14 @@
 //	device fill STORE GATEWAY   follow a conversation, read a part of it, and write two messages offline
 //	device show STORE           print what the store holds, as JSON
 //	device send STORE GATEWAY   go online until the outbox is empty
+//	device obey STORE GATEWAY   do each line "CONVERSATION VERB NUMBER" of the input, and print that conversation's state
 package main
 
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"iter"
 	"log"
 	"os"
 	"time"
@@ -40,8 +43,15 @@ func main() {
 		show(must(device.OpenReplica(store, config)))
 		return
 	}
+	if os.Args[1] == "obey" {
+		config.Device = os.Args[2]
+	}
 	d := must(device.Open(device.Options{Config: config, Store: store, Dial: device.WebSocket(nil, os.Args[3])}))
 	defer d.Close()
+	if os.Args[1] == "obey" {
+		obey(d)
+		return
+	}
 	if os.Args[1] == "send" {
 		await(d, func(w device.Window) bool { return len(w.Pending) == 0 })
 		return
@@ -53,6 +63,64 @@ func main() {
 	d.SetOnline(false)
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 1"), Attributes: map[string]string{"a": "b"}}))
 	must(d.Send(conversation, device.Content{Payload: []byte("offline 2"), Type: "text/plain"}))
+}
+
+// Older releases lack these methods.
+type (
+	marker interface {
+		MarkUnread(timeline string, seq uint64) error
+		Clear(timeline string) error
+		Hide(timeline string) error
+	}
+	muter interface {
+		Mute(timeline string, muted bool) error
+	}
+)
+
+func obey(d *device.Device) {
+	dialogs, hasDialogs := any(d).(muter)
+	if !hasDialogs {
+		check(d.Follow(d.Settings(), device.Followed))
+	}
+	for marks := any(d).(marker); ; {
+		var id, verb string
+		var number uint64
+		must(fmt.Scanln(&id, &verb, &number))
+		switch verb {
+		case "read":
+			check(d.MarkRead(id, number))
+		case "unread":
+			check(marks.MarkUnread(id, number))
+		case "clear":
+			check(marks.Clear(id))
+		case "hide":
+			check(marks.Hide(id))
+		case "mute":
+			if hasDialogs {
+				check(dialogs.Mute(id, number == 1))
+			} else {
+				must(d.Set("mute/"+id, fmt.Append(nil, number == 1)))
+			}
+		}
+		t := first(d.Window(context.Background(), id, 0, 0)).Timeline
+		var newer struct{ Muted, Hidden bool }
+		check(json.Unmarshal(must(json.Marshal(t)), &newer))
+		if !hasDialogs {
+			for _, m := range first(d.Window(context.Background(), d.Settings(), 0, 100)).Messages {
+				if m.GetType() == "mute/"+id {
+					newer.Muted = string(m.GetPayload()) == "true"
+				}
+			}
+		}
+		fmt.Printf("read %d, unread %d, muted %v, hidden %v\n", t.Read, t.Unread, newer.Muted, newer.Hidden)
+	}
+}
+
+func first[T any](values iter.Seq[T]) (value T) {
+	for value = range values {
+		break
+	}
+	return value
 }
 
 func await(d *device.Device, met func(device.Window) bool) {
