@@ -9,6 +9,7 @@ import { ask, endRefusals, mayPass, pause } from "./link.js";
 import { readmit, roleOf } from "./participation.js";
 import { withPreviews } from "./preview.js";
 import { maxRemembered } from "./restore.js";
+import { pruned } from "./settings.js";
 import { maySkip } from "./skip.js";
 import { frozen, type State } from "./state.js";
 import { Doubt, Priority } from "./timeline.js";
@@ -166,10 +167,10 @@ async function takeDialog(r: State, d: Dialog): Promise<void> {
   const t = r.change(d.timeline);
   setForgotten(r, d.timeline ?? "", !t);
   if (!t) return;
-  t.dialog = {
+  t.dialog = pruned({
     exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
     markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
-  };
+  })!;
   if (!t.hiding && t.doubt !== Doubt.Restored) t.hiddenAt = t.dialog.hiddenBefore || undefined;
   if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);
   if (frozen(t)) t.stale = t.unseen = true;

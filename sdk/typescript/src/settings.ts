@@ -16,8 +16,10 @@ const maxAttributesBytes = 1024;
 /** Bounds the updates of one request. */
 const maxUpdates = 100;
 
+type Dropped = (key: string, value: unknown) => boolean;
+
 /** Returns a copy with the fields that are defined and not dropped, or nothing if there are none. */
-function pruned<T extends object>(fields?: T, dropped?: (key: string, value: unknown) => boolean): T | undefined {
+export function pruned<T extends object>(fields?: T, dropped?: Dropped): T | undefined {
   const kept = Object.entries(fields ?? {}).filter(([key, value]) => value !== undefined && !dropped?.(key, value));
   return kept.length > 0 ? (Object.fromEntries(kept) as T) : undefined;
 }
@@ -47,7 +49,7 @@ function without(u: DialogUpdate | undefined, sent: DialogUpdate): DialogUpdate 
 export function applied(d: Dialog = {}, u?: DialogUpdate): Dialog {
   if (!u) return d;
   const both = combine(d, u);
-  return { ...both, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") };
+  return pruned({ ...both, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") }) ?? {};
 }
 
 /** Returns all that a timeline has yet to send after an update. It throws unless that is valid. */
