@@ -94,6 +94,7 @@ func Open(c Config) (*Backend, error) {
 	mux.Handle("POST /api/leave", b.signedIn(b.leave))
 	mux.Handle("POST /api/members", b.signedIn(b.add))
 	mux.Handle("POST /api/remove", b.signedIn(b.remove))
+	mux.Handle("POST /api/rename", b.signedIn(b.rename))
 	mux.Handle("POST /api/push-key", b.signedIn(b.pushKey))
 	mux.Handle("POST /api/subscription", call(b.subscribe))
 	if c.Presign != nil {

@@ -20,7 +20,7 @@ func TestBackend(t *testing.T) {
 	for name, test := range map[string]func(site){
 		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
 		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
-		"bad input": testBadInput, "subscriptions": testSubscriptions,
+		"bad input": testBadInput, "subscriptions": testSubscriptions, "dialogs": testDialogs,
 	} {
 		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })
 	}
@@ -33,7 +33,7 @@ func testTokens(s site) {
 	forged := must(other.sign(ann, Audience, time.Hour))
 	expired := must(s.backend.sign(ann, Audience, -time.Second))
 	session := s.session("ann", "laptop")
-	for _, path := range strings.Fields("conversations open-groups join leave members remove upload download") {
+	for _, path := range strings.Fields("conversations open-groups join leave members remove rename upload download") {
 		for _, token := range []string{"", forged, expired, session} {
 			s.want(http.StatusUnauthorized, token, path, `{"title": "Mine", "user": "ann"}`)
 		}
@@ -66,6 +66,24 @@ const (
 	withUser = `{"conversation": %q, "user": %q}`
 	adding   = `{"conversation": %q, "members": [%q]}`
 )
+
+func testDialogs(s site) {
+	owner, newcomer := s.signIn("olga"), s.signIn("nick")
+	id := s.ok(owner, "conversations", `{"title": "Before"}`)
+	plain := client.Draft{Timeline: tidemark.TimelineID(id), Sender: "bot"}
+	if sent := must(s.admin.Append(s.Context(), plain)); sent.Inboxes != 1 {
+		s.Errorf("a plain append reaches %d inboxes", sent.Inboxes)
+	}
+	s.ok(owner, "members", adding, id, "nick")
+	const titled = `{"conversation": %q, "title": %q}`
+	s.ok(owner, "rename", titled, id, "After")
+	s.want(http.StatusForbidden, newcomer, "rename", titled, id, "Mine")
+	s.want(http.StatusBadRequest, owner, "rename", titled, id, " ")
+	d := must(s.admin.ListDialogs(s.Context(), UserPrefix+"nick", "", client.DialogPreviews())).Dialogs[0]
+	if d.Unread != 0 || d.First != 1 || d.Preview.Attributes["title"] != "After" {
+		s.Errorf("a newcomer has %+v with %+v", d, d.Preview)
+	}
+}
 
 func testRoles(s site) {
 	ann, bob, cy, dee := s.signIn("ann"), s.signIn("bob"), s.signIn("cy"), s.signIn("dee")

@@ -76,7 +76,7 @@ func (a about) id() tidemark.TimelineID {
 
 // everybody returns the change that adds the first members with all history, and fails if there ever were others.
 func (a about) everybody(moderator tidemark.Principal) tidemark.ParticipantChange {
-	change := tidemark.ParticipantChange{ExpectedVersion: new(uint64)}
+	change := tidemark.ParticipantChange{ExpectedVersion: new(uint64), AlwaysFanOut: new(true)}
 	for _, member := range a.Members {
 		join := tidemark.Join{User: tidemark.Principal(member), First: 1}
 		if join.User == moderator && a.Title != "" {
@@ -139,12 +139,37 @@ func (b *Backend) createDirect(ctx context.Context, caller tidemark.Principal, a
 	if err != nil {
 		return err
 	}
-	change := tidemark.ParticipantChange{Add: []tidemark.Join{{User: caller, First: 1}}}
+	change := tidemark.ParticipantChange{
+		Add: []tidemark.Join{{User: caller, First: 1, MarkRead: true}}, AlwaysFanOut: new(true),
+	}
 	if conversation.Version == 0 {
 		change.Add = a.everybody("").Add
 	}
 	_, err = b.cluster.SetParticipants(ctx, a.id(), change)
 	return err
+}
+
+// rename lets a moderator change the title of a group. Devices get it with their dialogs.
+func (b *Backend) rename(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
+	title := strings.TrimSpace(r.Title)
+	if title == "" || utf8.RuneCountInString(title) > maxTitleSize {
+		return nil, tidemark.Invalid("title", "must have 1 to %d characters", maxTitleSize)
+	}
+	var renamed group
+	err := b.change(ctx, r.Conversation, func(g *roster) (d decision, _ error) {
+		if renamed = g.group; g.Title != title {
+			d.notice = notice("%s renamed the group to %s", nameOf(caller), title)
+		}
+		return d, g.need(caller, tidemark.Moderator)
+	})
+	if err != nil {
+		return nil, err
+	}
+	renamed.Title = title
+	if err := describe(ctx, b.cluster, r.Conversation, renamed, nil); err != nil {
+		return nil, err
+	}
+	return r.Conversation, publish(ctx, b.cluster, r.Conversation, renamed)
 }
 
 // openGroups returns the ids and titles of groups that anybody may join.

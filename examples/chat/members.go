@@ -79,6 +79,7 @@ func (b *Backend) change(ctx context.Context, id tidemark.TimelineID, decide fun
 		if err != nil || d.notice == nil {
 			return err
 		}
+		d.AlwaysFanOut = new(true) // a group of an earlier release lacks it
 		d.ExpectedVersion = &r.version
 		_, err = b.cluster.SetParticipants(ctx, id, d.ParticipantChange, d.notice)
 		if !errors.Is(err, tidemark.ErrRecipientsConflict) {
@@ -93,7 +94,7 @@ func (b *Backend) admit(
 ) (joins []tidemark.Join, err error) {
 	var banned []tidemark.Principal
 	for _, name := range users {
-		join := tidemark.Join{User: tidemark.Principal(name), First: 1}
+		join := tidemark.Join{User: tidemark.Principal(name), First: 1, MarkRead: true}
 		if r.members[join.User].Role != 0 {
 			continue
 		}

@@ -39,7 +39,8 @@ async function show(notice) {
   if (data.withdrawn && data.unread === 0) {
     for (const done of await worker.registration.getNotifications({ tag })) done.close();
   }
-  if (isNews) await worker.navigator.setAppBadge?.(notice.badge).catch(() => {}); // only an installed app has a badge
+  // Only an installed app has a badge. The withdrawal of an older message lowers it too.
+  if (isNews || notice.withdrawn) await worker.navigator.setAppBadge?.(notice.badge).catch(() => {});
 }
 
 /**

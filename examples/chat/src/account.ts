@@ -1,5 +1,5 @@
-import { Priority, textOf } from "@tidemark/device";
-import type { Device, Event, Operation, Status, Timeline } from "@tidemark/device";
+import { Priority } from "@tidemark/device";
+import type { Device, Event, Operation, Status, Timeline, Unsubscribe } from "@tidemark/device";
 import type { Backend } from "./backend.js";
 import { Conversation, pageSize } from "./conversation.js";
 import { Live } from "./live.js";
@@ -12,10 +12,15 @@ export class Account {
   readonly live: Live;
   status?: Status;
   outbox: Operation[] = [];
+  /** The unread messages in the conversations that are not muted. */
+  badge = 0;
   /** The id of the conversation on the screen, or empty. */
   openId = "";
   #conversations = new Map<string, Conversation>();
-  #settings = new Map<string | undefined, string>();
+  #listed: Timeline[] = [];
+  /** The open conversation while it is hidden. A user who starts it again must be able to write there. */
+  #hidden?: Timeline;
+  #stopHidden?: Unsubscribe;
   /** The conversations that the user is leaving on this device. */
   readonly #leaving = new Set<string>();
 
@@ -37,15 +42,13 @@ export class Account {
       changed();
     });
     device.timelines((timelines) => this.#list(timelines.filter((t) => t.id.startsWith("conv/"))));
-    void device.follow(device.settings, Priority.Followed);
-    device.window(device.settings, 0, 1000, ({ messages, pending }) => {
-      const all = [...messages, ...pending.filter((setting) => !setting.reason)];
-      this.#settings = new Map(all.map((setting) => [setting.type, textOf(setting)]));
+    device.totals(({ badge }) => {
+      this.badge = badge;
       changed();
     });
   }
 
-  /** Those whose title is known, the one with the newest message first. */
+  /** Those whose title is known: the pinned ones, then the others, each by their newest message. */
   get conversations(): Conversation[] {
     return [...this.#conversations.values()].filter((c) => c.title);
   }
@@ -64,8 +67,8 @@ export class Account {
       void this.device.follow(before.id, Priority.Background);
     }
     this.openId = id;
-    this.#showCurrent();
-    this.changed();
+    if (!before || before.id !== id) this.#findHidden(id);
+    this.#list(this.#listed);
   }
 
   /** Leaves a group. It stays on the device until the inbox has told that, or its last messages would bring it back. */
@@ -94,15 +97,6 @@ export class Account {
     void this.live.watch([...people].slice(0, 1024).sort(), open?.id ?? "");
   }
 
-  isMuted(id: string): boolean {
-    return this.#settings.get("mute/" + id) === "true";
-  }
-
-  /** Mutes a conversation on all devices of the user, or ends that. */
-  toggleMute(id: string): Promise<unknown> {
-    return this.device.set("mute/" + id, String(!this.isMuted(id)));
-  }
-
   /** Takes an event of the device. */
   take(event: Event): void {
     if (event.kind === "news") this.live.take(event.frame);
@@ -110,6 +104,18 @@ export class Account {
     this.live.stopTyping(nameOf(event.new.sender));
     // Each change of the members comes with a notice.
     if (event.new.sender === service) void this.current?.readMembers();
+  }
+
+  #findHidden(id: string): void {
+    this.#stopHidden?.();
+    this.#hidden = undefined;
+    this.#stopHidden = undefined;
+    if (!id || this.#conversations.has(id)) return;
+    this.#stopHidden = this.device.window(id, 0, 1, ({ timeline }) => {
+      if (!timeline.hidden) return;
+      this.#hidden = timeline;
+      this.#list(this.#listed);
+    });
   }
 
   #showCurrent(): void {
@@ -121,9 +127,11 @@ export class Account {
   }
 
   #list(timelines: Timeline[]): void {
+    this.#listed = timelines;
+    if (timelines.some((t) => t.id === this.#hidden?.id)) this.#hidden = undefined;
     const before = this.#conversations;
     this.#conversations = new Map();
-    for (const timeline of timelines) {
+    for (const timeline of this.#hidden ? [this.#hidden, ...timelines] : timelines) {
       if (timeline.left && this.#leaving.delete(timeline.id)) {
         void this.forget(timeline.id);
         continue;

@@ -66,6 +66,10 @@ export class Backend {
     return this.#call("remove", { conversation, user });
   }
 
+  rename(conversation: string, title: string): Promise<string> {
+    return this.#call("rename", { conversation, title });
+  }
+
   /** Returns the key of the push server, or "" if there is none. */
   pushKey(): Promise<string> {
     return this.#call("push-key", {});

@@ -9,7 +9,8 @@ interface Dialog {
   run(action: () => Promise<unknown>): Promise<void>;
 }
 
-function show(template: string, action: (field: (name: string) => string) => Promise<unknown>): Dialog {
+/** Shows a template of index.html. The action is that of its form. */
+export function show(template: string, action: (field: (name: string) => string) => Promise<unknown>): Dialog {
   const dialog = document.body.appendChild(copyOf<HTMLDialogElement>(template));
   const form = find<HTMLFormElement>(dialog, "form");
   onSubmit(form, (field) => action(field).then(() => dialog.close()));

@@ -8,6 +8,15 @@ const gateways = await backend.gateways();
 const panes = new Map<string, Pane>();
 const form = find<HTMLFormElement>(document, "#sign-in");
 const add = find(document, "#add");
+const title = document.title;
+
+/** Shows the unread messages in the tab's title. A user with several devices on the page counts once. */
+function showBadge(): void {
+  const byUser = new Map([...panes.values()].reverse().map((pane) => [pane.seat.user, pane.badge]));
+  const badge = [...byUser.values()].reduce((sum, n) => sum + n, 0);
+  const wanted = badge ? `(${badge}) ${title}` : title;
+  if (document.title !== wanted) document.title = wanted;
+}
 
 /** Shows the form or the button that opens it. Without a device there is only the form. */
 function showForm(wanted: boolean): void {
@@ -47,12 +56,13 @@ observeSeats(() => {
   }
   for (const seat of all) {
     if (!panes.has(seat.device)) {
-      const pane = new Pane(seat, gateways);
+      const pane = new Pane(seat, gateways, showBadge);
       panes.set(seat.device, pane);
       form.before(pane.element);
     }
     panes.get(seat.device)!.followSwitch();
   }
+  showBadge();
   showForm(false);
 });
 

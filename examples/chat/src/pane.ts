@@ -22,7 +22,7 @@ export class Pane {
   #cut = false;
   #frame = 0;
 
-  constructor(readonly seat: Seat, gateways: string[]) {
+  constructor(readonly seat: Seat, gateways: string[], readonly showBadge: () => void) {
     const name = `${seat.user}’s ${seat.device.split("-")[0]}`;
     this.element.ariaLabel = this.#find("h2").textContent = name;
     const network = this.#find<HTMLInputElement>(".network");
@@ -42,8 +42,13 @@ export class Pane {
     void this.#parts.account.device.setOnline(!cut);
   }
 
+  get badge(): number {
+    return this.#parts?.account.badge ?? 0;
+  }
+
   /** Renders before the next frame. Changes until then come together. */
   readonly changed = (): void => {
+    this.showBadge(); // a tab in the background gets no frames
     this.#frame ||= requestAnimationFrame(() => {
       this.#frame = 0;
       this.#render();

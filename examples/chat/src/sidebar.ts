@@ -1,7 +1,7 @@
-import { badge, type Badge } from "@tidemark/device";
+import { totalsOf } from "@tidemark/device";
 import type { Account } from "./account.js";
 import type { Conversation } from "./conversation.js";
-import { classes, coloured, find, h, onButton, setText, update, type Child } from "./dom.js";
+import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
 import { awaitsUser, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
 import { ServerSearch } from "./search.js";
 
@@ -50,14 +50,9 @@ export class Sidebar {
     setText(find(this.root, ".note"), query ? found : rows.length ? "" : "No conversations yet");
   }
 
-  #badge(conversations: Conversation[]): Child {
-    const children = conversations.map((c) => ({ timelines: [c.id], muted: this.account.isMuted(c.id) }));
-    return badgeElement(badge({ children }, conversations.map((c) => c.timeline)));
-  }
-
   #folderButton(name: string): HTMLElement {
     const attributes = { "data-folder": name, "aria-pressed": String(name === this.#folder) };
-    return h("button", attributes, name, this.#badge(this.account.conversations.filter(folders[name]!)));
+    return h("button", attributes, name, badgeOf(this.account.conversations.filter(folders[name]!)));
   }
 
   /** The list comes with the newest message of each conversation, so a row needs no window. */
@@ -78,8 +73,9 @@ export class Sidebar {
     return h("li", { "data-key": c.id },
       h("button", { class: "row", "data-conversation": c.id, "aria-current": current },
         ...this.#heading(c, last),
+        h("span", { class: "flags" }, c.timeline.muted && copyOf("muted"), c.timeline.pinned && copyOf("pinned")),
         h("span", { class: "preview" }, preview),
-        this.#badge([c])));
+        badgeOf([c])));
   }
 
   #heading(c: Conversation, line?: { time: Date }): Child[] {
@@ -115,9 +111,12 @@ export class Sidebar {
   }
 }
 
-function badgeElement({ unread, dot }: Badge): Child {
-  return dot && h("span", { class: classes({ badge: true, dot: !unread }) },
-    unread > 0 && String(unread), h("span", { class: "unseen" }, unread ? " unread" : "unread, muted"));
+/** A number counts what is not muted. A dot stands for a mark as unread, or in grey for what is muted. */
+function badgeOf(conversations: Conversation[]): Child {
+  const { badge, badgeDialogs, unreadDialogs } = totalsOf(conversations.map((c) => c.timeline));
+  const meaning = badge ? " unread" : badgeDialogs ? "marked as unread" : "unread, muted";
+  return unreadDialogs > 0 && h("span", { class: classes({ badge: true, dot: !badge, quiet: !badgeDialogs }) },
+    badge > 0 && String(badge), h("span", { class: "unseen" }, meaning));
 }
 
 /** Returns the match of a pattern, marked, with some of the text around it. */

@@ -4,6 +4,7 @@ import { pageSize, type Conversation } from "./conversation.js";
 import { find, onButton, setText, update } from "./dom.js";
 import { linesOf, type Line } from "./lines.js";
 import { messageItems } from "./messages.js";
+import { showOptions } from "./options.js";
 import { reaction } from "./reactions.js";
 
 /** The user sees the newest message while the list is within this many pixels of its end. */
@@ -22,7 +23,8 @@ export class Thread {
     this.#composer = new Composer(root, account);
     this.#scroll = find(root, ".scroll");
     this.#list = find(root, ".messages");
-    find(root, ".mute").onclick = () => account.toggleMute(account.openId);
+    find(root, ".mute").onclick = () => account.device.mute(account.openId, !account.current?.timeline.muted);
+    find(root, ".options").onclick = () => showOptions(account.current!);
     find(root, ".forget").onclick = () => account.forget(account.openId);
     find(root, ".older").onclick = () => account.current?.show(account.current.count + pageSize);
     find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
@@ -37,6 +39,7 @@ export class Thread {
   open(id: string, seq: number): void {
     this.account.open(id);
     const c = this.account.current;
+    if (c?.timeline.markedUnread) void this.account.device.setMarkedUnread(id, false);
     if (seq) c?.show(c.timeline.complete - seq + pageSize / 2);
     this.#sought = seq;
     this.#scroll.scrollTop = 0;
@@ -46,11 +49,12 @@ export class Thread {
   render(c: Conversation): void {
     const { account, root } = this;
     setText(find(root, "h3"), c.title);
-    setText(find(root, ".presence"), presenceOf(c));
-    find(root, ".mute").ariaPressed = String(account.isMuted(c.id));
+    setText(find(root, ".presence"), [presenceOf(c), muteOf(c)].filter(Boolean).join(" · "));
+    find(root, ".mute").ariaPressed = String(!!c.timeline.muted);
     const left = !!c.timeline.left;
     find(root, ".members").hidden = !c.isGroup || left;
     find(root, ".mute").hidden = left;
+    find(root, ".options").hidden = left;
     find(root, ".composer").hidden = left;
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
@@ -110,6 +114,12 @@ export class Thread {
       case "Discard": return device.discard(openId, id);
     }
   }
+}
+
+function muteOf({ timeline: { muted, mutedUntilMillis } }: Conversation): string {
+  if (!muted || !mutedUntilMillis) return "";
+  const end = new Date(mutedUntilMillis).toLocaleString([], { weekday: "short", hour: "numeric", minute: "2-digit" });
+  return "muted until " + end;
 }
 
 function presenceOf({ account, others, members, isGroup, timeline }: Conversation): string {

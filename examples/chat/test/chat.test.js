@@ -236,7 +236,11 @@ test("two devices of a user share marks and settings, and a refused edit is show
   await mobile.button("Discard").click();
   await mobile.shows(".failed");
   const unread = () => laptop.row("Dual boot").locator(".badge").allTextContents();
-  await eventually(unread, ["12 unread"]);
+  const histo = await script("histo");
+  const { id } = (await histo.api("open-groups", {})).find(({ title }) => title === "Dual boot");
+  const message = { timeline: id, message_id: "welcome", sender: histo.principal, type: "text", payload: btoa("Hi") };
+  await histo.gateway("/v1/push", message);
+  await eventually(unread, ["1 unread"]);
   await mobile.open("Dual boot");
   await eventually(unread, []);
 });

@@ -1,0 +1,31 @@
+import type { Conversation } from "./conversation.js";
+import { show } from "./dialogs.js";
+import { find, h, onButton, update } from "./dom.js";
+
+const hourMillis = 3_600_000;
+
+/** Shows what a user can do with its own place in a conversation. All of it works offline, and reaches its devices. */
+export function showOptions(c: Conversation): void {
+  const { account, id, timeline } = c;
+  const { device } = account;
+  const actions: Record<string, () => Promise<unknown>> = {
+    [timeline.pinned ? "Unpin" : "Pin to the top"]: () => device.pin(id, !timeline.pinned),
+    "Mute for an hour": () => device.muteUntil(id, Date.now() + hourMillis),
+    "Mute for a day": () => device.muteUntil(id, Date.now() + 24 * hourMillis),
+    "Mark as unread": () => {
+      account.open("");
+      return device.setMarkedUnread(id, true);
+    },
+    "Clear and hide until the next message": () => {
+      account.open("");
+      return device.hide(id);
+    },
+  };
+  const { form, run } = show("options", (field) => account.backend.rename(id, field("title")));
+  find(form, "h2").textContent = c.title;
+  find(form, ".rename").hidden = !c.moderates;
+  find<HTMLInputElement>(form, "input").value = c.title;
+  update(find(form, ".choices"), Object.keys(actions).map((name) =>
+    h("button", { type: "button", class: "plain", "data-action": name }, name)));
+  onButton(form, ({ action }) => action && run(actions[action]!));
+}
