@@ -46,7 +46,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	test-archive bench-archive jepsen-archive jepsen-everything model
+	bench-dialogs test-archive bench-archive jepsen-archive jepsen-everything model
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -298,6 +298,9 @@ bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: e
 
 bench-participants: ## measure participants among 10 million participations; BENCHFLAGS=-participations=100000
 	$(SUITE) participants $(BENCHFLAGS)
+
+bench-dialogs: ## measure app starts, badges, lists, notifications and fan-outs, and write their tables; BENCHFLAGS="--baseline FILE"
+	$(SUITE) dialogs --page ../docs/benchmarks.md $(BENCHFLAGS)
 
 bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
 	$(SUITE) hooks $(BENCHFLAGS)

@@ -22,13 +22,22 @@ func Rush(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 		if err != nil {
 			return err
 		}
-		var report struct{ Results []rushResult }
+		var report struct {
+			Shape struct{ Users, Online float64 }
+			Pace  struct {
+				Duration time.Duration `json:"duration_ns"`
+			}
+			Results []rushResult
+		}
 		if err := json.Unmarshal(out, &report); err != nil {
 			return fmt.Errorf("the report of tidemark bench rush: %w", err)
 		}
 		if len(report.Results) != 1 {
 			return fmt.Errorf("tidemark bench rush has %d results; compare builds by --baseline", len(report.Results))
 		}
+		t.Record("users", suite.Number, report.Shape.Users)
+		t.Record("those who are online", suite.Number, report.Shape.Online)
+		t.RecordTime("time at each rate", report.Pace.Duration)
 		report.Results[0].record(t)
 		return nil
 	}
@@ -38,21 +47,27 @@ func Rush(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 			Method: "`tidemark bench rush` searches for the sustained rate of three nodes and a gateway. The mode " +
 				"full adds webhooks, notifications and search.",
 			Variants: []suite.Variant{{Name: "messenger", Load: measure}},
+			Goals:    []suite.Goal{{Figure: fullOverPlain, Variant: "messenger", AtLeast: 0.6}},
 		}}, nil
 	}
 }
 
+const fullOverPlain = "sustained rate, full ÷ plain"
+
 type rushResult struct {
-	BareAppend   time.Duration `json:"bare_append_cpu_ns"`
-	Idle         time.Duration `json:"idle_cpu_per_second_ns"`
-	DeviceMemory float64       `json:"gateway_bytes_per_idle_device"`
-	Modes        []struct {
+	FullOverPlain float64       `json:"full_over_plain_rate"`
+	BareAppend    time.Duration `json:"bare_append_cpu_ns"`
+	Idle          time.Duration `json:"idle_cpu_per_second_ns"`
+	DeviceMemory  float64       `json:"gateway_bytes_per_idle_device"`
+	Modes         []struct {
 		Name      string
 		Sustained int `json:"sustained_rate"`
 		Steps     []struct {
-			Rate    int
-			Latency load.Latency
-			CPU     time.Duration `json:"cpu_per_message_ns"`
+			Rate      int
+			Latency   load.Latency
+			CPU       time.Duration `json:"cpu_per_message_ns"`
+			LagGrowth time.Duration `json:"lag_growth_ns"`
+			Inboxes   float64       `json:"inboxes_per_message"`
 		}
 	}
 }
@@ -65,8 +80,13 @@ func (r *rushResult) record(t *suite.Turn) {
 				t.RecordTime(m.Name+": p50 at that rate", step.Latency.P50)
 				t.RecordTime(m.Name+": p99 at that rate", step.Latency.P99)
 				t.RecordTime(m.Name+": CPU of all servers for a message", step.CPU)
+				t.Record(m.Name+": inboxes of a message", suite.Number, step.Inboxes)
+				t.RecordTime(m.Name+": most that any lag grew", step.LagGrowth)
 			}
 		}
+	}
+	if r.FullOverPlain > 0 {
+		t.Record(fullOverPlain, suite.Number, r.FullOverPlain)
 	}
 	t.RecordTime("CPU of all nodes for a bare append", r.BareAppend)
 	t.RecordTime("CPU of all servers in an idle second", r.Idle)

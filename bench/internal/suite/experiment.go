@@ -30,6 +30,8 @@ type Experiment struct {
 	Reference string
 	// Rounds is how often each variant is measured; 0 for once.
 	Rounds int
+	// WithoutBaseline measures only the current build, for example if older ones lack a call of the load.
+	WithoutBaseline bool
 	// Goals are printed on the terminal. They are in no report, and a miss is no error.
 	Goals []Goal
 

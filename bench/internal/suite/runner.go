@@ -77,6 +77,9 @@ func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err err
 		setup:   setup{Experiment: e.Name, Method: e.Method, Flags: e.Flags, Builds: r.Builds, Machine: r.Machine},
 		Started: time.Now().UTC(),
 	}
+	if e.WithoutBaseline {
+		all.Builds = r.Builds[:1]
+	}
 	folder = filepath.Join(r.Dir, "results", e.Name+"-"+fingerprint(all.setup))
 	if !r.Resume {
 		if err := os.RemoveAll(folder); err != nil {
@@ -100,10 +103,11 @@ func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err err
 
 // measure takes the steps that the results lack, and saves after each.
 func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, file string) error {
+	builds := r.Builds[:len(all.Builds)] // those of the file have no paths
 	if err := all.load(file); err != nil {
 		return err
 	}
-	steps := schedule(e, r.Builds, cmp.Or(r.Rounds, e.Rounds, 1))
+	steps := schedule(e, builds, cmp.Or(r.Rounds, e.Rounds, 1))
 	for i, s := range steps {
 		if all.has(s.round, contender{s.variants[0].Name, s.build.Name}) {
 			continue

@@ -114,9 +114,13 @@ func (r *Report) compare() {
 
 // Tables implements bench.Report.
 func (r *Report) Tables() []bench.Table {
-	steps := bench.Table{Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,LAG GREW,OUTCOME")}
+	steps := bench.Table{
+		Head: head("RUN,RATE,CARRIED,DELIVERIES/MESSAGE,P50,P99,MAX,P99 OF APP START,LAG GREW,OUTCOME"),
+	}
 	costs := bench.Table{Head: head("RUN,RATE,CPU/MESSAGE,BY SERVER,CALLS,REQUESTS,BYTES UP,DOWN,LOGGED,EVENTS")}
-	modes := bench.Table{Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS,RATE/PLAIN")}
+	modes := bench.Table{
+		Head: head("RUN,SUSTAINED RATE,CPU/MESSAGE WHEN BUSIEST,ACKS IN IT,IN BARE APPENDS,RATE/PLAIN"),
+	}
 	others := bench.Table{Head: head("SERVERS,VERSION,CPU/BARE APPEND,IDLE CPU/SECOND,MEMORY/DEVICE,RECEIPTS/MESSAGE")}
 	for _, result := range r.Results {
 		for _, m := range result.Modes {
