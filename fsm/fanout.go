@@ -78,7 +78,7 @@ func (t *transition) deliverTo(
 		head.Digest = tidemark.NextReferenceDigest(head.Digest, head.Last, head.LastTime, message.ID, &from)
 		t.batch.PutReference(&head, message, source)
 		t.batch.PutHead(head)
-		if err := t.batch.Dialogs().Referenced(inbox); err != nil {
+		if err := t.batch.Dialogs().Touch(inbox); err != nil {
 			return err
 		}
 		list = append(list, pebblestore.Delivery{Inbox: head.Number, SeqID: head.Last, Route: route(inbox)})

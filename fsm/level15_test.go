@@ -71,17 +71,17 @@ func (b *bench) succeed(err error) {
 	}
 }
 
-// storedAtLevel15 returns a machine on the fixture.
-func storedAtLevel15(t *testing.T, today *bench) *bench {
-	stream, err := os.ReadFile(level15Fixture)
-	if os.IsNotExist(err) && *writeLevel15 {
+// storedIn returns a machine on a fixture. With write, it makes a missing one of today's store.
+func storedIn(t *testing.T, fixture string, write bool, today *bench) *bench {
+	stream, err := os.ReadFile(fixture)
+	if os.IsNotExist(err) && write {
 		today.succeed(today.store.Erase(t.Context())) // the deleted cursors would be most of the file
 		snapshot, failed := today.store.OpenSnapshot()
 		today.succeed(failed)
 		defer snapshot.Close()
 		stream, err = io.ReadAll(snapshot)
 		today.succeed(err)
-		err = os.WriteFile(level15Fixture, stream, 0o644)
+		err = os.WriteFile(fixture, stream, 0o644)
 	}
 	today.succeed(err)
 	b := newArchiveBench(t).bench
@@ -102,7 +102,7 @@ func TestLevel15Fixture(t *testing.T) {
 	today := newArchiveBench(t)
 	today.makeRoom()
 	lost := fillLevel15(today)
-	b := storedAtLevel15(t, today.bench)
+	b := storedIn(t, level15Fixture, *writeLevel15, today.bench)
 	// The applied record also says whether its store was installed from a snapshot.
 	records := func(b *bench) string { return regexp.MustCompile(`(?m)^01 = .*`).ReplaceAllString(b.dump(), "") }
 	if got, want := records(b), records(today.bench); got != want {

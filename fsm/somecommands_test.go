@@ -225,3 +225,17 @@ func (s step) append() (encoder, func(any)) {
 		}
 	}
 }
+
+var (
+	someDialogs = UpdateDialogs{User: "bob", Partial: true, Items: []DialogItem{{
+		Participant: true,
+		DialogUpdate: tidemark.DialogUpdate{
+			Timeline: "c", Muted: new(true), MutedUntil: 9, Pinned: new(false), MarkedUnread: new(true), Read: 1, Floor: 2,
+			HideBefore: 3, SetAttributes: tidemark.Attributes{{Key: "k", Value: "v"}}, RemoveAttributes: []string{"x"},
+		},
+	}}}
+	someChore = TendDialogs{EndMutes: 1, Number: 2, Skip: 3}
+	someJoin  = SetParticipants{Timeline: "c", Actor: "ann", Change: tidemark.ParticipantChange{
+		Add: []tidemark.Join{{User: "bob", MarkRead: true}}, AlwaysFanOut: new(true),
+	}}
+)

@@ -37,16 +37,23 @@ func (b *Batch) Cursor(number uint64, reader tidemark.ReaderID) (tidemark.Cursor
 func (b *Batch) PutCursor(number uint64, c tidemark.Cursor) {
 	if b.Level() >= DialogLevel && isUser(c.Reader) {
 		b.fail(b.Dialogs().setMarks(number, &c))
-	} else if !b.Dialogs().hideAs(number, c.Reader, c.Floor) {
-		b.fail(b.writeCursor(number, &cursorRecord{Cursor: c}))
+		return
 	}
+	// The view of what is hidden has only a floor. Any other mark of that reader needs a record.
+	if b.Dialogs().hideAs(number, c.Reader, c.Floor) && c.Delivered == 0 {
+		b.deleteStoredCursor(number, c.Reader)
+		return
+	}
+	b.fail(b.writeCursor(number, &cursorRecord{Cursor: c}))
 }
 
 // DeleteCursor deletes a cursor, which need not exist.
 func (b *Batch) DeleteCursor(number uint64, reader tidemark.ReaderID) {
-	if b.Dialogs().hideAs(number, reader, 0) {
-		return
-	}
+	b.Dialogs().hideAs(number, reader, 0)
+	b.deleteStoredCursor(number, reader)
+}
+
+func (b *Batch) deleteStoredCursor(number uint64, reader tidemark.ReaderID) {
 	c, found, err := b.storedCursor(number, reader)
 	if found {
 		err = b.eraseCursor(number, &c)

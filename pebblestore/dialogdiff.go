@@ -120,7 +120,8 @@ func (u *userView) addStamped(found candidates, from []byte, index uint64, limit
 		if err != nil {
 			return err
 		}
-		if max(summary.stamp, c.version) > index {
+		// An inbox is in the order of a user's cursors, and gets no stamp when the message of a reference goes.
+		if max(summary.stamp, c.version) > index || !id.HasDialogs() {
 			found[numbers[i]] = true
 			limit--
 		}

@@ -38,7 +38,7 @@ func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 // dialogIn returns the user's standing in the timeline with a number, and whether it is a dialog within a scope.
 func (u *userView) dialogIn(scope *query.DialogScope, number uint64) (s standing, shown bool, err error) {
 	id, err := u.view.timelineID(number)
-	if err != nil {
+	if s.head.Timeline = id; err != nil || !id.HasDialogs() {
 		return s, false, err
 	}
 	s, err = u.standingIn(id)

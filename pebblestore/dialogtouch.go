@@ -1,7 +1,6 @@
 package pebblestore
 
 import (
-	"math"
 	"strings"
 
 	"tidemark"
@@ -16,8 +15,6 @@ const (
 	MaxJournaledParticipants = 200
 	// maxEntryJournals bounds those writes in one log entry. Beyond it, all users compare all their dialogs once.
 	maxEntryJournals = 20_000
-	// alwaysChanged is the stamp of a timeline with references. Its counts change with the timelines that they refer to.
-	alwaysChanged = math.MaxUint64
 )
 
 // IsJournaled reports whether the participants of a conversation learn of all its changes by their inboxes and journals.
@@ -121,14 +118,17 @@ func (d DialogBatch) Appended(id tidemark.TimelineID, toSet bool) error {
 	return d.Touch(id)
 }
 
-// Referenced is Appended for a reference.
-func (d DialogBatch) Referenced(id tidemark.TimelineID) error {
-	row, err := d.batch.headRow(id)
-	if row == nil || row.summary.stamp == 0 {
+// touchMarked is called when a reference in the timeline with a number has stopped or begun to count. Nearly all such
+// timelines are inboxes, whose heads it does not read.
+func (b *Batch) touchMarked(number uint64) error {
+	if b.Level() < DialogLevel || b.entry.touched[number] {
+		return nil
+	}
+	id, err := b.view.timelineID(number)
+	if err != nil || !id.HasDialogs() {
 		return err
 	}
-	row.summary.stamp = alwaysChanged
-	return d.Touch(id)
+	return b.Dialogs().Touch(id)
 }
 
 // Touch says that a timeline has changed in a way that no inbox shows.

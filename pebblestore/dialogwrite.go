@@ -160,8 +160,8 @@ func (d DialogBatch) eraseRemains(number uint64, user tidemark.ReaderID) error {
 func (d DialogBatch) adopt(number uint64, c *cursorRecord) error {
 	b := d.batch
 	hidden, found, err := b.view.storedCursor(number, c.Reader+hiddenSuffix)
-	if found {
-		c.HiddenBefore = hidden.Floor
+	c.HiddenBefore = hidden.Floor
+	if found && hidden.Delivered == 0 {
 		err = b.eraseCursor(number, &hidden)
 	}
 	if err != nil {

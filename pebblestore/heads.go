@@ -109,8 +109,8 @@ func (b *Batch) PutHead(h tidemark.Head) {
 	} else {
 		row.set(&h)
 	}
-	if stamp := &row.summary.stamp; *stamp != 0 {
-		*stamp = max(*stamp, b.entry.index)
+	if row.summary.stamp != 0 {
+		row.summary.stamp = b.entry.index
 	}
 	b.changeHead(residentHead{h.Timeline, row})
 }

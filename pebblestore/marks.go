@@ -78,8 +78,11 @@ func (b *Batch) PutRedacted(number uint64, seq tidemark.SeqID, user string) erro
 	return b.mark(tableRedacted, number, seq, user)
 }
 
-func (b *stage) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
+func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string) error {
 	b.touched = append(b.touched, number)
+	if table == tableGone { // a redaction comes with an entry
+		b.fail(b.touchMarked(number))
+	}
 	// The mark for everyone names the user whose entries a trim deletes with it.
 	if err := b.markFor(everyone, table, number, seq, []byte(user)); err != nil || user == "" {
 		return err

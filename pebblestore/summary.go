@@ -210,7 +210,7 @@ func (b *Batch) resetSummary(number uint64) {
 	if row != nil {
 		stamp := row.summary.stamp // dialogs may be among the remains
 		row.summary = emptySummary
-		row.summary.stamp = min(stamp, b.entry.index)
+		row.summary.stamp = stamp
 	}
 	b.fail(err)
 }

@@ -153,6 +153,13 @@ func (c *largeCluster) requests() map[string]proto.Message {
 	for i := range tidemark.MaxParticipantChanges {
 		joins.Add = append(joins.Add, &pb.Join{User: long(fmt.Sprint(i, "-"), tidemark.MaxReaderIDBytes)})
 	}
+	updates, unread := &pb.UpdateDialogsRequest{User: ahead.Reader, PartialSuccess: true}, &pb.GetUnreadRequest{}
+	for _, timeline := range c.many[:tidemark.MaxDialogUpdates] {
+		updates.Updates = append(updates.Updates, &pb.DialogUpdate{Timeline: timeline, ReadSeqId: 1 << 60})
+	}
+	for _, join := range joins.Add {
+		unread.Users = append(unread.Users, &pb.UnreadQuery{User: join.User, Timelines: c.many[10:14]})
+	}
 	return map[string]proto.Message{
 		"Append":      &pb.AppendRequest{Timeline: c.many[0], MessageId: "n"},
 		"AppendBatch": refused,
@@ -183,6 +190,13 @@ func (c *largeCluster) requests() map[string]proto.Message {
 			By: &pb.ListParticipantsRequest_Timeline{Timeline: joins.Timeline}, PageSize: tidemark.MaxListItems,
 		},
 		"FindUser": &pb.FindUserRequest{User: long("00001", tidemark.MaxSenderBytes)},
+
+		"UpdateDialogs": updates,
+		"ListDialogs": &pb.ListDialogsRequest{
+			User: ahead.Reader, PageSize: tidemark.MaxListItems, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes,
+		},
+		"SyncDialogs": &pb.SyncDialogsRequest{User: ahead.Reader, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes},
+		"GetUnread":   unread,
 
 		"UpdateTimeline": &pb.UpdateTimelineRequest{Timeline: c.many[0], Remove: []string{"none"}},
 		"Trim":           &pb.TrimRequest{Timeline: "group", FirstSeqId: 3},

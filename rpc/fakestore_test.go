@@ -14,8 +14,9 @@ import (
 
 // fakeStore holds one timeline, "t", of ten messages "m1" to "m10", and cursors of it.
 type fakeStore struct {
-	// The tests of participants use a real store.
+	// The tests of participants and dialogs use a real store.
 	service.ParticipantStore
+	service.DialogStore
 	ranges atomic.Pointer[query.Range]
 	pulls  atomic.Pointer[query.SyncQuery]
 	// read answers Read; nil gives the ten messages' head and no message.
@@ -27,6 +28,9 @@ type fakeStore struct {
 	missingLevels uint32
 	history       tidemark.History
 }
+
+func (*fakeStore) AlwaysFansOut(tidemark.TimelineID) (bool, error) { return false, nil }
+func (*fakeStore) WatchDialogs(func([]query.DialogNews))           {}
 
 var fakeHead = tidemark.Head{Timeline: "t", Number: 1, First: 1, Last: 10, Bytes: 100, CreatedTime: 1, LastTime: 10}
 
