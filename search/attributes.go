@@ -2,37 +2,72 @@ package search
 
 import (
 	"context"
+	"time"
 
 	"github.com/RoaringBitmap/roaring/v2"
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// readAttributes makes the documents of timelines equal to a listing. The change feed does not have attributes.
-func (s *Server) readAttributes(ctx context.Context) error {
+// listingRest is a few times as long as a page of timelines takes.
+const listingRest = 40 * time.Millisecond
+
+// lockListing locks s.listing. A refresh that holds it rests no longer.
+func (s *Server) lockListing() {
+	s.awaitingListing.Add(1)
+	defer s.awaitingListing.Add(-1)
 	s.listing.Lock()
+}
+
+// readAttributes makes the documents of timelines equal to a listing. The change feed does not have attributes.
+func (s *Server) readAttributes(ctx context.Context) error { return s.listAttributes(ctx, func() {}) }
+
+// refreshAttributes is readAttributes with rests, for at most half of the interval. Without them, a long listing keeps
+// a core busy for seconds, and delays the node's other calls.
+func (s *Server) refreshAttributes(ctx context.Context) error {
+	until := time.Now().Add(s.options.AttributesInterval / 2)
+	return s.listAttributes(ctx, func() {
+		if time.Until(until) > listingRest && s.awaitingListing.Load() == 0 {
+			pause.For(ctx, listingRest)
+		}
+	})
+}
+
+// listAttributes calls rest after each page, when the index has what has changed in it.
+func (s *Server) listAttributes(ctx context.Context, rest func()) error {
+	s.lockListing()
 	defer s.listing.Unlock()
 	unlisted, err := s.indexedTimelines(ctx)
 	if err != nil {
 		return err
 	}
-	b := s.index.newBatch()
+	b, listed := s.index.newBatch(), 0
 	for timeline, err := range s.cluster.own.Timelines(ctx, s.options.Prefix) {
-		if err == nil && len(timeline.Attributes) > 0 {
-			hit := timelineHit(&timeline)
-			err = b.putIfChanged(hit, unlisted[idOf(hit)])
-			delete(unlisted, idOf(hit))
+		switch {
+		case err != nil:
+		case len(timeline.Attributes) > 0:
+			err = b.putIfChanged(timelineHit(&timeline), unlisted[timeline.ID])
+		case unlisted[timeline.ID]:
+			b.remove(timeline.ID, 0)
 		}
-		if err == nil && b.full() {
+		delete(unlisted, timeline.ID)
+		listed++
+		endsPage := listed%tidemark.MaxListItems == 0
+		if err == nil && (b.full() || endsPage && len(b.hits) > 0) {
 			err = s.write(b, nil)
 		}
 		if err != nil {
 			return err
 		}
+		if endsPage {
+			rest()
+		}
 	}
 	for id := range unlisted {
-		b.hits[id] = nil
+		b.remove(id, 0)
 	}
 	if len(b.hits) == 0 {
 		return nil
@@ -40,15 +75,15 @@ func (s *Server) readAttributes(ctx context.Context) error {
 	return s.write(b, nil)
 }
 
-// indexedTimelines returns the ids of the documents of timelines.
-func (s *Server) indexedTimelines(ctx context.Context) (map[string]bool, error) {
-	ids := map[string]bool{}
+// indexedTimelines returns the timelines that have a document of their attributes.
+func (s *Server) indexedTimelines(ctx context.Context) (map[tidemark.TimelineID]bool, error) {
+	ids := map[tidemark.TimelineID]bool{}
 	return ids, s.index.view(func(reader *snapshot) error {
 		for _, segment := range reader.segments {
 			m := matcher{segment: segment, ctx: ctx}
 			for doc := range roaring.Values(m.having(m.DocNumbersLive(), fieldTags, []string{tagTimelines})) {
 				if id, err := m.DocID(uint64(doc)); m.ok(err) {
-					ids[string(id)] = true
+					ids[tidemark.TimelineID(timelineOf(string(id)))] = true
 				}
 			}
 			if !m.ok(ctx.Err()) {

@@ -43,7 +43,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 	s.expiry = nil
 	s.progress.Store(&progress{})
 	s.metrics.builds.Inc()
-	s.listing.Lock()
+	s.lockListing()
 	err = s.index.clear()
 	s.listing.Unlock()
 	if err != nil {

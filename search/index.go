@@ -22,6 +22,10 @@ const format = 3
 // windowed is added to the format of an index that lacks old messages. A version without windows then builds it again.
 const windowed = 1000
 
+// smallSegment is the number of documents below which Bleve takes all segments for equally large. A batch from the feed
+// has a few dozen. With Bleve's default of 2,000, it is often merged into a segment a hundred times its size.
+const smallSegment = 100
+
 // progress says what an index holds. It is stored in the same batch as the documents.
 type progress struct {
 	Format int
@@ -69,7 +73,9 @@ func newIndex(dir string) *index { return &index{path: filepath.Join(dir, "bleve
 
 // open opens the index, or creates it.
 func (x *index) open() error {
-	config := map[string]any{"bolt_timeout": "1s"}
+	config := map[string]any{
+		"bolt_timeout": "1s", "scorchMergePlanOptions": map[string]any{"FloorSegmentSize": smallSegment},
+	}
 	opened, err := bleve.OpenUsing(x.path, config)
 	// Without its description, the index was never used: its creation was interrupted.
 	if errors.Is(err, bleve.ErrorIndexPathDoesNotExist) || errors.Is(err, bleve.ErrorIndexMetaMissing) {

@@ -86,6 +86,8 @@ type Server struct {
 	progress atomic.Pointer[progress]
 	// listing is held while the documents of timelines are compared with a listing.
 	listing sync.Mutex
+	// awaitingListing counts the goroutines that wait for it.
+	awaitingListing atomic.Int32
 	// queries counts the queries that run.
 	queries *overload.Pool
 	erasure erasure
@@ -156,7 +158,7 @@ func (s *Server) Run(ctx context.Context) error {
 	running, stop := context.WithCancelCause(ctx)
 	var all sync.WaitGroup
 	all.Go(func() { stop(s.repeat(running, s.options.Interval, s.keepUp)) })
-	all.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.readAttributes)) })
+	all.Go(func() { stop(s.repeat(running, s.options.AttributesInterval, s.refreshAttributes)) })
 	all.Go(func() { stop(s.repeat(running, s.options.PurgeInterval, s.purge)) })
 	if all.Wait(); ctx.Err() != nil {
 		return nil
