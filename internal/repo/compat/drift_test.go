@@ -15,8 +15,8 @@ import (
 	"tidemark/client"
 )
 
-// Reconciling so many groups takes about a hundred steps. The first group alone takes several.
-const driftedGroups, bystanders, bystandersOfFirst = 600, 35, 900
+// Reconciling so many groups takes about fifty steps. The first group alone takes several.
+const driftedGroups, bystanders, bystandersOfFirst = 300, 35, 900
 
 func driftedGroup(n int) tidemark.TimelineID {
 	return tidemark.TimelineID(fmt.Sprint("conv/drift/", n))

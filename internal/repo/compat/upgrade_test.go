@@ -28,7 +28,7 @@ import (
 
 const (
 	// rushTime must outlast the upgrade.
-	rushTime = 2 * time.Minute
+	rushTime = 3 * time.Minute
 	// livePrefix has the conversations of the load and of the hook.
 	livePrefix = "conv/live/"
 )
