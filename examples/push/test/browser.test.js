@@ -76,8 +76,10 @@ test("a refused message and a refused edit show the backend's reason", async (t)
 
 test("a message to a user with no open page reaches the push service, and reading withdraws it", async (t) => {
   const browser = push.service.browser();
-  // On a busy machine, even the open page may be too slow to prevent a push.
-  const pushes = () => browser.pushes.filter(({ notice }) => notice.body !== "while the page is open");
+  // On a busy machine, even the open page may be too slow to prevent a push. A page that reads in two steps causes a
+  // badge between them, which has no conversation.
+  const pushes = () =>
+    browser.pushes.filter(({ notice }) => notice.conversation && notice.body !== "while the page is open");
   const notices = () => pushes().map(({ notice }) => (notice.withdrawn ? "withdrawn" : notice.body));
   const page = await visit(t);
   await subscribeAtService(page.context(), browser);
