@@ -81,7 +81,7 @@ func (c *dialogCopy) agrees(b *bench) int {
 	}
 	var want tidemark.UnreadTotals
 	for _, d := range fresh.dialogs {
-		if d.Unread == 0 && !d.MarkedUnread {
+		if d.Unread == 0 && !d.MarkedUnread || d.Hidden {
 			continue
 		}
 		want.Unread += d.Unread

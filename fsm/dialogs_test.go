@@ -264,4 +264,48 @@ func TestAcknowledgementsTakeNoRoomInTheFeed(t *testing.T) {
 			t.Errorf("with dialogs %t: %d changes, want %d; %v", with, len(page.Changes), want, err)
 		}
 	}
+	// They still have a bound.
+	for _, user := range manyUsers(40) {
+		b.next(floorOf(user, "conv/1", 2))
+	}
+	if keep, _, err := b.store.ChangesTrimPoint(1, 0); err != nil || keep != b.store.Applied().Index-31 {
+		t.Errorf("the feed keeps from %d; %v", keep, err)
+	}
+}
+
+func TestAHiddenDialogStaysOutOfTheListAndTheTotals(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, LevelDialogs)
+	history := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob", First: 1}}}
+	b.next(fanOutTo("conv/1", "m"), joinOf("conv/1", "bob"))
+	for _, command := range [][]byte{
+		updateOf("bob", tidemark.DialogUpdate{Timeline: "conv/1", HideBefore: 2, MarkedUnread: new(true)}),
+		SetParticipants{Timeline: "conv/1", Change: history}.Encode(),
+	} {
+		if b.next(command); b.totalsOf("bob") != (tidemark.UnreadTotals{}) || b.listOf("bob") != nil {
+			t.Errorf("bob has the totals %+v, and the list %q", b.totalsOf("bob"), b.listOf("bob"))
+		}
+	}
+}
+
+func TestRetentionKeepsWhatNobodyHasReceived(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, LevelDialogs)
+	b.next(fanOutTo("conv/1", "m"), joinOf("conv/1", "late"))
+	for _, policy := range []tidemark.Policy{{AckedByAll: true}, {AckedBy: []tidemark.ReaderID{"late"}}} {
+		if point, err := b.store.TrimPoint("conv/1", &policy, 0); err != nil || point.First != 1 {
+			t.Errorf("%+v keeps from %d; %v", policy, point.First, err)
+		}
+	}
+}
+
+func TestAnUnmuteIsWrittenAgainAfterItsRedaction(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, LevelDialogs)
+	b.next(joinOf("conv/1", "bob"), settingOf("bob", "conv/1", "1", true), settingOf("bob", "conv/1", "2", false),
+		Revise{Draft: draft("settings/bob", "r", ""), SeqID: 2, Redact: true}.Encode(),
+		updateOf("bob", tidemark.DialogUpdate{Timeline: "conv/1", Muted: new(false)}))
+	if m := b.lastOf("settings/bob"); string(m.Payload) != "false" {
+		t.Errorf("the settings end with %+v", m)
+	}
 }

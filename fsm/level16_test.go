@@ -66,6 +66,17 @@ func TestReconcilingGoesOnAfterCrashes(t *testing.T) {
 	b.wantRepaired()
 }
 
+func TestARecreatedDialogHasTheMarksThatAreLeft(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, 15)
+	b.next(joinOf("conv/1", "ann", "bob"), fanOutTo("conv/1", "m"), floorOf("ann#tidemark.hidden", "conv/1", 2),
+		readUpTo("bob#phone", "conv/1", 1), leaveOf("ann", "conv/1"), leaveOf("bob", "conv/1"))
+	b.next(RaiseLevel{Level: LevelDialogs}.Encode())
+	if ann, bob := b.copyOf("ann").dialogs["conv/1"], b.copyOf("bob").dialogs["conv/1"]; !ann.Hidden || bob.Read != 1 {
+		t.Errorf("ann has %+v, and bob %+v", ann.Dialog, bob.Dialog)
+	}
+}
+
 func TestReconcilingWaitsForArchivedSettings(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []bool{false, true} {

@@ -310,7 +310,7 @@ func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit)
 }
 
 // setFloor gives a participant a cursor, so the conversation is in its list, and moves the floor to its first
-// message. A higher floor stays: the user has cleared its history.
+// message. A higher floor stays, as does a hidden dialog's: the user has cleared its history.
 func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error {
 	reader := tidemark.ReaderID(edit.after.User)
 	cursor, found, err := t.batch.Cursor(head.Number, reader)
@@ -321,7 +321,11 @@ func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error 
 		cursor = tidemark.Cursor{Reader: reader, UpdatedTime: tidemark.NoTime}
 	}
 	if cursor.Floor <= edit.before.First {
-		cursor.Floor = 0
+		settings, _, err := t.batch.Dialogs().Settings(head.Number, edit.after.User)
+		if err != nil {
+			return err
+		}
+		cursor.Floor = min(cursor.Floor, settings.HiddenBefore)
 	}
 	if edit.after.First > 1 {
 		cursor.Floor = max(cursor.Floor, edit.after.First)

@@ -55,6 +55,9 @@ const maxDerived = 8
 // derive returns what belongs to a key, after update has seen the timelines that have changed.
 func (c *userCache) derive(u *userView, key derivedKey, update func(*derived, []uint64) error) (*derived, error) {
 	d := c.find(key)
+	if d.point == u.now() {
+		return d, nil
+	}
 	if !u.reaches(d.point) {
 		*d = derived{key: key}
 	}

@@ -64,11 +64,7 @@ func (d DialogBatch) Refresh(number uint64, p *tidemark.Participant, changed boo
 		return err
 	}
 	if !found {
-		c := tidemark.Cursor{Reader: user, UpdatedTime: d.batch.now}
-		if p.First > 1 {
-			c.Floor = p.First
-		}
-		return d.setMarks(number, &c)
+		return d.recreate(number, p)
 	}
 	polled, err := d.needsPolling(number, user)
 	if err != nil || polled == before.polled && (!changed || before.version == d.batch.entry.index) {
@@ -78,6 +74,27 @@ func (d DialogBatch) Refresh(number uint64, p *tidemark.Participant, changed boo
 		c.polled = polled
 		return true
 	})
+}
+
+// recreate makes the dialog of a participant whose cursor was deleted, with the marks that its devices still have.
+func (d DialogBatch) recreate(number uint64, p *tidemark.Participant) error {
+	c := tidemark.Cursor{Reader: tidemark.ReaderID(p.User), UpdatedTime: d.batch.now}
+	if p.First > 1 {
+		c.Floor = p.First
+	}
+	devices := c.Reader + "#"
+	err := d.batch.view.cursors(number, devices, devices, func(device *tidemark.Cursor) bool {
+		if _, hides := hiderOf(device.Reader); hides {
+			c.Floor = max(c.Floor, device.Floor)
+		}
+		c.Read = max(c.Read, device.Read)
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	c.Delivered = c.Read
+	return d.setMarks(number, &c)
 }
 
 func (d DialogBatch) setMarks(number uint64, marks *tidemark.Cursor) error {

@@ -16,6 +16,9 @@ import (
 // countedChangesVersion is the version of a record of changes that has its ordinal.
 const countedChangesVersion = 2
 
+// allEntriesFactor times the bound is that of all log entries, so acknowledgements alone cannot fill a disk.
+const allEntriesFactor = 32
+
 var keyFeedCount = []byte{tableFeedCount}
 
 // feedCount returns the ordinal of the newest record, and false if no record has had one.
@@ -72,6 +75,9 @@ func (v *view) firstWithRoom(first, maxEntries uint64) (uint64, error) {
 		return first, err
 	case !found:
 		return v.index - maxEntries + 1, nil
+	}
+	if (v.index+1-first)/allEntriesFactor >= maxEntries {
+		first = v.index + 1 - maxEntries*allEntriesFactor
 	}
 	hasRoom := func(offset int) bool {
 		ordinal := count

@@ -156,7 +156,7 @@ func (d DialogBatch) HasMute(m *Mute) (bool, error) {
 		return false, err
 	}
 	record, err := d.batch.view.mute(settings.Number, m.Timeline)
-	return record.muted == m.Muted && record.until == m.Until && (!m.Muted || record.seq >= settings.First), err
+	return record.muted == m.Muted && record.until == m.Until && record.seq >= settings.First, err
 }
 
 // TakeSetting is called with each message that a timeline gets, and with the new content of a revised one.

@@ -190,6 +190,8 @@ func (v *view) kept(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (fi
 // dialog, but holds as little back as a reader whose cursor the policy has removed.
 func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (acked tidemark.SeqID, err error) {
 	acked = h.Last
+	// A late joiner waits for no history, but has not received it either. Somebody must have.
+	var received tidemark.SeqID
 	for _, reader := range p.AckedBy {
 		c, err := v.cursorOrNone(h, reader)
 		if err != nil {
@@ -200,9 +202,10 @@ func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) 
 			return 0, err
 		}
 		acked = min(acked, w.next-1)
+		received = max(received, c.Delivered)
 	}
 	if !p.AckedByAll {
-		return acked, nil
+		return min(acked, received), nil
 	}
 	var isIdle func(waiter) bool
 	if p.CursorMaxIdle > 0 {
@@ -211,19 +214,15 @@ func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) 
 			return 0, err
 		}
 	}
-	cursors := 0
 	err = v.waiters(h, func(w waiter) bool {
 		if w.lasting && isIdle != nil && isIdle(w) {
 			return true
 		}
-		cursors++
+		received = max(received, w.Delivered)
 		acked = min(acked, w.next-1)
 		return acked >= h.First
 	})
-	if cursors == 0 {
-		acked = 0
-	}
-	return acked, err
+	return min(acked, received), err
 }
 
 // beyondBytes returns the first message, at most first, without which the timeline would be smaller than the limit.

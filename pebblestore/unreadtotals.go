@@ -43,6 +43,9 @@ func (t *tally) update(u *userView, scope *query.DialogScope, number uint64) err
 	if err != nil || unread == 0 && !s.cursor.MarkedUnread {
 		return err
 	}
+	if hidden, err := u.isHidden(&s); hidden || err != nil {
+		return err // the user could not open it to end the mark
+	}
 	mute, err := u.mute(s.head.Timeline)
 	if t.shares == nil {
 		t.shares = make(map[uint64]share)

@@ -42,6 +42,9 @@ func validateDialogUpdates(c *fsm.UpdateDialogs) error {
 	timelines := make([]tidemark.TimelineID, len(c.Items))
 	for i := range c.Items {
 		timelines[i] = c.Items[i].Timeline
+		if err := timelines[i].Validate("timeline"); err != nil {
+			return Within(fmt.Sprintf("updates[%d]", i), err)
+		}
 	}
 	if err := validateTimelines("updates", timelines); err != nil {
 		return err

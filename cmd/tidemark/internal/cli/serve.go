@@ -160,7 +160,7 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 	flags.DurationVar(&cfg.ChangesMaxAge, "changes-max-age", cfg.ChangesMaxAge,
 		"how long the change feed keeps a change; 0 for no limit")
 	flags.Uint64Var(&cfg.ChangesMaxEntries, "changes-max-entries", cfg.ChangesMaxEntries,
-		"how many log entries the change feed covers; 0 for no limit")
+		"how many log entries the change feed covers, not counting acknowledgements; 0 for no limit")
 	flags.DurationVar(&cfg.SnapshotInterval, "snapshot-interval", cfg.SnapshotInterval,
 		"shortest time between two snapshots")
 	flags.DurationVar(&cfg.TrailingTime, "trailing-time", cfg.TrailingTime,
