@@ -31,6 +31,9 @@ const erasingCalls = 32
 // It searches all timelines, which can take long. After an error, call it again: what is done is not done twice.
 // progress may be nil; it is called after each step. The text leaves the files by the cluster's deadline for erasing.
 //
+// A mute whose message was trimmed goes only with the timeline settings/USER. EraseUser deletes trimmed settings
+// unless they have attributes, or messages of others that are no mutes. In that case, delete them yourself.
+//
 // If some messages are in a damaged object of the archive, it erases all else, and then returns
 // [tidemark.ErrArchiveDamaged] with the object's name.
 func (c *Client) EraseUser(
@@ -42,7 +45,7 @@ func (c *Client) EraseUser(
 	e := &userEraser{c: c, user: user, progress: progress}
 	// A caller without the verb admin must be refused before it has removed anything.
 	_, err := e.find(ctx, "")
-	for _, step := range []func(context.Context) error{e.leave, e.search, e.redactMutes, e.deleteInboxes} {
+	for _, step := range []func(context.Context) error{e.leave, e.search, e.dropMutes, e.deleteInboxes} {
 		if err == nil {
 			err = e.unlessDamaged(step(ctx))
 		}
@@ -157,23 +160,46 @@ func (e *userEraser) erase(ctx context.Context, calls *errgroup.Group, trace *pb
 	}
 }
 
-// redactMutes removes the mutes that the search does not find, because a backend has sent them under another name.
-func (e *userEraser) redactMutes(ctx context.Context) error {
-	settings := tidemark.TimelineID(tidemark.SettingsPrefix + e.user)
-	for m, err := range e.c.Messages(ctx, settings, Linearizable()) {
+// dropMutes removes the mutes that the search does not find: those that a backend has sent under another name, and
+// those whose messages were trimmed. Only a deletion of the settings reaches the latter, and it must lose nothing else.
+func (e *userEraser) dropMutes(ctx context.Context) error {
+	id := tidemark.TimelineID(tidemark.SettingsPrefix + e.user)
+	for {
+		head, err := e.c.Timeline(ctx, id, Linearizable())
+		others := false
+		if err == nil {
+			others, err = e.redactMutes(ctx, id)
+		}
+		if err == nil && head.First > 1 && !others && len(head.Attributes) == 0 {
+			_, err = e.c.DeleteTimeline(ctx, id, head.Last)
+		}
 		if errors.Is(err, tidemark.ErrTimelineNotFound) {
 			return nil
 		}
-		if err == nil && m.Revises == nil && m.Source == nil && strings.HasPrefix(m.Type, tidemark.MuteTypePrefix) {
-			_, err = e.c.Redact(ctx, settings, m.SeqID)
-			err = counted(&e.messages, 1, err)
-		}
-		if err != nil {
+		if !errors.Is(err, tidemark.ErrSequenceConflict) { // Each redaction adds an entry.
 			return err
+		}
+	}
+}
+
+// redactMutes reports whether the settings have other messages that are not redacted.
+func (e *userEraser) redactMutes(ctx context.Context, settings tidemark.TimelineID) (others bool, err error) {
+	for m, err := range e.c.Messages(ctx, settings, Linearizable()) {
+		switch {
+		case err != nil:
+			return others, err
+		case m.Revises != nil, m.Revision != nil && m.Revision.Redacted:
+		case m.Source == nil && strings.HasPrefix(m.Type, tidemark.MuteTypePrefix):
+			_, err := e.c.Redact(ctx, settings, m.SeqID)
+			if err := counted(&e.messages, 1, err); err != nil {
+				return others, err
+			}
+		default:
+			others = true
 		}
 		e.report()
 	}
-	return nil
+	return others, nil
 }
 
 // deleteInboxes comes last, because each step before it may add to the user's inbox.

@@ -180,6 +180,23 @@ func TestAnErasedUserHasNoDialogAndNoMute(t *testing.T) {
 	s.matches("dialog conv/1 --user bob", ` -$`)
 }
 
+func TestErasingEndsTrimmedMutes(t *testing.T) {
+	t.Parallel()
+	s := shellOfDialogs(t)
+	for _, user := range []string{"bob", "carol"} {
+		s.quiet("append settings/" + user + " true --type mute/conv/1")
+		s.quiet("append settings/" + user + " true --type mute/conv/10")
+		s.want(0, "trim settings/"+user+" --first 2")
+	}
+	s.quiet("unread bob --timeline conv/1 -o json", `"muted": true`)
+	s.want(0, "erase-user bob --yes")
+	s.quiet("unread bob --timeline conv/1 -o json", `"muted": false`)
+
+	s.quiet("append settings/carol dark --type theme --sender backend")
+	s.want(0, "erase-user carol --yes")
+	s.quiet("read settings/carol", "dark")
+}
+
 func TestMutesAndAlwaysFanOutTravelWithAnExport(t *testing.T) {
 	t.Parallel()
 	from := shellOfDialogs(t)

@@ -22,7 +22,10 @@ credentials first.
 
 The command searches all timelines. If it is interrupted, run it again: it skips what is done. The text
 leaves the files within --erase-within, or at once with "tidemark erase". The user's name stays as the
-sender of its redacted messages, and in grants and the audit trail.`,
+sender of its redacted messages, and in grants and the audit trail.
+
+If settings/USER was trimmed, the command deletes it, because only that ends the trimmed mutes. If it
+still has attributes or other settings that the user has not sent, delete it yourself.`,
 		Example: `  tidemark revoke bob --credentials
   tidemark erase-user bob --yes`,
 		Args: cobra.ExactArgs(1),
