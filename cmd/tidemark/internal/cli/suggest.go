@@ -34,7 +34,6 @@ var commandHints = map[string]string{
 	"info":    membersHint,
 	"users":   "`tidemark grants`, `role list` and `key list` show the principals",
 	"login":   "each command signs in, with --token-file or with --cert and --cert-key; try `tidemark whoami`",
-	"unread":  "`tidemark cursors --reader NAME` shows unread counts",
 	"logs":    "a node logs to standard error; `tidemark log` prints the Raft log of a stopped node",
 }
 
