@@ -100,6 +100,7 @@ func layout() engine.Layout {
 		// Nearly each request of a device looks some of these up.
 		Cached: []byte{
 			tableCursor, tableNumber, tableAttributes, tableParticipant, tableConversation, tableDialogState, tableMute,
+			tableJournal, tableFeedCount,
 		},
 	}
 }
