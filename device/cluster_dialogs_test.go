@@ -3,6 +3,7 @@ package device_test
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/device"
+	"tidemark/device/direct"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -24,6 +26,9 @@ func (a *app) sums(want tidemark.UnreadTotals) {
 
 func TestClusterSettingsReachAllDevices(t *testing.T) {
 	byEachTransport(t, func(t *testing.T, c *cluster, dial device.Dialer) {
+		if path.Base(t.Name()) == "direct" {
+			dial = direct.PollingDialer(c.sdk, 50*time.Millisecond)
+		}
 		for _, id := range []tidemark.TimelineID{room, "conv/2", "conv/3", "conv/4"} {
 			c.join(id, "bob")
 			c.write(id, "hello")
@@ -56,6 +61,17 @@ func TestClusterSettingsReachAllDevices(t *testing.T) {
 			t.Errorf("the cluster has %+v", got)
 		}
 	})
+}
+
+func TestClusterCallsReachTheList(t *testing.T) {
+	m := newMessenger(t)
+	m.add(room, tidemark.Join{User: "bob"})
+	bob := m.app("bob", "phone").start()
+	for _, pinned := range []bool{true, false, true, false} { // a notice of the start may bring the first ones
+		update := &pb.UpdateDialogsRequest{User: "bob", Updates: []*pb.DialogUpdate{{Timeline: room, Pinned: &pinned}}}
+		must(bob.Call(within(t), &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: update}}))
+		bob.knows(room, "the pin has changed", func(t device.Timeline) bool { return t.Pinned == pinned })
+	}
 }
 
 // meter counts the answers about the list.

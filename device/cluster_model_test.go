@@ -35,6 +35,8 @@ type model struct {
 	mutes   map[string]int64
 	tokens  []modelToken
 	version uint64
+	// nowMillis is the clock that ends mutes. It is behindMillis behind that of the device.
+	nowMillis, behindMillis int64
 }
 
 type modelLog struct {

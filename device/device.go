@@ -372,7 +372,18 @@ func (d *Device) Call(ctx context.Context, request *pb.DeviceFrame) (*pb.Gateway
 	if s == nil {
 		return nil, ErrOffline
 	}
+	// The gateway takes the answers to these for all that the session needs to know, but the replica does not get them.
+	if request.GetUpdateDialogs() != nil || request.GetSyncDialogs() != nil ||
+		request.GetAck().GetReader() == d.options.User {
+		defer d.resync()
+	}
 	return s.call(ctx, request)
+}
+
+// resync has the replica ask for what has changed in the dialogs. Status tells if the store fails.
+func (d *Device) resync() {
+	changed := &pb.GatewayFrame{Content: &pb.GatewayFrame_DialogsChanged{DialogsChanged: &pb.DialogsChanged{}}}
+	_ = d.do(func(r *Replica, now time.Time) (Output, error) { return r.Receive(now, changed) })
 }
 
 // SetOnline says whether there is a network. Call it with true also when the network has changed, or the device wakes:

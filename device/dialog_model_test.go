@@ -112,6 +112,18 @@ func (m *model) mute(id string, muted bool, until int64) {
 	}
 }
 
+func (m *model) hasPassed(until int64) bool { return until > 0 && until <= m.nowMillis }
+
+// endMutes takes the time of the device.
+func (m *model) endMutes(now int64) {
+	m.nowMillis = now - m.behindMillis
+	for _, id := range slices.Sorted(maps.Keys(m.mutes)) {
+		if m.hasPassed(m.mutes[id]) {
+			m.mute(id, false, 0)
+		}
+	}
+}
+
 func (m *model) updateDialogs(updates ...*pb.DialogUpdate) *pb.UpdateDialogsResponse {
 	answer := &pb.UpdateDialogsResponse{}
 	for _, u := range updates {
@@ -135,16 +147,21 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 		return "PERMISSION_DENIED"
 	case d == nil || tidemark.AttributesFromMap(attributes).Size() > tidemark.MaxDialogAttributesBytes:
 		return "INVALID_ARGUMENT"
-	case u.Muted != nil:
-		m.mute(u.Timeline, *u.Muted, millisOf(u.MutedUntil))
+	case u.GetMuted() && !m.hasPassed(millisOf(u.MutedUntil)):
+		m.mute(u.Timeline, true, millisOf(u.MutedUntil))
+	case u.Muted != nil && d.Muted:
+		m.mute(u.Timeline, false, 0)
 	}
 	c := m.logs[u.Timeline].cursors[me]
-	c.attributes, c.version = attributes, m.nextVersion()
+	c.attributes = attributes
 	if u.Pinned != nil {
 		c.pinned = *u.Pinned
 	}
 	if u.MarkedUnread != nil {
 		c.marked = *u.MarkedUnread
+	}
+	if c.pinned != d.Pinned || c.marked != d.MarkedUnread || !maps.Equal(attributes, d.Attributes) {
+		c.version = m.nextVersion()
 	}
 	m.logs[u.Timeline].cursors[me] = c
 	return ""
@@ -168,6 +185,7 @@ func dialogsChanged(access bool) *pb.GatewayFrame {
 
 // notice has the gateway tell of changed dialogs.
 func (w *world) notice() {
+	w.cluster.endMutes(w.now)
 	if w.session.noticed == nil || w.cluster.upgrading {
 		return
 	}
@@ -260,9 +278,8 @@ func (w *world) checkDialogs() {
 			w.require(w.session.forgot, "the device lacks %v", d)
 			continue
 		}
-		muted := d.Muted && (until == 0 || until > w.now)
 		hidden := d.HiddenBeforeSeqId >= max(d.FirstSeqId, d.FloorSeqId) && d.Preview.Newest == nil
-		w.require(t.Listed && t.Unsent.IsZero() && t.Muted == muted && (!muted || t.MutedUntilMillis == until) &&
+		w.require(t.Listed && t.Unsent.IsZero() && t.Muted == d.Muted && t.MutedUntilMillis == until &&
 			t.Pinned == d.Pinned && t.MarkedUnread == d.MarkedUnread && maps.Equal(t.DialogAttributes, d.Attributes) &&
 			maps.Equal(t.Attributes, d.Preview.Attributes) && t.Hidden == hidden,
 			"dialog differs: %s, and the cluster has %v", describeTimeline(t.Timeline), d)
@@ -270,7 +287,7 @@ func (w *world) checkDialogs() {
 		w.checkListing(t.Timeline)
 		_, follows := w.tails[id]
 		w.require(follows || t.Priority == Background, "%s has no subscription", id)
-		if unread += d.Unread; !muted {
+		if unread += d.Unread; !d.Muted {
 			badge += d.Unread
 		}
 	}

@@ -91,7 +91,7 @@ var dialogStories = map[string]func(*world){
 		w.restart()
 		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 1, UnreadDialogs: 3, BadgeDialogs: 2})
 		w.require(w.Timelines()[0].ID == group, "the pinned one is not the first")
-		w.called("sync_dialogs subscribe ack update_dialogs")
+		w.called("sync_dialogs subscribe ack update_dialogs sync_dialogs")
 		w.checkDialogs()
 		w.has(group, "pinned", "marked")
 		w.has(second, "muted=100000", "folder:work")
@@ -102,6 +102,34 @@ var dialogStories = map[string]func(*world){
 		w.pass(100_000)
 		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 2, UnreadDialogs: 2, BadgeDialogs: 2})
 		w.settle()
+	},
+	"a-hidden-reminder-does-not-count": func(w *world) {
+		w.withDialogs()
+		w.do(input{Do: "clear", Timeline: group})
+		w.update(group, DialogUpdate{MarkedUnread: new(true)})
+		w.settle()
+		w.do(input{Do: "hide", Timeline: group})
+		w.settle()
+		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 2, UnreadDialogs: 2, BadgeDialogs: 2})
+	},
+	"the-cluster-ends-a-mute": func(w *world) {
+		w.withDialogs()
+		w.update(second, DialogUpdate{Muted: new(true), MutedUntilMillis: 1}) // it changes nothing, so no sync has it
+		w.settle()
+		w.cluster.behindMillis = 500_000
+		w.update(group, DialogUpdate{Muted: new(true), MutedUntilMillis: 100_000})
+		w.settle()
+		w.pass(200_000)
+		muted := tidemark.UnreadTotals{Unread: 3, Badge: 2, UnreadDialogs: 3, BadgeDialogs: 2}
+		loud := tidemark.UnreadTotals{Unread: 3, Badge: 3, UnreadDialogs: 3, BadgeDialogs: 3}
+		w.sums(muted)
+		w.disconnect()
+		w.sums(loud)
+		w.settle()
+		w.sums(muted)
+		w.pass(400_000)
+		w.settle()
+		w.sums(loud)
 	},
 	"bad-settings-change-nothing": func(w *world) {
 		w.withDialogs()

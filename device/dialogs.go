@@ -240,6 +240,7 @@ func (r *Replica) takeDialog(d *pb.Dialog) {
 	t.Dialog = Dialog{
 		Exists: true, Muted: d.GetMuted(), MutedUntilMillis: millisOf(d.GetMutedUntil()), Pinned: d.GetPinned(),
 		MarkedUnread: d.GetMarkedUnread(), Attributes: d.GetAttributes(), HiddenBefore: d.GetHiddenBeforeSeqId(),
+		Timed: d.GetMutedUntil() != nil,
 	}
 	if !t.Hiding && t.Doubt != Restored {
 		t.HiddenAt = t.Dialog.HiddenBefore

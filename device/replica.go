@@ -74,6 +74,8 @@ type postbox struct {
 	outbox []*Operation
 	// mutesDue is when a mute may change without a change of its timeline, in milliseconds since 1970.
 	mutesDue int64
+	// hearsOfMutes says that the device is connected, and has synced its dialogs.
+	hearsOfMutes bool
 }
 
 // ledger is what a device has stored, and what the present step changes of that. It knows neither the outbox nor a

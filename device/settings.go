@@ -29,6 +29,9 @@ type Dialog struct {
 	MarkedUnread     bool              `json:"marked_unread,omitempty"`
 	Attributes       map[string]string `json:"attributes,omitempty"`
 	HiddenBefore     uint64            `json:"hidden_before,omitempty"`
+	// Timed says that a sync has shown the end of the mute, so the cluster will tell when that has come. It does not
+	// tell of an update whose time had passed.
+	Timed bool `json:"timed,omitempty"`
 }
 
 // DialogUpdate changes the user's settings in a conversation. A field that is nil changes nothing.
@@ -82,6 +85,7 @@ func (u DialogUpdate) without(sent DialogUpdate) DialogUpdate {
 func (d Dialog) with(u DialogUpdate) Dialog {
 	if u.Muted != nil {
 		d.Muted, d.MutedUntilMillis = *u.Muted, u.MutedUntilMillis
+		d.Timed = false
 	}
 	d.Pinned = *cmp.Or(u.Pinned, &d.Pinned)
 	d.MarkedUnread = *cmp.Or(u.MarkedUnread, &d.MarkedUnread)
@@ -183,6 +187,9 @@ func (r *postbox) shownDialog(t *timeline) Dialog {
 		return Dialog{}
 	}
 	d := t.Dialog.with(r.queuedMute(t)).with(t.Unsent)
+	if d.Timed && r.hearsOfMutes { // the device's clock may be wrong
+		return d
+	}
 	if d.MutedUntilMillis > r.now.UnixMilli() {
 		r.mutesDue = min(r.mutesDue, d.MutedUntilMillis)
 	} else if d.MutedUntilMillis > 0 {
@@ -191,11 +198,13 @@ func (r *postbox) shownDialog(t *timeline) Dialog {
 	return d
 }
 
-// reviewMutes has the step settle the timelines whose mutes the clock or the outbox has changed.
-func (r *postbox) reviewMutes() {
-	if r.now.UnixMilli() < r.mutesDue {
+// reviewMutes has the step settle the timelines whose mutes the clock, the outbox or the connection has changed.
+func (r *Replica) reviewMutes() {
+	hears := r.link != nil && r.link.synced
+	if r.now.UnixMilli() < r.mutesDue && hears == r.hearsOfMutes {
 		return
 	}
+	r.hearsOfMutes = hears
 	r.mutesDue = math.MaxInt64
 	for id, t := range r.timelines {
 		if d := r.shownDialog(t); d.Muted != t.Muted || d.MutedUntilMillis != t.MutedUntilMillis {
@@ -268,6 +277,9 @@ func (r *Replica) updated(t asked, sent DialogUpdate, reason string) {
 	switch {
 	case reason == "":
 		t.Dialog = t.Dialog.with(sent)
+		if sent.MutedUntilMillis > 0 { // the time may have passed by the cluster's clock
+			r.resync()
+		}
 	case reason == "PERMISSION_DENIED":
 		t.unsettable = true
 		return

@@ -93,10 +93,13 @@ func (d *Device) Totals(ctx context.Context) iter.Seq[tidemark.UnreadTotals] {
 	})
 }
 
+// isUnread leaves out the reminder of a hidden conversation: no list would show the user why it counts.
+func (t *Timeline) isUnread() bool { return t.Unread > 0 || t.MarkedUnread && !t.Hidden }
+
 // TotalsOf sums timelines as the cluster does: only those count in which the user has a dialog.
 func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
 	for _, t := range timelines {
-		if !t.Listed || !tidemark.TimelineID(t.ID).HasDialogs() || t.Unread == 0 && !t.MarkedUnread {
+		if !t.Listed || !tidemark.TimelineID(t.ID).HasDialogs() || !t.isUnread() {
 			continue
 		}
 		totals.Unread += t.Unread
@@ -226,7 +229,7 @@ type Badge struct {
 // Badge sums the folder and all below it. A conversation counts once, in however many of them it is.
 func (f *Folder) Badge(timelines []Timeline) (b Badge) {
 	for _, t := range timelines {
-		if t.Unread > 0 || t.MarkedUnread {
+		if t.isUnread() {
 			has, loud := f.has(t)
 			if b.Dot = b.Dot || has; loud && !t.Muted {
 				b.Unread += t.Unread

@@ -25,15 +25,22 @@ const (
 	callTimeout = 10 * time.Second
 	// heartbeat is how often the device asks whether the cluster is available.
 	heartbeat = 25 * time.Second
-	// pollInterval is how often the device syncs its dialogs. With nothing new, that costs a node a few look-ups.
-	pollInterval = 10 * time.Second
+	// defaultPollInterval is how often the device syncs its dialogs.
+	defaultPollInterval = 10 * time.Second
 	// maxRequests is how many may wait for their turn, as at a gateway.
 	maxRequests = 32
 )
 
 // Dialer returns a Dialer that makes its calls by a client. The client signs in and renews its token, so
 // device.Options needs no Token. Many devices may share a client. Close it after them.
-func Dialer(c *client.Client) device.Dialer {
+func Dialer(c *client.Client) device.Dialer { return PollingDialer(c, defaultPollInterval) }
+
+// PollingDialer is Dialer with another time between two questions for changed dialogs. With nothing new, each costs a
+// node a few look-ups. An interval that is not positive means 10 seconds.
+func PollingDialer(c *client.Client, interval time.Duration) device.Dialer {
+	if interval <= 0 {
+		interval = defaultPollInterval
+	}
 	return func(ctx context.Context) (device.Conn, error) {
 		tail, err := c.Tail()
 		if err != nil {
@@ -42,7 +49,7 @@ func Dialer(c *client.Client) device.Dialer {
 		s := &session{
 			client: c, tail: tail, subscriptions: map[string]*subscription{},
 			requests: make(chan *pb.DeviceFrame, maxRequests), pings: make(chan *pb.DeviceFrame, maxRequests),
-			frames: make(chan *pb.GatewayFrame),
+			frames: make(chan *pb.GatewayFrame), pollInterval: interval,
 		}
 		s.ctx, s.end = context.WithCancelCause(ctx)
 		s.running.Go(func() { s.serve(s.requests) })
@@ -62,7 +69,9 @@ type session struct {
 	ctx     context.Context
 	end     context.CancelCauseFunc
 	running sync.WaitGroup
-	polling sync.Once
+	// polling begins with the first sync.
+	polling      sync.Once
+	pollInterval time.Duration
 	// A ping does not wait for other requests.
 	requests, pings chan *pb.DeviceFrame
 	frames          chan *pb.GatewayFrame
@@ -133,7 +142,7 @@ func (s *session) serve(requests <-chan *pb.DeviceFrame) {
 func (s *session) poll() {
 	for {
 		select {
-		case <-time.After(pollInterval):
+		case <-time.After(s.pollInterval):
 			s.send(&pb.GatewayFrame{Content: &pb.GatewayFrame_DialogsChanged{DialogsChanged: &pb.DialogsChanged{}}})
 		case <-s.ctx.Done():
 			return

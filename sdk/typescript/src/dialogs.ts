@@ -170,6 +170,7 @@ async function takeDialog(r: State, d: Dialog): Promise<void> {
   t.dialog = pruned({
     exists: true, muted: d.muted, mutedUntilMillis: millisOf(d.muted_until), pinned: d.pinned,
     markedUnread: d.marked_unread, attributes: d.attributes, hiddenBefore: num(d.hidden_before_seq_id),
+    timed: !!d.muted_until || undefined,
   })!;
   if (!t.hiding && t.doubt !== Doubt.Restored) t.hiddenAt = t.dialog.hiddenBefore || undefined;
   if (num(d.last_seq_id) >= t.complete) t.activityMillis = millisOf(d.active_at);

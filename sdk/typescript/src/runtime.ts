@@ -12,7 +12,7 @@ import type { Output } from "./state.js";
 import { wipe } from "./store.js";
 import { newTimeline, type Timeline } from "./timeline.js";
 import { totalsOf } from "./views.js";
-import type { GatewayFrame, Message } from "./wire.js";
+import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Bounds the frames of one transaction. */
 const maxBatchFrames = 256;
@@ -91,7 +91,7 @@ export class Runtime implements Engine {
     updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
     forget: (timeline) => this.#step((r, now) => r.forget(now, timeline)),
     watch: async (presence, receipts) => this.#connection.watch({ presence, receipts }),
-    call: (request) => this.#connection.call(request),
+    call: (request) => this.#connection.call(request).finally(() => this.#called(request)),
     setOnline: async (online) => this.#connection.setOnline(online),
     stats: async () => this.#replica.stats(),
     messages: (timeline, within) =>
@@ -145,6 +145,12 @@ export class Runtime implements Engine {
   /** Runs a step that nobody waits for. */
   #start(step: Step): void {
     this.#step(step).catch(inStatus);
+  }
+
+  /** The gateway takes the answers to these for all that the session needs to know, but the replica gets none. */
+  #called({ update_dialogs, sync_dialogs, ack }: DeviceFrame): void {
+    if (!update_dialogs && !sync_dialogs && ack?.reader !== this.options.user) return;
+    this.#start((r, now) => r.receive(now, { dialogs_changed: {} }));
   }
 
   #receive(frame: GatewayFrame): void {

@@ -1,5 +1,6 @@
 // A timeline shows the cluster's settings with those on top that the device has yet to send.
 
+import { resync } from "./dialogs.js";
 import { compareText, toBase64 } from "./encoding.js";
 import { fallBack, lacksDialogs } from "./fallback.js";
 import { ask, mayPass, pauseOutbox } from "./link.js";
@@ -49,7 +50,8 @@ function without(u: DialogUpdate | undefined, sent: DialogUpdate): DialogUpdate 
 export function applied(d: Dialog = {}, u?: DialogUpdate): Dialog {
   if (!u) return d;
   const both = combine(d, u);
-  return pruned({ ...both, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") }) ?? {};
+  const timed = u.muted === undefined ? d.timed : undefined;
+  return pruned({ ...both, timed, attributes: pruned(both?.attributes, (key) => u.attributes?.[key] === "") }) ?? {};
 }
 
 /** Returns all that a timeline has yet to send after an update. It throws unless that is valid. */
@@ -113,15 +115,17 @@ export function noteMute(r: State, op: Operation): void {
 function shownDialog(r: State, t: Tracked): Dialog {
   if (t.left) return {};
   const d = pruned(applied(applied(t.dialog, queuedMute(r, t)), t.unsent), (_, value) => !value) ?? {};
-  if (!d.mutedUntilMillis) return d;
+  if (!d.mutedUntilMillis || (d.timed && r.hearsOfMutes)) return d; // the device's clock may be wrong
   if (d.mutedUntilMillis > r.now) r.mutesDue = Math.min(r.mutesDue, d.mutedUntilMillis);
   else d.muted = d.mutedUntilMillis = undefined;
   return d;
 }
 
-/** Has the step settle the timelines whose mutes the clock or the outbox has changed. */
+/** Has the step settle the timelines whose mutes the clock, the outbox or the connection has changed. */
 export function reviewMutes(r: State): void {
-  if (r.now < r.mutesDue) return;
+  const hears = !!(r.link && r.listing.synced);
+  if (r.now < r.mutesDue && hears === r.hearsOfMutes) return;
+  r.hearsOfMutes = hears;
   r.mutesDue = Infinity;
   for (const t of r.timelines.values()) {
     const d = shownDialog(r, t);
@@ -172,6 +176,7 @@ export function updateDialogs(r: State, timelines: Tracked[]): void {
 function updated(r: State, t: Tracked, sent: DialogUpdate, reason?: string): void {
   if (reason) r.emit({ kind: "refused", timeline: t.id, reason });
   else t.dialog = applied(t.dialog, sent);
+  if (!reason && sent.mutedUntilMillis) resync(r); // the time may have passed by the cluster's clock
   if (reason === "PERMISSION_DENIED") {
     t.unsettable = true;
     return;

@@ -139,6 +139,8 @@ export class State {
   listing: Listing = { dialogs: false };
   /** When a mute may change without a change of its timeline. */
   mutesDue = 0;
+  /** The device is connected, and has synced its dialogs. */
+  hearsOfMutes = false;
   readonly settings: string;
   readonly inbox: string;
   readonly deviceInbox: string;

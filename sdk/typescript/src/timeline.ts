@@ -157,6 +157,11 @@ export interface DialogUpdate {
 export interface Dialog extends DialogUpdate {
   exists?: boolean;
   hiddenBefore?: number;
+  /**
+   * A sync has shown the end of the mute, so the cluster will tell when that has come. It does not tell of an update
+   * whose time had passed.
+   */
+  timed?: boolean;
 }
 
 /** Reports whether users can have a dialog in a timeline. Inboxes, settings and the cluster's own have none. */

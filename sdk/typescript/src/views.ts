@@ -17,7 +17,8 @@ export function interleave(messages: readonly Message[]): Message[] {
   return messages.map((m) => (m.client_time ? bySender.get(m.sender)!.pop()![1] : m));
 }
 
-const isUnread = (t: Timeline) => t.unread > 0 || t.markedUnread;
+/** Leaves out the reminder of a hidden conversation: no list would show the user why it counts. */
+const isUnread = (t: Timeline) => t.unread > 0 || (t.markedUnread && !t.hidden);
 
 /** Totals are sums over the user's dialogs. */
 export interface Totals {

@@ -46,6 +46,12 @@ async function devicesAgree(t: TestContext, dial: Dialer): Promise<void> {
     await phone.set("mute/" + newer, String(muted));
     await lists((_, b) => !!b.muted === muted);
   }
+  for (const pinned of [true, false]) {
+    await laptop.call({ update_dialogs: { user, updates: [{ timeline: newer, pinned }] } });
+    await lists((a) => a.id === (pinned ? newer : older));
+  }
+  await phone.hide(older);
+  await phone.setMarkedUnread(older, true); // it counts in no total
   await cluster.call("Append", { timeline: newer, message_id: "without fan-out", sender: "carol" });
   for (const device of [phone, laptop]) {
     const totals = await until(device.totals.bind(device), (sums) => sums.badge === 2);
