@@ -62,7 +62,9 @@ func (u *undelivered) read(ctx context.Context, queues bool) error {
 	if queues {
 		at = u.queued
 	}
-	options := []client.ChangesOption{client.ChangesFrom(at), client.ChangesWithDialogs()}
+	options := []client.ChangesOption{
+		client.ChangesFrom(at), client.ChangesWithDialogs(), client.ChangesWithParticipants(),
+	}
 	if queues {
 		options = append(options, client.ChangesWithInboxes())
 	}
@@ -158,18 +160,21 @@ func (u *undelivered) countUnknown(entries int) {
 
 // note adds the suspects of a change. The recipients of a new message are compared when it is due.
 func (u *undelivered) note(c *client.Change, from origin) {
-	h := hint{timeline: c.Timeline}
+	h, user := hint{timeline: c.Timeline}, string(c.User)
 	switch m := c.Message; {
 	case c.Kind == tidemark.ChangeDeleted:
 		u.deleted[c.Timeline] = c.SeqID
 	case m != nil && m.Revises != nil && m.Revises.Redacted:
 		h.recalled = m.Revises.SeqID
 		u.markRecalled(ref{c.Timeline, h.recalled})
+	case c.Kind == tidemark.ChangeParticipant && c.Participant.Role == 0:
+		h.left = true
+		user = string(c.Participant.User)
 	case c.Kind != tidemark.ChangeDialog && c.Kind != tidemark.ChangeTrimmed:
 		return
 	}
 	j := u.journal
-	if user := string(c.User); user != "" {
+	if user != "" {
 		if j.follows(user) {
 			u.suspects.add(user, h, from, true)
 		}

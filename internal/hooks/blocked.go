@@ -46,11 +46,19 @@ func blockedAs(e *Event) Blocked {
 // blocker is the event of a stream that has last failed alone.
 type blocker struct {
 	Blocked
+	// user is set for an event with a badge.
+	user             string
 	failures, probes int
 	// probeNext gives the next request to a probe.
 	probeNext bool
 	// overtaken says that the endpoint has taken other events since the last failure.
 	overtaken bool
+}
+
+// is reports whether an event is the blocker. One with a badge is made anew for each attempt, so in a busy conversation
+// it never has the same id twice.
+func (b *blocker) is(e *Event) bool {
+	return b.ID == e.ID || b.user != "" && b.user == e.User && b.Timeline == e.Timeline
 }
 
 // send makes at most one request, and returns how many of the first events are settled: taken by the endpoint, refused
@@ -89,7 +97,7 @@ func (s *stream) sendOpen(ctx context.Context, events []Event) (settled int, err
 	if s.isSkipped(first.ID) {
 		return s.holdBlocker(ctx, first) // the stream of held events gives it up
 	}
-	if b := &s.blocker; b.ID == first.ID && b.probeNext {
+	if b := &s.blocker; b.is(first) && b.probeNext {
 		b.probeNext = false
 		if other := b.probeAmong(events); other != nil {
 			return 0, s.probe(ctx, other)
@@ -117,16 +125,22 @@ func (s *stream) noteSettled(events []Event) {
 	s.recovered()
 	s.unproven = 0
 	s.blocker.overtaken = true
-	if slices.ContainsFunc(events, func(e Event) bool { return e.ID == s.blocker.ID }) {
+	if slices.ContainsFunc(events, func(e Event) bool { return s.blocker.is(&e) }) {
 		s.setBlocker(blocker{})
 	}
 }
 
 // failedAlone notes the failure of a request with one event, and reports whether to hold that event now.
 func (s *stream) failedAlone(e *Event, err error) (hold bool) {
-	b := s.blocker
-	if b.ID != e.ID {
-		b = blocker{Blocked: blockedAs(e)}
+	b, named := s.blocker, blockedAs(e)
+	if b.is(e) {
+		named.Since = b.Since
+	} else {
+		b = blocker{}
+	}
+	b.Blocked = named
+	if e.Badge != nil {
+		b.user = e.User
 	}
 	b.failures++
 	age := time.Since(b.Since)

@@ -219,3 +219,26 @@ func TestBadNotificationHoldsUpNoOtherConversation(t *testing.T) {
 		}
 	})
 }
+
+// Each attempt shows a newer message, and so has another id.
+func TestBadNotificationOfABusyConversationIsHeld(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.options.UndeliveredAfter = time.Second
+		w.backend.failOnBad(http.StatusInternalServerError)
+		w.join("conv/3", "alice", "dave")
+		w.serve()
+		w.chat("conv/1", "bad")
+		w.chat("conv/3", "other")
+		for range 100 {
+			w.chat("conv/1", "bad")
+			time.Sleep(firstBackoff / 3)
+		}
+		if got := w.backend.summaries(); !slices.Contains(got, "undelivered dave conv/3 from 1 1 other 1/1") {
+			t.Fatalf("the endpoint has only %q", got)
+		}
+		if b := w.blockedEvent(true); b.Timeline != "conv/1" {
+			t.Errorf("the status names %+v", b)
+		}
+	})
+}

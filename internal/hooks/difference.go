@@ -168,8 +168,10 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 			continue
 		case in.Missing:
 			seq, reason = u.deleted[h.timeline], reasonDeleted
-		case in.Outsider && !in.Listed:
+		case h.left && !in.Listed:
 			seq, reason = in.Last, reasonLeft
+		case !in.Listed: // a user can mute any timeline, and must not learn its SeqIDs by that
+			continue
 		case h.recalled > seq && (in.Unread == 0 || c.account == nil):
 			seq, reason = h.recalled, reasonRecalled
 		case in.Unread > 0 && in.Muted && c.state.Totals.Badge < heard:

@@ -60,6 +60,10 @@ func TestEventsFollowTheState(t *testing.T) {
 			old := client.Message{Draft: client.Draft{ID: "old", Sender: "alice"}, SeqID: 1, ServerTime: time.Now()}
 			must(w.Import(w.ctx, "conv/2", tidemark.Digest{}, []client.Message{old}))
 		}, "badge bob 3"}},
+		"leave without a notice": {
+			plain, {read.do, "withdrawn bob conv/1 read 2 0/1"},
+			{func(w *world) { w.leave("conv/2", "bob") }, "withdrawn bob conv/2 left 1 0/0"},
+		},
 		"deletion without a notice": {
 			plain, {read.do, "withdrawn bob conv/1 read 2 0/1"},
 			{func(w *world) { must(w.DeleteTimeline(w.ctx, "conv/2")) }, "withdrawn bob conv/2 deleted 1 0/0"},
@@ -81,6 +85,28 @@ func TestEventsFollowTheState(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestMuteTellsAStrangerNothing(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.join("conv/private", "alice")
+		w.chat("conv/private", "secret")
+		w.notified()
+		w.read("bob", "conv/1", 1)
+		w.expect("badge bob 1")
+		w.mute("bob", "conv/private", "true")
+		w.expect()
+	})
+}
+
+func TestOwnerOfAnInboxNeedNotBeAPrincipal(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newChat(t)
+		w.serve()
+		w.say("tickets", "alice", "help", client.FanOutTo("inbox/role:support"))
+		w.expect("undelivered role:support tickets from 1 1 help 0/0")
+	})
 }
 
 func TestAnotherPrefixChangesTheBadge(t *testing.T) {

@@ -44,9 +44,9 @@ func ownerOf(inbox tidemark.TimelineID) (user, device string) {
 	return user, device
 }
 
-// isUser rules out the names that the cluster refuses. One of them would make a whole batch fail for ever.
+// isUser rules out devices, and the names that the cluster refuses. One would make a whole batch fail for ever.
 func isUser(name string) bool {
-	return name != "" && tidemark.Principal(name).ValidateUser("user") == nil
+	return name != "" && !strings.ContainsAny(name, "#/") && tidemark.ReaderID(name).Validate("user") == nil
 }
 
 // shown is a message that an undelivered event has shown.

@@ -40,6 +40,8 @@ type hint struct {
 	timeline tidemark.TimelineID
 	// recalled is the newest message that was recalled, which the state does not show.
 	recalled tidemark.SeqID
+	// left says that the user was removed. The state is the same for one who never took part.
+	left bool
 }
 
 // suspect is a user whose state may differ from what the endpoint has heard.
@@ -98,6 +100,7 @@ func (all *suspects) add(user string, h hint, from origin, urgent bool) {
 	switch i := slices.IndexFunc(s.hints, func(had hint) bool { return had.timeline == h.timeline }); {
 	case i >= 0:
 		s.hints[i].recalled = max(s.hints[i].recalled, h.recalled)
+		s.hints[i].left = s.hints[i].left || h.left
 	case h.timeline == "" || !h.timeline.HasDialogs() || len(s.hints) == maxHints:
 		s.everywhere = true
 	default:
