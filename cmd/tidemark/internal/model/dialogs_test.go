@@ -148,7 +148,7 @@ func (list rows) withoutHidden() rows {
 
 func (list rows) totals() (t tidemark.UnreadTotals) {
 	for _, line := range list {
-		if line.unread == 0 && !line.reminder {
+		if line.hidden || line.unread == 0 && !line.reminder {
 			continue
 		}
 		t.Unread += line.unread

@@ -178,9 +178,9 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	if !isMember && j.MarkRead {
 		m.read = r.last()
 	}
-	if m.first != before.first && m.floor <= before.first { // more history does not undo a clear
-		if m.floor = m.first; m.first == 1 {
-			m.floor = 0
+	if m.first != before.first && m.floor <= before.first { // more history does not undo a clear or a hide
+		if m.floor = min(m.floor, m.hiddenBefore); m.first > 1 {
+			m.floor = max(m.floor, m.first)
 		}
 	}
 	if m != before {
