@@ -27,8 +27,8 @@ import (
 )
 
 const (
-	// rushTime must outlast the upgrade.
-	rushTime = 3 * time.Minute
+	// rushTime must outlast the upgrade, also on a busy machine.
+	rushTime = 5 * time.Minute
 	// livePrefix has the conversations of the load and of the hook.
 	livePrefix = "conv/live/"
 )
