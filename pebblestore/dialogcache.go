@@ -58,7 +58,7 @@ func (c *userCache) derive(u *userView, key derivedKey, update func(*derived, []
 	if d.point == u.now() {
 		return d, nil
 	}
-	if !u.reaches(d.point) {
+	if !u.reaches(d.point) || !isUser(u.user) { // a device has no journal
 		*d = derived{key: key}
 	}
 	numbers, _, err := u.changedSince(d.point, 0, unlimited)

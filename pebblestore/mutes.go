@@ -77,8 +77,7 @@ func settingsOf(user tidemark.Principal) tidemark.TimelineID {
 
 func ownerOfSettings(id tidemark.TimelineID) (tidemark.Principal, bool) {
 	user, ok := strings.CutPrefix(string(id), tidemark.SettingsPrefix)
-	return tidemark.Principal(user), ok && user != "" && len(user) <= tidemark.MaxReaderIDBytes &&
-		isUser(tidemark.ReaderID(user))
+	return tidemark.Principal(user), ok && user != "" && len(user) <= tidemark.MaxReaderIDBytes
 }
 
 // muteRecord is zero if there is no setting.
@@ -217,7 +216,7 @@ func (d DialogBatch) muteChanged(m *Mute) error {
 	switch _, found, err := d.batch.storedCursor(h.Number, user); {
 	case err != nil:
 		return err
-	case found:
+	case found && isUser(user):
 		return d.edit(h.Number, user, func(*cursorRecord) bool { return true })
 	}
 	return d.announce(h.Number, user)

@@ -82,8 +82,8 @@ var callRules = []callRule{
 		"recipients append"},
 	{"ListParticipants", `{"timeline": "conv/1"}`, "read|recipients|inspect"},
 	{"ListParticipants", `{"user": "ME"}`, ""},
-	{"UpdateDialogs", `{"user": "ME", "updates": [{"timeline": "conv/1", "pinned": true}]}`, "ack|ack-any"},
-	{"UpdateDialogs", `{"user": "bob", "partial_success": true, "updates": [{"timeline": "conv/1", "pinned": true}]}`,
+	{"UpdateDialogs", `{"user": "ME", "updates": [{"timeline": "conv/none", "pinned": true}]}`, "ack|ack-any"},
+	{"UpdateDialogs", `{"user": "bob", "partial_success": true, "updates": [{"timeline": "conv/none", "pinned": true}]}`,
 		"ack-any"},
 	{"ListDialogs", `{"user": "ME"}`, ""},
 	{"ListDialogs", `{"user": "bob"}`, "ack-any"},
@@ -282,7 +282,7 @@ func testEveryCallHasItsRule(t *testing.T) {
 	check("anonymous", c.withToken(""), strangers)
 	check("guesser", c.withToken(tidemark.NewAPIKey()), strangers)
 	check("n9", c.asNode("n9"), func(rule callRule) string {
-		isUser := strings.HasSuffix(rule.method, "Participants")
+		isUser := strings.HasSuffix(rule.method, "Participants") || strings.Contains(rule.request, `"user"`)
 		if isUser || strings.Contains(rule.request, `"reader"`) { // a node is no reader, and no user
 			return "PERMISSION_DENIED"
 		}

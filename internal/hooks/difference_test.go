@@ -106,6 +106,8 @@ func TestOwnerOfAnInboxNeedNotBeAPrincipal(t *testing.T) {
 		w.serve()
 		w.say("tickets", "alice", "help", client.FanOutTo("inbox/role:support"))
 		w.expect("undelivered role:support tickets from 1 1 help 0/0")
+		w.say("tickets", "alice", "more", client.FanOutTo("inbox/eve#1234"))
+		w.expect("undelivered eve#1234 tickets from 2 2 more 0/0")
 	})
 }
 

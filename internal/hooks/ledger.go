@@ -44,9 +44,9 @@ func ownerOf(inbox tidemark.TimelineID) (user, device string) {
 	return user, device
 }
 
-// isUser rules out devices, and the names that the cluster refuses. One would make a whole batch fail for ever.
+// isUser rules out the names that the cluster refuses. One would make a whole batch fail for ever.
 func isUser(name string) bool {
-	return name != "" && !strings.ContainsAny(name, "#/") && tidemark.ReaderID(name).Validate("user") == nil
+	return name != "" && !strings.Contains(name, "/") && tidemark.ReaderID(name).Validate("user") == nil
 }
 
 // shown is a message that an undelivered event has shown.
@@ -152,7 +152,7 @@ func (l *ledger) size() int { return len(l.accounts) + l.notices }
 
 // follows reports whether the endpoint may have a badge of the user.
 func (l *ledger) follows(user string) bool {
-	return l.accounts[user] != nil || l.partial && isUser(user)
+	return l.accounts[user] != nil || l.partial && isUser(user) && tidemark.UserOf(user) == user
 }
 
 // account returns that of a user, which it adds if necessary.

@@ -186,10 +186,7 @@ func (r *UnreadRequest) validate() (users []tidemark.Principal, err error) {
 	timelines := 0
 	for i, q := range r.Users {
 		timelines += len(q.Timelines)
-		reader := tidemark.ReaderID(q.User)
-		if err = reader.Validate("user"); err == nil && reader.User() != string(reader) {
-			err = q.User.Validate("user")
-		}
+		err = tidemark.ReaderID(q.User).Validate("user")
 		for j := 0; j < len(q.Timelines) && err == nil; j++ {
 			err = q.Timelines[j].Validate("timelines")
 		}
