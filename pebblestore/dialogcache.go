@@ -20,8 +20,6 @@ type dialogCache struct {
 type userCache struct {
 	mu      sync.Mutex
 	derived []*derived
-	// index is the applied index of the last view that has used it.
-	index uint64
 	// bytes is its part of dialogCache.bytes, under that lock.
 	bytes int64
 }
@@ -137,7 +135,8 @@ func (c *dialogCache) clear() {
 	c.bytes = 0
 }
 
-// cacheReader gives each user a view that is not older than its cache. It uses one for many users if it can.
+// cacheReader gives each user a view of the last commit. That is not older than the user's cache, and finds heads in
+// the writer's memory. One view serves many users while nothing is committed.
 type cacheReader struct {
 	sight sight
 	view  *view
@@ -151,13 +150,12 @@ func (r *cacheReader) with(user tidemark.Principal, read func(*view, *userCache)
 		cache.mu.Lock()
 	}
 	defer all.release(user, cache)
-	if r.view == nil || r.view.index < cache.index {
+	if r.view == nil || r.view.index != r.sight.store.Applied().Index {
 		r.close()
 		if r.view, err = r.sight.view(); err != nil {
 			return err
 		}
 	}
-	cache.index = r.view.index
 	return read(r.view, cache)
 }
 
