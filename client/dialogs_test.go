@@ -120,7 +120,9 @@ func testRealChangesOfDialogs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ofBob := func(c client.Change) bool { return c.Kind == tidemark.ChangeDialog && c.User == "bob" && !c.Time.IsZero() }
+	ofBob := func(c client.Change) bool {
+		return c.Kind == tidemark.ChangeDialog && c.User == "bob" && !c.Time.IsZero()
+	}
 	if !slices.ContainsFunc(changes, ofBob) {
 		t.Fatalf("the join is missing: %+v", changes)
 	}

@@ -194,7 +194,8 @@ func (t *transition) deleteCursors(c *DeleteCursors) (result DeleteCursorsResult
 }
 
 // isIdle reports whether a reader has acknowledged nothing since a time although it lacked a
-// message from before it. A reader that has every message of a quiet timeline is not idle, and neither is a participant.
+// message from before it. A reader that has every message of a quiet timeline is not idle,
+// and neither is a participant.
 func (t *transition) isIdle(h *tidemark.Head, c *tidemark.Cursor, since tidemark.Time) (bool, error) {
 	next := max(c.Delivered+1, h.First)
 	if c.UpdatedTime >= since || next > h.Last {

@@ -137,7 +137,8 @@ func (c *checker) run(s *Store) (err error) {
 
 // checkSingles checks the tables that have only one key, and that there are no unknown tables.
 func (c *checker) checkSingles() (err error) {
-	for _, key := range [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed, keySettled, keyDialogState, keyFeedCount} {
+	singles := [][]byte{keyFormat, keyNextNumber, keyLevel, keyFeed, keySettled, keyDialogState, keyFeedCount}
+	for _, key := range singles {
 		value, found, err := c.look.find(key)
 		if err != nil {
 			return err

@@ -14,7 +14,8 @@ func (c *checker) checkDialog(h *tidemark.Head, cursor *cursorRecord) error {
 	case cursor.version == 0:
 		return nil
 	case !isUser(cursor.Reader) || cursor.version > c.report.Applied.Index || cursor.HiddenBefore > h.Last+1:
-		return damaged(key, "it cannot be a dialog of version %d, hidden before %d", cursor.version, cursor.HiddenBefore)
+		return damaged(key, "it cannot be a dialog of version %d, hidden before %d",
+			cursor.version, cursor.HiddenBefore)
 	case c.summary.stamp == 0:
 		return damaged(key, "the head of its timeline has no stamp")
 	}

@@ -41,7 +41,8 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 			return damaged(entry, "entry is missing, or not that of the participant")
 		}
 		if c.dialogState.ready() {
-			if err := c.mustHave(appendCursorKey(nil, h.Number, tidemark.ReaderID(key[numberPrefixBytes:]))); err != nil {
+			user := tidemark.ReaderID(key[numberPrefixBytes:])
+			if err := c.mustHave(appendCursorKey(nil, h.Number, user)); err != nil {
 				return err
 			}
 		}

@@ -17,7 +17,7 @@ const (
 	maxEntryJournals = 20_000
 )
 
-// IsJournaled reports whether the participants of a conversation learn of all its changes by their inboxes and journals.
+// IsJournaled reports whether a conversation's participants learn of all its changes by their inboxes and journals.
 func IsJournaled(c *tidemark.Conversation) bool {
 	return !c.WithoutFanOut && c.Count <= MaxJournaledParticipants
 }

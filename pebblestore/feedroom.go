@@ -82,7 +82,8 @@ func (v *view) firstWithRoom(first, maxEntries uint64) (uint64, error) {
 	hasRoom := func(offset int) bool {
 		ordinal := count
 		if err == nil {
-			err = v.scanSeries(appendChangeKey(nil, first+uint64(offset)), func(key, record []byte) (_ bool, err error) {
+			from := appendChangeKey(nil, first+uint64(offset))
+			err = v.scanSeries(from, func(key, record []byte) (_ bool, err error) {
 				_, ordinal, err = (&decoder{rest: record}).changesHeader(key)
 				return false, err
 			})

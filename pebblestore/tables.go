@@ -72,7 +72,7 @@ type table struct {
 func tables() [tableEnd]table {
 	series, filtered := engine.Table{Shape: engine.Series}, engine.Table{Shape: engine.Series, Filter: true}
 	hashed := engine.Table{Shape: engine.Hashed, Filter: true}
-	return [tableEnd]table{
+	return withDialogTables([tableEnd]table{
 		tableFormat:     {describe: always("store format")},
 		tableApplied:    {describe: always("applied record")},
 		tableNextNumber: {describe: always("next timeline number")},
@@ -136,13 +136,21 @@ func tables() [tableEnd]table {
 		tableDroppedRun: {
 			numbered: true, describe: sequenced("dropped run up to entry %d"), check: (*checker).checkDroppedRuns,
 		},
-		tableDialogState: {describe: always("state of the dialogs")},
-		tableJournal:     {Table: engine.Table{Shape: engine.Hashed}, describe: named("journal of user %q")},
-		tablePolled:      {describe: describePolledKey},
-		tableMute:        {numbered: true, deleted: true, describe: numberedName("mute of %q in"), check: (*checker).checkMutes},
-		tableMuteEnd:     {describe: named("end of a mute %q")},
-		tableFeedCount:   {Table: engine.Table{Shape: engine.Hashed}, describe: always("count of the change feed")},
+	})
+}
+
+// withDialogTables adds the tables that came with DialogLevel.
+func withDialogTables(all [tableEnd]table) [tableEnd]table {
+	hashed := engine.Table{Shape: engine.Hashed}
+	all[tableDialogState] = table{describe: always("state of the dialogs")}
+	all[tableJournal] = table{Table: hashed, describe: named("journal of user %q")}
+	all[tablePolled] = table{describe: describePolledKey}
+	all[tableMute] = table{
+		numbered: true, deleted: true, describe: numberedName("mute of %q in"), check: (*checker).checkMutes,
 	}
+	all[tableMuteEnd] = table{describe: named("end of a mute %q")}
+	all[tableFeedCount] = table{Table: hashed, describe: always("count of the change feed")}
+	return all
 }
 
 // describeKey renders a key for errors.

@@ -178,7 +178,7 @@ func (s *Service) GetUnread(ctx context.Context, r *UnreadRequest) (list UnreadL
 	return list, err
 }
 
-// validate returns the users. A backend may ask for any that a cursor or an inbox names, so they need not be principals.
+// validate returns the users. They need not be principals: a backend asks for whatever an inbox names.
 func (r *UnreadRequest) validate() (users []tidemark.Principal, err error) {
 	if n := len(r.Users); n == 0 || n > tidemark.MaxUnreadUsers {
 		return nil, tidemark.Invalid("users", "has %d items; limit is 1 to %d items", n, tidemark.MaxUnreadUsers)

@@ -48,7 +48,8 @@ func (t *syncToken) String() string {
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
 }
 
-var errNoSyncToken = tidemark.Invalid("sync_token", "is not one that SyncDialogs has returned; leave it out to list anew")
+var errNoSyncToken = tidemark.Invalid("sync_token",
+	"is not one that SyncDialogs has returned; leave it out to list anew")
 
 // parseSyncToken returns the zero value for no token, and for one of another version.
 func parseSyncToken(text string) (t syncToken, err error) {

@@ -25,6 +25,7 @@ var settings = map[string][]string{
 	"docs/console.md": {"3 seconds"},
 	"docs/device.md":  {"100 ms", "500 ms", "10 seconds", "30 seconds"},
 	"docs/gateway.md": {
+		"50 ms", "200 ms", "250 ms", "5 seconds", "5,000 changed timelines a second", // the pace of dialogs_changed
 		"10 ms", "15 ms", "30 ms", "6 s", "10 s", "7 seconds", "10 seconds", "25 seconds", "30 seconds",
 		"2,000 calls a second", "50 messages a second",
 	},

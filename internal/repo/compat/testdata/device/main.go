@@ -3,7 +3,7 @@
 //	device fill STORE GATEWAY   follow a conversation, read a part of it, and write two messages offline
 //	device show STORE           print what the store holds, as JSON
 //	device send STORE GATEWAY   go online until the outbox is empty
-//	device obey STORE GATEWAY   do each line "CONVERSATION VERB NUMBER" of the input, and print that conversation's state
+//	device obey STORE GATEWAY   do each line "CONVERSATION VERB NUMBER" of the input, and print its state
 package main
 
 import (
