@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"context"
+	"runtime"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -72,6 +73,9 @@ func (c *userCache) totals(u *userView, scope *query.DialogScope) (tidemark.Unre
 	return t.totals, err
 }
 
+// usersInARow take about a millisecond. Then other calls get the core, which the scheduler would give them after ten.
+const usersInARow = 8
+
 // Unread answers the queries, each within the scope of its user and from one view. applied covers all answers. It
 // needs no archive, and returns tidemark.ErrUpgradeIncomplete until the dialogs are reconciled.
 func (s *Store) Unread(
@@ -83,6 +87,9 @@ func (s *Store) Unread(
 	for i := range queries {
 		if err := ctx.Err(); err != nil {
 			return nil, 0, err
+		}
+		if i%usersInARow == usersInARow-1 {
+			runtime.Gosched()
 		}
 		scope := scopeOf(queries[i].User)
 		err := reader.with(scope.User, func(v *view, cache *userCache) (err error) {

@@ -19,6 +19,8 @@ import (
 const (
 	// tick is the time for which work is gathered into one batch, unless the stream is behind.
 	tick = 250 * time.Millisecond
+	// maxRest bounds the pause between two batches that are due.
+	maxRest = 50 * time.Millisecond
 	// clockInterval is how often the stream asks for the cluster clock.
 	clockInterval = time.Minute
 	// upgradeBackoff bounds the backoff while the cluster lacks dialogs.
@@ -68,11 +70,21 @@ func (u *undelivered) follow(ctx context.Context) error {
 			u.backlog = nil
 			return cause
 		}
-		if !more && !u.behind {
-			pause.For(ctx, tick-time.Since(began))
-		}
+		u.rest(ctx, more, time.Since(began))
 	}
 	return ctx.Err()
+}
+
+// rest follows a step. The batches of a large group would keep a core of a node busy, and delay messages, so each is
+// followed by a pause of its own length while the stream is on time.
+func (u *undelivered) rest(ctx context.Context, more bool, took time.Duration) {
+	switch {
+	case u.behind:
+	case !more:
+		pause.For(ctx, tick-took)
+	case time.Since(u.complete) < 2*tick:
+		pause.For(ctx, min(took, maxRest))
+	}
 }
 
 // start begins at the stream's position, with the users whose last events may not have arrived.
