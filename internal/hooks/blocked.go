@@ -97,7 +97,8 @@ func (s *stream) sendOpen(ctx context.Context, events []Event) (settled int, err
 	if s.isSkipped(first.ID) {
 		return s.holdBlocker(ctx, first) // the stream of held events gives it up
 	}
-	if b := &s.blocker; b.is(first) && b.probeNext {
+	// A notification that has become a withdrawal gets an attempt of its own before others overtake it.
+	if b := &s.blocker; b.is(first) && b.probeNext && b.Type == first.Type {
 		b.probeNext = false
 		if other := b.probeAmong(events); other != nil {
 			return 0, s.probe(ctx, other)
