@@ -164,7 +164,7 @@ func TestNewerRecords(t *testing.T) {
 		"message": second(decodeMessage("a", key, message)),
 		"head":    second(decodeHead(appendHeadKey(nil, "a"), head)),
 		"applied": second(decodeApplied([]byte{graceVersion + 1})),
-		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{4})),
+		"cursor":  second(decodeCursor(appendCursorKey(nil, 1, "r"), []byte{dialogVersion + 1})),
 	} {
 		if !errors.Is(err, tidemark.ErrNewerFormat) {
 			t.Errorf("%s: got %v, want ErrNewerFormat", name, err)

@@ -85,6 +85,9 @@ func TestTheFeedTellsOfJoinsDeliveriesAndTheEndOfAMute(t *testing.T) {
 		var got []string
 		for len(got) < 8 {
 			for _, change := range must(feed.Next(ctx))(t).Changes {
+				if change.Participant != nil {
+					change.User = change.Participant.User
+				}
 				got = append(got, fmt.Sprintf("%s/%s/%d%v", change.User, change.Actor, change.InboxCount, change.Inboxes()))
 			}
 		}
