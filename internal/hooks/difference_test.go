@@ -169,7 +169,13 @@ func TestKeptNotificationFollowsTheState(t *testing.T) {
 		w.leave("conv/1", "bob")
 		w.expect("withdrawn bob conv/1 left 1 0/1")
 		must(Resend(w.ctx, w.Client, "test"))
-		w.expect("undelivered bob conv/2 from 1 1 two 1/1", "badge bob 1")
+		want := []string{"undelivered bob conv/2 from 1 1 two 1/1", "badge bob 1"}
+		// The badge is in doubt from before the request, so the other stream may repeat it first as well.
+		w.eventually("an event has come", func() bool { return len(w.backend.events()) > 0 })
+		if w.backend.events()[0].Type == TypeBadge {
+			want = append([]string{"badge bob 1"}, want...)
+		}
+		w.expect(want...)
 	})
 }
 
