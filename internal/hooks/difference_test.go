@@ -169,13 +169,16 @@ func TestKeptNotificationFollowsTheState(t *testing.T) {
 		w.leave("conv/1", "bob")
 		w.expect("withdrawn bob conv/1 left 1 0/1")
 		must(Resend(w.ctx, w.Client, "test"))
-		want := []string{"undelivered bob conv/2 from 1 1 two 1/1", "badge bob 1"}
-		// The badge is in doubt from before the request, so the other stream may repeat it first as well.
-		w.eventually("an event has come", func() bool { return len(w.backend.events()) > 0 })
-		if w.backend.events()[0].Type == TypeBadge {
-			want = append([]string{"badge bob 1"}, want...)
-		}
-		w.expect(want...)
+		// Each of the two kept events has the badge repeated, and the other stream may merge those or not.
+		const sent, badge = "undelivered bob conv/2 from 1 1 two 1/1", "badge bob 1"
+		w.eventually("the notification has come, and then the badge", func() bool {
+			switch fmt.Sprint(w.backend.summaries()) {
+			case fmt.Sprint([]string{sent, badge}), fmt.Sprint([]string{badge, sent, badge}),
+				fmt.Sprint([]string{sent, badge, badge}):
+				return true
+			}
+			return false
+		})
 	})
 }
 
