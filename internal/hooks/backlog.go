@@ -21,6 +21,8 @@ type backlog struct {
 	queued, seen tidemark.ChangePosition
 	// unreadDue is the earliest time at which a message after queued can be due.
 	unreadDue time.Time
+	// shownBefore is header.newest as the backlog has found it. The feed may repeat the messages up to there.
+	shownBefore int64
 	// behind says that the feed has more changes, and that there is room for them.
 	behind bool
 	// broken is why the feed cannot continue at queued. The gap follows when the backlog is empty.

@@ -101,9 +101,18 @@ func (u *undelivered) show(d *duePlace) Event {
 	a := u.journal.account(d.of.user)
 	n := u.journal.notice(a, d.place)
 	n.guest = in.Outsider
+	// The endpoint drops a repeated event, and with it the badge. ledger.intend judges the retry of an unanswered one.
+	mayRepeat := a.certainty == answered
 	if n.show(shown{seq: newest.seq, inboxSeq: newest.inboxSeq}) {
 		u.journal.touch(a, d.place)
+		mayRepeat = newest.seq <= d.shown || newest.serverTime.UnixMicro() <= u.shownBefore
 	}
+	hasBadge := a.certainty == answered && a.badge == d.of.state.Totals.Badge
+	if mayRepeat && !hasBadge && d.of.account != nil {
+		a.doubt()
+	}
+	d.shown = max(d.shown, newest.seq)
+	u.journal.newest = max(u.journal.newest, newest.serverTime.UnixMicro())
 	e := d.event(TypeUndelivered, newest.seq, in.Unread)
 	e.ID = idOf(e.Type, d.inbox, newest.inboxSeq, d.message.ID)
 	e.FirstSeqID = d.missed[0].seq

@@ -163,22 +163,22 @@ func TestKeptNotificationFollowsTheState(t *testing.T) {
 		w.serve()
 		w.backend.answerAll(http.StatusUnprocessableEntity)
 		w.chat("conv/1", "one")
-		w.chat("conv/2", "two")
-		w.eventually("both are refused", func() bool { return w.status().Refused == 2 })
+		w.eventually("it is refused", func() bool { return w.status().Refused == 1 })
 		w.backend.answerBy(nil)
 		w.leave("conv/1", "bob")
-		w.expect("withdrawn bob conv/1 left 1 0/1")
+		w.expect("withdrawn bob conv/1 left 1 0/0")
 		must(Resend(w.ctx, w.Client, "test"))
-		// Each of the two kept events has the badge repeated, and the other stream may merge those or not.
-		const sent, badge = "undelivered bob conv/2 from 1 1 two 1/1", "badge bob 1"
-		w.eventually("the notification has come, and then the badge", func() bool {
-			switch fmt.Sprint(w.backend.summaries()) {
-			case fmt.Sprint([]string{sent, badge}), fmt.Sprint([]string{badge, sent, badge}),
-				fmt.Sprint([]string{sent, badge, badge}):
-				return true
-			}
-			return false
-		})
+		w.expect("badge bob 0")
+		w.eventually("it is settled", func() bool { return w.status().Refused == 0 })
+
+		w.backend.answerAll(http.StatusUnprocessableEntity)
+		w.chat("conv/2", "two")
+		w.eventually("it is refused", func() bool { return w.status().Refused == 1 })
+		w.backend.answerBy(nil)
+		w.say("conv/2", "backend", "no fan-out")
+		w.expect("badge bob 2")
+		must(Resend(w.ctx, w.Client, "test"))
+		w.expect("undelivered bob conv/2 from 1 1 two 2/2", "badge bob 2")
 	})
 }
 
@@ -272,4 +272,43 @@ func (w *world) compareBadges() error {
 		return fmt.Errorf("the last badges are %v; want %v", got, want)
 	}
 	return nil
+}
+
+// An endpoint drops an event whose id it knows, and with it the badge.
+func TestRepeatOfAForgottenNoticeIsFollowedByItsBadge(t *testing.T) {
+	bubble.Subtest(t, "after its user was forgotten", func(t *testing.T) {
+		w := newChat(t)
+		w.options.UndeliveredAfter = time.Minute
+		w.options.MaxNotices = 1
+		w.serve()
+		w.chat("conv/1", "one")
+		time.Sleep(50 * time.Second)
+		w.chat("conv/1", "two")
+		w.eventually("both are shown", func() bool { return w.backend.lastBadges()["bob"] == 2 })
+		w.say("conv/2", "backend", "no fan-out")
+		w.eventually("bob has an account again", func() bool { return w.backend.lastBadges()["bob"] == 3 })
+		w.chat("conv/2", "not due yet")
+		w.eventually("the second is due", func() bool { return len(w.backend.tried()) >= 3 })
+		if err := w.compareBadges(); err != nil {
+			t.Error(err)
+		}
+	})
+	bubble.Subtest(t, "after a takeover", func(t *testing.T) {
+		w := newChat(t)
+		w.options.UndeliveredAfter = time.Second
+		w.options.Lease = 10 * time.Minute // the position is not stored before the crash
+		w.options.NotifyUnread = true
+		s := w.serve()
+		w.chat("conv/1", "one")
+		w.expect("undelivered bob conv/1 from 1 1 one 1/1")
+		must(w.Ack(w.ctx, "bob", client.AckItem{Timeline: "conv/1", Read: 1}))
+		w.expect("withdrawn bob conv/1 read 1 0/0")
+		s.crash()
+		if err := w.rewind("bob", "conv/1"); err != nil {
+			t.Fatal(err)
+		}
+		w.serve()
+		time.Sleep(w.options.Lease)
+		wait.UntilNil(t, patience, w.compareBadges)
+	})
 }

@@ -11,8 +11,8 @@ import (
 )
 
 func TestRecordFormat(t *testing.T) {
-	const stored = "\x07\x01\x00\x01s" + "\x03bob\x01\xac\x02\x00\x09" + "\x06conv/1\x06/phone\x01\x04\x02\x04\x0a\x01\x02"
-	h := header{base: 7, partial: true, scope: "s"}
+	const stored = "\x07\x01\x00\x01s\x2a" + "\x03bob\x01\xac\x02\x00\x09" + "\x06conv/1\x06/phone\x01\x04\x02\x04\x0a\x01\x02"
+	h := header{base: 7, partial: true, scope: "s", newest: 42}
 	a := account{user: "bob", certainty: sending, badge: 300, noticeBadge: unknownBadge, stamp: 9}
 	n := notice{place{"inbox/bob/phone", "conv/1"}, []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12}}, 4, true}
 	decode := func(text string) (record, bool) {

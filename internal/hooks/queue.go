@@ -46,6 +46,8 @@ type waiting struct {
 type pending struct {
 	place
 	entries []entry
+	// shown is the last message that an event has shown. The ledger may have forgotten that.
+	shown tidemark.SeqID
 }
 
 // entry is a waiting message in one inbox.

@@ -28,6 +28,8 @@ type header struct {
 	sweep bool
 	// scope identifies the timelines that the badges have counted.
 	scope string
+	// newest is the latest server time of a message that an event has shown, in Unix microseconds.
+	newest int64
 }
 
 // row is the state of an account, and of one of its places unless that is zero.
@@ -56,7 +58,8 @@ func appendBool(b []byte, value bool) []byte {
 
 func (h header) encode() []byte {
 	b := binary.AppendUvarint(nil, uint64(h.base))
-	return appendText(appendBool(appendBool(b, h.partial), h.sweep), h.scope)
+	b = appendText(appendBool(appendBool(b, h.partial), h.sweep), h.scope)
+	return binary.AppendUvarint(b, uint64(h.newest))
 }
 
 func appendRow(b []byte, a *account, p place) []byte {
@@ -88,7 +91,9 @@ func decodeRecord(m *client.Message) (r record, ok bool) {
 	switch m.Type {
 	case ledgerType:
 		d := decoder{rest: m.Payload}
-		r.header = &header{base: d.seq(), partial: d.number() > 0, sweep: d.number() > 0, scope: d.text()}
+		r.header = &header{
+			base: d.seq(), partial: d.number() > 0, sweep: d.number() > 0, scope: d.text(), newest: int64(d.number()),
+		}
 		for len(d.rest) > 0 && !d.bad {
 			r.rows = append(r.rows, d.row())
 		}

@@ -102,7 +102,7 @@ func (u *undelivered) start(ctx context.Context) error {
 		return err
 	}
 	u.backlog = &backlog{
-		queue: newQueue(u.options.maxWaiting), suspects: newSuspects(),
+		queue: newQueue(u.options.maxWaiting), suspects: newSuspects(), shownBefore: u.journal.newest,
 		queued: u.position, seen: u.position, unreadDue: u.complete, deleted: map[tidemark.TimelineID]tidemark.SeqID{},
 	}
 	if u.journal.sweep {
@@ -131,6 +131,7 @@ func (u *undelivered) load(ctx context.Context) error {
 	}
 	// The restored journal lacks what the endpoint has heard since the backup.
 	if u.lastLedger != nil && u.lastHistory != u.history {
+		j.newest = max(j.newest, u.lastLedger.newest)
 		for user, a := range u.lastLedger.accounts {
 			j.adopt(user, nil)
 			for _, n := range a.notices {
