@@ -82,7 +82,10 @@ const (
 	// LevelDialogs adds dialogs and their commands, and keeps the cursors and inboxes of participants until they are
 	// removed. The entry that raises the level begins to reconcile older data.
 	LevelDialogs uint32 = pebblestore.DialogLevel
+
+	// LevelLean stores new entries in smaller forms. It changes no result, and converts nothing.
+	LevelLean uint32 = pebblestore.LeanLevel
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 16
+const Level uint32 = 17

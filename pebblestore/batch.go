@@ -139,7 +139,7 @@ func (s *Store) NewBatch() *Batch {
 		w.forget()
 		b.number = 1
 	}
-	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index()}
+	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index(), pending: &w.heads}
 	b.entry.index = opened.Index() + 1
 	b.warm()
 	return b
@@ -170,21 +170,6 @@ func (b *Batch) TimelineID(number uint64) (tidemark.TimelineID, error) {
 		return "", b.err
 	}
 	return b.view.timelineID(number)
-}
-
-// Lookup finds a message id in the timeline with the number.
-func (b *Batch) Lookup(number uint64, id tidemark.MessageID) (DedupeEntry, bool, error) {
-	if b.err != nil {
-		return DedupeEntry{}, false, b.err
-	}
-	if b.knownSummary(number).excludes(id) {
-		return DedupeEntry{}, false, nil
-	}
-	b.key = appendDedupeKey(b.key[:0], number, id)
-	if !b.engine.MayHave(b.key) || b.store.writer.absent[absentID{number, id}] && !b.engine.Buffered(b.key) {
-		return DedupeEntry{}, false, nil
-	}
-	return b.view.dedupe(number, id)
 }
 
 // Message returns a message that Lookup found. Its Timeline is empty.
@@ -243,21 +228,23 @@ func (b *Batch) PutRevisionEntry(number uint64, m *tidemark.Message, request tid
 }
 
 func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.ContentHash) (record []byte) {
-	if b.err == nil {
-		b.err = b.raiseCeiling(number, m)
+	s, err := b.extend(number, m.SeqID)
+	if err == nil {
+		err = b.raiseCeiling(number, m)
 	}
-	if b.err != nil {
+	if err != nil {
+		b.fail(err)
 		return nil
 	}
-	record = b.putRecord(number, m)
-	b.key = appendDedupeKey(b.key[:0], number, m.ID)
-	entry := b.engine.Put(b.key, dedupeEntryBytes)
-	binary.BigEndian.PutUint64(entry, uint64(m.SeqID))
-	copy(entry[8:], content[:dedupeEntryBytes-8])
+	id := spell(m.ID, s.isLean(m.SeqID))
+	record = b.putRecord(number, m, id)
+	b.key = appendDedupeKey(b.key[:0], number, id)
+	b.value = dedupeOf(m, s, content[:]).append(b.value[:0])
+	b.engine.Set(b.key, b.value)
 	if m.Revises != nil {
-		b.countSent(number, revisions, m.SeqID)
+		b.countSent(number, s, revisions, m.SeqID)
 	} else if user := CountedUser(m); user != "" {
-		b.countSent(number, user, m.SeqID)
+		b.countSent(number, s, user, m.SeqID)
 	}
 	b.changed(tidemark.ChangeAppended, number, m.SeqID)
 	return record
@@ -266,16 +253,16 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 // ReplaceMessage writes a message that exists already, with its revision. Its former content is erased.
 func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 	if b.err == nil {
-		b.putRecord(number, m)
+		b.putRecord(number, m, spell(m.ID, b.Level() >= LeanLevel))
 		b.engine.Purge(b.key)
 	}
 }
 
 // putRecord encodes a message straight into the memory of the store, and returns its record.
-func (b *stage) putRecord(number uint64, m *tidemark.Message) []byte {
+func (b *stage) putRecord(number uint64, m *tidemark.Message, id storedID) []byte {
 	b.key = appendMessageKey(b.key[:0], number, m.SeqID)
-	record := b.putEntry(number, messageRecordSize(m))
-	if written := appendMessage(record[:0], m); len(written) != len(record) {
+	record := b.putEntry(number, messageRecordSize(m, id))
+	if written := appendMessage(record[:0], m, id); len(written) != len(record) {
 		panic(fmt.Sprintf("pebblestore: message record has %d bytes, not %d", len(written), len(record)))
 	}
 	return record

@@ -44,7 +44,7 @@ type CheckReport struct {
 //   - each message with a sender has its entry in the index of senders, which counts the
 //     messages of each user without a gap, and has no others;
 //   - a run continues the chain in place of its entries, and its object is not garbage; objects are not read;
-//   - the summary of a head agrees with these two indexes;
+//   - the summary of a head agrees with these two indexes, and counts the entries that are no messages;
 //   - each message that was revised has its revision entry, which says what it has become;
 //     delivery lists name references to their message, the index of redactions counts
 //     the redacted messages and no others, and that of gone references none whose message is there;
@@ -86,6 +86,7 @@ type checker struct {
 	// sent counts the messages with a sender of the timeline that is checked, and own
 	// those that are no references.
 	sent, own uint64
+	indexed   indexed
 	// summary is that of its head.
 	summary summary
 	// remains are what its deletions have left, and deletedCursors counts those of all timelines so far.

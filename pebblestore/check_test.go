@@ -31,7 +31,7 @@ func TestCheckSees(t *testing.T) {
 			t.Fatal(err)
 		}
 		change(&m)
-		return appendMessage(nil, &m)
+		return appendMessage(nil, &m, spell(m.ID, true))
 	}
 	type write struct{ key, value []byte } // a nil value deletes
 	summarized := func(wrong summary) func(*Store) write {
@@ -84,15 +84,15 @@ func TestCheckSees(t *testing.T) {
 		"other sender": func(s *Store) write {
 			return write{appendMessageKey(nil, 1, 1), message(s, func(m *tidemark.Message) { m.Sender = "mallory" })}
 		},
-		"no dedupe entry": func(*Store) write { return write{appendDedupeKey(nil, 1, "m"), nil} },
+		"no dedupe entry": func(*Store) write { return write{appendDedupeKey(nil, 1, storedID{text: "m"}), nil} },
 		"second dedupe entry": func(*Store) write {
-			return write{appendDedupeKey(nil, 1, "n"), make([]byte, dedupeEntryBytes)}
+			return write{appendDedupeKey(nil, 1, storedID{text: "n"}), make([]byte, dedupeEntryBytes)}
 		},
 		"dedupe entry of no timeline": func(*Store) write {
-			return write{appendDedupeKey(nil, 2, "n"), make([]byte, dedupeEntryBytes)}
+			return write{appendDedupeKey(nil, 2, storedID{text: "n"}), make([]byte, dedupeEntryBytes)}
 		},
 		"dedupe entry of other content": func(*Store) write {
-			return write{appendDedupeKey(nil, 1, "m"), append(appendNumberKey(nil, 1)[1:], make([]byte, 16)...)}
+			return write{appendDedupeKey(nil, 1, storedID{text: "m"}), append(appendNumberKey(nil, 1)[1:], make([]byte, 16)...)}
 		},
 		"cursor past the end": func(*Store) write {
 			return write{appendCursorKey(nil, 1, "alice"), appendCursor(nil, &tidemark.Cursor{Delivered: 9})}

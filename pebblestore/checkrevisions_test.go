@@ -96,7 +96,7 @@ func TestCheckSeesRevisions(t *testing.T) {
 				t.Fatal(err)
 			}
 			change(&m)
-			return key, appendMessage(nil, &m)
+			return key, appendMessage(nil, &m, spell(m.ID, true))
 		}
 	}
 	entry := func(user string, kind byte, at uint64, value []byte) func(*Store) ([]byte, []byte) {

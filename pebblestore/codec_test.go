@@ -26,9 +26,9 @@ func FuzzMessageRoundTrip(f *testing.F) {
 		if key != "" {
 			m.Attributes = tidemark.Attributes{{Key: key, Value: value}, {Key: key + "2", Value: ""}}
 		}
-		record := appendMessage(nil, &m)
-		if len(record) != messageRecordSize(&m) {
-			t.Fatalf("the record has %d bytes; its size was given as %d", len(record), messageRecordSize(&m))
+		record := appendMessage(nil, &m, spell(m.ID, true))
+		if len(record) != messageRecordSize(&m, spell(m.ID, true)) {
+			t.Fatalf("the record has %d bytes; its size was given as %d", len(record), messageRecordSize(&m, spell(m.ID, true)))
 		}
 		at := appendMessageKey(nil, number, m.SeqID)
 		if n, s, ok := splitMessageKey(at); !ok || n != number || s != m.SeqID {
@@ -81,12 +81,16 @@ func FuzzRecordsRoundTrip(f *testing.F) {
 func FuzzDecode(f *testing.F) {
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", Sender: "s", Type: "t", Payload: []byte("p"), ClientTime: 4, Attributes: tidemark.Attributes{{Key: "k", Value: "v"}}}, SeqID: 1}
 	h := tidemark.Head{Timeline: "a", Number: 1, First: 1, Last: 2}
-	f.Add(appendMessage(nil, &m), appendMessageKey(nil, 1, 1))
+	f.Add(appendMessage(nil, &m, spell(m.ID, true)), appendMessageKey(nil, 1, 1))
 	f.Add(appendHead(nil, &h, &summary{}), appendHeadKey(nil, "a"))
 	summarized := summary{ceiling: prefixOf("m7"), hasCeiling: true}
-	summarized.sent(keyOfUser("ann"), 3)
-	summarized.sent(keyOfUser("a user with a long name"), 300)
+	summarized.sent(keyOfUser("ann"), 3, 1)
+	summarized.sent(keyOfUser("a user with a long name"), 300, 2)
 	f.Add(appendHead(nil, &h, &summarized), appendHeadKey(nil, "a"))
+	summarized.leanFrom = 3
+	summarized.sent(keyOfUser("ann"), 4, 3)
+	f.Add(appendHead(nil, &h, &summarized), appendSpanKey(nil, 1, keyOfUser("ann"), 3))
+	f.Add(appendMessage(nil, &m, spell(uuidOf(1), true)), appendDedupeKey(nil, 1, spell(uuidOf(1), true)))
 	f.Add(appendCursor(nil, &tidemark.Cursor{Delivered: 2, Read: 1}), appendCursorKey(nil, 1, "r"))
 	f.Add(appendApplied(nil, &raftlog.Applied{Index: 300, Membership: []byte("x")}), appendReaderKey(nil, "r", 1))
 	f.Add([]byte{1, 0x80, 0}, []byte{tableDedupe})
@@ -105,7 +109,7 @@ func FuzzDecode(f *testing.F) {
 			check("head", err, appendHead(nil, &h, &s))
 		}
 		m, err := decodeMessage("a", appendMessageKey(nil, 1, 1), record)
-		again := appendMessage(nil, &m)
+		again := appendMessage(nil, &m, spell(m.ID, isPacked(record)))
 		if err == nil {
 			again[1] |= record[1] & flagUncounted // which says nothing of the message
 		}
@@ -120,6 +124,7 @@ func FuzzDecode(f *testing.F) {
 		a, err := decodeApplied(record)
 		check("applied", err, appendApplied(nil, &a))
 		_, _ = decodeDedupe(key, record)
+		_, _ = decodeSpan(key, record)
 		if r, n, ok := splitReaderKey(key); ok && key[0] == tableReader && !bytes.Equal(appendReaderKey(nil, r, n), key) {
 			t.Errorf("reader key %x was accepted", key)
 		}
@@ -137,7 +142,7 @@ func TestKeyOrder(t *testing.T) {
 		keyFormat, keyApplied, keyNextNumber,
 		appendHeadKey(nil, "a"), appendHeadKey(nil, "a/b"), appendHeadKey(nil, "b"),
 		appendMessageKey(nil, 1, 1), appendMessageKey(nil, 1, 2), appendMessageKey(nil, 1, 256), appendMessageKey(nil, 2, 1), appendMessageKey(nil, 256, 1),
-		appendDedupeKey(nil, 1, "a"), appendDedupeKey(nil, 1, "b"), appendDedupeKey(nil, 2, "a"),
+		appendDedupeKey(nil, 1, storedID{text: "a"}), appendDedupeKey(nil, 1, storedID{text: "b"}), appendDedupeKey(nil, 2, storedID{text: "a"}),
 		appendCursorKey(nil, 1, "al"), appendCursorKey(nil, 1, "alice"), appendCursorKey(nil, 2, "al"),
 		appendReaderKey(nil, "al", math.MaxUint64), appendReaderKey(nil, "alice", 1), appendReaderKey(nil, "alice", 300),
 		appendNumberKey(nil, 1), appendNumberKey(nil, 2),
@@ -157,8 +162,8 @@ func TestKeyOrder(t *testing.T) {
 func TestNewerRecords(t *testing.T) {
 	t.Parallel()
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}}
-	message, head := appendMessage(nil, &m), appendHead(nil, &tidemark.Head{Number: 1, First: 1}, &summary{})
-	message[0], head[0] = 2, headVersion+1
+	message, head := appendMessage(nil, &m, spell(m.ID, true)), appendHead(nil, &tidemark.Head{Number: 1, First: 1}, &summary{})
+	message[0], head[0] = packedVersion+1, headVersion+1
 	key := appendMessageKey(nil, 1, 1)
 	for name, err := range map[string]error{
 		"message": second(decodeMessage("a", key, message)),

@@ -25,9 +25,9 @@ type coldLookup struct {
 	head    tidemark.Head
 	summary summary
 	hasHead bool
-	// The wanted flags say what to read next for the timeline with the number. They are cleared if that fails, and
+	// The wanted flags say what to read next for the timeline of the row. They are cleared if that fails, and
 	// wantsID also if the id exists.
-	number             uint64
+	row                *headRow
 	wantsID, wantsSent bool
 	ordinal            uint64
 }
@@ -75,11 +75,7 @@ func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent 
 		} else if row = w.heads.peek(string(e.Timeline)); row == nil {
 			continue
 		}
-		c := coldLookup{entry: e, number: row.number}
-		if e.ID != "" && !row.summary.excludes(e.ID) {
-			b.key = appendDedupeKey(b.key[:0], row.number, e.ID)
-			c.wantsID = b.engine.MayHave(b.key)
-		}
+		c := coldLookup{entry: e, row: row, wantsID: e.ID != "" && b.mayHaveID(row, e.ID)}
 		if e.User != "" && sent[i] == nil {
 			_, known := row.summary.lastSent(b.store.writer.lastUser.keyOf(e.User))
 			c.wantsSent = !known && w.sent.peek(b.sentName(row.number, e.User)) == nil
@@ -90,9 +86,9 @@ func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent 
 	}
 	for _, c := range b.inParallel(cold, (*coldLookup).readRest) {
 		if c.wantsID {
-			w.absent[absentID{c.number, c.entry.ID}] = true
+			w.absent[absentID{c.row.number, c.entry.ID}] = true
 		}
-		if name := b.sentName(c.number, c.entry.User); c.wantsSent && w.sent.peek(name) == nil {
+		if name := b.sentName(c.row.number, c.entry.User); c.wantsSent && w.sent.peek(name) == nil {
 			*w.sent.add(name) = sentRow{ordinal: c.ordinal}
 		}
 	}
@@ -100,12 +96,12 @@ func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent 
 
 func (c *coldLookup) readRest(v *view) {
 	if c.wantsID {
-		_, found, err := v.dedupe(c.number, c.entry.ID)
-		c.wantsID = !found && err == nil
+		e, err := v.dedupe(c.row.number, c.row.summary.spellingsOf(c.entry.ID, c.row.first))
+		c.wantsID = e.SeqID == 0 && err == nil
 	}
 	if c.wantsSent {
 		var err error
-		c.ordinal, err = v.lastSent(c.number, c.entry.User)
+		c.ordinal, err = v.lastOrdinal(c.row, c.entry.User)
 		c.wantsSent = err == nil
 	}
 }

@@ -252,7 +252,7 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 	for i := range run {
 		m := &run[i].m
 		h.Bytes -= run[i].size
-		if err := b.forgetID(h.Number, m.ID, m.SeqID, row.summary.shadowed); err != nil {
+		if err := b.forgetID(h.Number, &row.summary, m.ID, m.SeqID); err != nil {
 			return err
 		}
 		list, err := b.Deliveries(h.Number, m.SeqID)
@@ -278,7 +278,7 @@ func (b *stage) putRun(number uint64, last *tidemark.Message, before []tidemark.
 	record := b.engine.Put(b.key, messageFixed+len(before)*digestBytes)
 	record = appendMessage(record[:0], &tidemark.Message{
 		ServerTime: last.ServerTime, Digest: last.Digest, Revises: &tidemark.Revises{Compacted: true},
-	})
+	}, storedID{})
 	for i := range before {
 		record = append(record, before[i][:]...)
 	}
@@ -293,9 +293,12 @@ func (b *stage) putRun(number uint64, last *tidemark.Message, before []tidemark.
 // SeqID, ServerTime and Digest. before has the digests of those before it, the oldest first. The caller puts
 // the head.
 func (b *Batch) PutCompacted(number uint64, last *tidemark.Message, before []tidemark.Digest) {
-	if b.err != nil {
+	s, err := b.extend(number, last.SeqID-tidemark.SeqID(len(before)))
+	if err != nil {
+		b.fail(err)
 		return
 	}
+	s.addNonMessages(len(before) + 1)
 	sent, err := b.sent(number, revisions)
 	if err != nil {
 		b.fail(err)

@@ -7,13 +7,14 @@ import (
 )
 
 const (
-	// trimmedVersion is the version of the head of a timeline that was trimmed or deleted, and headVersion that of
-	// a head with a summary.
+	// trimmedVersion is the version of the head of a timeline that was trimmed or deleted, summaryVersion that of
+	// a head with a summary, and headVersion that of a timeline with lean entries.
 	trimmedVersion = 2
-	headVersion    = 3
+	summaryVersion = 3
+	headVersion    = 4
 
 	flagDeleted byte = 1 << 0
-	// flagTrimmed says in headVersion that the trimmed digest follows.
+	// flagTrimmed says from summaryVersion on that the trimmed digest follows.
 	flagTrimmed byte = 1 << 1
 )
 
@@ -22,13 +23,14 @@ func appendHead(b []byte, h *tidemark.Head, s *summary) []byte {
 	trimmed := hasTrimmedDigest(h)
 	version, flags := byte(recordVersion), s.flags()
 	switch {
-	case *s != summary{} && trimmed:
-		version, flags = headVersion, flags|flagTrimmed
-	case *s != summary{}:
+	case s.leanFrom != 0:
 		version = headVersion
+	case *s != summary{}:
+		version = summaryVersion
 	case trimmed:
 		version = trimmedVersion
 	}
+	flags |= flagIf(trimmed && version >= summaryVersion, flagTrimmed)
 	if h.Deleted {
 		flags |= flagDeleted
 	}
@@ -75,13 +77,13 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 		flags := d.u8()
 		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
 		d.bad = d.bad || flags&^flagDeleted != 0
-	case headVersion:
+	case summaryVersion, headVersion:
 		flags := d.u8()
 		h.Deleted = flags&flagDeleted != 0
 		if flags&flagTrimmed != 0 {
 			h.TrimmedDigest = d.digest()
 		}
-		s = d.summary(flags)
+		s = d.summary(flags, version == headVersion)
 		d.bad = d.bad || flags&^(flagDeleted|flagTrimmed) != s.flags()
 		d.bad = d.bad || hasTrimmedDigest(&h) != (flags&flagTrimmed != 0)
 	}

@@ -1,7 +1,6 @@
 package pebblestore
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"tidemark"
@@ -44,16 +43,17 @@ func (a ArchiveBatch) CheckIDs(h *tidemark.Head, ids []tidemark.MessageID) error
 // ReleaseID lets the next message take an id. The message that has it now keeps a dedupe entry that no lookup finds,
 // as after a thaw. It needs SummaryLevel.
 func (b *Batch) ReleaseID(number uint64, id tidemark.MessageID) error {
-	entry, found, err := b.Lookup(number, id)
-	if err != nil || !found {
-		return err
-	}
 	row, err := b.summarized(number)
 	if err != nil {
 		return err
 	}
+	entry, err := b.findID(row, id)
+	if err != nil || entry.SeqID == 0 {
+		return err
+	}
 	row.summary.shadowed = true
-	value := append(binary.BigEndian.AppendUint64(nil, uint64(entry.SeqID)), entry.Content[:]...)
-	b.engine.Set(appendShadow(appendDedupeKey(nil, number, id), entry.SeqID), value)
+	key := slices.Clone(b.view.key)
+	b.engine.Delete(key) // the next message may spell the id otherwise
+	b.engine.Set(appendShadow(key, entry.SeqID), entry.append(nil))
 	return nil
 }

@@ -33,10 +33,6 @@ func appendMessageKey(b []byte, number uint64, seq tidemark.SeqID) []byte {
 	return binary.BigEndian.AppendUint64(appendNumberPrefix(b, tableMessage, number), uint64(seq))
 }
 
-func appendDedupeKey(b []byte, number uint64, id tidemark.MessageID) []byte {
-	return append(appendNumberPrefix(b, tableDedupe, number), id...)
-}
-
 func appendCursorKey(b []byte, number uint64, reader tidemark.ReaderID) []byte {
 	return append(appendNumberPrefix(b, tableCursor, number), reader...)
 }

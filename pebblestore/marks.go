@@ -82,6 +82,7 @@ func (b *Batch) mark(table byte, number uint64, seq tidemark.SeqID, user string)
 	b.touched = append(b.touched, number)
 	if table == tableGone { // a redaction comes with an entry
 		b.fail(b.touchMarked(number))
+		b.fail(b.countGone(number, 1))
 	}
 	// The mark for everyone names the user whose entries a trim deletes with it.
 	if err := b.markFor(everyone, table, number, seq, []byte(user)); err != nil || user == "" {

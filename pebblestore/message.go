@@ -30,13 +30,13 @@ const (
 )
 
 // messageRecordSize returns the number of bytes that appendMessage appends.
-func messageRecordSize(m *tidemark.Message) int {
+func messageRecordSize(m *tidemark.Message, id storedID) int {
 	size := messageFixed
 	if r := m.Revises; r != nil {
 		if r.Compacted {
 			return size
 		}
-		return size + uvarintSize(uint64(r.SeqID)) + uvarintSize(r.Number) + 1 + len(r.Content) + textSize(len(m.ID)) +
+		return size + uvarintSize(uint64(r.SeqID)) + uvarintSize(r.Number) + 1 + len(r.Content) + id.size() +
 			textSize(len(m.Sender))
 	}
 	if r := m.Revision; r != nil {
@@ -45,7 +45,7 @@ func messageRecordSize(m *tidemark.Message) int {
 	if m.ClientTime != tidemark.NoTime {
 		size += 8
 	}
-	size += textSize(len(m.ID)) + textSize(len(m.Sender)) + textSize(len(m.Type)) + textSize(len(m.Payload))
+	size += id.size() + textSize(len(m.Sender)) + textSize(len(m.Type)) + textSize(len(m.Payload))
 	size += uvarintSize(uint64(len(m.Attributes)))
 	for i := range m.Attributes {
 		size += textSize(len(m.Attributes[i].Key)) + textSize(len(m.Attributes[i].Value))
@@ -64,8 +64,8 @@ func uvarintSize(v uint64) int {
 	return size
 }
 
-// appendMessage encodes m; see the package comment.
-func appendMessage(b []byte, m *tidemark.Message) []byte {
+// appendMessage encodes m, with its id in a spelling; see the package comment.
+func appendMessage(b []byte, m *tidemark.Message, id storedID) []byte {
 	var flags byte
 	switch {
 	case m.Revises != nil && m.Revises.Compacted:
@@ -81,14 +81,14 @@ func appendMessage(b []byte, m *tidemark.Message) []byte {
 	if m.Silent {
 		flags |= flagSilent
 	}
-	b = append(b, recordVersion, flags)
+	b = append(b, id.version(), flags)
 	b = appendTime(b, m.ServerTime)
 	b = append(b, m.Digest[:]...)
 	if flags == flagCompacted {
 		return b
 	}
 	if m.Revises != nil {
-		return appendRevises(b, m)
+		return appendRevises(b, m, id)
 	}
 	if flags&flagClientTime != 0 {
 		b = appendTime(b, m.ClientTime)
@@ -100,7 +100,7 @@ func appendMessage(b []byte, m *tidemark.Message) []byte {
 		b = appendBool(b, r.Redacted)
 		b = append(b, r.Original[:]...)
 	}
-	b = appendText(b, m.ID)
+	b = id.append(b)
 	b = appendText(b, m.Sender)
 	b = appendText(b, m.Type)
 	b = binary.AppendUvarint(b, uint64(len(m.Attributes)))
@@ -113,7 +113,7 @@ func appendMessage(b []byte, m *tidemark.Message) []byte {
 
 // appendRevises encodes what follows the fixed fields of a revision entry. The new content is in the message that
 // the entry revises.
-func appendRevises(b []byte, m *tidemark.Message) []byte {
+func appendRevises(b []byte, m *tidemark.Message, id storedID) []byte {
 	r := m.Revises
 	b = binary.AppendUvarint(b, uint64(r.SeqID))
 	b = binary.AppendUvarint(b, r.Number)
@@ -126,7 +126,7 @@ func appendRevises(b []byte, m *tidemark.Message) []byte {
 		b = append(b, revisionEdits)
 	}
 	b = append(b, r.Content[:]...)
-	b = appendText(b, m.ID)
+	b = id.append(b)
 	return appendText(b, m.Sender)
 }
 
@@ -157,24 +157,24 @@ type reference struct {
 }
 
 // referenceRecordSize returns the number of bytes that appendReference appends.
-func referenceRecordSize(r *reference) int {
-	return messageFixed + uvarintSize(r.number) + uvarintSize(uint64(r.seq)) + len(r.digest) + textSize(len(r.id)) +
+func referenceRecordSize(r *reference, id storedID) int {
+	return messageFixed + uvarintSize(r.number) + uvarintSize(uint64(r.seq)) + len(r.digest) + id.size() +
 		textSize(len(r.user))
 }
 
 // appendReference encodes an entry of an inbox.
-func appendReference(b []byte, serverTime tidemark.Time, digest tidemark.Digest, r *reference) []byte {
+func appendReference(b []byte, serverTime tidemark.Time, digest tidemark.Digest, r *reference, id storedID) []byte {
 	flags := flagReference
 	if r.revision {
 		flags |= flagRevision
 	}
-	b = append(b, recordVersion, flags)
+	b = append(b, id.version(), flags)
 	b = appendTime(b, serverTime)
 	b = append(b, digest[:]...)
 	b = binary.AppendUvarint(b, r.number)
 	b = binary.AppendUvarint(b, uint64(r.seq))
 	b = append(b, r.digest[:]...)
-	b = appendText(b, r.id)
+	b = id.append(b)
 	return appendText(b, r.user)
 }
 
@@ -196,12 +196,20 @@ func decodeRecord(timeline tidemark.TimelineID, key, record []byte) (m tidemark.
 // decodeOwn is decodeRecord for a record that is never written again. The texts and the payload of the message are
 // parts of the record.
 func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Message, r reference, err error) {
+	return decodeWithRoom(timeline, key, record, nil)
+}
+
+// decodeWithRoom is decodeOwn with memory for the text of a packed id, or nil.
+func decodeWithRoom(
+	timeline tidemark.TimelineID, key, record, room []byte,
+) (m tidemark.Message, r reference, err error) {
 	_, seq, ok := splitMessageKey(key)
 	if !ok {
 		return m, r, damaged(key, "key is malformed")
 	}
 	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
+	version, err := d.versionUpTo(packedVersion, key)
+	if err != nil {
 		return m, r, err
 	}
 	flags := d.u8()
@@ -209,7 +217,7 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 	m.Timeline, m.ClientTime = timeline, tidemark.NoTime
 	if flags&flagReference != 0 {
 		r = reference{number: d.uvarint(), seq: tidemark.SeqID(d.uvarint()), digest: d.digest()}
-		r.id, r.user = tidemark.MessageID(d.ownString()), d.ownString()
+		r.id, r.user = d.messageID(version, room), d.ownString()
 		r.revision = flags&flagRevision != 0
 		d.bad = d.bad || flags&^flagRevision != flagReference || r.number == 0 || r.seq == 0 || r.revision &&
 			r.user != ""
@@ -217,7 +225,7 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 	}
 	if flags&flagCompacted != 0 {
 		m.Revises = &tidemark.Revises{Superseded: true, Compacted: true, Lost: flags&flagLost != 0}
-		d.bad = d.bad || flags&^flagLost != flagCompacted
+		d.bad = d.bad || flags&^flagLost != flagCompacted || version != recordVersion
 		return m, r, d.finish(key)
 	}
 	if flags&flagRevision != 0 {
@@ -226,7 +234,7 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 		m.Revises.Redacted = kind == revisionRedacts
 		m.Revises.Superseded = kind == revisionSuperseded
 		m.Revises.Content = d.content()
-		m.ID, m.Sender = tidemark.MessageID(d.ownString()), d.ownString()
+		m.ID, m.Sender = d.messageID(version, room), d.ownString()
 		d.bad = d.bad || flags&^flagUncounted != flagRevision || kind > revisionSuperseded || m.Revises.SeqID == 0 ||
 			m.Revises.SeqID >= seq || m.Revises.Number == 0
 		return m, r, d.finish(key)
@@ -244,7 +252,7 @@ func decodeOwn(timeline tidemark.TimelineID, key, record []byte) (m tidemark.Mes
 		}
 		d.bad = d.bad || m.Revision.Number == 0 || m.Revision.SeqID != 0 && m.Revision.SeqID <= seq
 	}
-	m.ID, m.Sender, m.Type = tidemark.MessageID(d.ownString()), d.ownString(), d.ownString()
+	m.ID, m.Sender, m.Type = d.messageID(version, room), d.ownString(), d.ownString()
 	m.Attributes = d.attributes()
 	if payload := d.text(); len(payload) > 0 {
 		m.Payload = payload
@@ -269,7 +277,7 @@ func (d *decoder) attributes() tidemark.Attributes {
 // messageServerTime reads only the server time of a record.
 func messageServerTime(key, record []byte) (tidemark.Time, error) {
 	d := decoder{rest: record}
-	if err := d.version(key); err != nil {
+	if _, err := d.versionUpTo(packedVersion, key); err != nil {
 		return 0, err
 	}
 	d.u8()

@@ -148,7 +148,7 @@ func (s sight) TrimPoint(
 	if err := v.countOthers(h); err != nil {
 		return point, err
 	}
-	others, err := v.others(h.Number, point.First)
+	others, err := v.others(h, point.First)
 	point.Messages = uint64(point.First-h.First) - (h.NonMessages - others)
 	return point, err
 }

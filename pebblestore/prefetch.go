@@ -51,26 +51,26 @@ func (b *Batch) Prefetch(entries []Upcoming) {
 	p.sum += w.sent.young.prefetch(hashes, p.sent[:])
 	b.loadRest(entries, p.heads[:], p.sent[:])
 	for i := range entries {
-		b.planPrefetch(&entries[i], p.heads[i], p.sent[i])
+		b.planPrefetch(&entries[i], p.heads[i])
 	}
 	b.engine.Prefetch()
 }
 
-// planPrefetch collects the keys of an entry. head and sent are its rows in memory, or nil. In rare cases they are the
-// rows of others, because only the hashes were compared.
-func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow], sent *residentRow[sentRow]) {
+// planPrefetch collects the keys of an entry. head is its row in memory, or nil. In rare cases it is the row of
+// another timeline, because only the hashes were compared.
+func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 	if head == nil {
 		b.engine.PlanPrefetch(nil, appendHeadKey(b.key[:0], entry.Timeline))
 		return
 	}
-	number := head.row.number
+	number, s := head.row.number, &head.row.summary
 	b.engine.PlanPrefetch(&head.row.record, appendHeadKey(b.key[:0], entry.Timeline))
 	b.engine.PlanPrefetch(&head.row.messages, appendNumberPrefix(b.key[:0], tableMessage, number))
 	if entry.ID != "" {
-		b.engine.PlanPrefetch(nil, appendDedupeKey(b.key[:0], number, entry.ID))
+		b.engine.PlanPrefetch(nil, appendDedupeKey(b.key[:0], number, spell(entry.ID, s.leanFrom != 0)))
 	}
-	if sent != nil && entry.User != "" {
-		b.engine.PlanPrefetch(&sent.row.entries, appendSenderPrefix(b.key[:0], number, entry.User))
+	if leaving := &s.senders[1]; leaving.last != 0 && s.sender(b.store.writer.lastUser.keyOf(entry.User)).ordinal == 0 {
+		b.engine.PlanPrefetch(nil, appendSpanPrefix(b.key[:0], number, leaving.user))
 	}
 }
 

@@ -104,11 +104,15 @@ func (v *view) aloudFrom(h *tidemark.Head, from tidemark.SeqID) (uint64, error) 
 	if from > h.Last {
 		return 0, nil
 	}
-	entries, err := v.sentFrom(h.Number, revisions, from)
+	c, err := v.counter(h)
 	if err != nil {
 		return 0, err
 	}
-	silent, err := v.sentFrom(h.Number, silentUser, from)
+	silent, err := c.sentFrom(silentUser, from)
+	if err != nil || c.onlyMessages() {
+		return uint64(h.Last-from) + 1 - silent, err
+	}
+	entries, err := v.keyedFrom(h.Number, revisions, from)
 	if err != nil {
 		return 0, err
 	}

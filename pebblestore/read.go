@@ -81,8 +81,12 @@ func (s sight) GetByID(
 
 // seqOf returns the SeqID of the message with an id, or ErrMessageNotFound.
 func (v *view) seqOf(h *tidemark.Head, message tidemark.MessageID) (tidemark.SeqID, error) {
-	e, found, err := v.dedupe(h.Number, message)
-	if err == nil && !found {
+	c, err := v.counter(h)
+	if err != nil {
+		return 0, err
+	}
+	e, err := v.dedupe(h.Number, c.summary.spellingsOf(message, c.first))
+	if err == nil && e.SeqID == 0 {
 		e.SeqID, err = v.archivedSeqOf(h.Number, message, h.First)
 	}
 	if err == nil && e.SeqID < h.First {

@@ -17,8 +17,6 @@ const (
 	appliedVersion = 2
 	// graceVersion is the version of an applied record that also has the grace of the archive.
 	graceVersion = 3
-
-	dedupeEntryBytes = 8 + 16
 )
 
 // decoder reads the fields of a record. After the first read that fails, all reads return zero values, and finish
@@ -202,29 +200,4 @@ func (d *decoder) history() (h tidemark.History) {
 	h.Epoch = d.u32()
 	d.bad = d.bad || h.Cluster.IsZero() != (h.Epoch == 0)
 	return h
-}
-
-// DedupeEntry is what the store keeps for a message id.
-type DedupeEntry struct {
-	// SeqID is the SeqID of the first append with the id.
-	SeqID tidemark.SeqID
-	// Content is the beginning of the message's ContentHash. 16 bytes of SHA-256 distinguish contents as well as
-	// the digest chain does.
-	Content [16]byte
-}
-
-// Matches reports whether the message with the id has this content.
-func (e DedupeEntry) Matches(content tidemark.ContentHash) bool {
-	return e.Content == [16]byte(content[:16])
-}
-
-func decodeDedupe(key, record []byte) (DedupeEntry, error) {
-	if len(record) != dedupeEntryBytes {
-		return DedupeEntry{}, damaged(key, "entry has %d bytes, not %d", len(record), dedupeEntryBytes)
-	}
-	e := DedupeEntry{SeqID: tidemark.SeqID(binary.BigEndian.Uint64(record)), Content: [16]byte(record[8:])}
-	if e.SeqID == 0 {
-		return DedupeEntry{}, damaged(key, "entry points to no message")
-	}
-	return e, nil
 }

@@ -21,7 +21,8 @@ type sources struct {
 // and the time that the inbox gave it. The message of a revision entry has the content of the message that it
 // revises.
 func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
-	m, r, err := decodeOwn(timeline, key, v.copyOf(record))
+	record, room := v.copyOf(record)
+	m, r, err := decodeWithRoom(timeline, key, record, room)
 	if err != nil || r == (reference{}) && (m.Revises == nil || m.Revises.Compacted) {
 		return m, err
 	}
@@ -173,7 +174,9 @@ func (s *sources) trimmed(id tidemark.TimelineID, seq tidemark.SeqID, key []byte
 // PutReference writes the last entry of an inbox, which refers to a message. h is the head of the inbox with
 // the entry, which the caller puts.
 func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceNumber uint64) {
-	if b.err != nil {
+	s, err := b.extend(h.Number, h.Last)
+	if err != nil {
+		b.fail(err)
 		return
 	}
 	r := &reference{
@@ -184,9 +187,10 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 		r.user, r.revision = revisions, true
 	}
 	b.key = appendMessageKey(b.key[:0], h.Number, h.Last)
-	record := b.putEntry(h.Number, referenceRecordSize(r))
-	appendReference(record[:0], h.LastTime, h.Digest, r)
+	id := spell(r.id, s.isLean(h.Last))
+	record := b.putEntry(h.Number, referenceRecordSize(r, id))
+	appendReference(record[:0], h.LastTime, h.Digest, r, id)
 	if r.user != "" || r.revision {
-		b.countSent(h.Number, r.user, h.Last)
+		b.countSent(h.Number, s, r.user, h.Last)
 	}
 }

@@ -54,8 +54,12 @@ type sealedMessage struct {
 func (s *sealed) empty() bool { return s.Object.Last < s.First }
 
 // seal reads the longest run that begins at first, and ends at last or before it. That is empty if the store has no
-// record that begins there. shadowed is as in summary.
-func (v *view) seal(h *tidemark.Head, first, last tidemark.SeqID, shadowed bool) (s sealed, err error) {
+// record that begins there.
+func (v *view) seal(h *tidemark.Head, first, last tidemark.SeqID) (s sealed, err error) {
+	c, err := v.counter(h)
+	if err != nil {
+		return s, err
+	}
 	s.Timeline, s.First, s.Object = h.Timeline, first, query.Object{Number: h.Number, Last: first - 1}
 	s.senders = make(map[string]tidemark.SeqID)
 	if s.Previous, err = v.digestBefore(h, first); err != nil {
@@ -94,7 +98,7 @@ func (v *view) seal(h *tidemark.Head, first, last tidemark.SeqID, shadowed bool)
 	if err := v.err(key); err != nil {
 		return s, err
 	}
-	return s, s.finish(&v.rows, shadowed)
+	return s, s.finish(&v.rows, &c.summary)
 }
 
 // deliveriesOfRun returns the delivery lists from first to last, or enough of them to fill a run.
@@ -156,7 +160,7 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 }
 
 // finish adds what needs other keys, or all records.
-func (s *sealed) finish(v *rows, shadowed bool) error {
+func (s *sealed) finish(v *rows, of *summary) error {
 	s.ids = make([]byte, 0, len(s.messages)*idPrintBytes)
 	for _, m := range s.messages {
 		print := idPrint(m.id)
@@ -164,7 +168,7 @@ func (s *sealed) finish(v *rows, shadowed bool) error {
 		if m.request == 0 {
 			continue
 		}
-		key, err := v.dedupeKeyOf(s.Object.Number, m.id, m.seq, shadowed)
+		key, err := v.dedupeKeyOf(s.Object.Number, of, m.id, m.seq)
 		if err != nil {
 			return err
 		}

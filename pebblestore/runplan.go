@@ -25,7 +25,7 @@ func (a Archive) Plan(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time, from tidemark.SeqID,
 ) (query.RunPlan, error) {
 	return viewed(a.store, func(v *view) (query.RunPlan, error) {
-		h, summary, _, err := v.storedHead(id)
+		h, _, err := v.anyHead(id)
 		if err != nil || h.Deleted || h.Last <= h.First || id.IsTrail() || p.ArchiveAfter == 0 {
 			return query.RunPlan{}, err
 		}
@@ -36,18 +36,17 @@ func (a Archive) Plan(
 		if last, err := v.record(h.Number, h.Last); err != nil || isReference(last) {
 			return query.RunPlan{}, err
 		}
-		pl := planner{view: v, head: &h, policy: p, now: now, shadowed: summary.shadowed}
+		pl := planner{view: v, head: &h, policy: p, now: now}
 		err = pl.plan(from)
 		return pl.result, err
 	})
 }
 
 type planner struct {
-	view     *view
-	head     *tidemark.Head
-	policy   *tidemark.Policy
-	now      tidemark.Time
-	shadowed bool
+	view   *view
+	head   *tidemark.Head
+	policy *tidemark.Policy
+	now    tidemark.Time
 	// The entries from oldest on, and before hot, may be archived.
 	oldest, hot tidemark.SeqID
 	result      query.RunPlan
@@ -153,7 +152,7 @@ func (v *rows) gaps(h *tidemark.Head) (gaps []gap, err error) {
 // planGap looks for a run in a gap, from a SeqID on.
 func (p *planner) planGap(g *gap, first tidemark.SeqID) error {
 	for last := min(g.last, p.hot-1); first <= last; {
-		s, err := p.view.seal(p.head, first, last, p.shadowed)
+		s, err := p.view.seal(p.head, first, last)
 		if err != nil || s.reference {
 			return err
 		}

@@ -27,7 +27,7 @@ func (a ArchiveBatch) PutRun(run *query.Run, referenced bool) (bool, error) {
 	if row == nil || run.First < h.First || run.First > run.Object.Last || run.Object.Last >= h.Last {
 		return false, err
 	}
-	s, err := b.view.seal(&h, run.First, run.Object.Last, row.summary.shadowed)
+	s, err := b.view.seal(&h, run.First, run.Object.Last)
 	if isArchived(err) { // the run would begin within another one
 		return false, nil
 	}
@@ -43,7 +43,7 @@ func (a ArchiveBatch) PutRun(run *query.Run, referenced bool) (bool, error) {
 		row.summary.archived, row.summary.until = true, s.until
 	}
 	for _, m := range s.messages {
-		if err := b.forgetID(h.Number, m.id, m.seq, row.summary.shadowed); err != nil {
+		if err := b.forgetID(h.Number, &row.summary, m.id, m.seq); err != nil {
 			return false, err
 		}
 	}
@@ -168,7 +168,7 @@ func (a ArchiveBatch) Thaw(o query.Object, encoded []byte) (bool, error) {
 		if len(r.Deliveries) > 0 {
 			b.engine.Set(appendDeliveryKey(b.key[:0], o.Number, r.Last), r.Deliveries)
 		}
-		if err := a.restoreID(content, r, &row.summary); err != nil {
+		if err := a.restoreID(content, r, row); err != nil {
 			return false, err
 		}
 	}
@@ -176,51 +176,27 @@ func (a ArchiveBatch) Thaw(o query.Object, encoded []byte) (bool, error) {
 }
 
 // restoreID writes the dedupe entry of a record. If another message has taken its id meanwhile, that one keeps it.
-func (a ArchiveBatch) restoreID(c *query.RunContent, r *query.RunRecord, s *summary) error {
-	b, number := a.batch, c.Run.Object.Number
+func (a ArchiveBatch) restoreID(c *query.RunContent, r *query.RunRecord, row *headRow) error {
+	b, s := a.batch, &row.summary
 	m, err := decodeArchived(c, r)
 	if err != nil || m.ID == "" {
 		return err
 	}
 	hash := r.Request
-	if m.Revises == nil {
+	if m.Revises == nil && !s.isLean(m.SeqID) {
 		content := appended(&m)
 		hash = content[:len(DedupeEntry{}.Content)]
 	}
-	key := appendDedupeKey(nil, number, m.ID)
-	if b.engine.MayHave(key) {
-		if taken, err := b.view.has(key); err != nil {
-			return err
-		} else if taken {
-			key, s.shadowed = appendShadow(key, m.SeqID), true
-		}
+	taken, err := b.findID(row, m.ID)
+	if err != nil {
+		return err
 	}
-	b.engine.Set(key, append(binary.BigEndian.AppendUint64(b.value[:0], uint64(m.SeqID)), hash...))
+	key := appendDedupeKey(nil, row.number, spell(m.ID, s.isLean(m.SeqID)))
+	if taken.SeqID != 0 {
+		key, s.shadowed = appendShadow(key, m.SeqID), true
+	}
+	b.engine.Set(key, dedupeOf(&m, s, hash).append(b.value[:0]))
 	return nil
-}
-
-// appendShadow makes the key of a dedupe entry one that no lookup finds: no id has the byte 0.
-func appendShadow(key []byte, seq tidemark.SeqID) []byte {
-	return binary.BigEndian.AppendUint64(append(key, 0), uint64(seq))
-}
-
-// idOfDedupeKey returns the id in the key of a dedupe entry.
-func idOfDedupeKey(key []byte) tidemark.MessageID {
-	id, _, _ := bytes.Cut(key[numberPrefixBytes:], []byte{0})
-	return tidemark.MessageID(id)
-}
-
-// dedupeKeyOf returns the key of the dedupe entry of a message in the store. It is good until the view is used again.
-func (v *rows) dedupeKeyOf(number uint64, id tidemark.MessageID, seq tidemark.SeqID, shadowed bool) ([]byte, error) {
-	if !shadowed {
-		v.key = appendDedupeKey(v.key[:0], number, id)
-		return v.key, nil
-	}
-	entry, found, err := v.dedupe(number, id)
-	if !found || entry.SeqID != seq {
-		v.key = appendShadow(v.key, seq)
-	}
-	return v.key, err
 }
 
 // CheckID returns a *query.ArchivedError if a run probably has an id that Lookup has not found. It asks the runs from

@@ -3,11 +3,9 @@ package pebblestore
 import (
 	"encoding/binary"
 	"fmt"
-	"sort"
 	"unsafe"
 
 	"tidemark"
-	"tidemark/internal/planted"
 	"tidemark/pebblestore/engine"
 )
 
@@ -20,6 +18,8 @@ import (
 // Revision entries have their entries under the name that no user has, and are counted in the same way.
 // Of those that were compacted into one record, the last one has the only entry, which says how many
 // they are.
+//
+// From LeanLevel on, only revision entries are added here. Messages are in spans (spans.go), whose ordinals continue.
 const revisions = ""
 
 // silentUser is the name under which silent messages are counted and marked, whoever sent them. They are then left
@@ -78,52 +78,57 @@ func decodeSent(key, value []byte) (ordinal, run uint64, err error) {
 	return ordinal, run, nil
 }
 
-// countSent writes the entry of a message.
-func (b *Batch) countSent(number uint64, user string, seq tidemark.SeqID) {
-	head, err := b.summarized(number)
-	if err != nil {
-		b.fail(err)
-		return
-	}
+// countSent adds a message to the index. s is the result of extend.
+func (b *Batch) countSent(number uint64, s *summary, user string, seq tidemark.SeqID) {
 	sent, err := b.sent(number, user)
 	if err != nil {
 		b.fail(err)
 		return
 	}
 	sent.ordinal++
-	if head != nil && user != revisions {
-		head.summary.sent(b.store.writer.lastUser.keyOf(user), sent.ordinal)
+	if user == revisions {
+		s.addNonMessages(1)
+	} else {
+		closed := s.sent(b.store.writer.lastUser.keyOf(user), sent.ordinal, seq)
+		b.putSpan(number, closed.user, closed.span)
 	}
-	b.key = appendSenderKey(b.key[:0], number, user, seq)
-	binary.PutUvarint(b.engine.PutAt(&sent.entries, b.key, uvarintSize(sent.ordinal)), sent.ordinal)
+	if !s.isSpanned(user, seq) {
+		b.key = appendSenderKey(b.key[:0], number, user, seq)
+		binary.PutUvarint(b.engine.Put(b.key, uvarintSize(sent.ordinal)), sent.ordinal)
+	}
+}
+
+// isSpanned reports whether an entry of a user is in a span, and has no key of its own.
+func (s *summary) isSpanned(user string, seq tidemark.SeqID) bool {
+	return user != revisions && s.isLean(seq)
 }
 
 // sentRow is what the writer remembers of a user in a timeline.
 type sentRow struct {
 	// ordinal is that of the user's last message, or 0.
 	ordinal uint64
-	// entries says where the entries of the user were written last.
-	entries engine.Hint
 	// first and role are those of a participant who has appended. The role is 0 if they are not known.
 	first tidemark.SeqID
 	role  tidemark.ParticipantRole
 }
 
 // sent returns the row of a user in a timeline, for the caller to change. It is good until the batch ends.
-func (b *stage) sent(number uint64, user string) (*sentRow, error) {
+func (b *Batch) sent(number uint64, user string) (*sentRow, error) {
 	w := &b.store.writer
-	name := b.sentName(number, user)
-	if row := w.sent.find(name); row != nil {
+	if row := w.sent.find(b.sentName(number, user)); row != nil {
 		return row, nil
 	}
-	last, known := b.knownSummary(number).lastSent(w.lastUser.keyOf(user))
+	h, err := b.residentOf(number)
+	if err != nil {
+		return nil, err
+	}
+	last, known := h.row.summary.lastSent(w.lastUser.keyOf(user))
 	if !known {
-		var err error
-		if last, err = b.view.lastSent(number, user); err != nil {
+		if last, err = b.view.lastOrdinal(h.row, user); err != nil {
 			return nil, err
 		}
 	}
-	row := w.sent.add(name)
+	row := w.sent.add(b.sentName(number, user))
 	*row = sentRow{ordinal: last}
 	return row, nil
 }
@@ -137,7 +142,18 @@ func (b *stage) sentName(number uint64, user string) string {
 	return unsafe.String(unsafe.SliceData(b.key), len(b.key))
 }
 
-// lastSent returns the ordinal of the user's last message in the timeline, or 0.
+// lastOrdinal returns that of the last message of a user who is not in the timeline's summary, or 0.
+func (v *view) lastOrdinal(row *headRow, user string) (uint64, error) {
+	if s := &row.summary; s.isSpanned(user, s.leanFrom) {
+		last, err := v.lastSpan(row.number, keyOfUser(user))
+		if err != nil || last.ordinal > 0 || s.isLean(1) {
+			return last.ordinal, err
+		}
+	}
+	return v.lastSent(row.number, user)
+}
+
+// lastSent returns the ordinal of the user's last entry in the index of senders, or 0.
 func (v *view) lastSent(number uint64, user string) (uint64, error) {
 	v.key = appendSenderKey(v.key[:0], number, user, ^tidemark.SeqID(0))
 	ordinal, _, err := v.sentHere(v.iter.SeekLT(v.key, engine.SameSeries))
@@ -156,8 +172,8 @@ func (v *view) sentHere(positioned bool) (ordinal, run uint64, err error) {
 	return decodeSent(v.iter.Key(), value)
 }
 
-// sentFrom counts the messages of a user from a SeqID on.
-func (v *view) sentFrom(number uint64, user string, seq tidemark.SeqID) (uint64, error) {
+// keyedFrom counts the entries of a user from a SeqID on, without those in spans.
+func (v *view) keyedFrom(number uint64, user string, seq tidemark.SeqID) (uint64, error) {
 	v.key = appendSenderKey(v.key[:0], number, user, seq)
 	first, run, err := v.sentHere(v.iter.SeekGE(v.key, engine.SameSeries))
 	if err != nil || first == 0 {
@@ -194,6 +210,19 @@ func (v *view) lastSentFromHere(number uint64, user string) (last uint64, err er
 	return v.lastSent(number, user)
 }
 
+// trimSender takes the messages of a user from h.First up to a SeqID out of both indexes.
+func (b *stage) trimSender(h *tidemark.Head, s *summary, user string, upTo tidemark.SeqID) error {
+	if !s.isSpanned(user, upTo) {
+		return b.trimSent(h.Number, user, upTo)
+	}
+	if !s.isLean(h.First) {
+		if err := b.trimSeries(appendSenderKey(nil, h.Number, user, s.leanFrom)); err != nil {
+			return err
+		}
+	}
+	return b.trimSeries(appendSpanKey(nil, h.Number, keyOfUser(user), upTo+1))
+}
+
 // trimSent deletes the entries of a user up to a message, except for the user's last one, however old it
 // is: the ordinals continue after it.
 func (b *stage) trimSent(number uint64, user string, upTo tidemark.SeqID) error {
@@ -211,100 +240,4 @@ func (b *stage) trimSent(number uint64, user string, upTo tidemark.SeqID) error 
 		Start: appendSenderKey(nil, number, user, 0), End: appendSenderKey(nil, number, user, end),
 	})
 	return nil
-}
-
-// unread counts what the reader of the cursor has not read; see tidemark.CursorPage.
-func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
-	from := max(c.Read+1, firstVisible(h, c))
-	if from > h.Last {
-		return 0, nil
-	}
-	user := c.Reader.User()
-	if planted.Is(planted.UnreadByDevice) {
-		user = string(c.Reader)
-	}
-	not, err := v.unreadToNobody(h.Number, user, from)
-	if err != nil {
-		return 0, err
-	}
-	for _, sender := range [...]string{user, silentUser} {
-		if sender == "" {
-			continue
-		}
-		own, err := v.sentFrom(h.Number, sender, from)
-		if err != nil {
-			return 0, err
-		}
-		not += own
-	}
-	all := uint64(h.Last-from) + 1
-	if not > all {
-		return 0, damaged(appendSenderPrefix(nil, h.Number, c.Reader.User()), "%d entries for %d messages", not, all)
-	}
-	return all - not, nil
-}
-
-// unreadToNobody counts, from a SeqID on, the entries that are unread to nobody: revision entries and,
-// unless the user sent them or they are silent, redacted messages and references whose message is gone.
-// A redaction has a revision entry, or a reference to it, behind the message in the same timeline. Without
-// one there is no redaction.
-func (v *view) unreadToNobody(number uint64, user string, from tidemark.SeqID) (uint64, error) {
-	count, err := v.sentFrom(number, revisions, from)
-	if err != nil {
-		return 0, err
-	}
-	if count > 0 && !planted.Is(planted.UnreadRedacted) {
-		redacted, err := v.markedOfOthers(tableRedacted, number, from, user, silentUser)
-		if err != nil {
-			return 0, err
-		}
-		count += redacted
-	}
-	gone, err := v.markedOfOthers(tableGone, number, from, user, redactedUser, silentUser)
-	return count + gone, err
-}
-
-// others counts, from a SeqID on, the entries that are not messages: revision entries, and references
-// whose message is gone.
-func (v *view) others(number uint64, from tidemark.SeqID) (uint64, error) {
-	count, err := v.sentFrom(number, revisions, from)
-	if err != nil {
-		return 0, err
-	}
-	gone, err := v.markedFrom(tableGone, number, everyone, from)
-	return count + gone, err
-}
-
-// countOthers completes a head for callers of the Store.
-func (v *view) countOthers(h *tidemark.Head) (err error) {
-	if h.Entries() > 0 {
-		h.NonMessages, err = v.others(h.Number, h.First)
-	}
-	return err
-}
-
-// newest returns the first of the newest count messages, or the oldest message if there are no more.
-// Entries before that one went with the messages that they belonged to. Without a message the result is
-// Last+1.
-func (v *view) newest(h *tidemark.Head, count uint64) (tidemark.SeqID, error) {
-	all, err := v.others(h.Number, h.First)
-	if err != nil {
-		return 0, err
-	}
-	// Without other entries behind it, it is this one. Each of them moves it further back.
-	count = min(count, h.Entries()-all)
-	at := h.Last + 1 - tidemark.SeqID(count)
-	if all == 0 || count == 0 {
-		return at, nil
-	}
-	fewer := sort.Search(int(at-h.First)+1, func(i int) bool {
-		if err != nil {
-			return true
-		}
-		var others uint64
-		seq := h.First + tidemark.SeqID(i)
-		others, err = v.others(h.Number, seq)
-		return uint64(h.Last-seq)+1-others < count
-	})
-	return h.First + tidemark.SeqID(fewer-1), err
 }

@@ -33,6 +33,9 @@ type summary struct {
 	until        tidemark.Time
 	// stamp is the log index at which the head or the attributes have changed last, or 0 if there never was a dialog.
 	stamp uint64
+	// leanFrom is the first entry that was added at LeanLevel, or 0. Only with it, nonMessages is Head.NonMessages.
+	leanFrom    tidemark.SeqID
+	nonMessages uint64
 	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
 	senders [2]recentSender
 }
@@ -49,8 +52,9 @@ func prefixOf[T ~string | ~[]byte](id T) (p idPrefix) {
 func (p *idPrefix) above(other *idPrefix) bool { return bytes.Compare(p[:], other[:]) > 0 }
 
 type recentSender struct {
-	user    userKey
-	ordinal uint64
+	user userKey
+	// span has the ordinal of the last message, and the lean entries that the index of spans lacks so far.
+	span
 }
 
 // userKey is a length and a short user's name, or hashedUser and the beginning of the SHA-256 of a long one.
@@ -68,6 +72,17 @@ func keyOfUser(user string) (key userKey) {
 	hash := sha256.Sum256(append(name[:0], user...))
 	key[0] = hashedUser
 	copy(key[1:], hash[:])
+	return key
+}
+
+// append leaves out the zeros after a short name.
+func (k userKey) append(b []byte) []byte { return append(b, k[:min(1+int(k[0]), len(k))]...) }
+
+func (d *decoder) userKey() (key userKey) {
+	size := d.u8()
+	key[0] = size
+	copy(key[1:], d.take(min(int(size), len(key)-1)))
+	d.bad = d.bad || size == 0 || int(size) >= len(key) && size != hashedUser
 	return key
 }
 
@@ -101,21 +116,38 @@ func (s *summary) lastSent(key userKey) (ordinal uint64, known bool) {
 	if key == keyOfUser(revisions) {
 		return 0, false
 	}
-	for _, sender := range s.senders {
-		if sender.ordinal > 0 && sender.user == key {
-			return sender.ordinal, true
-		}
-	}
-	return 0, s.allSenders
+	ordinal = s.sender(key).ordinal
+	return ordinal, ordinal > 0 || s.allSenders
 }
 
-// sent notes the last message of a user.
-func (s *summary) sent(key userKey, ordinal uint64) {
-	if s.senders[0].user != key {
-		s.allSenders = s.allSenders && (s.senders[1].ordinal == 0 || s.senders[1].user == key)
-		s.senders[1] = s.senders[0]
+// sender returns the span of a user, which is zero unless that is one of the last two senders.
+func (s *summary) sender(key userKey) span {
+	for i := range s.senders {
+		if s.senders[i].user == key {
+			return s.senders[i].span
+		}
 	}
-	s.senders[0] = recentSender{key, ordinal}
+	return span{}
+}
+
+// sent notes the last message of a user, and returns the span that thereby leaves the summary, or an empty one.
+func (s *summary) sent(key userKey, ordinal uint64, seq tidemark.SeqID) (closed recentSender) {
+	newest := &s.senders[0]
+	if newest.user != key {
+		s.senders[0], s.senders[1] = s.senders[1], s.senders[0]
+	}
+	if newest.user != key {
+		closed = *newest
+		s.allSenders = s.allSenders && closed.ordinal == 0
+		*newest = recentSender{user: key}
+	}
+	if s.isLean(seq) {
+		if full := newest.add(seq); full.last != 0 {
+			closed = recentSender{key, full}
+		}
+	}
+	newest.ordinal = ordinal
+	return closed
 }
 
 const (
@@ -144,6 +176,10 @@ func (s *summary) flags() (flags byte) {
 }
 
 func (s *summary) append(b []byte) []byte {
+	if s.leanFrom != 0 {
+		b = binary.AppendUvarint(b, uint64(s.leanFrom))
+		b = binary.AppendUvarint(b, s.nonMessages)
+	}
 	if s.archived {
 		b = appendTime(b, s.until)
 	}
@@ -154,16 +190,28 @@ func (s *summary) append(b []byte) []byte {
 		b = appendText(b, bytes.TrimRight(s.ceiling[:], "\x00"))
 	}
 	for i := range s.senders {
-		if sender := &s.senders[i]; sender.ordinal > 0 {
-			b = append(b, sender.user[:min(1+int(sender.user[0]), len(sender.user))]...)
-			b = binary.AppendUvarint(b, sender.ordinal)
+		sender := &s.senders[i]
+		if sender.ordinal == 0 {
+			break
+		}
+		b = binary.AppendUvarint(sender.user.append(b), sender.ordinal)
+		if s.leanFrom != 0 {
+			b = binary.AppendUvarint(b, uint64(sender.last))
+		}
+		if sender.last != 0 {
+			b = sender.appendEntries(b)
 		}
 	}
 	return b
 }
 
 // summary reads the rest of the record.
-func (d *decoder) summary(flags byte) (s summary) {
+func (d *decoder) summary(flags byte, lean bool) (s summary) {
+	if lean {
+		s.leanFrom = tidemark.SeqID(d.uvarint())
+		s.nonMessages = d.uvarint()
+		d.bad = d.bad || s.leanFrom == 0
+	}
 	s.hasCeiling = flags&flagCeiling != 0
 	s.allSenders = flags&flagAllSenders != 0
 	s.shadowed = flags&flagShadowed != 0
@@ -181,11 +229,15 @@ func (d *decoder) summary(flags byte) (s summary) {
 	}
 	for i := 0; i < len(s.senders) && len(d.rest) > 0; i++ {
 		sender := &s.senders[i]
-		size := d.u8()
-		sender.user[0] = size
-		copy(sender.user[1:], d.take(min(int(size), len(sender.user)-1)))
+		sender.user = d.userKey()
 		sender.ordinal = d.uvarint()
-		d.bad = d.bad || sender.ordinal == 0 || size == 0 || int(size) >= len(sender.user) && size != hashedUser
+		d.bad = d.bad || sender.ordinal == 0
+		if lean {
+			sender.last = tidemark.SeqID(d.uvarint())
+		}
+		if sender.last != 0 {
+			d.spanEntries(&sender.span)
+		}
 	}
 	d.bad = d.bad || s == summary{}
 	return s
@@ -253,33 +305,4 @@ func (b *stage) greatestID(row *headRow, next tidemark.SeqID) (id []byte, err er
 		return nil, wrap(ids.Start, err)
 	}
 	return bytes.TrimPrefix(key, ids.Start), nil
-}
-
-// knownSummary returns the summary of a timeline if its head was the last one to be looked for, or an empty one.
-func (b *stage) knownSummary(number uint64) *summary {
-	if row := b.found.row; row != nil && row.number == number {
-		return &row.summary
-	}
-	return &noSummary
-}
-
-// noSummary must not be changed.
-var noSummary summary
-
-// checkSummary checks the senders of a summary. users is how many the timeline has.
-func (c *checker) checkSummary(h *tidemark.Head, last map[userKey]uint64, users int) error {
-	known := 0
-	for _, sender := range c.summary.senders {
-		if sender.ordinal != last[sender.user] {
-			return damaged(appendHeadKey(nil, h.Timeline), "it has the ordinal %d for a sender whose last one is %d",
-				sender.ordinal, last[sender.user])
-		}
-		if sender.ordinal > 0 {
-			known++
-		}
-	}
-	if c.summary.allSenders && known != users {
-		return damaged(appendHeadKey(nil, h.Timeline), "it says that there are %d senders; there are %d", known, users)
-	}
-	return nil
 }

@@ -14,10 +14,12 @@ import (
 	"tidemark/pebblestore/storetest"
 )
 
-func raiseToSummaries(tb testing.TB, s *pebblestore.Store) {
+func raiseToSummaries(tb testing.TB, s *pebblestore.Store) { raiseTo(tb, s, pebblestore.SummaryLevel) }
+
+func raiseTo(tb testing.TB, s *pebblestore.Store, level uint32) {
 	tb.Helper()
 	b := s.NewBatch()
-	b.SetLevel(pebblestore.SummaryLevel)
+	b.SetLevel(level)
 	b.SetApplied(raftlog.Applied{Index: s.Applied().Index + 1, Term: 1})
 	if err := b.Commit(); err != nil {
 		tb.Fatal(err)
@@ -38,8 +40,9 @@ func stateDigest(t *testing.T, s *pebblestore.Store) [32]byte {
 	return part.Digest
 }
 
-// Two stores get the same appends, trims and deletions, before and after summaries begin. One has all in memory. The
-// other remembers nothing, flushes at random, and looks up ahead. Both find exactly the duplicates, and end up equal.
+// Two stores get the same appends, trims and deletions, before and after summaries and lean forms begin. One has all in
+// memory. The other remembers nothing, flushes at random, and looks up ahead. Both find exactly the duplicates, and end
+// up equal.
 func TestSummariesChangeNoResult(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
@@ -63,12 +66,15 @@ func summarize(t *testing.T, seed uint64, cold bool) [32]byte {
 		if round == 20 {
 			raiseToSummaries(t, s)
 		}
+		if round == 20+10*int(seed) {
+			raiseTo(t, s, pebblestore.LeanLevel)
+		}
 		var drafts []tidemark.Draft
 		var upcoming []pebblestore.Upcoming
 		for range 24 {
 			// Ids mostly rise, and some are equal in all that a ceiling has.
 			sent := max(0, round-random.IntN(3)*random.IntN(9))
-			id := fmt.Sprintf("%04d%s%d", sent, strings.Repeat("-", 20), random.IntN(2))
+			id := fmt.Sprintf("%04d0000-0000-0000-0000-00000000000%c", sent, "aA"[random.IntN(2)])
 			d := draft(tidemark.TimelineID(fmt.Sprint("t", random.IntN(40))), id, "text")
 			d.Sender = users[(len(d.Timeline)+int(d.Timeline[1])+int(id[3])%3)%len(users)]
 			drafts = append(drafts, d)

@@ -48,6 +48,7 @@ const (
 	tableMute
 	tableMuteEnd
 	tableFeedCount
+	tableSpan
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -72,7 +73,7 @@ type table struct {
 func tables() [tableEnd]table {
 	series, filtered := engine.Table{Shape: engine.Series}, engine.Table{Shape: engine.Series, Filter: true}
 	hashed := engine.Table{Shape: engine.Hashed, Filter: true}
-	return withDialogTables([tableEnd]table{
+	return withNewerTables([tableEnd]table{
 		tableFormat:     {describe: always("store format")},
 		tableApplied:    {describe: always("applied record")},
 		tableNextNumber: {describe: always("next timeline number")},
@@ -81,8 +82,7 @@ func tables() [tableEnd]table {
 			Table: series, numbered: true, describe: sequenced("message %d"), check: (*checker).checkMessages,
 		},
 		tableDedupe: {
-			Table: hashed, numbered: true, deleted: true, describe: numberedName("dedupe entry %q of"),
-			check: (*checker).countDedupe,
+			Table: hashed, numbered: true, deleted: true, describe: describeDedupeKey, check: (*checker).countDedupe,
 		},
 		tableCursor: {
 			numbered: true, deleted: true, remains: true, describe: numberedName("cursor of reader %q in"),
@@ -139,8 +139,8 @@ func tables() [tableEnd]table {
 	})
 }
 
-// withDialogTables adds the tables that came with DialogLevel.
-func withDialogTables(all [tableEnd]table) [tableEnd]table {
+// withNewerTables adds the tables that came with DialogLevel and later.
+func withNewerTables(all [tableEnd]table) [tableEnd]table {
 	hashed := engine.Table{Shape: engine.Hashed}
 	all[tableDialogState] = table{describe: always("state of the dialogs")}
 	all[tableJournal] = table{Table: hashed, describe: named("journal of user %q")}
@@ -150,6 +150,10 @@ func withDialogTables(all [tableEnd]table) [tableEnd]table {
 	}
 	all[tableMuteEnd] = table{describe: named("end of a mute %q")}
 	all[tableFeedCount] = table{Table: hashed, describe: always("count of the change feed")}
+	all[tableSpan] = table{
+		Table: engine.Table{Shape: engine.Series, Filter: true}, numbered: true, deleted: true,
+		describe: describeSpanKey, check: (*checker).countSpans,
+	}
 	return all
 }
 

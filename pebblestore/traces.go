@@ -1,8 +1,6 @@
 package pebblestore
 
 import (
-	"encoding/binary"
-
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -97,13 +95,12 @@ func (t *tracer) sent(h *tidemark.Head, trace *query.Trace) error {
 	if t.at.Silent {
 		name = silentUser
 	}
-	var seqs []tidemark.SeqID
+	c, err := t.view.counter(h)
+	if err != nil {
+		return err
+	}
 	limit := min(t.steps, t.messages)
-	from := appendSenderKey(nil, h.Number, name, max(t.at.Seq, h.First))
-	err := t.view.scanSeries(from, func(key, _ []byte) (bool, error) {
-		seqs = append(seqs, tidemark.SeqID(binary.BigEndian.Uint64(key[len(key)-8:])))
-		return len(seqs) < limit, nil
-	})
+	seqs, err := c.listSent(name, max(t.at.Seq, h.First), limit)
 	if err != nil {
 		return err
 	}

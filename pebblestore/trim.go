@@ -25,17 +25,27 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		return 0, fmt.Errorf("trim %q to %d, which holds %d to %d", h.Timeline, first, h.First, h.Last)
 	}
 	from, size := h.First, h.Bytes
-	t := trimming{batch: b, head: h, references: references, senders: make(map[string]tidemark.SeqID)}
+	of, err := b.residentOf(h.Number)
+	if err != nil {
+		return 0, err
+	}
+	s := &of.row.summary
+	t := trimming{batch: b, head: h, summary: s, references: references, senders: make(map[string]tidemark.SeqID)}
 	if first, err = t.pass(first); err != nil {
 		return 0, err
 	}
 	for _, user := range slices.Sorted(maps.Keys(t.senders)) {
-		if err := b.trimSent(h.Number, user, t.senders[user]); err != nil {
+		if err := b.trimSender(h, s, user, t.senders[user]); err != nil {
 			return 0, err
 		}
 	}
 	if err := b.trimIndexes(h.Number, from, first); err != nil {
 		return 0, err
+	}
+	if s.nonMessages > 0 {
+		if s.nonMessages, err = b.view.countNonMessages(h.Number, first); err != nil {
+			return 0, err
+		}
 	}
 	b.changed(tidemark.ChangeTrimmed, h.Number, first)
 	b.engine.Free(messageRange(h.Number, from, first))
@@ -51,22 +61,20 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 
 // trimming is the pass of a Trim over its entries.
 type trimming struct {
-	batch *Batch
-	head  *tidemark.Head
+	batch   *Batch
+	head    *tidemark.Head
+	summary *summary
 	// met counts towards the limit references.
 	references, met int
 	// senders has the last message of each user that is deleted, and own counts the entries that are no references.
-	senders  map[string]tidemark.SeqID
-	own      uint64
-	shadowed bool
+	senders map[string]tidemark.SeqID
+	own     uint64
 }
 
 // pass takes the entries before first out of the head, and returns before which one it has stopped.
 func (t *trimming) pass(first tidemark.SeqID) (seq tidemark.SeqID, err error) {
-	row, err := t.batch.headRow(t.head.Timeline)
 	var runs map[tidemark.SeqID]*runRecord
-	t.shadowed = row != nil && row.summary.shadowed
-	if row != nil && row.summary.archived {
+	if t.summary.archived {
 		runs, err = t.batch.view.runsToTrim(t.head.Number, first)
 	}
 	for seq = t.head.First; seq < first && err == nil && (t.references == 0 || t.met < t.references); seq++ {
@@ -110,7 +118,7 @@ func (t *trimming) entry(seq tidemark.SeqID) error {
 	}
 	h.Bytes -= countedSize(record, &m)
 	t.own++
-	if err := b.forgetID(h.Number, m.ID, seq, t.shadowed); err != nil || t.references == 0 {
+	if err := b.forgetID(h.Number, t.summary, m.ID, seq); err != nil || t.references == 0 {
 		return err
 	}
 	met, err := b.markGone(h.Number, &m)
@@ -135,18 +143,6 @@ func (b *stage) trimIndexes(number uint64, from, to tidemark.SeqID) error {
 		}
 	}
 	return b.trimDeliveries(number, from, to)
-}
-
-// forgetID deletes the dedupe entry of a message. A compacted entry has none.
-func (b *stage) forgetID(number uint64, id tidemark.MessageID, seq tidemark.SeqID, shadowed bool) error {
-	if id == "" {
-		return nil
-	}
-	key, err := b.view.dedupeKeyOf(number, id, seq, shadowed)
-	if err == nil {
-		b.engine.Delete(key)
-	}
-	return err
 }
 
 // markGone marks the references to a message that is being deleted as gone, in the inboxes that still

@@ -16,6 +16,10 @@ type view struct {
 	rows
 	// shared is nil for a view that reads all heads from the store, as checks must.
 	shared *sharedHeads
+	// pending is set in the view of a batch, whose heads are not written yet.
+	pending *resident[headRow]
+	// recent is of the head that was read last.
+	recent counter
 	// index is the applied index.
 	index uint64
 	// sources resolves references, as of the same moment. It is nil until there is one.
@@ -110,11 +114,13 @@ func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err
 // summarizedHead is anyHead with the summary.
 func (v *view) summarizedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
 	if v.shared != nil {
-		if h, s, found = v.shared.find(id, v.engine.Record()); found {
-			return h, s, true, nil
-		}
+		h, s, found = v.shared.find(id, v.engine.Record())
 	}
-	return v.storedHead(id)
+	if !found {
+		h, s, found, err = v.storedHead(id)
+	}
+	v.recent = counter{number: h.Number, first: h.First, summary: s}
+	return h, s, found, err
 }
 
 // storedHead reads the record of a head.
@@ -160,25 +166,20 @@ func (v *view) message(id tidemark.TimelineID, number uint64, seq tidemark.SeqID
 // pieceBytes is the size of the pieces of memory that the records of a page share.
 const pieceBytes = 64 << 10
 
-// copyOf returns a copy of a record that nobody writes to any more.
-func (v *rows) copyOf(record []byte) []byte {
-	if len(record) > cap(v.piece)-len(v.piece) {
-		v.piece = make([]byte, 0, max(len(record), min(len(record)*v.ahead, pieceBytes)))
+// copyOf returns a copy of a record that nobody writes to any more, and room for the text of its id if that is packed.
+func (v *rows) copyOf(record []byte) (copied, room []byte) {
+	size := len(record)
+	if isPacked(record) {
+		size += uuidTextBytes
+	}
+	if size > cap(v.piece)-len(v.piece) {
+		v.piece = make([]byte, 0, max(size, min(size*v.ahead, pieceBytes)))
 	}
 	v.ahead--
 	at := len(v.piece)
-	v.piece = append(v.piece, record...)
-	return v.piece[at:len(v.piece):len(v.piece)]
-}
-
-func (v *rows) dedupe(number uint64, id tidemark.MessageID) (e DedupeEntry, found bool, err error) {
-	v.key = appendDedupeKey(v.key[:0], number, id)
-	record, found, err := v.find(v.key)
-	if err != nil || !found {
-		return DedupeEntry{}, false, err
-	}
-	e, err = decodeDedupe(v.key, record)
-	return e, err == nil, err
+	v.piece = v.piece[:at+size]
+	end := at + copy(v.piece[at:], record)
+	return v.piece[at:end:end], v.piece[end:]
 }
 
 // timelineID returns the id of a number that must exist.

@@ -143,84 +143,23 @@ func checkHead(h *tidemark.Head, seq tidemark.SeqID, digest tidemark.Digest, siz
 // checkDedupe looks for the entry of a message, with the hash of what was appended. That of
 // a revision entry has the hash of a request that is not kept.
 func (c *checker) checkDedupe(h *tidemark.Head, m *tidemark.Message) error {
-	key, err := c.look.dedupeKeyOf(h.Number, m.ID, m.SeqID, c.summary.shadowed)
+	key, err := c.look.dedupeKeyOf(h.Number, &c.summary, m.ID, m.SeqID)
 	if err != nil {
 		return err
 	}
-	e, found, err := c.look.dedupe(h.Number, tidemark.MessageID(key[numberPrefixBytes:]))
+	e, err := c.look.dedupeAt(key)
 	if err != nil {
 		return err
 	}
-	if !found || e.SeqID != m.SeqID || m.Revises == nil && !e.Matches(appended(m)) {
-		return damaged(appendDedupeKey(nil, h.Number, m.ID),
-			"entry of message %d is missing, or not that of the message", m.SeqID)
+	content := e.Content[:]
+	if m.Revises == nil && !e.lean {
+		hash := appended(m)
+		content = hash[:]
+	}
+	if e != dedupeOf(m, &c.summary, content) {
+		return damaged(key, "entry of message %d is missing, or not that of the message", m.SeqID)
 	}
 	return nil
-}
-
-// appended is the content hash that a message had before any revision.
-func appended(m *tidemark.Message) tidemark.ContentHash {
-	if m.Revision != nil {
-		return m.Revision.Original
-	}
-	return m.Hash(tidemark.HashPayload(m.Payload))
-}
-
-func (c *checker) checkSender(h *tidemark.Head, seq tidemark.SeqID, user string) error {
-	c.sent++
-	key := appendSenderKey(nil, h.Number, user, seq)
-	_, found, err := c.look.find(key)
-	if err == nil && !found {
-		err = damaged(key, "entry is missing")
-	}
-	return err
-}
-
-// countSenders counts the entries of a timeline, of which each message with a sender has
-// one of its own, and follows the ordinals of each user.
-func (c *checker) countSenders(h *tidemark.Head) error {
-	w := c.walkers[tableSender]
-	count, before, user := uint64(0), uint64(0), ""
-	users, recent := 0, make(map[userKey]uint64, len(c.summary.senders))
-	for ; w.at(h.Number); w.next() {
-		key := w.iter.Key()
-		_, name, seq, ok := splitSenderKey(key)
-		if !ok {
-			return damaged(key, "key is malformed")
-		}
-		value, err := w.value()
-		if err != nil {
-			return err
-		}
-		ordinal, run, err := decodeSent(key, value)
-		if err != nil {
-			return err
-		}
-		same := before > 0 && name == user
-		if same && ordinal != before+run || !same && h.First == 1 && ordinal != run || run > 1 && name != revisions {
-			return damaged(key, "ordinal is %d, of %d, after %d", ordinal, run, before)
-		}
-		if seq >= h.First {
-			count += min(run, uint64(seq-h.First)+1)
-		} else if same {
-			return damaged(key, "it is of a message that is gone, and not the first of its user")
-		}
-		user, before = name, ordinal
-		if !same && name != revisions {
-			users++
-		}
-		if last, _ := c.summary.lastSent(keyOfUser(name)); last > 0 {
-			recent[keyOfUser(name)] = ordinal
-		}
-	}
-	if err := w.ended(); err != nil {
-		return err
-	}
-	if count != c.sent {
-		return damaged(appendNumberPrefix(nil, tableSender, h.Number),
-			"there are %d entries of senders for %d messages", count, c.sent)
-	}
-	return c.checkSummary(h, recent, users)
 }
 
 // checkRecipients counts the inboxes of a timeline's recipient set.

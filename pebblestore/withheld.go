@@ -40,6 +40,7 @@ func (b *Batch) SetWithheld(d Delivery, user string, withheld bool) error {
 		return b.mark(tableGone, d.Inbox, d.SeqID, user)
 	}
 	b.touched = append(b.touched, d.Inbox)
+	b.fail(b.countGone(d.Inbox, -1))
 	if err := b.unmarkGone(everyone, d.Inbox, d.SeqID); err != nil || user == "" {
 		return err
 	}

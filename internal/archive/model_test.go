@@ -105,6 +105,9 @@ func (w *twins) same(what string, got, want any) {
 func (w *twins) draft(id tidemark.TimelineID) tidemark.Draft {
 	d := draft(id, len(w.ids))
 	d.ID, d.Sender = tidemark.MessageID(fmt.Sprintf("%x", w.Uint64())), pick(w, users)
+	if len(w.ids)%2 == 0 {
+		d.ID = d.ID[:8] + "-0000-4000-8000-" + d.ID[len(d.ID)-12:]
+	}
 	w.ids = append(w.ids, d.ID)
 	return d
 }

@@ -16,7 +16,7 @@ import (
 func newDraft(w *world, r *room, sender user) client.Draft {
 	text := w.newText()
 	draft := client.Draft{
-		Timeline: r.id, ID: tidemark.MessageID(fmt.Sprint("m", w.texts)), Sender: string(sender), Payload: []byte(text),
+		Timeline: r.id, ID: idOfText(w.texts), Sender: string(sender), Payload: []byte(text),
 		ClientTime: time.Now(),
 	}
 	if w.chance(6) {
@@ -256,4 +256,9 @@ func readInbox(w *world) bool {
 		}
 	}
 	return true
+}
+
+// idOfText makes every other id a UUID, which the store keeps in a form of its own.
+func idOfText(n int) tidemark.MessageID {
+	return tidemark.MessageID(fmt.Sprintf([]string{"m%d", "00000000-0000-4000-8000-%012d"}[n%2], n))
 }

@@ -30,7 +30,7 @@ func exportOf(w *world, id roomID) *export {
 	}
 	for range 3 + w.IntN(20) {
 		e := entry{sender: string(pick(w, x.members)), text: w.newText()}
-		e.id = tidemark.MessageID(fmt.Sprint("m", w.texts))
+		e.id = idOfText(w.texts)
 		x.messages = append(x.messages, e)
 	}
 	return x
