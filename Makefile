@@ -287,7 +287,7 @@ bench-peers: ## compare with other systems, and write docs/benchmarks.md; PEERS=
 bench-growth: ## measure what growth costs, and write docs/benchmarks.md; GROWTH=flags, such as GROWTH="--dimensions tails"
 	go run -C bench ./cmd/growth --markdown ../docs/benchmarks.md $(GROWTH)
 
-bench-age: ## measure what a store's age costs, for hours; AGE=flags, such as AGE="--aged 20000000"
+bench-age: ## measure what a store's age costs, in about an hour; AGE=flags, such as AGE="--baseline FILE"
 	$(SUITE) age $(AGE)
 
 bench-tail: build ## measure tails of three nodes: memory of a subscription, latency of delivery, speed of catching up

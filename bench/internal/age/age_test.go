@@ -59,16 +59,13 @@ func TestAConversationHasTwoUsers(t *testing.T) {
 	}
 }
 
-func TestStarvedFlagsFollowTheHelp(t *testing.T) {
-	help := "--id-filter size  a (default 40MiB)\n--store-buffer size  b (default 20MiB)\n" +
-		"--store-cache size  c (default 256MiB)\n"
-	if _, err := starvedFlags(help, ""); err == nil || !strings.Contains(err.Error(), "--store-heads") {
-		t.Errorf("a missing flag gives %v", err)
+func TestAllowedMemoryFollowsTheConfiguration(t *testing.T) {
+	got, err := allowedMemory([]byte(`{"StoreCache": 1000, "StoreBuffer": 100, "StoreHeads": 10, "IDFilter": 1}`))
+	if err != nil || got != 1222 {
+		t.Errorf("got %v, %v", got, err)
 	}
-	flags, err := starvedFlags(help, `tidemark_store_memory_limit_bytes{flag="--store-heads"} 1.048576e+08`)
-	want := "--store-cache 13107KiB --store-buffer 1024KiB --store-heads 5120KiB --id-filter 2048KiB"
-	if got := strings.Join(flags, " "); err != nil || got != want {
-		t.Errorf("got %s, %v", got, err)
+	if _, err := allowedMemory([]byte(`{}`)); err == nil {
+		t.Error("a configuration without the flags is no error")
 	}
 }
 
@@ -102,8 +99,8 @@ func parsed(t *testing.T, flags string) (names string, err error) {
 
 func TestErrorsNameTheFlag(t *testing.T) {
 	for _, flags := range []string{
-		"--conversations 0", "--young 99", "--aged 5000000", "--callers 0", "--duration 0 --sustained 0",
-		"--sustained 1ms", "--quiet -1s", "--warmup 0",
+		"--conversations 0", "--young 99", "--aged 5000", "--callers 0", "--duration 0 --sustained 0",
+		"--sustained 1ms", "--quiet -1s", "--warmup 0", "--plain 0",
 	} {
 		if _, err := parsed(t, flags); err == nil || !strings.Contains(err.Error(), strings.Fields(flags)[0][2:]) {
 			t.Errorf("%s: %v", flags, err)
@@ -113,9 +110,9 @@ func TestErrorsNameTheFlag(t *testing.T) {
 
 func TestFlagsLeaveExperimentsOut(t *testing.T) {
 	for flags, want := range map[string]string{
-		"":                            "age-long age-stores age-starts age-day ",
+		"":                            "age-long age-stores age-starts age-small age-join age-plain age-day ",
 		"--duration 0":                "age-long ",
-		"--sustained 0 --peers=false": "age-stores age-starts ",
+		"--sustained 0 --peers=false": "age-stores age-starts age-small age-join ",
 	} {
 		if got, err := parsed(t, flags); err != nil || got != want {
 			t.Errorf("%s: got %q, %v; want %q", flags, got, err, want)

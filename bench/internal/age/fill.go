@@ -15,6 +15,10 @@ const (
 	batchMessages = 512
 	// fillers is the number of batches in flight. Each waits for its read marks and recalls, one after the other.
 	fillers = 32
+	// lateMessages end each fill, with the default flags.
+	lateMessages = 5_000_000
+	// fillFilters makes one call of each kind for warmShare conversations.
+	warmShare = 50
 	// reportEvery is the time between two lines of progress.
 	reportEvery = 30 * time.Second
 )
@@ -27,7 +31,7 @@ func (c *cluster) fill(ctx context.Context, messages int) error {
 	if err := c.addRecipients(ctx); err != nil {
 		return err
 	}
-	early := messages - c.young
+	early := max(0, messages-lateMessages)
 	if err := c.fillQuickly(ctx, early); err != nil {
 		return err
 	}
@@ -51,6 +55,17 @@ func (c *cluster) fillQuickly(ctx context.Context, messages int) error {
 	node.Args = usual
 	_, err := c.Restart(ctx)
 	return err
+}
+
+// fillFilters makes some calls of each kind, because a restored node fills a filter only when it needs it.
+func (c *cluster) fillFilters(ctx context.Context) error {
+	for _, call := range []call{c.readNewest, c.appendTo(TimeOrdered), c.appendTo(Random)} {
+		each := func(ctx context.Context, _ int) error { return call(ctx) }
+		if err := suite.Each(ctx, c.conversations/warmShare, c.callers, each); err != nil {
+			return err
+		}
+	}
+	return c.Settle(ctx)
 }
 
 func (c *cluster) addRecipients(ctx context.Context) error {

@@ -7,10 +7,8 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/bench/process"
 	"tidemark/client"
 	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
 )
 
 const (
@@ -29,24 +27,10 @@ func (c *cluster) fullLoad(ctx context.Context, d time.Duration, call call) (loa
 	return measured, err
 }
 
-// writes makes a full load, and returns what the nodes used until their compactions had ended. Otherwise a store that
-// falls behind would look cheap.
-func (c *cluster) writes(ctx context.Context, call call) (m load.Measured, u measure.Usage, err error) {
-	before, err := c.Plan.Sample(ctx)
-	if err != nil {
-		return m, u, err
-	}
-	if m, err = c.fullLoad(ctx, c.duration, call); err != nil {
-		return m, u, err
-	}
-	if err := c.Settle(ctx); err != nil {
-		return m, u, err
-	}
-	after, err := c.Plan.Sample(ctx)
-	if err != nil {
-		return m, u, err
-	}
-	return m, after.Since(before), nil
+// warmLoad measures a full load after the same one has filled the caches.
+func (c *cluster) warmLoad(ctx context.Context, call call) (load.Measured, error) {
+	measured, _, err := c.Measure(ctx, load.Load{Callers: c.callers, Warmup: c.warmup, Duration: c.duration}, call)
+	return measured, err
 }
 
 // append adds a message to a conversation, and to the inboxes of its users if it has recipients.
@@ -71,75 +55,50 @@ func (c *cluster) readNewest(ctx context.Context) error {
 	return err
 }
 
-// warmUp has the nodes fill the filters that the loads will use. A restored node begins without them.
-func (c *cluster) warmUp(ctx context.Context, ids IDs) error {
-	if _, err := c.fullLoad(ctx, c.warmup/3, c.readNewest); err != nil {
-		return err
-	}
-	if _, err := c.fullLoad(ctx, c.warmup, c.appendTo(ids)); err != nil {
-		return err
-	}
-	return c.Settle(ctx)
-}
-
-func (c *cluster) measureYoung(ctx context.Context) error { return c.measureCalls(ctx, c.young) }
-
-func (c *cluster) measureAged(ctx context.Context) error {
-	if err := c.measureCalls(ctx, c.aged); err != nil {
-		return err
-	}
-	if c.quiet > 0 {
-		_, used, err := c.Measure(ctx, load.Load{Callers: 1, Rate: 1, Duration: c.quiet}, c.appendTo(TimeOrdered))
-		if err != nil {
-			return err
-		}
-		c.Record("one message a second: bytes written ÷ those of the Raft log", suite.Number, used.Written/used.Logged)
-	}
-	return c.measureJoin(ctx)
-}
-
-func (c *cluster) measureStarved(ctx context.Context) error {
-	if err := c.starve(ctx); err != nil {
-		return err
-	}
-	return c.measureCalls(ctx, c.aged)
-}
-
-// measureCalls begins on a store with so many messages.
-func (c *cluster) measureCalls(ctx context.Context, messages int) error {
+func (c *cluster) measureStore(ctx context.Context) error {
 	stored, err := c.DiskUse("store")
 	if err != nil {
 		return err
 	}
-	c.Record("store of a node, for a message", suite.Bytes, stored/float64(messages))
+	c.Record(diskBytes, suite.Bytes, stored/float64(c.aged))
+	pages, err := c.warmLoad(ctx, c.readNewest)
+	if err != nil {
+		return err
+	}
+	c.Record(pageRate, suite.Number, pages.PerSecond)
+	c.RecordTime("p99", pages.Latency.P99)
+	if c.quiet == 0 {
+		return nil
+	}
+	_, used, err := c.Measure(ctx, load.Load{Callers: 1, Rate: 1, Duration: c.quiet}, c.appendTo(TimeOrdered))
+	if err != nil {
+		return err
+	}
+	c.Record("one message a second: bytes written ÷ those of the Raft log", suite.Number, used.Written/used.Logged)
+	return nil
+}
+
+// measureSmall sets the flags itself, so that the store is never filled with them.
+func (c *cluster) measureSmall(ctx context.Context) error {
+	for _, node := range c.Nodes {
+		node.Args = append(node.Args, smallFlags...)
+	}
+	if _, err := c.Restart(ctx); err != nil {
+		return err
+	}
 	for _, ids := range idKinds {
-		if err := c.warmUp(ctx, ids); err != nil {
-			return fmt.Errorf("warm up: %w", err)
-		}
-		appends, used, err := c.writes(ctx, c.appendTo(ids))
+		appends, err := c.warmLoad(ctx, c.appendTo(ids))
 		if err != nil {
 			return fmt.Errorf("append: %w", err)
 		}
-		kind := ids.String() + " ids: "
-		c.Record(kind+"appends/s", suite.Number, appends.PerSecond)
-		c.RecordTime(kind+"p99", appends.Latency.P99)
-		c.Record(kind+"written by a node for a message", suite.Bytes, used.Written/clusterNodes/float64(appends.Calls))
+		c.Record(fmt.Sprintf("appends/s with %s ids", ids), suite.Number, appends.PerSecond)
 	}
 	pages, err := c.fullLoad(ctx, c.duration, c.readNewest)
 	if err != nil {
 		return fmt.Errorf("read: %w", err)
 	}
-	c.Record("newest pages/s", suite.Number, pages.PerSecond)
-	c.recordPeak()
-	return nil
-}
-
-func (c *cluster) recordPeak() {
-	var peak int64
-	for _, node := range c.Nodes {
-		peak = max(peak, process.PeakMemory(node.PID()))
-	}
-	c.Record("peak memory of a node", suite.Bytes, float64(peak))
+	c.Record(pageRate, suite.Number, pages.PerSecond)
+	return c.recordMemory(ctx)
 }
 
 func (c *cluster) measureJoin(ctx context.Context) error {
@@ -157,30 +116,33 @@ func (c *cluster) measureJoin(ctx context.Context) error {
 	return nil
 }
 
-// measureStarts has the kill last, because a killed node may lack its filters for minutes.
-func (c *cluster) measureStarts(ctx context.Context, ids IDs) error {
-	if err := c.warmUp(ctx, ids); err != nil {
-		return fmt.Errorf("warm up: %w", err)
-	}
-	warm, err := c.fullLoad(ctx, c.duration, c.appendTo(ids))
+func (c *cluster) measureStarts(ctx context.Context) error {
+	warm, err := c.warmLoad(ctx, c.appendTo(Random))
 	if err != nil {
 		return err
 	}
 	c.Record("appends/s of warm nodes", suite.Number, warm.PerSecond)
-	for _, after := range []struct {
-		what  string
-		start func(context.Context) (time.Duration, error)
-	}{{"a stop", c.Restart}, {"a kill", c.KillAndStart}} {
-		took, err := after.start(ctx)
-		if err != nil {
-			return fmt.Errorf("start after %s: %w", after.what, err)
-		}
-		cold, err := c.fullLoad(ctx, c.warmup, c.appendTo(ids))
-		if err != nil {
-			return fmt.Errorf("append after %s: %w", after.what, err)
-		}
-		c.RecordTime("start after "+after.what, took)
-		c.Record("appends/s after "+after.what+" ÷ warm", suite.Number, cold.PerSecond/warm.PerSecond)
+	if err := c.measureKill(ctx); err != nil {
+		return err
 	}
+	cold, err := c.fullLoad(ctx, c.duration, c.appendTo(Random))
+	if err != nil {
+		return fmt.Errorf("append after a kill: %w", err)
+	}
+	c.Record(coldOverWarm, suite.Number, cold.PerSecond/warm.PerSecond)
+	took, err := c.Restart(ctx)
+	if err != nil {
+		return fmt.Errorf("start after a stop: %w", err)
+	}
+	c.RecordTime("start after a stop", took)
+	return nil
+}
+
+func (c *cluster) measureKill(ctx context.Context) error {
+	took, err := c.KillAndStart(ctx)
+	if err != nil {
+		return fmt.Errorf("start after a kill: %w", err)
+	}
+	c.RecordTime(startAfterKill, took)
 	return nil
 }

@@ -2,6 +2,7 @@ package age
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -10,8 +11,6 @@ import (
 	"tidemark/bench/internal/suite"
 	"tidemark/internal/testbed/load"
 )
-
-const slowestOverP99 = "slowest append ÷ p99"
 
 // slowest notes the slowest call of each second. It is safe for concurrent use.
 type slowest struct {
@@ -32,48 +31,44 @@ func (s *slowest) note(begun time.Time) {
 // measureLong appends into all conversations, with recalls.
 func (c *cluster) measureLong(ctx context.Context) error {
 	// The caches fill first, so that the slowest call is not one of a cold start.
-	if _, err := c.fullLoad(ctx, c.warmup, c.appendTo(TimeOrdered)); err != nil {
+	warm, err := c.fullLoad(ctx, c.warmup, c.appendAny(func(time.Time) {}))
+	if err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	c.Say("full load for %v", c.sustained)
+	profiled := make(chan error, 1)
+	go func() { profiled <- c.profile(ctx) }()
 	calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, c.sustained/time.Second)}
-	before, err := c.Plan.Sample(ctx)
+	full := load.Load{Callers: c.callers, Duration: c.sustained.Truncate(time.Second)}
+	m, used, err := c.Measure(ctx, full, c.appendAny(calls.note))
 	if err != nil {
 		return err
 	}
-	m, err := c.fullLoad(ctx, c.sustained.Truncate(time.Second), func(ctx context.Context) error {
+	c.recordSeconds(m, calls.seconds)
+	messages := float64(m.Calls)
+	c.RecordTime("CPU of all nodes for a message", used.Per("message", messages).Processor)
+	c.Record("written by a node for a message, with the Raft log", suite.Bytes, used.Written/clusterNodes/messages)
+	if err := errors.Join(c.recordTables(ctx, warm.Calls+m.Calls), c.recordMemory(ctx)); err != nil {
+		return err
+	}
+	if err := <-profiled; err != nil {
+		c.Say("there is no CPU profile: %v", err)
+	}
+	// Only here have the Raft logs had the time to fill.
+	return c.measureKill(ctx)
+}
+
+// appendAny calls acknowledged before a recall.
+func (c *cluster) appendAny(acknowledged func(begun time.Time)) call {
+	return func(ctx context.Context) error {
 		begun := time.Now()
 		sent, err := c.append(ctx, c.traffic.chooseAny())
 		if err != nil {
 			return err
 		}
-		calls.note(begun)
+		acknowledged(begun)
 		return c.mayRecall(ctx, sent)
-	})
-	if err != nil {
-		return err
 	}
-	after, err := c.Plan.Sample(ctx)
-	if err != nil {
-		return err
-	}
-	c.recordSeconds(m, calls.seconds)
-	used := after.Since(before)
-	messages := float64(m.Calls)
-	c.RecordTime("CPU of all nodes for a message", used.Per("message", messages).Processor)
-	c.Record("written by a node for a message", suite.Bytes, used.Written/clusterNodes/messages)
-	c.Record("the same without the Raft log", suite.Bytes, (used.Written-used.Logged)/clusterNodes/messages)
-	c.recordPeak()
-	if err := c.recordStalls(ctx); err != nil {
-		return err
-	}
-	// Only here have the Raft logs had the time to fill.
-	took, err := c.KillAndStart(ctx)
-	if err != nil {
-		return fmt.Errorf("start after a kill: %w", err)
-	}
-	c.RecordTime("then a start after a kill", took)
-	return nil
 }
 
 func (c *cluster) recordSeconds(m load.Measured, slowest []time.Duration) {
@@ -92,25 +87,24 @@ func (c *cluster) recordSeconds(m load.Measured, slowest []time.Duration) {
 		}
 	}
 	c.Draw(rates, waits)
-	c.Record("appends/s", suite.Number, m.PerSecond)
+	c.Record(appendRate, suite.Number, m.PerSecond)
 	c.Record("appends/s in the last sixth of the time", suite.Number, lastSixth)
 	c.RecordTime("p99", m.Latency.P99)
 	c.Record(slowestOverP99, suite.Number, float64(slices.Max(slowest))/float64(m.Latency.P99))
 }
 
-func (c *cluster) recordStalls(ctx context.Context) error {
-	var stalls float64
-	for _, address := range c.Plan.HTTP {
-		metrics, err := c.Plan.ReadMetrics(ctx, address)
-		if err != nil {
-			return err
-		}
-		n, err := metrics.Value("tidemark_store_write_stalls_total")
-		if err != nil {
-			return err
-		}
-		stalls += n
+// recordTables needs the number of messages since the nodes' start. The flushes say how far the bytes can be trusted:
+// after few of them, one compaction more or less changes much.
+func (c *cluster) recordTables(ctx context.Context, messages int64) error {
+	work, err := c.storeWork(ctx)
+	if err != nil {
+		return err
 	}
-	c.Record("write stalls of all nodes", suite.Number, stalls)
+	copies := float64(messages * clusterNodes)
+	c.Record(tableBytes, suite.Bytes, (work.flushed+work.compacted)/copies)
+	c.Record("of that by compactions", suite.Bytes, work.compacted/copies)
+	c.Record("flushes of a node", suite.Number, work.flushes/clusterNodes)
+	c.Record("write stalls of all nodes", suite.Number, work.stalls)
+	c.Record("seconds that a node's writes rested for compactions", suite.Number, work.slowedSeconds/clusterNodes)
 	return nil
 }

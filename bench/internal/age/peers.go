@@ -35,6 +35,12 @@ func (c *cluster) measureDay(ctx context.Context, work system.Work) error {
 	return nil
 }
 
+// built is a Tidemark from a file, which is not called a baseline.
+type built struct{ *tidemark.Baseline }
+
+// Describe implements system.System.
+func (b built) Describe() system.Description { return b.System.Describe() }
+
 // peer is the variant in which another system does a work. rate names the figure of its speed.
 func peer(name, rate string, s system.System, work system.Work) suite.Variant {
 	return suite.Variant{Name: name, Standalone: true, Load: func(ctx context.Context, t *suite.Turn) error {

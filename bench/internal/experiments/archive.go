@@ -55,7 +55,7 @@ func Archive(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	a := &archive{}
 	set.IntVar(&a.messages, "messages", 1_500_000, "messages of the history whose space is measured")
 	set.IntVar(&a.conversationLength, "conversation-length", 1000, "mean number of messages of a conversation")
-	set.IntVar(&a.backlog, "archive-backlog", 500_000, "messages that can be archived beside the appends")
+	set.IntVar(&a.backlog, "archive-backlog", 1_000_000, "messages that can be archived beside the appends")
 	set.IntVar(&a.rounds, "archive-rounds", 5, "rounds of the appends")
 	set.DurationVar(&a.round, "archive-round", 8*time.Second, "how long each load of appends lasts")
 	return func() ([]suite.Experiment, error) {

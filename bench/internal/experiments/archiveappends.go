@@ -25,6 +25,8 @@ const (
 	roundWarmup = time.Second
 	// In each load, coldReads of old pages begin each second. Each is retried for coldPatience.
 	coldReads, coldPatience = 50, 2 * time.Second
+
+	archivedOverAppended = "archived ÷ appended"
 )
 
 // appendRounds appends at a steady rate, whatever the archive does.
@@ -56,6 +58,7 @@ func (a *archive) appends() suite.Experiment {
 		},
 		Shared: true, Reference: "idle", Rounds: a.rounds,
 		Goals: []suite.Goal{
+			{Figure: archivedOverAppended, Variant: "archiving", AtLeast: 1},
 			{Figure: "p99", Variant: "archiving", Over: "idle", AtMost: 1.3},
 			{Figure: "p99", Variant: "hanging", Over: "idle", AtMost: 1.3},
 		},
@@ -163,6 +166,7 @@ func (r *appendRounds) archiving(ctx context.Context, t *suite.Turn) error {
 		return errors.New("the backlog has not lasted for the load; raise --archive-backlog")
 	}
 	t.Record("messages/s that are archived", suite.Number, moved/r.round.Seconds())
+	t.Record(archivedOverAppended, suite.Number, moved/r.round.Seconds()/r.rate)
 	return r.rest(ctx, r.waiting)
 }
 

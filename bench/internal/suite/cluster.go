@@ -23,7 +23,7 @@ const Patience = 10 * time.Minute
 // onCluster starts and fills a cluster, calls use, and stops it. It removes the nodes' data, which can fill a disk,
 // also after a failure. Their logs then stay.
 func (r *Runner) onCluster(ctx context.Context, name string, build Build, c Cluster, fill Fill, use Work) error {
-	backup, err := r.store(ctx, name, build, c, fill)
+	kept, err := r.store(ctx, name, build, c, fill)
 	if err != nil {
 		return err
 	}
@@ -34,12 +34,7 @@ func (r *Runner) onCluster(ctx context.Context, name string, build Build, c Clus
 	if t.Cluster, err = localcluster.New(build.Path, t.Dir, c.Nodes, 0); err != nil {
 		return err
 	}
-	if c.Nodes > 0 {
-		err = t.startCluster(ctx, c, backup)
-	}
-	if err == nil && fill.Work != nil && backup == "" {
-		err = fill.Work(ctx, t)
-	}
+	err = t.startFilled(ctx, c, fill, kept)
 	if err == nil {
 		err = use(ctx, t)
 	}
@@ -56,12 +51,29 @@ func (r *Runner) onCluster(ctx context.Context, name string, build Build, c Clus
 	return fmt.Errorf("%w\nthe servers' logs are kept in %s", err, t.Dir)
 }
 
-func (t *Turn) startCluster(ctx context.Context, c Cluster, backup string) (err error) {
-	if backup != "" {
-		if err := t.restore(ctx, backup); err != nil {
-			return err
-		}
+// startFilled starts the cluster with the data of a fill. kept is what Runner.store has returned for it.
+func (t *Turn) startFilled(ctx context.Context, c Cluster, fill Fill, kept string) (err error) {
+	var then Work
+	switch {
+	case kept == "":
+		then = fill.Work
+	case fill.Warm != nil:
+		err = t.copyCluster(ctx, kept)
+	default:
+		err = t.restore(ctx, kept)
+		// A restored store begins with a search for removed text, which no load should pay for.
+		then = func(ctx context.Context, t *Turn) error { return t.Erase(ctx) }
 	}
+	if err == nil && c.Nodes > 0 {
+		err = t.startCluster(ctx, c)
+	}
+	if err != nil || then == nil {
+		return err
+	}
+	return then(ctx, t)
+}
+
+func (t *Turn) startCluster(ctx context.Context, c Cluster) (err error) {
 	if err := t.configure(c); err != nil {
 		return err
 	}
@@ -92,11 +104,7 @@ func (t *Turn) startCluster(ctx context.Context, c Cluster, backup string) (err 
 		}
 		t.Defer(gateway.Kill)
 	}
-	if backup == "" {
-		return nil
-	}
-	// A restored store begins with a search for removed text, which no load should pay for.
-	return t.Erase(ctx)
+	return nil
 }
 
 func (t *Turn) configure(c Cluster) (err error) {

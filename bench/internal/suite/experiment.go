@@ -32,6 +32,8 @@ type Experiment struct {
 	Rounds int
 	// WithoutBaseline measures only the current build, for example if older ones lack a call of the load.
 	WithoutBaseline bool
+	// UnpublishedBaseline compares with the baseline only on the terminal, and not in the page or its chart.
+	UnpublishedBaseline bool
 	// Goals are printed on the terminal. They are in no report, and a miss is no error.
 	Goals []Goal
 
@@ -65,6 +67,9 @@ type Fill struct {
 	// Store, if not empty, names all that the data depends on. Each build then does the work once, on one node, and
 	// its clusters start from a backup of that node.
 	Store string
+	// Warm, if not nil, runs once on a cluster that has started from that backup. Later clusters are copies of this
+	// one, and start in seconds. They cannot be Secure.
+	Warm Work
 }
 
 // Variant is one thing that is measured.

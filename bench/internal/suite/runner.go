@@ -70,15 +70,35 @@ func (r *Runner) Run(ctx context.Context, experiments []Experiment) error {
 	return publish(folders, r.Page)
 }
 
+// FillStores writes the kept stores that experiments lack, and measures nothing.
+func (r *Runner) FillStores(ctx context.Context, experiments []Experiment) error {
+	for _, e := range experiments {
+		if e.Command != nil {
+			continue
+		}
+		for _, s := range schedule(&e, r.buildsOf(&e), 1) {
+			cluster, fill := s.needs(&e)
+			if _, err := r.store(ctx, e.Name, s.build, cluster, fill); err != nil {
+				return fmt.Errorf("%s: %w", e.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Runner) buildsOf(e *Experiment) []Build {
+	if e.WithoutBaseline {
+		return r.Builds[:1]
+	}
+	return r.Builds
+}
+
 // run returns the folder with the experiment's own page. Each setup has its own, so a short trial does not replace
 // the results of hours.
 func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err error) {
 	all := &results{
-		setup:   setup{Experiment: e.Name, Method: e.Method, Flags: e.Flags, Builds: r.Builds, Machine: r.Machine},
+		setup:   setup{Experiment: e.Name, Method: e.Method, Flags: e.Flags, Builds: r.buildsOf(e), Machine: r.Machine},
 		Started: time.Now().UTC(),
-	}
-	if e.WithoutBaseline {
-		all.Builds = r.Builds[:1]
 	}
 	folder = filepath.Join(r.Dir, "results", e.Name+"-"+fingerprint(all.setup))
 	if !r.Resume {
@@ -92,28 +112,32 @@ func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err err
 	if e.Command != nil {
 		return folder, r.command(ctx, e, folder)
 	}
-	if err := r.measure(ctx, e, all, filepath.Join(folder, chartsDir, e.Name+".json")); err != nil {
+	if err := r.measure(ctx, e, all, folder); err != nil {
 		return "", err
 	}
 	report := report{e, all}
 	fmt.Fprintf(r.Out, "## %s\n\n%s%s\n", e.Name, report.tables(), report.goals())
 	r.say("the report, its chart and the results are in %s", folder)
+	if e.UnpublishedBaseline {
+		all.Builds = all.Builds[:1]
+		all.Turns = slices.DeleteFunc(all.Turns, func(m measured) bool { return m.Build == Baseline })
+	}
 	return folder, report.write(folder)
 }
 
 // measure takes the steps that the results lack, and saves after each.
-func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, file string) error {
-	builds := r.Builds[:len(all.Builds)] // those of the file have no paths
+func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, folder string) error {
+	file := filepath.Join(folder, chartsDir, e.Name+".json")
 	if err := all.load(file); err != nil {
 		return err
 	}
-	steps := schedule(e, builds, cmp.Or(r.Rounds, e.Rounds, 1))
+	steps := schedule(e, r.buildsOf(e), cmp.Or(r.Rounds, e.Rounds, 1))
 	for i, s := range steps {
 		if all.has(s.round, contender{s.variants[0].Name, s.build.Name}) {
 			continue
 		}
 		r.say("%s, step %d of %d: round %d, %s build", e.Name, i+1, len(steps), s.round, s.build.Name)
-		turns, err := r.take(ctx, e, s)
+		turns, err := r.take(ctx, e, s, folder)
 		if err != nil {
 			return err
 		}
@@ -155,18 +179,21 @@ func rotated[T any](items []T, by int) []T {
 	return slices.Concat(items[by:], items[:by])
 }
 
-func (r *Runner) take(ctx context.Context, e *Experiment, s step) (turns []measured, err error) {
-	cluster := e.Cluster
-	fill := e.Fill
+// needs returns the cluster and the fill of a step.
+func (s step) needs(e *Experiment) (Cluster, Fill) {
 	switch first := s.variants[0]; {
 	case first.Standalone:
-		cluster = Cluster{}
-		fill = Fill{}
+		return Cluster{}, Fill{}
 	case !e.Shared:
-		cluster = *cmp.Or(first.Cluster, &e.Cluster)
-		fill = *cmp.Or(first.Fill, &e.Fill)
+		return *cmp.Or(first.Cluster, &e.Cluster), *cmp.Or(first.Fill, &e.Fill)
 	}
+	return e.Cluster, e.Fill
+}
+
+func (r *Runner) take(ctx context.Context, e *Experiment, s step, folder string) (turns []measured, err error) {
+	cluster, fill := s.needs(e)
 	err = r.onCluster(ctx, e.Name, s.build, cluster, fill, func(ctx context.Context, t *Turn) error {
+		t.Results = folder
 		for _, v := range s.variants {
 			t.Say("%s", v.Name)
 			t.measured = measured{contender: contender{v.Name, s.build.Name}, Round: s.round}

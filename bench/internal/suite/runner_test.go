@@ -280,3 +280,19 @@ func TestAProgramRunsOnceAndItsSectionsArePublished(t *testing.T) {
 	wantFile(t, r.Page, "<!-- measured: a -->\none\n", "<!-- measured: b -->\ntwo\n")
 	wantFile(t, filepath.Join(filepath.Dir(r.Page), "benchmarks", "a.svg"), "chart")
 }
+
+func TestSavedResultsArePublishedWithoutTheirBaseline(t *testing.T) {
+	r, out := newRunner(t, 2)
+	r.Resume = true
+	for _, rate := range []float64{7, 8} {
+		out.Reset()
+		e := single("trial", recording(rate))
+		e.UnpublishedBaseline = true
+		mustRun(t, r, e)
+	}
+	wantFile(t, r.Page, "| rate | 7 |\n")
+	page, _ := os.ReadFile(r.Page)
+	if strings.Contains(string(page), Baseline) || !strings.Contains(out.String(), "| rate | 7 | 1 |") {
+		t.Errorf("the page has\n%s\nand the terminal\n%s", page, out)
+	}
+}

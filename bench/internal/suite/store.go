@@ -15,14 +15,22 @@ import (
 	"tidemark/bench/process"
 )
 
-// store returns the backup of a kept fill, and has the build write it first if it is missing. Each build has its own:
-// an older one cannot read that of a newer one, and a newer one would be measured on records that it no longer writes.
+// storePath begins the names of what is kept of a fill. Each build has its own: an older one cannot read that of a
+// newer one, and a newer one would be measured on records that it no longer writes.
+func (r *Runner) storePath(build Build, fill Fill) string {
+	writer := cmp.Or(build.Stores, fingerprint([]any{build.SHA256, r.ServeFlags}))
+	return filepath.Join(r.Stores, fill.Store+"-"+writer)
+}
+
+// store returns the backup of a kept fill, or its kept cluster. It has the build write that first if it is missing.
 func (r *Runner) store(ctx context.Context, name string, build Build, c Cluster, fill Fill) (file string, err error) {
 	if fill.Store == "" {
 		return "", nil
 	}
-	writer := cmp.Or(build.Stores, fingerprint([]any{build.SHA256, r.ServeFlags}))
-	file = filepath.Join(r.Stores, fill.Store+"-"+writer+".tmb")
+	if fill.Warm != nil {
+		return r.keptCluster(ctx, name, build, c, fill)
+	}
+	file = r.storePath(build, fill) + ".tmb"
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}

@@ -30,3 +30,25 @@ func TestOnlyEqualTablesAreShared(t *testing.T) {
 		}
 	}
 }
+
+func TestACopySharesOnlyTheTablesOfAKeptNode(t *testing.T) {
+	original := t.TempDir()
+	dir := filepath.Join(t.TempDir(), "n1")
+	shared := map[string]bool{"1.sst": true, "MANIFEST": false}
+	for name := range shared {
+		if err := os.WriteFile(filepath.Join(original, name), []byte(name), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := copyData(original, dir); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range shared {
+		wantFile(t, filepath.Join(dir, name), name)
+		theirs, _ := os.Stat(filepath.Join(original, name))
+		ours, _ := os.Stat(filepath.Join(dir, name))
+		if os.SameFile(theirs, ours) != want {
+			t.Errorf("%s: shared is not %v", name, want)
+		}
+	}
+}

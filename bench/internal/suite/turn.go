@@ -25,8 +25,8 @@ type Turn struct {
 	// Build runs the servers. Driver is the path of the current build, which can make the same load for all builds.
 	Build  Build
 	Driver string
-	// Dir is removed with the cluster.
-	Dir string
+	// Dir is removed with the cluster. Results stays, and is set only for a load.
+	Dir, Results string
 	// SDK and Plan have the rights of the admin. They are not set if there are no nodes.
 	SDK  *client.Client
 	Plan measure.Plan

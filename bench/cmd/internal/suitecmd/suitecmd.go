@@ -42,6 +42,7 @@ func Main(args ...string) {
 type options struct {
 	suite.Runner
 	binary, baseline, release, serveFlags string
+	fillOnly                              bool
 }
 
 func (o *options) register(set *flag.FlagSet) {
@@ -50,6 +51,7 @@ func (o *options) register(set *flag.FlagSet) {
 	set.StringVar(&o.serveFlags, "serve-flags", "", "more `flags` of \"tidemark serve\", separated by commas")
 	set.IntVar(&o.Rounds, "rounds", 0, "how often each variant is measured (default: as each experiment says)")
 	set.BoolVar(&o.Resume, "resume", false, "keep what an earlier run has measured with the same builds and flags")
+	set.BoolVar(&o.fillOnly, "fill-only", false, "write the stores that are kept, and measure nothing")
 	set.StringVar(&o.Page, "page", "", "Markdown `file` that gets the tables once all are measured")
 	set.StringVar(&o.Dir, "dir", "build/suite", "`directory` for builds, results and the nodes' data")
 	set.StringVar(&o.Stores, "store", "", "`directory` for the filled stores (default: stores in --dir)")
@@ -75,6 +77,9 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	}
 	if o.serveFlags != "" {
 		o.ServeFlags = strings.Split(o.serveFlags, ",")
+	}
+	if o.fillOnly {
+		return o.FillStores(ctx, selected)
 	}
 	return o.Run(ctx, selected)
 }
