@@ -71,6 +71,9 @@ type Options struct {
 	Archive *archive.Archive
 	// Asked counts everything that clients have asked the node for so far; nil if there are none.
 	Asked func() uint64
+	// Appended counts the messages that clients have appended so far. Archiving takes more than its Share where it
+	// would otherwise fall behind them. May be nil.
+	Appended func() uint64
 	// OnCorrupt is called when a round meets damaged data: a node that cannot trust a file of its store
 	// must not lead. May be nil.
 	OnCorrupt func(error)
@@ -101,6 +104,9 @@ func New(o Options) *Keeper {
 	}
 	if o.Asked == nil {
 		o.Asked = func() uint64 { return 0 }
+	}
+	if o.Appended == nil {
+		o.Appended = func() uint64 { return 0 }
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

@@ -12,13 +12,12 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
-	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
 )
 
 const (
 	// movers is how many timelines are archived at a time. Most of a move is spent waiting for the bucket.
-	movers = 8
+	movers = 32
 	// moveSlice is how long the mover works before the garbage has its turn, and timelineRuns how many runs of one
 	// timeline it moves before the others have theirs.
 	moveSlice    = time.Minute
@@ -33,18 +32,19 @@ type mover struct {
 	wake chan struct{}
 	// resume is the number of the timeline with which the next round begins.
 	resume uint64
-	// turn is held for a plan and the rest after it. It guards the work since the last rest, and what clients had asked
-	// for until then.
-	turn   chan struct{}
-	worked time.Duration
-	asked  uint64
+	// turn is held for a plan and the rest after it. It guards pace.
+	turn chan struct{}
+	pace movePace
 
 	mu       sync.Mutex
 	schedule *schedule
 }
 
 func newMover(k *Keeper) *mover {
-	return &mover{Keeper: k, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), schedule: newSchedule()}
+	return &mover{
+		Keeper: k, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), schedule: newSchedule(),
+		pace: movePace{options: &k.Options},
+	}
 }
 
 // offer has a timeline looked at after the present round of retention.
@@ -199,6 +199,7 @@ func (m *mover) plan(ctx context.Context, id tidemark.TimelineID, from tidemark.
 	case <-ctx.Done():
 		return plan, ctx.Err()
 	}
+	began := time.Now()
 	policies, _, err := m.Store.Policies()
 	policy := query.PolicyOf(policies, id)
 	if err != nil || policy == nil {
@@ -208,28 +209,8 @@ func (m *mover) plan(ctx context.Context, id tidemark.TimelineID, from tidemark.
 	if err != nil {
 		return plan, err
 	}
-	began := time.Now()
 	plan, err = m.Archive.Plan(id, policy, timeOf(now), from)
-	if m.worked += time.Since(began); plan.Content != nil {
-		m.worked += moveCost * time.Since(began)
-	}
-	m.rest(ctx)
+	m.pace.planned(&plan, time.Since(began))
+	m.pace.rest(ctx)
 	return plan, err
-}
-
-// moveCost is the work for a move, as a multiple of that for its plan: the leader compresses and verifies the run, and
-// each node applies the command and compacts. A clock would also count the time that the bucket takes.
-const moveCost = 8
-
-// rest makes the work so far Options.Share of the time, if clients have asked for something meanwhile.
-func (m *mover) rest(ctx context.Context) {
-	if m.worked < workBeforeRest/10 {
-		return
-	}
-	if asked := m.Asked(); asked != m.asked {
-		share := time.Duration(m.Share)
-		m.asked = asked
-		pause.For(ctx, min(maxRest, m.worked*(100-share)/share))
-	}
-	m.worked = 0
 }

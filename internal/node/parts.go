@@ -142,6 +142,7 @@ func (n *Node) housekeepingOptions(p *Parts) housekeeping.Options {
 	options := housekeeping.Options{
 		Node: p.Raft, Store: p.Store, Archive: p.Archive,
 		Asked:     func() uint64 { return p.API.Service().Asked() },
+		Appended:  func() uint64 { return p.API.Service().Appended() },
 		OnCorrupt: n.cfg.Fatal,
 		Logger:    n.logger.With("floor", "housekeeping"),
 	}

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"tidemark"
@@ -21,6 +22,18 @@ type appender struct {
 	proposer  *proposer
 	faults    *faults
 	meter     Meter
+	// added counts the appends that were no duplicates.
+	added atomic.Uint64
+}
+
+// Appended counts the messages that this node has appended as the leader.
+func (s *Service) Appended() uint64 { return s.appender.added.Load() }
+
+func (ap *appender) count(duplicate bool, took time.Duration) {
+	if !duplicate {
+		ap.added.Add(1)
+	}
+	ap.meter.Appended(duplicate, took)
 }
 
 // Append appends one message. It does not keep the payload after it has returned.
@@ -108,7 +121,7 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 	if err != nil {
 		return result, err
 	}
-	ap.meter.Appended(result.Duplicate, took)
+	ap.count(result.Duplicate, took)
 	return result, nil
 }
 

@@ -149,7 +149,7 @@ func (ap *appender) appendAtomic(ctx context.Context, command []byte) (result Ba
 		}
 		if one.Err == nil {
 			result.Positions[i] = w.Position
-			ap.meter.Appended(one.Duplicate, time.Since(start))
+			ap.count(one.Duplicate, time.Since(start))
 		}
 	}
 	return result, nil
