@@ -208,3 +208,17 @@ func draft(timeline, id, payload string) tidemark.Draft {
 func appendOf(timeline, id, payload string) []byte {
 	return Append{Draft: draft(timeline, id, payload)}.Encode()
 }
+
+// spellingOf returns ids that mostly are UUIDs. Those of consecutive numbers differ only in case or hyphens.
+func spellingOf(n int) string {
+	id := fmt.Sprintf("00ab00ff-0000-7000-8000-%012x", n/3)
+	switch n % 6 {
+	case 1:
+		return strings.ToUpper(id)
+	case 2:
+		return strings.ReplaceAll(id, "-", "")
+	case 4, 5:
+		return fmt.Sprintf("%08x%s", n, id[8:])
+	}
+	return id
+}

@@ -28,7 +28,12 @@ func TestModel(t *testing.T) {
 			b, m := newBench(t, crashfs.New()), newModel()
 			b.machine.batchBytes = 1 + random.IntN(4000)
 			index, clock := uint64(0), int64(1e18)
-			for range 60 {
+			for round := range 60 {
+				if seed%2 == 0 && round == 20 { // so that timelines have entries of both forms
+					index++
+					m.level = Level
+					b.mustApply(entryOf(index, RaiseLevel{Level}.Encode()))
+				}
 				var entries []raftlog.Entry
 				var checks []func(results [][]any)
 				for range 1 + random.IntN(4) {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -26,20 +25,6 @@ var (
 	leanTimelines = []tidemark.TimelineID{"conv/pair", "conv/group", "inbox/ann"}
 	leanUsers     = []string{"ann", "a user with a long name", "bob", "a user with a long name, too", "eve"}
 )
-
-// spellingOf returns ids that mostly are UUIDs. Those of consecutive numbers differ only in case or hyphens.
-func spellingOf(n int) string {
-	id := fmt.Sprintf("00ab00ff-0000-7000-8000-%012x", n/3)
-	switch n % 6 {
-	case 1:
-		return strings.ToUpper(id)
-	case 2:
-		return strings.ReplaceAll(id, "-", "")
-	case 4, 5:
-		return fmt.Sprintf("%08x%s", n, id[8:])
-	}
-	return id
-}
 
 // leanTwins get the same commands. Only one of them reaches LevelLean.
 type leanTwins struct {

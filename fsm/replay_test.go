@@ -109,7 +109,7 @@ func (g generator) command() []byte {
 }
 
 func (g generator) append() Append {
-	a := Append{Draft: draft(string(g.timeline()), fmt.Sprintf("m%d", g.IntN(40)), "same")}
+	a := Append{Draft: draft(string(g.timeline()), spellingOf(g.IntN(40)), "same")}
 	if g.IntN(10) == 0 {
 		a.Draft.Payload = []byte("other")
 	}
@@ -132,12 +132,12 @@ func (g generator) append() Append {
 
 // revise uses its own message ids, and sometimes those of messages.
 func (g generator) revise(target tidemark.SeqID) Revise {
-	c := Revise{Draft: draft(string(g.timeline()), fmt.Sprintf("r%d", g.IntN(60)), ""), SeqID: target, Redact: g.IntN(4) == 0}
+	c := Revise{Draft: draft(string(g.timeline()), spellingOf(100+g.IntN(60)), ""), SeqID: target, Redact: g.IntN(4) == 0}
 	if !c.Redact || g.IntN(20) == 0 {
 		c.Draft.Payload = fmt.Appendf(nil, "edit %d", g.IntN(2))
 	}
 	if g.IntN(30) == 0 {
-		c.Draft.ID = tidemark.MessageID(fmt.Sprintf("m%d", g.IntN(40)))
+		c.Draft.ID = tidemark.MessageID(spellingOf(g.IntN(40)))
 	}
 	if g.IntN(3) == 0 {
 		c.Draft.Sender = fmt.Sprintf("reader%d", g.IntN(3))

@@ -3,6 +3,7 @@ package pebblestore_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
@@ -56,34 +59,50 @@ func (f countedFile) Write(p []byte) (int, error) {
 // proportion to the store's size would be eight times as high.
 func TestCostsDoNotGrowWithTheStore(t *testing.T) {
 	t.Parallel()
+	t.Run("fresh tables", func(t *testing.T) { compareCosts(t, false) })
+	t.Run("merged tables", func(t *testing.T) { compareCosts(t, true) })
+}
+
+func compareCosts(t *testing.T, merged bool) {
 	var young, aged map[string]int64
-	synctest.Test(t, func(t *testing.T) { young = costsAt(t, 8000) })
-	synctest.Test(t, func(t *testing.T) { aged = costsAt(t, 64_000) })
+	synctest.Test(t, func(t *testing.T) { young = costsAt(t, 8000, merged) })
+	synctest.Test(t, func(t *testing.T) { aged = costsAt(t, 64_000, merged) })
 	// A block or two come and go by chance.
 	const slack = 32 << 10
 	for work, cost := range aged {
 		t.Logf("%s: %d and %d bytes", work, young[work], cost)
-		if cost > young[work]*2+slack {
+		limit := young[work]*2 + slack
+		if strings.Contains(work, "an old") {
+			// It rewrites the overlapping tables of each level, whose number is chance. The large store has about 140.
+			limit = 50 * pebblestore.SmallTableBytes
+		}
+		if cost > limit {
 			t.Errorf("%s: %d bytes in the small store, and %d in the large one", work, young[work], cost)
 		}
 	}
 }
 
-func costsAt(t *testing.T, messages int) map[string]int64 {
+func costsAt(t *testing.T, messages int, merged bool) map[string]int64 {
 	const timelines = 500
-	fs := &countingFS{FS: vfs.NewMem()}
+	disk := vfs.NewCrashableMem()
+	fs := &countingFS{FS: disk}
 	options := storetest.Options(t, fs)
 	options.FilterBytes, options.BlockCacheBytes, options.MemtableBytes = 0, 4<<20, 100*messages
-	open := func() *pebblestore.Store {
+	options.MaxCompactions = 1 // two would shape the levels by chance
+	open := func(merge bool) *pebblestore.Store {
+		if merged {
+			options = pebblestore.WithSmallTables(options, merge)
+		}
 		s, err := pebblestore.Open(storetest.Dir, options)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return s
 	}
-	s := open()
+	s := open(merged)
 	defer func() { mustClose(t, s) }()
-	raiseToSummaries(t, s)
+	raiseTo(t, s, pebblestore.LeanLevel)
+	commit(t, s, 2, draft("conv/old", "m1", secret), draft("conv/old", "m2", "text"), draft("conv/gone", "m1", secret))
 	random, sent := rand.New(rand.NewPCG(1, 2)), 0
 	name := func(i int) tidemark.TimelineID { return tidemark.TimelineID(fmt.Sprint("conv/", i)) }
 	chat := func(n int) {
@@ -101,6 +120,7 @@ func costsAt(t *testing.T, messages int) map[string]int64 {
 		if err := s.Sync(); err != nil {
 			t.Fatal(err)
 		}
+		time.Sleep(time.Minute) // merges end
 	}
 	costs := make(map[string]int64)
 	measure := func(work string, do func()) {
@@ -111,7 +131,23 @@ func costsAt(t *testing.T, messages int) map[string]int64 {
 		costs[work+", read"], costs[work+", written"] = fs.read.Load()-read, fs.written.Load()-written
 	}
 	mustClose(t, s)
-	measure("a start", func() { s = open() })
+	// A start reads a little of each table, which is a stated exception. Only the merged store has more of them.
+	start := func(work string, do func()) {
+		if measure(work, do); merged {
+			delete(costs, work+", read")
+		}
+	}
+	start("a start", func() { s = open(false) })
+	measure("pages", func() {
+		for _, start := range []query.Range{
+			{Timeline: name(1), Start: query.StartNewest}, {Timeline: name(2), Start: query.StartSeq, Seq: 2},
+		} {
+			start.Limit, start.MaxBytes, start.Count = 5, 1<<20, true
+			if page, err := s.Read(start); err != nil || len(page.Messages) != 5 {
+				t.Fatal(page, err)
+			}
+		}
+	})
 	measure("cold appends", func() {
 		chat(500)
 		if err := s.Sync(); err != nil {
@@ -125,6 +161,35 @@ func costsAt(t *testing.T, messages int) map[string]int64 {
 			t.Fatal(err)
 		}
 	})
+	chat(500)
+	left := disk.CrashClone(vfs.CrashCloneCfg{})
+	mustClose(t, s)
+	fs.FS = left
+	start("a start after a crash, and as many appends as it has lost", func() {
+		s = open(false)
+		chat(500)
+	})
+	erase := func() {
+		if err := s.Erase(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if merged { // the fresh tables of the larger store are larger, and would be rewritten
+		erase()
+		measure("the erasure of an old message", func() {
+			redactFirst(t, s, s.Applied().Index+1, "conv/old")
+			erase()
+		})
+		measure("the deletion and erasure of an old timeline", func() {
+			b := s.NewBatch()
+			remove(t, b, "conv/gone", nil, 0)
+			b.SetApplied(raftlog.Applied{Index: s.Applied().Index + 1, Term: 1})
+			if err := b.Commit(); err != nil {
+				t.Fatal(err)
+			}
+			erase()
+		})
+	}
 	measure("an idle day", func() { time.Sleep(24 * time.Hour) })
 	return costs
 }

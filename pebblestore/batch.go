@@ -37,6 +37,8 @@ type Batch struct {
 	news  []query.DialogNews
 	// now is the time of the garbage that the batch makes.
 	now tidemark.Time
+	// unkept takes the changes of summaries below SummaryLevel.
+	unkept summary
 }
 
 // stage is the lower half of a batch: the records and heads that wait for the commit, and the memory that the next

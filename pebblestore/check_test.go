@@ -70,7 +70,7 @@ func TestCheckSees(t *testing.T) {
 			return write{appendHeadKey(nil, "a"), head(s, func(h *tidemark.Head) { h.CreatedTime = 9 })}
 		},
 		"id above the ceiling": summarized(summary{hasCeiling: true, ceiling: prefixOf("!")}),
-		"ordinal of no sender": summarized(summary{senders: [2]recentSender{{keyOfUser("nobody"), 1}}}),
+		"ordinal of no sender": summarized(summary{senders: [2]recentSender{{keyOfUser("nobody"), span{ordinal: 1}}}}),
 		"no message":           func(*Store) write { return write{appendMessageKey(nil, 1, 1), nil} },
 		"message of no timeline": func(s *Store) write {
 			return write{appendMessageKey(nil, 2, 1), message(s, func(*tidemark.Message) {})}

@@ -192,14 +192,22 @@ func (b *Batch) Lookup(number uint64, id tidemark.MessageID) (DedupeEntry, bool,
 		return DedupeEntry{}, false, err
 	}
 	if e.lean {
-		m, err := b.Message(number, e.SeqID)
-		if err != nil {
-			return DedupeEntry{}, false, err
-		}
-		content := appended(&m)
+		var content tidemark.ContentHash
+		content, err = b.impliedContent(h.row, id, e.SeqID)
 		copy(e.Content[:], content[:])
 	}
-	return e.DedupeEntry, true, nil
+	return e.DedupeEntry, err == nil, err
+}
+
+// impliedContent returns the hash that a lean dedupe entry leaves out.
+func (b *Batch) impliedContent(row *headRow, id tidemark.MessageID, seq tidemark.SeqID) (tidemark.ContentHash, error) {
+	if row.summary.isLean(seq) {
+		if m, err := b.Message(row.number, seq); err != nil || m.ID == id {
+			return appended(&m), err
+		}
+	}
+	key := appendDedupeKey(nil, row.number, storedID{text: id})
+	return tidemark.ContentHash{}, damaged(key, "entry is not that of message %d", seq)
 }
 
 // forgetID deletes the dedupe entry of a message. A compacted entry has none.

@@ -16,7 +16,7 @@
 //	0x02                                  next timeline number
 //	0x03  timeline id                     head record
 //	0x04  number u64  seq u64             message record
-//	0x05  number u64  message id          dedupe entry
+//	0x05  number u64  message id          dedupe entry; the UUID of a lean entry is 0x01 and 16 bytes
 //	0x06  number u64  reader              cursor record
 //	0x07  length u8   reader  number u64  nothing: the timelines of a reader
 //	0x08  number u64                      timeline id
@@ -62,6 +62,8 @@
 //	0x25  until i64  number u64  timeline id
 //	                                      nothing: the mutes that end, by time
 //	0x26                                  ordinal u64 of the newest record of changes; see feedroom.go
+//	0x27  number u64  name  last seq u64  ordinal uvarint  earlier uvarint: a span of lean entries; see spans.go.
+//	                                      The name is as a sender's in a head. Bit i of earlier is the entry last-1-i
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -108,6 +110,11 @@
 //	up to two senders:        length u8  user of up to 15 bytes  ordinal uvarint; of a
 //	                          longer user 0xff and the first 15 bytes of its SHA-256
 //
+// Version 4 is of a timeline with lean entries (lean.go). It also has:
+//
+//	first lean seq uvarint  entries that are no messages uvarint      before until
+//	last seq uvarint of the open span, or 0  earlier uvarint, unless that is 0      after each ordinal
+//
 // Message record; the timeline id and the SeqID are known from the key:
 //
 //	version u8
@@ -150,6 +157,8 @@
 // has one record, under the key of the last of them. It has the first four fields, of the
 // last one, and then, until the end, the digests of those before it, 16 bytes each, the oldest first.
 //
+// In version 2 of these records, the message id is a UUID in 16 bytes. Its text has lower case and hyphens.
+//
 // The content hash of a message is in its record only once it was revised: otherwise it
 // follows from the fields.
 //
@@ -163,6 +172,7 @@
 // Dedupe entry, kept as long as the store has its message; a reference has none:
 //
 //	seq u64  the first 16 bytes of the content hash
+//	seq uvarint         in place of both, of a lean entry that is no revision entry
 //
 // Cursor record:
 //

@@ -18,7 +18,7 @@ func (b *Batch) extend(number uint64, seq tidemark.SeqID) (*summary, error) {
 	}
 	row, err := b.summarized(number)
 	if row == nil {
-		return &summary{}, err
+		return &b.unkept, err
 	}
 	s := &row.summary
 	if s.leanFrom == 0 && b.Level() >= LeanLevel {

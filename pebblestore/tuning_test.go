@@ -169,3 +169,21 @@ func words(rng *rand.Rand, size int) []byte {
 	}
 	return text[:size]
 }
+
+const SmallTableBytes = 32 << 10
+
+// WithSmallTables lets a small store have many tables and levels, as a large one does. With merge, no table stays fresh.
+func WithSmallTables(o Options, merge bool) Options {
+	o.tune = func(e *engine.Options) {
+		e.Tune = func(p *pebble.Options) {
+			for level := range p.TargetFileSizes {
+				p.TargetFileSizes[level] = SmallTableBytes
+			}
+			p.LBaseMaxBytes = 2 * SmallTableBytes
+			if merge {
+				p.L0CompactionThreshold = 1
+			}
+		}
+	}
+	return o
+}

@@ -57,8 +57,15 @@ func (b *Board) choose(random *rand.Rand) string {
 	return from[random.IntN(len(from))]
 }
 
-// nextID returns a message id that was not used in this run.
-func (b *Board) nextID() string { return fmt.Sprintf("m%d", b.lastID.Add(1)) }
+// nextID returns a message id that was not used in this run. Every other one is a UUID, which the store keeps in a
+// form of its own.
+func (b *Board) nextID() string {
+	n := b.lastID.Add(1)
+	if n%2 == 0 {
+		return fmt.Sprintf("00000000-0000-4000-8000-%012d", n)
+	}
+	return fmt.Sprintf("m%d", n)
+}
 
 // sent remembers a draft, whatever became of it.
 func (b *Board) sent(draft client.Draft) {

@@ -23,7 +23,7 @@ func Options(tb testing.TB, fs vfs.FS) pebblestore.Options {
 	o.FS = fs
 	o.BlockCacheBytes = 1 << 20
 	o.MemtableBytes = 1 << 20
-	o.FilterBytes = 96 << 10
+	o.FilterBytes = 128 << 10
 	o.Fatal = func(message string) {
 		tb.Errorf("store cannot go on: %s", message)
 		panic(message)

@@ -48,6 +48,7 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 		h.awaitLast(user, "undelivered, badge 1")
 	}
 	c.cli("participants %sleaver --remove leaver", livePrefix) // the release withdraws nothing for that
+	appendUUIDs(t, sdk, 2)
 
 	awaitRush := c.startRush(append(rushFlags, "--gateway-urls", url))
 	began := time.Now()
@@ -64,6 +65,8 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 		t.Errorf("the load of %v may have ended before the upgrade", rushTime)
 	}
 	awaitRush()
+	appendUUIDs(t, sdk, 4) // the timeline now has ids in both forms
+	appendUUIDs(t, sdk, 4)
 
 	c.cli("ack %sreader --reader reader --read 1", livePrefix)
 	h.awaitLast("reader", "withdrawn, badge 0")
@@ -75,6 +78,16 @@ func TestRollingUpgradeToDialogs(t *testing.T) {
 	check(t, c.Stop(within(t)))
 	for _, node := range c.Nodes {
 		t.Log(c.cli("check --data-dir %s --output jsonl", node.DataDir))
+	}
+}
+
+// appendUUIDs appends or retries the first messages of one timeline.
+func appendUUIDs(t *testing.T, sdk *client.Client, last tidemark.SeqID) {
+	for seq := tidemark.SeqID(1); seq <= last; seq++ {
+		id := tidemark.MessageID(fmt.Sprintf("00000000-0000-4000-8000-%012d", uint64(seq)))
+		if got := must(sdk.Append(within(t), client.Draft{Timeline: "retried", ID: id}))(t); got.SeqID != seq {
+			t.Errorf("%s is message %d", id, got.SeqID)
+		}
 	}
 }
 
