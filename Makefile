@@ -41,7 +41,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 .DEFAULT_GOAL := help
 .PHONY: help build demo run test test-race test-e2e lint check fix-format fix-generated clean test-web test-deploy \
 	test-install test-long coverage fuzz test-chat test-search test-packages test-console-scale \
-	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs device-model device-bugs jepsen-smoke jepsen \
+	test-snapshot-1gib test-restart-5m restore-drill sim sim-bugs store-bugs device-model device-bugs jepsen-smoke jepsen \
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-all bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
@@ -146,7 +146,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
-	$(MAKE) model sim sim-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-upgrade jepsen-soak
+	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-upgrade jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -215,6 +215,9 @@ sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 	go test -c -tags plantedbugs -o build/sim-bugs.test ./jepsen/sim
 	printf '%s\n' $(SIM_BUGS) | xargs -P 2 -I {} env TIDEMARK_PLANTED_BUG={} \
 		build/sim-bugs.test -test.v -test.run TestPlantedBuild -test.timeout 30m
+
+store-bugs: ## cut the power of a store whose saved filters lose a flush: the retries find it
+	TIDEMARK_PLANTED_BUG=flush-hashes-lost go test -count=1 -v -tags plantedbugs ./pebblestore -run TestRetriesAfterPowerLoss
 
 model: ## run MODEL_SEEDS (200) random histories of the whole product in virtual time, against one reference model
 	$(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)

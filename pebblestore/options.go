@@ -33,6 +33,9 @@ type Options struct {
 	MaxOpenFiles int
 	// MaxCompactions bounds the compactions that run at once.
 	MaxCompactions int
+	// DeferCompactions leaves the CPU to the replay of the Raft log after Open: no compaction begins before
+	// StartCompactions, unless writes or a purge would wait for one.
+	DeferCompactions bool
 	// TrimFlushDelay is how long a trim may stay in memory if no other writes fill the memtable; 0 means forever.
 	// The space of what was trimmed comes back by compactions, which see only what was flushed.
 	TrimFlushDelay time.Duration
@@ -100,6 +103,7 @@ func (o *Options) engine() engine.Options {
 		BloomBitsPerKey: o.BloomBitsPerKey, MaxOpenFiles: o.MaxOpenFiles, MaxCompactions: o.MaxCompactions,
 		TombstoneFlushDelay: o.TrimFlushDelay, PurgeDelay: o.PurgeDelay, Compression: o.Compression,
 		Fatal: o.Fatal, OnDiskSlow: o.OnDiskSlow, OnBackgroundError: o.OnBackgroundError,
+		DeferCompactions: o.DeferCompactions,
 	}
 	o.takeDeprecated(&options)
 	if o.tune != nil {

@@ -140,6 +140,9 @@ func (s *Store) Sync() error { return s.db.Sync() }
 // goes back only when a snapshot of an earlier index is installed.
 func (s *Store) DurableIndex() uint64 { return s.db.DurableIndex() }
 
+// StartCompactions ends Options.DeferCompactions.
+func (s *Store) StartCompactions() { s.db.StartCompactions() }
+
 // Reclaim returns the space of messages that were trimmed or deleted since the last call to the file system.
 // It needs room for what is left of the tables that it merges.
 func (s *Store) Reclaim(ctx context.Context) error { return s.db.Reclaim(ctx) }

@@ -17,7 +17,7 @@ func choose() Bug {
 	if bug == "" {
 		return ""
 	}
-	if !slices.Contains(slices.Concat(All(), OfDevices(), OfHooks(), OfArchive(), OfSimulation()), bug) {
+	if !slices.Contains(slices.Concat(All(), OfDevices(), OfHooks(), OfArchive(), OfSimulation(), OfStore()), bug) {
 		fmt.Fprintf(os.Stderr, "tidemark: %s=%s: there is no such bug; there are %v\n", Variable, bug, All())
 		os.Exit(2)
 	}

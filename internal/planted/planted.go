@@ -142,6 +142,12 @@ const (
 // OfArchive returns the bugs of the archive. Only a run with an archive can find them.
 func OfArchive() []Bug { return []Bug{ArchivedUnverified, CollectedEarly} }
 
+// FlushHashesLost leaves the hashes of one flush out of the saved filters (pebblestore).
+const FlushHashesLost Bug = "flush-hashes-lost"
+
+// OfStore returns the bugs that the crash tests of package pebblestore find.
+func OfStore() []Bug { return []Bug{FlushHashesLost} }
+
 // OfDevices returns the bugs of package device.
 func OfDevices() []Bug {
 	return []Bug{DeviceDoubleEcho, DeviceHoleForgotten, DeviceAckBeforeStore, DeviceUnreadRedacted}

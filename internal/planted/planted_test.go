@@ -5,6 +5,7 @@ package planted_test
 import (
 	"bytes"
 	"os"
+	"slices"
 	"testing"
 
 	"tidemark/internal/planted"
@@ -15,7 +16,7 @@ import (
 // the names of the bugs, and functions that only a bug uses.
 func traces() [][]byte {
 	all := [][]byte{[]byte(planted.Variable), []byte("logstore.(*log).syncLate"), []byte("engine.(*DB).plantedOverwrite")}
-	for _, bug := range append(planted.All(), planted.OfArchive()...) {
+	for _, bug := range slices.Concat(planted.All(), planted.OfArchive(), planted.OfStore()) {
 		all = append(all, []byte(bug))
 	}
 	return all

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // Batch collects writes that become visible together. It is the only way to write. Its reads see its
@@ -17,6 +18,7 @@ type Batch struct {
 	memtable *memtable
 	iterator *Iterator
 	unknown  Hint // of a call without a hint
+	began    time.Time
 	wrote    bool
 	done     bool
 	purges   purgeRecord
@@ -38,7 +40,7 @@ func (db *DB) NewBatch() (*Batch, error) {
 	db.events.pace.admit()
 	g.writer.Lock()
 	g.makeRoom()
-	b := &Batch{db: db}
+	b := &Batch{db: db, began: time.Now()}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.state.references++
@@ -160,7 +162,7 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 		return fmt.Errorf("commit batch: index %d is lower than the present one, %d", index, last.index)
 	}
 	g := b.view.generation
-	if b.purges.ranges > 0 {
+	if len(b.purges.encoded) > 0 {
 		b.purges.since = g.layout.timeOf(record)
 		b.memtable.purges.join(&b.purges)
 		// Before anybody sees the batch, and asks for a purge. The flush of a purge waits for its end.
@@ -171,6 +173,7 @@ func (b *Batch) Commit(index uint64, record []byte) error {
 	last := b.memtable.commit(index, record)
 	g.last.Store(last)
 	b.wrote = false
+	b.memtable.took += time.Since(b.began)
 	if before == 0 && last.tombstones.len() > 0 && g.tombstoneDelay > 0 {
 		g.due.Reset(g.tombstoneDelay)
 	}

@@ -82,6 +82,9 @@ func (db *DB) open() error {
 	if err != nil {
 		return err
 	}
+	if !db.options.DeferCompactions {
+		db.StartCompactions()
+	}
 	// The process before may have ended between the rename of CURRENT and its sync, so what was read
 	// may be in the page cache only. It has to be durable before anybody relies on it: removeLeftovers
 	// removes what it replaced, and the caller cuts its log up to what this generation holds. The
@@ -285,6 +288,9 @@ func (db *DB) noteDurable(g *generation) error {
 	db.inForce = c
 	return nil
 }
+
+// StartCompactions ends Options.DeferCompactions. Further calls, and calls after Close, have no effect.
+func (db *DB) StartCompactions() { db.present().compactions.start() }
 
 // compact rewrites all tables that have keys of a range.
 func (g *generation) compact(ctx context.Context, r Range) error {

@@ -21,7 +21,7 @@
 //
 //	CURRENT              names the generation that is in force; see current.go
 //	generation-NNNNNN/   a Pebble database
-//	  FILTERS            the filters of a large store that is closed; see savedfilters.go
+//	  FILTERS            the filters of a large store, and the hashes of later flushes; see filterlog.go
 //	checkpoint-NNNNNN/   hard links that keep an open snapshot alive
 //	PURGE                the keys whose old values have to be removed; see purgelog.go
 package engine

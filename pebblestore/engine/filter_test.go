@@ -173,7 +173,7 @@ func TestFilterIsFilledOnDemand(t *testing.T) {
 	}
 	db.commitPairs(t, 1, pairs...)
 	mustClose(t, db)
-	if err := o.FS.Remove(o.FS.PathJoin(db.generation.dir, savedFiltersName)); err != nil { // as after a crash
+	if err := o.FS.Remove(o.FS.PathJoin(db.generation.dir, savedFiltersName)); err != nil { // as after a join
 		t.Fatal(err)
 	}
 	db = open(t, o)

@@ -95,6 +95,7 @@ func (g *generation) loadFilter(table byte) {
 			}
 		}
 		filter.completed.Store(g.filters.completed.Add(1))
+		signal(g.unsaved)
 	})
 }
 

@@ -16,6 +16,19 @@ import (
 // every moment the state behind some entry of the caller's log, and after a crash that log is applied
 // again from there.
 
+// A memtable is flushed before it is full if its batches have taken replayTime, and a second more for each replayRate
+// bytes in it. That bounds the replay after a crash when batches read much or write little. A busy machine writes at
+// that rate, so load alone does not shrink the flushes, which would add to the load.
+const (
+	replayTime = 5 * time.Second
+	replayRate = 8 << 20
+)
+
+// slowToReplay reports whether that is so. Only the writer calls it.
+func (m *memtable) slowToReplay() bool {
+	return m.took > replayTime+time.Duration(m.allocated.Load())*time.Second/replayRate
+}
+
 // held takes the place of a lock that the caller holds already.
 type held struct{}
 
@@ -33,6 +46,10 @@ func (g *generation) makeRoom() {
 			break
 		}
 		g.stall()
+	}
+	if g.state.immutable == nil && g.state.active.slowToReplay() {
+		last = g.rotate()
+		signal(g.wake)
 	}
 	g.mu.Unlock()
 	g.drop(last)
@@ -106,6 +123,8 @@ func (g *generation) flushUntilStopped() {
 			return
 		case <-g.wake:
 			g.flushImmutable()
+		case <-g.unsaved:
+			g.saveFilters(false)
 		case <-g.obsolete:
 			tables := g.holdTables() // so that no flush closes them
 			g.measureDebt()
@@ -145,7 +164,7 @@ func (g *generation) flushImmutable() {
 	if m == nil {
 		return
 	}
-	pace := flushPace{worker: g.events.pace.worker(), next: next, room: next.room, all: m.size()}
+	pace := flushPace{worker: g.events.pace.worker(), next: next, lead: min(next.room/2, flushLeadBytes), all: m.size()}
 	if err := g.events.guard("flush", func() error { return g.write(m, pace) }); err != nil {
 		g.events.fatal(fmt.Sprintf("flush: %v", wrapDiskFull(err)))
 	}
@@ -155,6 +174,7 @@ func (g *generation) flushImmutable() {
 	g.flushed.Broadcast()
 	g.mu.Unlock()
 	g.drop(last)
+	signal(g.unsaved)
 }
 
 // write puts a memtable into the database, all of it or nothing. It is durable afterwards.
@@ -174,8 +194,15 @@ func (g *generation) write(m *memtable, pace flushPace) error {
 	if err != nil {
 		return fmt.Errorf("write table: %w", err)
 	}
+	if err := g.filterLog.beforeIngest(m); err != nil {
+		return err
+	}
 	defer g.measureDebt()
-	return g.db.Ingest(context.Background(), paths)
+	if err := g.db.Ingest(context.Background(), paths); err != nil {
+		return err
+	}
+	g.filterLog.ingested(last)
+	return nil
 }
 
 // awaitCompactions waits while there are too many fresh tables. The writer is slowed down long before, so that

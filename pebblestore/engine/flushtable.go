@@ -17,8 +17,10 @@ const (
 	flushName = "flush"
 	// allTables is the number of first bytes.
 	allTables = 256
-	// A memtable is cut at Layout.Cuts if it has one of cutShare parts of its room. Each table costs a sync.
+	// A memtable is cut at Layout.Cuts if it has one of cutShare parts of its room, or cutBytes. Each table costs a
+	// sync, but one that spans all parts ties their compactions together.
 	cutShare = 4
+	cutBytes = 5 << 20
 )
 
 func (g *generation) flushPath(number int) string {
@@ -56,7 +58,7 @@ func (g *generation) writeTables(m *memtable, last *commit, pace flushPace) ([]s
 	w := tableWriter{generation: g, view: m.view(last), pace: pace}
 	g.rows.beginFlush(m.number, last.tombstones.ranges())
 	first := 0
-	if m.size() >= m.room/cutShare {
+	if m.size() >= min(m.room/cutShare, cutBytes) {
 		for _, cut := range g.layout.Cuts {
 			if err := w.part(first, int(cut), last); err != nil {
 				return nil, err

@@ -58,6 +58,9 @@ type generation struct {
 
 	// flushing is held by whoever flushes.
 	flushing sync.Mutex
+	// filterLog keeps the filters for the next start. unsaved receives a signal when it may need a new image.
+	filterLog filterLog
+	unsaved   chan struct{}
 	// wake starts a flush in the background, and due a rotation for the sake of range tombstones.
 	// stop ends the background work, and done is closed when it has ended.
 	wake       chan struct{}
@@ -98,7 +101,7 @@ func createGeneration(dir string, o *Options, e *events, fsys FS) error {
 func formatRecord(l *Layout) []byte { return binary.BigEndian.AppendUint32(nil, l.Format) }
 
 // openGeneration opens an existing database, which must hold the log index durable. What it holds
-// when it was opened is durable.
+// when it was opened is durable. Its compactions wait for scheduler.start.
 func openGeneration(dir string, number, durable uint64, o *Options, e *events, fsys FS) (*generation, error) {
 	found, err := inspect(fsys, dir, durable, o, e)
 	if err != nil {
@@ -107,7 +110,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	failures := e.backgroundErrors.Load()
 	g := &generation{
 		number: number, dir: dir, fs: fsys, layout: &o.Layout, events: e, options: o.pebbleOptions(fsys, e),
-		compacted: make(chan struct{}, 1), obsolete: make(chan struct{}, 1),
+		compacted: make(chan struct{}, 1), obsolete: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
 		memtableBytes: o.MemtableBytes, tombstoneDelay: o.TombstoneFlushDelay,
 		chunks: chunkPool{limit: o.MemtableBytes/chunkBytes + 1},
 		wake:   make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{}),
@@ -120,7 +123,6 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	if g.db, err = pebble.Open(dir, g.options); err != nil {
 		return nil, found.suspect(openError(dir, err))
 	}
-	g.compactions.start()
 	if err = g.removeUnflushed(); err == nil {
 		err = g.load(found, o)
 	}
@@ -128,6 +130,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 		return nil, errors.Join(err, g.db.Close())
 	}
 	g.loadSmallFilters()
+	signal(g.unsaved)
 	go g.flushUntilStopped()
 	if e.backgroundErrors.Load() == failures {
 		// Open replays Pebble's log into tables and waits until they are synced. Without a failure on
@@ -155,12 +158,18 @@ func (g *generation) load(found *finding, o *Options) error {
 	if err != nil {
 		return found.suspect(err)
 	}
+	g.filterLog = filterLog{fs: g.fs, dir: g.dir, events: g.events, index: index, record: record}
 	if format < g.layout.Format {
+		g.compactions.start()
+		// A migration writes keys past the filters, and leaves the record as it is.
+		if err := g.filterLog.remove(); err != nil {
+			return err
+		}
 		if err := g.migrate(format, o); err != nil {
 			return err
 		}
 	}
-	if g.filters, err = g.openFilters(record, o.FilterBytes); err != nil {
+	if g.filters, err = g.filterLog.open(g.layout.Tables, o.FilterBytes); err != nil {
 		return err
 	}
 	g.measureDebt()
@@ -285,8 +294,8 @@ func (g *generation) close(flushed bool) error {
 	<-g.done
 	g.loading.Wait()
 	g.compactions.Unregister()
-	if flushed && !g.isSmall() {
-		g.saveFilters(g.last.Load().record)
+	if flushed {
+		g.saveFilters(true)
 	}
 	g.mu.Lock()
 	last := g.state

@@ -38,6 +38,8 @@ func newHashedSection(a *arena, seed maphash.Seed, filter *keyFilter, fresh *pla
 
 func (s *hashedSection) index() *hashIndex { return &s.byKey }
 
+func (s *hashedSection) names() (uint32, func(uint32) []byte) { return s.keys.len(), s.keyOf }
+
 func (s *hashedSection) size() int {
 	return s.byKey.size() + int(s.keys.len()+pageItems-1)/pageItems*pageItems*8
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"sync/atomic"
+	"time"
 )
 
 // memtable holds what batches have committed and the tables on the disk do not have yet. Its
@@ -32,6 +33,8 @@ type memtable struct {
 	last atomic.Pointer[commit]
 	// allocated is the size as of the last commit, for whoever is not the writer.
 	allocated atomic.Uint64
+	// took is how long the committed batches were open. Only the writer uses it.
+	took time.Duration
 	// purges are those of all commits. The writer owns them, and then the flush.
 	purges purgeRecord
 	// references counts the states that have the memtable. generation.mu guards it.

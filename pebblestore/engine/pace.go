@@ -21,6 +21,8 @@ const (
 	// workAtOnce is how long it works at once. Less would cost more wake-ups, and more would delay
 	// whoever needs the processor.
 	workAtOnce = time.Millisecond
+	// flushLeadBytes keeps the flush of a large memtable short. A crash during it costs the replay of two.
+	flushLeadBytes = 16 << 20
 	// A level is behind when it has behindFill times its size.
 	behindFill = 1.5
 	// At slowTables fresh tables the writer may fill its memtable with slowRate bytes a second. Each further one
@@ -55,6 +57,9 @@ type pace struct {
 // measureDebt notes how far compactions are behind, and returns the number of runs of fresh tables.
 func (g *generation) measureDebt() int32 {
 	m := g.db.Metrics()
+	if m.Levels[0].Sublevels >= slowTables {
+		g.compactions.start() // deferring them any longer would slow the writer down
+	}
 	behind := false
 	for i := 1; i < len(m.Levels)-1; i++ {
 		behind = behind || m.Levels[i].FillFactor >= behindFill
@@ -140,12 +145,12 @@ func (f *pacedFile) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// flushPace is the pace of one flush, which is to end before the next memtable is half full.
+// flushPace is the pace of one flush, which is to end before the next memtable is half full, or has flushLeadBytes.
 type flushPace struct {
 	worker
-	// next is the memtable that is being filled meanwhile, and room is its size when it is full.
+	// next is the memtable that is being filled meanwhile, and lead is its size when the flush should end.
 	next *memtable
-	room int
+	lead int
 	// all is the size of the memtable that is flushed, done is how much of that was written, and rested
 	// is what done was at the last rest.
 	all, done, rested int
@@ -157,7 +162,7 @@ func (p *flushPace) wrote(n int) {
 		return
 	}
 	p.rested = p.done
-	behind := 2*float64(p.next.allocated.Load())/float64(p.room) > float64(p.done)/float64(p.all)
+	behind := float64(p.next.allocated.Load())/float64(p.lead) > float64(p.done)/float64(p.all)
 	if behind {
 		p.rest(0)
 	} else {

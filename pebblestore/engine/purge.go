@@ -32,9 +32,8 @@ const (
 type backlog struct {
 	// since is the time of the oldest write.
 	since time.Time
-	// bytes is about the size of the old values, and ranges the number of their ranges.
-	bytes  uint64
-	ranges int
+	// bytes is about the size of the old values.
+	bytes uint64
 	// all says that the keys are not known, and neither is their age.
 	all bool
 }
@@ -44,7 +43,6 @@ func (b *backlog) add(more backlog) {
 		b.since = more.since
 	}
 	b.bytes += more.bytes
-	b.ranges += more.ranges
 	b.all = b.all || more.all
 }
 
@@ -77,7 +75,7 @@ func (p *purger) start(db *DB) (err error) {
 	p.done = make(chan struct{})
 	p.interrupt = func() {}
 	p.log = &db.events.purges
-	*p.log = purgeLog{fs: db.fs, path: db.fs.PathJoin(db.dir, purgeName), off: p.delay == 0}
+	*p.log = purgeLog{fs: db.fs, path: db.fs.PathJoin(db.dir, purgeName), off: p.delay == 0, limit: maxPurgeBytes}
 	if p.waiting, err = p.log.open(db.generation.number, db.Index() == 0); err != nil {
 		return err
 	}
@@ -103,7 +101,7 @@ func (p *purger) committing(more backlog) {
 	before := p.waiting
 	p.waiting.add(more)
 	// Finding out what is due costs more than a batch, so only a large step asks for it.
-	larger := p.waiting.bytes>>20 != before.bytes>>20 || p.waiting.ranges >= maxPurgeRanges
+	larger := p.waiting.bytes>>20 != before.bytes>>20
 	if larger || p.waiting.since != before.since {
 		signal(p.wake)
 	}
@@ -158,7 +156,7 @@ func (p *purger) nextAt(ended time.Time) (time.Time, bool) {
 	switch {
 	case waiting.since.IsZero():
 		return now, false
-	case waiting.all || waiting.ranges >= maxPurgeRanges:
+	case waiting.all:
 		return now, true
 	}
 	wait := max(min(waiting.since.Sub(now), 0)+p.delay, ended.Sub(now)+p.delay/purgeSpacing)
@@ -202,7 +200,8 @@ func (p *purger) purge(ctx context.Context, asked bool) (err error) {
 		return nil
 	}
 	g.flushAll(&g.writer)
-	ranges, read, err := p.log.read(g)
+	defer p.log.giveBack()
+	ranges, err := p.log.take(g)
 	if err != nil {
 		return err
 	}
@@ -213,7 +212,10 @@ func (p *purger) purge(ctx context.Context, asked bool) (err error) {
 	if err := p.db.awaitRemovals(ctx, g); err != nil {
 		return err
 	}
-	return p.log.drop(g.number, read)
+	if err := g.eraseHashes(); err != nil {
+		return err
+	}
+	return p.log.drop(g.number)
 }
 
 // begin gives all that waits to a purge.

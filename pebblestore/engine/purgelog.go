@@ -9,6 +9,7 @@ import (
 	"hash/crc32"
 	"io"
 	"io/fs"
+	"slices"
 	"sync"
 	"time"
 
@@ -33,8 +34,8 @@ const purgeName = "PURGE"
 const (
 	purgeFrameBytes = 4 + 4
 	purgeHeadBytes  = 8 + 8 + 8 + 1
-	// maxPurgeRanges starts a purge before its time, because a sweep has all of its ranges in memory.
-	maxPurgeRanges = 1 << 19
+	// maxPurgeBytes bounds the ranges that wait, because a sweep has all of them in memory.
+	maxPurgeBytes = 16 << 20
 )
 
 // purgeRecord is what some batches have to purge.
@@ -45,7 +46,6 @@ type purgeRecord struct {
 }
 
 func (r *purgeRecord) addRange(next Range) {
-	r.ranges++
 	for _, key := range [][]byte{next.Start, next.End} {
 		r.encoded = append(binary.AppendUvarint(r.encoded, uint64(len(key))), key...)
 	}
@@ -97,7 +97,6 @@ func parsePurges(file []byte, generation uint64) (sum backlog, ranges []Range, o
 		}
 		file = file[purgeFrameBytes+size:]
 	}
-	sum.ranges = len(ranges)
 	return sum, ranges, ok && len(file) == 0
 }
 
@@ -123,11 +122,14 @@ type purgeLog struct {
 	path string
 	// off says that nothing is purged by itself. There is no file then, because it would only grow.
 	off bool
+	// limit is the size from which the records that wait are condensed.
+	limit int64
 
 	// mu guards the fields below.
 	mu         sync.Mutex
 	generation uint64
-	size       int64
+	// The first taken of the size bytes belong to the purge that runs.
+	size, taken int64
 	// unwritten is the content that the file should have, if writing it has failed.
 	unwritten []byte
 }
@@ -178,6 +180,7 @@ func (l *purgeLog) restart(generation uint64, first backlog) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.generation = generation
+	l.taken = 0
 	if !l.off {
 		_ = l.replace((&purgeRecord{backlog: first}).encode(generation))
 	}
@@ -195,7 +198,7 @@ func (l *purgeLog) replace(content []byte) error {
 
 // append adds a record durably, unless its generation was replaced.
 func (l *purgeLog) append(generation uint64, r *purgeRecord) error {
-	if r.ranges == 0 || l.off {
+	if len(r.encoded) == 0 || l.off {
 		return nil
 	}
 	l.mu.Lock()
@@ -203,7 +206,39 @@ func (l *purgeLog) append(generation uint64, r *purgeRecord) error {
 	if generation != l.generation {
 		return nil
 	}
-	record := r.encode(generation)
+	if err := l.write(r.encode(generation)); err != nil {
+		return err
+	}
+	if l.size-l.taken > l.limit {
+		_ = l.condense() // the old file and the new one both cover all ranges, and the next append tries again
+	}
+	return nil
+}
+
+// condense replaces the records that wait by one of half the limit, which covers all their keys. Wider ranges cost the
+// sweep more reads, but do not bring it forward.
+func (l *purgeLog) condense() error {
+	file, err := l.content()
+	if err != nil || int64(len(file)) < l.taken {
+		return err
+	}
+	sum, ranges, ok := parsePurges(file[l.taken:], l.generation)
+	if !ok {
+		sum.add(backlog{since: time.Now(), all: true})
+	}
+	record := purgeRecord{backlog: sum}
+	for ranges = joinRanges(ranges); ; ranges = widenRanges(ranges) {
+		record.encoded = record.encoded[:0]
+		for _, r := range ranges {
+			record.addRange(r)
+		}
+		if int64(len(record.encoded)) <= l.limit/2 || len(ranges) == 1 {
+			return l.replace(slices.Concat(file[:l.taken], record.encode(l.generation)))
+		}
+	}
+}
+
+func (l *purgeLog) write(record []byte) error {
 	if l.unwritten != nil {
 		return l.replace(append(l.unwritten, record...))
 	}
@@ -218,32 +253,40 @@ func (l *purgeLog) append(generation uint64, r *purgeRecord) error {
 	return errors.Join(err, file.Close())
 }
 
-// read returns the ranges of a generation, and how many bytes of the file they take. It waits for a flush, whose
+// take gives the ranges of a generation to a purge, until drop or giveBack. It waits for a flush, whose
 // ranges are in the file before its table hides their values.
-func (l *purgeLog) read(g *generation) (ranges []Range, size int64, err error) {
+func (l *purgeLog) take(g *generation) ([]Range, error) {
 	if l.off {
-		return g.layout.purged(), 0, nil
+		return g.layout.purged(), nil
 	}
 	g.flushing.Lock()
 	defer g.flushing.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if g.number != l.generation {
-		return nil, 0, context.Canceled // an install is about to interrupt the purge
+		return nil, context.Canceled // an install is about to interrupt the purge
 	}
 	file, err := l.content()
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	sum, ranges, ok := parsePurges(file, g.number)
 	if sum.all || !ok {
 		ranges = append(ranges, g.layout.purged()...)
 	}
-	return ranges, l.size, nil
+	l.taken = l.size
+	return ranges, nil
 }
 
-// drop removes the bytes that read has returned.
-func (l *purgeLog) drop(generation uint64, size int64) error {
+// giveBack leaves what was taken and not dropped to the next purge.
+func (l *purgeLog) giveBack() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.taken = 0
+}
+
+// drop removes the ranges that were taken.
+func (l *purgeLog) drop(generation uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.off || generation != l.generation {
@@ -253,7 +296,8 @@ func (l *purgeLog) drop(generation uint64, size int64) error {
 	if err != nil {
 		return err
 	}
-	rest := bytes.Clone(file[min(size, int64(len(file))):])
+	rest := bytes.Clone(file[min(l.taken, int64(len(file))):])
+	l.taken = 0
 	if len(rest) == 0 {
 		rest = new(purgeRecord).encode(generation)
 	}

@@ -96,6 +96,7 @@ func (in *Incoming) build() error {
 	if err != nil {
 		return fail(err)
 	}
+	g.compactions.start()
 	if err := errors.Join(g.plantedLoss(), g.markInstalled(in.header.record)); err != nil {
 		return errors.Join(fail(err), g.close(false))
 	}

@@ -1,145 +1,238 @@
 package engine
 
 import (
-	"bytes"
+	"bufio"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"unsafe"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Filling a filter reads all keys of its table, which takes minutes in a large store. So Close saves the filters, and
-// the next Open takes them and removes the file. It is only a cache: whatever is wrong with it, they are filled anew.
+// The file FILTERS (filterlog.go) begins with an image of the filters:
 //
-//	savedVersion u64  SHA-256 of the record of the last commit
+//	savedVersion u64  SHA-256 of the record of the last commit in the database
 //	for each filter:  table u64  room u64  number of parts u64
 //	                  for each part: bytes u64  those bytes
-//	noTable u64  CRC-32C of all before, u32
+//	noTable u64  checksum u32
 //
+// Each later flush appends:
+//
+//	SHA-256 of the record of its last commit
+//	for each filter of the image:  number of hashes u64  those hashes, each u64
+//	checksum u32
+//
+// A checksum is the CRC-32C of all before it but the other checksums, so it also shows that a flush is missing.
 // Integers have the machine's byte order, like the parts, so a machine with another one sees another version.
+// Former versions read only the image, which they refuse after a later flush, and remove the file.
 
 const (
-	savedFiltersName = "FILTERS"
-	// savedVersion changes with the format, with filterHash, and with the bits that a hash sets.
+	// savedVersion changes with the format of the image, with filterHash, and with the bits that a hash sets.
 	savedVersion uint64 = 1
 	noTable      uint64 = allTables
+	// savedBufferBytes is how much is read or written at once.
+	savedBufferBytes = 64 << 10
 )
 
 var errFiltersDiffer = errors.New("they are of another state or version, or need more memory than there is")
+
+var native = binary.NativeEndian
+
+// savedFilters describes the file up to some byte.
+type savedFilters struct {
+	// tables are those that the image has a filter of.
+	tables           []byte
+	imageBytes, size int64
+	sum              uint32
+}
+
+// hashBytes returns the size of what follows the image.
+func (s *savedFilters) hashBytes() int64 { return s.size - s.imageBytes }
+
+// Write implements io.Writer. It takes the next bytes of the file.
+func (s *savedFilters) Write(p []byte) (int, error) {
+	s.size += int64(len(p))
+	s.sum = crc32.Update(s.sum, castagnoli, p)
+	return len(p), nil
+}
+
+// seal takes the next bytes of the file, and appends the checksum to them.
+func (s *savedFilters) seal(b []byte) []byte {
+	_, _ = s.Write(b) // never fails
+	s.size += crc32.Size
+	return native.AppendUint32(b, s.sum)
+}
+
+// verify reads a checksum.
+func (s *savedFilters) verify(file io.Reader) error {
+	var sum uint32
+	if err := binary.Read(file, native, &sum); err != nil {
+		return err
+	}
+	if sum != s.sum {
+		return errors.New("their checksum is wrong")
+	}
+	s.size += crc32.Size
+	return nil
+}
 
 func (p filterPart) bytes() []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(p))), len(p)*filterBlockBytes)
 }
 
-func savedHeader(record []byte) []byte {
-	hash := sha256.Sum256(record)
-	return append(binary.NativeEndian.AppendUint64(nil, savedVersion), hash[:]...)
+// filterImage is a complete filter at one moment. The writer may set more bits in its parts, which does no harm.
+type filterImage struct {
+	table byte
+	room  int
+	bytes int64
+	parts []filterPart
 }
 
-// saveFilters is called when all commits are on the disk, and nothing adds to a filter any more.
-func (g *generation) saveFilters(record []byte) {
-	path := g.fs.PathJoin(g.dir, savedFiltersName)
-	file, err := g.fs.Create(path, vfs.WriteCategoryUnspecified)
-	if err == nil {
-		err = errors.Join(g.filters.write(file, record), file.Close())
-	}
-	if err != nil {
-		_ = g.fs.Remove(path) // or the next start does
-		g.events.log.Warn("cannot save the filters; the next start fills them anew", "error", err)
-	}
-}
-
-// write leaves out a crowded filter. That may have many deleted keys, which only filling it anew takes out.
-func (f *filters) write(to io.Writer, record []byte) error {
-	pieces := [][]byte{savedHeader(record)}
-	number := func(n uint64) { pieces = append(pieces, binary.NativeEndian.AppendUint64(nil, n)) }
+// images leaves out a crowded filter. That may have many deleted keys, which only filling it anew takes out.
+func (f *filters) images() (images []filterImage) {
 	for table, filter := range f.byTable {
-		if filter == nil || filter.completed.Load() == 0 || filter.off.Load() || filter.crowded {
+		if filter == nil || filter.completed.Load() == 0 {
 			continue
 		}
-		parts := *filter.parts.Load()
-		number(uint64(table))
-		number(uint64(filter.room))
-		number(uint64(len(parts)))
-		for _, part := range parts {
-			number(uint64(len(part.bytes())))
-			pieces = append(pieces, part.bytes())
+		filter.adding.Lock()
+		if !filter.off.Load() && !filter.crowded {
+			images = append(images, filterImage{byte(table), filter.room, filter.bytes, *filter.parts.Load()})
 		}
+		filter.adding.Unlock()
 	}
-	number(noTable)
-	sum := crc32.New(castagnoli)
-	for _, piece := range pieces {
-		// The checksum comes first, because a file may change what it is given.
-		if _, err := io.MultiWriter(sum, to).Write(piece); err != nil {
-			return err
-		}
-	}
-	return binary.Write(to, binary.NativeEndian, sum.Sum32())
+	return images
 }
 
-// openFilters returns the filters that were saved with the record of the last commit, or else empty ones.
-func (g *generation) openFilters(record []byte, limit int64) (*filters, error) {
-	f := newFilters(g.layout.Tables, limit)
-	path := g.fs.PathJoin(g.dir, savedFiltersName)
-	file, err := g.fs.Open(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return f, nil
+// writeImages begins the file of a database whose last commit has the record.
+func writeImages(file io.Writer, images []filterImage, record []byte) (*savedFilters, error) {
+	saved := new(savedFilters)
+	// The checksum comes first, because a file may change what it is given.
+	to := io.MultiWriter(saved, file)
+	state := sha256.Sum256(record)
+	b := append(native.AppendUint64(nil, savedVersion), state[:]...)
+	for _, image := range images {
+		saved.tables = append(saved.tables, image.table)
+		b = native.AppendUint64(b, uint64(image.table))
+		b = native.AppendUint64(b, uint64(image.room))
+		b = native.AppendUint64(b, uint64(len(image.parts)))
+		for _, part := range image.parts {
+			b = native.AppendUint64(b, uint64(len(part))*filterBlockBytes)
+			for i := range part {
+				if b = part[i].appendTo(b); len(b) < savedBufferBytes {
+					continue
+				}
+				if _, err := to.Write(b); err != nil {
+					return nil, err
+				}
+				b = b[:0]
+			}
+		}
 	}
-	if err == nil {
-		err = errors.Join(f.read(file, record), file.Close())
-	}
-	if err != nil {
-		g.events.log.Info("the saved filters are not used; they are filled anew", "file", path, "reason", err)
-		f = newFilters(g.layout.Tables, limit)
-	}
-	// The file lacks the keys of the next commit, and two commits may have the same record.
-	if err := g.fs.Remove(path); err != nil {
-		return nil, fmt.Errorf("remove the saved filters: %w", err)
-	}
-	return f, syncDir(g.fs, g.dir)
+	_, err := file.Write(saved.seal(native.AppendUint64(b, noTable)))
+	saved.imageBytes = saved.size
+	return saved, err
 }
 
-// read fills new filters. They are of no use after an error.
-func (f *filters) read(file io.Reader, record []byte) error {
-	sum := crc32.New(castagnoli)
-	from := io.TeeReader(file, sum)
-	want := savedHeader(record)
-	header := make([]byte, len(want))
-	if _, err := io.ReadFull(from, header); err != nil {
-		return err
+func (block *filterBlock) appendTo(b []byte) []byte {
+	for i := range block {
+		b = native.AppendUint64(b, block[i].Load())
 	}
-	if !bytes.Equal(header, want) {
-		return errFiltersDiffer
+	return b
+}
+
+// addFlush returns what the flush of a memtable appends to the file.
+func (s *savedFilters) addFlush(m *memtable) []byte {
+	size := sha256.Size + crc32.Size
+	for _, table := range s.tables {
+		count, _ := m.sections[table].names()
+		size += 8 * (1 + int(count))
 	}
+	state := sha256.Sum256(m.last.Load().record)
+	b := append(make([]byte, 0, size), state[:]...)
+	for _, table := range s.tables {
+		count, name := m.sections[table].names()
+		if s.plantedLostHashes() {
+			count = 0
+		}
+		b = native.AppendUint64(b, uint64(count))
+		for number := range count {
+			b = native.AppendUint64(b, filterHash(name(number)))
+		}
+	}
+	return s.seal(b)
+}
+
+// read fills new filters from the file, up to the commit with the record. They are of no use after an error.
+func (f *filters) read(file io.Reader, record []byte) (*savedFilters, error) {
+	file = bufio.NewReaderSize(file, savedBufferBytes)
+	saved := new(savedFilters)
+	from := io.TeeReader(file, saved)
+	var version uint64
+	if err := binary.Read(from, native, &version); err != nil {
+		return nil, err
+	}
+	if version != savedVersion {
+		return nil, errFiltersDiffer
+	}
+	var state [sha256.Size]byte
+	for want := sha256.Sum256(record); state != want; {
+		_, err := io.ReadFull(from, state[:])
+		switch {
+		case errors.Is(err, io.EOF):
+			err = errFiltersDiffer
+		case err != nil:
+		case saved.imageBytes == 0:
+			saved.tables, err = f.readImages(from)
+			saved.imageBytes = saved.size + crc32.Size
+		default:
+			err = f.readHashes(from, saved.tables)
+		}
+		if err == nil {
+			err = saved.verify(file)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return saved, nil
+}
+
+// readImages returns the tables whose filters it has read.
+func (f *filters) readImages(from io.Reader) (tables []byte, err error) {
 	for {
 		var table uint64
-		if err := binary.Read(from, binary.NativeEndian, &table); err != nil {
-			return err
-		}
-		if table >= noTable {
-			break
+		if err := binary.Read(from, native, &table); err != nil || table >= noTable {
+			return tables, err
 		}
 		filter := f.of(byte(table))
 		if filter == nil || filter.off.Load() {
-			return errFiltersDiffer
+			return nil, errFiltersDiffer
 		}
 		if err := filter.read(from); err != nil {
-			return err
+			return nil, err
 		}
 		filter.completed.Store(f.completed.Add(1))
+		tables = append(tables, byte(table))
 	}
-	var saved uint32
-	if err := binary.Read(file, binary.NativeEndian, &saved); err != nil {
-		return err
-	}
-	if saved != sum.Sum32() {
-		return errors.New("their checksum is wrong")
+}
+
+// readHashes adds the hashes of one flush.
+func (f *filters) readHashes(from io.Reader, tables []byte) error {
+	hashes := make([]uint64, hashesAtATime)
+	for _, table := range tables {
+		var left uint64
+		if err := binary.Read(from, native, &left); err != nil {
+			return err
+		}
+		for left > 0 {
+			some := hashes[:min(left, hashesAtATime)]
+			if err := binary.Read(from, native, some); err != nil {
+				return err
+			}
+			f.of(table).addAll(some)
+			left -= uint64(len(some))
+		}
 	}
 	return nil
 }
@@ -147,8 +240,11 @@ func (f *filters) read(file io.Reader, record []byte) error {
 // read replaces the parts of a new filter. It allocates only what the limits allow, whatever the file says.
 func (f *keyFilter) read(from io.Reader) error {
 	var head struct{ Room, Parts uint64 }
-	if err := binary.Read(from, binary.NativeEndian, &head); err != nil {
+	if err := binary.Read(from, native, &head); err != nil {
 		return err
+	}
+	if head.Parts == 0 {
+		return errFiltersDiffer
 	}
 	f.free.Add(f.bytes)
 	f.bytes = 0
@@ -156,7 +252,7 @@ func (f *keyFilter) read(from io.Reader) error {
 	var parts []filterPart
 	for range head.Parts {
 		var size int64
-		if err := binary.Read(from, binary.NativeEndian, &size); err != nil {
+		if err := binary.Read(from, native, &size); err != nil {
 			return err
 		}
 		if size < filterBlockBytes || size > f.limit-f.bytes || f.take(size, size) == 0 {

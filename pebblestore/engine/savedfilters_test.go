@@ -1,14 +1,11 @@
 package engine
 
 import (
-	"bytes"
 	"fmt"
 	"io"
-	"syscall"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
-	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
 const savedKeys = 2000
@@ -79,11 +76,8 @@ func contentOf(t *testing.T, fsys FS, path string) []byte {
 
 func TestFiltersOutlastAStop(t *testing.T) {
 	t.Parallel()
-	o, saved := largeStore(t)
+	o, _ := largeStore(t)
 	db := expectSavedKeys(t, o, 2, savedKeys)
-	if _, err := o.FS.Stat(saved); err == nil {
-		t.Error("a crash would leave the saved filters behind")
-	}
 	commitSavedKeys(t, db, 3, savedKeys, savedKeys+200)
 	mustClose(t, db)
 	db = expectSavedKeys(t, o, 2, savedKeys+200)
@@ -106,60 +100,6 @@ func TestFiltersOfAnEarlierStateAreNotUsed(t *testing.T) {
 	}
 	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
 	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200)) // nor are filters saved that lack keys
-}
-
-// The disk fills up before the file, in its header, and after its first filter.
-func TestAStopOnAFullDiskSavesNoFilters(t *testing.T) {
-	t.Parallel()
-	for _, room := range []int{0, 1, 8} {
-		o, saved := largeStore(t)
-		left := room
-		filling := o
-		filling.FS = errorfs.Wrap(o.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
-			if op.Path != saved || (op.Kind != errorfs.OpCreate && op.Kind != errorfs.OpFileWrite) {
-				return nil
-			}
-			left--
-			if left < 0 {
-				return syscall.ENOSPC
-			}
-			return nil
-		}))
-		db := expectSavedKeys(t, filling, 2, savedKeys)
-		commitSavedKeys(t, db, 3, savedKeys, savedKeys+200)
-		mustClose(t, db)
-		if _, err := o.FS.Stat(saved); err == nil || left >= 0 {
-			t.Errorf("with room for %d operations, of which %d are left, the file is there: %v", room, left, err == nil)
-		}
-		mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200))
-	}
-}
-
-func TestDamagedFiltersAreRefused(t *testing.T) {
-	t.Parallel()
-	fresh := func() *filters { return newFilters(testLayout().Tables, 4<<10) }
-	f := fresh()
-	for i := range 500 {
-		f.of(tableFilteredHashed).add(filterHash([]byte(savedKey(i))))
-	}
-	f.of(tableFilteredHashed).completed.Store(1)
-	var file bytes.Buffer
-	if err := f.write(&file, recordOf(1)); err != nil {
-		t.Fatal(err)
-	}
-	whole := file.Bytes()
-	if err := fresh().read(bytes.NewReader(whole), recordOf(1)); err != nil {
-		t.Fatal(err)
-	}
-	for at := range whole {
-		flipped := bytes.Clone(whole)
-		flipped[at] ^= 1 << (at % 8)
-		for _, damaged := range [][]byte{flipped, whole[:at]} {
-			if fresh().read(bytes.NewReader(damaged), recordOf(1)) == nil {
-				t.Fatalf("damage at byte %d of %d is not noticed", at, len(whole))
-			}
-		}
-	}
 }
 
 // Saved filters would deny keys that exist if other bits stood for them.

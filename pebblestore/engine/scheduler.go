@@ -24,9 +24,9 @@ type scheduler struct {
 	asking    sync.WaitGroup
 
 	// mu guards the fields below. Pebble holds its own lock while it calls TrySchedule.
-	mu      sync.Mutex
-	on      bool
-	running int
+	mu        sync.Mutex
+	on, ended bool
+	running   int
 }
 
 func newScheduler(p *pace) *scheduler {
@@ -41,6 +41,7 @@ func (s *scheduler) compact(ctx context.Context, db *pebble.DB, r Range) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	s.start()
 	start, end := bytes.Clone(r.Start), bytes.Clone(r.End)
 	done := make(chan error, 1)
 	s.asking.Go(func() { done <- db.Compact(s.manual, start, end, false) })
@@ -52,11 +53,14 @@ func (s *scheduler) compact(ctx context.Context, db *pebble.DB, r Range) error {
 	}
 }
 
-// start is called when Open has returned.
+// start may be called once Pebble's Open has returned. Only the first call before Unregister has an effect.
 func (s *scheduler) start() {
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.on || s.ended {
+		return
+	}
 	s.on = true
-	s.mu.Unlock()
 	s.granting.Go(func() {
 		for {
 			select {
@@ -103,6 +107,7 @@ func (s *scheduler) Register(_ int, db pebble.DBForCompaction) { s.db = db }
 func (s *scheduler) Unregister() {
 	s.mu.Lock()
 	s.on = false
+	s.ended = true
 	s.mu.Unlock()
 	s.stopOnce.Do(func() { close(s.stop) })
 	s.granting.Wait()

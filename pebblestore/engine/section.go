@@ -48,6 +48,8 @@ type section interface {
 	iterate(end place, far bool) sectionIterator
 	// index finds keys, or the prefixes of series, by their hashes.
 	index() *hashIndex
+	// names returns how many of those there are, and a function that returns the one with a number.
+	names() (count uint32, name func(number uint32) []byte)
 	// size returns the memory of the section in bytes, without the arena.
 	size() int
 }

@@ -57,6 +57,8 @@ func newSeriesSection(a *arena, seed maphash.Seed, filter *keyFilter) *seriesSec
 
 func (s *seriesSection) index() *hashIndex { return &s.byPrefix }
 
+func (s *seriesSection) names() (uint32, func(uint32) []byte) { return s.all.len(), s.prefixOf }
+
 func (s *seriesSection) size() int {
 	return s.byPrefix.size() + int(s.all.len()+pageItems-1)/pageItems*pageItems*24
 }

@@ -52,22 +52,6 @@ func (s *sweep) run(ctx context.Context, ranges []Range) error {
 	return nil
 }
 
-// joinRanges sorts ranges, and joins those that overlap or touch.
-func joinRanges(ranges []Range) []Range {
-	slices.SortFunc(ranges, func(a, b Range) int { return bytes.Compare(a.Start, b.Start) })
-	joined := ranges[:0]
-	for _, r := range ranges {
-		last := len(joined) - 1
-		switch {
-		case last < 0 || bytes.Compare(joined[last].End, r.Start) < 0:
-			joined = append(joined, r)
-		case bytes.Compare(joined[last].End, r.End) < 0:
-			joined[last].End = r.End
-		}
-	}
-	return joined
-}
-
 // nextWindow cuts the ranges behind the first table of the lowest level that has some of them.
 func (s *sweep) nextWindow(ranges []Range) (window, rest []Range, err error) {
 	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(ranges[0].Start, ranges[len(ranges)-1].End))
