@@ -114,6 +114,9 @@ type Config struct {
 	// SnapshotInterval is the shortest time between two snapshots. A node takes one when it wants to
 	// cut its log, and looks at that after up to twice this time.
 	SnapshotInterval time.Duration
+	// SnapshotBytes is how many bytes of new entries are worth a snapshot; less than 16 MiB means that much. Until
+	// then the log stays beyond a TrailingTime of a minute or more, but not beyond TrailingBytes.
+	SnapshotBytes uint64
 	// TrailingTime is how long a follower can be away and still catch up from the log alone.
 	// TrailingBytes limits the log that is kept for it.
 	TrailingTime  time.Duration

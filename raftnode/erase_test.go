@@ -77,6 +77,7 @@ func testSnapshotsOnlyCutTheLog(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 1, func(cfg *Config) {
 		calm(cfg)
 		cfg.TrailingTime = shortTrailing
+		cfg.SnapshotBytes = worthBytes + 1<<20
 	})
 	node := c.leader()
 	durable := node.machine.DurableIndex()
@@ -91,6 +92,12 @@ func testSnapshotsOnlyCutTheLog(t *testing.T) {
 	}
 	large := strings.Repeat("x", 400<<10)
 	for range worthBytes/len(large) + 1 {
+		c.propose(large)
+	}
+	if quiet(5); node.machine.DurableIndex() != durable {
+		t.Error("the node has taken a snapshot before SnapshotBytes")
+	}
+	for range 3 {
 		c.propose(large)
 	}
 	quiet(1)

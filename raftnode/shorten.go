@@ -22,7 +22,7 @@ import (
 const (
 	// trailingEntries is how many entries stay whatever their age, until they are erased.
 	trailingEntries = 64
-	// worthBytes of new entries are worth a snapshot. Fewer would hardly ever free a segment.
+	// worthBytes is the least Config.SnapshotBytes. Fewer would hardly ever free a segment.
 	worthBytes = 16 << 20
 	// A Config.TrailingTime below shortTrailing asks for a short log, which is then cut whatever that frees.
 	shortTrailing = time.Minute
@@ -42,7 +42,7 @@ type compactor struct {
 
 // shortenLog runs until the node stops.
 func (c *compactor) shortenLog() {
-	worth := min(worthBytes, c.cfg.TrailingBytes)
+	worth := min(max(worthBytes, c.cfg.SnapshotBytes), c.cfg.TrailingBytes)
 	if c.cfg.TrailingTime < shortTrailing {
 		worth = 0
 	}

@@ -42,8 +42,8 @@ func (d *disk) resume() uint64 { return d.reserve + d.reserve/2 }
 func (d *disk) least() uint64 { return d.reserve / 4 }
 
 // A disk is nearly full if less than tight times the reserve is free. The space in between is for
-// trims, and for the compactions that reclaim their space but first need some: with default
-// settings, the new tables of a store take up to 512 MiB.
+// trims, and for the compactions that reclaim their space but first need some: with a memtable
+// of 20 MiB, the new tables of a store take up to 512 MiB.
 const tight = 3
 
 // short returns an error if the disk is nearly full, and nil otherwise. A disk that was nearly full

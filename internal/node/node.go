@@ -149,6 +149,7 @@ func (n *Node) serve(ctx context.Context) (full bool, err error) {
 		}
 	})
 	background.Go(func() { n.makeRoom(stopping, p) })
+	background.Go(func() { compactAfterReplay(stopping, p.Raft.Ready, p.Store.StartCompactions) })
 	select {
 	case <-ctx.Done():
 		n.setReason(errors.New("stopping"))

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -98,6 +99,7 @@ func StoreDir(dataDir string) string { return filepath.Join(dataDir, "store") }
 
 func (n *Node) storeOptions() pebblestore.Options {
 	options := n.cfg.Store
+	options.DeferCompactions = true // until compactAfterReplay
 	if options.Logger == nil {
 		options.Logger = n.logger.With("floor", "pebblestore")
 	}
@@ -114,6 +116,10 @@ func (n *Node) storeOptions() pebblestore.Options {
 	return options
 }
 
+// memtablesPerSnapshot is the log between two snapshots, in memtables. A snapshot flushes one that is not full, and
+// compactions cost as much for that as for a full one.
+const memtablesPerSnapshot = 4
+
 // RaftConfig returns the configuration of Raft for parts that are open up to the state machine. Commands that
 // work on a stopped node open those themselves.
 func (n *Node) RaftConfig(p *Parts) raftnode.Config {
@@ -122,6 +128,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 	cfg.Machine = p.Machine
 	cfg.Watched = append(p.Machine.Meters(), cfg.Watched...)
 	cfg.Steps = p.Machine.Steps
+	cfg.SnapshotBytes = cmp.Or(cfg.SnapshotBytes, memtablesPerSnapshot*uint64(n.cfg.Store.MemtableBytes))
 	cfg.Levels = raftnode.Levels{
 		Supported: fsm.Level, InForce: p.Machine.Level,
 		Raise:     func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },

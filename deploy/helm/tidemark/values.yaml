@@ -32,7 +32,7 @@ tls:
 # Runs without TLS, and lets anybody who reaches a pod read and delete everything.
 insecure: false
 
-# Flags of `tidemark serve`; any other one can be added. These values are its defaults, but id-filter,
+# Flags of `tidemark serve`; any other one can be added. These values are its defaults, but id-filter, store-buffer,
 # store-cache and store-heads fit the memory that resources asks for. Set those to null, and a node sizes them by its
 # limit of memory.
 server:

@@ -48,6 +48,11 @@ func TestDeploymentsKnowTheDefaults(t *testing.T) {
 		}
 		delete(values.Server, name)
 	}
+	// The chart's request of memory has room for the least memtable.
+	if got := values.Server["store-buffer"]; got != "20MiB" {
+		t.Errorf("the chart has store-buffer: %s", got)
+	}
+	delete(values.Server, "store-buffer")
 	for name, value := range values.Server {
 		if flag := serve.Flag(name); flag == nil || flag.DefValue != value {
 			t.Errorf("the chart has %s: %s, and the flag is %+v", name, value, flag)

@@ -56,6 +56,9 @@ func serveCommand(a *app) *cobra.Command {
 			if err := checkS3Flags(a, cmd.Flags(), cfg.Archive.Location); err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("store-buffer") {
+				cfg.GrowStoreBuffer()
+			}
 			cfg.Version = a.version
 			cfg.Security.ClientFlags = a.global.credentials.given()
 			logger, err := a.logger()
@@ -180,6 +183,7 @@ func registerLimits(flags *pflag.FlagSet, cfg *server.Config) {
 	} {
 		flags.Lookup(name).DefValue = fmt.Sprintf("1/%d of the memory", share)
 	}
+	flags.Lookup("store-buffer").DefValue = fmt.Sprintf("1/%d of the memory, 20MiB to 160MiB", server.BufferShare)
 	registerEraseWithin(flags, &cfg.EraseWithin, "the node")
 	flags.Var((*byteSize)(&cfg.DiskReserve), "disk-reserve",
 		"free disk space below which the node stops serving until there is more; 0 to disable")

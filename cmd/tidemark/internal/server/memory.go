@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -11,17 +13,19 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
 	"tidemark/internal/archive"
+	"tidemark/internal/node"
 	"tidemark/pebblestore"
 )
 
 // The default of each cache is one of so many parts of the memory. Together with the garbage collector's share, all
-// caches take less than a third. The rest is for calls, and for the kernel's cache of the tables.
+// caches take about a third. The rest is for calls, and for the kernel's cache of the tables.
 const (
 	CacheShare  = 16
 	HeadsShare  = 8
 	FilterShare = 128
-	// bufferShare only lowers the default on a small machine: a larger memtable takes longer to rebuild.
-	bufferShare = 32
+	BufferShare = 64
+	// leastBufferShare lowers the store's own default on a small machine.
+	leastBufferShare = 32
 	// archiveShare does the same for the cache of the archive, which serves only those who page through old messages.
 	archiveShare = 64
 )
@@ -47,8 +51,38 @@ func (c *Config) fitMemory(memory uint64) {
 	c.StoreCache = part(CacheShare)
 	c.StoreHeads = part(HeadsShare)
 	c.IDFilter = part(FilterShare)
-	c.StoreBuffer = min(uint64(pebblestore.DefaultOptions().MemtableBytes), part(bufferShare))
+	c.StoreBuffer = min(uint64(pebblestore.DefaultOptions().MemtableBytes), part(leastBufferShare))
 	c.Archive.Cache = min(archive.DefaultCacheBytes, part(archiveShare))
+}
+
+const (
+	// largestDefaultBuffer bounds the replay after a crash.
+	largestDefaultBuffer = 160 << 20
+	// Each page seeks in the tables of the last flushes, so the block cache needs the size of cachedBuffers memtables.
+	cachedBuffers = 4
+	// A merge of those tables needs room on the disk, and so does the log between two snapshots.
+	freeDiskBuffers = 32
+)
+
+// GrowStoreBuffer raises StoreBuffer as far as the memory, StoreCache and the free space at DataDir allow. Call it
+// when those are set, unless the operator has chosen a size. Larger flushes leave compactions less to rewrite.
+func (c *Config) GrowStoreBuffer() { c.growStoreBuffer(memoryOfMachine(), freeSpaceAt(c.DataDir)) }
+
+func (c *Config) growStoreBuffer(memory, freeDisk uint64) {
+	fits := min(largestDefaultBuffer, memory/BufferShare, c.StoreCache/cachedBuffers, freeDisk/freeDiskBuffers)
+	c.StoreBuffer = max(c.StoreBuffer, fits&^(1<<20-1))
+}
+
+// freeSpaceAt returns the free bytes for a directory, which need not exist yet. An unknown amount is no limit.
+func freeSpaceAt(dir string) uint64 {
+	for ; ; dir = filepath.Dir(dir) {
+		if free, err := node.VolumeOf(dir).Free(); err == nil {
+			return free
+		}
+		if dir == filepath.Dir(dir) {
+			return math.MaxUint64
+		}
+	}
 }
 
 // cacheUse is what a store has counted of its caches.

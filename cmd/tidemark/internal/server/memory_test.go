@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"log/slog"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -25,6 +26,32 @@ func TestCachesFollowTheMemory(t *testing.T) {
 		if got := fmt.Sprint(c.StoreCache>>20, c.StoreBuffer>>20, c.StoreHeads>>20, c.IDFilter>>20); got != want {
 			t.Errorf("with %d MiB: %s MiB; want %s", memory>>20, got, want)
 		}
+	}
+}
+
+func TestBufferFollowsMemoryCacheAndDisk(t *testing.T) {
+	t.Parallel()
+	for _, mib := range []struct{ memory, cache, disk, want uint64 }{
+		{256, 16, 1e6, 8},
+		{1024, 64, 1e6, 20},
+		{1024, 512, 1e6, 20},
+		{4096, 256, 1e6, 64},
+		{65536, 4096, 1e6, 160},
+		{65536, 200, 1e6, 50},
+		{65536, 0, 1e6, 20},
+		{65536, 4096, 1024, 32},
+		{65536, 4096, 0, 20},
+	} {
+		var c Config
+		c.fitMemory(mib.memory << 20)
+		c.StoreCache = mib.cache << 20
+		c.growStoreBuffer(mib.memory<<20, mib.disk<<20)
+		if c.StoreBuffer != mib.want<<20 {
+			t.Errorf("%+v: %d bytes", mib, c.StoreBuffer)
+		}
+	}
+	if free := freeSpaceAt(t.TempDir() + "/not/yet"); free == 0 || free == math.MaxUint64 {
+		t.Errorf("a new directory has %d bytes free", free)
 	}
 }
 

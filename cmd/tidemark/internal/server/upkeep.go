@@ -40,6 +40,7 @@ func (u *upkeep) Describe(out chan<- *prometheus.Desc) {
 func (u *upkeep) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(erasurePending, gauge, u.parts.ErasurePending().Seconds())
 	out <- prometheus.MustNewConstMetric(erasureDeadline, gauge, u.cfg.eraseWithin().Seconds())
+	out <- prometheus.MustNewConstMetric(memoryLimit, gauge, float64(u.cfg.StoreBuffer), "--store-buffer")
 	for _, c := range caches {
 		short := 0.0
 		if u.shortages.has(c.flag) {
