@@ -209,22 +209,33 @@ func TestFiltersOfAnotherStateWithTheSameRecord(t *testing.T) {
 	}
 }
 
-// The filters grow, get crowded and are given up while their hashes are logged.
+// The filters grow, get crowded and are given up while their hashes are logged. The first image stays.
 func TestLoggedFiltersOutgrowTheirMemory(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		fs := crashfs.New()
-		o := loggingOptions(t, fs)
-		o.FilterBytes = 512
+		var images atomic.Int32
+		o := loggingOptions(t, errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Kind == errorfs.OpCreate && strings.HasSuffix(op.Path, nextFiltersName) && images.Add(1) > 1 {
+				return syscall.ENOSPC
+			}
+			return nil
+		})))
+		o.FilterBytes = 1 << 10
 		db := open(t, o)
+		synctest.Wait()
 		defer mustClose(t, db)
 		const step = 4
 		for index := step; !db.generation.filters.of(tableFilteredHashed).off.Load(); index += step {
 			commitSavedKeys(t, db, uint64(index), (index-step)*flushedKeys, index*flushedKeys)
 			mustSync(t, db)
+			synctest.Wait()
 			o.FS = fs.Copy()
 			crashed, _ := reopen(t, o)
 			mustClose(t, crashed)
+		}
+		if images.Load() < 2 {
+			t.Error("the hashes have not outgrown an image")
 		}
 	})
 }

@@ -38,7 +38,7 @@ var settings = map[string][]string{
 	"docs/overload.md":   {"50 ms", "100 ms", "1.5 seconds", "5 seconds", "10 seconds", "500 TLS handshakes a second", "250 times a second"},
 	"docs/search.md":     {"200 ms", "10 seconds", "30 seconds"},
 	"docs/security.md":   {"30 seconds", "500 handshakes a second"},
-	"docs/sizing.md":     {"15 GETs a second"},
+	"docs/sizing.md":     {"15 GETs a second", "5 s"},
 	"docs/upgrading.md":  {"1ms", "5ms"},
 }
 
