@@ -18,6 +18,9 @@ const (
 	appendCredit = 1 + planCredit
 	// maxCredit is a few runs. It makes up for a short delay, but the appends between two rounds start no burst.
 	maxCredit = 4000
+	// Each request has the node count as busy for busyFor longer, up to maxRest from now. So a gap between two bursts
+	// does not pass for an idle node, and a few requests at night hold up little.
+	busyFor = 5 * time.Millisecond
 	// creditPoll is how often a rest looks at the appends.
 	creditPoll = 5 * time.Millisecond
 )
@@ -32,6 +35,7 @@ type movePace struct {
 	credit float64
 	// asked and appended are the last values of the counters in options.
 	asked, appended uint64
+	busyUntil       time.Time
 }
 
 // planned counts a plan that took so long, and its move.
@@ -53,9 +57,8 @@ func (p *movePace) rest(ctx context.Context) {
 	if p.worked < workBeforeRest/10 {
 		return
 	}
-	if asked := p.options.Asked(); asked != p.asked {
+	if p.busy() {
 		share := time.Duration(p.options.Share)
-		p.asked = asked
 		end := time.Now().Add(min(maxRest, p.worked*(100-share)/share))
 		for !p.paid() && time.Now().Before(end) && ctx.Err() == nil {
 			pause.For(ctx, min(creditPoll, time.Until(end)))
@@ -63,6 +66,16 @@ func (p *movePace) rest(ctx context.Context) {
 	}
 	p.worked = 0
 	p.credit = max(0, p.credit)
+}
+
+// busy reports whether clients have asked for something since the last call, or for much shortly before.
+func (p *movePace) busy() bool {
+	asked := p.options.Asked()
+	requests := min(asked-p.asked, uint64(maxRest/busyFor))
+	left := min(maxRest, max(0, time.Until(p.busyUntil))+time.Duration(requests)*busyFor)
+	p.asked = asked
+	p.busyUntil = time.Now().Add(left)
+	return left > 0
 }
 
 // paid adds the newest appends to the credit, and reports whether that covers the work.

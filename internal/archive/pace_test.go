@@ -36,14 +36,16 @@ func (b distantBucket) Put(ctx context.Context, name string, content io.Reader, 
 func TestArchivingKeepsUpWithTheAppends(t *testing.T) {
 	for name, c := range map[string]struct {
 		share int
-		delay time.Duration
+		// gap is the time between two bursts of requests.
+		delay, gap time.Duration
 		// All three are messages a second.
 		appends, least, most uint64
 	}{
-		"by default":            {appends: 1600, least: 1600, most: 2100},
-		"with a distant bucket": {appends: 1600, least: 1600, most: 2100, delay: 125 * time.Millisecond},
-		"with half the share":   {appends: 1600, least: 800, most: 1100, share: 10},
-		"beside reads alone":    {least: 100, most: 300},
+		"by default":             {appends: 1600, least: 1600, most: 2100},
+		"with a distant bucket":  {appends: 1600, least: 1600, most: 2100, delay: 125 * time.Millisecond},
+		"with appends in bursts": {appends: 1600, least: 1600, most: 2100, gap: 100 * time.Millisecond},
+		"with half the share":    {appends: 1600, least: 800, most: 1100, share: 10},
+		"beside reads alone":     {least: 100, most: 300},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, n *node) {
@@ -55,7 +57,7 @@ func TestArchivingKeepsUpWithTheAppends(t *testing.T) {
 				cfg := archive.Config{Grace: grace, Bucket: distantBucket{n.bucket, c.delay}}
 				a := archive.New(cfg, n.store, n, slog.New(slog.DiscardHandler))
 				begun := time.Now()
-				millis := func() uint64 { return uint64(time.Since(begun).Milliseconds()) }
+				millis := func() uint64 { return uint64(time.Since(begun).Truncate(c.gap).Milliseconds()) }
 				ended := housekeeping.New(housekeeping.Options{
 					Node: busyNode{n}, Store: n.store, Archive: a, Share: c.share,
 					Asked: millis, Appended: func() uint64 { return millis() * c.appends / 1000 },

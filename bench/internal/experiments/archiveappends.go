@@ -38,6 +38,9 @@ type appendRounds struct {
 	readers             *client.Client
 	// refused counts the reads of a load that the archive could not serve.
 	refused atomic.Int64
+	// appended counts the appends since the last status that steady has noted, and between has those before it.
+	appended atomic.Int64
+	between  int64
 }
 
 // appends compares appends at half load while a backlog is archived, and while the bucket hangs, with those while the
@@ -114,6 +117,7 @@ func (r *appendRounds) append(ctx context.Context, _ int) error {
 		Timeline: r.live.timeline(n), ID: tidemark.MessageID(uuid.NewString()), Sender: sender(n), Type: "text",
 		Payload: r.texts[rand.IntN(len(r.texts))], ClientTime: time.Now(),
 	})
+	r.appended.Add(1)
 	return err
 }
 
@@ -128,6 +132,7 @@ func (r *appendRounds) steady(ctx context.Context, read *history) (moved float64
 	note := func(status **pb.GetArchiveStatusResponse) func() error {
 		return func() (err error) {
 			*status, err = r.status(ctx)
+			r.between = r.appended.Swap(0)
 			return err
 		}
 	}
@@ -166,7 +171,7 @@ func (r *appendRounds) archiving(ctx context.Context, t *suite.Turn) error {
 		return errors.New("the backlog has not lasted for the load; raise --archive-backlog")
 	}
 	t.Record("messages/s that are archived", suite.Number, moved/r.round.Seconds())
-	t.Record(archivedOverAppended, suite.Number, moved/r.round.Seconds()/r.rate)
+	t.Record(archivedOverAppended, suite.Number, moved/float64(r.between))
 	return r.rest(ctx, r.waiting)
 }
 
