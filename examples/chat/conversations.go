@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -34,7 +35,11 @@ type group struct {
 }
 
 func groupOf(attributes map[string]string) group {
-	return group{attributes["title"], attributes["open"] == "true", attributes["history"] == "hidden"}
+	if attributes["between"] != "" {
+		return group{}
+	}
+	title := cmp.Or(attributes["title"], attributes["name"]) // Earlier releases have imported only a name.
+	return group{title, attributes["open"] == "true", attributes["history"] == "hidden"}
 }
 
 // describe writes the attributes of a conversation. A direct one has its two users instead of a title.

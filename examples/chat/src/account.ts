@@ -50,7 +50,7 @@ export class Account {
 
   /** Those whose title is known: the pinned ones, then the others, each by their newest message. */
   get conversations(): Conversation[] {
-    return [...this.#conversations.values()].filter((c) => c.title);
+    return [...this.#conversations.values()].filter((c) => c.title).sort((a, b) => +a.dormant - +b.dormant);
   }
 
   /** The conversation on the screen. */

@@ -1,4 +1,5 @@
 import type { Account } from "./account.js";
+import { replyTo } from "./attributes.js";
 import { find } from "./dom.js";
 import type { Line } from "./lines.js";
 
@@ -76,8 +77,8 @@ export class Composer {
     const { about } = draft;
     const payload = draft.text.trim();
     if (!payload) return;
-    const replyTo = about?.edit ? about.line.replyTo : about?.line.seq;
-    const content = { type: "text", payload, attributes: replyTo ? { reply_to: String(replyTo) } : undefined };
+    const attributes = about && (about.edit ? about.line.attributes : replyTo(about.line));
+    const content = { type: "text", payload, attributes };
     this.#set({ text: "" });
     try {
       await (about?.edit ? device.edit(openId, about.line.seq, content) : device.send(openId, content));

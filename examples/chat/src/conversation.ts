@@ -28,7 +28,7 @@ export class Conversation {
   }
 
   get isGroup(): boolean {
-    return !!this.timeline.attributes?.title;
+    return !this.partner;
   }
 
   /** The principal at the other end of a direct conversation. */
@@ -36,9 +36,21 @@ export class Conversation {
     return this.timeline.attributes?.between?.split(" ").find((user) => user !== this.account.principal);
   }
 
-  /** Empty until the attributes have come. */
+  /** Empty until the preview has come. An imported conversation may have only a name, or only its id. */
   get title(): string {
-    return this.timeline.attributes?.title ?? nameOf(this.partner);
+    const { attributes, newest, role } = this.timeline;
+    const id = role && (attributes ?? newest) ? this.id.replace(/^conv\//, "") : "";
+    return nameOf(this.partner) || attributes?.title || attributes?.name || id;
+  }
+
+  /** It was imported without messages, so its time of activity is only that of the import. */
+  get dormant(): boolean {
+    const { attributes, announced, pinned } = this.timeline;
+    return announced === 0 && !pinned && !!(attributes?.["tidemark.import.version"] ?? attributes?.name);
+  }
+
+  get writable(): boolean {
+    return !this.timeline.left && this.timeline.role !== "reader";
   }
 
   /** This only decides which buttons there are. The cluster and the backend judge each request. */

@@ -24,9 +24,16 @@ const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
 /** Lets a user start a conversation or join an open group, and calls `entered` with its id. */
 export async function showCreate({ backend, conversations }: Account, entered: (id: string) => void): Promise<void> {
-  const { form, run } = show("create", (field) => backend.create({
-    title: field("title"), members: namesIn(field("members")), open: !!field("open"), hide_history: !!field("hide"),
-  }).then(entered));
+  const { form, run } = show("create", async (field) => {
+    const wish = {
+      title: field("title"), members: namesIn(field("members")), open: !!field("open"), hide_history: !!field("hide"),
+    };
+    // An imported direct conversation has an id that the backend cannot derive.
+    const imported = conversations.find((c) => c.timeline.attributes?.["tidemark.import.source"] && !c.isGroup &&
+      c.writable && c.title === wish.members.join(" "));
+    const direct = !wish.title && !wish.open && !wish.hide_history;
+    entered(direct && imported ? imported.id : await backend.create(wish));
+  });
   onButton(form, ({ join }) => join && run(() => backend.join(join).then(entered)));
   const joined = new Set(conversations.filter((c) => !c.timeline.left).map((c) => c.id));
   const groups = await backend.openGroups().catch(() => []); // starting one tells the user what is wrong

@@ -11,8 +11,7 @@ export interface Line {
   sender: string;
   text: string;
   time: Date;
-  /** The SeqId that it replies to, or 0. */
-  replyTo: number;
+  attributes: Record<string, string>;
   reactions: Reactions;
   /** The backend has written it. That goes by the sender, because a user can choose any type. */
   notice?: boolean;
@@ -22,7 +21,7 @@ export interface Line {
   pending?: Operation;
 }
 
-const recalled = { recalled: true, text: "Message removed", replyTo: 0 };
+const recalled = { recalled: true, text: "Message removed", attributes: {} };
 
 /** Reports whether a message has a line. In conversations of earlier releases, "about" has the title. */
 export const hasLine = ({ type }: Message | Operation): boolean => type !== "reaction" && type !== "about";
@@ -35,7 +34,8 @@ export const awaitsUser = ({ reason }: Operation): boolean =>
 export function lineOf(m: Message): Line {
   return {
     id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), reactions: new Map(),
-    time: new Date(m.client_time ?? m.server_time!), replyTo: Number(m.attributes?.reply_to) || 0, edited: !!m.revision,
+    time: new Date(m.client_time ?? m.server_time!), attributes: m.attributes ?? {},
+    edited: !!(m.revision ?? m.attributes?.edited),
     notice: m.sender === service, ...(m.revision?.redacted && recalled),
   };
 }
@@ -44,14 +44,15 @@ export function lineOf(m: Message): Line {
 export function pendingLine(pending: Operation, user: string): Line {
   return {
     id: pending.id, seq: 0, sender: user, text: textOf(pending), reactions: new Map(),
-    time: new Date(pending.clientTime || pending.sinceMillis), replyTo: Number(pending.attributes.reply_to) || 0,
-    pending,
+    time: new Date(pending.clientTime || pending.sinceMillis), attributes: pending.attributes, pending,
   };
 }
 
 /** Returns the lines of a window: its messages by SeqId, and then those that the user has yet to send. */
 export function linesOf(window: Window | undefined, user: string): Line[] {
-  const messages = window?.messages ?? [];
+  // A device that is online keeps a replaced history until it connects again.
+  const start = Number(window?.timeline.attributes?.["tidemark.import.start"]) || 0;
+  const messages = (window?.messages ?? []).filter((m) => seqOf(m) >= start);
   const lines = messages.filter(hasLine).map(lineOf);
   const bySeq = new Map(lines.map((line) => [line.seq, line]));
   const takeReaction = (sender: string, m: Message | Operation) => {

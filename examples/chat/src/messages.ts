@@ -1,4 +1,5 @@
 import type { Operation, State } from "@tidemark/device";
+import { authorOf, filesOf, originalOf, summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, h, type Child } from "./dom.js";
 import { clockOf, dayOf, type Line } from "./lines.js";
@@ -22,32 +23,38 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
     const newDay = !before || dayOf(before.time) !== day;
     const heading = newDay && h("li", { class: "day" }, day);
     if (line.notice) return [heading, h("li", { class: "notice", "data-key": line.id }, line.text)];
-    const first = newDay || before.sender !== line.sender;
+    const first = newDay || authorOf(before) !== authorOf(line);
     const { pending, recalled } = line;
     const own = isOwn(line);
     const endsRun = !after || !isOwn(after) || !after.seq;
     const waiting = pending?.state === "queued" || pending?.state === "unknown";
     const style = classes({ message: true, own, first, recalled, waiting, failed: pending?.reason });
-    const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) }, line.sender);
+    const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) },
+      authorOf(line));
+    const { reply_to, topic, forwarded_from } = line.attributes;
     return [
       heading,
       h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
         h("div", { class: "bubble" },
           coloured(line.sender, sender),
-          line.replyTo > 0 && quote(lines.find((other) => other.seq === line.replyTo)),
+          topic ? detail(`Topic: ${topic}`) : !!reply_to && quote(originalOf(line, lines)),
+          !!forwarded_from && detail(`Forwarded from ${forwarded_from}`),
+          ...filesOf(line).map(detail),
           h("span", { class: "text" }, ...linked(line.text)),
           h("time", {}, line.edited && !recalled && "edited · ", clockOf(line.time)),
-          line.seq > 0 && !recalled && !c.timeline.left && actions(c, line, line.id === focused)),
+          line.seq > 0 && !recalled && c.writable && actions(c, line, line.id === focused)),
         !recalled && line.reactions.size > 0 && reactions(c, line, line.id === focused),
         pending ? state(pending) : own && endsRun && !c.timeline.left && receipt(c, line.seq)),
     ];
   });
 }
 
-/** A reply has only the SeqId of its original. A copy of the text would outlive a recall. */
+const detail = (text: string): HTMLElement => h("span", { class: "detail" }, ...linked(text));
+
+/** A reply has only the id of its original. A copy of the text would outlive a recall. */
 function quote(original?: Line): HTMLElement {
   return h("span", { class: "quote" }, h("span", { class: "unseen" }, "In reply to "),
-    original ? `${original.sender}: ${original.text}` : "an earlier message");
+    original ? `${original.sender}: ${summaryOf(original)}` : "an earlier message");
 }
 
 function actions(c: Conversation, line: Line, focused: boolean): HTMLElement {
@@ -64,7 +71,7 @@ function reactions(c: Conversation, line: Line, focused: boolean): HTMLElement {
   return h("div", { class: "reactions" }, ...[...line.reactions].map(([emoji, users]) =>
     h("button", {
       "data-do": "React", "data-id": line.id, "data-emoji": emoji, title: [...users].join(", "),
-      "aria-pressed": String(users.has(c.account.user)), tabindex: !focused && -1, disabled: !!c.timeline.left && "",
+      "aria-pressed": String(users.has(c.account.user)), tabindex: !focused && -1, disabled: !c.writable && "",
     }, `${emoji} ${users.size}`)));
 }
 

@@ -1,5 +1,6 @@
 import { totalsOf } from "@tidemark/device";
 import type { Account } from "./account.js";
+import { summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
 import { awaitsUser, hasLine, lineOf, momentOf, pendingLine, type Line } from "./lines.js";
@@ -67,7 +68,7 @@ export class Sidebar {
     const last = this.#last(c);
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
     const asks = this.account.outbox.some((op) => op.timeline === c.id && awaitsUser(op));
-    const newest = asks ? "Not sent: open to decide" : last ? sender + last.text : "No messages yet";
+    const newest = asks ? "Not sent: open to decide" : last ? sender + summaryOf(last) : "No messages yet";
     const preview = c.timeline.left ? "You are no longer a member" : newest;
     const current = c.id === this.account.openId && "true";
     return h("li", { "data-key": c.id },

@@ -49,13 +49,14 @@ export class Thread {
   render(c: Conversation): void {
     const { account, root } = this;
     setText(find(root, "h3"), c.title);
-    setText(find(root, ".presence"), [presenceOf(c), muteOf(c)].filter(Boolean).join(" · "));
+    const readOnly = !c.writable && !c.timeline.left && "read-only";
+    setText(find(root, ".presence"), [presenceOf(c), muteOf(c), readOnly].filter(Boolean).join(" · "));
     find(root, ".mute").ariaPressed = String(!!c.timeline.muted);
     const left = !!c.timeline.left;
     find(root, ".members").hidden = !c.isGroup || left;
     find(root, ".mute").hidden = left;
     find(root, ".options").hidden = left;
-    find(root, ".composer").hidden = left;
+    find(root, ".composer").hidden = !c.writable;
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
     find(root, ".older").hidden = !c.window?.older;
