@@ -61,6 +61,7 @@ func TestMovingInWithFewGrants(t *testing.T) {
 	c := startSecure(t, 1)
 	const export = "../exchange/chats/testdata/slack"
 	verbsAndFlags := map[string][]string{"keeper": {"import", "--keep-times"}, "appender": {"append,append-as"}}
+	verbsAndFlags["renewer"] = []string{"import,trim", "--keep-times", "--anew"}
 	for principal, flags := range verbsAndFlags {
 		c.cli("", "grant", principal, "read,recipients,ack-any,"+flags[0], principal+"/")
 		key := filepath.Join(t.TempDir(), "key")
@@ -69,6 +70,9 @@ func TestMovingInWithFewGrants(t *testing.T) {
 			[]string{"--prefix", principal + "/", "--token-file", key, "--endpoints", c.Endpoints()[0]})
 		if r := tidemark(t, "", args...); r.status != 0 || !strings.Contains(r.stdout, "4 participants added") {
 			t.Errorf("%s: %+v", principal, r)
+		}
+		if r := tidemark(t, "", args...); r.status != 0 {
+			t.Errorf("%s, the second time: %+v", principal, r)
 		}
 		// The key is the one in use.
 		wantFailure(t, tidemark(t, "", append(args, "--prefix", "other/")...), 1, "other/")

@@ -809,13 +809,14 @@ let s=t.get(n)??new Set;i.attributes?.on==="true"?s.add(e):s.delete(e),s.size>0?
 "PARTICIPANTS_CHANGED"||t==="DIVERGED";function en(t){return{id:t.message_id,seq:u(t),sender:A(t.sender),text:ae(t),reactions:new Map,
 time:new Date(t.client_time??t.server_time),attributes:t.attributes??{},edited:!!(t.revision??t.attributes?.edited),notice:t.
 sender===Ki,...t.revision?.redacted&&Xr}}function Zi(t,e){return{id:t.id,seq:0,sender:e,text:ae(t),reactions:new Map,time:new Date(
-t.clientTime||t.sinceMillis),attributes:t.attributes,pending:t}}function Zr(t,e){let i=t?.messages??[],n=i.filter(Wt).map(
-en),s=new Map(n.map(r=>[r.seq,r])),o=(r,a)=>{let d=a.type==="reaction"&&s.get(Number(a.attributes?.target));d&&Yr(d.reactions,
-r,a)};i.forEach(r=>o(A(r.sender),r));for(let r of t?.pending??[]){if(r.kind==="append"){Wt(r)?n.push(Zi(r,e)):r.reason?Object.
-assign(s.get(Number(r.attributes.target))??{},{pending:r}):o(e,r);continue}let a=r.kind==="recall"?Xr:{text:ae(r),edited:!0},
-d=s.get(r.target);hs(r)?n.push({...Zi(r,e),...a}):d&&Object.assign(d,{pending:r},!r.reason&&a)}return n}var gs=t=>new Intl.
-DateTimeFormat(void 0,t).format,ea=t=>t.toDateString()===new Date().toDateString(),Xd=gs({dateStyle:"long"}),Zd=gs({dateStyle:"\
-medium"}),bs=gs({timeStyle:"short"}),vs=t=>ea(t)?"Today":Xd(t),ta=t=>ea(t)?bs(t):Zd(t);var ia=await Or(),ec=200,tn=class{constructor(e){this.account=e}account;#e="";#t;#n;get answered(){return!!this.#t}ask(e,i){
+t.clientTime||t.sinceMillis),attributes:t.attributes,pending:t}}function Zr(t,e){let i=Number(t?.timeline.attributes?.["\
+tidemark.import.start"])||0,n=(t?.messages??[]).filter(a=>u(a)>=i),s=n.filter(Wt).map(en),o=new Map(s.map(a=>[a.seq,a])),
+r=(a,d)=>{let c=d.type==="reaction"&&o.get(Number(d.attributes?.target));c&&Yr(c.reactions,a,d)};n.forEach(a=>r(A(a.sender),
+a));for(let a of t?.pending??[]){if(a.kind==="append"){Wt(a)?s.push(Zi(a,e)):a.reason?Object.assign(o.get(Number(a.attributes.
+target))??{},{pending:a}):r(e,a);continue}let d=a.kind==="recall"?Xr:{text:ae(a),edited:!0},c=o.get(a.target);hs(a)?s.push(
+{...Zi(a,e),...d}):c&&Object.assign(c,{pending:a},!a.reason&&d)}return s}var gs=t=>new Intl.DateTimeFormat(void 0,t).format,
+ea=t=>t.toDateString()===new Date().toDateString(),Xd=gs({dateStyle:"long"}),Zd=gs({dateStyle:"medium"}),bs=gs({timeStyle:"\
+short"}),vs=t=>ea(t)?"Today":Xd(t),ta=t=>ea(t)?bs(t):Zd(t);var ia=await Or(),ec=200,tn=class{constructor(e){this.account=e}account;#e="";#t;#n;get answered(){return!!this.#t}ask(e,i){
 let n=JSON.stringify([e,[...i].sort()]);if(!ia||n===this.#e)return;this.#n?.abort(),[this.#e,this.#t,this.#n]=[n,void 0,
 new AbortController];let{signal:s}=this.#n;e&&setTimeout(async()=>{let o=await this.#s(e,i,s).catch(()=>{});!o||s.aborted||
 (this.#t=o,this.account.changed())},ec)}hits(e){return(this.#t??[]).filter(i=>i.timeline===e).map(i=>({seq:Number(i.seq_id),

@@ -9,8 +9,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
+	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -24,20 +24,10 @@ import (
 // What all readers count as left out.
 const (
 	reactions    = "reactions"
+	profiles     = "further fields of users"
 	notices      = "notices, such as joins and new topics"
 	fileContents = "files, of which the attribute attachments has the address"
 )
-
-// attachment is an element of the attribute attachments.
-type attachment struct {
-	Name string `json:"name,omitempty"`
-	// Type is a media type.
-	Type string `json:"type,omitempty"`
-	Size int64  `json:"size,omitempty"`
-	// URL is an address at the source, and Path one within the export.
-	URL  string `json:"url,omitempty"`
-	Path string `json:"path,omitempty"`
-}
 
 // message is what the sources have in common.
 type message struct {
@@ -45,26 +35,71 @@ type message struct {
 	id, sender string
 	madeID     bool
 	time       tidemark.Time
-	text       string
+	// text is the body, and words the main text: see staging.Entry.Words.
+	text, words string
+	parent      uint64
+	edited      bool
+	// mentions has users of the source.
+	mentions []string
 	// attributes may have empty values, which are left out.
 	attributes  map[string]string
-	attachments []attachment
+	attachments []staging.Attachment
+}
+
+// spareBytes of the attributes stay free for a suffix of staging.ReplyTo, and for staging.SourceTime.
+const spareBytes = 64
+
+// maxMentions bounds the attribute staging.Mentions.
+const maxMentions = 50
+
+// complete adds the attributes that stand for the other fields.
+func (m *message) complete(stage *staging.Stage) {
+	if m.edited {
+		m.attributes[staging.Edited] = "true"
+	}
+	if m.text != m.words {
+		m.attributes[staging.SourceWords] = staging.WordsOf(m.words)
+	}
+	tidy(stage, m.attributes)
+	slices.Sort(m.mentions)
+	if m.mentions = slices.Compact(m.mentions); len(m.mentions) > 0 {
+		stage.LeftOut.Add("mentions that do not fit into the attributes", len(m.mentions)-maxMentions)
+		m.mentions = m.mentions[:min(len(m.mentions), maxMentions)]
+		m.attributes[staging.Mentions] = strings.Join(m.mentions, " ")
+	}
+	if len(m.attachments) == 0 {
+		return
+	}
+	for i, file := range m.attachments {
+		if file.Path != "" {
+			m.attachments[i].Path = stage.FilePrefix() + file.Path
+		}
+	}
+	used := tidemark.AttributesFromMap(m.attributes).Size() + len(staging.Attachments) + spareBytes
+	for _, user := range m.mentions {
+		used += max(len(stage.Users().Principal(user))-len(user), 0)
+	}
+	list, n := listOf(m.attachments, tidemark.MaxAttributesBytes-used)
+	if n > 0 {
+		m.attributes[staging.Attachments] = list
+	}
+	for i, file := range m.attachments {
+		switch {
+		case file.Path == "" && file.URL == "":
+			stage.LeftOut.Add("files that were not exported", 1)
+		case i < n:
+			stage.LeftOut.Add(fileContents, 1)
+		default:
+			stage.LeftOut.Add("files whose address does not fit into the attributes", 1)
+		}
+	}
 }
 
 func (m *message) addTo(stage *staging.Stage, at staging.Place) error {
-	maps.DeleteFunc(m.attributes, func(_, value string) bool { return value == "" })
-	if len(m.attachments) > 0 {
-		const key = "attachments"
-		room := tidemark.MaxAttributesBytes - tidemark.AttributesFromMap(m.attributes).Size() - len(key)
-		list, n := listOf(m.attachments, room)
-		if n > 0 {
-			m.attributes[key] = list
-		}
-		stage.LeftOut.Add(fileContents, n)
-		stage.LeftOut.Add("files whose address does not fit into the attributes", len(m.attachments)-n)
-	}
+	m.complete(stage)
 	return stage.Add(staging.Entry{
 		Place: at, Kind: staging.Message, Time: m.time, MadeID: m.madeID,
+		Words: staging.WordsOf(m.words), Parent: m.parent,
 		Draft: tidemark.Draft{
 			Timeline: m.timeline, ID: tidemark.MessageID(m.id), Sender: m.sender, Type: "text",
 			Payload: []byte(m.text), Attributes: tidemark.AttributesFromMap(m.attributes), ClientTime: m.time,
@@ -73,7 +108,7 @@ func (m *message) addTo(stage *staging.Stage, at staging.Place) error {
 }
 
 // listOf returns a JSON array of the first n attachments, as many as fit into room bytes.
-func listOf(attachments []attachment, room int) (list string, n int) {
+func listOf(attachments []staging.Attachment, room int) (list string, n int) {
 	var items [][]byte
 	for room--; n < len(attachments); n++ {
 		item, _ := json.Marshal(attachments[n]) // Texts and numbers always encode.
@@ -85,13 +120,13 @@ func listOf(attachments []attachment, room int) (list string, n int) {
 	return "[" + string(bytes.Join(items, []byte(","))) + "]", n
 }
 
-// describe adds the source of a timeline, and its name unless that is empty.
-func describe(
-	stage *staging.Stage, at staging.Place, timeline tidemark.TimelineID, source staging.Source, name string,
-) error {
-	return stage.Add(staging.Entry{
-		Place: at, Kind: staging.Settings, Draft: tidemark.Draft{Timeline: timeline}, Source: source, Name: name,
-	})
+// renaming returns the markup function of a source that writes mentions as @user.
+func (m *message) renaming(stage *staging.Stage, known map[string]bool) func(string) string {
+	return func(text string) string {
+		text, users := stage.Users().Rename(text, known)
+		m.mentions = append(m.mentions, users...)
+		return text
+	}
 }
 
 // scalar is a string or a number. Versions of an export differ in which one they write.
@@ -122,10 +157,6 @@ func timeOf(field string, text scalar, times timetext.Parser) (tidemark.Time, er
 		return tidemark.NoTime, fmt.Errorf("%s %w", field, err)
 	}
 	return tidemark.TimeOf(field, at)
-}
-
-func newStream(source io.Reader) *jsonstream.Stream {
-	return jsonstream.New(exchange.Text(source), exchange.MaxLineBytes)
 }
 
 // eachElement decodes the elements of the next array of a file, and rejects those that are no T.

@@ -76,9 +76,9 @@ C01 is named general
 C01 1709633730.000200 2024-03-05T10:15:30.0002Z U01 \
 "@here Q&A in #general: 1 < 2, notes (https://example.org/?a=1&b=2), example.org" sender_name=Alice
 C01 1709633800.000300 2024-03-05T10:16:40.0003Z B01 "build 7 passed" sender_name=ci
-C01 1709720000.000100 2024-03-06T10:13:20.0001Z U02 "here you are, @U01" attachments=[{"name":"plan.pdf",\
+C01 1709720000.000100 2024-03-06T10:13:20.0001Z U02 "here you are, @Alice" attachments=[{"name":"plan.pdf",\
 "type":"application/pdf","size":1200,"url":"https://files.example.org/F01/plan.pdf"}] \
-reply_to=1709633730.000200 sender_name=bob
+mentions=U01 reply_to=1709633730.000200 sender_name=bob
 C01 has U01
 C01 has U02
 D01 1709640000.000100 2024-03-05T12:00:00.0001Z U02 "grüß dich" sender_name=bob
@@ -86,8 +86,11 @@ D01 has U01
 D01 has U02
 1 files that Slack has deleted or hidden
 1 files, of which the attribute attachments has the address
+1 further fields of files
 1 notices, such as joins and new topics
 2 reactions
+2 values of the field "channel.created"
+1 values of the field "reply_count"
 `
 	same(t, "the directory", stagingtest.File(t, "testdata/slack", chats.ReadSlack), want)
 	for _, top := range []string{"", "My export/"} {
@@ -127,19 +130,22 @@ func TestTelegram(t *testing.T) {
 	same(t, "an account", stagingtest.File(t, "testdata/result.json", telegram(timetext.Parser{})), `
 2 is named Bob
 2 41 2024-03-05T10:15:30Z user2 "see these notes (https://example.org/)" sender_name=Bob
-2 57 2024-03-05T10:16:30Z user2 "" attachments=[{"type":"image/jpeg","size":900,"path":"photos/photo_1.jpg"}] \
+2 57 2024-03-05T10:16:30Z user2 "" attachments=[{"type":"image/jpeg","size":900,"path":"photos/photo_1.jpg",\
+"export":"testdata/result.json"}] \
 reply_to=41 sender_name=Bob
 2 has user2
 2 has user1
 700 is named Hikers
-700 2 2024-03-05T00:55:00Z user3 "rain" forwarded_from=Weather
+700 2 2024-03-05T00:55:00Z user3 "rain\ngeo:1.5,2.5" forwarded_from=Weather
 700 4 2024-03-05T00:56:40Z user1 "" attachments=[{"name":"map.gpx","type":"application/gpx+xml"}] sender_name=Alice
-2 files, of which the attribute attachments has the address
+1 files that were not exported
+1 files, of which the attribute attachments has the address
 1 formats of texts
-1 locations
 1 messages that Telegram could not export
 1 notices, such as joins and new topics
 1 reactions
+1 values of the field "about"
+1 values of the field "contacts"
 1 groups and channels without participants, because Telegram exports none
 `)
 	const old = `{"type":"personal_chat","id":2,"messages":[
@@ -179,6 +185,7 @@ acme/town-square has bob
 1 memberships of deactivated users
 1 notices, such as joins and new topics
 1 reactions
+1 values of the field "channel.type"
 `
 	same(t, "the lines", stagingtest.File(t, "testdata/bulk.jsonl", chats.ReadMattermost), want)
 	archive := zipOf(t, map[string]string{"import.jsonl": read(t, "bulk.jsonl"), "data/plan.pdf": "%PDF"})
@@ -191,7 +198,7 @@ acme/town-square has bob
 		version + `{"type":"Post"}`:      `bad line 2: the type "Post" is unknown`,
 		version + `{"type":"post"}`:      "bad line 2: post is missing",
 		version + "{\n{}":                "bad line 2: ends too early: it is no whole JSON value\nbad line 3: type is",
-		version + `{"type":"post","post":{"team":"t","create_at":1709633730000}}`: "timeline must not be empty",
+		version + `{"type":"post","post":{"team":"t","create_at":1709633730000}}`: "team or channel is missing",
 	} {
 		says(t, stagingtest.Text(t, text, chats.ReadMattermost), want)
 	}

@@ -1,14 +1,18 @@
 package chats
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"tidemark"
 	"tidemark/internal/exchange"
@@ -25,6 +29,10 @@ type mattermostLine struct {
 		Team        string `json:"team"`
 		Name        string `json:"name"`
 		DisplayName string `json:"display_name"`
+		Purpose     string `json:"purpose"`
+		Header      string `json:"header"`
+		DeletedAt   int64  `json:"deleted_at"`
+		Others      fields `json:",embed"`
 	} `json:"channel"`
 	User          *mattermostUser `json:"user"`
 	DirectChannel *struct {
@@ -33,21 +41,26 @@ type mattermostLine struct {
 		Participants []struct {
 			Username string `json:"username"`
 		} `json:"participants"`
+		Header string `json:"header"`
+		Others fields `json:",embed"`
 	} `json:"direct_channel"`
 	Post       *mattermostPost `json:"post"`
 	DirectPost *mattermostPost `json:"direct_post"`
 }
 
 type mattermostUser struct {
-	Username string `json:"username"`
-	DeleteAt int64  `json:"delete_at"`
-	Teams    []struct {
+	Username  string `json:"username"`
+	FirstName string `json:"first_name"`
+	LastName  string `json:"last_name"`
+	DeleteAt  int64  `json:"delete_at"`
+	Teams     []struct {
 		Name     string `json:"name"`
 		Channels []struct {
 			Name  string `json:"name"`
 			Roles string `json:"roles"`
 		} `json:"channels"`
 	} `json:"teams"`
+	Others map[string]ignored `json:",embed"`
 }
 
 // mattermostPost is a post, a direct post or a reply.
@@ -59,14 +72,29 @@ type mattermostPost struct {
 	Type           string           `json:"type"`
 	Message        string           `json:"message"`
 	CreateAt       scalar           `json:"create_at"`
-	Replies        []mattermostPost `json:"replies"`
+	Replies        []jsontext.Value `json:"replies"`
+	EditAt         any              `json:"edit_at"`
 	Reactions      []ignored        `json:"reactions"`
 	Attachments    []struct {
 		Path string `json:"path"`
 	} `json:"attachments"`
-	Props struct {
-		Attachments *ignored `json:"attachments"`
-	} `json:"props"`
+	Props  fields `json:"props"`
+	Others fields `json:",embed"`
+}
+
+// mattermostReader relies on the order of the format: channels precede users, and users precede posts.
+type mattermostReader struct {
+	roster
+	known map[string]bool
+	// directs are added at the end, because each of their posts names them again.
+	directs map[tidemark.TimelineID]*directChannel
+	// rejected is the last line with a bad post. It is reported once, however many replies it has.
+	rejected int
+}
+
+type directChannel struct {
+	conversation
+	at staging.Place
 }
 
 // ReadMattermost reads a bulk export: its JSON Lines, or the zip file or directory that has them.
@@ -91,6 +119,9 @@ func ReadMattermost(stage *staging.Stage, in *staging.Input) error {
 }
 
 func readMattermost(stage *staging.Stage, name string, source io.Reader) error {
+	r := mattermostReader{
+		roster: newRoster(stage), known: map[string]bool{}, directs: map[tidemark.TimelineID]*directChannel{},
+	}
 	values := exchange.NewValues(exchange.Text(source))
 	for first := true; ; first = false {
 		value, number, err := values.Next()
@@ -107,11 +138,11 @@ func readMattermost(stage *staging.Stage, name string, source io.Reader) error {
 		case first && line.Type != "version":
 			return errors.New(`it is no bulk export of Mattermost: its first line must have the type "version"`)
 		case errors.Is(err, io.EOF):
-			return nil
+			return r.addDirects()
 		case isBroken:
 			err = stage.Reject(at, broken.Err)
 		case err == nil:
-			err = line.addTo(stage, at)
+			err = r.addLine(at, &line)
 		}
 		if err != nil {
 			return err
@@ -119,30 +150,49 @@ func readMattermost(stage *staging.Stage, name string, source io.Reader) error {
 	}
 }
 
-func (l *mattermostLine) addTo(stage *staging.Stage, at staging.Place) error {
+func (r *mattermostReader) addLine(at staging.Place, l *mattermostLine) error {
+	stage := r.stage
 	switch {
 	case l.Type == "version" && l.Version != "1":
 		return fmt.Errorf("line %d: the version is %q, and only 1 is known", at.Line, l.Version)
 	case l.Type == "version":
 		return nil
 	case l.Type == "channel" && l.Channel != nil:
-		return describe(stage, at, channelOf(l.Channel.Team, l.Channel.Name), "mattermost", l.Channel.DisplayName)
+		c := l.Channel
+		if c.Team == "" || c.Name == "" {
+			return stage.Reject(at, errors.New("team or name is missing"))
+		}
+		if c.DeletedAt != 0 {
+			r.archive(channelOf(c.Team, c.Name))
+		}
+		countFields(stage, "channel.", c.Others)
+		return r.describe(at, &conversation{
+			timeline: channelOf(c.Team, c.Name), source: "mattermost", name: cmp.Or(c.DisplayName, c.Name),
+			description: c.Purpose, topic: c.Header,
+		})
 	case l.Type == "user" && l.User != nil:
-		return l.User.addTo(stage, at)
+		return r.addUser(at, l.User)
 	case l.Type == "post" && l.Post != nil:
-		return l.Post.addTo(stage, at, channelOf(l.Post.Team, l.Post.Channel), "")
+		if l.Post.Team == "" || l.Post.Channel == "" {
+			return stage.Reject(at, errors.New("team or channel is missing"))
+		}
+		return r.addPost(at, l.Post, thread{timeline: channelOf(l.Post.Team, l.Post.Channel)})
 	case l.Type == "direct_post" && l.DirectPost != nil:
-		return l.DirectPost.addTo(stage, at, directChannelOf(l.DirectPost.ChannelMembers), "")
+		if len(l.DirectPost.ChannelMembers) == 0 {
+			return stage.Reject(at, errors.New("channel_members is empty, so the post belongs to no conversation"))
+		}
+		return r.addPost(at, l.DirectPost, thread{timeline: r.direct(at, l.DirectPost.ChannelMembers).timeline})
 	case l.Type == "direct_channel" && l.DirectChannel != nil:
 		members := l.DirectChannel.Members
 		for _, participant := range l.DirectChannel.Participants {
 			members = append(members, participant.Username)
 		}
-		for _, user := range members {
-			if err := stage.AddMember(at, directChannelOf(members), user, 0); err != nil {
-				return err
-			}
+		if len(members) == 0 {
+			stage.LeftOut.Add("direct channels without members", 1)
+			return nil
 		}
+		r.direct(at, members).topic = l.DirectChannel.Header
+		countFields(stage, "direct_channel.", l.DirectChannel.Others)
 		return nil
 	case l.Type == "":
 		return stage.Reject(at, errors.New("type is missing"))
@@ -163,6 +213,9 @@ func channelOf(team, channel string) tidemark.TimelineID {
 	return tidemark.TimelineID(team + "/" + channel)
 }
 
+// DirectMark begins the timeline of each direct channel of Mattermost.
+const DirectMark = "@"
+
 // maxDirectName leaves room for a prefix.
 const maxDirectName = 200
 
@@ -175,21 +228,44 @@ func directChannelOf(members []string) tidemark.TimelineID {
 	if len(name) > maxDirectName {
 		name = fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
 	}
-	return tidemark.TimelineID("@" + name)
+	return tidemark.TimelineID(DirectMark + name)
 }
 
-func (u *mattermostUser) addTo(stage *staging.Stage, at staging.Place) error {
-	for _, team := range u.Teams {
-		if u.DeleteAt != 0 {
-			stage.LeftOut.Add("memberships of deactivated users", len(team.Channels))
-			continue
+// direct returns the channel of some users. Ids have the new names of users, so a map can undo a rename.
+func (r *mattermostReader) direct(at staging.Place, members []string) *directChannel {
+	names := make([]string, len(members))
+	for i, user := range members {
+		names[i] = r.stage.Users().Name(user)
+	}
+	id := directChannelOf(names)
+	if r.directs[id] == nil {
+		c := conversation{timeline: id, source: "mattermost", members: members, direct: true}
+		r.directs[id] = &directChannel{c, at}
+	}
+	return r.directs[id]
+}
+
+func (r *mattermostReader) addDirects() error {
+	for _, id := range slices.Sorted(maps.Keys(r.directs)) {
+		if err := r.describe(r.directs[id].at, &r.directs[id].conversation); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+func (r *mattermostReader) addUser(at staging.Place, u *mattermostUser) error {
+	r.known[u.Username] = true
+	r.names[u.Username] = strings.TrimSpace(u.FirstName + " " + u.LastName)
+	r.deactivated[u.Username] = u.DeleteAt != 0
+	r.stage.LeftOut.Add(profiles, len(u.Others))
+	for _, team := range u.Teams {
 		for _, channel := range team.Channels {
 			var role tidemark.ParticipantRole
 			if slices.Contains(strings.Fields(channel.Roles), "channel_admin") {
 				role = tidemark.Moderator
 			}
-			if err := stage.AddMember(at, channelOf(team.Name, channel.Name), u.Username, role); err != nil {
+			if err := r.join(at, channelOf(team.Name, channel.Name), u.Username, role); err != nil {
 				return err
 			}
 		}
@@ -197,34 +273,77 @@ func (u *mattermostUser) addTo(stage *staging.Stage, at staging.Place) error {
 	return nil
 }
 
-// addTo adds the post and its replies. The id leaves out the text, which an edit changes.
-func (p *mattermostPost) addTo(
-	stage *staging.Stage, at staging.Place, timeline tidemark.TimelineID, replyTo string,
-) error {
+// thread is where a post belongs. For a reply it has the id and the staging.Entry.Parent of the post above it.
+type thread struct {
+	timeline tidemark.TimelineID
+	id       string
+	parent   uint64
+	depth    int
+}
+
+// maxReplyDepth bounds how often a line is decoded. Mattermost itself writes no replies within replies.
+const maxReplyDepth = 8
+
+func (r *mattermostReader) reject(at staging.Place, err error) error {
+	if r.rejected == at.Line {
+		r.stage.LeftOut.Add("further bad replies of a bad line", 1)
+		return nil
+	}
+	r.rejected = at.Line
+	return r.stage.Reject(at, err)
+}
+
+// addPost adds a post and its replies. The id leaves out the text, which an edit changes.
+func (r *mattermostReader) addPost(at staging.Place, p *mattermostPost, in thread) error {
 	sent, err := timeOf("create_at", p.CreateAt, timetext.Parser{})
 	if err != nil {
-		return stage.Reject(at, err)
+		return r.reject(at, err)
+	}
+	if in.depth > maxReplyDepth {
+		return r.reject(at, fmt.Errorf("replies are nested more than %d deep", maxReplyDepth))
 	}
 	m := message{
-		timeline: timeline, id: string(p.CreateAt) + "-" + p.User, madeID: true, sender: p.User, time: sent,
-		text: p.Message, attributes: map[string]string{staging.ReplyTo: replyTo},
+		timeline: in.timeline, id: string(p.CreateAt) + "-" + r.stage.Users().Name(p.User), madeID: true,
+		sender: p.User, time: sent, parent: in.parent, attributes: map[string]string{staging.ReplyTo: in.id},
 	}
-	for _, file := range p.Attachments {
-		m.attachments = append(m.attachments, attachment{Name: path.Base(file.Path), Path: file.Path})
-	}
-	stage.LeftOut.Add(reactions, len(p.Reactions))
-	if p.Props.Attachments != nil {
-		stage.LeftOut.Add("cards of bots", 1)
-	}
+	below := thread{timeline: in.timeline, id: m.id, depth: in.depth + 1}
+	before := r.stage.Added()
 	if strings.HasPrefix(p.Type, "system_") {
-		stage.LeftOut.Add(notices, 1)
-	} else if err := m.addTo(stage, at); err != nil {
+		r.stage.LeftOut.Add(notices, 1)
+	} else if err := r.addContent(at, &m, p); err != nil {
 		return err
 	}
-	for i := range p.Replies {
-		if err := p.Replies[i].addTo(stage, at, timeline, m.id); err != nil {
+	if r.stage.Added() > before {
+		below.parent = r.stage.Added()
+	}
+	for _, value := range p.Replies {
+		var reply mattermostPost
+		if err = exchange.UnmarshalForeign(value, &reply); err != nil {
+			err = r.reject(at, fmt.Errorf("a reply: %w", err))
+		} else {
+			err = r.addPost(at, &reply, below)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (r *mattermostReader) addContent(at staging.Place, m *message, p *mattermostPost) error {
+	text := newBody(r.stage, p.Message, m.renaming(r.stage, r.known))
+	text.add("", "props.attachments", p.Props["attachments"])
+	delete(p.Props, "attachments")
+	text.addLine(take(p.Props, "card"))
+	m.text = text.String()
+	m.words = p.Message
+	m.edited = !isEmpty(p.EditAt)
+	m.attributes[staging.SenderName] = cmp.Or(take(p.Props, "override_username"), r.names[p.User])
+	for _, file := range p.Attachments {
+		m.attachments = append(m.attachments, staging.Attachment{Name: path.Base(file.Path), Path: file.Path})
+	}
+	r.stage.LeftOut.Add(reactions, len(p.Reactions))
+	countFields(r.stage, "props.", p.Props)
+	countFields(r.stage, "", p.Others)
+	return m.addTo(r.stage, at)
 }

@@ -13,6 +13,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"tidemark"
+	"tidemark/internal/exchange"
+	"tidemark/internal/exchange/jsonstream"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
 )
@@ -24,40 +26,47 @@ var slackLists = []string{"channels.json", "groups.json", "mpims.json", "dms.jso
 var slackDay = regexp.MustCompile(`^\d{4}-\d\d-\d\d\.json$`)
 
 type slackConversation struct {
-	ID      string   `json:"id"`
-	Name    string   `json:"name"`
-	Members []string `json:"members"`
+	ID       string   `json:"id"`
+	Name     string   `json:"name"`
+	Members  []string `json:"members"`
+	Archived bool     `json:"is_archived"`
+	Purpose  any      `json:"purpose"`
+	Topic    any      `json:"topic"`
+	Others   fields   `json:",embed"`
 }
 
 type slackUser struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
+	Deleted bool   `json:"deleted"`
 	Profile struct {
-		DisplayName string `json:"display_name"`
-		RealName    string `json:"real_name"`
+		DisplayName string             `json:"display_name"`
+		RealName    string             `json:"real_name"`
+		Others      map[string]ignored `json:",embed"`
 	} `json:"profile"`
+	Others map[string]ignored `json:",embed"`
 }
 
 type slackMessage struct {
-	Subtype  string `json:"subtype"`
-	TS       scalar `json:"ts"`
-	ThreadTS scalar `json:"thread_ts"`
-	User     string `json:"user"`
-	BotID    string `json:"bot_id"`
-	Username string `json:"username"`
-	Text     string `json:"text"`
+	Type     ignored `json:"type"`
+	Subtype  string  `json:"subtype"`
+	TS       scalar  `json:"ts"`
+	ThreadTS scalar  `json:"thread_ts"`
+	User     string  `json:"user"`
+	BotID    string  `json:"bot_id"`
+	Username string  `json:"username"`
+	Text     string  `json:"text"`
 	// File is the form of older exports.
 	File  *slackFile  `json:"file"`
 	Files []slackFile `json:"files"`
 	// Attachments are previews of links, and the cards of bots.
-	Attachments []struct {
-		Fallback string `json:"fallback"`
-		Text     string `json:"text"`
-	} `json:"attachments"`
-	Blocks    []ignored `json:"blocks"`
-	Reactions []struct {
+	Attachments []fields `json:"attachments"`
+	Blocks      []any    `json:"blocks"`
+	Edited      any      `json:"edited"`
+	Reactions   []struct {
 		Count int `json:"count"`
 	} `json:"reactions"`
+	Others fields `json:",embed"`
 }
 
 type slackFile struct {
@@ -65,15 +74,16 @@ type slackFile struct {
 	Mimetype string `json:"mimetype"`
 	Size     int64  `json:"size"`
 	URL      string `json:"url_private"`
+	Others   fields `json:",embed"`
 }
 
 type slackReader struct {
-	stage *staging.Stage
+	roster
 	name  string
 	files fs.FS
-	// timelines has the timeline of each folder, and users the name of each user.
+	// timelines has the timeline of each folder, and channels the name of each channel.
 	timelines map[string]tidemark.TimelineID
-	users     map[string]string
+	channels  map[string]string
 }
 
 // ReadSlack reads the zip file of an export, or the directory into which it was unpacked.
@@ -85,7 +95,7 @@ func ReadSlack(stage *staging.Stage, in *staging.Input) error {
 	if files == nil {
 		return errors.New("an export of Slack is a zip file or a directory, and this is neither")
 	}
-	r := slackReader{stage, in.Name, files, make(map[string]tidemark.TimelineID), make(map[string]string)}
+	r := slackReader{newRoster(stage), in.Name, files, make(map[string]tidemark.TimelineID), make(map[string]string)}
 	if err := fs.WalkDir(files, ".", r.visit); err != nil {
 		return err
 	}
@@ -123,7 +133,9 @@ func (r *slackReader) visit(name string, entry fs.DirEntry, err error) error {
 func (r *slackReader) readLists(dir string) error {
 	for _, list := range []string{"users.json", "org_users.json"} {
 		err := readSlackFile(r, path.Join(dir, list), func(_ staging.Place, u *slackUser) error {
-			r.users[u.ID] = cmp.Or(u.Profile.DisplayName, u.Profile.RealName, u.Name)
+			r.deactivated[u.ID] = u.Deleted
+			r.stage.LeftOut.Add(profiles, len(u.Others)+len(u.Profile.Others))
+			r.names[u.ID] = cmp.Or(u.Profile.DisplayName, u.Profile.RealName, u.Name)
 			return nil
 		})
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -132,7 +144,7 @@ func (r *slackReader) readLists(dir string) error {
 	}
 	for _, list := range slackLists {
 		err := readSlackFile(r, path.Join(dir, list), func(at staging.Place, c *slackConversation) error {
-			return r.addConversation(at, dir, c)
+			return r.addConversation(at, dir, list, c)
 		})
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -141,19 +153,33 @@ func (r *slackReader) readLists(dir string) error {
 	return nil
 }
 
-func (r *slackReader) addConversation(at staging.Place, dir string, c *slackConversation) error {
+func (r *slackReader) addConversation(at staging.Place, dir, list string, c *slackConversation) error {
 	timeline := tidemark.TimelineID(c.ID)
 	if timeline == "" {
 		return r.stage.Reject(at, errors.New("id is missing"))
 	}
 	// macOS decomposes the letters in names of files.
 	r.timelines[norm.NFC.String(path.Join(dir, cmp.Or(c.Name, c.ID)))] = timeline
-	for _, user := range c.Members {
-		if err := r.stage.AddMember(at, timeline, user, 0); err != nil {
-			return err
-		}
+	// Only the members of a private channel may learn its name.
+	if list == "channels.json" {
+		r.channels[c.ID] = c.Name
 	}
-	return describe(r.stage, at, timeline, "slack", c.Name)
+	if c.Archived {
+		r.archive(timeline)
+	}
+	countFields(r.stage, "channel.", c.Others)
+	plain := r.resolving(&message{})
+	return r.describe(at, &conversation{
+		timeline: timeline, source: "slack", name: c.Name, members: c.Members,
+		description: plain(inner(c.Purpose, "value")), topic: plain(inner(c.Topic, "value")),
+		direct: list == "dms.json" || list == "mpims.json",
+	})
+}
+
+// inner returns a text in a value, if that is an object.
+func inner(value any, name string) string {
+	object, _ := value.(fields)
+	return stringOf(object[name])
 }
 
 func readSlackFile[T any](r *slackReader, name string, visit func(staging.Place, *T) error) error {
@@ -162,7 +188,7 @@ func readSlackFile[T any](r *slackReader, name string, visit func(staging.Place,
 		return err
 	}
 	defer file.Close()
-	stream := newStream(file)
+	stream := jsonstream.New(exchange.Text(file), exchange.MaxLineBytes)
 	if err = eachElement(r.stage, path.Join(r.name, name), stream, visit); err == nil {
 		err = stream.End()
 	}
@@ -185,15 +211,30 @@ func slackLeftOut(subtype string) string {
 func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *slackMessage) error {
 	if what := slackLeftOut(s.Subtype); what != "" {
 		r.stage.LeftOut.Add(what, 1)
+		if id := s.deletes(); id != "" {
+			gone := tidemark.Draft{Timeline: timeline, ID: tidemark.MessageID(id), ClientTime: tidemark.NoTime}
+			return r.stage.Add(staging.Entry{Place: at, Kind: staging.Deletion, Draft: gone})
+		}
 		return nil
 	}
 	sent, err := timeOf("ts", s.TS, timetext.Parser{})
 	if err != nil {
 		return r.stage.Reject(at, err)
 	}
-	m := message{timeline: timeline, id: string(s.TS), sender: cmp.Or(s.User, s.BotID), time: sent}
-	m.text = plainText(r.textOf(s))
-	m.attributes = map[string]string{staging.SenderName: cmp.Or(s.Username, r.users[s.User])}
+	m := message{
+		timeline: timeline, id: string(s.TS), sender: cmp.Or(s.User, s.BotID, inner(s.Others["comment"], "user")),
+		time: sent, words: plainText(s.mainText(), nil), edited: !isEmpty(s.Edited),
+	}
+	m.attributes = map[string]string{staging.SenderName: cmp.Or(s.Username, r.names[m.sender],
+		inner(s.Others["user_profile"], "real_name"), inner(s.Others["bot_profile"], "name"))}
+	text := newBody(r.stage, s.Text, r.resolving(&m))
+	if comment := inner(s.Others["comment"], "comment"); !strings.Contains(s.Text, comment) {
+		text.addLine(comment)
+	}
+	text.add("", "blocks", s.Blocks)
+	for _, card := range s.Attachments {
+		text.add("", "attachments", card)
+	}
 	if s.ThreadTS != s.TS {
 		m.attributes[staging.ReplyTo] = string(s.ThreadTS)
 	}
@@ -201,33 +242,78 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 		s.Files = []slackFile{*s.File}
 	}
 	for _, file := range s.Files {
-		// The query has a token that opens every file of the export.
-		url, _, _ := strings.Cut(file.URL, "?")
+		url := file.address()
 		if url == "" {
 			r.stage.LeftOut.Add("files that Slack has deleted or hidden", 1)
 			continue
 		}
-		m.attachments = append(m.attachments,
-			attachment{Name: file.Name, Type: file.Mimetype, Size: file.Size, URL: url})
+		attachment := staging.Attachment{Name: file.Name, Type: file.Mimetype, Size: file.Size, URL: url}
+		if title := take(file.Others, "title"); title != file.Name {
+			attachment.Title = title
+		}
+		m.attachments = append(m.attachments, attachment)
+		text.addLine(toSlackEscapes.Replace(take(file.Others, "preview")))
+		r.stage.LeftOut.Add("further fields of files", len(file.Others))
 	}
+	m.text = text.String()
+	countFields(r.stage, "", s.Others)
 	for _, reaction := range s.Reactions {
 		r.stage.LeftOut.Add(reactions, reaction.Count)
 	}
 	return m.addTo(r.stage, at)
 }
 
-// textOf returns the text of a message, or that of its cards if it has none.
-func (r *slackReader) textOf(s *slackMessage) string {
+// deletes returns the id of the message whose deletion this one records, or "".
+func (s *slackMessage) deletes() string {
+	switch s.Subtype {
+	case "tombstone":
+		return string(s.TS)
+	case "message_deleted":
+		return cmp.Or(stringOf(s.Others["original_ts"]), stringOf(s.Others["deleted_ts"]))
+	}
+	return ""
+}
+
+// mainText returns the text of a message, or the summaries of its cards if it has none.
+func (s *slackMessage) mainText() string {
 	if s.Text != "" {
-		r.stage.LeftOut.Add("previews of links, and cards", len(s.Attachments))
 		return s.Text
 	}
 	var cards []string
 	for _, card := range s.Attachments {
-		cards = append(cards, cmp.Or(card.Fallback, card.Text))
+		cards = append(cards, cmp.Or(stringOf(card["fallback"]), stringOf(card["text"])))
 	}
-	r.stage.LeftOut.Add("blocks of messages that have no text", len(s.Blocks))
 	return strings.Join(cards, "\n")
+}
+
+// slackToken opens every file of the export.
+var slackToken = regexp.MustCompile(`[?&](?:amp;)?(?:t|token)=xox[\w.-]+`)
+
+// address returns that of a file without the token. A file of another service needs the rest of its query.
+func (f *slackFile) address() string {
+	if f.Others["is_external"] == true || f.Others["mode"] == "external" {
+		return slackToken.ReplaceAllString(f.URL, "")
+	}
+	url, _, _ := strings.Cut(f.URL, "?")
+	return url
+}
+
+// resolving returns the markup function for a message, which collects its mentions.
+func (r *slackReader) resolving(m *message) func(string) string {
+	name := func(target, label string) string {
+		id := target[1:]
+		if target[0] == '#' {
+			return "#" + cmp.Or(label, r.channels[id], id)
+		}
+		m.mentions = append(m.mentions, id)
+		return "@" + cmp.Or(r.stage.Users().Names[id], r.names[id], label, id)
+	}
+	return func(text string) string {
+		if strings.Contains(text, "=xoxe-") {
+			text = slackToken.ReplaceAllString(text, "")
+		}
+		return plainText(text, name)
+	}
 }
 
 // Slack writes mentions and links as <target> or <target|label>, and escapes these three characters in the text.
@@ -236,11 +322,13 @@ var (
 	slackEscapes = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">")
 )
 
-// plainText resolves the markup. A mention has the id of the user, as a sender does.
-func plainText(text string) string {
+// plainText resolves the markup. name resolves users and channels. If it is nil, they keep their ids.
+func plainText(text string, name func(target, label string) string) string {
 	return slackEscapes.Replace(slackMarkup.ReplaceAllStringFunc(text, func(markup string) string {
 		target, label, _ := strings.Cut(markup[1:len(markup)-1], "|")
 		switch {
+		case name != nil && len(target) > 1 && (target[0] == '@' || target[0] == '#'):
+			return name(target, label)
 		case strings.HasPrefix(target, "!"):
 			return cmp.Or(label, "@"+target[1:])
 		case strings.HasPrefix(target, "@"), label == "":

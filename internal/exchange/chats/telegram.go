@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
+	"golang.org/x/text/transform"
 
 	"tidemark"
 	"tidemark/internal/exchange"
@@ -42,17 +44,15 @@ type telegramMessage struct {
 	Reactions []struct {
 		Count int `json:"count"`
 	} `json:"reactions"`
-	Poll struct {
+	Poll *struct {
 		Question telegramText `json:"question"`
+		Others   fields       `json:",embed"`
 	} `json:"poll"`
-	Others map[string]ignored `json:",embed"`
-}
-
-// telegramContents are members of a message that have no counterpart here.
-var telegramContents = map[string]string{
-	"location_information": "locations", "contact_information": "contacts", "invoice_information": "invoices",
-	"game_title": "games", "todo_list": "checklists", "giveaway_information": "giveaways",
-	"rich_message": "contents of rich messages",
+	Edited scalar `json:"edited"`
+	// These repeat Edited and Text.
+	EditedUnixtime ignored `json:"edited_unixtime"`
+	Entities       ignored `json:"text_entities"`
+	Others         fields  `json:",embed"`
 }
 
 var telegramFormats = []string{"bold", "italic", "underline", "strikethrough", "code", "pre", "spoiler", "blockquote"}
@@ -61,6 +61,7 @@ var telegramFormats = []string{"bold", "italic", "underline", "strikethrough", "
 type telegramText struct {
 	plain     string
 	formatted bool
+	mentions  []string
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -82,6 +83,7 @@ func (t *telegramText) UnmarshalJSON(value []byte) error {
 			Type string `json:"type"`
 			Text string `json:"text"`
 			Href string `json:"href"`
+			User scalar `json:"user_id"`
 		}
 		if err := exchange.UnmarshalForeign(part, &entity); err != nil {
 			return err
@@ -90,6 +92,9 @@ func (t *telegramText) UnmarshalJSON(value []byte) error {
 		if entity.Href != "" && entity.Href != entity.Text {
 			plain.WriteString(" (" + entity.Href + ")")
 		}
+		if entity.User != "" {
+			t.mentions = append(t.mentions, telegramPeer(entity.User))
+		}
 		t.formatted = t.formatted || slices.Contains(telegramFormats, entity.Type)
 	}
 	t.plain = plain.String()
@@ -97,7 +102,9 @@ func (t *telegramText) UnmarshalJSON(value []byte) error {
 }
 
 type telegramReader struct {
-	stage  *staging.Stage
+	roster
+	// export has the file and its folder, whose name has the date of the export.
+	export string
 	file   string
 	stream *jsonstream.Stream
 	times  timetext.Parser
@@ -113,11 +120,17 @@ type telegramChat struct {
 	id, name, kind scalar
 	// senders has the first two.
 	senders []string
+	// topics has the title of each topic of a forum, by the id of its first message.
+	topics map[scalar]string
 }
 
 // ReadTelegram reads the result.json of an account or of one chat.
 func ReadTelegram(stage *staging.Stage, in *staging.Input, times timetext.Parser) error {
-	r := telegramReader{stage: stage, file: in.Name, stream: newStream(in), times: times, chats: map[scalar]bool{}}
+	r := telegramReader{roster: newRoster(stage), file: in.Name, times: times, chats: map[scalar]bool{}}
+	r.stream = jsonstream.New(transform.NewReader(exchange.Text(in), &telegramRepair{}), exchange.MaxLineBytes)
+	if path, err := filepath.Abs(in.Name); err == nil && in.Name != exchange.Stdin {
+		r.export = filepath.Base(filepath.Dir(path)) + "/" + filepath.Base(path)
+	}
 	if r.stream.Peek() != '{' {
 		_, err := r.stream.Token()
 		if err == nil {
@@ -138,7 +151,7 @@ func ReadTelegram(stage *staging.Stage, in *staging.Input, times timetext.Parser
 
 // readChat reads a chat, or at the top the export of an account, which has lists of chats.
 func (r *telegramReader) readChat(top bool) error {
-	var chat telegramChat
+	chat := telegramChat{topics: map[scalar]string{}}
 	err := r.stream.Object(func(name string) error {
 		switch {
 		case name == "id":
@@ -154,18 +167,21 @@ func (r *telegramReader) readChat(top bool) error {
 		case top && (name == "chats" || name == "left_chats"):
 			return r.member("list", r.readList)
 		}
+		countField(r.stage, name)
 		return r.stream.Skip()
 	})
 	if err != nil || chat.at.Line == 0 {
 		return err
 	}
-	timeline := tidemark.TimelineID(chat.id)
-	for _, user := range r.membersOf(&chat) {
-		if err := r.stage.AddMember(chat.at, timeline, user, 0); err != nil {
-			return err
-		}
+	c := conversation{
+		timeline: tidemark.TimelineID(chat.id), source: r.sourceOf(&chat), members: r.membersOf(&chat),
+		name: string(chat.name), title: string(chat.name),
 	}
-	return describe(r.stage, chat.at, timeline, r.sourceOf(&chat), string(chat.name))
+	c.direct = len(c.members) > 0
+	if chat.kind == "saved_messages" {
+		c.title = "Saved messages"
+	}
+	return r.describe(chat.at, &c)
 }
 
 func (r *telegramReader) readList() error {
@@ -266,6 +282,9 @@ func (r *telegramReader) readMessages(chat *telegramChat) error {
 func (r *telegramReader) add(at staging.Place, chat *telegramChat, t *telegramMessage) error {
 	switch t.Type {
 	case "service":
+		if t.Others["action"] == "topic_created" {
+			chat.topics[t.ID] = stringOf(t.Others["title"])
+		}
 		r.stage.LeftOut.Add(notices, 1)
 		return nil
 	case "unsupported":
@@ -278,24 +297,28 @@ func (r *telegramReader) add(at staging.Place, chat *telegramChat, t *telegramMe
 	}
 	m := message{
 		timeline: tidemark.TimelineID(chat.id), id: string(t.ID), sender: telegramPeer(t.FromID), time: sent,
-		text:       cmp.Or(t.Text.plain, t.StickerEmoji, t.Poll.Question.plain),
-		attributes: map[string]string{staging.SenderName: t.From, "forwarded_from": t.ForwardedFrom},
+		attributes: map[string]string{staging.SenderName: t.From, staging.ForwardedFrom: t.ForwardedFrom},
+		// Older exports give the start of Unix time, in their zone, for a message that was not edited.
+		edited: t.Edited >= "1971", mentions: t.Text.mentions,
 	}
+	r.setText(&m, t)
 	if len(chat.senders) < 2 && m.sender != "" && !slices.Contains(chat.senders, m.sender) {
 		chat.senders = append(chat.senders, m.sender)
 	}
 	if t.ReplyToPeer == "" {
 		m.attributes[staging.ReplyTo] = string(t.ReplyTo)
+		m.attributes[staging.Topic] = chat.topics[t.ReplyTo]
 	} else {
 		r.stage.LeftOut.Add("references of replies to other chats", 1)
 	}
-	for _, file := range []attachment{
-		{Path: t.Photo, Type: "image/jpeg", Size: t.PhotoSize},
-		{Path: t.File, Name: t.FileName, Type: t.MimeType, Size: t.FileSize},
+	for _, file := range []staging.Attachment{
+		{Path: t.Photo, Type: "image/jpeg", Size: t.PhotoSize, Export: r.export},
+		{Path: t.File, Name: t.FileName, Type: t.MimeType, Size: t.FileSize, Export: r.export},
 	} {
 		// A remark in brackets stands for a file that was not exported.
 		if strings.HasPrefix(file.Path, "(") {
 			file.Path = ""
+			file.Export = ""
 		} else if file.Path == "" {
 			continue
 		}
@@ -312,12 +335,18 @@ func (r *telegramReader) countLeftOut(t *telegramMessage) {
 	if t.Text.formatted {
 		r.stage.LeftOut.Add("formats of texts", 1)
 	}
-	if t.Poll.Question.plain != "" {
-		r.stage.LeftOut.Add("results of polls", 1)
+}
+
+func (r *telegramReader) setText(m *message, t *telegramMessage) {
+	m.words = cmp.Or(t.Text.plain, t.StickerEmoji)
+	text := newBody(r.stage, m.words, m.renaming(r.stage, nil))
+	if t.Poll != nil {
+		m.words = cmp.Or(m.words, t.Poll.Question.plain)
+		text.addLine(t.Poll.Question.plain)
+		text.add("", "poll", t.Poll.Others)
 	}
-	for name := range t.Others {
-		if what, ok := telegramContents[name]; ok {
-			r.stage.LeftOut.Add(what, 1)
-		}
+	if len(t.Others) > 0 {
+		text.addObject("", t.Others)
 	}
+	m.text = text.String()
 }

@@ -25,6 +25,9 @@ var usualNames = map[string][]string{
 	"client_time": {"clienttime"},
 	"participant": {"participant"},
 	"role":        {"role"},
+	// These need --map: a title may be that of a message, and setting one needs another grant.
+	"title":   {},
+	"deleted": {},
 
 	attributePrefix + staging.ReplyTo: {"attributesreplyto replyto replytoid"},
 }
@@ -50,7 +53,7 @@ func ParseMap(pairs []string) (map[string]string, error) {
 		key, isAttribute := strings.CutPrefix(name, attributePrefix)
 		if !ok || usualNames[name] == nil && (!isAttribute || key == "") {
 			return nil, fmt.Errorf("%q must be FIELD=COLUMN; the fields are timeline, message_id, sender, type, "+
-				"body, time, client_time, attributes.KEY, participant and role", pair)
+				"body, time, client_time, attributes.KEY, deleted, title, participant and role", pair)
 		}
 		if _, twice := columns[name]; twice {
 			return nil, fmt.Errorf("names %s twice", name)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"tidemark"
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
@@ -19,6 +20,8 @@ import (
 type Options struct {
 	// Map has the column of a field, as ParseMap returns it.
 	Map map[string]string
+	// Roles has the role that a value stands for, as ParseRoles returns it.
+	Roles map[string]tidemark.ParticipantRole
 	// Columns names the columns of a file without a header.
 	Columns []string
 	// Quoting is one of Quotings, or empty to find out.
@@ -57,6 +60,9 @@ func ReadCSV(stage *staging.Stage, in *staging.Input, o *Options) error {
 	m, err := newMapping(header, o)
 	if err != nil {
 		return fmt.Errorf("%w; if the file has no header, name its columns with --columns", err)
+	}
+	if err := m.overlooks("sender"); err != nil {
+		return err
 	}
 	rows := 0
 	for {

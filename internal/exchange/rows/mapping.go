@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -22,6 +23,8 @@ type mapping struct {
 	columns map[string][]int
 	// attributes are the names of the fields that are attributes, in order.
 	attributes []string
+	// titled has the timelines whose title is staged.
+	titled map[tidemark.TimelineID]bool
 }
 
 func newMapping(header []string, o *Options) (*mapping, error) {
@@ -29,13 +32,13 @@ func newMapping(header []string, o *Options) (*mapping, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &mapping{options: o, header: header, columns: columns}
+	m := &mapping{options: o, header: header, columns: columns, titled: map[tidemark.TimelineID]bool{}}
 	if m.has("participant") && m.has("body") && o.Map["participant"] == "" {
 		delete(columns, "participant")
 	}
 	maps.DeleteFunc(columns, func(name string, _ []int) bool {
 		ofMembers := name == "participant" || name == "role"
-		return name != "timeline" && name != "participant" && ofMembers != m.has("participant")
+		return name != "timeline" && name != "title" && name != "participant" && ofMembers != m.has("participant")
 	})
 	for _, name := range slices.Sorted(maps.Keys(columns)) {
 		if strings.HasPrefix(name, attributePrefix) {
@@ -55,18 +58,40 @@ func newMapping(header []string, o *Options) (*mapping, error) {
 	case o.NeedsTime && !m.has("time") && !m.has("client_time"):
 		return nil, missing("time", "")
 	}
-	return m, nil
+	return m, m.overlooks("timeline")
+}
+
+// overlooks returns an error if the sender or the timeline has no column, and one that is left out may be it.
+func (m *mapping) overlooks(name string) error {
+	_, given := m.options.Map[name]
+	if given || m.has(name) || name == "sender" && m.has("participant") || len(m.unused()) == 0 {
+		return nil
+	}
+	otherwise := "the messages have none"
+	if name == "timeline" {
+		otherwise = "all rows belong to the one timeline of --prefix"
+	}
+	return fmt.Errorf("no column is known as the %s, and %s would be left out; give --map %[1]s=COLUMN, "+
+		"or --map %[1]s= if %[3]s", name, listed(m.unused()), otherwise)
+}
+
+// unused returns the columns that no field takes.
+func (m *mapping) unused() (headings []string) {
+	used := slices.Concat(slices.Collect(maps.Values(m.columns))...)
+	for i, heading := range m.header {
+		if !slices.Contains(used, i) {
+			headings = append(headings, heading)
+		}
+	}
+	return headings
 }
 
 func (m *mapping) has(name string) bool { return m.columns[name] != nil }
 
 // countUnused reports the columns that no field takes.
 func (m *mapping) countUnused(stage *staging.Stage, rows int) {
-	used := slices.Concat(slices.Collect(maps.Values(m.columns))...)
-	for i, heading := range m.header {
-		if !slices.Contains(used, i) {
-			stage.LeftOut.Add(fmt.Sprintf("values of the column %.40q", heading), rows)
-		}
+	for _, heading := range m.unused() {
+		stage.LeftOut.Add(fmt.Sprintf("values of the column %.40q", heading), rows)
 	}
 }
 
@@ -118,10 +143,52 @@ func (m *mapping) add(stage *staging.Stage, at staging.Place, fields []field, es
 	if err != nil {
 		return stage.Reject(at, err)
 	}
+	if err := m.addTitle(stage, &e, m.value("title", fields)); err != nil {
+		return err
+	}
+	if isSet(m.value("deleted", fields)) {
+		e.Kind = staging.Deletion
+		stage.LeftOut.Add("deleted messages", 1)
+		return stage.Add(e)
+	}
+	renameMentions(stage.Users(), &e)
 	if e.MadeID {
 		stage.Remarks.Add("messages without an id, which get one from their time, sender and body", 1)
 	}
 	return stage.Add(e)
+}
+
+// addTitle stages the first title of a row's timeline.
+func (m *mapping) addTitle(stage *staging.Stage, row *staging.Entry, title string) error {
+	if title == "" || m.titled[row.Timeline] {
+		return nil
+	}
+	m.titled[row.Timeline] = true
+	attributes := tidemark.Attributes{{Key: staging.Title, Value: title}}
+	return stage.Add(staging.Entry{
+		Place: row.Place, Kind: staging.Settings, InPrefix: row.InPrefix, Name: title,
+		Draft: tidemark.Draft{Timeline: row.Timeline, Attributes: attributes},
+	})
+}
+
+// deletionMark matches a true flag, a number above 0, and a date after 1970. Databases have many ways to say "never".
+var deletionMark = regexp.MustCompile(`(?i)^(t|true|y|yes|deleted|[1-9][\d.]*)$|\b(19[89]|2\d\d)\d\b`)
+
+func isSet(value string) bool {
+	return value != "" && deletionMark.MatchString(strings.TrimSpace(value))
+}
+
+func renameMentions(users staging.Users, e *staging.Entry) {
+	if users.Names == nil {
+		return
+	}
+	text, mentioned := users.Rename(string(e.Payload), nil)
+	if len(mentioned) > 0 {
+		attributes := map[string]string{staging.Mentions: strings.Join(mentioned, " ")}
+		maps.Copy(attributes, e.Attributes.Map())
+		e.Payload = []byte(text)
+		e.Attributes = tidemark.AttributesFromMap(attributes)
+	}
 }
 
 var idFields = []string{"timeline", "message_id", "sender", "participant", attributePrefix + staging.ReplyTo}
@@ -153,7 +220,7 @@ func (m *mapping) member(e *staging.Entry, fields []field) (err error) {
 	e.Kind = staging.Member
 	e.Join = tidemark.Join{User: tidemark.Principal(m.value("participant", fields)), First: 1}
 	if role := strings.TrimSpace(m.value("role", fields)); role != "" {
-		e.Join.Role, err = tidemark.ParseParticipantRole("role", strings.ToLower(role))
+		e.Join.Role, err = m.options.roleOf(role)
 	}
 	return err
 }
@@ -197,6 +264,11 @@ func (m *mapping) time(name string, fields []field) (tidemark.Time, error) {
 	column := m.header[m.columns[name][0]]
 	at, err := m.options.Times.Parse(text)
 	if err != nil {
+		for _, other := range m.unused() {
+			if fold(other) == "date" || fold(other) == "day" {
+				err = fmt.Errorf("%w; if %s has the day, give --map %s=%[2]s+%[4]s", err, other, name, column)
+			}
+		}
 		return tidemark.NoTime, fmt.Errorf("%s %w", column, err)
 	}
 	return tidemark.TimeOf(column, at)

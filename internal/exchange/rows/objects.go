@@ -46,6 +46,9 @@ type objectReader struct {
 	seen map[string]bool
 	// begun reports that there was an object.
 	begun bool
+	// hasSender reports that some object had a sender. noSender is the error if none has.
+	hasSender bool
+	noSender  error
 }
 
 func (r *objectReader) add(at staging.Place, value []byte) error {
@@ -70,6 +73,10 @@ func (r *objectReader) add(at staging.Place, value []byte) error {
 		}
 		r.countUnused()
 		r.mapping = m
+		r.hasSender = r.hasSender || m.has("sender")
+		if r.noSender == nil {
+			r.noSender = m.overlooks("sender")
+		}
 	}
 	r.rows++
 	fields := make([]field, len(header))
@@ -93,7 +100,10 @@ func (r *objectReader) end() error {
 			return fmt.Errorf("--map %s=%s: no object has such a member", name, r.options.Map[name])
 		}
 	}
-	return nil
+	if r.hasSender {
+		return nil
+	}
+	return r.noSender
 }
 
 // maxDepth bounds the objects within objects that flatten looks into. A deeper one stays JSON, as an array does.

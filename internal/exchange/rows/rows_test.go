@@ -104,7 +104,7 @@ func mapOf(t *testing.T, text string) map[string]string {
 
 func TestMap(t *testing.T) {
 	text := "Nr,Raum,Text,Day,Clock,Lang,IP\n1,7,hi,2024-03-05,10:15:30Z,de,x\n"
-	o := rows.Options{Map: mapOf(t, "message_id=nr,timeline=raum,time=day+clock,attributes.lang=Lang")}
+	o := rows.Options{Map: mapOf(t, "message_id=nr,timeline=raum,time=day+clock,attributes.lang=Lang,sender=")}
 	if got := csv(t, text, o); got != "7 1"+sent+` "hi" lang=de`+"\n1 values of the column \"IP\"\n" {
 		t.Errorf("messages:\n%s", got)
 	}
@@ -112,7 +112,7 @@ func TestMap(t *testing.T) {
 	if got := csv(t, "room,user_id,role\n7,al,Moderator\n7,bo,\n7,bo,\n", o); got != "7 has al moderator\n7 has bo\n" {
 		t.Errorf("members:\n%s", got)
 	}
-	o.Map = mapOf(t, "message_id=event_id,body=content.body,time=origin_server_ts")
+	o.Map = mapOf(t, "message_id=event_id,body=content.body,time=origin_server_ts,sender=")
 	objects := func(s *staging.Stage, in *staging.Input) error { return rows.ReadObjects(s, in, &o) }
 	text = `{"event_id":"a","room_id":7,"origin_server_ts":1709633730000,"content":{"body":"hi"},"x":[1]}
 		{"event_id":"b","room_id":7,"origin_server_ts":1709633730000}`

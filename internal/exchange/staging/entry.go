@@ -30,20 +30,14 @@ type Kind byte
 const (
 	// earliest has the earliest time of a timeline's messages, or NoTime. It exists only between two passes.
 	earliest Kind = iota + 1
-	// Settings has Source, Name, FanOut, AlwaysFanOut or PrivateReadMarks.
+	// Settings has Source, Name, the Attributes of the timeline, FanOut, AlwaysFanOut or PrivateReadMarks.
 	Settings
 	// Message has Draft and Time.
 	Message
+	// Deletion has the ID of a message that the source has deleted.
+	Deletion
 	// Member has Join.
 	Member
-)
-
-// Attributes that the readers of all sources give to messages.
-const (
-	// ReplyTo is the id of the message that this one answers.
-	ReplyTo = "reply_to"
-	// SenderName is how the source shows the sender. It may differ between two exports of the same message.
-	SenderName = "sender_name"
 )
 
 // Entry is one thing to import.
@@ -60,6 +54,11 @@ type Entry struct {
 	// MadeID says that the source has no ids, and the reader has made this one of the content. The second message
 	// with it in one file is another message, and gets a suffix.
 	MadeID bool
+	// Words is set for a messenger's export. It is WordsOf the main text, without cards and with ids in its mentions.
+	// That text outlasts a change of names, and earlier releases have stored it as the body.
+	Words string
+	// Parent is what Stage.Added returned after the message that ReplyTo names, if that one may get a suffix.
+	Parent uint64
 
 	Join tidemark.Join
 
@@ -77,12 +76,12 @@ func appendEntry(b []byte, e *Entry) []byte {
 	for _, n := range [...]uint64{
 		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
 		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
-		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), uint64(len(e.Attributes)),
+		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), e.Parent, uint64(len(e.Attributes)),
 	} {
 		b = binary.AppendUvarint(b, n)
 	}
 	for _, text := range [...]string{
-		string(e.Timeline), string(e.ID), e.Sender, e.Type, string(e.Join.User), e.Name, string(e.Source),
+		string(e.Timeline), string(e.ID), e.Sender, e.Type, string(e.Join.User), e.Name, string(e.Source), e.Words,
 	} {
 		b = appendText(b, text)
 	}
@@ -151,6 +150,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.AlwaysFanOut = d.flag()
 	e.Join.Role = tidemark.ParticipantRole(d.number())
 	e.Join.First = tidemark.SeqID(d.number())
+	e.Parent = d.number()
 	attributes := d.number()
 	e.Timeline = tidemark.TimelineID(d.text())
 	e.ID = tidemark.MessageID(d.text())
@@ -159,24 +159,12 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.Join.User = tidemark.Principal(d.text())
 	e.Name = d.text()
 	e.Source = Source(d.text())
+	e.Words = d.text()
 	for range attributes {
 		e.Attributes = append(e.Attributes, tidemark.Attribute{Key: d.text(), Value: d.text()})
 	}
 	e.Payload = append(e.Payload, d...)
 	return e
-}
-
-// Content returns a hash of what a message says. It leaves out the times and SenderName.
-func Content(d tidemark.Draft) tidemark.ContentHash {
-	var kept tidemark.Attributes
-	for _, attribute := range d.Attributes {
-		if attribute.Key != SenderName {
-			kept = append(kept, attribute)
-		}
-	}
-	d.Attributes = kept
-	d.ClientTime = tidemark.NoTime
-	return d.Hash(tidemark.HashPayload(d.Payload))
 }
 
 // numberOf returns the value of an id that is a whole number.

@@ -91,6 +91,7 @@ type kept struct {
 	Place
 	time    tidemark.Time
 	content tidemark.ContentHash
+	id      tidemark.MessageID
 }
 
 func (d *deduplicator) visit(e *Entry) error {
@@ -151,18 +152,21 @@ func (d *deduplicator) isForeign(e *Entry) (bool, error) {
 func (d *deduplicator) message(e *Entry) error {
 	s, index := d.stage, d.next
 	d.next++
-	this := kept{e.Place, e.Time, Content(e.Draft)}
+	this := kept{e.Place, e.Time, e.identity(), e.ID}
 	if index < len(d.kept) {
 		first := d.kept[index]
 		if first.content != this.content || first.time != this.time {
 			return s.Reject(e.Place, fmt.Errorf("message_id %q is that of another message of %s, on line %d of %s",
 				e.ID, e.Timeline, first.Line, first.File))
 		}
+		s.settleID(e, first.id)
 		s.LeftOut.Add("repeats of a message", 1)
 		return nil
 	}
+	this.id = d.freeID(e.ID, index)
 	d.kept = append(d.kept, this)
-	if e.ID = d.freeID(e.ID, index); e.ID != d.previous.ID {
+	s.settleID(e, this.id)
+	if e.ID != d.previous.ID {
 		if err := e.Draft.Validate(""); err != nil {
 			return s.Reject(e.Place, err)
 		}
@@ -172,6 +176,14 @@ func (d *deduplicator) message(e *Entry) error {
 	s.First = earlier(s.First, e.Time)
 	s.Last = max(s.Last, e.Time)
 	return s.put(s.entries, s.keyInOrder(e, s.options.ByTime && !d.dating), e)
+}
+
+// settleID gives a message its final id, and remembers a new one for its replies.
+func (s *Stage) settleID(e *Entry, id tidemark.MessageID) {
+	if id != e.ID && e.Words != "" {
+		s.finalIDs[e.ordinal] = id
+	}
+	e.ID = id
 }
 
 // freeID returns the id for the message that follows index others with its id. A suffix may give the id of a later

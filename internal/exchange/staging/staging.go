@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"tidemark"
@@ -18,6 +19,10 @@ import (
 type Options struct {
 	// Prefix goes before the id of each timeline.
 	Prefix string
+	// Users renames the users.
+	Users Users
+	// FilePrefix goes before the path of each attachment.
+	FilePrefix string
 	// ByTime orders the messages of each timeline by their times, and not as the input has them.
 	ByTime bool
 	// Bad is called for each line that cannot be imported. If it returns an error, reading ends with it. Otherwise
@@ -69,6 +74,11 @@ type Stage struct {
 	// undated reports that some message has no time, and namedIDs that some id is no number.
 	undated, namedIDs bool
 	key, value        []byte
+	// finalIDs has the ids that have got a suffix, by ordinal.
+	finalIDs map[uint64]tidemark.MessageID
+	// unmapped has the users that Users.Names lacks.
+	unmapped      map[string]bool
+	firstUnmapped string
 }
 
 // New returns an empty Stage.
@@ -76,6 +86,7 @@ func New(ctx context.Context, options Options) *Stage {
 	return &Stage{
 		Totals: Totals{First: tidemark.NoTime, Last: tidemark.NoTime, LeftOut: Counts{}, Remarks: Counts{}},
 		ctx:    ctx, options: options, entries: &sorter.Sorter{Memory: options.Memory},
+		finalIDs: map[uint64]tidemark.MessageID{}, unmapped: map[string]bool{},
 	}
 }
 
@@ -90,6 +101,7 @@ func (s *Stage) Reject(at Place, err error) error {
 
 // Add takes an entry, or rejects it. If it returns an error, the reader must stop with it.
 func (s *Stage) Add(e Entry) error {
+	s.mapUsers(&e)
 	if err := s.check(&e); err != nil {
 		return s.Reject(e.Place, err)
 	}
@@ -110,6 +122,12 @@ func (s *Stage) Add(e Entry) error {
 	return s.put(s.entries, s.keyByID(&e), &e)
 }
 
+// Added returns the number of entries that Add has taken.
+func (s *Stage) Added() uint64 { return s.added }
+
+// FilePrefix returns that of the options.
+func (s *Stage) FilePrefix() string { return s.options.FilePrefix }
+
 // AddMember adds a participant who sees the whole history. The role 0 is that of a writer.
 func (s *Stage) AddMember(at Place, timeline tidemark.TimelineID, user string, role tidemark.ParticipantRole) error {
 	join := tidemark.Join{User: tidemark.Principal(user), Role: role, First: 1}
@@ -129,8 +147,9 @@ func (s *Stage) check(e *Entry) error {
 	}
 	switch e.Kind {
 	case Settings:
-		attributes := tidemark.Attributes{{Key: "name", Value: e.Name}, {Key: "source", Value: string(e.Source)}}
-		return attributes.Validate("name")
+		attributes := map[string]string{"name": e.Name, "source": string(e.Source)}
+		maps.Copy(attributes, e.Attributes.Map())
+		return tidemark.AttributesFromMap(attributes).Validate("name")
 	case Member:
 		if err := e.Join.User.ValidateUser("participant"); err != nil {
 			return err
@@ -158,7 +177,15 @@ func (s *Stage) put(into *sorter.Sorter, key []byte, e *Entry) error {
 // Each visits the entries by timeline, and within one by Kind. Each message id and each participant comes once. If
 // the options say ByTime, every message has a Time, which never decreases within a timeline.
 func (s *Stage) Each(ctx context.Context, visit func(*Entry) error) error {
-	return s.entries.Each(ctx, func(_, value []byte) error { return visit(new(s.decode(value))) })
+	return s.entries.Each(ctx, func(_, value []byte) error {
+		e := s.decode(value)
+		for i := range e.Attributes {
+			if id := s.finalIDs[e.Parent]; id != "" && e.Attributes[i].Key == ReplyTo {
+				e.Attributes[i].Value = string(id)
+			}
+		}
+		return visit(&e)
+	})
 }
 
 // Close frees the temporary files.

@@ -71,6 +71,9 @@ temporary files if need be, and marks the history as read for the participants. 
 before messages that a timeline has already. With --keep-times, --from, --map or --prefix, the
 command checks all lines before it imports any, and counts what it leaves out.
 
+--user-prefix and --user-map give the users the names with which they sign in. A later import with
+--update applies what the source has changed since, and --anew replaces an import that went wrong.
+
 With --history, messages keep the SeqIds, server times, edits and redactions of an export. Each
 timeline must be new, or hold the same messages so far; the import compares digests. It leaves out
 inboxes. A timeline that cannot be imported does not stop the others. At the end the command lists
@@ -92,7 +95,7 @@ func importCommand(a *app) *cobra.Command {
 		Long:  importHelp,
 		Example: `  tidemark import messages.jsonl.gz
   tidemark import --from csv messages.csv --map timeline=room_id,body=text --keep-times --dry-run
-  tidemark import --from slack export.zip --keep-times
+  tidemark import --from slack export.zip --keep-times --user-prefix user: --user-map users.csv
   tidemark export | tidemark import --history - --endpoints 10.1.0.1:7400`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, names []string) error {

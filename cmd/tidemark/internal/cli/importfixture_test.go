@@ -61,6 +61,10 @@ func TestLevel15FixtureOfImports(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// These are for the screens of users, and no import compares them.
+	maps.Copy(stored["conv/9"], map[string]string{"between": "user1 user9"})
+	maps.Copy(stored["conv/10"], map[string]string{"title": "Saved messages", "history": "hidden"})
+	maps.Copy(stored["unanswered/9"], map[string]string{"title": "Boss", "history": "hidden"})
 	if len(stored) != 6 || !maps.EqualFunc(stored, today, maps.Equal) {
 		t.Errorf("the attributes were\n%v\nand are now\n%v", stored, today)
 	}

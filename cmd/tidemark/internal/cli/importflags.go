@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
@@ -16,13 +18,16 @@ import (
 	"tidemark/internal/exchange/timetext"
 )
 
-// importFlags are those of tidemark import. check completes table.
+// importFlags are those of tidemark import. check completes table and users.
 type importFlags struct {
 	run                        transfer.Import
 	history, keepTimes, dryRun bool
 	from, prefix               string
 	zone, order                string
-	pairs                      []string
+	update, prune, anew        bool
+	userMap, filePrefix        string
+	users                      staging.Users
+	pairs, roles               []string
 	table                      rows.Options
 }
 
@@ -35,7 +40,17 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.prefix, "prefix", "",
 		"`text` to put before the id of each timeline; conv/ for slack, telegram and mattermost")
 	flags.StringSliceVar(&f.pairs, "map", nil, "`FIELD=COLUMN` pairs for csv and jsonl; the fields are timeline, "+
-		"message_id, sender, type, body, time, client_time, attributes.KEY, participant and role")
+		"message_id, sender, type, body, time, client_time, attributes.KEY, deleted, title, participant and role")
+	flags.StringSliceVar(&f.roles, "role-map", nil, "`VALUE=ROLE` pairs for a table of members, such as guest=reader")
+	flags.StringVar(&f.users.Prefix, "user-prefix", "",
+		"`text` to put before each sender, participant and mentioned user, such as user:")
+	flags.StringVar(&f.userMap, "user-map", "", "`file` with lines OLD,NEW that rename the users of the source")
+	flags.StringVar(&f.filePrefix, "file-prefix", "",
+		"`text` to put before the path of each attachment of telegram and mattermost")
+	flags.BoolVar(&f.update, "update", false, "apply the source's edits and recorded deletions, and take late messages")
+	flags.BoolVar(&f.prune, "prune", false,
+		"with --update, also remove the imported messages and participants that the files lack")
+	flags.BoolVar(&f.anew, "anew", false, "replace the imported history of timelines that have no live messages")
 	flags.StringSliceVar(&f.table.Columns, "columns", nil, "`names` of the columns of a CSV file without a header")
 	flags.StringVar(&f.table.Quoting, "quoting", "",
 		"`style` of a CSV file that leaves it open: csv, text (backslashes), mysql (both) or none")
@@ -50,7 +65,8 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 
 // staged reports whether the import reads all files before it sends anything.
 func (f *importFlags) staged() bool {
-	return f.from != "jsonl" || f.keepTimes || f.dryRun || f.prefix != "" || len(f.pairs) > 0
+	return f.from != "jsonl" || f.keepTimes || f.dryRun || f.prefix != "" || len(f.pairs) > 0 ||
+		f.users.Prefix != "" || f.userMap != ""
 }
 
 func (f *importFlags) fromChat() bool { return f.from != "jsonl" && f.from != "csv" }
@@ -73,7 +89,11 @@ func (f *importFlags) check(flags *pflag.FlagSet, names []string) error {
 		what    string
 		without []string
 	}{
-		{f.history, "--history", []string{"in-flight", "keep-times", "prefix", "map"}},
+		{f.history, "--history", []string{"in-flight", "keep-times", "prefix", "map", "user-prefix", "user-map"}},
+		{f.anew, "--anew", []string{"update"}},
+		{f.prune, "--prune", []string{"skip-invalid"}},
+		{f.from != "telegram" && f.from != "mattermost", "--from " + f.from, []string{"file-prefix"}},
+		{f.from != "csv" && len(f.pairs) == 0, "a file that is no table", []string{"role-map"}},
 		{f.from != "jsonl", "--from " + f.from, []string{"in-flight", "history"}},
 		{f.from != "csv", "--from " + f.from, []string{"columns", "quoting"}},
 		{f.fromChat(), "--from " + f.from, []string{"map"}},
@@ -86,12 +106,50 @@ func (f *importFlags) check(flags *pflag.FlagSet, names []string) error {
 	if f.fromChat() && !flags.Changed("prefix") {
 		f.prefix = "conv/"
 	}
-	return f.completeTable()
+	if f.prune && !f.update {
+		return exit.Usagef("--prune needs --update")
+	}
+	if (f.update || f.anew) && !f.keepTimes {
+		return exit.Usagef("--update and --anew need --keep-times")
+	}
+	if err := f.completeTable(); err != nil {
+		return err
+	}
+	return f.completeUsers()
+}
+
+func (f *importFlags) completeUsers() error {
+	if err := tidemark.Principal(f.users.Prefix + "ann").ValidateUser("a user"); err != nil {
+		return exit.Usagef("--user-prefix is %q: %v", f.users.Prefix, err)
+	}
+	if f.userMap == "" {
+		return nil
+	}
+	file, err := os.Open(f.userMap)
+	if err != nil {
+		return fmt.Errorf("--user-map: %w", err)
+	}
+	defer file.Close()
+	return staging.InFile("--user-map "+f.userMap, f.users.ReadNames(file))
+}
+
+// move returns the settings of a staged import.
+func (f *importFlags) move() transfer.Move {
+	move := transfer.Move{
+		KeepTimes: f.keepTimes, Overrule: f.run.Overrule, Update: f.update, Prune: f.prune, Anew: f.anew,
+	}
+	if f.from == "mattermost" {
+		move.DirectPrefix = f.prefix + chats.DirectMark
+	}
+	return move
 }
 
 func (f *importFlags) completeTable() (err error) {
 	if f.table.Map, err = rows.ParseMap(f.pairs); err != nil {
 		return exit.Usagef("--map: %v", err)
+	}
+	if f.table.Roles, err = rows.ParseRoles(f.roles); err != nil {
+		return exit.Usagef("--role-map: %v", err)
 	}
 	if _, ok := rows.Quotings[f.table.Quoting]; !ok && f.table.Quoting != "" {
 		return exit.Usagef("--quoting must be csv, text, mysql or none; it is %q", f.table.Quoting)

@@ -41,7 +41,7 @@ func runMove(ctx context.Context, a *app, names []string, f *importFlags) error 
 	bar := a.progress("import", int64(stage.Messages), nil)
 	var summary transfer.Summary
 	err = a.watch(ctx, func(ctx context.Context, progress func()) (err error) {
-		move := transfer.Move{KeepTimes: f.keepTimes, Overrule: f.run.Overrule}
+		move := f.move()
 		move.Rejected = func(bad *staging.Error) { bar.say(skipped(bad)) }
 		move.Progress = func(messages int) {
 			bar.add(int64(messages))
@@ -90,7 +90,9 @@ func stageFiles(ctx context.Context, a *app, names []string, f *importFlags) (*s
 		}
 		return min(read.Load(), size) // A zip file has parts that are read twice.
 	})
-	options := staging.Options{Prefix: f.prefix, ByTime: f.keepTimes || f.fromChat()}
+	options := staging.Options{
+		Prefix: f.prefix, Users: f.users, FilePrefix: f.filePrefix, ByTime: f.keepTimes || f.fromChat(),
+	}
 	options.Staged = func() { bar.add(1) }
 	options.Bad = func(bad *staging.Error) error {
 		switch {

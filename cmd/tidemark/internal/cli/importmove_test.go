@@ -59,6 +59,12 @@ func TestFlagsOfImport(t *testing.T) {
 		"--from csv --quoting both":  "--quoting must be",
 		"--time-zone Berlin":         "such as Europe/Berlin",
 		"--date-order ymd":           "--date-order must be",
+		"--prune":                    "--prune needs --update",
+		"--update":                   "need --keep-times",
+		"--anew --update":            "--anew goes without --update",
+		"--prune --skip-invalid":     "--prune goes without --skip-invalid",
+		"--history --user-prefix u":  "--history goes without --user-prefix",
+		"--user-prefix users/":       "--user-prefix is",
 		"- -":                        "only once",
 	} {
 		s.want(exit.Usage, "import file "+flags, want)

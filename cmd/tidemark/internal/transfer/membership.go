@@ -69,7 +69,7 @@ func (m *membership) load(ctx context.Context) error {
 	}
 	// A deletion resets the version, and a timeline that was created again looks like a trimmed one.
 	was := m.of(m.id)
-	original := !was.deleted && was.first <= 1
+	original := !was.deleted && (was.first <= 1 || !wasTrimmed(&head))
 	version := m.conversation.Version
 	m.ours = head.Attributes[versionAttribute] == strconv.FormatUint(version, 10) || version == 0 && original
 	m.complete = m.ours || version == 1 && original
@@ -98,9 +98,17 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
 	}
+	return joined, m.send(ctx, change)
+}
+
+// send makes a change, and records that an import has made it.
+func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange) error {
 	set, err := m.c.SetParticipants(ctx, m.id, change)
 	if err != nil {
-		return nil, err
+		return err
+	}
+	for _, user := range change.Remove {
+		delete(m.present, user)
 	}
 	for _, join := range change.Add {
 		p := m.present[join.User]
@@ -117,7 +125,7 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	if errors.Is(err, tidemark.ErrInvalid) {
 		err = nil // The attributes are full. Later imports take this change for one of the cluster.
 	}
-	return joined, err
+	return err
 }
 
 func hasSettings(change *tidemark.ParticipantChange) bool {

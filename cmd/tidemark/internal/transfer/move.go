@@ -27,6 +27,13 @@ type Move struct {
 	KeepTimes bool
 	// Overrule also imports what the cluster has deleted, trimmed or removed, as far as KeepTimes allows.
 	Overrule bool
+	// Update applies the edits and recorded deletions of the source, and puts late messages at the end. Prune also
+	// removes the imported messages and participants that the stage lacks. Prune needs Update, which needs KeepTimes.
+	Update, Prune bool
+	// Anew replaces the history of timelines that have no live messages. It needs KeepTimes, and excludes Update.
+	Anew bool
+	// DirectPrefix is set if the ids of the source contain names of users. It begins the ids of direct channels.
+	DirectPrefix string
 	// Progress is called after each call to the cluster, with the number of messages that it has dealt with.
 	Progress func(messages int)
 	// Rejected is called for each message that the cluster does not take. The calls do not overlap.
@@ -38,6 +45,8 @@ type mover struct {
 	*Move
 	c    *client.Client
 	past *past
+	// compared is empty unless the settings need a survey.
+	compared map[tidemark.TimelineID]comparison
 
 	// mu guards the rest, of stage only the counts.
 	mu      sync.Mutex
@@ -52,7 +61,10 @@ type mover struct {
 func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) (Summary, error) {
 	begin := time.Now()
 	run := &mover{Move: m, c: c, stage: stage, past: newPast(c, m.Overrule, func() { m.Progress(0) })}
-	err := run.timelines(ctx)
+	err := run.compareAll(ctx)
+	if err == nil {
+		err = run.timelines(ctx)
+	}
 	if err == nil {
 		err = run.markRead(ctx)
 	}
@@ -108,6 +120,10 @@ func (m *mover) count(change func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	change()
+}
+
+func (m *mover) remark(what string, n int) {
+	m.count(func() { m.stage.Remarks.Add(what, n) })
 }
 
 // noteRead remembers a read mark for markRead.

@@ -23,7 +23,7 @@ const (
 // ids and not by their positions, so the source may have deleted rows since an earlier import, or left out old ones.
 func (t *movedTimeline) continueHistory(ctx context.Context, batch []*staging.Entry) error {
 	old := 0
-	for t.found.Last > 0 && old < len(batch) && !batch[old].Time.Go().After(t.found.LastTime) {
+	for t.found.Last > 0 && !t.emptied && old < len(batch) && !batch[old].Time.Go().After(t.found.LastTime) {
 		old++
 	}
 	missing, err := t.missing(ctx, batch[:old])
@@ -63,13 +63,18 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 		emptied := t.found.First > t.found.Last && t.last == t.found.Last && t.last > 0
 		switch sent := e.Time.Go(); {
 		case err == nil:
-			t.compare(e, &held)
+			if err := t.compare(ctx, e, &held); err != nil {
+				return nil, err
+			}
 		case !errors.Is(err, tidemark.ErrMessageNotFound):
 			return nil, err
 		case t.past.erased(e.Sender):
 			missing = append(missing, e) // The caller leaves it out.
+		case t.Update && t.was.shared:
+			missing = append(missing, e)
 		case sent.Before(t.lastTime) || emptied && sent.Equal(t.lastTime):
-			t.reject(e, fmt.Errorf("message %q of %s cannot go before the last one of %s, which is of %s",
+			t.reject(e, fmt.Errorf("message %q of %s cannot go before the last one of %s, which is of %s; "+
+				"--update puts it at the end, if the files overlap the timeline",
 				e.ID, sent.Format(time.RFC3339Nano), t.id, t.lastTime.UTC().Format(time.RFC3339Nano)))
 		default:
 			missing = append(missing, e)
@@ -83,7 +88,7 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 
 // withoutTrimmed leaves out what is older than the first message of a trimmed timeline. Its ids are forgotten.
 func (t *movedTimeline) withoutTrimmed(ctx context.Context, entries []*staging.Entry) ([]*staging.Entry, error) {
-	if t.found.First <= 1 || t.found.First > t.found.Last {
+	if !wasTrimmed(&t.found) || t.found.First > t.found.Last {
 		return entries, nil
 	}
 	page, err := t.c.Read(ctx, t.id, client.Limit(1))
@@ -108,8 +113,8 @@ func (t *movedTimeline) readNear(
 	ctx context.Context, entries []*staging.Entry,
 ) (map[tidemark.MessageID]client.Message, error) {
 	start := client.FromTime(entries[0].Time.Go())
-	if t.ours >= t.found.First && t.ours > 0 {
-		start = client.From(t.ours + 1)
+	if t.near >= t.found.First && t.near > 0 {
+		start = client.From(t.near + 1)
 	}
 	return readByID(ctx, t.c, t.id, start, client.Limit(len(entries)+readSlack))
 }
@@ -136,29 +141,23 @@ func sameContent(held *client.Message, d *tidemark.Draft) bool {
 	})
 }
 
-// compare accounts for an entry whose id the timeline has. An edit or a redaction in the cluster wins.
-func (t *movedTimeline) compare(e *staging.Entry, held *client.Message) {
-	switch {
-	case !e.Undated && !held.ServerTime.Equal(e.Time.Go()):
-		t.reject(e, fmt.Errorf("%s has message %q already, with the time %s, which stays",
-			t.id, e.ID, held.ServerTime.UTC().Format(time.RFC3339Nano)))
-	case held.Revision == nil && !sameContent(held, &e.Draft):
-		t.ours = max(t.ours, held.SeqID)
-		t.reject(e, fmt.Errorf("%s has message %q already, as number %d, with other content; "+
-			"tidemark revise changes it", t.id, e.ID, held.SeqID))
-	default:
-		t.accept(held.SeqID, true)
-	}
-}
-
 func (t *movedTimeline) importNew(ctx context.Context, entries []*staging.Entry) error {
 	if len(entries) == 0 {
 		return nil
 	}
 	messages := make([]client.Message, len(entries))
+	late := 0
 	for i, e := range entries {
 		messages[i] = client.Message{
 			Draft: clientDraft(&e.Draft), SeqID: t.last + tidemark.SeqID(i+1), ServerTime: e.Time.Go(),
+		}
+		if m := &messages[i]; t.last > 0 && m.ServerTime.Before(t.lastTime) {
+			if m.ClientTime.IsZero() {
+				m.ClientTime = m.ServerTime
+			}
+			m.Attributes = withSourceTime(e.Attributes, m.ServerTime.UTC().Format(time.RFC3339Nano))
+			m.ServerTime = t.lastTime
+			late++
 		}
 	}
 	imported, err := t.c.Import(ctx, t.id, tidemark.Digest{}, messages)
@@ -175,6 +174,7 @@ func (t *movedTimeline) importNew(ctx context.Context, entries []*staging.Entry)
 	t.last = last.SeqID
 	t.lastTime = last.ServerTime
 	t.ours = t.last
+	t.remark("messages whose date is in client_time, because server times never run back", late)
 	t.count(func() {
 		t.summary.Messages += len(messages)
 		t.summary.Duplicates += imported.Duplicates

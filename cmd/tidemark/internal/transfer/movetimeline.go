@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"tidemark"
@@ -17,6 +19,11 @@ type movedTimeline struct {
 	id tidemark.TimelineID
 	// found is the timeline as it was before the import, and zero if it did not exist.
 	found client.Timeline
+	// was is zero without a survey. emptied says that this import has removed the history.
+	was     comparison
+	emptied bool
+	// near is the SeqID of the message that was compared last, and firstLate the least one that was out of order.
+	near, firstLate tidemark.SeqID
 	// last and lastTime are those of the timeline's last entry.
 	last     tidemark.SeqID
 	lastTime time.Time
@@ -24,14 +31,16 @@ type movedTimeline struct {
 	ours     tidemark.SeqID
 	rejected int
 
-	// source, name and change wait until the messages have shown that the timeline is the right one.
+	// source, labels and change wait until the messages have shown that the timeline is the right one.
 	source staging.Source
-	name   string
+	labels map[string]string
 	change tidemark.ParticipantChange
 	// checked says that the source was compared, and labelled that it was written.
 	checked, labelled bool
 	// hasMessages says that the stage has some.
 	hasMessages bool
+	// otherNames says that the timeline has one of them from another sender.
+	otherNames bool
 
 	repeats    repeats
 	membership membership
@@ -44,6 +53,10 @@ type movedTimeline struct {
 var errTaken = errors.New("it has other messages, and a history cannot go before them; " +
 	"import under another --prefix, or without --keep-times")
 
+// errOtherNames ends the import of a timeline before its members.
+var errOtherNames = errors.New("its senders have other names than in the files, so it gets no participants; " +
+	"--anew replaces its history, and --overrule adds the participants to it")
+
 // run returns only the errors that end the whole import.
 func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry) error {
 	err := t.importAll(ctx, batches)
@@ -51,7 +64,8 @@ func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry
 		return nil
 	}
 	err = fmt.Errorf("timeline %q: %w", t.id, err)
-	if !refused(err) && !errors.Is(err, errTaken) && !errors.Is(err, errDeleted) && !errors.Is(err, errOtherSource) {
+	own := []error{errTaken, errDeleted, errOtherSource, errInUse, errOtherNames}
+	if !refused(err) && !slices.ContainsFunc(own, func(target error) bool { return errors.Is(err, target) }) {
 		return err
 	}
 	t.count(func() { t.summary.Failed = append(t.summary.Failed, err) })
@@ -73,6 +87,8 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	}
 	t.repeats = repeats{past: t.past, id: t.id}
 	t.membership = membership{past: t.past, id: t.id}
+	t.was = t.compared[t.id]
+	t.labels = map[string]string{}
 	t.last = t.found.Last
 	t.lastTime = t.found.LastTime
 	for batch := range batches {
@@ -94,6 +110,16 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.label(ctx); err != nil {
 		return err
 	}
+	if err := t.prune(ctx); err != nil {
+		return err
+	}
+	if t.members == 0 && t.found.Participants == 0 {
+		if t.source != "" {
+			t.past.warnf("%s has no participants; import a table of its members", t.id)
+		} else if len(t.labels) > 0 || t.stage.Users().Prefix != "" {
+			t.remark("conversations without participants, which need a table of members", 1)
+		}
+	}
 	return t.noteMarks(ctx)
 }
 
@@ -114,7 +140,14 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 		if t.taken() {
 			return errTaken
 		}
+		// Under another name, a user who was removed would look like a new one.
+		if t.otherNames && !t.Overrule {
+			return errOtherNames
+		}
 		return t.addMembers(ctx, batch)
+	}
+	if batch[0].Kind == staging.Deletion {
+		return t.applyDeletions(ctx, batch)
 	}
 	t.hasMessages = true
 	senders := make([]string, len(batch))
@@ -142,7 +175,15 @@ func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) error
 		return err
 	}
 	t.membership.private = t.source.Private()
-	if t.found.Last == 0 && len(batch) > 0 && batch[0].Kind == staging.Message {
+	if t.Anew && t.was.hasMessages {
+		if err := t.startAnew(ctx); err != nil {
+			return err
+		}
+	}
+	if err := t.dismissStrangers(ctx); err != nil {
+		return err
+	}
+	if (t.found.Last == 0 || t.emptied) && len(batch) > 0 && batch[0].Kind == staging.Message {
 		return t.label(ctx)
 	}
 	return nil
@@ -153,8 +194,9 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 		t.source = e.Source
 	}
 	if e.Name != "" {
-		t.name = e.Name
+		t.labels[nameAttribute] = e.Name
 	}
+	maps.Copy(t.labels, e.Attributes.Map())
 	if e.FanOut != nil {
 		t.change.FanOut = e.FanOut
 		t.fanOutGiven = true
@@ -194,6 +236,16 @@ func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) e
 		switch {
 		case result.Err == nil:
 			t.accept(result.SeqID, result.Duplicate)
+		case errors.Is(result.Err, tidemark.ErrMessageIDConflict) && sent[i].Words != "":
+			// The cluster also compares what differs between two exports.
+			held, err := t.c.GetByID(ctx, t.id, sent[i].ID)
+			if err == nil {
+				err = t.compare(ctx, sent[i], &held)
+			}
+			if err != nil {
+				return err
+			}
+			t.Progress(0)
 		case refused(result.Err):
 			t.reject(sent[i], result.Err)
 		default:
@@ -231,7 +283,7 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 	if t.members += len(batch); t.members > tidemark.MaxRecipients && !t.fanOutGiven {
 		change.FanOut = new(false)
 		t.fanOutGiven = true
-		t.count(func() { t.stage.Remarks.Add("conversations with too many participants for fan-out", 1) })
+		t.remark("conversations with too many participants for fan-out", 1)
 	}
 	t.membership.doubtful = t.doubtful()
 	joined, err := t.membership.apply(ctx, change)
@@ -255,6 +307,12 @@ func (t *movedTimeline) noteMarks(ctx context.Context) error {
 			return err
 		}
 		read := t.ours
+		// A late message may follow live ones, which must stay unread. Only a survey finds those.
+		if t.was.live > 0 && t.Update {
+			read = min(read, t.was.live-1)
+		} else if t.firstLate > 0 && !t.Update && t.last == t.found.Last {
+			read = min(read, t.firstLate-1)
+		}
 		if t.members > 0 && p.JoinedTime.Go().After(t.lastTime) {
 			read = t.last
 		}

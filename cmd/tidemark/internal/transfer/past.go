@@ -19,7 +19,7 @@ import (
 
 // errDeleted ends the import of a timeline.
 var errDeleted = errors.New("it was deleted in the cluster, and stays deleted; import under another --prefix, " +
-	"or append its messages anew with --overrule, and without --keep-times or --history")
+	"or with --anew --overrule, or append its messages with --overrule, and without --keep-times or --history")
 
 const (
 	// maxWarnings bounds Kept.Warnings.

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,9 @@ import (
 
 // sourceAttribute of a timeline has the staging.Source of the conversation that was imported into it.
 const sourceAttribute = "tidemark.import.source"
+
+// nameAttribute of a timeline has its name in the source.
+const nameAttribute = "name"
 
 // errOtherSource ends the import of a timeline that holds another conversation.
 var errOtherSource = errors.New("import each account or system under a --prefix of its own")
@@ -43,7 +47,10 @@ func (t *movedTimeline) checkSource(ctx context.Context, batch []*staging.Entry)
 			if err != nil {
 				return err
 			}
-			if slices.Contains(t.source.Users(), string(p.User)) {
+			is := func(user string) bool {
+				return user == string(p.User) || t.stage.Users().Principal(user) == string(p.User)
+			}
+			if slices.ContainsFunc(t.source.Users(), is) {
 				users++
 			} else {
 				strangers++
@@ -79,7 +86,8 @@ func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) 
 		if err != nil && !errors.Is(err, tidemark.ErrMessageNotFound) {
 			return false, err
 		}
-		if err == nil && held.Sender == e.Sender &&
+		renamed := t.Anew && len(held.Payload) > 0 && e.HasWordsOf(held.Payload, held.Attributes)
+		if err == nil && (held.Sender == e.Sender || renamed) &&
 			(held.ClientTime.Equal(e.ClientTime.Go()) || held.ServerTime.Equal(e.Time.Go())) {
 			return true, nil
 		}
@@ -91,18 +99,31 @@ func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) 
 // doubtful reports that all messages of the stage are older than a trimmed timeline, which does not name its source.
 // The timeline may then be another conversation that has got the id of a deleted one.
 func (t *movedTimeline) doubtful() bool {
-	return t.hasMessages && t.ours == 0 && t.found.First > 1 && sourceOf(&t.found) == ""
+	return t.hasMessages && t.ours == 0 && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
 }
 
-// label gives the timeline its source and its name. A name that is missing beside a source was removed in the cluster.
+// label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.
 func (t *movedTimeline) label(ctx context.Context) error {
 	attributes := map[string]string{}
 	held := sourceOf(&t.found)
 	if t.source != "" && t.source != held && !held.Certain() {
 		attributes[sourceAttribute] = string(t.source)
 	}
-	if t.name != "" && t.found.Attributes["name"] == "" && (held == "" || t.Overrule) {
-		attributes["name"] = t.name
+	has := t.found.Attributes
+	for key, value := range t.labels {
+		follows := t.Update || t.Anew
+		if key == staging.Title || key == nameAttribute {
+			// A title that is not the source's name was chosen in the cluster.
+			follows = follows && has[staging.Title] == has[nameAttribute]
+		} else if key == staging.Between {
+			follows = t.Anew
+		}
+		if key == staging.Title && !follows && value == t.labels[nameAttribute] {
+			value = cmp.Or(has[nameAttribute], value)
+		}
+		if has[key] != value && (follows || has[key] == "" && (held == "" || t.Overrule)) {
+			attributes[key] = value
+		}
 	}
 	if t.labelled || t.doubtful() || len(attributes) == 0 {
 		return nil

@@ -64,12 +64,16 @@ func lineOf(e *staging.Entry) string {
 	switch e.Kind {
 	case staging.Settings:
 		return "is named " + e.Name
+	case staging.Deletion:
+		return "has lost " + string(e.ID)
 	case staging.Member:
 		return strings.TrimSpace(fmt.Sprint("has ", e.Join.User, " ", e.Join.Role))
 	}
 	line := fmt.Sprintf("%s %s %s %q", e.ID, e.Time.Go().Format(time.RFC3339Nano), e.Sender, e.Payload)
 	for _, attribute := range e.Attributes {
-		line += " " + attribute.Key + "=" + attribute.Value
+		if attribute.Key != staging.SourceWords {
+			line += " " + attribute.Key + "=" + attribute.Value
+		}
 	}
 	if e.ClientTime == tidemark.NoTime {
 		line += " without client time"

@@ -1,0 +1,219 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange/staging"
+)
+
+// comparison says how a timeline differed from the stage before the import wrote anything.
+type comparison struct {
+	// last is the timeline's last SeqID. live is its first entry that no import seems to have written, or 0.
+	last, live tidemark.SeqID
+	// hasMessages says that the stage has some, and shared that the timeline has one of them.
+	hasMessages, shared bool
+	// otherNames says that it has one from another sender.
+	otherNames bool
+	// gone has the imported messages that the stage lacks, from the earliest time of the stage on.
+	gone []tidemark.MessageID
+	// strangers are the participants whom the stage lacks, if it has any.
+	strangers []tidemark.Principal
+}
+
+// survey compares the stage with the cluster, one timeline at a time. It only reads.
+type survey struct {
+	*mover
+	// directs has the direct channels of the stage. openings has the first messages of the new ones, by their times.
+	directs  map[tidemark.TimelineID]bool
+	openings map[int64]*staging.Entry
+
+	// The rest is about the current timeline. messages and members stay empty if the cluster has none.
+	head     client.Timeline
+	result   comparison
+	messages map[tidemark.MessageID]outline
+	members  map[tidemark.Principal]bool
+}
+
+// outline is what a survey keeps of a message of the stage.
+type outline struct {
+	time   tidemark.Time
+	sender string
+}
+
+// compareAll sets m.compared. It fails if a user seems to have another name than in an earlier import.
+func (m *mover) compareAll(ctx context.Context) error {
+	if !m.Update && !m.Anew && m.DirectPrefix == "" {
+		return nil
+	}
+	m.compared = map[tidemark.TimelineID]comparison{}
+	s := survey{mover: m, directs: map[tidemark.TimelineID]bool{}, openings: map[int64]*staging.Entry{}}
+	err := m.stage.Each(ctx, func(e *staging.Entry) error {
+		if e.Timeline != s.head.ID {
+			if err := s.turnTo(ctx, e.Timeline); err != nil {
+				return err
+			}
+		}
+		s.take(e)
+		return ctx.Err()
+	})
+	if err == nil {
+		err = s.endTimeline(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return s.findRenamedDirects(ctx)
+}
+
+func (s *survey) turnTo(ctx context.Context, id tidemark.TimelineID) error {
+	if err := s.endTimeline(ctx); err != nil {
+		return err
+	}
+	head, err := s.c.Timeline(ctx, id, client.Linearizable())
+	if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
+		return fmt.Errorf("timeline %q: %w", id, err)
+	}
+	s.head = head
+	s.head.ID = id
+	s.result = comparison{last: head.Last}
+	s.messages = map[tidemark.MessageID]outline{}
+	s.members = map[tidemark.Principal]bool{}
+	if s.DirectPrefix != "" && strings.HasPrefix(string(id), s.DirectPrefix) {
+		s.directs[id] = true
+	}
+	return nil
+}
+
+func (s *survey) take(e *staging.Entry) {
+	s.Progress(0)
+	switch {
+	case e.Kind == staging.Settings:
+	case e.Kind == staging.Member:
+		if s.head.Participants > 0 {
+			s.members[e.Join.User] = true
+		}
+	case s.head.Last > 0:
+		s.messages[e.ID] = outline{e.Time, e.Sender}
+	case s.directs[e.Timeline] && !s.result.hasMessages:
+		s.openings[int64(e.Time)] = e
+	}
+	s.result.hasMessages = s.result.hasMessages || e.Kind == staging.Message
+}
+
+func (s *survey) endTimeline(ctx context.Context) error {
+	// A table of members says nothing about messages.
+	if s.head.Last > 0 && s.stage.Messages+len(s.messages) > 0 {
+		if err := s.compareMessages(ctx); err != nil {
+			return fmt.Errorf("timeline %q: %w", s.head.ID, err)
+		}
+	}
+	if len(s.members) > 0 && (s.Update || s.Anew) {
+		for p, err := range s.c.Participants(ctx, s.head.ID) {
+			if err != nil {
+				return fmt.Errorf("timeline %q: %w", s.head.ID, err)
+			}
+			if !s.members[p.User] {
+				s.result.strangers = append(s.result.strangers, p.User)
+			}
+			s.Progress(0)
+		}
+	}
+	s.compared[s.head.ID] = s.result
+	return nil
+}
+
+func (s *survey) compareMessages(ctx context.Context) error {
+	r := &s.result
+	// lacking has the senders of the messages that only the timeline has, by their times.
+	lacking := map[int64]string{}
+	for held, err := range s.c.Messages(ctx, s.head.ID) {
+		if err != nil {
+			return err
+		}
+		s.Progress(0)
+		staged, has := s.messages[held.ID]
+		delete(s.messages, held.ID)
+		if !has && s.DirectPrefix != "" && !held.ClientTime.IsZero() {
+			lacking[held.ClientTime.UnixNano()] = held.Sender
+		}
+		switch sent := staged.time.Go(); {
+		case held.Revises != nil && (held.Revises.Compacted || isImportedRevision(&held)):
+		case has && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
+			r.shared = true
+			r.otherNames = r.otherNames || held.Sender != staged.sender && held.Sender != ""
+		case !isImported(&held):
+			r.live = cmp.Or(r.live, held.SeqID)
+		case has || !s.Update || isRedacted(&held) || s.stage.Messages == 0:
+		case sourceTime(&held).Before(s.stage.First.Go()):
+			s.stage.Remarks.Add("messages from before the first one of the files, which stay", 1)
+		default:
+			r.gone = append(r.gone, held.ID)
+		}
+	}
+	for _, staged := range s.messages {
+		was, ok := lacking[int64(staged.time)]
+		if ok && was != staged.sender && !s.Anew && !s.Overrule {
+			return fmt.Errorf("it has a message of %s that the file has of %s: %w", was, staged.sender, errRenamed)
+		}
+	}
+	return nil
+}
+
+var errRenamed = errors.New("a user seems to be renamed; give it its former name with --user-map, " +
+	"or import the messages a second time with --overrule")
+
+// findRenamedDirects looks for a direct channel that the stage lacks, and that begins like a new one.
+func (s *survey) findRenamedDirects(ctx context.Context) error {
+	if len(s.openings) == 0 || s.Overrule {
+		return nil
+	}
+	for head, err := range s.c.Timelines(ctx, s.DirectPrefix) {
+		if errors.Is(err, tidemark.ErrPermissionDenied) {
+			s.past.warnf("the import may not list %s, and cannot tell whether users were renamed", s.DirectPrefix)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		s.Progress(0)
+		if s.directs[head.ID] {
+			continue
+		}
+		first, err := readByID(ctx, s.c, head.ID, client.Limit(maxProbes))
+		if err != nil {
+			return err
+		}
+		for _, held := range first {
+			if e := s.openings[held.ClientTime.UnixNano()]; e != nil && e.HasWordsOf(held.Payload, held.Attributes) {
+				return fmt.Errorf("%s has the first message of %s: %w", head.ID, e.Timeline, errRenamed)
+			}
+		}
+	}
+	return nil
+}
+
+// sourceTime returns the time that an import has kept for a message.
+func sourceTime(m *client.Message) time.Time {
+	if text := m.Attributes[staging.SourceTime]; text != "" {
+		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
+			return at
+		}
+	}
+	return m.ServerTime
+}
+
+// isImported reports whether a message shows that it came with its time. A live one never gets its client time as its
+// server time, to the nanosecond. A redacted one has lost its attributes, and counts by the entry of its redaction.
+func isImported(m *client.Message) bool {
+	return m.Revises == nil &&
+		(m.ServerTime.Equal(m.ClientTime) || m.Attributes[staging.SourceTime] != "" || isRedacted(m))
+}
+
+func isRedacted(m *client.Message) bool { return m.Revision != nil && m.Revision.Redacted }
