@@ -265,8 +265,9 @@ func (s *Store) timelines(
 		return page, nil // all of them come before it
 	}
 	first, next := appendHeadKey(nil, tidemark.TimelineID(prefix)), appendHeadKey(nil, tidemark.TimelineID(from))
+	var summaries []summary
 	err = v.scan(first, next, func(key, record []byte) (bool, error) {
-		h, err := decodeHead(key, record)
+		h, summary, err := decodeSummarized(key, record)
 		if err != nil || h.Deleted {
 			return true, err
 		}
@@ -275,12 +276,14 @@ func (s *Store) timelines(
 			return false, nil
 		}
 		page.Timelines = append(page.Timelines, query.TimelineInfo{Head: h})
+		summaries = append(summaries, summary)
 		return true, nil
 	})
 	for i := range page.Timelines {
 		if err != nil {
 			break
 		}
+		v.remember(&page.Timelines[i].Head, &summaries[i])
 		err = describe(v, &page.Timelines[i])
 	}
 	return page, err

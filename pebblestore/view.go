@@ -119,8 +119,13 @@ func (v *view) summarizedHead(id tidemark.TimelineID) (h tidemark.Head, s summar
 	if !found {
 		h, s, found, err = v.storedHead(id)
 	}
-	v.recent = counter{number: h.Number, first: h.First, summary: s}
+	v.remember(&h, &s)
 	return h, s, found, err
+}
+
+// remember spares the next counts in a timeline the lookup of its head, which must not be narrowed to a viewer.
+func (v *view) remember(h *tidemark.Head, s *summary) {
+	v.recent = counter{number: h.Number, first: h.First, summary: *s}
 }
 
 // storedHead reads the record of a head.
