@@ -99,6 +99,7 @@ groups:
         expr: |-
           instance:tidemark_disk_used:ratio > 0.9
           or tidemark_disk_free_bytes < 4 * tidemark_disk_reserve_bytes
+          or tidemark_disk_free_bytes < tidemark_disk_nearly_full_bytes + tidemark_disk_reserve_bytes
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -53,3 +53,15 @@ func TestStalenessWithoutRoom(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestADiskIsNearlyFullWithoutRoomForACompaction(t *testing.T) {
+	t.Parallel()
+	for room, want := range map[uint64]bool{0: false, 3 << 30: true} {
+		cfg := DefaultConfig()
+		cfg.Volume = fakeVolume{free: func() (uint64, error) { return 2 << 30, nil }}
+		cfg.CompactionRoom = room
+		if err := New(cfg).disk.short(false); (err != nil) != want {
+			t.Errorf("with a room of %d bytes: %v", room, err)
+		}
+	}
+}

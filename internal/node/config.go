@@ -29,6 +29,8 @@ type Config struct {
 	Archive archive.Config
 	// DiskReserve is the free disk space, in bytes, below which the node steps aside; 0 disables that.
 	DiskReserve uint64
+	// CompactionRoom makes the disk nearly full so many bytes earlier, for a memtable that the reserve is not made for.
+	CompactionRoom uint64
 	// Volume is the disk that the node watches; nil for VolumeOf(Raft.DataDir).
 	Volume Volume
 	// ShutdownTimeout bounds the closing of the parts.

@@ -19,6 +19,8 @@ type disk struct {
 	// dir is the name of the volume in errors.
 	dir     string
 	reserve uint64
+	// room is Config.CompactionRoom.
+	room uint64
 }
 
 // usage returns the disk space for the API's Status.
@@ -46,10 +48,13 @@ func (d *disk) least() uint64 { return d.reserve / 4 }
 // of 20 MiB, the new tables of a store take up to 512 MiB.
 const tight = 3
 
+// nearlyFull is the free space below which that is so.
+func (d *disk) nearlyFull() uint64 { return tight*d.reserve + d.room }
+
 // short returns an error if the disk is nearly full, and nil otherwise. A disk that was nearly full
 // before stays so until half a reserve more is free.
 func (d *disk) short(was bool) error {
-	want := tight * d.reserve
+	want := d.nearlyFull()
 	if was {
 		want += d.reserve / 2
 	}

@@ -28,7 +28,7 @@ func (n *Node) watchDisk(ctx context.Context, p *Parts) (aside error) {
 			if !needed || n.disk.lacks(n.disk.least()) {
 				aside = low
 			}
-		case !ballastFailed && !n.disk.lacks((tight+1)*n.disk.reserve):
+		case !ballastFailed && !n.disk.lacks(n.disk.nearlyFull()+n.disk.reserve):
 			if err := n.disk.CreateBallast(n.disk.ballastBytes()); err != nil {
 				n.logger.Warn("cannot create the ballast file; "+
 					"if something else fills the disk, nothing is left of the reserve", "error", err)

@@ -13,6 +13,8 @@ var (
 		"Bytes free on the file system of the data directory.", nil, nil)
 	diskSize = prometheus.NewDesc("tidemark_disk_size_bytes",
 		"Bytes used and free on the file system of the data directory.", nil, nil)
+	diskNearlyFull = prometheus.NewDesc("tidemark_disk_nearly_full_bytes",
+		"Free space below which the disk counts as nearly full.", nil, nil)
 	diskReserve = prometheus.NewDesc("tidemark_disk_reserve_bytes",
 		"Free bytes below which the node stops serving.", nil, nil)
 )
@@ -22,6 +24,7 @@ func (c *diskCollector) Describe(out chan<- *prometheus.Desc) {
 	out <- diskFree
 	out <- diskSize
 	out <- diskReserve
+	out <- diskNearlyFull
 }
 
 // Collect implements prometheus.Collector.
@@ -33,4 +36,5 @@ func (c *diskCollector) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(diskSize, prometheus.GaugeValue, float64(size))
 	}
 	out <- prometheus.MustNewConstMetric(diskReserve, prometheus.GaugeValue, float64(c.disk.reserve))
+	out <- prometheus.MustNewConstMetric(diskNearlyFull, prometheus.GaugeValue, float64(c.disk.nearlyFull()))
 }

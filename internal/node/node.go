@@ -51,7 +51,7 @@ func New(cfg Config) *Node {
 	return &Node{
 		cfg:    cfg,
 		logger: cfg.Logger.With("node_id", cfg.Raft.NodeID),
-		disk:   &disk{Volume: cfg.Volume, dir: cfg.Raft.DataDir, reserve: cfg.DiskReserve},
+		disk:   &disk{Volume: cfg.Volume, dir: cfg.Raft.DataDir, reserve: cfg.DiskReserve, room: cfg.CompactionRoom},
 		reason: errors.New("starting"),
 	}
 }

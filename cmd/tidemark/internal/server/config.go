@@ -60,6 +60,8 @@ type Config struct {
 	// DiskReserve is the free disk space, in bytes, below which the node steps aside; 0 disables
 	// that.
 	DiskReserve uint64
+	// compactionRoom is what GrowStoreBuffer has added to the free space that compactions need.
+	compactionRoom uint64
 	// RetentionInterval is the time between two runs of the retention policies while the node
 	// leads.
 	RetentionInterval time.Duration

@@ -60,8 +60,8 @@ const (
 	largestDefaultBuffer = 160 << 20
 	// Each page seeks in the tables of the last flushes, so the block cache needs the size of cachedBuffers memtables.
 	cachedBuffers = 4
-	// A merge of those tables needs room on the disk, and so does the log between two snapshots.
-	freeDiskBuffers = 32
+	// A merge of those tables needs room on the disk for mergedBuffers. That takes less than half of what is free.
+	mergedBuffers, freeDiskBuffers = 26, 64
 )
 
 // GrowStoreBuffer raises StoreBuffer as far as the memory, StoreCache and the free space at DataDir allow. Call it
@@ -70,7 +70,11 @@ func (c *Config) GrowStoreBuffer() { c.growStoreBuffer(memoryOfMachine(), freeSp
 
 func (c *Config) growStoreBuffer(memory, freeDisk uint64) {
 	fits := min(largestDefaultBuffer, memory/BufferShare, c.StoreCache/cachedBuffers, freeDisk/freeDiskBuffers)
-	c.StoreBuffer = max(c.StoreBuffer, fits&^(1<<20-1))
+	grown := max(c.StoreBuffer, fits&^(1<<20-1))
+	if c.DiskReserve > 0 {
+		c.compactionRoom = mergedBuffers * (grown - c.StoreBuffer)
+	}
+	c.StoreBuffer = grown
 }
 
 // freeSpaceAt returns the free bytes for a directory, which need not exist yet. An unknown amount is no limit.

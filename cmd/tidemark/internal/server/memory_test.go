@@ -39,15 +39,16 @@ func TestBufferFollowsMemoryCacheAndDisk(t *testing.T) {
 		{65536, 4096, 1e6, 160},
 		{65536, 200, 1e6, 50},
 		{65536, 0, 1e6, 20},
-		{65536, 4096, 1024, 32},
+		{65536, 4096, 2048, 32},
 		{65536, 4096, 0, 20},
 	} {
 		var c Config
 		c.fitMemory(mib.memory << 20)
 		c.StoreCache = mib.cache << 20
+		c.DiskReserve = 1
 		c.growStoreBuffer(mib.memory<<20, mib.disk<<20)
-		if c.StoreBuffer != mib.want<<20 {
-			t.Errorf("%+v: %d bytes", mib, c.StoreBuffer)
+		if c.StoreBuffer != mib.want<<20 || c.compactionRoom != 26*(max(mib.want, 20)-20)<<20 {
+			t.Errorf("%+v: %d bytes, and %d for compactions", mib, c.StoreBuffer, c.compactionRoom)
 		}
 	}
 	if free := freeSpaceAt(t.TempDir() + "/not/yet"); free == 0 || free == math.MaxUint64 {

@@ -25,6 +25,7 @@ func (s *server) nodeConfig() node.Config {
 	cfg.Store.PurgeDelay = s.cfg.eraseAfter()
 	cfg.Archive = s.archive
 	cfg.DiskReserve = s.cfg.DiskReserve
+	cfg.CompactionRoom = s.cfg.compactionRoom
 	cfg.ShutdownTimeout = s.cfg.ShutdownTimeout
 	cfg.Logger = s.base
 	cfg.Fatal = s.fatal

@@ -81,9 +81,7 @@ func checkStore(
 		finding.Err = err
 		return finding, 0
 	}
-	options := pebblestore.DefaultOptions()
-	options.Logger = logger
-	store, err := pebblestore.Open(node.StoreDir(dataDir), options)
+	store, err := pebblestore.Open(node.StoreDir(dataDir), offlineOptions(logger))
 	if err != nil {
 		finding.Err = err
 		return finding, 0
@@ -164,9 +162,7 @@ func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (_ Reco
 		return Recovered{}, fmt.Errorf("the peers do not include this node, %s", owner.NodeID)
 	}
 	p := &node.Parts{Directory: directory}
-	options := pebblestore.DefaultOptions()
-	options.Logger = logger
-	if p.Store, err = pebblestore.Open(node.StoreDir(dataDir), options); err != nil {
+	if p.Store, err = pebblestore.Open(node.StoreDir(dataDir), offlineOptions(logger)); err != nil {
 		return Recovered{}, err
 	}
 	defer func() { err = errors.Join(err, p.Store.Close()) }()
@@ -227,4 +223,13 @@ func lockForMove(dataDir, nodeID string) (unlock func() error, err error) {
 		return func() error { return nil }, nil
 	}
 	return nil, err
+}
+
+// offlineOptions are for the store of a stopped node, whose flags are not known.
+func offlineOptions(logger *slog.Logger) pebblestore.Options {
+	options := pebblestore.DefaultOptions()
+	options.Logger = logger
+	// A store drops saved filters that exceed this limit, and the node's next start would be slow without them.
+	options.FilterBytes = max(options.FilterBytes, int64(memoryOfMachine()/4))
+	return options
 }
