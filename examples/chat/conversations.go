@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -38,8 +37,11 @@ func groupOf(attributes map[string]string) group {
 	if attributes["between"] != "" {
 		return group{}
 	}
-	title := cmp.Or(attributes["title"], attributes["name"]) // Earlier releases have imported only a name.
-	return group{title, attributes["open"] == "true", attributes["history"] == "hidden"}
+	if attributes["title"] == "" && attributes["name"] != "" {
+		// Earlier releases have imported only a name, also for personal chats.
+		return group{Title: attributes["name"], HideHistory: true}
+	}
+	return group{attributes["title"], attributes["open"] == "true", attributes["history"] == "hidden"}
 }
 
 // describe writes the attributes of a conversation. A direct one has its two users instead of a title.
