@@ -79,15 +79,19 @@ type Stage struct {
 	// unmapped has the users that Users.Names lacks.
 	unmapped      map[string]bool
 	firstUnmapped string
+	// bearers has the users who get each name of Users.Names.
+	bearers map[string][]string
 }
 
 // New returns an empty Stage.
 func New(ctx context.Context, options Options) *Stage {
-	return &Stage{
+	s := &Stage{
 		Totals: Totals{First: tidemark.NoTime, Last: tidemark.NoTime, LeftOut: Counts{}, Remarks: Counts{}},
 		ctx:    ctx, options: options, entries: &sorter.Sorter{Memory: options.Memory},
 		finalIDs: map[uint64]tidemark.MessageID{}, unmapped: map[string]bool{},
 	}
+	s.invertNames()
+	return s
 }
 
 // Reject reports a line that cannot be imported. If it returns an error, the reader must stop with it.
@@ -101,7 +105,9 @@ func (s *Stage) Reject(at Place, err error) error {
 
 // Add takes an entry, or rejects it. If it returns an error, the reader must stop with it.
 func (s *Stage) Add(e Entry) error {
-	s.mapUsers(&e)
+	if err := s.mapUsers(&e); err != nil {
+		return err
+	}
 	if err := s.check(&e); err != nil {
 		return s.Reject(e.Place, err)
 	}

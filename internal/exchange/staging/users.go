@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -117,14 +118,33 @@ func (s *Stage) ListOf(users []string) string {
 // Users returns those of the options. Add applies them to senders, participants and the attribute Mentions.
 func (s *Stage) Users() Users { return s.options.Users }
 
-func (s *Stage) mapUsers(e *Entry) {
+// invertNames sets bearers, and counts the names under which several users will share their conversations.
+func (s *Stage) invertNames() {
+	s.bearers = map[string][]string{}
+	first := ""
+	for _, user := range slices.Sorted(maps.Keys(s.Users().Names)) {
+		name := s.Users().Name(user)
+		s.bearers[name] = append(s.bearers[name], user)
+		if len(s.bearers[name]) == 2 {
+			first = cmp.Or(first, name)
+			s.Remarks.Add(fmt.Sprintf("names that --user-map gives to several users, such as %.40q", first), 1)
+		}
+	}
+}
+
+// mapUsers fails for a user whom the map lacks, and whose name it gives to another.
+func (s *Stage) mapUsers(e *Entry) error {
 	u := s.Users()
 	if u.Prefix == "" && u.Names == nil {
-		return
+		return nil
 	}
 	user := cmp.Or(e.Sender, string(e.Join.User))
 	owner, _, _ := strings.Cut(user, "#")
 	if u.Names != nil && user != "" && u.Names[user] == "" && u.Names[owner] == "" && !s.unmapped[owner] {
+		if others := s.bearers[owner]; len(others) > 0 {
+			return fmt.Errorf("--user-map gives %q the name of the user %q, and each would read the other's "+
+				"conversations; rename that one too, or add the line %[2]s,%[2]s if they are one", others[0], owner)
+		}
 		s.unmapped[owner] = true
 		s.firstUnmapped = cmp.Or(s.firstUnmapped, owner)
 		s.Remarks.Add(fmt.Sprintf("users whom --user-map does not rename, such as %.40q", s.firstUnmapped), 1)
@@ -136,4 +156,5 @@ func (s *Stage) mapUsers(e *Entry) {
 			e.Attributes[i].Value = s.ListOf(strings.Fields(attribute.Value))
 		}
 	}
+	return nil
 }

@@ -15,6 +15,9 @@ import (
 // version, only imports have changed them.
 const versionAttribute = "tidemark.import.version"
 
+// prunedAttribute of a timeline says that an import has removed participants, whom an older export must not add again.
+const prunedAttribute = "tidemark.import.pruned"
+
 // deletionWitnesses is how many members are asked whether a timeline without messages was deleted. A deletion tells
 // all participants.
 const deletionWitnesses = 3
@@ -72,7 +75,7 @@ func (m *membership) load(ctx context.Context) error {
 	original := !was.deleted && (was.first <= 1 || !wasTrimmed(&head))
 	version := m.conversation.Version
 	m.ours = head.Attributes[versionAttribute] == strconv.FormatUint(version, 10) || version == 0 && original
-	m.complete = m.ours || version == 1 && original
+	m.complete = m.ours && head.Attributes[prunedAttribute] == "" || version == 1 && original
 	m.private = m.private || sourceOf(&head).Private()
 	m.loaded = true
 	return nil

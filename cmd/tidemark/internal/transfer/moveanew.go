@@ -17,6 +17,9 @@ const startAttribute = "tidemark.import.start"
 // errInUse ends the import of a timeline whose history must not be replaced.
 var errInUse = errors.New("--anew replaces only what imports have written")
 
+// errOutdated ends the import of a timeline whose history has more than the files know of.
+var errOutdated = errors.New("give --anew the whole of the newest export, or --overrule")
+
 // wasTrimmed reports whether the timeline has lost other messages than those that an import has replaced.
 func wasTrimmed(t *client.Timeline) bool {
 	start, _ := strconv.ParseUint(t.Attributes[startAttribute], 10, 64) // It is 0 without the attribute.
@@ -31,7 +34,8 @@ func (t *movedTimeline) startAnew(ctx context.Context) (err error) {
 		}
 		// Under another name, a user who was removed would look like a new one.
 		if !t.membership.complete {
-			return fmt.Errorf("its members were changed in the cluster, which only --overrule undoes; %w", errInUse)
+			return fmt.Errorf("its members were pruned, or changed in the cluster, which only --overrule undoes; %w",
+				errInUse)
 		}
 	}
 	switch {
@@ -39,6 +43,10 @@ func (t *movedTimeline) startAnew(ctx context.Context) (err error) {
 		return fmt.Errorf("it has messages, edits or redactions that were made in the cluster; %w", errInUse)
 	case wasTrimmed(&t.found) && !t.Overrule:
 		return fmt.Errorf("it was trimmed in the cluster, which only --overrule undoes; %w", errInUse)
+	case t.was.outside != "" && !t.Overrule:
+		return fmt.Errorf("it would lose message %q, whose time the files do not cover; %w", t.was.outside, errOutdated)
+	case t.was.revived != "" && !t.Overrule:
+		return fmt.Errorf("the files would bring back its redacted message %q; %w", t.was.revived, errOutdated)
 	case t.found.Last == 0 && t.Overrule:
 		// A deleted timeline shows its last SeqID only when it exists again.
 		if t.found, err = t.c.UpdateTimeline(ctx, t.id, nil, startAttribute); err != nil {
@@ -94,6 +102,11 @@ func (t *movedTimeline) dismissStrangers(ctx context.Context) error {
 			t.past.warnf("the files lack the participant %s of %s; %s", user, t.id, why)
 		}
 		return nil
+	}
+	if t.Prune {
+		if _, err := t.c.UpdateTimeline(ctx, t.id, map[string]string{prunedAttribute: "true"}); err != nil {
+			return err
+		}
 	}
 	for users := range slices.Chunk(t.was.strangers, tidemark.MaxParticipantChanges) {
 		if err := m.send(ctx, tidemark.ParticipantChange{Remove: users}); err != nil {

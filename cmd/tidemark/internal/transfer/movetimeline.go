@@ -64,7 +64,7 @@ func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry
 		return nil
 	}
 	err = fmt.Errorf("timeline %q: %w", t.id, err)
-	own := []error{errTaken, errDeleted, errOtherSource, errInUse, errOtherNames}
+	own := []error{errTaken, errDeleted, errOtherSource, errInUse, errOutdated, errOtherNames}
 	if !refused(err) && !slices.ContainsFunc(own, func(target error) bool { return errors.Is(err, target) }) {
 		return err
 	}

@@ -23,6 +23,8 @@ type comparison struct {
 	otherNames bool
 	// gone has the imported messages that the stage lacks, from the earliest time of the stage on.
 	gone []tidemark.MessageID
+	// outside is an imported message from before or after all of the stage. revived is a redacted one that it has.
+	outside, revived tidemark.MessageID
 	// strangers are the participants whom the stage lacks, if it has any.
 	strangers []tidemark.Principal
 }
@@ -45,9 +47,11 @@ type survey struct {
 type outline struct {
 	time   tidemark.Time
 	sender string
+	// hasContent is false if the stage has only the record of its deletion.
+	hasContent bool
 }
 
-// compareAll sets m.compared. It fails if a user seems to have another name than in an earlier import.
+// compareAll sets m.compared. It fails if a user seems to be renamed, or if an update has outdated files.
 func (m *mover) compareAll(ctx context.Context) error {
 	if !m.Update && !m.Anew && m.DirectPrefix == "" {
 		return nil
@@ -100,7 +104,7 @@ func (s *survey) take(e *staging.Entry) {
 			s.members[e.Join.User] = true
 		}
 	case s.head.Last > 0:
-		s.messages[e.ID] = outline{e.Time, e.Sender}
+		s.messages[e.ID] = outline{e.Time, e.Sender, e.Kind == staging.Message || s.messages[e.ID].hasContent}
 	case s.directs[e.Timeline] && !s.result.hasMessages:
 		s.openings[int64(e.Time)] = e
 	}
@@ -133,6 +137,8 @@ func (s *survey) compareMessages(ctx context.Context) error {
 	r := &s.result
 	// lacking has the senders of the messages that only the timeline has, by their times.
 	lacking := map[int64]string{}
+	// redacted has those of them that are redacted. An id that is made of a sender changes with its name.
+	redacted := map[int64]tidemark.MessageID{}
 	for held, err := range s.c.Messages(ctx, s.head.ID) {
 		if err != nil {
 			return err
@@ -143,6 +149,11 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		if !has && s.DirectPrefix != "" && !held.ClientTime.IsZero() {
 			lacking[held.ClientTime.UnixNano()] = held.Sender
 		}
+		if isRedacted(&held) && staged.hasContent {
+			r.revived = held.ID
+		} else if isRedacted(&held) && !has {
+			redacted[held.ClientTime.UnixNano()] = held.ID
+		}
 		switch sent := staged.time.Go(); {
 		case held.Revises != nil && (held.Revises.Compacted || isImportedRevision(&held)):
 		case has && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
@@ -150,18 +161,42 @@ func (s *survey) compareMessages(ctx context.Context) error {
 			r.otherNames = r.otherNames || held.Sender != staged.sender && held.Sender != ""
 		case !isImported(&held):
 			r.live = cmp.Or(r.live, held.SeqID)
-		case has || !s.Update || isRedacted(&held) || s.stage.Messages == 0:
-		case sourceTime(&held).Before(s.stage.First.Go()):
-			s.stage.Remarks.Add("messages from before the first one of the files, which stay", 1)
-		default:
-			r.gone = append(r.gone, held.ID)
+		case !has && !isRedacted(&held) && s.stage.Messages > 0:
+			if err := s.noteLacking(&held); err != nil {
+				return err
+			}
 		}
 	}
 	for _, staged := range s.messages {
+		if staged.hasContent {
+			r.revived = cmp.Or(r.revived, redacted[int64(staged.time)])
+		}
 		was, ok := lacking[int64(staged.time)]
 		if ok && was != staged.sender && !s.Anew && !s.Overrule {
 			return fmt.Errorf("it has a message of %s that the file has of %s: %w", was, staged.sender, errRenamed)
 		}
+	}
+	return nil
+}
+
+// noteLacking accounts for an imported message that the stage lacks. Files have no date of their own, so only a later
+// message in them tells a deletion from an outdated export.
+func (s *survey) noteLacking(held *client.Message) error {
+	sent := sourceTime(held)
+	earlier := sent.Before(s.stage.First.Go())
+	later := sent.After(s.stage.Last.Go())
+	if earlier || later {
+		s.result.outside = held.ID
+	}
+	switch {
+	case !s.Update:
+	case later:
+		return fmt.Errorf("its imported message %q, number %d, is later than all in the files; give the newest "+
+			"export, or remove the message with tidemark redact if the source has deleted it", held.ID, held.SeqID)
+	case earlier:
+		s.stage.Remarks.Add("messages from before the first one of the files, which stay", 1)
+	default:
+		s.result.gone = append(s.result.gone, held.ID)
 	}
 	return nil
 }
