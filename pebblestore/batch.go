@@ -84,6 +84,8 @@ type writer struct {
 	// evicted says that heads were dropped for want of memory. These three are safe for concurrent use.
 	changedHeads, coldHeads atomic.Uint64
 	evicted                 atomic.Bool
+	// coldReads is coldHeads for reads.
+	coldReads atomic.Uint64
 }
 
 func newWriter(o *Options) writer {
@@ -102,7 +104,7 @@ func (w *writer) forget() {
 	w.sent.clear()
 	clear(w.sentEpochs)
 	w.recipients.clear()
-	w.warming = warming{paid: w.coldHeads.Load()}
+	w.warming = warming{paid: w.lookups()}
 }
 
 // maxSentEpochs bounds sentEpochs.
@@ -143,7 +145,7 @@ func (s *Store) NewBatch() *Batch {
 	}
 	b.view = view{rows: rows{iter: opened.Iterator(), key: last.view.key}, index: opened.Index(), pending: &w.heads}
 	b.entry.index = opened.Index() + 1
-	b.warm()
+	w.warm(b.view.iter)
 	return b
 }
 

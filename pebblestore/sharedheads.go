@@ -30,11 +30,15 @@ func (s *sharedHeads) share(heads *resident[headRow], record []byte) {
 // withdraw returns when no read uses the heads any more.
 func (s *sharedHeads) withdraw() { s.share(nil, nil) }
 
+func (s *sharedHeads) isOf(record []byte) bool { return s.heads != nil && &s.record[0] == &record[0] }
+
 // find returns a head as of the commit with that record. If it returns false, the timeline may still exist.
 func (s *sharedHeads) find(id tidemark.TimelineID, record []byte) (tidemark.Head, summary, bool) {
-	s.mu.RLock()
+	if !s.mu.TryRLock() { // warming may wait for the disk
+		return tidemark.Head{}, summary{}, false
+	}
 	defer s.mu.RUnlock()
-	if s.heads == nil || &s.record[0] != &record[0] {
+	if !s.isOf(record) {
 		return tidemark.Head{}, summary{}, false
 	}
 	row := s.heads.peek(string(id))
@@ -42,4 +46,16 @@ func (s *sharedHeads) find(id tidemark.TimelineID, record []byte) (tidemark.Head
 		return tidemark.Head{}, summary{}, false
 	}
 	return row.head(id), row.summary, true
+}
+
+// warmFor is called at the end of a read that has looked heads up. Without it, only appends would warm the heads.
+func (s *Store) warmFor(v *view) {
+	all := s.writer.coldReads.Add(v.coldHeads)
+	if all%lookupsPerWarming >= v.coldHeads || !s.shared.mu.TryLock() {
+		return
+	}
+	defer s.shared.mu.Unlock()
+	if s.shared.isOf(v.engine.Record()) {
+		s.writer.warm(v.iter)
+	}
 }

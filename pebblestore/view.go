@@ -14,8 +14,10 @@ import (
 // soon: it keeps memory and files from being released.
 type view struct {
 	rows
-	// shared is nil for a view that reads all heads from the store, as checks must.
-	shared *sharedHeads
+	// store has the shared heads. It is nil for a view that reads the records of all heads, as checks must.
+	store *Store
+	// coldHeads counts the records of heads that were read.
+	coldHeads uint64
 	// pending is set in the view of a batch, whose heads are not written yet.
 	pending *resident[headRow]
 	// recent is of the head that was read last.
@@ -54,10 +56,13 @@ func (s *Store) view() (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &view{rows: rows{engine: opened, iter: opened.Iterator()}, shared: &s.shared, index: opened.Index()}, nil
+	return &view{rows: rows{engine: opened, iter: opened.Iterator()}, store: s, index: opened.Index()}, nil
 }
 
 func (v *view) close() {
+	if v.store != nil && v.coldHeads > 0 {
+		v.store.warmFor(v)
+	}
 	v.closeIterators()
 	v.engine.Close()
 }
@@ -113,11 +118,13 @@ func (v *view) anyHead(id tidemark.TimelineID) (h tidemark.Head, found bool, err
 
 // summarizedHead is anyHead with the summary.
 func (v *view) summarizedHead(id tidemark.TimelineID) (h tidemark.Head, s summary, found bool, err error) {
-	if v.shared != nil {
-		h, s, found = v.shared.find(id, v.engine.Record())
+	if v.store != nil {
+		h, s, found = v.store.shared.find(id, v.engine.Record())
 	}
 	if !found {
-		h, s, found, err = v.storedHead(id)
+		if h, s, found, err = v.storedHead(id); found {
+			v.coldHeads++
+		}
 	}
 	v.remember(&h, &s)
 	return h, s, found, err

@@ -6,7 +6,7 @@ import (
 	"tidemark/pebblestore/engine"
 )
 
-// After a start, the first append to each timeline looks its head up, and a million timelines stay slow for minutes.
+// After a start, each append or read looks its head up, and a million timelines stay slow for minutes.
 // Reading heads in the order of their keys costs far less. So each lookup pays for reading some more that way. A node
 // with few lookups reads nothing, and a start waits for nothing.
 
@@ -14,6 +14,8 @@ const (
 	// lookupsBeforeWarming is the number of lookups that are accepted without it.
 	lookupsBeforeWarming = 1024
 	headsPerLookup       = 64
+	// lookupsPerWarming is how many lookups of reads pay together, because each step begins with a seek.
+	lookupsPerWarming = 16
 	// maxWarmedHeads bounds what one batch waits for to a few milliseconds.
 	maxWarmedHeads = 4096
 )
@@ -22,16 +24,18 @@ const (
 type warming struct {
 	// next is the key to continue at.
 	next []byte
-	// paid is the value of writer.coldHeads up to which lookups are used up.
+	// paid is the value of writer.lookups up to which lookups are used up.
 	paid  uint64
 	ended bool
 }
 
-// warm reads more heads into memory. The batch must not have changed any. Errors are left to the write that needs
-// the head.
-func (b *stage) warm() {
-	w := &b.store.writer
-	lookups := w.coldHeads.Load() - w.warming.paid
+// lookups counts the heads that batches and reads have not found in memory.
+func (w *writer) lookups() uint64 { return w.coldHeads.Load() + w.coldReads.Load() }
+
+// warm reads more heads into memory. iter must see the last commit, and no head may have changed since. Errors are left
+// to the call that needs the head.
+func (w *writer) warm(iter *engine.Iterator) {
+	lookups := w.lookups() - w.warming.paid
 	if w.warming.ended || lookups == 0 || w.warming.next == nil && lookups < lookupsBeforeWarming {
 		return
 	}
@@ -45,7 +49,7 @@ func (b *stage) warm() {
 		return
 	}
 	left := min(lookups*headsPerLookup, maxWarmedHeads)
-	_ = b.engine.EachFlushed(rest, func(key, record []byte) bool {
+	_ = iter.EachFlushed(rest, func(key, record []byte) bool {
 		if left == 0 {
 			w.warming.next = bytes.Clone(key)
 			w.warming.ended = false
@@ -54,7 +58,9 @@ func (b *stage) warm() {
 		left--
 		h, summary, err := decodeSummarized(key, record)
 		if err == nil && w.heads.peek(string(h.Timeline)) == nil {
-			b.addHead(&h).summary = summary
+			row := w.heads.add(string(h.Timeline))
+			*row = headRow{summary: summary}
+			row.set(&h)
 		}
 		return true
 	})

@@ -2,11 +2,13 @@ package pebblestore_test
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
 )
 
@@ -31,5 +33,46 @@ func TestHeadsAreReadInOrderAfterAStart(t *testing.T) {
 				t.Errorf("%d of %d heads were looked up one by one", lookups, timelines)
 			}
 		})
+	}
+}
+
+// The check at the end of the test finds a stale head that a read has given to the writer.
+func TestReadsWarmTheHeadsBesideAppends(t *testing.T) {
+	t.Parallel()
+	const timelines = 3000
+	name := func(i int) tidemark.TimelineID { return tidemark.TimelineID(fmt.Sprint("conv/", i*7919%timelines)) }
+	disk := vfs.NewMem()
+	s := storetest.Open(t, disk)
+	raiseTo(t, s, pebblestore.LeanLevel)
+	var drafts []tidemark.Draft
+	for i := range timelines {
+		drafts = append(drafts, draft(name(i), "first", "hello"))
+	}
+	commit(t, s, 2, drafts...)
+	read := func(from, to int) {
+		for i := from; i < to; i++ {
+			if _, err := s.Head(name(i)); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	for _, appends := range []int{0, 500} {
+		mustClose(t, s)
+		s = storetest.Open(t, disk)
+		commit(t, s, s.Applied().Index+1)
+		read(0, 1000)
+		var readers sync.WaitGroup
+		readers.Go(func() { read(1000, 2000) })
+		for i := range appends {
+			commit(t, s, s.Applied().Index+1, draft(name(i%100), fmt.Sprint(i), "hello"))
+		}
+		readers.Wait()
+		before := s.Metrics()
+		read(2000, timelines)
+		after := s.Metrics()
+		blocks := after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
+		if appends == 0 && blocks > 100 {
+			t.Errorf("the last 1,000 heads have taken %d blocks", blocks)
+		}
 	}
 }
