@@ -29,7 +29,7 @@ func wantStoredHead(t *testing.T, v *view, id tidemark.TimelineID, shared bool) 
 	if got, _, err := v.anyHead(id); err != nil || got != stored {
 		t.Errorf("got %+v, %v\nwant %+v", got, err, stored)
 	}
-	if _, _, found := v.shared.find(id, v.engine.Record()); found != shared {
+	if _, _, found := v.store.shared.find(id, v.engine.Record()); found != shared {
 		t.Errorf("the head comes from the writer: %v, want %v", found, shared)
 	}
 }
