@@ -41,7 +41,8 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 		"`text` to put before the id of each timeline; conv/ for slack, telegram and mattermost")
 	flags.StringSliceVar(&f.pairs, "map", nil, "`FIELD=COLUMN` pairs for csv and jsonl; the fields are timeline, "+
 		"message_id, sender, type, body, time, client_time, attributes.KEY, deleted, title, participant and role")
-	flags.StringSliceVar(&f.roles, "role-map", nil, "`VALUE=ROLE` pairs for a table of members, such as guest=reader")
+	flags.StringArrayVar(&f.roles, "role-map", nil,
+		"`VALUE=ROLE` for a table of members, such as guest=reader; repeat it for more")
 	flags.StringVar(&f.users.Prefix, "user-prefix", "",
 		"`text` to put before each sender, participant and mentioned user, such as user:")
 	flags.StringVar(&f.userMap, "user-map", "", "`file` with lines OLD,NEW that rename the users of the source")
