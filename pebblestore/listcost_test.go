@@ -24,15 +24,14 @@ func TestAListingLooksNoHeadUpAgain(t *testing.T) {
 	commit(t, s, 2, drafts...)
 	mustClose(t, s)
 	s = storetest.Open(t, fs) // no head is in memory
-	blocks := func() int64 {
+	seeks := func() uint64 {
 		if page, err := s.Timelines("", "", timelines); err != nil || len(page.Timelines) != timelines {
 			t.Fatal(len(page.Timelines), err)
 		}
-		m := s.Metrics()
-		return m.BlockCacheHits + m.BlockCacheMisses
+		return s.Metrics().TableSeeks
 	}
-	before := blocks() // the cache of rows now has all else
-	if read := blocks() - before; read > timelines/2 {
-		t.Errorf("the listing of %d timelines has read %d blocks", timelines, read)
+	before := seeks() // the cache of rows now has all else
+	if read := seeks() - before; read > timelines/2 {
+		t.Errorf("the listing of %d timelines has made %d seeks", timelines, read)
 	}
 }

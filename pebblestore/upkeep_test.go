@@ -112,7 +112,7 @@ func TestPoliciesAndUnsettledAreReadFromTheTablesOnce(t *testing.T) {
 	s := storetest.Open(t, nil)
 	commitWith(t, s, 1, setPolicy(keeping(10)))
 	commitWith(t, s, 2, setUnsettled(2))
-	blocksOfARound := func(index uint64) int64 {
+	seeksOfARound := func(index uint64) uint64 {
 		commit(t, s, index, draft("a", fmt.Sprint("m", index), "x"))
 		if err := s.Sync(); err != nil {
 			t.Fatal(err)
@@ -120,9 +120,9 @@ func TestPoliciesAndUnsettledAreReadFromTheTablesOnce(t *testing.T) {
 		before := s.Metrics()
 		wantUpkeep(t, s, 2, *keeping(10))
 		after := s.Metrics()
-		return after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
+		return after.TableSeeks - before.TableSeeks
 	}
-	if first, second := blocksOfARound(3), blocksOfARound(4); first == 0 || second != 0 {
-		t.Errorf("two rounds read %d and %d blocks; want some, and then none", first, second)
+	if first, second := seeksOfARound(3), seeksOfARound(4); first == 0 || second != 0 {
+		t.Errorf("two rounds made %d and %d seeks; want some, and then none", first, second)
 	}
 }

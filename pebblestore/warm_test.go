@@ -70,9 +70,9 @@ func TestReadsWarmTheHeadsBesideAppends(t *testing.T) {
 		before := s.Metrics()
 		read(2000, timelines)
 		after := s.Metrics()
-		blocks := after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
-		if appends == 0 && blocks > 100 {
-			t.Errorf("the last 1,000 heads have taken %d blocks", blocks)
+		seeks := after.TableSeeks - before.TableSeeks
+		if appends == 0 && seeks > 0 {
+			t.Errorf("the last 1,000 heads have taken %d seeks", seeks)
 		}
 	}
 }
