@@ -77,9 +77,9 @@ func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 // prefetch reads what find would read for keys with these hashes, and returns a sum of it. It sets rows[i] to the first
 // row with about the hash i, or to nil.
 func (t *residentTable[R]) prefetch(hashes []uint64, rows []*residentRow[R]) (sum uint64) {
-	mask := uint32(len(t.slots) - 1)
 	for _, hash := range hashes {
-		sum += t.slots[uint32(hash>>32)&mask]
+		slots, mask := t.slotsOf(hash)
+		sum += slots[uint32(hash>>32)&mask]
 	}
 	for i, hash := range hashes {
 		rows[i] = t.similar(hash)
@@ -97,10 +97,10 @@ func (t *residentTable[R]) prefetch(hashes []uint64, rows []*residentRow[R]) (su
 
 // similar returns the first row whose slot has the upper half of the hash, or nil.
 func (t *residentTable[R]) similar(hash uint64) *residentRow[R] {
-	mask := uint32(len(t.slots) - 1)
-	for at := uint32(hash>>32) & mask; t.slots[at] != 0; at = (at + 1) & mask {
-		if t.slots[at]>>32 == hash>>32 {
-			return t.at(uint32(t.slots[at]) - 1)
+	slots, mask := t.slotsOf(hash)
+	for at := uint32(hash>>32) & mask; slots[at] != 0; at = (at + 1) & mask {
+		if slots[at]>>32 == hash>>32 {
+			return t.at(uint32(slots[at]) - 1)
 		}
 	}
 	return nil

@@ -67,12 +67,21 @@ func (c *resident[R]) clear() { c.young, c.old = newResidentTable[R](), newResid
 // residentTable is a hash table with open addressing. A slot has the upper half of a hash, and the
 // number of a row plus 1.
 type residentTable[R any] struct {
-	seed  maphash.Seed
-	slots []uint64
+	seed   maphash.Seed
+	shards [residentShards]residentShard
+	// slots counts those of all shards.
+	slots int
 	pages [][]residentRow[R]
 	n     int
 	// keys are chunks of keyChunkBytes.
 	keys [][]byte
+}
+
+// residentShard has the slots of some hashes. Shards grow one by one: all replicas would double a table with millions
+// of rows at the same log entry, and appends would wait for that.
+type residentShard struct {
+	slots []uint64
+	used  int
 }
 
 type residentRow[R any] struct {
@@ -83,19 +92,32 @@ type residentRow[R any] struct {
 }
 
 const (
-	residentPage  = 1024
-	keyChunkBytes = 1 << 16
+	residentShards = 64
+	residentPage   = 1024
+	keyChunkBytes  = 1 << 16
 )
 
 func newResidentTable[R any]() *residentTable[R] {
-	return &residentTable[R]{seed: maphash.MakeSeed(), slots: make([]uint64, 64)}
+	const least = 4
+	t := &residentTable[R]{seed: maphash.MakeSeed(), slots: least * residentShards}
+	all := make([]uint64, t.slots)
+	for i := range t.shards {
+		t.shards[i].slots = all[i*least:][:least]
+	}
+	return t
+}
+
+// slotsOf returns the slots among which a hash is, and the mask of a position in them.
+func (t *residentTable[R]) slotsOf(hash uint64) (slots []uint64, mask uint32) {
+	slots = t.shards[hash%residentShards].slots
+	return slots, uint32(len(slots) - 1)
 }
 
 func (t *residentTable[R]) hash(key string) uint64 { return maphash.String(t.seed, key) }
 
 // size returns the memory of the table in bytes.
 func (t *residentTable[R]) size() int {
-	return 8*len(t.slots) + len(t.pages)*residentPage*int(unsafe.Sizeof(residentRow[R]{})) + len(t.keys)*keyChunkBytes
+	return 8*t.slots + len(t.pages)*residentPage*int(unsafe.Sizeof(residentRow[R]{})) + len(t.keys)*keyChunkBytes
 }
 
 func (t *residentTable[R]) at(i uint32) *residentRow[R] {
@@ -103,12 +125,12 @@ func (t *residentTable[R]) at(i uint32) *residentRow[R] {
 }
 
 func (t *residentTable[R]) find(key string, hash uint64) *R {
-	mask := uint32(len(t.slots) - 1)
-	for at := uint32(hash>>32) & mask; t.slots[at] != 0; at = (at + 1) & mask {
-		if t.slots[at]>>32 != hash>>32 {
+	slots, mask := t.slotsOf(hash)
+	for at := uint32(hash>>32) & mask; slots[at] != 0; at = (at + 1) & mask {
+		if slots[at]>>32 != hash>>32 {
 			continue
 		}
-		row := t.at(uint32(t.slots[at]) - 1)
+		row := t.at(uint32(slots[at]) - 1)
 		if string(t.keys[row.key>>16][row.key&0xffff:][:row.keyBytes]) == key {
 			return &row.row
 		}
@@ -129,28 +151,30 @@ func (t *residentTable[R]) add(key string, hash uint64) *R {
 	row.key, row.keyBytes = uint32(last)<<16|uint32(len(t.keys[last])), uint16(len(key))
 	t.keys[last] = append(t.keys[last], key...)
 	t.n++
-	if t.n > len(t.slots)/4*3 {
-		t.grow()
+	shard := &t.shards[hash%residentShards]
+	if shard.used++; shard.used > len(shard.slots)/4*3 {
+		t.slots += len(shard.slots)
+		shard.grow()
 	}
-	t.place(hash&^(1<<32-1) | uint64(t.n))
+	shard.place(hash&^(1<<32-1) | uint64(t.n))
 	return &row.row
 }
 
-func (t *residentTable[R]) grow() {
-	before := t.slots
-	t.slots = make([]uint64, 2*len(before))
+func (s *residentShard) grow() {
+	before := s.slots
+	s.slots = make([]uint64, 2*len(before))
 	for _, slot := range before {
 		if slot != 0 {
-			t.place(slot)
+			s.place(slot)
 		}
 	}
 }
 
-func (t *residentTable[R]) place(slot uint64) {
-	mask := uint32(len(t.slots) - 1)
+func (s *residentShard) place(slot uint64) {
+	mask := uint32(len(s.slots) - 1)
 	at := uint32(slot>>32) & mask
-	for t.slots[at] != 0 {
+	for s.slots[at] != 0 {
 		at = (at + 1) & mask
 	}
-	t.slots[at] = slot
+	s.slots[at] = slot
 }
