@@ -77,8 +77,6 @@ NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted
 RACED_IN_STORE := Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore
 # These test sizes, and would take minutes with the detector.
 TOO_LARGE_TO_RACE := TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel|TestAConversationWithoutFanOutGrowsBeyondARecipientSet
-# These searches of the engine have one goroutine of their own.
-TOO_LARGE_TO_RACE := $(TOO_LARGE_TO_RACE)|TestDamagedStream|TestPurgeWritesLittle|TestNumberOfEditsStartsNoSweep
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 RACE = CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
