@@ -69,7 +69,7 @@ function mattermost() {
 
 /** Returns the function with which it has imported each source. */
 async function importAll() {
-  const users = await file("users.csv", "U1,ann\nU2,bob\nuser1,ann\nuser2,bob\na.lee,ann\n");
+  const users = await file("users.csv", "U1,ann\nU2,bob\nbob,bob\nuser1,ann\nuser2,bob\na.lee,ann\n");
   const take = async (from, path, ...flags) => cluster.run("import", "--from", from, await path, "--keep-times",
     "--prefix", "conv/", "--user-prefix", "user:", "--user-map", users, ...flags);
   const rows = (room) => [
@@ -123,8 +123,9 @@ test("users see their imported conversations, names and replies, and nobody else
   await ann.open("from CSV");
   await ann.shows(".quote", `In reply to ann: ${ship}`, `In reply to ann: ${cancel}`);
   await ann.open("from JSON");
-  await take("csv", file("anew.csv", `room,sender,text,ts\njson,U2,anew,${second(1)}`), "--anew");
-  await ann.has("anew");
+  const anew = `room,sender,text,ts\njson,U2,earlier,${second(1)}\njson,U2,later,${second(5)}`;
+  await take("csv", file("anew.csv", anew), "--anew");
+  await ann.has("earlier", "later");
   await ann.open("archived");
   await ann.input.waitFor({ state: "hidden" });
 
