@@ -104,9 +104,15 @@ export class Pane {
     await this.input.press("Enter");
   }
 
+  /** What arrives meanwhile can move the message from under the pointer. The focus then keeps its buttons shown. */
   async act(text, action) {
-    await this.message(text).locator(".bubble").hover();
-    await this.message(text).getByRole("button", { name: action }).click();
+    const button = this.message(text).getByRole("button", { name: action });
+    await eventually(async () => {
+      await this.message(text).locator(".bubble").hover();
+      return button.evaluate((element) => getComputedStyle(element).pointerEvents);
+    }, "auto");
+    await button.focus();
+    await button.click();
   }
 
   async setNetwork(on) {
