@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -45,6 +44,10 @@ Node i, counted from 0, listens for clients at port --base-port + 10·i, for the
 next port, and for HTTP at the one after that. Gateway i listens for devices at port
 --base-port + 10·i + 5, and for operators at the next. Data and logs stay in --data-dir.
 
+For tests, --base-port 0 chooses free ports, and --output jsonl prints one line when all is ready: a
+JSON object with endpoints, http_urls, gateway_urls, search_endpoints and, with --secure, ca_file and
+token_file. Several such clusters can start at once. Each keeps its ports when it starts again.
+
 With --secure, the nodes get certificates, and you get an API key of an admin. The nodes then accept
 the JSON Web Tokens that the --jwt flags describe, as those of "tidemark serve" do.
 
@@ -82,8 +85,8 @@ func devCommand(a *app) *cobra.Command {
 				return exit.Usagef("--nodes must be 1 to 99; it is %d", f.nodes)
 			case f.gateways < 0 || f.gateways > 99:
 				return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
-			case f.basePort < 1 || f.basePort > 65535-10*max(f.nodes, f.gateways):
-				return exit.Usagef("--base-port must leave room for the nodes' ports below 65536; it is %d", f.basePort)
+			case f.basePort < 0 || f.basePort > 65535-10*max(f.nodes, f.gateways):
+				return exit.Usagef("--base-port must be 0, or leave room for the ports below 65536; it is %d", f.basePort)
 			case accepted.Leeway < 0 || accepted.Leeway > authn.MaxLeeway:
 				return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
 			case f.dataDir == "":
@@ -105,7 +108,7 @@ func devCommand(a *app) *cobra.Command {
 	flags.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 99")
 	flags.IntVar(&f.gateways, "gateways", 0, "number of gateways for devices, 0 to 99")
 	flags.StringVar(&f.dataDir, "data-dir", "tidemark-dev", "`directory` for the data and logs of all nodes")
-	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node")
+	flags.IntVar(&f.basePort, "base-port", 7400, "client port of the first node; 0 chooses free ports")
 	flags.BoolVar(&f.secure, "secure", false, "use TLS, and require callers to sign in")
 	flags.BoolVar(&f.chat, "chat", false, "serve a chat for the browser")
 	flags.BoolVar(&f.search, "search", false, "run a search server")
@@ -120,17 +123,12 @@ func devCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// madeWithName is the file in the data directory with the flags that the cluster was made with. Its
-// members know each other by their number and ports.
-const madeWithName = "made-with"
-
 func runDev(ctx context.Context, a *app, f devFlags) (err error) {
-	made := filepath.Join(f.dataDir, madeWithName)
-	flags := fmt.Sprintf("--nodes %d --base-port %d", f.nodes, f.basePort)
-	if with, err := os.ReadFile(made); err == nil && string(with) != flags {
-		return exit.Usagef("%s has a cluster that was made with %s: use the same flags, or another --data-dir",
-			f.dataDir, with)
+	release, err := f.settlePorts()
+	if err != nil {
+		return err
 	}
+	defer release()
 	binary, err := os.Executable()
 	if err != nil {
 		return err
@@ -156,7 +154,7 @@ func runDev(ctx context.Context, a *app, f devFlags) (err error) {
 		}
 		return err
 	}
-	if err := os.WriteFile(made, []byte(flags), 0o644); err != nil {
+	if err := os.WriteFile(f.madeWithFile(), []byte(f.madeWith()), 0o644); err != nil {
 		return err
 	}
 	if err := f.makeHooksSecret(); err != nil {
@@ -237,6 +235,10 @@ func (f devFlags) pageOrigins() []string {
 func printDev(
 	ctx context.Context, a *app, cluster *localcluster.Cluster, hookServer *child.Process, f devFlags,
 ) error {
+	// A format in the settings is meant for the commands that print data.
+	if a.global.output != outputTable && a.onCommandLine("output") {
+		return printDevJSON(ctx, a, cluster, hookServer, f)
+	}
 	scheme, exports := f.scheme(), "export TIDEMARK_ENDPOINTS="+strings.Join(cluster.Endpoints(), ",")
 	if certificates := cluster.Certificates; certificates != nil {
 		if _, err := certificates.FirstKey(ctx, cluster.Endpoints()); err != nil {

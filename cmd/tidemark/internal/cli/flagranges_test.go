@@ -220,7 +220,7 @@ func TestSearchServesAtBothEndsOfEachRange(t *testing.T) {
 // A cluster of 99 processes is too large for a test, so only the values beyond the ends are tried.
 var devRanges = map[string]ends{
 	"nodes": {below: "0", above: "100"}, "gateways": {below: "-1", above: "100"},
-	"base-port": {below: "0", above: counts.most}, "jwt-leeway": {below: "-1ns", above: "5m1ns"},
+	"base-port": {below: "-1", above: counts.most}, "jwt-leeway": {below: "-1ns", above: "5m1ns"},
 }
 
 func TestDevRefusesValuesBeyondEachRange(t *testing.T) {
