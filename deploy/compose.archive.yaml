@@ -6,6 +6,7 @@ x-archive: &archive
     TIDEMARK_ARCHIVE: ${ARCHIVE:?set it to s3://bucket/prefix}
     TIDEMARK_S3_ENDPOINT: ${S3_ENDPOINT:-}
     TIDEMARK_S3_REGION: ${S3_REGION:-}
+    TIDEMARK_S3_ADDRESSING: ${S3_ADDRESSING:-}
     TIDEMARK_S3_CREDENTIALS_FILE: /run/secrets/s3
   extra_hosts: ["host.docker.internal:host-gateway"]
   secrets: [s3]

@@ -17,6 +17,9 @@ type Options struct {
 	Endpoint string
 	// Region defaults to AWS_REGION, then AWS_DEFAULT_REGION, then the one in an endpoint of Amazon, then us-east-1.
 	Region string
+	// Addressing says where a request names the bucket: "path" in its path, and "virtual" in its host. The default,
+	// "auto", is virtual for the endpoints of Amazon, Google and Alibaba, and path for all others.
+	Addressing string
 	// CredentialsFile has keys in the shared format of AWS, and is read for each request. Without it the keys are
 	// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or else in AWS_SHARED_CREDENTIALS_FILE.
 	CredentialsFile string

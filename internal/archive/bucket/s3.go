@@ -41,6 +41,10 @@ func openS3(location string, o Options) (Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
+	lookup, err := findLookup(endpoint, o)
+	if err != nil {
+		return nil, err
+	}
 	transport, err := newTransport(endpoint, o)
 	if err != nil {
 		return nil, err
@@ -54,6 +58,7 @@ func openS3(location string, o Options) (Bucket, error) {
 		s3utils.GetRegionFromURL(*endpoint), "us-east-1")
 	s.core, err = minio.NewCore(endpoint.Host, &minio.Options{
 		Creds: keys, Secure: endpoint.Scheme == "https", Transport: transport, Region: region, MaxRetries: attempts,
+		BucketLookup: lookup,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the S3 endpoint is not valid: %w", err)
@@ -164,6 +169,7 @@ var hints = map[string]string{
 	"NoSuchBucket":                 "the bucket does not exist",
 	"AuthorizationHeaderMalformed": "check --s3-region",
 	"PermanentRedirect":            "check --s3-region and --s3-endpoint",
+	"PathStyleDomainForbidden":     "give --s3-addressing virtual",
 	"RequestTimeTooSkewed":         "check the clock of this machine",
 	"InvalidObjectState":           "the object is in a storage class that cannot be read at once",
 }

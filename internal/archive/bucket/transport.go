@@ -13,6 +13,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"github.com/minio/minio-go/v7"
 )
 
 const (
@@ -37,6 +39,22 @@ func findEndpoint(o Options) (*url.URL, error) {
 		return nil, errors.New("the S3 endpoint must be https://host[:port] or http://host[:port], without a path")
 	}
 	return u, nil
+}
+
+// findLookup returns where requests name the bucket.
+func findLookup(endpoint *url.URL, o Options) (minio.BucketLookupType, error) {
+	switch o.Addressing {
+	case "", "auto":
+		return minio.BucketLookupAuto, nil
+	case "path":
+		return minio.BucketLookupPath, nil
+	case "virtual":
+		if net.ParseIP(endpoint.Hostname()) != nil {
+			return 0, errors.New("--s3-addressing virtual needs an S3 endpoint with a host name, not an IP address")
+		}
+		return minio.BucketLookupDNS, nil
+	}
+	return 0, fmt.Errorf("--s3-addressing must be auto, path or virtual; it is %q", o.Addressing)
 }
 
 func newTransport(endpoint *url.URL, o Options) (*http.Transport, error) {

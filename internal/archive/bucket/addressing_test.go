@@ -1,0 +1,82 @@
+package bucket_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"tidemark/internal/archive/bucket"
+	"tidemark/internal/archive/bucket/buckettest"
+)
+
+// withAddressing returns a client of a mock that has the name host, and takes only requests of one style.
+func withAddressing(t *testing.T, host, addressing string, takesVirtual bool) bucket.Bucket {
+	store := &buckettest.Server{Bucket: buckettest.Memory()}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case takesVirtual && r.Host == "tidemark."+host:
+			r.URL.Path = "/tidemark" + r.URL.Path
+			store.ServeHTTP(w, r)
+		case !takesVirtual && r.Host == host:
+			store.ServeHTTP(w, r)
+		default:
+			w.WriteHeader(http.StatusForbidden)
+			_, _ = io.WriteString(w, "<Error><Code>PathStyleDomainForbidden</Code></Error>")
+		}
+	}))
+	t.Cleanup(server.Close)
+	o := buckettest.Options(t, server.URL)
+	o.Endpoint = "http://" + host
+	o.Addressing = addressing
+	o.PartBytes = bucket.MinPartBytes
+	b := must(bucket.Open("s3://tidemark/prefix", o))
+	bucket.DialOnly(b, server.Listener.Addr().String())
+	return b
+}
+
+func TestAddressing(t *testing.T) {
+	t.Parallel()
+	// minio-go knows a store of Alibaba by the end of its name.
+	const unknown, known = "store.test", "test.aliyuncs.com"
+	large := strings.Repeat("x", bucket.MinPartBytes+1)
+	for _, c := range []struct {
+		host, addressing string
+		virtual          bool
+	}{
+		{unknown, "", false}, {unknown, "auto", false}, {unknown, "path", false}, {unknown, "virtual", true},
+		{known, "", true}, {known, "auto", true}, {known, "path", false},
+	} {
+		t.Run(c.host+"/"+c.addressing, func(t *testing.T) {
+			b := withAddressing(t, c.host, c.addressing, c.virtual)
+			check(t, b.Check(t.Context()))
+			check(t, put(t.Context(), b, "small", "text"))
+			check(t, b.Put(t.Context(), "large", strings.NewReader(large), -1))
+			check(t, b.Delete(t.Context(), "small"))
+			if got := must(get(t.Context(), b, "large")); got != large || len(must(list(t.Context(), b, ""))) != 1 {
+				t.Errorf("got %d bytes of %d, or a wrong listing", len(got), len(large))
+			}
+		})
+	}
+	wantError(t, put(t.Context(), withAddressing(t, unknown, "", true), "name", "text"), "give --s3-addressing virtual")
+}
+
+func TestAddressingThatCannotWork(t *testing.T) {
+	t.Parallel()
+	for addressing, says := range map[string]string{"dns": "must be auto, path or virtual", "virtual": "a host name"} {
+		o := buckettest.Options(t, "http://127.0.0.1:1")
+		o.Addressing = addressing
+		_, err := bucket.Open("s3://tidemark", o)
+		wantError(t, err, says)
+	}
+}
+
+func TestKeysThatMayNotReadTheVersioning(t *testing.T) {
+	t.Parallel()
+	b := answering(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusForbidden)
+		_, _ = io.WriteString(w, "<Error><Code>AccessDenied</Code></Error>")
+	})
+	wantError(t, b.Check(t.Context()), "give --s3-allow-versioning")
+}
