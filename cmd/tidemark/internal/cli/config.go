@@ -149,8 +149,8 @@ func settings(root *cobra.Command) map[string]bool {
 			cmd.Flags().VisitAll(add)
 		}
 	}
-	// Cobra's own flags, and the one that names the file.
-	for _, name := range []string{"help", "version", "config"} {
+	// Cobra's own flags, the one that names the file, and the one that checks it.
+	for _, name := range []string{"help", "version", "config", checkConfigFlag} {
 		delete(names, name)
 	}
 	return names

@@ -41,6 +41,9 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 			if err != nil {
 				return err
 			}
+			if onlyChecks(cmd) {
+				return server.CheckGateway(cfg)
+			}
 			return server.RunGateway(cmd.Context(), cfg, logger)
 		},
 	}
@@ -69,6 +72,7 @@ its certificates, keys and token file again when they change, and on SIGHUP.`,
 	flags.DurationVar(&cfg.Heartbeat, "heartbeat", cfg.Heartbeat, "how often a device must send something")
 	flags.DurationVar(&cfg.DrainTime, "drain-time", cfg.DrainTime, "time over which a shutdown closes the sessions")
 	addGuardFlags(cmd, &cfg)
+	a.addCheckConfig(cmd)
 	cmd.AddCommand(drainCommand(a))
 	return cmd
 }

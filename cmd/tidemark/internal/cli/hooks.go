@@ -50,6 +50,9 @@ credentials again when they change, and on SIGHUP.`,
 			if cfg.Logger, err = a.logger(); err != nil {
 				return err
 			}
+			if onlyChecks(cmd) {
+				return server.CheckHooks(cfg)
+			}
 			return server.RunHooks(cmd.Context(), cfg)
 		},
 	}
@@ -81,6 +84,7 @@ credentials again when they change, and on SIGHUP.`,
 	flags.StringVar(&cfg.AdminListen, "hooks-admin-listen", cfg.AdminListen,
 		"`HOST:PORT` that serves health checks and metrics")
 	flags.BoolVar(&cfg.Insecure, "insecure", false, "confirm that --url may be beyond loopback without TLS")
+	a.addCheckConfig(cmd)
 	return cmd
 }
 

@@ -33,6 +33,9 @@ token file again when they change, and on SIGHUP.`,
 			if err := completeIndex(a, &cfg.Options); err != nil {
 				return startup.CredentialsError(err)
 			}
+			if onlyChecks(cmd) {
+				return server.CheckSearch(cfg)
+			}
 			return server.RunSearch(cmd.Context(), cfg)
 		},
 	}
@@ -54,6 +57,7 @@ token file again when they change, and on SIGHUP.`,
 	flags.DurationVar(&cfg.PurgeInterval, "purge-interval", cfg.PurgeInterval,
 		"how often removed messages are erased from the files of the index")
 	registerEraseWithin(flags, &cfg.EraseWithin, "the index")
+	a.addCheckConfig(cmd)
 	return cmd
 }
 

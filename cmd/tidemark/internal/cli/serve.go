@@ -65,6 +65,9 @@ func serveCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if onlyChecks(cmd) {
+				return server.CheckNode(cfg, logger)
+			}
 			collectEarly()
 			return server.Run(cmd.Context(), cfg, logger)
 		},
@@ -79,6 +82,7 @@ func serveCommand(a *app) *cobra.Command {
 	registerLimits(flags, &cfg)
 	registerArchive(flags, &cfg.Archive)
 	registerConsole(flags, &cfg.Console)
+	a.addCheckConfig(cmd)
 	flags.StringVar(&cfg.Traces.Endpoint, "otlp-endpoint", "",
 		"`URL` of a receiver of OpenTelemetry traces over gRPC, such as http://127.0.0.1:4317")
 	flags.Float64Var(&cfg.Traces.Ratio, "trace-ratio", cfg.Traces.Ratio,

@@ -44,8 +44,8 @@ type guard struct {
 // issuerKeysName is the file in the data directory with the last keys that the issuer of tokens published.
 const issuerKeysName = "issuer-keys"
 
-// openGuard reads the certificates and keys, and follows them until the returned function is called.
-func (s *server) openGuard() (end func(), err error) {
+// openGuard reads the certificates and keys.
+func (s *server) openGuard() (err error) {
 	g, cfg := &s.guard, s.cfg.Security
 	if warning := s.insecurity(); warning != "" {
 		s.logger.Warn(warning)
@@ -55,7 +55,7 @@ func (s *server) openGuard() (end func(), err error) {
 			s.logger.Warn("the node has no TLS, and lets anybody in: the flags of clients do not secure it; "+
 				"serve takes --tls-cert, --tls-key and --tls-ca", "ignored", strings.Join(cfg.ClientFlags, " "))
 		}
-		return func() {}, nil
+		return nil
 	}
 	g.named.Store(&s.cfg.InitialCluster)
 	g.certificates, err = pki.Open(pki.Options{
@@ -70,19 +70,26 @@ func (s *server) openGuard() (end func(), err error) {
 		g.tokens, err = authn.NewVerifier(cfg.Tokens)
 	}
 	if err != nil {
-		return nil, startup.CredentialsError(err)
+		return startup.CredentialsError(err)
 	}
 	g.auth = authn.New(authn.Options{
 		Rules: g.rules, Current: g.current, Tokens: g.tokens, FirstAdmin: tidemark.Principal(cfg.FirstAdmin),
 		AllowAnonymous: cfg.AllowAnonymous || cfg.Rollout != "",
 	})
+	return nil
+}
+
+// watch follows the certificates and keys until the returned function is called.
+func (g *guard) watch() (end func()) {
 	ctx, stop := context.WithCancel(context.Background())
 	var watchers sync.WaitGroup
-	watchers.Go(func() { g.certificates.Watch(ctx) })
+	if g.certificates != nil {
+		watchers.Go(func() { g.certificates.Watch(ctx) })
+	}
 	if g.tokens != nil {
 		watchers.Go(func() { g.tokens.Watch(ctx) })
 	}
-	return func() { stop(); watchers.Wait() }, nil
+	return func() { stop(); watchers.Wait() }
 }
 
 // checkRecognized refuses a certificate with which the node could not talk to other nodes. A node that may be alone

@@ -37,7 +37,10 @@ func TestANodeWithAnExpiredCertificateIsNotReady(t *testing.T) {
 		s := &server{cfg: DefaultConfig(), logger: slog.New(slog.DiscardHandler)}
 		s.cfg.NodeID = "n1"
 		s.cfg.Security.TLS = orPanic(authority.IssueNode("n1", nil, time.Minute))
-		defer orPanic(s.openGuard())()
+		if err := s.openGuard(); err != nil {
+			t.Fatal(err)
+		}
+		defer s.guard.watch()()
 		s.node = new(node.Node) // it has no reason not to be ready
 		time.Sleep(2 * time.Minute)
 		if _, err := s.readiness(); err == nil || !strings.Contains(err.Error(), "has expired") {
@@ -56,7 +59,9 @@ func TestTheFlagsOfClientsDoNotPassForTLS(t *testing.T) {
 	var log strings.Builder
 	s := &server{cfg: DefaultConfig(), logger: slog.New(slog.NewTextHandler(&log, nil))}
 	s.cfg.Security.ClientFlags = []string{"--cert", "--tls"}
-	orPanic(s.openGuard())()
+	if err := s.openGuard(); err != nil {
+		t.Fatal(err)
+	}
 	if !strings.Contains(log.String(), "serve takes --tls-cert") || !strings.Contains(log.String(), "--cert --tls") {
 		t.Errorf("the log has %q", log.String())
 	}

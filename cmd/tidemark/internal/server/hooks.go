@@ -39,12 +39,17 @@ const (
 	maxHookHeaderBytes = 64 << 10
 	// hookConnections is one for each stream of a hook.
 	hookConnections = 5
+
+	hooksAdminFlag = "--hooks-admin-listen"
 )
 
 // complete checks the settings, and reads their files.
 func (c *HooksConfig) complete() (err error) {
 	if err := c.Check(); err != nil {
 		return &exit.UsageError{Err: err}
+	}
+	if err := startup.CheckAddress(hooksAdminFlag, c.AdminListen, false); err != nil {
+		return err
 	}
 	address, _ := hooks.ParseURL(c.URL) // Check has parsed it
 	plain := address.Scheme == "http"
@@ -83,7 +88,7 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 	if err := cfg.complete(); err != nil {
 		return err
 	}
-	ports, err := startup.OpenAdmin("--hooks-admin-listen", cfg.AdminListen, cfg.Credentials, cfg.Logger)
+	ports, err := startup.OpenAdmin(hooksAdminFlag, cfg.AdminListen, cfg.Credentials, cfg.Logger)
 	if err != nil {
 		return err
 	}

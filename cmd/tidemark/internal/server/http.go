@@ -31,8 +31,7 @@ const maxHTTPBodyBytes = 1 << 10
 const httpsOnly = "HTTP/1.1 400 Bad Request\r\nContent-Length: 33\r\nConnection: close\r\n\r\n" +
 	"This port speaks TLS: use https.\n"
 
-// openHTTP listens, and serves in the background.
-func (s *server) openHTTP() (*httpPort, error) {
+func (s *server) httpHandler() (http.Handler, error) {
 	routes := s.httpRoutes()
 	if s.cfg.HTTPAPI {
 		if err := console.Mount(routes, s.cfg.Console); err != nil {
@@ -40,7 +39,12 @@ func (s *server) openHTTP() (*httpPort, error) {
 		}
 		routes.HandleFunc("GET /{$}", console.Redirect)
 	}
-	handler, err := s.withAPI(http.MaxBytesHandler(routes, maxHTTPBodyBytes))
+	return s.withAPI(http.MaxBytesHandler(routes, maxHTTPBodyBytes))
+}
+
+// openHTTP listens, and serves in the background.
+func (s *server) openHTTP() (*httpPort, error) {
+	handler, err := s.httpHandler()
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,14 +51,13 @@ type server struct {
 	upkeep *upkeep
 }
 
-// Run runs a node until ctx ends, and then shuts it down gracefully. It returns nil after a clean
-// shutdown.
-func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
+// prepare checks the settings, and reads the files that they name. It starts nothing.
+func prepare(cfg Config, logger *slog.Logger) (*server, error) {
 	if err := cfg.check(); err != nil {
-		return err
+		return nil, err
 	}
-	if err := cfg.checkSecurity(); err != nil {
-		return err
+	if err := cmp.Or(cfg.checkSecurity(), cfg.Traces.check()); err != nil {
+		return nil, err
 	}
 	recent := new(recentLog)
 	logger = slog.New(slog.NewMultiHandler(slog.NewTextHandler(recent, nil), logger.Handler()))
@@ -71,16 +71,27 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	}
 	var err error
 	if s.archive, err = cfg.Archive.open(cfg.DataDir); err != nil {
-		return err
+		return nil, err
 	}
 	if s.clock, err = openClock(cfg.ClockOffsetFile, s.logger); err != nil {
-		return err
+		return nil, err
 	}
-	closeGuard, err := s.openGuard()
+	if err := s.openGuard(); err != nil {
+		return nil, err
+	}
+	s.node = node.New(s.nodeConfig())
+	return s, nil
+}
+
+// Run runs a node until ctx ends, and then shuts it down gracefully. It returns nil after a clean
+// shutdown.
+func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
+	s, err := prepare(cfg, logger)
 	if err != nil {
 		return err
 	}
-	defer closeGuard()
+	stopWatching := s.guard.watch()
+	defer stopWatching()
 	s.supervisor = startup.Supervise(s.logger, s.guard.reload)
 	defer s.supervisor.Close()
 	closeTraces, err := s.openTraces(ctx)
@@ -88,7 +99,6 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 		return err
 	}
 	defer closeTraces()
-	s.node = node.New(s.nodeConfig())
 	port, err := s.openHTTP()
 	if err != nil {
 		return err

@@ -46,8 +46,8 @@ const flushTimeout = 2 * time.Second
 // into the exporter's queue are dropped. The returned function sends those that are left.
 func (s *server) openTraces(ctx context.Context) (end func(), err error) {
 	cfg := s.cfg.Traces
-	if err := cfg.check(); err != nil || cfg.Endpoint == "" {
-		return func() {}, err
+	if cfg.Endpoint == "" {
+		return func() {}, nil
 	}
 	var failures ratelog.Lines[string]
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) {

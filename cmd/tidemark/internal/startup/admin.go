@@ -18,9 +18,6 @@ import (
 // OpenAdmin is Open for a server without callers, such as a hook server. It has the port for operators only, which
 // flag sets. Call ServeAdmin in place of Serve.
 func OpenAdmin(flag, address string, own signin.Credentials, logger *slog.Logger) (_ *Server, err error) {
-	if err := CheckAddress(flag, address, false); err != nil {
-		return nil, err
-	}
 	s := &Server{Metrics: prometheus.NewRegistry(), Failed: make(chan error, 1), logger: logger}
 	s.credentials = &credentials{
 		own: own, logger: logger, changes: map[string]int{}, expiry: map[string]*pki.ExpiryLog{},

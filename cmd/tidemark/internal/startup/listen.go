@@ -21,6 +21,9 @@ func CheckAddress(flag, address string, advertised bool) error {
 	if err != nil || port == "" {
 		return exit.Usagef("%s must be HOST:PORT; it is %q", flag, address)
 	}
+	if _, err := net.LookupPort("tcp", port); err != nil && !advertised {
+		return exit.Usagef("%s must have a port of 0 to 65535; it is %q", flag, address)
+	}
 	ip := net.ParseIP(host)
 	if advertised && (host == "" || ip != nil && ip.IsUnspecified() || port == "0") {
 		return exit.Usagef("%s must be an address that others can reach; %q is not", flag, address)

@@ -3,9 +3,11 @@ package startup
 import (
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/reload"
 )
 
@@ -55,6 +57,18 @@ func (p *Ports) Check(r Role, secure bool) (localOnly bool, err error) {
 			"give %s, or confirm with --insecure if a proxy encrypts", listen, p.Listen, r.flag("cert"))
 	}
 	return local && !secure, err
+}
+
+// OpenCertificate reads Cert and Key. It returns nil if the port has no TLS.
+func (p *Ports) OpenCertificate(r Role) (*reload.Files[tls.Certificate], error) {
+	if p.Cert == "" {
+		return nil, nil
+	}
+	certificate, err := pki.OpenKeyPair(p.Cert, p.Key)
+	if err != nil {
+		return nil, CredentialsError(fmt.Errorf("%s and %s: %w", r.flag("cert"), r.flag("key"), err))
+	}
+	return certificate, nil
 }
 
 // tlsVersions are the values of Ports.MinTLS.

@@ -52,10 +52,8 @@ func Open(r Role, p Ports, own signin.Credentials, logger *slog.Logger) (_ *Serv
 	s.credentials = &credentials{
 		own: own, publicFile: p.Cert, logger: logger, changes: map[string]int{}, expiry: map[string]*pki.ExpiryLog{},
 	}
-	if p.Cert != "" {
-		if s.credentials.public, err = pki.OpenKeyPair(p.Cert, p.Key); err != nil {
-			return nil, CredentialsError(fmt.Errorf("%s and %s: %w", r.flag("cert"), r.flag("key"), err))
-		}
+	if s.credentials.public, err = p.OpenCertificate(r); err != nil {
+		return nil, err
 	}
 	s.Metrics.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.credentials)

@@ -1,0 +1,78 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/raftnode"
+	"tidemark/rpc/web"
+)
+
+// The functions of this file return the error with which a server would refuse its settings. They read the files that
+// the settings name. They write nothing, open no port and make no call, so they work beside a running server.
+
+// CheckNode checks the settings of Run.
+func CheckNode(cfg Config, logger *slog.Logger) error {
+	s, err := prepare(cfg, logger)
+	if err != nil {
+		return err
+	}
+	if _, err := s.httpHandler(); err != nil {
+		return err
+	}
+	return s.cfg.checkOwner()
+}
+
+// checkOwner compares the settings with the data directory, which it does not lock.
+func (c *Config) checkOwner() error {
+	switch nodeID, logStore, err := raftnode.Owner(c.DataDir); {
+	case errors.Is(err, fs.ErrNotExist):
+		return c.checkNew()
+	case err != nil:
+		return fmt.Errorf("--data-dir: %w", err)
+	case nodeID != c.NodeID:
+		return exit.Usagef("--node-id is %s, but %s belongs to node %s", c.NodeID, c.DataDir, nodeID)
+	case string(logStore) != c.LogStore:
+		return exit.Usagef("--log-store is %s, but %s keeps its log in %s", c.LogStore, c.DataDir, logStore)
+	}
+	return nil
+}
+
+// CheckGateway checks the settings of RunGateway.
+func CheckGateway(cfg GatewayConfig) error {
+	if err := cfg.check(); err != nil {
+		return err
+	}
+	if err := cfg.Options.Check(); err != nil {
+		return err
+	}
+	return checkFront(gatewayRole, cfg.Ports, cfg.Origins)
+}
+
+// CheckSearch checks the settings of RunSearch.
+func CheckSearch(cfg SearchConfig) error {
+	if err := cfg.check(); err != nil {
+		return err
+	}
+	return checkFront(searchRole, cfg.Ports, cfg.Origins)
+}
+
+// checkFront checks what a server in front of the cluster notices only when it opens its ports.
+func checkFront(role startup.Role, ports startup.Ports, origins []string) error {
+	if overlap(ports.Listen, ports.AdminListen) {
+		return exit.Usagef("--%s-listen and %s must not be the same; they are %s and %s",
+			role.Flags, role.AdminFlag, ports.Listen, ports.AdminListen)
+	}
+	if _, err := web.New(web.Options{Origins: origins, Logger: slog.New(slog.DiscardHandler)}); err != nil {
+		return exit.Usagef("--origins: %v", err)
+	}
+	_, err := ports.OpenCertificate(role)
+	return err
+}
+
+// CheckHooks checks the settings of RunHooks.
+func CheckHooks(cfg HooksConfig) error { return cfg.complete() }
