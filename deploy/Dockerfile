@@ -11,7 +11,7 @@ COPY --from=build /image/usr /usr
 COPY --from=build /image/etc /etc
 COPY --from=build --chown=65532:65532 /image/var/lib/tidemark /var/lib/tidemark
 USER 65532:65532
-ENV PATH=/usr/bin TIDEMARK_DATA_DIR=/var/lib/tidemark/data
+ENV PATH=/usr/bin TIDEMARK_DATA_DIR=/var/lib/tidemark/data TMPDIR=/var/lib/tidemark
 VOLUME /var/lib/tidemark
 EXPOSE 7400/tcp 7401/tcp 7402/tcp
 HEALTHCHECK --interval=10s --timeout=5s --start-period=1m0s --retries=3 CMD ["/usr/bin/tidemark","health"]

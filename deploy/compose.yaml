@@ -2,8 +2,9 @@
 #
 #     docker compose -f deploy/compose.yaml up
 #
-# The nodes are at 127.0.0.1:7400, :7410 and :7420, the gateway is at :7405, search at :7407, and the dashboard at
-# http://127.0.0.1:3000. Nobody signs in, so all ports are published on loopback only.
+# The nodes are at 127.0.0.1:7400, :7410 and :7420, with HTTP and the console at :7402, :7412 and :7422. The gateway is
+# at :7405, search at :7407, and the dashboard at http://127.0.0.1:3000. Nobody signs in, so all ports are published on
+# loopback only.
 #
 # The profile "hooks" also posts events to your backend: see docs/installing.md#with-compose.
 # compose.archive.yaml adds an object store for old messages.
@@ -45,7 +46,7 @@ services:
       TIDEMARK_NODE_ID: n1
       TIDEMARK_RAFT_ADVERTISE: n1:7401
       TIDEMARK_ADVERTISE: 127.0.0.1:7400
-    ports: ["127.0.0.1:7400:7400"]
+    ports: ["127.0.0.1:7400:7400", "127.0.0.1:7402:7402"]
     volumes: ["n1:/var/lib/tidemark"]
   n2:
     <<: *node
@@ -54,7 +55,7 @@ services:
       TIDEMARK_NODE_ID: n2
       TIDEMARK_RAFT_ADVERTISE: n2:7401
       TIDEMARK_ADVERTISE: 127.0.0.1:7410
-    ports: ["127.0.0.1:7410:7400"]
+    ports: ["127.0.0.1:7410:7400", "127.0.0.1:7412:7402"]
     volumes: ["n2:/var/lib/tidemark"]
   n3:
     <<: *node
@@ -63,7 +64,7 @@ services:
       TIDEMARK_NODE_ID: n3
       TIDEMARK_RAFT_ADVERTISE: n3:7401
       TIDEMARK_ADVERTISE: 127.0.0.1:7420
-    ports: ["127.0.0.1:7420:7400"]
+    ports: ["127.0.0.1:7420:7400", "127.0.0.1:7422:7402"]
     volumes: ["n3:/var/lib/tidemark"]
   gateway:
     <<: *server

@@ -206,6 +206,13 @@ func TestImageRuns(t *testing.T) {
 			!strings.Contains(got, r.version) {
 			t.Errorf("got\n%s", got)
 		}
+		// The export of a timeline of more than 16 MiB needs a temporary file.
+		for range 80 {
+			large := j.command(tidemark, "append", "conv/2", "-")
+			large.Stdin = bytes.NewReader(bytes.Repeat([]byte("x"), 250_000))
+			run(t, large)
+		}
+		j.run(tidemark, "export", "/"+imageVolume+"/all.jsonl")
 	})
 	if n := bytes.Count(must(os.ReadFile(root+"/etc/ssl/certs/ca-certificates.crt")), []byte("BEGIN")); n < 50 {
 		t.Errorf("the image trusts %d authorities", n)

@@ -24,7 +24,7 @@ import (
 
 const (
 	// imageUser is the user "nonroot" of the distroless images. It can write to imageVolume only.
-	// The data is in a directory below that, which `tidemark rebuild` can move aside.
+	// The data is in a directory below that, which `tidemark rebuild` can move aside. Temporary files lie beside it.
 	imageUser   = 65532
 	imageVolume = "var/lib/tidemark"
 	imageBinary = "usr/bin/tidemark"
@@ -33,7 +33,7 @@ const (
 // imageConfig is how the image runs. The Dockerfile says the same; a test compares them.
 var imageConfig = v1.Config{
 	User:         fmt.Sprintf("%d:%d", imageUser, imageUser),
-	Env:          []string{"PATH=/usr/bin", "TIDEMARK_DATA_DIR=/" + imageVolume + "/data"},
+	Env:          []string{"PATH=/usr/bin", "TIDEMARK_DATA_DIR=/" + imageVolume + "/data", "TMPDIR=/" + imageVolume},
 	Volumes:      map[string]struct{}{"/" + imageVolume: {}},
 	ExposedPorts: map[string]struct{}{"7400/tcp": {}, "7401/tcp": {}, "7402/tcp": {}},
 	Healthcheck: &v1.HealthConfig{
