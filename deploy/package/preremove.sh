@@ -3,7 +3,8 @@
 case "$1" in
 remove | 0)
 	if [ -d /run/systemd/system ]; then
-		systemctl stop 'tidemark-hooks@*.service' || true
+		systemctl disable --now tidemark-backup.timer || true
+		systemctl stop tidemark-backup.service 'tidemark-hooks@*.service' || true
 		systemctl disable tidemark-hooks@.service || true
 		systemctl disable --now tidemark-gateway.service tidemark-search.service || true
 		systemctl disable --now tidemark.service || true

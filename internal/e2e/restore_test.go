@@ -5,7 +5,6 @@ package e2e
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -207,54 +206,6 @@ func mixture(c *testCluster) {
 	c.cli("", "policy", "set", "mixed/", "--max-messages", "1000")
 	c.cli("", "append", "mixed/gone", "x")
 	c.cli("", "delete", "mixed/gone", "--yes")
-}
-
-// The script of docs/backup.md makes backups from which every moment can be restored, even if one
-// came too late.
-func TestBackupSchedule(t *testing.T) {
-	t.Parallel()
-	_, script, _ := strings.Cut(readRoot(t, "docs/backup.md"), "    #!/bin/sh\n")
-	script, _, found := strings.Cut(script, "\n\n")
-	if !found || !strings.Contains(script, "--after last") {
-		t.Fatal("docs/backup.md has no script")
-	}
-	c := start(t, 1)
-	backups := t.TempDir()
-	clock := 0
-	run := func(kind string) {
-		t.Helper()
-		clock++ // files that are made in the same second would have the same name
-		script := strings.NewReplacer("/backups", backups, "$(date -u +%Y%m%dT%H%M%SZ)", fmt.Sprintf("%03d", clock)).Replace(script)
-		cmd := exec.Command("sh", "-c", script, "tidemark-backup", kind)
-		cmd.Env = append(os.Environ(), "TIDEMARK_ENDPOINTS="+c.Nodes[0].Listen, "PATH="+filepath.Dir(program)+":"+os.Getenv("PATH"))
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", kind, err, out)
-		}
-	}
-	for i, kind := range []string{"full", "increment", "full", "increment", "increment"} {
-		c.cli("", "append", "conv/1", fmt.Sprint(i))
-		run(kind)
-	}
-	if err := os.Remove(filepath.Join(backups, "last")); err != nil {
-		t.Fatal(err)
-	}
-	run("increment") // which has nothing to go on from, and is a full one
-	run("increment")
-	files, err := filepath.Glob(filepath.Join(backups, "*.tmb"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	table := tidemark(t, "", append([]string{"backup", "verify"}, files...)...)
-	if table.status != 0 || strings.Count(table.stdout, " full ") != 3 || strings.Count(table.stdout, " increment ") != 4 {
-		t.Errorf("%s%s", table.stdout, table.stderr)
-	}
-	for range 13 {
-		run("full")
-	}
-	left, err := os.ReadDir(backups)
-	if err != nil || left[0].Name() != "003-full.tmb" {
-		t.Errorf("of 15 daily backups the oldest that is left is %v, %v", left[0], err)
-	}
 }
 
 // refusedRestores tries the mistakes that people make at night.

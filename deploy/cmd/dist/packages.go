@@ -84,7 +84,11 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 	add(files.TypeDir, "", "/etc/tidemark", "root", "tidemark", 0o750)
 	add(files.TypeConfigNoReplace, r.packaged("tidemark.yaml"), "/etc/tidemark/tidemark.yaml", "root", "root", 0o644)
 	add(files.TypeDir, "", "/var/lib/tidemark", "tidemark", "tidemark", 0o750)
-	file(r.packaged("tidemark.service"), "/usr/lib/systemd/system/tidemark.service")
+	add(files.TypeConfigNoReplace, r.packaged("backup.env"), "/etc/tidemark/backup.env", "root", "root", 0o644)
+	add(files.TypeDir, "", "/var/backups/tidemark", "tidemark", "tidemark", 0o750)
+	for _, unit := range []string{"tidemark.service", "tidemark-backup.service", "tidemark-backup.timer"} {
+		file(r.packaged(unit), "/usr/lib/systemd/system/"+unit)
+	}
 	for _, server := range servers {
 		dir := "/etc/" + server.user
 		add(files.TypeDir, "", dir, "root", server.user, 0o750)

@@ -32,7 +32,7 @@ func (p *Place) Create(ctx context.Context, now time.Time) (u *Upload, location 
 	}
 	place := *p
 	if place.name == "" {
-		place.name = now.UTC().Format("20060102T150405.000Z") + ".tmb"
+		place.name = now.UTC().Format(timeLayout) + extension
 	}
 	if err := place.checkFree(ctx); err != nil {
 		return nil, "", err

@@ -85,15 +85,10 @@ type backupFlags struct {
 	after              string
 	orFull, allowStale bool
 	s3                 bucket.Options
+	schedule           backupSchedule
 }
 
-func backupCommand(a *app) *cobra.Command {
-	var flags backupFlags
-	partSize := byteSize(bucket.DefaultPartBytes)
-	cmd := &cobra.Command{
-		Use:   "backup FILE",
-		Short: "Back up the cluster to a file or a bucket",
-		Long: `Write the state of the cluster at one log index to a file. One node sends it. With --after,
+const backupHelp = `Write the state of the cluster at one log index to a file. One node sends it. With --after,
 write only the log entries since an earlier backup. "tidemark restore" takes the full backup and
 its increments, and can restore any log index or time in between.
 
@@ -106,12 +101,24 @@ the backup goes to standard output and the summary to standard error. Check the 
 
 FILE and --after may be s3://bucket/name or file:///path. A backup there never replaces another. If
 FILE ends with a slash, the backup is named after the time. If --after does, the increment continues
-the backups in that folder.`,
+the backups in that folder.
+
+With --full-every, the command is one run of a schedule, and FILE is a folder of this cluster alone.
+It writes an increment, or a full backup if one is due or the log no longer reaches back. --keep-for
+then deletes the expired backups of the schedule, and no other file. Never run two at once.`
+
+func backupCommand(a *app) *cobra.Command {
+	var flags backupFlags
+	partSize := byteSize(bucket.DefaultPartBytes)
+	cmd := &cobra.Command{
+		Use:   "backup FILE",
+		Short: "Back up the cluster to a file or a bucket",
+		Long:  backupHelp,
 		Example: `  tidemark backup monday.tmb
   tidemark backup monday-1.tmb --after monday.tmb
   tidemark backup monday-2.tmb --after monday-1.tmb
   tidemark backup - | age -R recipients.txt > monday.tmb.age
-  tidemark backup s3://chat/backups/ --after s3://chat/backups/ --or-full`,
+  tidemark backup s3://chat/backups/ --full-every 24h --keep-for 14d`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if flags.orFull && flags.after == "" {
@@ -124,6 +131,9 @@ the backups in that folder.`,
 			// This error must not repeat the name, which may hold a secret.
 			place, err := openPlace(args[0], flags.s3)
 			if err != nil {
+				return err
+			}
+			if err := flags.schedule.check(cmd.Flags(), place); err != nil {
 				return err
 			}
 			if err := a.backup(cmd.Context(), args[0], place, flags); err != nil {
@@ -140,13 +150,16 @@ the backups in that folder.`,
 		"if no node can confirm that it is up to date, back up what one of them holds")
 	cmd.Flags().Var(&partSize, "part-size",
 		"size of the parts of an upload to S3, 5MiB to 5GiB; a backup has at most 10,000 parts")
+	flags.schedule.register(cmd.Flags())
 	s3Flags(cmd.Flags(), &flags.s3)
 	cmd.AddCommand(backupVerifyCommand(a))
 	return cmd
 }
 
 func (a *app) backup(ctx context.Context, name string, place *backup.Place, flags backupFlags) error {
-	begin := time.Now()
+	if flags.schedule.fullEvery > 0 {
+		return a.backupOnSchedule(ctx, place, flags)
+	}
 	after, err := endsOfBackups(ctx, a, flags)
 	if err != nil {
 		return err
@@ -154,6 +167,15 @@ func (a *app) backup(ctx context.Context, name string, place *backup.Place, flag
 	if name != exchange.Stdin && sameFile(name, flags.after) {
 		return exit.Usagef("FILE would overwrite the backup that --after names; choose another name")
 	}
+	_, err = a.backupAfter(ctx, name, place, after, flags)
+	return err
+}
+
+// backupAfter writes one backup to place, or to the file name if place is nil, and prints its summary.
+func (a *app) backupAfter(
+	ctx context.Context, name string, place *backup.Place, after []*tidemarkv1.LogPlace, flags backupFlags,
+) (made backup.File, err error) {
+	begin := time.Now()
 	var target backupWriter
 	summary := a
 	if place != nil {
@@ -162,11 +184,11 @@ func (a *app) backup(ctx context.Context, name string, place *backup.Place, flag
 		target, summary, err = backupTarget(a, name)
 	}
 	if err != nil {
-		return err
+		return made, err
 	}
 	made, stale, err := writeBackup(ctx, a, target, after, flags)
 	if err != nil {
-		return err
+		return made, err
 	}
 	made.Name = name
 	document := madeBackupDocument{toBackupDocument(&made), stale, time.Since(begin).Seconds()}
@@ -174,7 +196,7 @@ func (a *app) backup(ctx context.Context, name string, place *backup.Place, flag
 		fmt.Fprintf(a.Err, "warning: the backup may lack acknowledged writes: it ends at log index %d, stamped %s\n",
 			made.To, exactTime(document.Time))
 	}
-	return summary.printOne(document, func(t *table) { backupRows(t, []backupDocument{document.backupDocument}) })
+	return made, summary.printOne(document, func(t *table) { backupRows(t, []backupDocument{document.backupDocument}) })
 }
 
 // endsOfBackups returns the positions that an increment may continue, the best first; none for a full backup.

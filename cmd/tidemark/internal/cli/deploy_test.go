@@ -134,6 +134,17 @@ func TestUnitsStartTheirServers(t *testing.T) {
 	}
 }
 
+// The timer's command works with its settings as they are, and knows the flags of the example in their last comment.
+func TestUnitTakesBackups(t *testing.T) {
+	t.Parallel()
+	lines := regexp.MustCompile(`ARGS="([^"]*)"`).FindAllSubmatch(readDeployed(t, "package/backup.env"), -1)
+	args := "backup " + strings.Replace(string(lines[0][1]), "/var/backups/tidemark", t.TempDir(), 1)
+	s := shellOfNode(t)
+	s.quiet(args, "-full.tmb")
+	s.quiet(args, "-increment.tmb")
+	(&shell{t: t}).quiet("backup " + strings.ReplaceAll(string(lines[1][1]), "#", ""))
+}
+
 // Each server of the compose file starts, and its health check and Prometheus find its admin port.
 func TestComposeStartsItsServers(t *testing.T) {
 	var compose struct {

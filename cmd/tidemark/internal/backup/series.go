@@ -1,0 +1,107 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+	"time"
+
+	"tidemark"
+)
+
+// A schedule names each backup after its start and its kind, such as 20260105T031200.000Z-full.tmb. One listing then
+// tells what is due and what has expired, and the backups that an operator has made by hand are never deleted.
+const (
+	timeLayout      = "20060102T150405.000Z"
+	fullSuffix      = "-full" + extension
+	incrementSuffix = "-increment" + extension
+)
+
+// Series has the backups that a schedule had written into a folder when the folder was listed.
+type Series struct {
+	place *Place
+	// backups are sorted by their start.
+	backups []scheduled
+}
+
+type scheduled struct {
+	*Object
+	began time.Time
+	full  bool
+}
+
+// IsFolder reports whether the place is a whole folder, and not a name or a pattern in one.
+func (p *Place) IsFolder() bool { return p.name == "" }
+
+// Series lists a folder. A directory that does not exist yet has an empty series.
+func (p *Place) Series(ctx context.Context) (*Series, error) {
+	objects, err := p.list(ctx)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	s := &Series{place: p}
+	for _, object := range objects {
+		stamp, full := strings.CutSuffix(object.Name, fullSuffix)
+		increment := false
+		if !full {
+			stamp, increment = strings.CutSuffix(object.Name, incrementSuffix)
+		}
+		if began, err := time.Parse(timeLayout, stamp); err == nil && (full || increment) {
+			s.backups = append(s.backups, scheduled{object, began, full})
+		}
+	}
+	slices.SortFunc(s.backups, func(a, b scheduled) int { return a.began.Compare(b.began) })
+	return s, nil
+}
+
+// Next returns the place of a backup that begins now.
+func (s *Series) Next(now time.Time, full bool) *Place {
+	suffix := incrementSuffix
+	if full {
+		suffix = fullSuffix
+	}
+	return &Place{s.place.folder, now.UTC().Format(timeLayout) + suffix}
+}
+
+// lastFull returns the index of the newest full backup that had begun at a time, or -1.
+func (s *Series) lastFull(at time.Time) int {
+	for i, b := range slices.Backward(s.backups) {
+		if b.full && !b.began.After(at) {
+			return i
+		}
+	}
+	return -1
+}
+
+// FullIsDue reports whether no full backup is younger than every. One from the future does not count, because a clock
+// that was once ahead would otherwise stop the full backups.
+func (s *Series) FullIsDue(now time.Time, every time.Duration) bool {
+	last := s.lastFull(now)
+	return last < 0 || now.Sub(s.backups[last].began) >= every
+}
+
+// Prune deletes the backups that no restore of a moment from oldest on needs: those before the last full backup that
+// had begun by then. It deletes nothing unless that one is a readable backup of the history. It returns the number of
+// deleted backups, also with an error.
+func (s *Series) Prune(ctx context.Context, oldest time.Time, history tidemark.History) (deleted int, err error) {
+	base := s.lastFull(oldest)
+	if base <= 0 {
+		return 0, nil
+	}
+	kept, err := s.backups[base].Open()
+	if err == nil && (!kept.Full || kept.History != history) {
+		err = fmt.Errorf("%s is not a full backup of cluster %v", kept.Name, history)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("the oldest backup to keep is not usable, so those before it stay: %w", err)
+	}
+	for i, expired := range s.backups[:base] {
+		if err := s.place.folder.Delete(ctx, expired.Name); err != nil {
+			return i, err
+		}
+	}
+	return base, nil
+}

@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/backup"
+	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/rpc/tidemarkv1"
+)
+
+// backupSchedule makes the command backup one run of a schedule. A duration is 0 if its flag is not given.
+type backupSchedule struct{ fullEvery, keepFor time.Duration }
+
+func (s *backupSchedule) register(flags *pflag.FlagSet) {
+	flags.DurationVar(&s.fullEvery, "full-every", 0,
+		"continue the backups in the folder FILE, with a full one if the newest full one is this old")
+	flags.DurationVar(&s.keepFor, "keep-for", 0,
+		"with --full-every, delete the backups that no restore of a moment within this time needs")
+}
+
+// check is given the target of the backup, which is nil for a plain file.
+func (s *backupSchedule) check(flags *pflag.FlagSet, target *backup.Place) error {
+	switch {
+	case flags.Changed("full-every") && s.fullEvery <= 0:
+		return exit.Usagef("--full-every must be positive; it is %v", s.fullEvery)
+	case flags.Changed("keep-for") && s.keepFor <= 0:
+		return exit.Usagef("--keep-for must be positive; it is %v. Without the flag, nothing is deleted", s.keepFor)
+	case s.fullEvery == 0 && s.keepFor > 0:
+		return exit.Usagef("--keep-for needs --full-every")
+	case s.fullEvery == 0:
+		return nil
+	case flags.Changed("after"):
+		return exit.Usagef("--full-every and --after exclude each other: --full-every continues the folder FILE")
+	case target == nil || !target.IsFolder():
+		return exit.Usagef("--full-every needs a folder with a slash at its end: s3://BUCKET/PATH/ or file:///PATH/")
+	}
+	return nil
+}
+
+// backupOnSchedule writes the backup that is due. Only then it deletes those that have expired, so a schedule that
+// fails keeps all that it has.
+func (a *app) backupOnSchedule(ctx context.Context, folder *backup.Place, flags backupFlags) error {
+	now := time.Now()
+	series, err := folder.Series(ctx)
+	if err != nil {
+		return err
+	}
+	made, err := a.continueSeries(ctx, folder, series, flags)
+	if err != nil || flags.schedule.keepFor == 0 {
+		return err
+	}
+	deleted, err := series.Prune(ctx, now.Add(-flags.schedule.keepFor), made.History)
+	if deleted > 0 {
+		fmt.Fprintf(a.Err, "deleted %s (--keep-for)\n", counted(deleted, "expired backup"))
+	}
+	if err != nil {
+		return fmt.Errorf("the backup is complete, but --keep-for has failed: %w", err)
+	}
+	return nil
+}
+
+func (a *app) continueSeries(
+	ctx context.Context, folder *backup.Place, series *backup.Series, flags backupFlags,
+) (backup.File, error) {
+	earlier, strays, err := folder.Newest(ctx)
+	warnOfStrays(a, strays, earlier)
+	if err != nil && !errors.Is(err, backup.ErrEmpty) {
+		return backup.File{}, err
+	}
+	var after []*tidemarkv1.LogPlace
+	for _, file := range earlier {
+		after = append(after, endOfBackup(file))
+	}
+	if len(after) > 0 {
+		if err := a.refuseOtherCluster(ctx, earlier[0]); err != nil {
+			return backup.File{}, err
+		}
+	}
+	if len(after) > 0 && !series.FullIsDue(time.Now(), flags.schedule.fullEvery) {
+		made, err := a.backupAfter(ctx, "", series.Next(time.Now(), false), after, flags)
+		if !errors.Is(err, tidemark.ErrLogTrimmed) {
+			return made, err
+		}
+		fmt.Fprintln(a.Err, "writing a full backup instead:", err)
+	}
+	return a.backupAfter(ctx, "", series.Next(time.Now(), true), nil, flags)
+}
+
+// refuseOtherCluster keeps two histories out of one folder, from which no restore would work. The cluster may also be
+// an empty one that has formed by mistake, and its backups must not make the real ones expire.
+func (a *app) refuseOtherCluster(ctx context.Context, newest backup.File) error {
+	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
+		status, err := c.Cluster().Status(ctx)
+		// A node that is still joining knows no cluster. It refuses the backup, and the next one is asked.
+		if err != nil || status.GetClusterId() == "" {
+			return err
+		}
+		if end := endOfBackup(newest); status.GetClusterId() != end.GetClusterId() || status.GetEpoch() != end.GetEpoch() {
+			return fmt.Errorf("%s is of cluster %s, epoch %d, and --endpoints lead to cluster %s, epoch %d: "+
+				"after a restore or a recovery, move the backups away or choose a new folder",
+				newest.Name, end.GetClusterId(), end.GetEpoch(), status.GetClusterId(), status.GetEpoch())
+		}
+		return nil
+	})
+}
