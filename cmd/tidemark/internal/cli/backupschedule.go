@@ -102,7 +102,8 @@ func (a *app) refuseOtherCluster(ctx context.Context, newest backup.File) error 
 		if err != nil || status.GetClusterId() == "" {
 			return err
 		}
-		if end := endOfBackup(newest); status.GetClusterId() != end.GetClusterId() || status.GetEpoch() != end.GetEpoch() {
+		end := endOfBackup(newest)
+		if status.GetClusterId() != end.GetClusterId() || status.GetEpoch() != end.GetEpoch() {
 			return fmt.Errorf("%s is of cluster %s, epoch %d, and --endpoints lead to cluster %s, epoch %d: "+
 				"after a restore or a recovery, move the backups away or choose a new folder",
 				newest.Name, end.GetClusterId(), end.GetEpoch(), status.GetClusterId(), status.GetEpoch())
