@@ -80,6 +80,11 @@ type AccessChange struct {
 func (c *AccessChange) Validate() error {
 	switch c.Action {
 	case GrantVerbs, RevokeVerbs:
+		// Two grants with the same scope are one record, which can be revoked as it is listed.
+		if verbs := c.Grant.Verbs; c.Action == GrantVerbs && verbs&UserVerbs != 0 && verbs&^UserVerbs != 0 {
+			return Invalid("verbs", "must not mix %v with %v: the scope of the former is of users",
+				verbs&UserVerbs, verbs&^UserVerbs)
+		}
 		return c.Grant.Validate()
 	case AssignRole, UnassignRole:
 		if Role(c.Name) == Everyone {

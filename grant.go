@@ -4,6 +4,8 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Principal names a caller: 1 to MaxPrincipalBytes bytes of UTF-8 without control characters and
@@ -91,16 +93,29 @@ const (
 // VerbInspect is a verb on timelines. It allows calls that ask for messages without their content.
 const VerbInspect Verbs = 1 << 17
 
-// ClusterVerbs are granted on the whole cluster only. AllVerbs has every verb.
+// The verbs on users. The scope of their grant is a prefix of principals. They reach only end users: no principal that
+// has an API key or a verb of a backend.
 const (
+	// VerbSignOut allows to revoke one device of a user, or all of its credentials.
+	VerbSignOut Verbs = 1 << (iota + 18)
+	// VerbEraseUser allows to erase a user, and to ask how far that is.
+	VerbEraseUser
+)
+
+// ClusterVerbs are granted on the whole cluster only. AllVerbs has every verb on timelines and on the cluster.
+// UserVerbs are not among them.
+const (
+	UserVerbs    = VerbSignOut | VerbEraseUser
 	ClusterVerbs = VerbBackup | VerbAudit | VerbMember | VerbAdmin
 	AllVerbs     = VerbInspect<<1 - 1
 )
 
+const knownVerbs = AllVerbs | UserVerbs
+
 // verbNames has the name of the verb 1<<i at index i.
 var verbNames = [...]string{
 	"read", "tail", "append", "append-as", "ack", "ack-any", "revise", "trim", "delete", "recipients", "policy",
-	"import", "changes", "backup", "audit", "member", "admin", "inspect",
+	"import", "changes", "backup", "audit", "member", "admin", "inspect", "sign-out", "erase-user",
 }
 
 // ParseVerbs returns the verbs with these names, or an *InvalidError that names field.
@@ -109,7 +124,7 @@ func ParseVerbs(field string, names []string) (Verbs, error) {
 	for _, name := range names {
 		i := slices.Index(verbNames[:], name)
 		if i < 0 {
-			return 0, Invalid(field, "has %q, which is none of %v", name, AllVerbs)
+			return 0, Invalid(field, "has %q, which is none of %v", name, knownVerbs)
 		}
 		verbs |= 1 << i
 	}
@@ -121,7 +136,7 @@ func (v Verbs) Has(verbs Verbs) bool { return v&verbs == verbs }
 
 // Names returns the names of the verbs, in the order of their values.
 func (v Verbs) Names() (names []string) {
-	for rest := v & AllVerbs; rest != 0; rest &= rest - 1 {
+	for rest := v & knownVerbs; rest != 0; rest &= rest - 1 {
 		names = append(names, verbNames[bits.TrailingZeros32(uint32(rest))])
 	}
 	return names
@@ -140,9 +155,9 @@ type Grant struct {
 	Verbs   Verbs
 	// Scope is a prefix of timeline ids; empty for the whole cluster. It matches whole parts only,
 	// which "/" separates: inbox/al matches inbox/al and inbox/al/x, but not inbox/alice. A part may
-	// be CallerPlaceholder.
+	// be CallerPlaceholder. With UserVerbs it is a prefix of principals, such as "user:".
 	Scope string
-	// Exact makes Scope match one timeline, and nothing below it.
+	// Exact makes Scope match one timeline, and nothing below it, or one principal.
 	Exact bool
 	Deny  bool
 	// Participants makes the grant hold only where the caller is a Participant, and only as far as its role goes.
@@ -156,8 +171,8 @@ func (g *Grant) Validate() error {
 		return err
 	}
 	switch {
-	case g.Verbs == 0 || g.Verbs&^AllVerbs != 0:
-		return Invalid("verbs", "must be one or more of %v", AllVerbs)
+	case g.Verbs == 0 || g.Verbs&^knownVerbs != 0:
+		return Invalid("verbs", "must be one or more of %v", knownVerbs)
 	case g.Verbs.Has(VerbAdmin) && g.Subject == Everyone.Subject():
 		return Invalid("verbs", "must not have admin for %s", g.Subject)
 	case g.Participants && g.Deny:
@@ -165,6 +180,8 @@ func (g *Grant) Validate() error {
 	case g.Participants && g.Verbs&^ParticipantVerbs != 0:
 		return Invalid("verbs", "must not have %v for participants; they can have %v",
 			g.Verbs&^ParticipantVerbs, ParticipantVerbs)
+	case g.Verbs&UserVerbs != 0:
+		return g.validateOnUsers()
 	case g.Scope == "" && !g.Exact:
 		return nil
 	case g.Verbs&ClusterVerbs != 0:
@@ -181,6 +198,21 @@ func (g *Grant) Validate() error {
 		}
 	}
 	return nil
+}
+
+// validateOnUsers refuses a grant of UserVerbs that reaches further than it seems to.
+func (g *Grant) validateOnUsers() error {
+	verbs := g.Verbs & UserVerbs
+	last, _ := utf8.DecodeLastRuneInString(g.Scope)
+	switch {
+	case g.Subject == Everyone.Subject() && !g.Deny:
+		return Invalid("verbs", "must not have %v for %s: grant it to a backend", verbs, g.Subject)
+	case g.Scope == "" || strings.ContainsAny(g.Scope, "{}*"):
+		return Invalid("scope", `must be a prefix of principals with %v, such as "user:"`, verbs)
+	case !g.Exact && (unicode.IsLetter(last) || unicode.IsDigit(last)):
+		return Invalid("scope", `must end with a separator such as ":" with %v, or be exact for one user`, verbs)
+	}
+	return Principal(g.Scope).Validate("scope")
 }
 
 // String describes the grant, as in "allow read,tail below conv/ to alice".

@@ -42,7 +42,9 @@ func TestBadGrants(t *testing.T) {
 	for field, grants := range map[string][]tidemark.Grant{
 		"subject": {{Subject: "admin#x", Verbs: tidemark.VerbRead}, {Subject: "role:", Verbs: tidemark.VerbRead}},
 		"verbs": {
-			{Subject: "a"}, {Subject: "a", Verbs: tidemark.AllVerbs + 1},
+			{Subject: "a"}, {Subject: "a", Verbs: tidemark.AllVerbs | tidemark.UserVerbs + 1},
+			{Subject: "role:everyone", Verbs: tidemark.VerbSignOut, Scope: "user:"},
+			{Subject: "a", Verbs: tidemark.VerbEraseUser, Scope: "user:", Participants: true},
 			{Subject: "role:everyone", Verbs: tidemark.VerbAdmin},
 		},
 		"scope": {
@@ -52,6 +54,11 @@ func TestBadGrants(t *testing.T) {
 			{Subject: "a", Verbs: tidemark.VerbRead, Scope: "{user}"},
 			{Subject: "a", Verbs: tidemark.VerbRead, Scope: "conv/*"},
 			{Subject: "a", Verbs: tidemark.VerbRead, Scope: "a\x00"},
+			{Subject: "a", Verbs: tidemark.VerbSignOut},
+			{Subject: "a", Verbs: tidemark.VerbSignOut, Scope: "user"},
+			{Subject: "a", Verbs: tidemark.VerbSignOut, Scope: "{sub}"},
+			{Subject: "a", Verbs: tidemark.VerbEraseUser, Scope: "user:*"},
+			{Subject: "a", Verbs: tidemark.VerbEraseUser, Scope: "_node/"},
 		},
 	} {
 		for _, g := range grants {
@@ -79,5 +86,12 @@ func TestAPIKeys(t *testing.T) {
 	one, other := tidemark.NewAPIKey(), tidemark.NewAPIKey()
 	if one == other || !tidemark.IsAPIKey(one) || tidemark.IsAPIKey(one[1:]) || len(one) != 4+43 {
 		t.Errorf("got %q and %q", one, other)
+	}
+}
+
+func TestVerbsOnUsersTakeAGrantOfTheirOwn(t *testing.T) {
+	mixed := tidemark.Grant{Subject: "a", Verbs: tidemark.VerbRead | tidemark.VerbEraseUser, Scope: "conv/"}
+	if err := (&tidemark.AccessChange{Action: tidemark.GrantVerbs, Grant: mixed}).Validate(); err == nil {
+		t.Error("they were granted together with read")
 	}
 }

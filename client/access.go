@@ -96,7 +96,8 @@ func (a *Access) RevokeKey(ctx context.Context, name string) (AccessChanged, err
 }
 
 // RevokePrincipal refuses all certificates, keys and tokens that were issued to a principal so far, and ends
-// their streams. Its grants stay, and so do credentials that it gets later.
+// their streams. Its grants stay, and so do credentials that it gets later. For an end user, this and
+// [Access.SignOut] need only the verb sign-out.
 func (a *Access) RevokePrincipal(ctx context.Context, p tidemark.Principal) (AccessChanged, error) {
 	change := &pb.ChangeAccessRequest_RevokePrincipal{RevokePrincipal: string(p)}
 	return a.change(ctx, &pb.ChangeAccessRequest{Change: change})

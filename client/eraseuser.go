@@ -1,15 +1,18 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
+	"time"
 
-	"golang.org/x/sync/errgroup"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -21,15 +24,27 @@ type UserErased struct {
 	Searched, Total uint64
 }
 
-// erasingCalls is how many calls of one EraseUser are in flight.
-const erasingCalls = 32
+// UserErasure is a job of the cluster that erases a user. Its counts may miss what a leader did just before it failed.
+type UserErasure struct {
+	UserErased
+	// Ended is zero while the job runs.
+	Started, Ended time.Time
+	// Err wraps [tidemark.ErrArchiveDamaged] if the job has ended without the messages in a damaged object of the
+	// archive, and [tidemark.ErrArchiveUnavailable] while it waits for the archive. Otherwise it is nil.
+	Err error
+}
+
+// The pause between two questions of EraseUser about its job grows from the first of these to the second.
+const minErasurePoll, maxErasurePoll = 5 * time.Millisecond, 250 * time.Millisecond
 
 // EraseUser removes a user from all conversations, redacts every message that it has sent, removes its dialogs,
-// mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb admin. Revoke the user's
-// credentials first, or it can go on writing where grants allow that.
+// mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb erase-user on the user.
+// Revoke the user's credentials first, or it can go on writing where grants allow that.
 //
-// It searches all timelines, which can take long. After an error, call it again: what is done is not done twice.
-// progress may be nil; it is called after each step. The text leaves the files by the cluster's deadline for erasing.
+// It calls [Client.StartUserErasure], and waits for the job, which continues if ctx ends. Below feature level 18 it
+// does the work itself: that needs the verb admin, and searches all timelines. After an error, call it again: what is
+// done is not done twice. progress may be nil; it is called after each step. The text leaves the files by the
+// cluster's deadline for erasing.
 //
 // A mute whose message was trimmed goes only with the timeline settings/USER. EraseUser deletes trimmed settings
 // unless they have attributes, or messages of others that are no mutes. In that case, delete them yourself.
@@ -38,198 +53,83 @@ const erasingCalls = 32
 // [tidemark.ErrArchiveDamaged] with the object's name.
 func (c *Client) EraseUser(
 	ctx context.Context, user tidemark.Principal, progress func(UserErased),
-) (UserErased, error) {
+) (done UserErased, err error) {
 	if err := user.ValidateUser("user"); err != nil {
-		return UserErased{}, err
+		return done, err
 	}
-	e := &userEraser{c: c, user: user, progress: progress}
-	// A caller without the verb admin must be refused before it has removed anything.
-	_, err := e.find(ctx, "")
-	for _, step := range []func(context.Context) error{e.leave, e.search, e.dropMutes, e.deleteInboxes} {
-		if err == nil {
-			err = e.unlessDamaged(step(ctx))
-		}
+	if progress == nil {
+		progress = func(UserErased) {}
 	}
-	if damage := e.damage.Load(); err == nil && damage != nil {
-		err = *damage
+	switch job, startErr := c.StartUserErasure(ctx, user); {
+	case errors.Is(startErr, tidemark.ErrUpgradeIncomplete), status.Code(startErr) == codes.Unimplemented:
+		done, err = c.eraseByCalls(ctx, user, progress)
+	case startErr != nil:
+		return done, startErr
+	default:
+		done, err = c.awaitErasure(ctx, user, job, progress)
 	}
+	progress(done)
 	if err != nil {
 		err = fmt.Errorf("EraseUser: %w", err)
 	}
-	return e.report(), err
+	return done, err
 }
 
-type userEraser struct {
-	c        *Client
-	user     tidemark.Principal
-	progress func(UserErased)
-
-	participations, messages, cursors, recipients, inboxes atomic.Int64
-	searched, total                                        uint64
-	// damage is the first error about a damaged object of the archive.
-	damage atomic.Pointer[error]
-}
-
-// unlessDamaged keeps an error about a damaged object for the end, and returns any other.
-func (e *userEraser) unlessDamaged(err error) error {
-	if errors.Is(err, tidemark.ErrArchiveDamaged) {
-		e.damage.CompareAndSwap(nil, &err)
-		return nil
-	}
-	return err
-}
-
-// report tells the caller how far the erasure is, and returns that.
-func (e *userEraser) report() UserErased {
-	done := UserErased{
-		Participations: e.participations.Load(), Messages: e.messages.Load(), Cursors: e.cursors.Load(),
-		Recipients: e.recipients.Load(), Inboxes: e.inboxes.Load(), Searched: e.searched, Total: e.total,
-	}
-	if e.progress != nil {
-		e.progress(done)
-	}
-	return done
-}
-
-func (e *userEraser) find(ctx context.Context, token string) (*pb.FindUserResponse, error) {
-	request := &pb.FindUserRequest{User: string(e.user), PageToken: token}
-	return ask(ctx, e.c, call{name: "FindUser"}, pb.TimelineServiceClient.FindUser, request)
-}
-
-func (e *userEraser) leave(ctx context.Context) error {
-	calls, calling := errgroup.WithContext(ctx)
-	calls.SetLimit(erasingCalls)
-	for p, err := range e.c.Participations(calling, e.user, Linearizable()) {
+// awaitErasure returns when the job has ended, or waits for the archive.
+func (c *Client) awaitErasure(
+	ctx context.Context, user tidemark.Principal, job UserErasure, progress func(UserErased),
+) (UserErased, error) {
+	progress(job.UserErased)
+	for wait := minErasurePoll; job.Ended.IsZero() && job.Err == nil; wait = min(2*wait, maxErasurePoll) {
+		if !pause.For(ctx, wait) {
+			return job.UserErased, ctx.Err()
+		}
+		now, found, err := c.UserErasure(ctx, user)
+		if err == nil && (!found || now.Started.Before(job.Started)) { // an older backup was restored
+			now, err = c.StartUserErasure(ctx, user)
+		}
 		if err != nil {
-			return errors.Join(calls.Wait(), err)
+			return job.UserErased, err
 		}
-		calls.Go(func() error {
-			change := tidemark.ParticipantChange{Remove: []tidemark.Principal{e.user}}
-			_, err := e.c.SetParticipants(calling, p.Timeline, change)
-			return counted(&e.participations, 1, err)
-		})
-		e.report()
+		if now.UserErased != job.UserErased {
+			progress(now.UserErased)
+		}
+		job = now
 	}
-	return calls.Wait()
+	return job.UserErased, job.Err
 }
 
-func (e *userEraser) search(ctx context.Context) error {
-	for token := ""; ; {
-		found, err := e.find(ctx, token)
-		if err != nil {
-			return err
-		}
-		calls, calling := errgroup.WithContext(ctx)
-		calls.SetLimit(erasingCalls)
-		for _, trace := range found.GetTraces() {
-			e.erase(calling, calls, trace)
-		}
-		if err := calls.Wait(); err != nil {
-			return err
-		}
-		e.searched = found.GetSearched()
-		e.total = found.GetTotal()
-		e.report()
-		if token = found.GetNextPageToken(); token == "" {
-			return nil
-		}
-	}
+// StartUserErasure starts a job of the cluster that does what [Client.EraseUser] describes, and returns without
+// waiting for it. If the user's job runs already, it returns that. It needs the verb erase-user on the user, and
+// feature level 18.
+func (c *Client) StartUserErasure(ctx context.Context, user tidemark.Principal) (UserErasure, error) {
+	kind, request := call{name: "EraseUser", write: true, repeatable: true}, &pb.EraseUserRequest{User: string(user)}
+	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.EraseUser, request)
+	return userErasureOf(reply.GetErasure()), err
 }
 
-// erase starts the calls that remove a trace.
-func (e *userEraser) erase(ctx context.Context, calls *errgroup.Group, trace *pb.UserTrace) {
-	timeline := tidemark.TimelineID(trace.GetTimeline())
-	if trace.GetRecipient() {
-		calls.Go(func() error {
-			change := tidemark.RecipientChange{Remove: []tidemark.TimelineID{tidemark.InboxOf(e.user)}}
-			_, err := e.c.SetRecipients(ctx, timeline, change)
-			return counted(&e.recipients, 1, err)
-		})
-	}
-	for _, seq := range trace.GetSeqIds() {
-		calls.Go(func() error {
-			_, err := e.c.Redact(ctx, timeline, tidemark.SeqID(seq))
-			return e.unlessDamaged(counted(&e.messages, 1, err))
-		})
-	}
-	for _, reader := range trace.GetReaders() {
-		calls.Go(func() error {
-			n, err := e.c.DeleteCursors(ctx, tidemark.ReaderID(reader), timeline)
-			return counted(&e.cursors, n, err)
-		})
-	}
+// UserErasure returns the last job that was started for a user. The cluster forgets a job 30 days after its end.
+func (c *Client) UserErasure(ctx context.Context, user tidemark.Principal) (job UserErasure, found bool, err error) {
+	request := &pb.GetUserErasureRequest{User: string(user)}
+	reply, err := ask(ctx, c, call{name: "GetUserErasure"}, pb.TimelineServiceClient.GetUserErasure, request)
+	return userErasureOf(reply.GetErasure()), reply.GetErasure() != nil, err
 }
 
-// dropMutes removes the mutes that the search does not find: those that a backend has sent under another name, and
-// those whose messages were trimmed. Only a deletion of the settings reaches the latter, and it must lose nothing else.
-func (e *userEraser) dropMutes(ctx context.Context) error {
-	id := tidemark.TimelineID(tidemark.SettingsPrefix + e.user)
-	for {
-		head, err := e.c.Timeline(ctx, id, Linearizable())
-		others := false
-		if err == nil {
-			others, err = e.redactMutes(ctx, id)
-		}
-		if err == nil && head.First > 1 && !others && len(head.Attributes) == 0 {
-			_, err = e.c.DeleteTimeline(ctx, id, head.Last)
-		}
-		if errors.Is(err, tidemark.ErrTimelineNotFound) {
-			return nil
-		}
-		if !errors.Is(err, tidemark.ErrSequenceConflict) { // Each redaction adds an entry.
-			return err
-		}
+func userErasureOf(e *pb.UserErasure) UserErasure {
+	job := UserErasure{
+		UserErased: UserErased{
+			Participations: int64(e.GetParticipations()), Messages: int64(e.GetMessages()),
+			Cursors: int64(e.GetCursors()), Recipients: int64(e.GetRecipientSets()), Inboxes: int64(e.GetInboxes()),
+			Searched: e.GetSearched(), Total: e.GetTotal(),
+		},
+		Started: timeOf(e.GetStartedAt()), Ended: timeOf(e.GetEndedAt()),
 	}
-}
-
-// redactMutes reports whether the settings have other messages that are not redacted.
-func (e *userEraser) redactMutes(ctx context.Context, settings tidemark.TimelineID) (others bool, err error) {
-	for m, err := range e.c.Messages(ctx, settings, Linearizable()) {
-		switch {
-		case err != nil:
-			return others, err
-		case m.Revises != nil, m.Revision != nil && m.Revision.Redacted:
-		case m.Source == nil && strings.HasPrefix(m.Type, tidemark.MuteTypePrefix):
-			_, err := e.c.Redact(ctx, settings, m.SeqID)
-			if err := counted(&e.messages, 1, err); err != nil {
-				return others, err
-			}
-		default:
-			others = true
-		}
-		e.report()
+	kind, text := tidemark.ErrArchiveUnavailable, e.GetOutage()
+	if e.GetState() == pb.UserErasureState_USER_ERASURE_STATE_INCOMPLETE {
+		kind, text = tidemark.ErrArchiveDamaged, cmp.Or(e.GetDamage(), "the job is incomplete")
 	}
-	return others, nil
-}
-
-// deleteInboxes comes last, because each step before it may add to the user's inbox.
-func (e *userEraser) deleteInboxes(ctx context.Context) error {
-	inbox := tidemark.InboxOf(e.user)
-	inboxes := []tidemark.TimelineID{inbox}
-	for ofDevice, err := range e.c.Timelines(ctx, string(inbox)+"/", Linearizable()) {
-		if err != nil {
-			return err
-		}
-		inboxes = append(inboxes, ofDevice.ID)
+	if text != "" {
+		job.Err = fmt.Errorf("%w: %s", kind, strings.Replace(text, kind.Error()+": ", "", 1))
 	}
-	for _, id := range inboxes {
-		_, err := e.c.DeleteTimeline(ctx, id)
-		if err := counted(&e.inboxes, 1, err); err != nil {
-			return err
-		}
-		e.report()
-	}
-	return nil
-}
-
-// counted counts a success. What somebody else has removed meanwhile is neither that nor an error.
-func counted(count *atomic.Int64, n int, err error) error {
-	switch {
-	case err == nil:
-		count.Add(int64(n))
-	case errors.Is(err, tidemark.ErrRedacted), errors.Is(err, tidemark.ErrMessageNotFound),
-		errors.Is(err, tidemark.ErrTimelineNotFound):
-		return nil
-	}
-	return err
+	return job
 }

@@ -8,20 +8,21 @@ import (
 )
 
 // ChangeAccess changes who may do what. It never takes the last admin away. It needs LevelAccess,
-// and LevelInspect for that verb. Its result is a ChangeAccessResult.
+// and LevelInspect or LevelUserVerbs for those verbs. Its result is a ChangeAccessResult.
 type ChangeAccess struct {
 	tidemark.AccessChange
 	// FirstAdmin, if it is not empty, becomes an admin with this change if the cluster has none.
 	FirstAdmin tidemark.Principal
 	// Author, if it names a principal, must still be an admin when the change is applied. Otherwise an admin
-	// could undo its own revocation with a change that was already on its way.
+	// could undo its own revocation with a change that was already on its way. To revoke an end user, the verb
+	// sign-out on it is enough.
 	Author Author
 	// WallTime is what the leader's wall clock showed. The cluster clock can be behind the issuers of
 	// certificates and tokens, so a revocation goes by the later one.
 	WallTime tidemark.Time
 }
 
-// Author is the credential of the admin who asks for a change.
+// Author is the credential of the principal who asks for a change.
 type Author struct {
 	Principal tidemark.Principal
 	// Issued is when its certificate or token was issued, and Key the hash of its API key. One of them is zero.
@@ -29,7 +30,8 @@ type Author struct {
 	Key    tidemark.KeyHash
 }
 
-func (a *Author) isAdmin(rules *access.Rules) bool {
+// isValid reports whether the credential is still accepted.
+func (a *Author) isValid(rules *access.Rules) bool {
 	issued := a.Issued
 	if a.Key != (tidemark.KeyHash{}) {
 		key, version := rules.Key(a.Key)
@@ -38,7 +40,7 @@ func (a *Author) isAdmin(rules *access.Rules) bool {
 		}
 		issued = version.Issued
 	}
-	return !rules.Revoked(a.Principal, issued) && rules.IsAdmin(a.Principal)
+	return !rules.Revoked(a.Principal, issued)
 }
 
 // ChangeAccessResult is the outcome of a ChangeAccess. Err is nil, or wraps tidemark.ErrInvalid,
@@ -60,7 +62,7 @@ func (e accessEdit) on(rules *access.Rules) *access.Rules {
 
 // changeAccess applies one ChangeAccess.
 func (t *transition) changeAccess(c *ChangeAccess) (ChangeAccessResult, error) {
-	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule11Verbs != 0 {
+	if c.Action < tidemark.GrantVerbs || c.Action > tidemark.RevokePrincipal || c.Grant.Verbs&^rule18Verbs != 0 {
 		return ChangeAccessResult{}, fmt.Errorf("%w: change_access has the action %d and the verbs %#x",
 			tidemark.ErrNewerFormat, c.Action, uint32(c.Grant.Verbs))
 	}
@@ -88,8 +90,10 @@ func planAccess(rules *access.Rules, c *ChangeAccess, now tidemark.Time) (edits 
 		}
 		edits, rules = append(edits, first), first.on(rules)
 	}
-	if c.Author.Principal != "" && !c.Author.isAdmin(rules) {
-		return nil, fmt.Errorf("%w: the caller is no longer an admin", tidemark.ErrPermissionDenied)
+	if a := &c.Author; a.Principal != "" && !(a.isValid(rules) && rules.IsAdmin(a.Principal)) {
+		if err := a.maySignOut(rules, &c.AccessChange); err != nil {
+			return nil, err
+		}
 	}
 	edit, err := editOf(rules, c, now)
 	if err != nil {

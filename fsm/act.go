@@ -22,7 +22,7 @@ type Act struct {
 	Action, Detail string
 	// Outcome is that of an act without a command. That of a command is Done or Refused.
 	Outcome string
-	// Command is an encoded ChangeAccess, SetPolicy, Trim, DeleteTimeline or Import, or nil.
+	// Command is an encoded ChangeAccess, SetPolicy, Trim, DeleteTimeline, Import, EraseUser or RecordErasure, or nil.
 	Command []byte
 }
 
@@ -76,6 +76,8 @@ func outcomeOf(result any) (string, error) {
 	case DeleteTimelineResult:
 		refusal = r.Err
 	case ImportResult:
+		refusal = r.Err
+	case ErasureResult:
 		refusal = r.Err
 	default:
 		return "", fmt.Errorf("%w: act has a command whose result is a %T", tidemark.ErrNewerFormat, result)

@@ -254,6 +254,12 @@ func (t *transition) apply(c *command) (any, error) {
 		return boxed(t.updateDialogs(c.updateDialogs))
 	case kindTendDialogs:
 		return boxed(t.tendDialogs(c.tendDialogs))
+	case kindEraseUser:
+		return boxed(t.eraseUser(c.eraseUser))
+	case kindRecordErasure:
+		return boxed(t.recordErasure(c.recordErasure))
+	case kindTendUsers:
+		return boxed(t.tendUsers(c.tendUsers))
 	case kindArchive:
 		return boxed(t.archiving().archive(c.archive))
 	case kindThaw:
@@ -281,6 +287,11 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 		if before < LevelSettle || before < LevelCleanUp && c.Level >= LevelCleanUp {
 			// Nothing says what earlier deletions and edits have left.
 			if err := t.unsettle(); err != nil {
+				return RaiseLevelResult{}, err
+			}
+		}
+		if before < LevelUserErasure && c.Level >= LevelUserErasure {
+			if err := t.batch.BeginUserIndex(); err != nil {
 				return RaiseLevelResult{}, err
 			}
 		}

@@ -140,7 +140,7 @@ func Grows(command []byte) bool {
 	switch kind {
 	case kindAck, kindNoop, kindRaiseLevel, kindTrim, kindDelete, kindSetPolicy,
 		kindTrimChanges, kindNameCluster, kindDeleteCursors, kindTidy, kindSettle, kindChangeAccess,
-		kindArchive, kindTendArchive, kindCleanUp:
+		kindArchive, kindTendArchive, kindCleanUp, kindEraseUser, kindRecordErasure:
 		return false
 	case kindAct:
 		return actGrows(command)

@@ -40,6 +40,9 @@ const (
 	kindCleanUp       = 25
 	kindUpdateDialogs = 26
 	kindTendDialogs   = 27
+	kindEraseUser     = 28
+	kindRecordErasure = 29
+	kindTendUsers     = 30
 )
 
 // kindNames has the name of each kind, for errors.
@@ -70,6 +73,9 @@ var kindNames = [...]string{
 	kindCleanUp:       "clean_up",
 	kindUpdateDialogs: "update_dialogs",
 	kindTendDialogs:   "tend_dialogs",
+	kindEraseUser:     "erase_user",
+	kindRecordErasure: "record_erasure",
+	kindTendUsers:     "tend_users",
 }
 
 // Encode returns the command for AppendEntry, as do the methods below.
@@ -137,6 +143,9 @@ type command struct {
 	cleanUp       *CleanUp
 	updateDialogs *UpdateDialogs
 	tendDialogs   *TendDialogs
+	eraseUser     *EraseUser
+	recordErasure *RecordErasure
+	tendUsers     *TendUsers
 }
 
 func (cmd *command) fields(c *coder.Coder) {
@@ -191,6 +200,12 @@ func (cmd *command) fields(c *coder.Coder) {
 		allocated(&cmd.updateDialogs).fields(c)
 	case kindTendDialogs:
 		allocated(&cmd.tendDialogs).fields(c)
+	case kindEraseUser:
+		allocated(&cmd.eraseUser).fields(c)
+	case kindRecordErasure:
+		allocated(&cmd.recordErasure).fields(c)
+	case kindTendUsers:
+		coder.Number(c, 1, &allocated(&cmd.tendUsers).ForgetBefore)
 	}
 }
 

@@ -85,7 +85,13 @@ const (
 
 	// LevelLean stores new entries in smaller forms. It changes no result, and converts nothing.
 	LevelLean uint32 = pebblestore.LeanLevel
+
+	// LevelUserVerbs adds the verbs sign-out and erase-user.
+	LevelUserVerbs uint32 = 18
+	// LevelUserErasure adds the jobs that erase users, and the index of users. The entry that raises the level begins
+	// to add older data to the index.
+	LevelUserErasure uint32 = pebblestore.UserIndexLevel
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 17
+const Level uint32 = 18

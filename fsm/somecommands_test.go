@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 )
 
@@ -234,8 +235,13 @@ var (
 			HideBefore: 3, SetAttributes: tidemark.Attributes{{Key: "k", Value: "v"}}, RemoveAttributes: []string{"x"},
 		},
 	}}}
-	someChore = TendDialogs{EndMutes: 1, Number: 2, Skip: 3}
-	someJoin  = SetParticipants{Timeline: "c", Actor: "ann", Change: tidemark.ParticipantChange{
+	someChore   = TendDialogs{EndMutes: 1, Number: 2, Skip: 3}
+	someErasure = EraseUser{User: "bob", Author: Author{Principal: "backend", Issued: 2, Key: tidemark.KeyHash{3}}}
+	someRecord  = RecordErasure{User: "bob", Version: 2, Outage: "down", Progress: erasure.Progress{
+		Phase: erasure.Searching, Token: "\x00t", Participations: 4, Messages: 5, Cursors: 6, Recipients: 7, Inboxes: 8,
+		Searched: 9, Total: 10, Damage: "lost",
+	}}
+	someJoin = SetParticipants{Timeline: "c", Actor: "ann", Change: tidemark.ParticipantChange{
 		Add: []tidemark.Join{{User: "bob", MarkRead: true}}, AlwaysFanOut: new(true),
 	}}
 )

@@ -1,6 +1,7 @@
 // Package housekeeping is what the leader does by itself: it trims timelines by their retention
 // policies, trims the change feed, removes idle cursors, compacts revision entries, works off what
-// deletions have left, counts out references to messages that are gone, and moves old entries to the archive.
+// deletions have left, counts out references to messages that are gone, moves old entries to the archive,
+// and runs the jobs that erase users.
 //
 // A round looks only at the timelines that were written to or have become due; see schedule.go.
 //

@@ -11,6 +11,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/archive"
+	"tidemark/internal/erasure"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -74,6 +75,9 @@ type Options struct {
 	// Appended counts the messages that clients have appended so far. Archiving takes more than its Share where it
 	// would otherwise fall behind them. May be nil.
 	Appended func() uint64
+	// EraseUser works on a job for a short time, records its progress, and calls rest between two pieces of work. Nil
+	// leaves the jobs that erase users undone.
+	EraseUser func(ctx context.Context, job erasure.Job, rest func(context.Context) error) error
 	// OnCorrupt is called when a round meets damaged data: a node that cannot trust a file of its store
 	// must not lead. May be nil.
 	OnCorrupt func(error)
@@ -89,6 +93,7 @@ type Keeper struct {
 	// revisionsImported says that there may be revision entries older than those that the last round
 	// has looked at.
 	revisionsImported atomic.Bool
+	erasureStarted    chan struct{}
 	trims             trims
 	mover             *mover
 	fetch             func(context.Context, *query.Run) (*query.RunContent, error)
@@ -111,7 +116,7 @@ func New(o Options) *Keeper {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	k := &Keeper{Options: o}
+	k := &Keeper{Options: o, erasureStarted: make(chan struct{}, 1)}
 	k.trims.keeper, k.mover = k, newMover(k)
 	k.fetch = k.fetchFromArchive
 	return k
@@ -151,6 +156,7 @@ func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 			moving.Go(func() { k.mover.run(ctx) })
 		}
 		moving.Go(func() { k.tendDialogs(ctx) })
+		moving.Go(func() { k.tendUsers(ctx) })
 		k.run(ctx)
 		moving.Wait()
 	}()

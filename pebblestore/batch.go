@@ -248,7 +248,7 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	if m.Revises != nil {
 		b.countSent(number, s, revisions, m.SeqID)
 	} else if user := CountedUser(m); user != "" {
-		b.countSent(number, s, user, m.SeqID)
+		b.indexSender(number, m, b.countSent(number, s, user, m.SeqID))
 	}
 	b.changed(tidemark.ChangeAppended, number, m.SeqID)
 	return record

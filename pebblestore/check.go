@@ -58,7 +58,9 @@ type CheckReport struct {
 //   - each participant has a dialog once they are reconciled, journals count the dialogs, and each dialog is polled
 //     unless its user's inbox gets the messages;
 //   - each cursor is within its timeline, Read at most Delivered, and is in its
-//     reader's index, which has no others.
+//     reader's index, which has no others;
+//   - the index of users has each sender and each user's inbox in a recipient set, but for older timelines that it has
+//     not reached yet, and nothing of a deleted timeline; each job that erases a user is in their queue.
 //
 // It reads everything once, in order, with a look-up for each message, and uses
 // memory for one message at a time. Reads and writes go on meanwhile. progress may be nil.
@@ -96,6 +98,7 @@ type checker struct {
 	participants uint64
 	dialogs      dialogCounts
 	dialogState  dialogState
+	users        userCounts
 	// archived counts the entries in the runs of the timeline, and archive has the sums of all timelines so far.
 	archived uint64
 	archive  query.ArchiveState
@@ -127,7 +130,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkJournals,
+		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkJournals, c.checkUsers, c.checkErasures,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -165,6 +168,9 @@ func (c *checker) checkSingles() (err error) {
 			return err
 		}
 	}
+	if c.users.unindexed, err = c.look.backfill(); err != nil {
+		return err
+	}
 	for table := range 256 {
 		if err := c.checkStrays(byte(table)); err != nil {
 			return err
@@ -178,7 +184,7 @@ func (c *checker) checkSingles() (err error) {
 func (c *checker) checkStrays(table byte) error {
 	switch {
 	case table >= tableEnd, table == tableLevel, table == tableFeed, table == tableSettled, table == tableArchive,
-		table == tableDialogState, table == tableFeedCount, table <= tableNextNumber:
+		table == tableDialogState, table == tableFeedCount, table == tableBackfill, table <= tableNextNumber:
 	default:
 		return nil
 	}

@@ -64,6 +64,12 @@
 //	0x26                                  ordinal u64 of the newest record of changes; see feedroom.go
 //	0x27  number u64  name  last seq u64  ordinal uvarint  earlier uvarint: a span of lean entries; see spans.go.
 //	                                      The name is as a sender's in a head. Bit i of earlier is the entry last-1-i
+//	0x28  name  number u64  kind u8       nothing: the timelines of a user; see userindex.go. Kind 1: it has sent a
+//	                                      message; 2: a silent one; 4: the recipient set has its inbox
+//	0x29  number u64  name  kind u8       seq uvarint at which it was written: the entries of kinds 1 and 2 again
+//	0x2a                                  progress of the index of users, while that lacks older timelines
+//	0x2b  SHA-256 of a user               job that erases the user
+//	0x2c  ended u8  time i64  SHA-256     nothing: the running jobs by their start, and the others by their end
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -199,6 +205,17 @@
 //
 //	version u8  number uvarint  end uvarint  part u8  after text  seq uvarint
 //	unjournaled log index uvarint  some conversation always fans out u8
+//
+// Progress of the index of users:
+//
+//	version u8  number uvarint  end uvarint  part u8  rest of a key text  seq uvarint
+//
+// Job that erases a user:
+//
+//	version u8  phase u8  started i64  ended i64  log index of its progress uvarint
+//	participations, messages, cursors, recipient sets, inboxes, searched, total: uvarint each
+//	user text  actor text  token text      these three are empty when it has ended
+//	damage text  outage text
 //
 // Remains of a deleted timeline:
 //

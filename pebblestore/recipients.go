@@ -115,11 +115,13 @@ func (b *Batch) SetRecipients(number uint64, set *RecipientSet) error {
 	for _, inbox := range before.Inboxes {
 		if _, stays := slices.BinarySearch(set.Inboxes, inbox); !stays {
 			b.engine.Delete(appendRecipientKey(b.key[:0], number, inbox))
+			b.indexRecipient(number, inbox, false)
 		}
 	}
 	for _, inbox := range set.Inboxes {
 		if _, exists := slices.BinarySearch(before.Inboxes, inbox); !exists {
 			b.engine.Set(appendRecipientKey(b.key[:0], number, inbox), nil)
+			b.indexRecipient(number, inbox, true)
 		}
 	}
 	b.value = appendRecipientSet(b.value[:0], set.Version, uint64(len(set.Inboxes)))

@@ -8,9 +8,9 @@ import (
 	"tidemark/pebblestore/engine"
 )
 
-// A deletion takes effect at once, but three of its parts cost a step for each item: cursors have entries in their
-// readers' indexes, runs have objects, and messages have references in inboxes. What one command cannot do stays where
-// it is, as the list of what is left. No read sees these remains, even if the timeline is created again.
+// A deletion takes effect at once, but some of its parts cost a step for each item: cursors and senders have entries in
+// their users' indexes, runs have objects, and messages have references in inboxes. What one command cannot do stays
+// where it is, as the list of what is left. No read sees these remains, even if the timeline is created again.
 
 // RemainsLevel is the feature level from which a deletion may leave remains. Nodes of lower levels cannot read them.
 const RemainsLevel uint32 = 15
@@ -142,7 +142,7 @@ type cleanup struct {
 
 func (c *cleanup) step() error {
 	b := c.batch
-	for _, part := range []func() error{c.deleteCursors, c.dropRuns, c.markReferences} {
+	for _, part := range []func() error{c.deleteCursors, c.deleteAuthors, c.dropRuns, c.markReferences} {
 		if err := part(); err != nil {
 			return err
 		}

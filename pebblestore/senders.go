@@ -78,12 +78,12 @@ func decodeSent(key, value []byte) (ordinal, run uint64, err error) {
 	return ordinal, run, nil
 }
 
-// countSent adds a message to the index. s is the result of extend.
-func (b *Batch) countSent(number uint64, s *summary, user string, seq tidemark.SeqID) {
+// countSent adds a message to the index. s is the result of extend. It reports whether it is the user's first.
+func (b *Batch) countSent(number uint64, s *summary, user string, seq tidemark.SeqID) (first bool) {
 	sent, err := b.sent(number, user)
 	if err != nil {
 		b.fail(err)
-		return
+		return false
 	}
 	sent.ordinal++
 	if user == revisions {
@@ -96,6 +96,7 @@ func (b *Batch) countSent(number uint64, s *summary, user string, seq tidemark.S
 		b.key = appendSenderKey(b.key[:0], number, user, seq)
 		binary.PutUvarint(b.engine.Put(b.key, uvarintSize(sent.ordinal)), sent.ordinal)
 	}
+	return sent.ordinal == 1
 }
 
 // isSpanned reports whether an entry of a user is in a span, and has no key of its own.
@@ -110,6 +111,8 @@ type sentRow struct {
 	// first and role are those of a participant who has appended. The role is 0 if they are not known.
 	first tidemark.SeqID
 	role  tidemark.ParticipantRole
+	// indexed has the entries that the index of users is known to have.
+	indexed traceKind
 }
 
 // sent returns the row of a user in a timeline, for the caller to change. It is good until the batch ends.

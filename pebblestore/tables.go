@@ -49,6 +49,11 @@ const (
 	tableMuteEnd
 	tableFeedCount
 	tableSpan
+	tableUser
+	tableAuthor
+	tableBackfill
+	tableErasure
+	tableErasureQueue
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -154,6 +159,11 @@ func withNewerTables(all [tableEnd]table) [tableEnd]table {
 		Table: engine.Table{Shape: engine.Series, Filter: true}, numbered: true, deleted: true,
 		describe: describeSpanKey, check: (*checker).countSpans,
 	}
+	all[tableUser] = table{describe: describeUserKey}
+	all[tableAuthor] = table{numbered: true, describe: describeUserKey, check: (*checker).checkAuthors}
+	all[tableBackfill] = table{describe: always("progress of the index of users")}
+	all[tableErasure] = table{describe: named("erasure of the user with the hash %x")}
+	all[tableErasureQueue] = table{describe: named("entry %x in the queue of erasures")}
 	return all
 }
 

@@ -9,8 +9,11 @@ import (
 // maxTraceMessages messages, readers and recipient sets.
 const maxTraceSteps, maxTraceMessages = 4096, 1000
 
-// Traces returns the next step of a search through all timelines for what they have of a user. No index has a
-// user's messages across timelines: it would cost each append a key, for a call that is rare.
+// tracesAhead is how many timelines of a user are taken from the indexes at a time.
+const tracesAhead = 1024
+
+// Traces returns the next step of a search for what the timelines have of a user. It looks at those that the indexes of
+// users and of readers name, and at all that the index of users lacks so far.
 func (s sight) Traces(user tidemark.Principal, from query.TracePosition) (page query.TracePage, err error) {
 	v, err := s.view()
 	if err != nil {
@@ -22,8 +25,17 @@ func (s sight) Traces(user tidemark.Principal, from query.TracePosition) (page q
 		return page, err
 	}
 	t := tracer{view: v, user: user, at: from, steps: maxTraceSteps, messages: maxTraceMessages}
+	if t.unindexed, err = v.backfill(); err != nil {
+		return page, err
+	}
 	t.at.Number = max(t.at.Number, 1)
 	for start := t.at; t.at.Number < next && !t.full(); {
+		if err := t.skip(next); err != nil {
+			return page, err
+		}
+		if t.at.Number == next {
+			break
+		}
 		trace, err := t.timeline()
 		if err != nil && t.at != start && v.shortens(err) {
 			t.steps = 0
@@ -48,6 +60,36 @@ type tracer struct {
 	at   query.TracePosition
 	// steps and messages are what is left of the limits.
 	steps, messages int
+	// unindexed are the timelines that the index of users lacks. Of the others, ahead has the next ones of the user.
+	unindexed backfill
+	ahead     []uint64
+}
+
+// skip moves the position to the first timeline from there on that may have a trace, or to end.
+func (t *tracer) skip(end uint64) (err error) {
+	at := t.at.Number
+	if t.unindexed.lacks(at) {
+		return nil
+	}
+	for len(t.ahead) > 0 && t.ahead[0] < at {
+		t.ahead = t.ahead[1:]
+	}
+	if len(t.ahead) == 0 {
+		if t.ahead, err = t.view.timelinesOfUser(t.user, at, tracesAhead); err != nil {
+			return err
+		}
+		if len(t.ahead) < tracesAhead {
+			t.ahead = append(t.ahead, end)
+		}
+	}
+	number := t.ahead[0]
+	if at < t.unindexed.number {
+		number = min(number, t.unindexed.number)
+	}
+	if number != at {
+		t.at = query.TracePosition{Number: number}
+	}
+	return nil
 }
 
 func (t *tracer) full() bool { return t.steps <= 0 || t.messages <= 0 }
@@ -126,15 +168,24 @@ func (t *tracer) sent(h *tidemark.Head, trace *query.Trace) error {
 		}
 	}
 	t.steps -= len(seqs)
-	switch {
-	case len(seqs) == limit:
+	if len(seqs) == limit {
 		t.at.Seq = seqs[limit-1] + 1
-	case t.at.Silent:
-		t.at = query.TracePosition{Number: h.Number + 1}
-	default:
+		return nil
+	}
+	return t.endPart(h)
+}
+
+// endPart moves on to the silent messages of the timeline, if the user may have sent one, or else to the next timeline.
+func (t *tracer) endPart(h *tidemark.Head) (err error) {
+	silent := !t.at.Silent
+	if silent && !t.unindexed.lacks(h.Number) {
+		silent, err = t.view.hasAuthor(userEntry{keyOfUser(string(t.user)), h.Number, traceSilent})
+	}
+	t.at = query.TracePosition{Number: h.Number + 1}
+	if silent {
 		t.at = query.TracePosition{Number: h.Number, Silent: true, Seq: 1}
 	}
-	return nil
+	return err
 }
 
 // has reports whether a key exists. Its value may be empty.

@@ -231,6 +231,10 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	if err := b.Dialogs().deleting(h); err != nil {
 		return 0, false, err
 	}
+	recipients, err := b.indexRecipients(h.Number, false)
+	if err != nil {
+		return 0, false, err
+	}
 	stepwise := b.Level() >= RemainsLevel
 	if stepwise {
 		writes, left, err = b.leaveRemains(h)
@@ -263,7 +267,7 @@ func (b *Batch) DeleteTimeline(h *tidemark.Head, references int) (writes int, le
 	b.cursor = lastCursor{}
 	b.changed(tidemark.ChangeDeleted, h.Number, h.Last)
 	h.First, h.TrimmedDigest, h.Bytes, h.Deleted = h.Last+1, h.Digest, 0, true
-	return deleteWrites + writes, left, nil
+	return deleteWrites + writes + recipients, left, nil
 }
 
 // deleteAtOnce takes the place of leaveRemains below RemainsLevel.

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"tidemark"
+	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 )
 
@@ -16,6 +17,7 @@ type upkeep struct {
 	search       atomic.Pointer[remembered[query.Search]]
 	remains      atomic.Pointer[remembered[query.Remains]]
 	dialogs      atomic.Pointer[remembered[query.DialogChores]]
+	users        atomic.Pointer[remembered[erasure.Chores]]
 }
 
 // remembered is what the records were after so many changes.

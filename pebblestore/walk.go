@@ -120,6 +120,11 @@ func (c *checker) checkMessage(h *tidemark.Head, at *chain) error {
 		return nil
 	}
 	c.own++
+	if stored.Revises == nil {
+		if err := c.checkAuthor(h, tidemark.UserOf(stored.Sender), traceKindOf(&stored)); err != nil {
+			return err
+		}
+	}
 	if err := c.checkDedupe(h, &stored); err != nil || stored.Revision == nil {
 		return err
 	}
@@ -168,6 +173,9 @@ func (c *checker) checkRecipients(h *tidemark.Head) error {
 	count := uint64(0)
 	for ; w.at(h.Number); w.next() {
 		count++
+		if err := c.checkIndexedRecipient(h, tidemark.TimelineID(w.iter.Key()[numberPrefixBytes:])); err != nil {
+			return err
+		}
 	}
 	if err := w.ended(); err != nil {
 		return err

@@ -34,8 +34,11 @@ type secureCluster struct {
 // network makes the SDK use the network of the test.
 func network(t *testing.T) client.Option { return client.WithDialOptions(bubble.DialOption(t)) }
 
-func startSecure(t *testing.T) *secureCluster {
-	c := &secureCluster{Cluster: rpctest.Start(t, 3, rpctest.Options{Secure: true}), t: t}
+func startSecure(t *testing.T) *secureCluster { return startSecureWith(t, 3, rpctest.Options{}) }
+
+func startSecureWith(t *testing.T, nodes int, o rpctest.Options) *secureCluster {
+	o.Secure = true
+	c := &secureCluster{Cluster: rpctest.Start(t, nodes, o), t: t}
 	must(c.Certificates.FirstKey(within(t), c.Addresses(), network(t)))(t)
 	c.admin = c.client(c.Certificates.AsAdmin)
 	return c

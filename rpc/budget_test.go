@@ -191,6 +191,9 @@ func (c *largeCluster) requests() map[string]proto.Message {
 		},
 		"FindUser": &pb.FindUserRequest{User: long("00001", tidemark.MaxSenderBytes)},
 
+		"EraseUser":      &pb.EraseUserRequest{User: "nobody"},
+		"GetUserErasure": &pb.GetUserErasureRequest{User: "nobody"},
+
 		"UpdateDialogs": updates,
 		"ListDialogs": &pb.ListDialogsRequest{
 			User: ahead.Reader, PageSize: tidemark.MaxListItems, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes,

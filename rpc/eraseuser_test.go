@@ -9,10 +9,15 @@ import (
 	"tidemark/internal/testbed/bubble"
 )
 
-// Each attempt is interrupted one step later than the one before it.
-func TestEraseUserResumes(t *testing.T) { bubble.Run(t, testEraseUserResumes) }
-func testEraseUserResumes(t *testing.T) {
-	c, ctx := startMessenger(t), within(t)
+// Each attempt is interrupted one step later than the one before it. In an older cluster, the client does the work.
+func TestEraseUserResumes(t *testing.T) {
+	for name, start := range map[string]func(*testing.T) *secureCluster{"job": startMessenger, "calls": startOlder} {
+		t.Run(name, func(t *testing.T) { bubble.Run(t, func(t *testing.T) { testEraseUserResumes(t, start(t)) }) })
+	}
+}
+
+func testEraseUserResumes(t *testing.T, c *secureCluster) {
+	ctx := within(t)
 	c.join("conv/1", "bob", "bobby")
 	c.join("conv/2", "bob")
 	must(c.admin.SetRecipients(ctx, "plain", tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/bob"}}))(t)

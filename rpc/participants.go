@@ -110,7 +110,7 @@ func parseFindUser(req *tidemarkv1.FindUserRequest) (service.FindUserRequest, er
 
 func toFindUserResponse(found service.FoundUser) *tidemarkv1.FindUserResponse {
 	reply := &tidemarkv1.FindUserResponse{
-		NextPageToken: found.NextPageToken, Searched: min(found.Next.Number-1, found.Timelines), Total: found.Timelines,
+		NextPageToken: found.NextPageToken, Searched: found.Searched(), Total: found.Timelines,
 		Position: found.Position.Token(),
 	}
 	for _, trace := range found.Traces {

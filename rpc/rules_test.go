@@ -92,6 +92,8 @@ var callRules = []callRule{
 	{"GetUnread", `{"users": [{"user": "ME"}]}`, ""},
 	{"GetUnread", `{"users": [{"user": "ME"}, {"user": "bob"}]}`, "ack-any"},
 	{"FindUser", `{"user": "bob"}`, "admin"},
+	{"EraseUser", `{"user": "nobody"}`, "admin"},
+	{"GetUserErasure", `{"user": "nobody"}`, "admin"},
 	{"ListRecipients", `{"timeline": "conv/1"}`, "recipients"},
 	{"UpdateTimeline", `{"timeline": "conv/1", "set": {"topic": "tides"}}`, "recipients"},
 	{"Trim", `{"timeline": "conv/1", "first_seq_id": 1}`, "trim"},

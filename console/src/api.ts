@@ -45,11 +45,13 @@ export interface Calls {
   "TimelineService/AppendBatch": [AppendBatchRequest, AppendBatchResponse];
   "TimelineService/DeleteCursors": [DeleteCursorsRequest, DeleteCursorsResponse];
   "TimelineService/DeleteTimeline": [DeleteTimelineRequest, DeleteTimelineResponse];
+  "TimelineService/EraseUser": [EraseUserRequest, EraseUserResponse];
   "TimelineService/Explain": [ExplainRequest, ExplainResponse];
   "TimelineService/FindUser": [FindUserRequest, FindUserResponse];
   "TimelineService/Get": [GetRequest, GetResponse];
   "TimelineService/GetTimeline": [GetTimelineRequest, GetTimelineResponse];
   "TimelineService/GetUnread": [GetUnreadRequest, GetUnreadResponse];
+  "TimelineService/GetUserErasure": [GetUserErasureRequest, GetUserErasureResponse];
   "TimelineService/Import": [ImportRequest, ImportResponse];
   "TimelineService/ListCursors": [ListCursorsRequest, ListCursorsResponse];
   "TimelineService/ListDialogs": [ListDialogsRequest, ListDialogsResponse];
@@ -569,6 +571,15 @@ export interface DeleteTimelineResponse {
   position: string;
 }
 
+export interface EraseUserRequest {
+  user: string;
+}
+
+export interface EraseUserResponse {
+  erasure?: UserErasure;
+  position: string;
+}
+
 export interface ExplainRequest {
   timeline: string;
   seq_id: string;
@@ -646,6 +657,15 @@ export interface GetUnreadResponse {
   position: string;
   applied_index: string;
   history?: History;
+}
+
+export interface GetUserErasureRequest {
+  user: string;
+}
+
+export interface GetUserErasureResponse {
+  erasure?: UserErasure;
+  position: string;
 }
 
 export interface ImportRequest {
@@ -1207,6 +1227,21 @@ export interface Timeline {
   participant_count: string;
 }
 
+export interface UserErasure {
+  state: UserErasureState;
+  started_at?: string;
+  ended_at?: string;
+  messages: string;
+  participations: string;
+  cursors: string;
+  recipient_sets: string;
+  inboxes: string;
+  searched: string;
+  total: string;
+  damage: string;
+  outage: string;
+}
+
 export interface Message {
   timeline: string;
   seq_id: string;
@@ -1477,6 +1512,12 @@ export interface Error {
   message: string;
   metadata: Record<string, string>;
 }
+
+export type UserErasureState =
+  | "USER_ERASURE_STATE_UNSPECIFIED"
+  | "USER_ERASURE_STATE_RUNNING"
+  | "USER_ERASURE_STATE_DONE"
+  | "USER_ERASURE_STATE_INCOMPLETE";
 
 export interface Source {
   timeline: string;

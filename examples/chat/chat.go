@@ -88,6 +88,8 @@ func Open(c Config) (*Backend, error) {
 	mux.HandleFunc("GET /api/search-server", func(w http.ResponseWriter, _ *http.Request) { reply(w, c.SearchURL) })
 	mux.Handle("POST /api/sign-in", call(b.signIn))
 	mux.Handle("POST /api/token", call(b.renew))
+	mux.Handle("POST /api/sign-out", b.signedIn(b.signOut))
+	mux.Handle("POST /api/delete-account", b.signedIn(b.deleteAccount))
 	mux.Handle("POST /api/conversations", b.signedIn(b.create))
 	mux.Handle("POST /api/open-groups", b.signedIn(b.openGroups))
 	mux.Handle("POST /api/join", b.signedIn(b.join))

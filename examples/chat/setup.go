@@ -26,6 +26,7 @@ var grants = []tidemark.Grant{
 	{Subject: everyone, Verbs: tidemark.VerbRead, Scope: "presence/"},
 	{Subject: tidemark.Subject(Service), Verbs: manages | tidemark.VerbAppend, Scope: conversationPrefix},
 	{Subject: tidemark.Subject(Service), Verbs: manages, Scope: recordPrefix},
+	{Subject: tidemark.Subject(Service), Verbs: tidemark.UserVerbs, Scope: UserPrefix},
 }
 
 // Setup gives the users and the backend their grants. An admin runs it once. It changes nothing the second time.

@@ -38,6 +38,13 @@ func (b *Backend) principal(name string) (tidemark.Principal, error) {
 	return user, user.ValidateUser("name")
 }
 
+func validateDevice(name string) error {
+	if !deviceName.MatchString(name) {
+		return tidemark.Invalid("device", "must be 1 to 64 of A-Z, a-z, 0-9, _ and -; it is %q", name)
+	}
+	return nil
+}
+
 func nameOf(user tidemark.Principal) string { return strings.TrimPrefix(string(user), UserPrefix) }
 
 // signIn returns the principal of a user, and the session with which its device asks for tokens.
@@ -46,8 +53,8 @@ func (b *Backend) signIn(r *http.Request, body request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !deviceName.MatchString(body.Device) {
-		return nil, tidemark.Invalid("device", "must be 1 to 64 of A-Z, a-z, 0-9, _ and -; it is %q", body.Device)
+	if err := validateDevice(body.Device); err != nil {
+		return nil, err
 	}
 	if err := authenticate(r, body.User); err != nil {
 		return nil, err

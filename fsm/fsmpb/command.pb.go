@@ -130,6 +130,9 @@ type Command struct {
 	//	*Command_CleanUp
 	//	*Command_UpdateDialogs
 	//	*Command_TendDialogs
+	//	*Command_EraseUser
+	//	*Command_RecordErasure
+	//	*Command_TendUsers
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -406,6 +409,33 @@ func (x *Command) GetTendDialogs() *TendDialogs {
 	return nil
 }
 
+func (x *Command) GetEraseUser() *EraseUser {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_EraseUser); ok {
+			return x.EraseUser
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRecordErasure() *RecordErasure {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_RecordErasure); ok {
+			return x.RecordErasure
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTendUsers() *TendUsers {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_TendUsers); ok {
+			return x.TendUsers
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -514,6 +544,18 @@ type Command_TendDialogs struct {
 	TendDialogs *TendDialogs `protobuf:"bytes,27,opt,name=tend_dialogs,json=tendDialogs,proto3,oneof"`
 }
 
+type Command_EraseUser struct {
+	EraseUser *EraseUser `protobuf:"bytes,28,opt,name=erase_user,json=eraseUser,proto3,oneof"`
+}
+
+type Command_RecordErasure struct {
+	RecordErasure *RecordErasure `protobuf:"bytes,29,opt,name=record_erasure,json=recordErasure,proto3,oneof"`
+}
+
+type Command_TendUsers struct {
+	TendUsers *TendUsers `protobuf:"bytes,30,opt,name=tend_users,json=tendUsers,proto3,oneof"`
+}
+
 func (*Command_Append) isCommand_Kind() {}
 
 func (*Command_AppendBatch) isCommand_Kind() {}
@@ -565,6 +607,12 @@ func (*Command_CleanUp) isCommand_Kind() {}
 func (*Command_UpdateDialogs) isCommand_Kind() {}
 
 func (*Command_TendDialogs) isCommand_Kind() {}
+
+func (*Command_EraseUser) isCommand_Kind() {}
+
+func (*Command_RecordErasure) isCommand_Kind() {}
+
+func (*Command_TendUsers) isCommand_Kind() {}
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Names and
 // texts are bytes, because apply decides whether they are valid, not the decoder.
@@ -3359,6 +3407,265 @@ func (x *TendDialogs) GetSkipSeqId() uint64 {
 	return 0
 }
 
+// EraseUser starts the job that erases a user, unless it runs. It needs feature level 18, as the next two do.
+type EraseUser struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// Who asks for it, as in ChangeAccess.
+	Author        []byte `protobuf:"bytes,2,opt,name=author,proto3" json:"author,omitempty"`
+	AuthorIssued  uint64 `protobuf:"varint,3,opt,name=author_issued,json=authorIssued,proto3" json:"author_issued,omitempty"`
+	AuthorKey     []byte `protobuf:"bytes,4,opt,name=author_key,json=authorKey,proto3" json:"author_key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseUser) Reset() {
+	*x = EraseUser{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseUser) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseUser) ProtoMessage() {}
+
+func (x *EraseUser) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseUser.ProtoReflect.Descriptor instead.
+func (*EraseUser) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *EraseUser) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *EraseUser) GetAuthor() []byte {
+	if x != nil {
+		return x.Author
+	}
+	return nil
+}
+
+func (x *EraseUser) GetAuthorIssued() uint64 {
+	if x != nil {
+		return x.AuthorIssued
+	}
+	return 0
+}
+
+func (x *EraseUser) GetAuthorKey() []byte {
+	if x != nil {
+		return x.AuthorKey
+	}
+	return nil
+}
+
+// RecordErasure records how far the job of a user has come.
+type RecordErasure struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The version of the job that the leader has continued.
+	Version uint64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	Phase   uint64 `protobuf:"varint,3,opt,name=phase,proto3" json:"phase,omitempty"`
+	// Where the search continues.
+	Token          []byte `protobuf:"bytes,4,opt,name=token,proto3" json:"token,omitempty"`
+	Participations uint64 `protobuf:"varint,5,opt,name=participations,proto3" json:"participations,omitempty"`
+	Messages       uint64 `protobuf:"varint,6,opt,name=messages,proto3" json:"messages,omitempty"`
+	Cursors        uint64 `protobuf:"varint,7,opt,name=cursors,proto3" json:"cursors,omitempty"`
+	Recipients     uint64 `protobuf:"varint,8,opt,name=recipients,proto3" json:"recipients,omitempty"`
+	Inboxes        uint64 `protobuf:"varint,9,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	Searched       uint64 `protobuf:"varint,10,opt,name=searched,proto3" json:"searched,omitempty"`
+	Total          uint64 `protobuf:"varint,11,opt,name=total,proto3" json:"total,omitempty"`
+	Damage         []byte `protobuf:"bytes,12,opt,name=damage,proto3" json:"damage,omitempty"`
+	Outage         []byte `protobuf:"bytes,13,opt,name=outage,proto3" json:"outage,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *RecordErasure) Reset() {
+	*x = RecordErasure{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordErasure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordErasure) ProtoMessage() {}
+
+func (x *RecordErasure) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordErasure.ProtoReflect.Descriptor instead.
+func (*RecordErasure) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *RecordErasure) GetUser() []byte {
+	if x != nil {
+		return x.User
+	}
+	return nil
+}
+
+func (x *RecordErasure) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetPhase() uint64 {
+	if x != nil {
+		return x.Phase
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetToken() []byte {
+	if x != nil {
+		return x.Token
+	}
+	return nil
+}
+
+func (x *RecordErasure) GetParticipations() uint64 {
+	if x != nil {
+		return x.Participations
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetCursors() uint64 {
+	if x != nil {
+		return x.Cursors
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetRecipients() uint64 {
+	if x != nil {
+		return x.Recipients
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetInboxes() uint64 {
+	if x != nil {
+		return x.Inboxes
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetSearched() uint64 {
+	if x != nil {
+		return x.Searched
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetTotal() uint64 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *RecordErasure) GetDamage() []byte {
+	if x != nil {
+		return x.Damage
+	}
+	return nil
+}
+
+func (x *RecordErasure) GetOutage() []byte {
+	if x != nil {
+		return x.Outage
+	}
+	return nil
+}
+
+// TendUsers adds the next part of the older data to the index of users, unless it has forget_before.
+type TendUsers struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Forgets jobs that ended before this time, in nanoseconds since 1970.
+	ForgetBefore  uint64 `protobuf:"varint,1,opt,name=forget_before,json=forgetBefore,proto3" json:"forget_before,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TendUsers) Reset() {
+	*x = TendUsers{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TendUsers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TendUsers) ProtoMessage() {}
+
+func (x *TendUsers) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
+func (*TendUsers) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *TendUsers) GetForgetBefore() uint64 {
+	if x != nil {
+		return x.ForgetBefore
+	}
+	return 0
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -3368,7 +3675,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xa6\f\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xe9\r\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
@@ -3398,7 +3705,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ftend_archive\x18\x18 \x01(\v2\x1c.tidemark.fsm.v1.TendArchiveH\x00R\vtendArchive\x125\n" +
 	"\bclean_up\x18\x19 \x01(\v2\x18.tidemark.fsm.v1.CleanUpH\x00R\acleanUp\x12G\n" +
 	"\x0eupdate_dialogs\x18\x1a \x01(\v2\x1e.tidemark.fsm.v1.UpdateDialogsH\x00R\rupdateDialogs\x12A\n" +
-	"\ftend_dialogs\x18\x1b \x01(\v2\x1c.tidemark.fsm.v1.TendDialogsH\x00R\vtendDialogsB\x06\n" +
+	"\ftend_dialogs\x18\x1b \x01(\v2\x1c.tidemark.fsm.v1.TendDialogsH\x00R\vtendDialogs\x12;\n" +
+	"\n" +
+	"erase_user\x18\x1c \x01(\v2\x1a.tidemark.fsm.v1.EraseUserH\x00R\teraseUser\x12G\n" +
+	"\x0erecord_erasure\x18\x1d \x01(\v2\x1e.tidemark.fsm.v1.RecordErasureH\x00R\rrecordErasure\x12;\n" +
+	"\n" +
+	"tend_users\x18\x1e \x01(\v2\x1a.tidemark.fsm.v1.TendUsersH\x00R\ttendUsersB\x06\n" +
 	"\x04kind\"\xc2\x04\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
@@ -3678,7 +3990,32 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vTendDialogs\x12\x1b\n" +
 	"\tend_mutes\x18\x01 \x01(\x04R\bendMutes\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x1e\n" +
-	"\vskip_seq_id\x18\x03 \x01(\x04R\tskipSeqIdB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
+	"\vskip_seq_id\x18\x03 \x01(\x04R\tskipSeqId\"{\n" +
+	"\tEraseUser\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x12\x16\n" +
+	"\x06author\x18\x02 \x01(\fR\x06author\x12#\n" +
+	"\rauthor_issued\x18\x03 \x01(\x04R\fauthorIssued\x12\x1d\n" +
+	"\n" +
+	"author_key\x18\x04 \x01(\fR\tauthorKey\"\xe3\x02\n" +
+	"\rRecordErasure\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\fR\x04user\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x14\n" +
+	"\x05phase\x18\x03 \x01(\x04R\x05phase\x12\x14\n" +
+	"\x05token\x18\x04 \x01(\fR\x05token\x12&\n" +
+	"\x0eparticipations\x18\x05 \x01(\x04R\x0eparticipations\x12\x1a\n" +
+	"\bmessages\x18\x06 \x01(\x04R\bmessages\x12\x18\n" +
+	"\acursors\x18\a \x01(\x04R\acursors\x12\x1e\n" +
+	"\n" +
+	"recipients\x18\b \x01(\x04R\n" +
+	"recipients\x12\x18\n" +
+	"\ainboxes\x18\t \x01(\x04R\ainboxes\x12\x1a\n" +
+	"\bsearched\x18\n" +
+	" \x01(\x04R\bsearched\x12\x14\n" +
+	"\x05total\x18\v \x01(\x04R\x05total\x12\x16\n" +
+	"\x06damage\x18\f \x01(\fR\x06damage\x12\x16\n" +
+	"\x06outage\x18\r \x01(\fR\x06outage\"0\n" +
+	"\tTendUsers\x12#\n" +
+	"\rforget_before\x18\x01 \x01(\x04R\fforgetBeforeB\x1aZ\x18tidemark/fsm/fsmpb;fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
@@ -3692,7 +4029,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -3731,6 +4068,9 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*UpdateDialogs)(nil),   // 34: tidemark.fsm.v1.UpdateDialogs
 	(*DialogItem)(nil),      // 35: tidemark.fsm.v1.DialogItem
 	(*TendDialogs)(nil),     // 36: tidemark.fsm.v1.TendDialogs
+	(*EraseUser)(nil),       // 37: tidemark.fsm.v1.EraseUser
+	(*RecordErasure)(nil),   // 38: tidemark.fsm.v1.RecordErasure
+	(*TendUsers)(nil),       // 39: tidemark.fsm.v1.TendUsers
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -3759,26 +4099,29 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
 	34, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
 	36, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
-	3,  // 26: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
-	2,  // 27: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
-	6,  // 28: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
-	11, // 29: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
-	2,  // 30: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
-	3,  // 31: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
-	17, // 32: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
-	2,  // 33: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
-	18, // 34: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
-	19, // 35: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
-	2,  // 36: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	24, // 37: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	28, // 38: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	35, // 39: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 40: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	41, // [41:41] is the sub-list for method output_type
-	41, // [41:41] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	37, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
+	38, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
+	39, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	3,  // 29: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
+	2,  // 30: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
+	6,  // 31: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
+	11, // 32: tidemark.fsm.v1.SetParticipants.add:type_name -> tidemark.fsm.v1.Join
+	2,  // 33: tidemark.fsm.v1.SetParticipants.message:type_name -> tidemark.fsm.v1.Append
+	3,  // 34: tidemark.fsm.v1.UpdateTimeline.set:type_name -> tidemark.fsm.v1.Attribute
+	17, // 35: tidemark.fsm.v1.Import.items:type_name -> tidemark.fsm.v1.ImportItem
+	2,  // 36: tidemark.fsm.v1.ImportItem.draft:type_name -> tidemark.fsm.v1.Append
+	18, // 37: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
+	19, // 38: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
+	2,  // 39: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
+	24, // 40: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	28, // 41: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	35, // 42: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 43: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	44, // [44:44] is the sub-list for method output_type
+	44, // [44:44] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -3813,6 +4156,9 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_CleanUp)(nil),
 		(*Command_UpdateDialogs)(nil),
 		(*Command_TendDialogs)(nil),
+		(*Command_EraseUser)(nil),
+		(*Command_RecordErasure)(nil),
+		(*Command_TendUsers)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[2].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[5].OneofWrappers = []any{}
@@ -3833,7 +4179,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   37,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

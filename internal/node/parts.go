@@ -16,6 +16,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/housekeeping"
 	"tidemark/internal/archive"
+	usererasure "tidemark/internal/erasure"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"
@@ -152,6 +153,9 @@ func (n *Node) housekeepingOptions(p *Parts) housekeeping.Options {
 		Appended:  func() uint64 { return p.API.Service().Appended() },
 		OnCorrupt: n.cfg.Fatal,
 		Logger:    n.logger.With("floor", "housekeeping"),
+		EraseUser: func(ctx context.Context, job usererasure.Job, rest func(context.Context) error) error {
+			return p.API.Service().ContinueErasure(ctx, job, rest)
+		},
 	}
 	if n.cfg.BeforeHousekeeping != nil {
 		n.cfg.BeforeHousekeeping(&options)

@@ -98,3 +98,6 @@ type TracePage struct {
 	Timelines uint64
 	Applied   uint64
 }
+
+// Searched returns how many timelines lie before Next.
+func (p *TracePage) Searched() uint64 { return min(p.Next.Number-1, p.Timelines) }

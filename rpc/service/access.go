@@ -23,7 +23,7 @@ type AccessChanged struct {
 // ChangeAccess changes who may do what. It returns when the change is in force on all members that the leader
 // reaches, or confirmWait has passed. After a revocation of credentials it also waits until new ones are accepted.
 func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (changed AccessChanged, err error) {
-	caller, err := s.guard.authorizeAdmin(ctx)
+	caller, err := s.guard.authorizePrincipal(ctx, s.guard.changesAccess(c))
 	if err != nil {
 		return changed, err
 	}
@@ -40,6 +40,9 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	}
 	if c.Grant.Participants || strings.Contains(string(c.Principal), "#") {
 		level = fsm.LevelParticipants
+	}
+	if c.Grant.Verbs&tidemark.UserVerbs != 0 {
+		level = fsm.LevelUserVerbs
 	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return changed, err
@@ -65,6 +68,17 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 		}
 		return changed, nil
 	})
+}
+
+// changesAccess is the rule of ChangeAccess. A revocation of an end user is the only change that needs no admin.
+func (g *guard) changesAccess(c *tidemark.AccessChange) rule {
+	return func(p *access.Permissions) error {
+		err := onCluster(tidemark.VerbAdmin)(p)
+		if err == nil || c.Action != tidemark.RevokePrincipal {
+			return err
+		}
+		return g.actsOn(tidemark.VerbSignOut, tidemark.Principal(tidemark.UserOf(string(c.Principal))))(p)
+	}
 }
 
 // maxRevocationWait bounds the wait for a revocation that is dated ahead of this machine's clock.

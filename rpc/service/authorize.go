@@ -236,11 +236,16 @@ func (g *guard) certainly(ctx context.Context, c *Consistency, check func() erro
 
 // authorizeAdmin returns the caller if it is a principal with the verb admin.
 func (g *guard) authorizeAdmin(ctx context.Context) (*authn.Caller, error) {
+	return g.authorizePrincipal(ctx, onCluster(tidemark.VerbAdmin))
+}
+
+// authorizePrincipal returns the caller if it is a principal whom the rule allows.
+func (g *guard) authorizePrincipal(ctx context.Context, allowed rule) (*authn.Caller, error) {
 	caller := authn.CallerOf(ctx)
 	if g.auth == nil || caller == nil || caller.Method == authn.Anonymous {
 		return nil, errNobody
 	}
-	return caller, g.authorize(ctx, onCluster(tidemark.VerbAdmin))
+	return caller, g.authorize(ctx, allowed)
 }
 
 func (g *guard) allows(ctx context.Context, allowed rule) bool {

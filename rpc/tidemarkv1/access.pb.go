@@ -86,11 +86,13 @@ type Grant struct {
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// read, tail, append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import,
 	// changes, inspect; and without a scope backup, audit, member, admin.
+	// The verbs sign-out and erase-user are about users, need feature level 18, and take a grant of their own.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// A prefix of timeline ids; empty for the whole cluster. It matches whole parts only, which "/"
-	// separates. The part "{sub}" stands for the caller.
+	// separates. The part "{sub}" stands for the caller. With the verbs about users it is a prefix of principals,
+	// such as "user:".
 	Scope string `protobuf:"bytes,3,opt,name=scope,proto3" json:"scope,omitempty"`
-	// The scope is one timeline, and nothing below it.
+	// The scope is one timeline, and nothing below it. With the verbs about users it is one principal.
 	Exact bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
 	Deny  bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
 	// It holds only where the caller is a participant, and only as far as its role goes. It has only the verbs

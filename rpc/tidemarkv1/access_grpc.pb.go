@@ -36,7 +36,8 @@ const (
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceClient interface {
 	// ChangeAccess makes one change. It needs the verb admin, and feature level 10. It returns when the
-	// change is in force on the members that the leader reaches.
+	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
+	// sign-out on that user is enough.
 	ChangeAccess(ctx context.Context, in *ChangeAccessRequest, opts ...grpc.CallOption) (*ChangeAccessResponse, error)
 	// ListAccess lists grants, role assignments, keys or revocations. It needs the verb admin.
 	ListAccess(ctx context.Context, in *ListAccessRequest, opts ...grpc.CallOption) (*ListAccessResponse, error)
@@ -116,7 +117,8 @@ func (c *accessServiceClient) Record(ctx context.Context, in *RecordRequest, opt
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceServer interface {
 	// ChangeAccess makes one change. It needs the verb admin, and feature level 10. It returns when the
-	// change is in force on the members that the leader reaches.
+	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
+	// sign-out on that user is enough.
 	ChangeAccess(context.Context, *ChangeAccessRequest) (*ChangeAccessResponse, error)
 	// ListAccess lists grants, role assignments, keys or revocations. It needs the verb admin.
 	ListAccess(context.Context, *ListAccessRequest) (*ListAccessResponse, error)

@@ -290,6 +290,61 @@ func (ParticipantRole) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
 }
 
+type UserErasureState int32
+
+const (
+	UserErasureState_USER_ERASURE_STATE_UNSPECIFIED UserErasureState = 0
+	UserErasureState_USER_ERASURE_STATE_RUNNING     UserErasureState = 1
+	// The user is erased.
+	UserErasureState_USER_ERASURE_STATE_DONE UserErasureState = 2
+	// The job has ended, and has erased all but the messages in damaged objects of the archive. Repair those or
+	// give them up, and call EraseUser again.
+	UserErasureState_USER_ERASURE_STATE_INCOMPLETE UserErasureState = 3
+)
+
+// Enum value maps for UserErasureState.
+var (
+	UserErasureState_name = map[int32]string{
+		0: "USER_ERASURE_STATE_UNSPECIFIED",
+		1: "USER_ERASURE_STATE_RUNNING",
+		2: "USER_ERASURE_STATE_DONE",
+		3: "USER_ERASURE_STATE_INCOMPLETE",
+	}
+	UserErasureState_value = map[string]int32{
+		"USER_ERASURE_STATE_UNSPECIFIED": 0,
+		"USER_ERASURE_STATE_RUNNING":     1,
+		"USER_ERASURE_STATE_DONE":        2,
+		"USER_ERASURE_STATE_INCOMPLETE":  3,
+	}
+)
+
+func (x UserErasureState) Enum() *UserErasureState {
+	p := new(UserErasureState)
+	*p = x
+	return p
+}
+
+func (x UserErasureState) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (UserErasureState) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[5].Descriptor()
+}
+
+func (UserErasureState) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[5]
+}
+
+func (x UserErasureState) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use UserErasureState.Descriptor instead.
+func (UserErasureState) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
+}
+
 // TimelineOrder puts the highest value first. Timelines with equal values are in byte order of their ids.
 type TimelineOrder int32
 
@@ -331,11 +386,11 @@ func (x TimelineOrder) String() string {
 }
 
 func (TimelineOrder) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[5].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[6].Descriptor()
 }
 
 func (TimelineOrder) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[5]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[6]
 }
 
 func (x TimelineOrder) Number() protoreflect.EnumNumber {
@@ -344,7 +399,7 @@ func (x TimelineOrder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TimelineOrder.Descriptor instead.
 func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
 }
 
 // Message is one message of a timeline.
@@ -6367,6 +6422,339 @@ func (x *UserTrace) GetRecipient() bool {
 	return false
 }
 
+type EraseUserRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseUserRequest) Reset() {
+	*x = EraseUserRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseUserRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseUserRequest) ProtoMessage() {}
+
+func (x *EraseUserRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseUserRequest.ProtoReflect.Descriptor instead.
+func (*EraseUserRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *EraseUserRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+type EraseUserResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Erasure       *UserErasure           `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
+	Position      []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EraseUserResponse) Reset() {
+	*x = EraseUserResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EraseUserResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EraseUserResponse) ProtoMessage() {}
+
+func (x *EraseUserResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EraseUserResponse.ProtoReflect.Descriptor instead.
+func (*EraseUserResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+}
+
+func (x *EraseUserResponse) GetErasure() *UserErasure {
+	if x != nil {
+		return x.Erasure
+	}
+	return nil
+}
+
+func (x *EraseUserResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+type GetUserErasureRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetUserErasureRequest) Reset() {
+	*x = GetUserErasureRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetUserErasureRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetUserErasureRequest) ProtoMessage() {}
+
+func (x *GetUserErasureRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetUserErasureRequest.ProtoReflect.Descriptor instead.
+func (*GetUserErasureRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *GetUserErasureRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+type GetUserErasureResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent if no job was started, or if it ended more than 30 days ago.
+	Erasure       *UserErasure `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
+	Position      []byte       `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetUserErasureResponse) Reset() {
+	*x = GetUserErasureResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetUserErasureResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetUserErasureResponse) ProtoMessage() {}
+
+func (x *GetUserErasureResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetUserErasureResponse.ProtoReflect.Descriptor instead.
+func (*GetUserErasureResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+}
+
+func (x *GetUserErasureResponse) GetErasure() *UserErasure {
+	if x != nil {
+		return x.Erasure
+	}
+	return nil
+}
+
+func (x *GetUserErasureResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+// UserErasure is a job that erases a user. Its counts may miss what a leader did just before it failed.
+type UserErasure struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	State     UserErasureState       `protobuf:"varint,1,opt,name=state,proto3,enum=tidemark.v1.UserErasureState" json:"state,omitempty"`
+	StartedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
+	// Absent while it runs.
+	EndedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
+	// How many messages were redacted.
+	Messages uint64 `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	// How many participations, other cursors and places in other recipient sets were removed.
+	Participations uint64 `protobuf:"varint,5,opt,name=participations,proto3" json:"participations,omitempty"`
+	Cursors        uint64 `protobuf:"varint,6,opt,name=cursors,proto3" json:"cursors,omitempty"`
+	RecipientSets  uint64 `protobuf:"varint,7,opt,name=recipient_sets,json=recipientSets,proto3" json:"recipient_sets,omitempty"`
+	// How many inboxes were deleted.
+	Inboxes uint64 `protobuf:"varint,8,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// How many timelines were searched so far, and how many are to be searched.
+	Searched uint64 `protobuf:"varint,9,opt,name=searched,proto3" json:"searched,omitempty"`
+	Total    uint64 `protobuf:"varint,10,opt,name=total,proto3" json:"total,omitempty"`
+	// The error about the first damaged object of the archive, with the object's name; empty if there was none.
+	Damage string `protobuf:"bytes,11,opt,name=damage,proto3" json:"damage,omitempty"`
+	// The error of the archive while the job waits for that to answer again; otherwise empty.
+	Outage        string `protobuf:"bytes,12,opt,name=outage,proto3" json:"outage,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UserErasure) Reset() {
+	*x = UserErasure{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserErasure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserErasure) ProtoMessage() {}
+
+func (x *UserErasure) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserErasure.ProtoReflect.Descriptor instead.
+func (*UserErasure) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+}
+
+func (x *UserErasure) GetState() UserErasureState {
+	if x != nil {
+		return x.State
+	}
+	return UserErasureState_USER_ERASURE_STATE_UNSPECIFIED
+}
+
+func (x *UserErasure) GetStartedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.StartedAt
+	}
+	return nil
+}
+
+func (x *UserErasure) GetEndedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.EndedAt
+	}
+	return nil
+}
+
+func (x *UserErasure) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
+func (x *UserErasure) GetParticipations() uint64 {
+	if x != nil {
+		return x.Participations
+	}
+	return 0
+}
+
+func (x *UserErasure) GetCursors() uint64 {
+	if x != nil {
+		return x.Cursors
+	}
+	return 0
+}
+
+func (x *UserErasure) GetRecipientSets() uint64 {
+	if x != nil {
+		return x.RecipientSets
+	}
+	return 0
+}
+
+func (x *UserErasure) GetInboxes() uint64 {
+	if x != nil {
+		return x.Inboxes
+	}
+	return 0
+}
+
+func (x *UserErasure) GetSearched() uint64 {
+	if x != nil {
+		return x.Searched
+	}
+	return 0
+}
+
+func (x *UserErasure) GetTotal() uint64 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *UserErasure) GetDamage() string {
+	if x != nil {
+		return x.Damage
+	}
+	return ""
+}
+
+func (x *UserErasure) GetOutage() string {
+	if x != nil {
+		return x.Outage
+	}
+	return ""
+}
+
 type Timeline struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
@@ -6394,7 +6782,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6406,7 +6794,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[69]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6419,7 +6807,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{69}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Timeline) GetTimeline() string {
@@ -6512,7 +6900,7 @@ type UpdateTimelineRequest struct {
 
 func (x *UpdateTimelineRequest) Reset() {
 	*x = UpdateTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6524,7 +6912,7 @@ func (x *UpdateTimelineRequest) String() string {
 func (*UpdateTimelineRequest) ProtoMessage() {}
 
 func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[70]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6537,7 +6925,7 @@ func (x *UpdateTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineRequest.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{70}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *UpdateTimelineRequest) GetTimeline() string {
@@ -6571,7 +6959,7 @@ type UpdateTimelineResponse struct {
 
 func (x *UpdateTimelineResponse) Reset() {
 	*x = UpdateTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6583,7 +6971,7 @@ func (x *UpdateTimelineResponse) String() string {
 func (*UpdateTimelineResponse) ProtoMessage() {}
 
 func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[71]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6596,7 +6984,7 @@ func (x *UpdateTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateTimelineResponse.ProtoReflect.Descriptor instead.
 func (*UpdateTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{71}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *UpdateTimelineResponse) GetTimeline() *Timeline {
@@ -6634,7 +7022,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6646,7 +7034,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[72]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6659,7 +7047,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{72}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ExplainRequest) GetTimeline() string {
@@ -6746,7 +7134,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6758,7 +7146,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[73]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6771,7 +7159,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{73}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ExplainResponse) GetMessage() *Message {
@@ -6886,7 +7274,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6898,7 +7286,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[74]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6911,7 +7299,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{74}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Session) GetUser() string {
@@ -6990,7 +7378,7 @@ type Pushed struct {
 
 func (x *Pushed) Reset() {
 	*x = Pushed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7002,7 +7390,7 @@ func (x *Pushed) String() string {
 func (*Pushed) ProtoMessage() {}
 
 func (x *Pushed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[75]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7015,7 +7403,7 @@ func (x *Pushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pushed.ProtoReflect.Descriptor instead.
 func (*Pushed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{75}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Pushed) GetTimeline() string {
@@ -7052,7 +7440,7 @@ type InboxEntry struct {
 
 func (x *InboxEntry) Reset() {
 	*x = InboxEntry{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7064,7 +7452,7 @@ func (x *InboxEntry) String() string {
 func (*InboxEntry) ProtoMessage() {}
 
 func (x *InboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[76]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7077,7 +7465,7 @@ func (x *InboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InboxEntry.ProtoReflect.Descriptor instead.
 func (*InboxEntry) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{76}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *InboxEntry) GetInbox() string {
@@ -7118,7 +7506,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7130,7 +7518,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[77]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7143,7 +7531,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{77}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Replica) GetNodeId() string {
@@ -7206,7 +7594,7 @@ type ReviseRequest struct {
 
 func (x *ReviseRequest) Reset() {
 	*x = ReviseRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7218,7 +7606,7 @@ func (x *ReviseRequest) String() string {
 func (*ReviseRequest) ProtoMessage() {}
 
 func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[78]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7231,7 +7619,7 @@ func (x *ReviseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseRequest.ProtoReflect.Descriptor instead.
 func (*ReviseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{78}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ReviseRequest) GetTimeline() string {
@@ -7327,7 +7715,7 @@ type RevisedContent struct {
 
 func (x *RevisedContent) Reset() {
 	*x = RevisedContent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7339,7 +7727,7 @@ func (x *RevisedContent) String() string {
 func (*RevisedContent) ProtoMessage() {}
 
 func (x *RevisedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[79]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7352,7 +7740,7 @@ func (x *RevisedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevisedContent.ProtoReflect.Descriptor instead.
 func (*RevisedContent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{79}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RevisedContent) GetType() string {
@@ -7395,7 +7783,7 @@ type ReviseResponse struct {
 
 func (x *ReviseResponse) Reset() {
 	*x = ReviseResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7407,7 +7795,7 @@ func (x *ReviseResponse) String() string {
 func (*ReviseResponse) ProtoMessage() {}
 
 func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[80]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7420,7 +7808,7 @@ func (x *ReviseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviseResponse.ProtoReflect.Descriptor instead.
 func (*ReviseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{80}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ReviseResponse) GetRevision() uint64 {
@@ -7487,7 +7875,7 @@ type TrimRequest struct {
 
 func (x *TrimRequest) Reset() {
 	*x = TrimRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7499,7 +7887,7 @@ func (x *TrimRequest) String() string {
 func (*TrimRequest) ProtoMessage() {}
 
 func (x *TrimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[81]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7512,7 +7900,7 @@ func (x *TrimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimRequest.ProtoReflect.Descriptor instead.
 func (*TrimRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{81}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *TrimRequest) GetTimeline() string {
@@ -7550,7 +7938,7 @@ type TrimResponse struct {
 
 func (x *TrimResponse) Reset() {
 	*x = TrimResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7562,7 +7950,7 @@ func (x *TrimResponse) String() string {
 func (*TrimResponse) ProtoMessage() {}
 
 func (x *TrimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[82]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7575,7 +7963,7 @@ func (x *TrimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResponse.ProtoReflect.Descriptor instead.
 func (*TrimResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{82}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *TrimResponse) GetTimeline() *Timeline {
@@ -7637,7 +8025,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7649,7 +8037,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[83]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7662,7 +8050,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{83}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Policy) GetPrefix() string {
@@ -7755,7 +8143,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7767,7 +8155,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[84]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7780,7 +8168,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{84}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *SetPolicyRequest) GetPolicy() *Policy {
@@ -7814,7 +8202,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7826,7 +8214,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[85]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7839,7 +8227,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{85}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *SetPolicyResponse) GetTimelinesSeen() uint64 {
@@ -7904,7 +8292,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7916,7 +8304,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[86]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7929,7 +8317,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{86}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -7973,7 +8361,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7985,7 +8373,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[87]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7998,7 +8386,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{87}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -8031,7 +8419,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8043,7 +8431,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[88]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8056,7 +8444,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{88}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -8077,7 +8465,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8089,7 +8477,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[89]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8102,7 +8490,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{89}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -8138,7 +8526,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8150,7 +8538,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[90]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8163,7 +8551,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{90}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -8194,7 +8582,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8206,7 +8594,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[91]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8219,7 +8607,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{91}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -8248,7 +8636,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8260,7 +8648,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[92]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8273,7 +8661,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{92}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -8308,7 +8696,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8320,7 +8708,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[93]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8333,7 +8721,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{93}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -8379,7 +8767,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8391,7 +8779,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[94]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8404,7 +8792,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{94}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -8471,7 +8859,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8483,7 +8871,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[95]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8496,7 +8884,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{95}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -8572,7 +8960,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8584,7 +8972,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[96]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8597,7 +8985,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{96}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -8736,7 +9124,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8748,7 +9136,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[97]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8761,7 +9149,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{97}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -8816,7 +9204,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8828,7 +9216,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[98]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8841,7 +9229,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{98}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -8930,7 +9318,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8942,7 +9330,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[99]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8955,7 +9343,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{99}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -8992,7 +9380,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9004,7 +9392,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[100]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9017,7 +9405,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{100}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -9062,7 +9450,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9074,7 +9462,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[101]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9087,7 +9475,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{101}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -9161,7 +9549,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9173,7 +9561,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[102]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9186,7 +9574,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{102}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -9248,7 +9636,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9260,7 +9648,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9273,7 +9661,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -9343,7 +9731,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9355,7 +9743,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9368,7 +9756,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -9447,7 +9835,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9459,7 +9847,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9472,7 +9860,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -9511,7 +9899,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9523,7 +9911,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9536,7 +9924,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -9580,7 +9968,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9592,7 +9980,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9605,7 +9993,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -9648,7 +10036,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9660,7 +10048,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9673,7 +10061,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -9721,7 +10109,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9733,7 +10121,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9746,7 +10134,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -9832,7 +10220,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9844,7 +10232,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9857,7 +10245,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -9875,7 +10263,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9887,7 +10275,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9912,7 +10300,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9924,7 +10312,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9958,7 +10346,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9970,7 +10358,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10513,7 +10901,32 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x17\n" +
 	"\aseq_ids\x18\x02 \x03(\x04R\x06seqIds\x12\x18\n" +
 	"\areaders\x18\x03 \x03(\tR\areaders\x12\x1c\n" +
-	"\trecipient\x18\x04 \x01(\bR\trecipient\"\x87\x04\n" +
+	"\trecipient\x18\x04 \x01(\bR\trecipient\"&\n" +
+	"\x10EraseUserRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\"c\n" +
+	"\x11EraseUserResponse\x122\n" +
+	"\aerasure\x18\x01 \x01(\v2\x18.tidemark.v1.UserErasureR\aerasure\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"+\n" +
+	"\x15GetUserErasureRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\"h\n" +
+	"\x16GetUserErasureResponse\x122\n" +
+	"\aerasure\x18\x01 \x01(\v2\x18.tidemark.v1.UserErasureR\aerasure\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\"\xb5\x03\n" +
+	"\vUserErasure\x123\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x1d.tidemark.v1.UserErasureStateR\x05state\x129\n" +
+	"\n" +
+	"started_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\tstartedAt\x125\n" +
+	"\bended_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aendedAt\x12\x1a\n" +
+	"\bmessages\x18\x04 \x01(\x04R\bmessages\x12&\n" +
+	"\x0eparticipations\x18\x05 \x01(\x04R\x0eparticipations\x12\x18\n" +
+	"\acursors\x18\x06 \x01(\x04R\acursors\x12%\n" +
+	"\x0erecipient_sets\x18\a \x01(\x04R\rrecipientSets\x12\x18\n" +
+	"\ainboxes\x18\b \x01(\x04R\ainboxes\x12\x1a\n" +
+	"\bsearched\x18\t \x01(\x04R\bsearched\x12\x14\n" +
+	"\x05total\x18\n" +
+	" \x01(\x04R\x05total\x12\x16\n" +
+	"\x06damage\x18\v \x01(\tR\x06damage\x12\x16\n" +
+	"\x06outage\x18\f \x01(\tR\x06outage\"\x87\x04\n" +
 	"\bTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -10862,12 +11275,17 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x1cPARTICIPANT_ROLE_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17PARTICIPANT_ROLE_READER\x10\x01\x12\x1b\n" +
 	"\x17PARTICIPANT_ROLE_WRITER\x10\x02\x12\x1e\n" +
-	"\x1aPARTICIPANT_ROLE_MODERATOR\x10\x03*\x83\x01\n" +
+	"\x1aPARTICIPANT_ROLE_MODERATOR\x10\x03*\x96\x01\n" +
+	"\x10UserErasureState\x12\"\n" +
+	"\x1eUSER_ERASURE_STATE_UNSPECIFIED\x10\x00\x12\x1e\n" +
+	"\x1aUSER_ERASURE_STATE_RUNNING\x10\x01\x12\x1b\n" +
+	"\x17USER_ERASURE_STATE_DONE\x10\x02\x12!\n" +
+	"\x1dUSER_ERASURE_STATE_INCOMPLETE\x10\x03*\x83\x01\n" +
 	"\rTimelineOrder\x12\x1e\n" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
 	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
-	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xf0\x12\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\x97\x14\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -10891,7 +11309,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vListDialogs\x12\x1f.tidemark.v1.ListDialogsRequest\x1a .tidemark.v1.ListDialogsResponse\x12P\n" +
 	"\vSyncDialogs\x12\x1f.tidemark.v1.SyncDialogsRequest\x1a .tidemark.v1.SyncDialogsResponse\x12J\n" +
 	"\tGetUnread\x12\x1d.tidemark.v1.GetUnreadRequest\x1a\x1e.tidemark.v1.GetUnreadResponse\x12G\n" +
-	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12Y\n" +
+	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12J\n" +
+	"\tEraseUser\x12\x1d.tidemark.v1.EraseUserRequest\x1a\x1e.tidemark.v1.EraseUserResponse\x12Y\n" +
+	"\x0eGetUserErasure\x12\".tidemark.v1.GetUserErasureRequest\x1a#.tidemark.v1.GetUserErasureResponse\x12Y\n" +
 	"\x0eUpdateTimeline\x12\".tidemark.v1.UpdateTimelineRequest\x1a#.tidemark.v1.UpdateTimelineResponse\x12;\n" +
 	"\x04Trim\x12\x18.tidemark.v1.TrimRequest\x1a\x19.tidemark.v1.TrimResponse\x12Y\n" +
 	"\x0eDeleteTimeline\x12\".tidemark.v1.DeleteTimelineRequest\x1a#.tidemark.v1.DeleteTimelineResponse\x12J\n" +
@@ -10913,361 +11333,376 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescData
 }
 
-var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 123)
+var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
 	(TailPriority)(0),                // 2: tidemark.v1.TailPriority
 	(CursorOrder)(0),                 // 3: tidemark.v1.CursorOrder
 	(ParticipantRole)(0),             // 4: tidemark.v1.ParticipantRole
-	(TimelineOrder)(0),               // 5: tidemark.v1.TimelineOrder
-	(*Message)(nil),                  // 6: tidemark.v1.Message
-	(*Revision)(nil),                 // 7: tidemark.v1.Revision
-	(*Revises)(nil),                  // 8: tidemark.v1.Revises
-	(*Source)(nil),                   // 9: tidemark.v1.Source
-	(*AppendRequest)(nil),            // 10: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 11: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 12: tidemark.v1.AppendResponse
-	(*AppendBatchRequest)(nil),       // 13: tidemark.v1.AppendBatchRequest
-	(*AppendBatchResponse)(nil),      // 14: tidemark.v1.AppendBatchResponse
-	(*AppendBatchResult)(nil),        // 15: tidemark.v1.AppendBatchResult
-	(*Error)(nil),                    // 16: tidemark.v1.Error
-	(*TimelineError)(nil),            // 17: tidemark.v1.TimelineError
-	(*AppendStreamRequest)(nil),      // 18: tidemark.v1.AppendStreamRequest
-	(*AppendFrame)(nil),              // 19: tidemark.v1.AppendFrame
-	(*FramedAppend)(nil),             // 20: tidemark.v1.FramedAppend
-	(*FramedAttribute)(nil),          // 21: tidemark.v1.FramedAttribute
-	(*AppendStreamResponse)(nil),     // 22: tidemark.v1.AppendStreamResponse
-	(*AppendOutcome)(nil),            // 23: tidemark.v1.AppendOutcome
-	(*History)(nil),                  // 24: tidemark.v1.History
-	(*Consistency)(nil),              // 25: tidemark.v1.Consistency
-	(*ReadRequest)(nil),              // 26: tidemark.v1.ReadRequest
-	(*ReadAck)(nil),                  // 27: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 28: tidemark.v1.ReadResponse
-	(*GetRequest)(nil),               // 29: tidemark.v1.GetRequest
-	(*GetResponse)(nil),              // 30: tidemark.v1.GetResponse
-	(*SyncRequest)(nil),              // 31: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 32: tidemark.v1.SyncPosition
-	(*SeqInterval)(nil),              // 33: tidemark.v1.SeqInterval
-	(*SyncResponse)(nil),             // 34: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 35: tidemark.v1.SyncTimeline
-	(*Diverged)(nil),                 // 36: tidemark.v1.Diverged
-	(*VerifyRequest)(nil),            // 37: tidemark.v1.VerifyRequest
-	(*VerifyPoint)(nil),              // 38: tidemark.v1.VerifyPoint
-	(*VerifyResponse)(nil),           // 39: tidemark.v1.VerifyResponse
-	(*TailRequest)(nil),              // 40: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 41: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 42: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 43: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 44: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 45: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 46: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 47: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 48: tidemark.v1.TailUnsubscribed
-	(*ChangesRequest)(nil),           // 49: tidemark.v1.ChangesRequest
-	(*ChangesResponse)(nil),          // 50: tidemark.v1.ChangesResponse
-	(*Change)(nil),                   // 51: tidemark.v1.Change
-	(*AckRequest)(nil),               // 52: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 53: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 54: tidemark.v1.AckResponse
-	(*Cursor)(nil),                   // 55: tidemark.v1.Cursor
-	(*Preview)(nil),                  // 56: tidemark.v1.Preview
-	(*DeleteCursorsRequest)(nil),     // 57: tidemark.v1.DeleteCursorsRequest
-	(*DeleteCursorsResponse)(nil),    // 58: tidemark.v1.DeleteCursorsResponse
-	(*ListCursorsRequest)(nil),       // 59: tidemark.v1.ListCursorsRequest
-	(*ListCursorsResponse)(nil),      // 60: tidemark.v1.ListCursorsResponse
-	(*SetRecipientsRequest)(nil),     // 61: tidemark.v1.SetRecipientsRequest
-	(*SetRecipientsResponse)(nil),    // 62: tidemark.v1.SetRecipientsResponse
-	(*ListRecipientsRequest)(nil),    // 63: tidemark.v1.ListRecipientsRequest
-	(*ListRecipientsResponse)(nil),   // 64: tidemark.v1.ListRecipientsResponse
-	(*Participant)(nil),              // 65: tidemark.v1.Participant
-	(*Conversation)(nil),             // 66: tidemark.v1.Conversation
-	(*Join)(nil),                     // 67: tidemark.v1.Join
-	(*SetParticipantsRequest)(nil),   // 68: tidemark.v1.SetParticipantsRequest
-	(*SetParticipantsResponse)(nil),  // 69: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsRequest)(nil),  // 70: tidemark.v1.ListParticipantsRequest
-	(*ListParticipantsResponse)(nil), // 71: tidemark.v1.ListParticipantsResponse
-	(*FindUserRequest)(nil),          // 72: tidemark.v1.FindUserRequest
-	(*FindUserResponse)(nil),         // 73: tidemark.v1.FindUserResponse
-	(*UserTrace)(nil),                // 74: tidemark.v1.UserTrace
-	(*Timeline)(nil),                 // 75: tidemark.v1.Timeline
-	(*UpdateTimelineRequest)(nil),    // 76: tidemark.v1.UpdateTimelineRequest
-	(*UpdateTimelineResponse)(nil),   // 77: tidemark.v1.UpdateTimelineResponse
-	(*ExplainRequest)(nil),           // 78: tidemark.v1.ExplainRequest
-	(*ExplainResponse)(nil),          // 79: tidemark.v1.ExplainResponse
-	(*Session)(nil),                  // 80: tidemark.v1.Session
-	(*Pushed)(nil),                   // 81: tidemark.v1.Pushed
-	(*InboxEntry)(nil),               // 82: tidemark.v1.InboxEntry
-	(*Replica)(nil),                  // 83: tidemark.v1.Replica
-	(*ReviseRequest)(nil),            // 84: tidemark.v1.ReviseRequest
-	(*RevisedContent)(nil),           // 85: tidemark.v1.RevisedContent
-	(*ReviseResponse)(nil),           // 86: tidemark.v1.ReviseResponse
-	(*TrimRequest)(nil),              // 87: tidemark.v1.TrimRequest
-	(*TrimResponse)(nil),             // 88: tidemark.v1.TrimResponse
-	(*Policy)(nil),                   // 89: tidemark.v1.Policy
-	(*SetPolicyRequest)(nil),         // 90: tidemark.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),        // 91: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 92: tidemark.v1.ImportRequest
-	(*ImportResponse)(nil),           // 93: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 94: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 95: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 96: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 97: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 98: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 99: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 100: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 101: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 102: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 103: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 104: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 105: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 106: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 107: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 108: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 109: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 110: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 111: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 112: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 113: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 114: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 115: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 116: tidemark.v1.DialogChange
-	nil,                              // 117: tidemark.v1.Message.AttributesEntry
-	nil,                              // 118: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 119: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 120: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 121: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 122: tidemark.v1.Consistency.Local
-	nil,                              // 123: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 124: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 125: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 126: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 127: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 128: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 129: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 130: google.protobuf.Duration
+	(UserErasureState)(0),            // 5: tidemark.v1.UserErasureState
+	(TimelineOrder)(0),               // 6: tidemark.v1.TimelineOrder
+	(*Message)(nil),                  // 7: tidemark.v1.Message
+	(*Revision)(nil),                 // 8: tidemark.v1.Revision
+	(*Revises)(nil),                  // 9: tidemark.v1.Revises
+	(*Source)(nil),                   // 10: tidemark.v1.Source
+	(*AppendRequest)(nil),            // 11: tidemark.v1.AppendRequest
+	(*FanOut)(nil),                   // 12: tidemark.v1.FanOut
+	(*AppendResponse)(nil),           // 13: tidemark.v1.AppendResponse
+	(*AppendBatchRequest)(nil),       // 14: tidemark.v1.AppendBatchRequest
+	(*AppendBatchResponse)(nil),      // 15: tidemark.v1.AppendBatchResponse
+	(*AppendBatchResult)(nil),        // 16: tidemark.v1.AppendBatchResult
+	(*Error)(nil),                    // 17: tidemark.v1.Error
+	(*TimelineError)(nil),            // 18: tidemark.v1.TimelineError
+	(*AppendStreamRequest)(nil),      // 19: tidemark.v1.AppendStreamRequest
+	(*AppendFrame)(nil),              // 20: tidemark.v1.AppendFrame
+	(*FramedAppend)(nil),             // 21: tidemark.v1.FramedAppend
+	(*FramedAttribute)(nil),          // 22: tidemark.v1.FramedAttribute
+	(*AppendStreamResponse)(nil),     // 23: tidemark.v1.AppendStreamResponse
+	(*AppendOutcome)(nil),            // 24: tidemark.v1.AppendOutcome
+	(*History)(nil),                  // 25: tidemark.v1.History
+	(*Consistency)(nil),              // 26: tidemark.v1.Consistency
+	(*ReadRequest)(nil),              // 27: tidemark.v1.ReadRequest
+	(*ReadAck)(nil),                  // 28: tidemark.v1.ReadAck
+	(*ReadResponse)(nil),             // 29: tidemark.v1.ReadResponse
+	(*GetRequest)(nil),               // 30: tidemark.v1.GetRequest
+	(*GetResponse)(nil),              // 31: tidemark.v1.GetResponse
+	(*SyncRequest)(nil),              // 32: tidemark.v1.SyncRequest
+	(*SyncPosition)(nil),             // 33: tidemark.v1.SyncPosition
+	(*SeqInterval)(nil),              // 34: tidemark.v1.SeqInterval
+	(*SyncResponse)(nil),             // 35: tidemark.v1.SyncResponse
+	(*SyncTimeline)(nil),             // 36: tidemark.v1.SyncTimeline
+	(*Diverged)(nil),                 // 37: tidemark.v1.Diverged
+	(*VerifyRequest)(nil),            // 38: tidemark.v1.VerifyRequest
+	(*VerifyPoint)(nil),              // 39: tidemark.v1.VerifyPoint
+	(*VerifyResponse)(nil),           // 40: tidemark.v1.VerifyResponse
+	(*TailRequest)(nil),              // 41: tidemark.v1.TailRequest
+	(*TailSubscription)(nil),         // 42: tidemark.v1.TailSubscription
+	(*TailResponse)(nil),             // 43: tidemark.v1.TailResponse
+	(*TailEvent)(nil),                // 44: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 45: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 46: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 47: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 48: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 49: tidemark.v1.TailUnsubscribed
+	(*ChangesRequest)(nil),           // 50: tidemark.v1.ChangesRequest
+	(*ChangesResponse)(nil),          // 51: tidemark.v1.ChangesResponse
+	(*Change)(nil),                   // 52: tidemark.v1.Change
+	(*AckRequest)(nil),               // 53: tidemark.v1.AckRequest
+	(*AckItem)(nil),                  // 54: tidemark.v1.AckItem
+	(*AckResponse)(nil),              // 55: tidemark.v1.AckResponse
+	(*Cursor)(nil),                   // 56: tidemark.v1.Cursor
+	(*Preview)(nil),                  // 57: tidemark.v1.Preview
+	(*DeleteCursorsRequest)(nil),     // 58: tidemark.v1.DeleteCursorsRequest
+	(*DeleteCursorsResponse)(nil),    // 59: tidemark.v1.DeleteCursorsResponse
+	(*ListCursorsRequest)(nil),       // 60: tidemark.v1.ListCursorsRequest
+	(*ListCursorsResponse)(nil),      // 61: tidemark.v1.ListCursorsResponse
+	(*SetRecipientsRequest)(nil),     // 62: tidemark.v1.SetRecipientsRequest
+	(*SetRecipientsResponse)(nil),    // 63: tidemark.v1.SetRecipientsResponse
+	(*ListRecipientsRequest)(nil),    // 64: tidemark.v1.ListRecipientsRequest
+	(*ListRecipientsResponse)(nil),   // 65: tidemark.v1.ListRecipientsResponse
+	(*Participant)(nil),              // 66: tidemark.v1.Participant
+	(*Conversation)(nil),             // 67: tidemark.v1.Conversation
+	(*Join)(nil),                     // 68: tidemark.v1.Join
+	(*SetParticipantsRequest)(nil),   // 69: tidemark.v1.SetParticipantsRequest
+	(*SetParticipantsResponse)(nil),  // 70: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsRequest)(nil),  // 71: tidemark.v1.ListParticipantsRequest
+	(*ListParticipantsResponse)(nil), // 72: tidemark.v1.ListParticipantsResponse
+	(*FindUserRequest)(nil),          // 73: tidemark.v1.FindUserRequest
+	(*FindUserResponse)(nil),         // 74: tidemark.v1.FindUserResponse
+	(*UserTrace)(nil),                // 75: tidemark.v1.UserTrace
+	(*EraseUserRequest)(nil),         // 76: tidemark.v1.EraseUserRequest
+	(*EraseUserResponse)(nil),        // 77: tidemark.v1.EraseUserResponse
+	(*GetUserErasureRequest)(nil),    // 78: tidemark.v1.GetUserErasureRequest
+	(*GetUserErasureResponse)(nil),   // 79: tidemark.v1.GetUserErasureResponse
+	(*UserErasure)(nil),              // 80: tidemark.v1.UserErasure
+	(*Timeline)(nil),                 // 81: tidemark.v1.Timeline
+	(*UpdateTimelineRequest)(nil),    // 82: tidemark.v1.UpdateTimelineRequest
+	(*UpdateTimelineResponse)(nil),   // 83: tidemark.v1.UpdateTimelineResponse
+	(*ExplainRequest)(nil),           // 84: tidemark.v1.ExplainRequest
+	(*ExplainResponse)(nil),          // 85: tidemark.v1.ExplainResponse
+	(*Session)(nil),                  // 86: tidemark.v1.Session
+	(*Pushed)(nil),                   // 87: tidemark.v1.Pushed
+	(*InboxEntry)(nil),               // 88: tidemark.v1.InboxEntry
+	(*Replica)(nil),                  // 89: tidemark.v1.Replica
+	(*ReviseRequest)(nil),            // 90: tidemark.v1.ReviseRequest
+	(*RevisedContent)(nil),           // 91: tidemark.v1.RevisedContent
+	(*ReviseResponse)(nil),           // 92: tidemark.v1.ReviseResponse
+	(*TrimRequest)(nil),              // 93: tidemark.v1.TrimRequest
+	(*TrimResponse)(nil),             // 94: tidemark.v1.TrimResponse
+	(*Policy)(nil),                   // 95: tidemark.v1.Policy
+	(*SetPolicyRequest)(nil),         // 96: tidemark.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),        // 97: tidemark.v1.SetPolicyResponse
+	(*ImportRequest)(nil),            // 98: tidemark.v1.ImportRequest
+	(*ImportResponse)(nil),           // 99: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 100: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 101: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 102: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 103: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 104: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 105: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 106: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 107: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 108: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 109: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 110: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 111: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 112: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 113: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 114: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 115: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 116: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 117: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 118: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 119: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 120: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 121: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 122: tidemark.v1.DialogChange
+	nil,                              // 123: tidemark.v1.Message.AttributesEntry
+	nil,                              // 124: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 125: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 126: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 127: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 128: tidemark.v1.Consistency.Local
+	nil,                              // 129: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 130: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 131: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 132: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 133: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 134: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 135: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 136: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	117, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	129, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	129, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
-	9,   // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
-	7,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
-	8,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	129, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	118, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	129, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	11,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	129, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	10,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	15,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	12,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	16,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	119, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	16,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	10,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	19,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	20,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	21,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	12,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	16,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	23,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	16,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	120, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	121, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	122, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	129, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	123, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	135, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	135, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	10,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
+	8,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
+	9,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
+	135, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	124, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	135, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	12,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	135, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	11,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	16,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	13,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	17,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	125, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	17,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	11,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	20,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	21,  // 19: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	22,  // 20: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	13,  // 21: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	17,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	24,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	17,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	126, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	127, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	128, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	135, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	25,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	27,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	6,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	75,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	32,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	53,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	25,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	26,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	28,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	7,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	81,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	33,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	54,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	26,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
 	1,   // 39: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	38,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	33,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	35,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	24,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	17,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	75,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	6,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	55,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	36,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	38,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	25,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	75,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	41,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	39,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	34,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	36,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	25,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	18,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	81,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	56,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	37,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	39,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	26,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	81,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	42,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	2,   // 53: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	38,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	43,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	24,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	44,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	45,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	46,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	47,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	16,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	48,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	6,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	25,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	51,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	24,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	6,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	65,  // 68: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	116, // 69: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	129, // 70: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	82,  // 71: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	53,  // 72: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	55,  // 73: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	17,  // 74: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	129, // 75: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	129, // 76: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	56,  // 77: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	6,   // 78: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	123, // 79: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	39,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	44,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	25,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	45,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	46,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	47,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	48,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	17,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	49,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	7,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	26,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	52,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	25,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	7,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	66,  // 68: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	122, // 69: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	135, // 70: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	88,  // 71: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	54,  // 72: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	56,  // 73: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	18,  // 74: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	135, // 75: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	135, // 76: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	57,  // 77: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	7,   // 78: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	129, // 79: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 80: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	25,  // 81: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	26,  // 81: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 82: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	55,  // 83: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	24,  // 84: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	17,  // 85: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	25,  // 86: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	56,  // 83: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	25,  // 84: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	18,  // 85: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	26,  // 86: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 87: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	129, // 88: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	135, // 88: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
 	4,   // 89: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	67,  // 90: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	10,  // 91: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	66,  // 92: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	12,  // 93: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	25,  // 94: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	65,  // 95: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	66,  // 96: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	74,  // 97: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	129, // 98: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	129, // 99: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	124, // 100: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	125, // 101: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	75,  // 102: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	6,   // 103: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	82,  // 104: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	55,  // 105: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	83,  // 106: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	80,  // 107: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	81,  // 108: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	85,  // 109: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	126, // 110: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	129, // 111: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	75,  // 112: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	130, // 113: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	130, // 114: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	130, // 115: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	130, // 116: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	89,  // 117: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	6,   // 118: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	6,   // 119: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	75,  // 120: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 121: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	89,  // 122: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	75,  // 123: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 124: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	75,  // 125: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	25,  // 126: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	5,   // 127: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	75,  // 128: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 129: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	129, // 130: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	127, // 131: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	129, // 132: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	56,  // 133: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	129, // 134: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	128, // 135: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	104, // 136: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	17,  // 137: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	25,  // 138: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	102, // 139: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	103, // 140: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	24,  // 141: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	25,  // 142: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	102, // 143: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	103, // 144: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	24,  // 145: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	112, // 146: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	25,  // 147: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	114, // 148: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	24,  // 149: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	103, // 150: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	115, // 151: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	10,  // 152: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	13,  // 153: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	18,  // 154: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	26,  // 155: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	29,  // 156: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	31,  // 157: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	37,  // 158: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	40,  // 159: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	78,  // 160: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	84,  // 161: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	49,  // 162: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	52,  // 163: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	57,  // 164: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	59,  // 165: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	61,  // 166: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	63,  // 167: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	68,  // 168: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	70,  // 169: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	105, // 170: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	107, // 171: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	109, // 172: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	111, // 173: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	72,  // 174: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	76,  // 175: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	87,  // 176: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	96,  // 177: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	90,  // 178: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	94,  // 179: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	92,  // 180: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	98,  // 181: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	100, // 182: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	12,  // 183: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	14,  // 184: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	22,  // 185: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	28,  // 186: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	30,  // 187: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	34,  // 188: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	39,  // 189: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	42,  // 190: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	79,  // 191: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	86,  // 192: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	50,  // 193: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	54,  // 194: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	58,  // 195: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	60,  // 196: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	62,  // 197: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	64,  // 198: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	69,  // 199: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	71,  // 200: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	106, // 201: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	108, // 202: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	110, // 203: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	113, // 204: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	73,  // 205: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	77,  // 206: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	88,  // 207: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	97,  // 208: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	91,  // 209: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	95,  // 210: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	93,  // 211: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	99,  // 212: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	101, // 213: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	183, // [183:214] is the sub-list for method output_type
-	152, // [152:183] is the sub-list for method input_type
-	152, // [152:152] is the sub-list for extension type_name
-	152, // [152:152] is the sub-list for extension extendee
-	0,   // [0:152] is the sub-list for field type_name
+	68,  // 90: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	11,  // 91: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	67,  // 92: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	13,  // 93: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	26,  // 94: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	66,  // 95: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	67,  // 96: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	75,  // 97: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	80,  // 98: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	80,  // 99: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 100: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	135, // 101: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	135, // 102: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	135, // 103: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	135, // 104: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	130, // 105: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	131, // 106: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	81,  // 107: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 108: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	88,  // 109: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	56,  // 110: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	89,  // 111: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	86,  // 112: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	87,  // 113: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	91,  // 114: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	132, // 115: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	135, // 116: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	81,  // 117: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	136, // 118: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	136, // 119: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	136, // 120: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	136, // 121: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	95,  // 122: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	7,   // 123: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	7,   // 124: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	81,  // 125: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 126: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	95,  // 127: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	81,  // 128: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 129: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	81,  // 130: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 131: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 132: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	81,  // 133: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 134: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	135, // 135: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	133, // 136: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	135, // 137: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	57,  // 138: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	135, // 139: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	134, // 140: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	110, // 141: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	18,  // 142: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	26,  // 143: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 144: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	109, // 145: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	25,  // 146: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	26,  // 147: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 148: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	109, // 149: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	25,  // 150: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	118, // 151: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	26,  // 152: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	120, // 153: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	25,  // 154: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	109, // 155: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	121, // 156: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	11,  // 157: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 158: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	19,  // 159: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	27,  // 160: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	30,  // 161: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	32,  // 162: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	38,  // 163: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	41,  // 164: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	84,  // 165: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	90,  // 166: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	50,  // 167: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	53,  // 168: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	58,  // 169: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	60,  // 170: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	62,  // 171: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	64,  // 172: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	69,  // 173: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	71,  // 174: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	111, // 175: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	113, // 176: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	115, // 177: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	117, // 178: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	73,  // 179: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	76,  // 180: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	78,  // 181: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	82,  // 182: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	93,  // 183: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	102, // 184: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	96,  // 185: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	100, // 186: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	98,  // 187: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	104, // 188: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	106, // 189: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 190: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	15,  // 191: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	23,  // 192: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	29,  // 193: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	31,  // 194: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	35,  // 195: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	40,  // 196: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	43,  // 197: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	85,  // 198: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	92,  // 199: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	51,  // 200: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	55,  // 201: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	59,  // 202: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	61,  // 203: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	63,  // 204: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	65,  // 205: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	70,  // 206: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	72,  // 207: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	112, // 208: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	114, // 209: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	116, // 210: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	119, // 211: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	74,  // 212: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	77,  // 213: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	79,  // 214: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	83,  // 215: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	94,  // 216: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	103, // 217: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	97,  // 218: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	101, // 219: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	99,  // 220: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	105, // 221: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	107, // 222: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	190, // [190:223] is the sub-list for method output_type
+	157, // [157:190] is the sub-list for method input_type
+	157, // [157:157] is the sub-list for extension type_name
+	157, // [157:157] is the sub-list for extension extendee
+	0,   // [0:157] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -11340,21 +11775,21 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ListParticipantsRequest_Timeline)(nil),
 		(*ListParticipantsRequest_User)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[78].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[83].OneofWrappers = []any{
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[81].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[90].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[116].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[86].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[95].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[103].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[121].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
-			NumEnums:      6,
-			NumMessages:   123,
+			NumEnums:      7,
+			NumMessages:   128,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

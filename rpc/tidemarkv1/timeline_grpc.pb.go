@@ -42,6 +42,8 @@ const (
 	TimelineService_SyncDialogs_FullMethodName      = "/tidemark.v1.TimelineService/SyncDialogs"
 	TimelineService_GetUnread_FullMethodName        = "/tidemark.v1.TimelineService/GetUnread"
 	TimelineService_FindUser_FullMethodName         = "/tidemark.v1.TimelineService/FindUser"
+	TimelineService_EraseUser_FullMethodName        = "/tidemark.v1.TimelineService/EraseUser"
+	TimelineService_GetUserErasure_FullMethodName   = "/tidemark.v1.TimelineService/GetUserErasure"
 	TimelineService_UpdateTimeline_FullMethodName   = "/tidemark.v1.TimelineService/UpdateTimeline"
 	TimelineService_Trim_FullMethodName             = "/tidemark.v1.TimelineService/Trim"
 	TimelineService_DeleteTimeline_FullMethodName   = "/tidemark.v1.TimelineService/DeleteTimeline"
@@ -134,6 +136,12 @@ type TimelineServiceClient interface {
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
+	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
+	// docs/security.md. It can be repeated: while the job runs, it only returns the job. This call and the next
+	// need the verb erase-user on the user, and feature level 18.
+	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
+	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+	GetUserErasure(ctx context.Context, in *GetUserErasureRequest, opts ...grpc.CallOption) (*GetUserErasureResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
 	UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error)
 	// Trim takes away the oldest messages of a timeline.
@@ -406,6 +414,26 @@ func (c *timelineServiceClient) FindUser(ctx context.Context, in *FindUserReques
 	return out, nil
 }
 
+func (c *timelineServiceClient) EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EraseUserResponse)
+	err := c.cc.Invoke(ctx, TimelineService_EraseUser_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *timelineServiceClient) GetUserErasure(ctx context.Context, in *GetUserErasureRequest, opts ...grpc.CallOption) (*GetUserErasureResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetUserErasureResponse)
+	err := c.cc.Invoke(ctx, TimelineService_GetUserErasure_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(UpdateTimelineResponse)
@@ -568,6 +596,12 @@ type TimelineServiceServer interface {
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
+	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
+	// docs/security.md. It can be repeated: while the job runs, it only returns the job. This call and the next
+	// need the verb erase-user on the user, and feature level 18.
+	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
+	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+	GetUserErasure(context.Context, *GetUserErasureRequest) (*GetUserErasureResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
 	UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error)
 	// Trim takes away the oldest messages of a timeline.
@@ -663,6 +697,12 @@ func (UnimplementedTimelineServiceServer) GetUnread(context.Context, *GetUnreadR
 }
 func (UnimplementedTimelineServiceServer) FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindUser not implemented")
+}
+func (UnimplementedTimelineServiceServer) EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method EraseUser not implemented")
+}
+func (UnimplementedTimelineServiceServer) GetUserErasure(context.Context, *GetUserErasureRequest) (*GetUserErasureResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetUserErasure not implemented")
 }
 func (UnimplementedTimelineServiceServer) UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method UpdateTimeline not implemented")
@@ -1094,6 +1134,42 @@ func _TimelineService_FindUser_Handler(srv interface{}, ctx context.Context, dec
 	return interceptor(ctx, in, info, handler)
 }
 
+func _TimelineService_EraseUser_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EraseUserRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).EraseUser(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_EraseUser_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).EraseUser(ctx, req.(*EraseUserRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _TimelineService_GetUserErasure_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetUserErasureRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).GetUserErasure(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_GetUserErasure_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).GetUserErasure(ctx, req.(*GetUserErasureRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _TimelineService_UpdateTimeline_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(UpdateTimelineRequest)
 	if err := dec(in); err != nil {
@@ -1324,6 +1400,14 @@ var TimelineService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "FindUser",
 			Handler:    _TimelineService_FindUser_Handler,
+		},
+		{
+			MethodName: "EraseUser",
+			Handler:    _TimelineService_EraseUser_Handler,
+		},
+		{
+			MethodName: "GetUserErasure",
+			Handler:    _TimelineService_GetUserErasure_Handler,
 		},
 		{
 			MethodName: "UpdateTimeline",

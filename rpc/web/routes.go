@@ -110,6 +110,14 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.GetUnreadRequest{}, Response: &pb.GetUnreadResponse{},
 	call: pb.TimelineService_GetUnread_FullMethodName, serve: (*Door).servePlain,
 }, {
+	Name: "postErasure", Method: http.MethodPost, Path: "/v1/erasures", Summary: "Start the job that erases a user.",
+	Request: &pb.EraseUserRequest{}, Response: &pb.EraseUserResponse{},
+	call: pb.TimelineService_EraseUser_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "getErasure", Method: http.MethodGet, Path: "/v1/erasures", Summary: "Ask how far the erasure of a user is.",
+	Request: &pb.GetUserErasureRequest{}, Response: &pb.GetUserErasureResponse{}, Query: []string{"user"},
+	call: pb.TimelineService_GetUserErasure_FullMethodName, serve: (*Door).servePlain,
+}, {
 	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",
 	Request: &pb.AckRequest{}, Response: &pb.AckResponse{},
 	call: pb.TimelineService_Ack_FullMethodName, serve: (*Door).servePlain,

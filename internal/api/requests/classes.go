@@ -15,14 +15,14 @@ var classes = map[overload.Class][]string{
 	},
 	overload.Write: {
 		"Append", "AppendBatch", "AppendStream", "Ack", "Revise", "DeleteCursors", "SetRecipients", "UpdateTimeline",
-		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants", "UpdateDialogs",
+		"Trim", "DeleteTimeline", "SetPolicy", "SetParticipants", "UpdateDialogs", "EraseUser",
 	},
 	overload.Sync: {
 		"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence", "SyncDialogs",
 	},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",
-		"ListAccess", "ListSessions", "ListParticipants", "FindUser", "ListDialogs", "GetUnread",
+		"ListAccess", "ListSessions", "ListParticipants", "FindUser", "ListDialogs", "GetUnread", "GetUserErasure",
 	},
 	overload.Import: {"Import"},
 	overload.Bulk:   {"Changes", "Audit", "Backup", "VerifyArchive", "ThawArchive"},

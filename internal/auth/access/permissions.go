@@ -23,6 +23,8 @@ type Permissions struct {
 	somewhere tidemark.Verbs
 	// asParticipant has the grants for participants, with all denials. It is nil if there is no such grant.
 	asParticipant *Permissions
+	// onUsers has the grants with one of tidemark.UserVerbs. No other field has these verbs.
+	onUsers []*tidemark.Grant
 }
 
 // effect is the sum of some grants.
@@ -74,9 +76,13 @@ func (r *Rules) Permissions(principal tidemark.Principal, further ...tidemark.Gr
 const deniedWithRead = tidemark.VerbTail | tidemark.VerbChanges | tidemark.VerbInspect
 
 func (p *Permissions) add(g *tidemark.Grant) {
-	e := effect{allow: g.Verbs}
+	verbs := g.Verbs &^ tidemark.UserVerbs
+	if verbs != g.Verbs {
+		p.onUsers = append(p.onUsers, g)
+	}
+	e := effect{allow: verbs}
 	if g.Deny {
-		e = effect{deny: g.Verbs}
+		e = effect{deny: verbs}
 	}
 	if e.deny.Has(tidemark.VerbRead) {
 		e.deny |= deniedWithRead

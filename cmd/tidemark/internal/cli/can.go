@@ -25,6 +25,9 @@ If the answer depends on who is a participant, a second line says how.`,
 			if err != nil {
 				return &exit.UsageError{Err: err}
 			}
+			if onUsers := wanted & tidemark.UserVerbs; onUsers != 0 {
+				return exit.Usagef(`%v is about users; "tidemark grants" shows who has it`, onUsers)
+			}
 			timeline := tidemark.TimelineID(strings.Join(args[1:], ""))
 			return a.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				d, err := c.Access().Decide(ctx, tidemark.Principal(principal), timeline)

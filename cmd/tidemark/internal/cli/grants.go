@@ -26,9 +26,11 @@ principal that begins with "-", and the flags before that.
 
 VERBS are separated by commas. On timelines: read, inspect, tail, append, append-as, ack, ack-any, revise,
 trim, delete, recipients, policy, import, changes. On the cluster, without a SCOPE: backup, audit, member, admin.
+On users: sign-out, erase-user.
 
 SCOPE is a prefix of timeline ids. It matches whole parts only: inbox/al matches inbox/al and inbox/al/x,
-but not inbox/alice. The part {sub} stands for the caller.`
+but not inbox/alice. The part {sub} stands for the caller. With the verbs on users, SCOPE is a prefix of
+principals, such as user:, or with --exact one principal.`
 
 // grantFlags are the flags of grant and revoke.
 type grantFlags struct{ exact, deny, everywhere, participants bool }
@@ -74,6 +76,7 @@ func grantCommand(a *app) *cobra.Command {
   tidemark grant role:everyone read,tail,append,revise,ack conv/ --participants
   tidemark grant alice read,append conv/
   tidemark grant alice read conv/board --deny
+  tidemark grant backend sign-out,erase-user user:
   tidemark grant carol admin`,
 		Args: cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -97,7 +100,7 @@ func revokeCommand(a *app) *cobra.Command {
 		Use: "revoke SUBJECT [VERBS] [SCOPE]", Short: "Take verbs, or all credentials, from a principal",
 		Long: `Remove verbs from a grant: name it as you did for "tidemark grant". With --credentials, refuse all
 certificates, keys and tokens that a principal has now. With --device, sign one of its devices
-out for good. All three reach open streams.
+out for good. All three reach open streams. For an end user, the last two need only the verb sign-out.
 
 ` + grantHelp,
 		Example: "  tidemark revoke alice append conv/\n  tidemark revoke alice --credentials\n" +

@@ -1,10 +1,12 @@
 package model
 
 import (
+	"errors"
 	"slices"
 	"time"
 
 	"tidemark"
+	"tidemark/internal/testbed/wait"
 )
 
 // These are the steps by which an operator removes data.
@@ -83,6 +85,25 @@ func applyPolicy(w *world, s *site, p tidemark.Policy) {
 	}
 }
 
+// eraseByJob has the cluster erase a user, and sometimes crashes the leader that has just taken the job.
+func eraseByJob(w *world, s *site, u user) {
+	started := must(s.admin.StartUserErasure(w.ctx, u)).Started
+	if w.chance(3) {
+		leader := s.cluster.Leader()
+		w.log(s, "%s crashes", leader.ID)
+		leader.Crash()
+		leader.Start()
+		s.cluster.WaitReady()
+	}
+	wait.Until(w.t, time.Minute, "the erasure ends", func() bool {
+		job, _, err := s.admin.UserErasure(w.ctx, u)
+		if check(err); !job.Started.Equal(started) || errors.Is(job.Err, tidemark.ErrArchiveDamaged) {
+			failf("the erasure of %s is %+v", u, job)
+		}
+		return !job.Ended.IsZero()
+	})
+}
+
 // eraseUser erases an account. Its user may sign up again, with an empty phone.
 func eraseUser(w *world) bool {
 	s, u := w.live, pick(w, users)
@@ -97,7 +118,7 @@ func eraseUser(w *world) bool {
 		check(t.Logout())
 		defer func() { w.tablets[u] = newTablet(w, u) }()
 	}
-	changes := s.changesDuring(w, func() { must(s.admin.EraseUser(w.ctx, u, nil)) })
+	changes := s.changesDuring(w, func() { eraseByJob(w, s, u) })
 	for _, id := range roomIDs {
 		r := s.rooms[id]
 		delete(r.mutes, u)

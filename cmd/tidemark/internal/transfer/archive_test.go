@@ -26,6 +26,9 @@ import (
 func connectCold(t *testing.T) (c *client.Client, failure *atomic.Pointer[error]) {
 	failure = &atomic.Pointer[error]{}
 	fail := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+		if _, job := r.(*pb.EraseUserRequest); job { // only the client's own calls meet these failures
+			return nil, tidemark.ErrUpgradeIncomplete
+		}
 		read, _ := r.(*pb.ReadRequest)
 		revise, _ := r.(*pb.ReviseRequest)
 		if err := failure.Load(); err != nil && read.GetTimeline()+revise.GetTimeline() == "cold" {

@@ -1,0 +1,177 @@
+package fsm
+
+import (
+	"fmt"
+	"strings"
+
+	"tidemark"
+	"tidemark/internal/api/coder"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/erasure"
+)
+
+const (
+	// rule18Verbs are all verbs. Versions before feature level 18 stop at the highest two.
+	rule18Verbs = 1<<20 - 1
+	// rule18SignOutRecords is the number of access records from which only an admin adds one. The rest of
+	// rule10AccessRecords stays free for admins.
+	rule18SignOutRecords = 900_000
+	// rule18ForgottenErasures bounds one TendUsers.
+	rule18ForgottenErasures = 1000
+
+	_ uint = rule18Verbs - uint(tidemark.AllVerbs|tidemark.UserVerbs)
+)
+
+// EraseUser starts the job that erases a user, unless that runs. The leader then does the job with ordinary commands.
+// It needs LevelUserErasure. Its result is an ErasureResult.
+type EraseUser struct {
+	User tidemark.Principal
+	// Author, if it names a principal, must still have the verb erase-user on the user when the command is applied.
+	Author Author
+}
+
+// RecordErasure records how far the job of a user has come. It changes nothing unless the job runs and has the
+// version. It needs LevelUserErasure. Its result is an ErasureResult.
+type RecordErasure struct {
+	User     tidemark.Principal
+	Version  uint64
+	Progress erasure.Progress
+	Outage   string
+}
+
+// ErasureResult is the outcome of an EraseUser or a RecordErasure.
+type ErasureResult struct {
+	// Job is the one after the command.
+	Job erasure.Job
+	// Err is nil, or wraps tidemark.ErrInvalid, ErrPermissionDenied or ErrUpgradeIncomplete; then nothing changed.
+	Err error
+}
+
+// TendUsers does a bounded step of the leader's work on users. It needs LevelUserErasure. Its result is a NoopResult.
+type TendUsers struct {
+	// ForgetBefore deletes the jobs that have ended before this time. If it is 0, the command adds the next part of
+	// the older data to the index of users.
+	ForgetBefore tidemark.Time
+}
+
+// Encode returns the command for AppendEntry.
+func (e EraseUser) Encode() []byte { return encode(&command{kind: kindEraseUser, eraseUser: &e}) }
+
+// Encode returns the command for AppendEntry.
+func (r RecordErasure) Encode() []byte {
+	return encode(&command{kind: kindRecordErasure, recordErasure: &r})
+}
+
+// Encode returns the command for AppendEntry.
+func (u TendUsers) Encode() []byte { return encode(&command{kind: kindTendUsers, tendUsers: &u}) }
+
+func (e *EraseUser) fields(c *coder.Coder) {
+	coder.Text(c, 1, &e.User)
+	coder.Text(c, 2, &e.Author.Principal)
+	coder.Number(c, 3, &e.Author.Issued)
+	coder.Hash(c, 4, e.Author.Key[:])
+}
+
+func (r *RecordErasure) fields(c *coder.Coder) {
+	p := &r.Progress
+	coder.Text(c, 1, &r.User)
+	coder.Number(c, 2, &r.Version)
+	coder.Number(c, 3, &p.Phase)
+	coder.Text(c, 4, &p.Token)
+	coder.Number(c, 5, &p.Participations)
+	coder.Number(c, 6, &p.Messages)
+	coder.Number(c, 7, &p.Cursors)
+	coder.Number(c, 8, &p.Recipients)
+	coder.Number(c, 9, &p.Inboxes)
+	coder.Number(c, 10, &p.Searched)
+	coder.Number(c, 11, &p.Total)
+	coder.Text(c, 12, &p.Damage)
+	coder.Text(c, 13, &r.Outage)
+}
+
+// mayActOn returns why the author may not use a verb on a user, or nil.
+func (a *Author) mayActOn(rules *access.Rules, verb tidemark.Verbs, user tidemark.Principal) error {
+	if !a.isValid(rules) {
+		return fmt.Errorf("%w: the caller's credentials were revoked", tidemark.ErrPermissionDenied)
+	}
+	return rules.MayActOn(rules.Permissions(a.Principal), verb, user)
+}
+
+// maySignOut returns why an author who is no admin may not make a change, or nil.
+func (a *Author) maySignOut(rules *access.Rules, c *tidemark.AccessChange) error {
+	if c.Action != tidemark.RevokePrincipal {
+		return fmt.Errorf("%w: the caller is no longer an admin", tidemark.ErrPermissionDenied)
+	}
+	user := tidemark.Principal(tidemark.UserOf(string(c.Principal)))
+	if err := a.mayActOn(rules, tidemark.VerbSignOut, user); err != nil {
+		return err
+	}
+	if rules.Len() >= rule18SignOutRecords && rules.NotBefore(c.Principal) == 0 {
+		return tidemark.Invalid("change", "would make more than %d access records, which only an admin may",
+			rule18SignOutRecords)
+	}
+	return nil
+}
+
+// eraseUser applies one EraseUser.
+func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
+	if err := t.checkEraseUser(c); err != nil {
+		return ErasureResult{Err: err}, nil
+	}
+	job, err := t.batch.Erasure(c.User)
+	if err != nil {
+		return ErasureResult{}, err
+	}
+	if job == nil || job.Phase == erasure.Done {
+		job = &erasure.Job{User: c.User, Actor: c.Author.Principal, Version: t.index, Started: t.time}
+	}
+	job.Outage = "" // the caller must not take an old error for the outcome of this attempt
+	return ErasureResult{Job: *job}, t.batch.PutErasure(c.User, job)
+}
+
+func (t *transition) checkEraseUser(c *EraseUser) error {
+	switch err := checkName(string(c.User), rule9NameBytes, whole, "user"); {
+	case err != nil:
+		return err
+	case strings.ContainsAny(string(c.User), "#/"):
+		return tidemark.Invalid("user", `must have no "#" and no "/"`)
+	case t.batch.Level() < LevelUserErasure:
+		return fmt.Errorf("%w: erasures need feature level %d", tidemark.ErrUpgradeIncomplete, LevelUserErasure)
+	case c.Author.Principal == "":
+		return nil
+	}
+	return c.Author.mayActOn(t.batch.Access(), tidemark.VerbEraseUser, c.User)
+}
+
+// recordErasure applies one RecordErasure.
+func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
+	job, err := t.batch.Erasure(c.User)
+	switch {
+	case err != nil:
+		return ErasureResult{}, err
+	case job == nil || job.Phase == erasure.Done || job.Version != c.Version:
+		return ErasureResult{Err: tidemark.Invalid("version", "is not that of a running job")}, nil
+	case c.Progress.Phase > erasure.Done:
+		return ErasureResult{Err: tidemark.Invalid("phase", "is %d, which is unknown", c.Progress.Phase)}, nil
+	}
+	job.Version = t.index
+	job.Progress = c.Progress
+	job.Outage = c.Outage
+	if job.Phase == erasure.Done {
+		job.Ended = max(t.time, job.Started)
+		job.User = ""
+		job.Actor = ""
+		job.Outage = ""
+	}
+	return ErasureResult{Job: *job}, t.batch.PutErasure(c.User, job)
+}
+
+// tendUsers applies one TendUsers.
+func (t *transition) tendUsers(c *TendUsers) (NoopResult, error) {
+	if c.ForgetBefore != 0 {
+		return NoopResult{}, t.batch.ForgetErasures(c.ForgetBefore, rule18ForgottenErasures)
+	}
+	writes, err := t.batch.BackfillUserIndex()
+	t.delivered += writes
+	return NoopResult{}, err
+}

@@ -1,0 +1,58 @@
+package erasure
+
+import (
+	"time"
+
+	"tidemark"
+)
+
+// Phase is a part of the procedure. The values are stored: never renumber them.
+type Phase uint8
+
+// The phases, in their order. The inboxes come last, because each phase before them may add to the user's inbox.
+const (
+	Leaving Phase = iota
+	Searching
+	DroppingMutes
+	DeletingInboxes
+	Done
+)
+
+// Progress says where an erasure continues, and what it has done. The zero value is the start.
+type Progress struct {
+	Phase Phase
+	// Token is where the search continues.
+	Token string
+	// Participations, Cursors and Recipients were removed, Messages redacted, and Inboxes deleted.
+	Participations, Messages, Cursors, Recipients, Inboxes uint64
+	// The search has passed Searched of Total timelines.
+	Searched, Total uint64
+	// Damage is the text of the first error about a damaged object of the archive.
+	Damage string
+}
+
+// Job is an erasure that the cluster does by itself.
+type Job struct {
+	// User is erased, and Actor has asked for that. A job that has ended keeps neither.
+	User, Actor tidemark.Principal
+	// Version is the log index at which Progress was written.
+	Version uint64
+	// Ended means nothing before the phase Done.
+	Started, Ended tidemark.Time
+	Progress
+	// Outage is the text of the archive's error while the job waits for the archive.
+	Outage string
+}
+
+// KeptFor is how long the cluster keeps a job that has ended.
+const KeptFor = 30 * 24 * time.Hour
+
+// Chores is what the leader has to do about users.
+type Chores struct {
+	// Indexed of Timelines from before the index of users are in it. Both are 0 when all are.
+	Indexed, Timelines uint64
+	// Running are the oldest jobs that have not ended.
+	Running []Job
+	// OldestEnd is when the oldest of the other jobs has ended, or 0 if there is none.
+	OldestEnd tidemark.Time
+}
