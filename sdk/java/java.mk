@@ -2,8 +2,14 @@
 
 JAVA_BUILD := $(SDK_BUILD)/java
 MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.local=$(CACHE)/m2
-JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml rpc/tidemarkv1/timeline.proto \
+JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml $(wildcard rpc/tidemarkv1/*.proto) \
 	docs/errors.md docs/format.md
+
+# The package is tested on the oldest Java that it allows. If that in PATH is another, micromamba installs it. Without
+# micromamba, that in PATH has to do.
+JAVA_FROM_CONDA := $(CACHE)/openjdk-17/bin/java
+java_is_newer = $(shell command -v micromamba >/dev/null && ! javac --version | grep -q '^javac 17' && echo yes)
+JAVA_OLDEST ?= $(if $(java_is_newer),$(JAVA_FROM_CONDA),$(shell command -v java))
 
 .PHONY: sdk-java-check sdk-java-gate sdk-java-package sdk-java-driver sdk-java-bug
 
@@ -27,9 +33,14 @@ sdk-java-gate: $(JAVA_BUILD)/classpath | $(SDK_RELEASED)/sdk
 	sdk/compare-api $(SDK_RELEASED)/java.api $(SDK_BUILD)/java.api
 	$(call released-javac,java-driver) $(SDK_RELEASED)/sdk/java/src/test/java/tidemark/driver/Driver.java
 
+$(JAVA_FROM_CONDA):
+	micromamba create --yes --quiet --prefix $(@:/bin/java=) --override-channels --channel conda-forge openjdk=17
+
 # Clones share Maven's repository, so another one may have installed its jar since this one did.
 sdk-java-package: $(JAVA_BUILD)/classpath
-	sdk/java/run-readme $(MAVEN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file \
+	@test -x $(JAVA_OLDEST) || $(MAKE) --no-print-directory $(JAVA_OLDEST)
+	JAVA=$(JAVA_OLDEST) $(QUICK_JVM) sdk/java/check-package $(JAVA_BUILD)/test-classes $(MAVEN) \
+		org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file \
 		-Dfile=$$(ls $(JAVA_BUILD)/tidemark-client-*.jar) -DpomFile=$(CURDIR)/sdk/java/pom.xml
 
 # java_driver writes the script $(1), with the classes $(2) in front of all others.

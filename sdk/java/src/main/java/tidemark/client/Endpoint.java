@@ -3,17 +3,23 @@ package tidemark.client;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One address and the connection to it. If the address is that of a balancer, the next one may reach another node. */
@@ -40,6 +46,38 @@ final class Endpoint {
     this.address = address;
     this.dial = dial;
     this.node = open();
+  }
+
+  /** Returns the addresses, or throws IllegalArgumentException. */
+  static List<String> checked(List<String> addresses) {
+    if (addresses.isEmpty()) {
+      throw new IllegalArgumentException("there must be at least one endpoint");
+    }
+    for (String address : addresses) {
+      if (!address.matches("(\\[[^\\]\\s]+]|[^\\s,/:]+):\\d{1,5}")) {
+        throw new IllegalArgumentException("the endpoint \"" + address + "\" is not HOST:PORT");
+      }
+    }
+    return addresses;
+  }
+
+  /** Returns the endpoints in a random order, which spreads the reads and tails of many clients. tls may be null. */
+  static List<Endpoint> all(
+      List<String> addresses, ChannelCredentials tls, Consumer<ManagedChannelBuilder<?>> customize) {
+    ChannelCredentials credentials = tls == null ? InsecureChannelCredentials.create() : tls;
+    List<Endpoint> all = new ArrayList<>();
+    for (String address : addresses) {
+      // A node cuts off a client that pings more often than every five seconds. gRPC's own retries would hide
+      // whether a write was sent.
+      ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(address, credentials)
+          .keepAliveTime(10, TimeUnit.SECONDS)
+          .keepAliveTimeout(10, TimeUnit.SECONDS)
+          .disableRetry();
+      customize.accept(channel);
+      all.add(new Endpoint(address, channel::build));
+    }
+    Collections.shuffle(all);
+    return all;
   }
 
   private synchronized Nodes.Node open() {

@@ -35,6 +35,8 @@ final class Nodes {
       .build();
   static final int SERVING = 1;
 
+  /** Nodes refuse a longer token, and one far beyond it could end the connection that all calls share. */
+  private static final int MAX_TOKEN_BYTES = 16 << 10;
   private static final Duration MIN_STREAM_PATIENCE = Duration.ofSeconds(1);
   /** Longer than an election, after which a node that is not cut off has heard from a leader. */
   private static final Duration MAX_STALENESS = Duration.ofSeconds(5);
@@ -62,6 +64,7 @@ final class Nodes {
   }
 
   final RetryBudget budget = new RetryBudget(System::nanoTime);
+  final boolean encrypted;
 
   private final List<Endpoint> all;
   private final AtomicReference<Endpoint> current;
@@ -69,10 +72,11 @@ final class Nodes {
   private final Duration stallTimeout;
 
   /** The first node is tried first. {@code tokens} may be null. */
-  Nodes(List<Endpoint> all, TokenSource tokens, Duration stallTimeout) {
+  Nodes(List<Endpoint> all, TokenSource tokens, boolean encrypted, Duration stallTimeout) {
     this.all = List.copyOf(all);
     this.current = new AtomicReference<>(all.get(0));
     this.tokens = tokens;
+    this.encrypted = encrypted;
     this.stallTimeout = stallTimeout;
   }
 
@@ -133,24 +137,43 @@ final class Nodes {
     return stallTimeout.toNanos() << Math.min(timeouts, 4);
   }
 
-  /** Returns the headers for one attempt. */
+  /** Returns the headers for one stream. */
   Metadata headers() {
+    return headers(null);
+  }
+
+  /** Returns the headers for one attempt, with the token of {@code other} unless that is null. */
+  Metadata headers(TokenSource other) {
     Metadata headers = new Metadata();
-    if (tokens == null) {
+    TokenSource source = other == null ? tokens : other;
+    if (source == null) {
       return headers;
     }
     String token;
     try {
-      token = tokens.token();
+      token = source.token();
     } catch (IOException | RuntimeException e) {
       throw new TokenSourceException(e);
     }
+    checkToken(token);
+    headers.put(AUTHORIZATION, "Bearer " + token);
+    return headers;
+  }
+
+  static void checkToken(String token) {
     if (token == null || token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
       throw new TidemarkException(
           Reason.UNAUTHENTICATED, "the token is empty, or has spaces or characters that are not ASCII");
     }
-    headers.put(AUTHORIZATION, "Bearer " + token);
-    return headers;
+    if (token.length() > MAX_TOKEN_BYTES) {
+      throw new TidemarkException(Reason.UNAUTHENTICATED, "the token has more than " + MAX_TOKEN_BYTES + " bytes");
+    }
+  }
+
+  static void requireTls(boolean encrypted) {
+    if (!encrypted) {
+      throw new IllegalStateException("a token needs tls: it is never sent without encryption");
+    }
   }
 
   /** Asks all nodes whether they lead. The result is null if none says so within a second. */

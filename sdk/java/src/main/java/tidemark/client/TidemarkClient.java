@@ -2,7 +2,6 @@ package tidemark.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
@@ -10,26 +9,23 @@ import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import tidemark.api.AccessServiceGrpc;
 import tidemark.api.AckRequest;
 import tidemark.api.AckResponse;
 import tidemark.api.AppendBatchRequest;
 import tidemark.api.AppendRequest;
+import tidemark.api.ChangeAccessResponse;
 import tidemark.api.ChangesRequest;
 import tidemark.api.Consistency;
 import tidemark.api.Cursor;
 import tidemark.api.Dialog;
 import tidemark.api.DialogUpdate;
-import tidemark.api.Direction;
 import tidemark.api.GetRequest;
 import tidemark.api.GetUnreadRequest;
 import tidemark.api.ListCursorsRequest;
@@ -43,9 +39,11 @@ import tidemark.api.ListTimelinesResponse;
 import tidemark.api.Message;
 import tidemark.api.Participant;
 import tidemark.api.ReadRequest;
-import tidemark.api.ReadResponse;
 import tidemark.api.ReviseRequest;
 import tidemark.api.ReviseResponse;
+import tidemark.api.SearchRequest;
+import tidemark.api.SearchResponse;
+import tidemark.api.SearchServiceGrpc;
 import tidemark.api.SetParticipantsRequest;
 import tidemark.api.SetParticipantsResponse;
 import tidemark.api.SyncDialogsRequest;
@@ -58,6 +56,8 @@ import tidemark.api.UnreadQuery;
 import tidemark.api.UpdateDialogsRequest;
 import tidemark.api.UpdateDialogsResponse;
 import tidemark.api.UserUnread;
+import tidemark.api.WhoAmIRequest;
+import tidemark.api.WhoAmIResponse;
 
 /**
  * A connection to a cluster. It is thread-safe, and a process usually needs one.
@@ -82,17 +82,18 @@ public final class TidemarkClient implements AutoCloseable {
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
   private final Nodes nodes;
+  /** Null if the builder has named none. */
+  private final Nodes searchServers;
   private final Positions positions;
   private final AppendQueue appends;
-  private final Duration timeout;
-  private final ByteString history;
+  private final Scope scope;
 
-  private TidemarkClient(Nodes nodes, Positions positions, AppendQueue appends, Duration timeout, ByteString history) {
+  private TidemarkClient(Nodes nodes, Nodes searchServers, Positions positions, AppendQueue appends, Scope scope) {
     this.nodes = nodes;
+    this.searchServers = searchServers;
     this.positions = positions;
     this.appends = appends;
-    this.timeout = timeout;
-    this.history = history;
+    this.scope = scope;
   }
 
   /** Begins a client of the nodes with these client addresses, as HOST:PORT, or of their balancer. */
@@ -115,7 +116,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Returns a view of this client whose calls have another timeout. It shares everything else, also {@link #close}. */
   public TidemarkClient withTimeout(Duration limit) {
-    return new TidemarkClient(nodes, positions, appends, checked("timeout", limit), history);
+    return view(new Scope(checked("timeout", limit), scope.history(), scope.tokens()));
   }
 
   /**
@@ -124,7 +125,29 @@ public final class TidemarkClient implements AutoCloseable {
    * other appends share one stream.
    */
   public TidemarkClient ifHistoryOf(ByteString position) {
-    return new TidemarkClient(nodes, positions, appends, timeout, Objects.requireNonNull(position));
+    return view(new Scope(scope.timeout(), Objects.requireNonNull(position), scope.tokens()));
+  }
+
+  /**
+   * Returns a view whose calls sign in with another key or token, such as that of a user, on the same connections. It
+   * needs TLS. It appends only by {@link #appendAtomically}, and opens no tail or feed. A null or malformed token
+   * throws {@link Reason#UNAUTHENTICATED}, so a caller without a token never gets the rights of the client.
+   */
+  public TidemarkClient withToken(String token) {
+    Nodes.requireTls(nodes.encrypted);
+    Nodes.checkToken(token);
+    return view(new Scope(scope.timeout(), scope.history(), () -> token));
+  }
+
+  private TidemarkClient view(Scope other) {
+    return new TidemarkClient(nodes, searchServers, positions, appends, other);
+  }
+
+  /** A stream always has the credentials of the client itself. */
+  private void requireOwnCredentials() {
+    if (scope.tokens() != null) {
+      throw new IllegalStateException("a view of withToken has no tail or feed, and appends only by appendAtomically");
+    }
   }
 
   /** Appends a message exactly once, and returns when it is durable. Without a message id, the client makes one. */
@@ -148,10 +171,11 @@ public final class TidemarkClient implements AutoCloseable {
   }
 
   private AppendQueue.Pending queue(AppendRequest request) {
-    if (!history.isEmpty()) {
+    requireOwnCredentials();
+    if (!scope.history().isEmpty()) {
       throw new IllegalStateException("a view of ifHistoryOf appends only by appendAtomically");
     }
-    return appends.add(Requests.checked(request), timeout);
+    return appends.add(Requests.checked(request), scope.timeout());
   }
 
   /** Appends all messages or none: up to 1,024 of up to 512 KiB together. It makes the ids that are missing. */
@@ -185,20 +209,7 @@ public final class TidemarkClient implements AutoCloseable {
    * backward. The request's {@code limit} is the size of a page.
    */
   public Pages<Message> messages(ReadRequest request) {
-    return new Pages<>(() -> read(request));
-  }
-
-  private Pages.Page<Message> read(ReadRequest request) {
-    ReadResponse page = call(TimelineServiceGrpc.getReadMethod(), request);
-    List<Message> messages = new ArrayList<>(page.getMessagesList());
-    var next = request.toBuilder().clearAck().setConsistency(Positions.at(page.getPosition()));
-    if (request.getNewest() || request.hasBeforeSeqId() || request.getDirection() == Direction.DIRECTION_BACKWARD) {
-      Collections.reverse(messages);
-      next.setBeforeSeqId(page.getFirstSeqId());
-    } else {
-      next.setFromSeqId(page.getLastSeqId() + 1);
-    }
-    return new Pages.Page<>(messages, page.getHasMore() && !messages.isEmpty() ? () -> read(next.build()) : null);
+    return new Pages<>(() -> Listings.read(this, request));
   }
 
   /**
@@ -216,14 +227,14 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the cursors of a timeline, or the conversations of a reader with their unread counts. */
   public Pages<Cursor> cursors(ListCursorsRequest request) {
-    return new Pages<>(
-        () -> list(TimelineServiceGrpc.getListCursorsMethod(), request, ListCursorsResponse::getCursorsList));
+    return new Pages<>(() -> Listings.list(
+        this, TimelineServiceGrpc.getListCursorsMethod(), request, ListCursorsResponse::getCursorsList));
   }
 
   /** Lists timelines. */
   public Pages<Timeline> timelines(ListTimelinesRequest request) {
-    return new Pages<>(
-        () -> list(TimelineServiceGrpc.getListTimelinesMethod(), request, ListTimelinesResponse::getTimelinesList));
+    return new Pages<>(() -> Listings.list(
+        this, TimelineServiceGrpc.getListTimelinesMethod(), request, ListTimelinesResponse::getTimelinesList));
   }
 
   /** Adds, changes and removes participants, all or none. The client makes an id for a message without one. */
@@ -234,8 +245,8 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the participants of a timeline, or the timelines of a user. */
   public Pages<Participant> participants(ListParticipantsRequest request) {
-    return new Pages<>(() -> list(
-        TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
+    return new Pages<>(() -> Listings.list(
+        this, TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
   }
 
   /** Mutes, pins, hides and marks up to 100 conversations for one user, all or none. */
@@ -250,8 +261,8 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the dialogs of a user: the pinned ones, then the others, each by latest activity. */
   public Pages<Dialog> dialogs(ListDialogsRequest request) {
-    return new Pages<>(
-        () -> list(TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
+    return new Pages<>(() -> Listings.list(
+        this, TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
   }
 
   /** Returns one page of {@link #dialogs}, with the user's totals and the token of the next page. */
@@ -276,30 +287,36 @@ public final class TidemarkClient implements AutoCloseable {
     return call(TimelineServiceGrpc.getGetUnreadMethod(), request).getUsersList();
   }
 
-  /** All listings have the same fields for pages. */
-  @SuppressWarnings("unchecked") // a message's builder builds the same type
-  private <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message, T> Pages.Page<T> list(
-      MethodDescriptor<Q, R> method, Q request, Function<R, List<T>> items) {
-    R page = call(method, request);
-    var token = (String) page.getField(page.getDescriptorForType().findFieldByName("next_page_token"));
-    var position = (ByteString) page.getField(page.getDescriptorForType().findFieldByName("position"));
-    Q next = (Q) request.toBuilder()
-        .setField(request.getDescriptorForType().findFieldByName("page_token"), token)
-        .setField(request.getDescriptorForType().findFieldByName("consistency"), Positions.at(position))
-        .build();
-    return new Pages.Page<>(items.apply(page), token.isEmpty() ? null : () -> list(method, next, items));
+  /** Returns who the cluster takes the caller for. After {@link #withToken}, it checks that the token is good. */
+  public WhoAmIResponse whoAmI() {
+    return call(AccessServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+  }
+
+  /** Returns one page of hits from a search server. After {@link #withToken}, it finds what that user may read. */
+  public SearchResponse search(SearchRequest request) {
+    return call(SearchServiceGrpc.getSearchMethod(), request);
+  }
+
+  /** Signs one device of a user out for good. The user's other devices go on. It needs the verb sign-out. */
+  public ChangeAccessResponse signOut(String user, String device) {
+    return call(AccessServiceGrpc.getChangeAccessMethod(), Users.signOut(user, device));
+  }
+
+  /** Refuses all tokens that a user has now, on all devices. Later ones work. It needs the verb sign-out. */
+  public ChangeAccessResponse signOutEverywhere(String user) {
+    return call(AccessServiceGrpc.getChangeAccessMethod(), Users.signOutEverywhere(user));
   }
 
   /**
-   * Calls any unary method of {@link TimelineServiceGrpc}, such as {@code getSyncMethod()}, with retries and the
+   * Calls any unary method of any service, such as {@code TimelineServiceGrpc.getSyncMethod()}, with retries and the
    * session. It makes no ids. A write that is not idempotent is not repeated if it may have been applied.
    */
   @SuppressWarnings("unchecked") // the method of a TrimRequest returns a TrimResponse
   public <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message> R call(
       MethodDescriptor<Q, R> method, Q request) {
     if (method.getType() != MethodDescriptor.MethodType.UNARY
-        || !TimelineServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
-      throw new IllegalArgumentException(method.getFullMethodName() + " is not a unary method of TimelineService");
+        || !method.getFullMethodName().startsWith("tidemark.v1.")) {
+      throw new IllegalArgumentException(method.getFullMethodName() + " is not a unary method of Tidemark");
     }
     // Without generics, the bytes of another request would be read as the fields with the same numbers.
     String expected = method.getBareMethodName() + "Request";
@@ -307,18 +324,24 @@ public final class TidemarkClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "the request must be a " + expected + ", not a " + request.getDescriptorForType().getName());
     }
+    Nodes servers = SearchServiceGrpc.SERVICE_NAME.equals(method.getServiceName()) ? searchServers : nodes;
+    if (servers == null) {
+      throw Failures.invalid("searchEndpoints", "must be given to the builder: nodes do not serve searches");
+    }
     Q complete = Drafts.withTimes(Requests.checked(request));
-    Supplier<R> step = () -> new UnaryCall<>(nodes, positions, method, complete).run(timeout, history);
+    Supplier<R> step = () -> new UnaryCall<>(servers, positions, method, complete, scope).run();
     return request instanceof TrimRequest trim ? (R) Trims.complete(trim, () -> (TrimResponse) step.get()) : step.get();
   }
 
   /** Opens a tail without subscriptions. Close it when done. */
   public Tail tail() {
+    requireOwnCredentials();
     return new Tail(nodes, positions);
   }
 
   /** Opens the change feed. Close it when done. */
   public Changes changes(ChangesRequest request) {
+    requireOwnCredentials();
     return new Changes(nodes, positions, Requests.checked(request));
   }
 
@@ -337,6 +360,9 @@ public final class TidemarkClient implements AutoCloseable {
   public void close() {
     appends.close(DRAIN_TIMEOUT);
     nodes.close();
+    if (searchServers != null) {
+      searchServers.close();
+    }
   }
 
   private static Duration checked(String name, Duration value) {
@@ -349,6 +375,7 @@ public final class TidemarkClient implements AutoCloseable {
   /** The options of a client. The defaults suit a cluster without TLS. */
   public static final class Builder {
     private final List<String> endpoints;
+    private List<String> searchEndpoints;
     private ChannelCredentials tls;
     private TokenSource tokens;
     private Duration timeout = Duration.ofSeconds(30);
@@ -357,15 +384,13 @@ public final class TidemarkClient implements AutoCloseable {
     private Consumer<ManagedChannelBuilder<?>> channels = channel -> { };
 
     private Builder(List<String> endpoints) {
-      if (endpoints.isEmpty()) {
-        throw new IllegalArgumentException("there must be at least one endpoint");
-      }
-      for (String endpoint : endpoints) {
-        if (!endpoint.matches("(\\[[^\\]\\s]+]|[^\\s,/:]+):\\d{1,5}")) {
-          throw new IllegalArgumentException("the endpoint \"" + endpoint + "\" is not HOST:PORT");
-        }
-      }
-      this.endpoints = endpoints;
+      this.endpoints = Endpoint.checked(endpoints);
+    }
+
+    /** Names search servers that index the same timelines, as HOST:PORT. They get the same TLS and token. */
+    public Builder searchEndpoints(String... addresses) {
+      searchEndpoints = Endpoint.checked(List.of(addresses));
+      return this;
     }
 
     /** Encrypts all connections, and trusts the authorities in a PEM file. */
@@ -421,26 +446,18 @@ public final class TidemarkClient implements AutoCloseable {
 
     /** Returns the client. It connects with its first call. */
     public TidemarkClient build() {
-      if (tokens != null && tls == null) {
-        throw new IllegalStateException("a token needs tls: it is never sent without encryption");
+      if (tokens != null) {
+        Nodes.requireTls(tls != null);
       }
-      ChannelCredentials credentials = tls == null ? InsecureChannelCredentials.create() : tls;
-      List<Endpoint> all = new ArrayList<>();
-      for (String endpoint : endpoints) {
-        // A node cuts off a client that pings more often than every five seconds. gRPC's own retries would hide
-        // whether a write was sent.
-        ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(endpoint, credentials)
-            .keepAliveTime(10, TimeUnit.SECONDS)
-            .keepAliveTimeout(10, TimeUnit.SECONDS)
-            .disableRetry();
-        channels.accept(channel);
-        all.add(new Endpoint(endpoint, channel::build));
-      }
-      Collections.shuffle(all); // spreads the reads and tails of many clients
-      var nodes = new Nodes(all, tokens, stallTimeout);
-      var client = new TidemarkClient(nodes, new Positions(), new AppendQueue(), timeout, ByteString.EMPTY);
-      AppendQueue.daemon(() -> AppendStream.sendAll(client.appends, nodes, client.positions)).start();
+      Nodes searchServers = searchEndpoints == null ? null : connect(searchEndpoints);
+      var scope = new Scope(timeout, ByteString.EMPTY, null);
+      var client = new TidemarkClient(connect(endpoints), searchServers, new Positions(), new AppendQueue(), scope);
+      AppendQueue.daemon(() -> AppendStream.sendAll(client.appends, client.nodes, client.positions)).start();
       return client;
+    }
+
+    private Nodes connect(List<String> addresses) {
+      return new Nodes(Endpoint.all(addresses, tls, channels), tokens, tls != null, stallTimeout);
     }
   }
 }

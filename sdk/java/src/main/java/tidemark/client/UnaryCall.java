@@ -2,9 +2,11 @@ package tidemark.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,18 +14,19 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import tidemark.api.AckRequest;
 import tidemark.api.AppendBatchRequest;
 import tidemark.api.AppendBatchResponse;
 import tidemark.api.AppendBatchResult;
+import tidemark.api.ChangeAccessRequest;
 import tidemark.api.ReadRequest;
 import tidemark.api.SetParticipantsRequest;
 import tidemark.api.SetPolicyRequest;
 import tidemark.api.SetRecipientsRequest;
 import tidemark.api.SyncRequest;
+import tidemark.api.TimelineServiceGrpc;
 
 /** One call with all its attempts. */
 final class UnaryCall<Q extends Message, R extends Message> {
@@ -32,7 +35,8 @@ final class UnaryCall<Q extends Message, R extends Message> {
 
   private static final Set<String> READS = Set.of("Get", "GetTimeline", "Verify", "Explain", "FindUser", "ListCursors",
       "ListRecipients", "ListParticipants", "ListPolicies", "ListTimelines", "ListDialogs", "SyncDialogs",
-      "GetUnread");
+      "GetUnread", "WhoAmI", "Can", "ListAccess", "Status", "GetArchiveStatus", "VerifyArchive", "GetPresence",
+      "ListSessions", "Search");
   private static final Set<String> IDEMPOTENT_WRITES = Set.of("Append", "AppendBatch", "Revise", "DeleteCursors",
       "UpdateTimeline", "Trim", "SetPolicy", "Import", "UpdateDialogs");
 
@@ -48,6 +52,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
   private final Positions positions;
   private final MethodDescriptor<Q, R> method;
   private final Q request;
+  private final Scope scope;
   private final Effect effect;
   private final Backoff backoff = new Backoff();
 
@@ -57,11 +62,12 @@ final class UnaryCall<Q extends Message, R extends Message> {
   /** Whether the current attempt has got a connection. */
   private volatile boolean sent;
 
-  UnaryCall(Nodes nodes, Positions positions, MethodDescriptor<Q, R> method, Q request) {
+  UnaryCall(Nodes nodes, Positions positions, MethodDescriptor<Q, R> method, Q request, Scope scope) {
     this.nodes = nodes;
     this.positions = positions;
     this.method = method;
     this.request = request;
+    this.scope = scope;
     this.effect = effectOf(method.getBareMethodName(), request);
   }
 
@@ -76,15 +82,17 @@ final class UnaryCall<Q extends Message, R extends Message> {
       return set.hasExpectedVersion() ? Effect.ONCE : Effect.IDEMPOTENT;
     } else if (request instanceof SetParticipantsRequest set) {
       return set.hasExpectedVersion() && !set.hasMessage() ? Effect.ONCE : Effect.IDEMPOTENT;
+    } else if (request instanceof ChangeAccessRequest change) {
+      return change.hasRevokePrincipal() ? Effect.IDEMPOTENT : Effect.ONCE;
     } else if (READS.contains(method) || request instanceof SetPolicyRequest set && set.getDryRun()) {
       return Effect.READ;
     }
     return IDEMPOTENT_WRITES.contains(method) ? Effect.IDEMPOTENT : Effect.ONCE;
   }
 
-  /** Retries until there is a reply, a retry is useless or unsafe, or the time is over. history may be empty. */
-  R run(Duration timeout, ByteString history) {
-    long deadline = System.nanoTime() + timeout.toNanos();
+  /** Retries until there is a reply, a retry is useless or unsafe, or the time is over. */
+  R run() {
+    long deadline = System.nanoTime() + scope.timeout().toNanos();
     Q filled = positions.fill(request);
     while (true) {
       checkWanted();
@@ -94,7 +102,13 @@ final class UnaryCall<Q extends Message, R extends Message> {
       }
       Nodes.Node node = nodes.current();
       try {
-        return attempt(node, filled, history, Math.min(left, nodes.patience(timeouts)));
+        sent = false;
+        long patience = Math.min(left, nodes.patience(timeouts));
+        if (isSlow()) {
+          connect(node, patience);
+          patience = deadline - System.nanoTime();
+        }
+        return attempt(node, filled, patience);
       } catch (TidemarkException failure) {
         if (failure.reason() == Reason.HISTORY_CHANGED && filled != request) {
           positions.startAgain(failure);
@@ -121,11 +135,32 @@ final class UnaryCall<Q extends Message, R extends Message> {
     } while (failure.reason() == Reason.OVERLOADED && deadline - System.nanoTime() > 0 && !nodes.budget.spend());
   }
 
-  private R attempt(Nodes.Node node, Q filled, ByteString history, long nanos) {
-    sent = false;
-    Metadata headers = nodes.headers();
-    if (!history.isEmpty()) {
-      headers.put(IF_HISTORY_OF, history.toByteArray());
+  /** The changes of operators may take long, and have no second attempt. The first therefore gets all the time. */
+  private boolean isSlow() {
+    return effect == Effect.ONCE && !TimelineServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
+  }
+
+  /** Waits for a connection, so that a node that accepts none does not take all the time of a slow call. */
+  private static void connect(Nodes.Node node, long nanos) {
+    if (node.channel().getState(false) == ConnectivityState.READY) {
+      return;
+    }
+    var options = CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
+    try {
+      ClientCalls.blockingUnaryCall(node.connected(), Nodes.HEALTH, options, StringValue.getDefaultInstance());
+    } catch (StatusRuntimeException e) {
+      TidemarkException failure = Failures.of(node.address(), e.getStatus(), e.getTrailers());
+      // A search server or a proxy refuses health checks, which also shows a connection.
+      if (!failure.isFinal()) {
+        throw failure;
+      }
+    }
+  }
+
+  private R attempt(Nodes.Node node, Q filled, long nanos) {
+    Metadata headers = nodes.headers(scope.tokens());
+    if (!scope.history().isEmpty()) {
+      headers.put(IF_HISTORY_OF, scope.history().toByteArray());
     }
     var channel = ClientInterceptors.intercept(node.connected(), MetadataUtils.newAttachHeadersInterceptor(headers));
     var options = CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS).withStreamTracerFactory(tracer());

@@ -14,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
@@ -35,6 +36,11 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.function.Executable;
+import tidemark.api.AccessServiceGrpc;
+import tidemark.api.ArchiveServiceGrpc;
+import tidemark.api.ClusterServiceGrpc;
+import tidemark.api.SearchServiceGrpc;
+import tidemark.api.SessionServiceGrpc;
 import tidemark.api.TimelineServiceGrpc;
 
 /** Two nodes on loopback that hand each call to the test, which answers it. */
@@ -96,6 +102,11 @@ final class FakeCluster implements AfterEachCallback {
     }
   }
 
+  static final List<ServiceDescriptor> SERVICES = List.of(
+      AccessServiceGrpc.getServiceDescriptor(), ArchiveServiceGrpc.getServiceDescriptor(),
+      ClusterServiceGrpc.getServiceDescriptor(), SearchServiceGrpc.getServiceDescriptor(),
+      SessionServiceGrpc.getServiceDescriptor(), TimelineServiceGrpc.getServiceDescriptor());
+
   /** The node that says that it leads, or -1. */
   volatile int leader = -1;
   volatile boolean serves = true;
@@ -107,8 +118,12 @@ final class FakeCluster implements AfterEachCallback {
   private final List<TidemarkClient> clients = new ArrayList<>();
 
   private Server start(int node) {
-    var timelines = ServerServiceDefinition.builder(TimelineServiceGrpc.SERVICE_NAME);
-    TimelineServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> add(timelines, method, node));
+    List<ServerServiceDefinition> services = new ArrayList<>();
+    for (ServiceDescriptor described : SERVICES) {
+      var service = ServerServiceDefinition.builder(described.getName());
+      described.getMethods().forEach(method -> add(service, method, node));
+      services.add(service.build());
+    }
     var health = ServerServiceDefinition.builder(Nodes.HEALTH.getServiceName())
         .addMethod(Nodes.HEALTH, ServerCalls.asyncUnaryCall((request, reply) -> {
           healthChecks.incrementAndGet();
@@ -119,7 +134,7 @@ final class FakeCluster implements AfterEachCallback {
     try {
       return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
           .permitKeepAliveTime(5, TimeUnit.SECONDS) // as a node does; gRPC's default would end the client's streams
-          .addService(timelines.build()).addService(health.build()).build().start();
+          .addServices(services).addService(health.build()).build().start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
