@@ -11,6 +11,7 @@ export default defineConfig(
     languageOptions: { globals: Object.fromEntries(globals.map((name) => [name, "readonly"])) },
     rules: { eqeqeq: "error", "max-len": ["error", 120], "max-lines": ["error", 500], "prefer-const": "error" },
   },
+  { files: ["hosts/*.ts"], extends: [typescript.configs.recommended] },
   {
     files: ["src/**/*.ts"],
     extends: [typescript.configs.recommendedTypeChecked],

@@ -3,7 +3,7 @@
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
 import { clientTimeOf, newMessageId } from "./ids.js";
-import { type Count, toCount, toPayload, utf8 } from "./values.js";
+import { type Count, type Loose, toCount, toPayload, utf8 } from "./values.js";
 
 /** A message before it has a SeqId. AppendRequest in timeline.proto has the limits. */
 export interface Draft {
@@ -43,7 +43,7 @@ export interface Appended {
  * Returns the append as every attempt sends it. Nodes check the fields. Only what would end the stream, which all
  * appends share, is refused here.
  */
-export function encode(draft: Draft): pb.FramedAppend {
+export function encode(draft: Loose<Draft>): pb.FramedAppend {
   const messageId = draft.messageId ?? newMessageId();
   const clientTime = draft.clientTime ?? clientTimeOf(messageId);
   const append: pb.FramedAppend = {

@@ -1,12 +1,14 @@
 // The shape of each argument of Client.
 
+import { types } from "node:util";
 import type { Appended, Draft } from "./append.js";
 import * as is from "./checks.js";
-import type * as api from "./client.js";
+import type { Client } from "./client.js";
 import { invalid } from "./failure.js";
 import type { After } from "./follow.js";
 import { messages } from "./generated/schema.js";
-import type { Tls } from "./nodes.js";
+import { isToken, malformedToken, type Tls } from "./nodes.js";
+import type * as api from "./options.js";
 
 const names = is.arrayOf(is.text);
 const attributes = is.recordOf(is.text);
@@ -16,8 +18,11 @@ const bounded = is.shape<{ maxStalenessMs: number }>("a consistency", { maxStale
 /** Session checks the values. */
 const consistency: is.Check = (field, value) => is.isRecord(value) && bounded(field, value);
 
+const endpoints: is.Check = (field, value) => (typeof value === "string" ? is.text : names)(field, value);
+
 export const clientOptions = is.shape<api.ClientOptions>("the options", {
-  endpoints: (field, value) => (typeof value === "string" ? is.text : names)(field, value),
+  endpoints,
+  searchEndpoints: endpoints,
   tls: is.shape<Tls>("the TLS options", { ca: is.content, cert: is.content, key: is.content, serverName: is.text }),
   token: is.must("a string or a function", (value) => typeof value === "string" || typeof value === "function"),
   onRetry: is.callback,
@@ -28,10 +33,19 @@ export const clientOptions = is.shape<api.ClientOptions>("the options", {
 });
 
 const forAppend = { signal, timeoutMs: is.number };
-const forCall = { ...forAppend, ifHistoryOf: is.bytes };
+const forCall = { ...forAppend, ifHistoryOf: is.bytes, token: is.text };
 const forRead = { ...forCall, consistency };
 const forPages = { ...forRead, pageSize: is.number };
-const options = <T>(fields: is.Fields<T>) => is.shape<T>("the options", fields);
+
+function options<T>(fields: is.Fields<T>): is.Check {
+  const check = is.shape<T>("the options", fields);
+  return (field, value) => {
+    check(field, value);
+    // To take a missing token for no option would make the call with the rights of the client. Options are copied, so
+    // an inherited token is missing too.
+    if ("token" in (value as object) && !isToken({ ...(value as api.CallOptions) }.token)) throw malformedToken();
+  };
+}
 
 export const streamOptions = options<api.StreamOptions>({ signal });
 export const appendOptions = options<api.AppendOptions>(forAppend);
@@ -46,7 +60,7 @@ export const messagesOptions = options<api.MessagesOptions>({
 });
 export const changesOptions = options<api.ChangesOptions>({
   signal,
-  after: is.must('the bytes of a position, or "now"', (value) => value === "now" || value instanceof Uint8Array),
+  after: is.must('the bytes of a position, or "now"', (value) => value === "now" || types.isUint8Array(value)),
   prefix: is.text,
   withParticipants: is.flag,
   withDialogs: is.flag,
@@ -66,6 +80,20 @@ export const syncDialogsOptions = options<api.SyncDialogsOptions>({
   withPreviews: is.flag,
 });
 
+/** The check of the request has the types of the conditions. */
+const conditions = Object.keys(messages[".tidemark.v1.SearchRequest"] ?? {}).filter((name) => name !== "query");
+export const searchOptions = options<Omit<api.CallOptions, "ifHistoryOf">>({
+  ...Object.fromEntries(conditions.map((name) => [name, () => {}])),
+  ...forAppend,
+  token: is.text,
+});
+
+/** With "#", it would name a device. */
+export const user: is.Check = (field, value) => {
+  is.name(field, value);
+  if ((value as string).includes("#")) throw invalid(field, 'must not contain "#"');
+};
+
 // A whole Message or Appended is a start too, so their other fields are no mistake.
 const ofAppended: (keyof Appended)[] = ["duplicate", "position", "inboxes"];
 const unused = [...Object.keys(messages[".tidemark.v1.Message"] ?? {}), ...ofAppended];
@@ -82,10 +110,10 @@ export const after: is.Check = (field, value) => {
 export const followOptions = options<api.StreamOptions & { after: After }>({ signal, after });
 
 export const starts: is.Check = (field, value) => {
-  if (!(value instanceof Map)) return is.recordOf(after)(field, value);
+  if (!types.isMap(value)) return is.recordOf(after)(field, value);
   for (const [timeline, start] of value) {
     is.text(`a key of ${field}`, timeline);
-    after(`${field}.${timeline}`, start);
+    after(`${field}.${String(timeline)}`, start);
   }
 };
 
@@ -114,13 +142,13 @@ const ofRevision: is.Fields<api.Revision> = {
 };
 
 export const redaction = is.shape<api.Revision>("a redaction", ofRevision, ["timeline", "seqId"]);
-export const edit = is.shape<Parameters<api.Client["edit"]>[0]>("an edit", { ...ofRevision, ...ofContent }, [
+export const edit = is.shape<Parameters<Client["edit"]>[0]>("an edit", { ...ofRevision, ...ofContent }, [
   "timeline",
   "seqId",
   "payload",
 ]);
 
-export const marks = is.shape<Parameters<api.Client["ack"]>[0]>(
+export const marks = is.shape<Parameters<Client["ack"]>[0]>(
   "the marks",
   { timeline: is.text, reader: is.text, delivered: is.count, read: is.count },
   ["timeline", "reader"],

@@ -25,6 +25,7 @@ export function must(be: string, holds: (value: unknown) => boolean): Check {
 const isText = (value: unknown) => typeof value === "string" && value.isWellFormed();
 
 export const text = must("a string of valid Unicode", isText);
+export const name = must("a string of valid Unicode that is not empty", (value) => isText(value) && value !== "");
 export const flag = must("true or false", (value) => typeof value === "boolean");
 export const number = must("a number", (value) => typeof value === "number");
 export const bytes = must("a Uint8Array", types.isUint8Array);
@@ -33,12 +34,13 @@ export const date = must("a valid Date", (value) => types.isDate(value) && !Numb
 export const array = must("an array", Array.isArray);
 export const callback = must("a function", (value) => typeof value === "function");
 
-const numeric = must("a bigint or a number", (value) => typeof value === "bigint" || typeof value === "number");
+const isNumeric = (value: unknown) => ["bigint", "number", "string"].includes(typeof value);
+const numeric = must("a bigint, a number or a decimal string", isNumeric);
 const record = must("a plain object", isRecord);
 
 export const count: Check = (field, value) => {
   numeric(field, value);
-  toCount(field, value as bigint | number);
+  toCount(field, value as bigint | number | string);
 };
 
 export function arrayOf(item: Check): Check {

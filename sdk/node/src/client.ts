@@ -1,138 +1,40 @@
+import { types } from "node:util";
 import { type Appended, type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import * as is from "./checks.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
-import * as pb from "./generated/timeline.js";
 import { newMessageId } from "./ids.js";
-import { type ConnectOptions, Nodes } from "./nodes.js";
+import type { Method, Reply, Request } from "./methods.js";
+import { Nodes } from "./nodes.js";
+import type {
+  AppendOptions,
+  CallOptions,
+  ChangesOptions,
+  ClientOptions,
+  DialogUpdate,
+  DialogsOptions,
+  Join,
+  ListDialogsOptions,
+  MessagesOptions,
+  PageOptions,
+  ParticipantsChange,
+  ReadOptions,
+  Revision,
+  SearchOptions,
+  StreamOptions,
+  SyncDialogsOptions,
+  TrimTarget,
+  UnreadOptions,
+  UnreadQuery,
+  UpdateDialogsOptions,
+} from "./options.js";
+import * as pb from "./pb.js";
 import { Pending, Pipeline } from "./pipeline.js";
 import { type Consistency, Session } from "./session.js";
 import { trim } from "./trim.js";
-import { call, type Method, type Reply, type Request } from "./unary.js";
-import { type Count, positive, toCount, toPayload } from "./values.js";
-
-export interface ClientOptions extends ConnectOptions {
-  /** That of reads which name none. The default is "linearizable". */
-  consistency?: Consistency;
-  /** The time for a call with all its retries, unless the call has its own. The default is 10 s. */
-  timeoutMs?: number;
-  /** After this time without an answer, the client turns to another node. The default is 3 s. */
-  stallTimeoutMs?: number;
-  /** How many appends are sent and unanswered at most. Others wait in the client. The default is 4,096. */
-  maxInFlight?: number;
-}
-
-export interface StreamOptions {
-  /** Ends the call with the signal's reason, or with OutcomeUnknownError if it may have changed something. */
-  signal?: AbortSignal;
-}
-
-export interface AppendOptions extends StreamOptions {
-  /** For all attempts together. Each page of an iterator has this much time. */
-  timeoutMs?: number;
-}
-
-export interface CallOptions extends AppendOptions {
-  /** A position of an earlier reply. In another history, the call fails with HistoryChangedError. */
-  ifHistoryOf?: Uint8Array;
-}
-
-export interface ReadOptions extends CallOptions {
-  consistency?: Consistency;
-}
-
-export interface PageOptions extends ReadOptions {
-  /** At most 1,000. */
-  pageSize?: number;
-}
-
-export interface MessagesOptions extends PageOptions {
-  /** The first SeqId to yield. By default that is the oldest one, or with `reverse` the newest. */
-  start?: Count;
-  /** Goes from new to old. */
-  reverse?: boolean;
-  /** How many messages to yield at most. */
-  limit?: number;
-}
-
-export interface ChangesOptions extends StreamOptions {
-  /** The position of a batch or a change. By default the feed starts with the first change that is retained. */
-  after?: Uint8Array | "now";
-  prefix?: string;
-  withParticipants?: boolean;
-  /** Adds a change whenever a dialog may have changed, appeared or gone. */
-  withDialogs?: boolean;
-  /** Each message comes with its entries in inboxes. */
-  withInboxes?: boolean;
-}
-
-export interface UnreadOptions extends ReadOptions {
-  /** Only timelines whose ids begin with it count. */
-  prefix?: string;
-}
-
-export interface DialogsOptions extends UnreadOptions, PageOptions {
-  withPreviews?: boolean;
-  withHidden?: boolean;
-}
-
-export interface ListDialogsOptions extends DialogsOptions {
-  /** The `nextPageToken` of the page before. */
-  pageToken?: string;
-}
-
-export interface SyncDialogsOptions extends UnreadOptions {
-  /** That of the last reply that was stored. Without one, all dialogs come. */
-  syncToken?: string;
-  withPreviews?: boolean;
-}
-
-export interface UpdateDialogsOptions extends CallOptions {
-  /** The reply's `failed` has the updates that were refused, and the others are done. */
-  partialSuccess?: boolean;
-}
-
-/** Changes the fields that it has. */
-export type DialogUpdate = pb.DeepPartial<pb.DialogUpdate> & { timeline: string };
-
-/** Can also ask how far the user is in some timelines. */
-export type UnreadQuery = pb.DeepPartial<pb.UnreadQuery> & { user: string };
-
-/** Names a message, and says who revises it. */
-export interface Revision {
-  timeline: string;
-  seqId: Count;
-  sender?: string;
-  /** The id of the revision, by default a new one. */
-  messageId?: string;
-  expectedRevision?: Count;
-}
-
-/** What stays after a trim. */
-export type TrimTarget = { firstSeqId: Count } | { keepMessages: Count };
-
-export type Role = "reader" | "writer" | "moderator";
-
-export interface Join {
-  user: string;
-  /** By default a participant keeps its role, and a new one is a writer. */
-  role?: Role;
-  /** The first SeqId that the user may see: 1 for the whole history. By default it sees only later messages. */
-  firstSeqId?: Count;
-  /** A new participant has read the messages before its join. */
-  markRead?: boolean;
-}
-
-export interface ParticipantsChange {
-  add?: readonly (string | Join)[];
-  remove?: readonly string[];
-  expectedVersion?: Count;
-  /** Delivers every append to the inboxes, whether or not it asks for that. By default the setting stays. */
-  alwaysFanOut?: boolean;
-  /** Is appended in the same step, such as "Bob has left". */
-  message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime">;
-}
+import { call } from "./unary.js";
+import { type Count, type Loose, positive, toCount, toPayload } from "./values.js";
 
 const roles = new Map([
   [undefined, pb.ParticipantRole.PARTICIPANT_ROLE_UNSPECIFIED],
@@ -141,9 +43,10 @@ const roles = new Map([
   ["moderator", pb.ParticipantRole.PARTICIPANT_ROLE_MODERATOR],
 ]);
 
-/** A client of one cluster. Share it within a process, and close it at the end. */
+/** A client of one cluster. Share it within a process. An idle one does not keep the process running. */
 export class Client {
   readonly #nodes: Nodes;
+  readonly #searchServers?: Nodes;
   readonly #session = new Session();
   readonly #appends: Pipeline;
   readonly #consistency: Consistency;
@@ -158,6 +61,10 @@ export class Client {
     this.#consistency = options.consistency ?? "linearizable";
     this.#session.consistency(this.#consistency);
     this.#nodes = new Nodes({ ...options }, this.#stallTimeoutMs);
+    if (is.isGiven(options.searchEndpoints)) {
+      const endpoints = options.searchEndpoints!;
+      this.#searchServers = new Nodes({ ...options, endpoints }, this.#stallTimeoutMs, "searchEndpoints");
+    }
     this.#appends = new Pipeline(this.#nodes, this.#session, maxInFlight, this.#stallTimeoutMs);
   }
 
@@ -165,6 +72,7 @@ export class Client {
   async close(): Promise<void> {
     await this.#appends.close();
     this.#nodes.close();
+    this.#searchServers?.close();
   }
 
   /** The newest position in any reply. `observe` carries it to another client. */
@@ -182,7 +90,7 @@ export class Client {
    * Appends a message once, however often it has to be sent. Appends to one timeline take effect in the order of the
    * calls, whether or not each is awaited. After OutcomeUnknownError, repeat the call with the error's `messageId`.
    */
-  append(draft: Draft, options: AppendOptions = {}): Promise<Appended> {
+  append(draft: Loose<Draft>, options: AppendOptions = {}): Promise<Appended> {
     return new Promise((resolve, reject) => {
       shapes.draft("", draft);
       shapes.appendOptions("", options);
@@ -192,7 +100,7 @@ export class Client {
     });
   }
 
-  /** Calls any unary method of TimelineService with the retries that are safe for it: `call("sync", { reader })`. */
+  /** Calls any unary method of any service with the retries that are safe for it: `call("sync", { reader })`. */
   async call<M extends Method>(method: M, request: Request<M>, options: ReadOptions = {}): Promise<Reply<M>> {
     shapes.readOptions("", options);
     if (method !== "trim") return this.#call(method, request, options);
@@ -205,7 +113,9 @@ export class Client {
   }
 
   #call<M extends Method>(method: M, request: Request<M>, options: ReadOptions): Promise<Reply<M>> {
-    return call(this.#nodes, this.#session, method, request, {
+    const servers = method in pb.SearchServiceService ? this.#searchServers : this.#nodes;
+    if (!servers) throw invalid("searchEndpoints", `must be an option of the client: nodes do not serve ${method}`);
+    return call(servers, this.#session, method, request, {
       ...options,
       consistency: options.consistency ?? this.#consistency,
       timeoutMs: positive("timeoutMs", options.timeoutMs ?? this.#timeoutMs),
@@ -213,7 +123,7 @@ export class Client {
     });
   }
 
-  /** Returns the message with a SeqId or, for a string, with a message id. */
+  /** Returns the message with a SeqId or, for any string, with a message id. */
   async get(timeline: string, message: Count | string, options?: ReadOptions): Promise<pb.Message> {
     is.text("timeline", timeline);
     if (typeof message !== "string") is.count("message", message);
@@ -222,7 +132,7 @@ export class Client {
   }
 
   /** Yields the messages of a timeline, and fetches each page when it is needed. */
-  async *messages(timeline: string, options: MessagesOptions = {}): AsyncGenerator<pb.Message, void> {
+  async *messages(timeline: string, options: Loose<MessagesOptions> = {}): AsyncGenerator<pb.Message, void> {
     is.text("timeline", timeline);
     shapes.messagesOptions("", options);
     const { reverse = false } = options;
@@ -264,12 +174,12 @@ export class Client {
 
   /** Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes. */
   tail(
-    timelines: Readonly<Record<string, After>> | Map<string, After>,
+    timelines: Readonly<Record<string, Loose<After>>> | Map<string, Loose<After>>,
     options: StreamOptions = {},
   ): AsyncGenerator<TailEvent, void> {
     shapes.starts("timelines", timelines);
     shapes.streamOptions("", options);
-    const starts = timelines instanceof Map ? [...timelines] : Object.entries(timelines);
+    const starts = types.isMap(timelines) ? [...timelines] : Object.entries(timelines);
     return tail(this.#nodes, this.#session, starts, options.signal);
   }
 
@@ -279,7 +189,10 @@ export class Client {
    * To go on in another process, pass the `seqId` and `digest` of the last message as `after`. The digest reveals a
    * restored cluster, which then throws DivergedError. "now" is the moment at which the iteration starts.
    */
-  async *follow(timeline: string, options: StreamOptions & { after?: After } = {}): AsyncGenerator<pb.Message, void> {
+  async *follow(
+    timeline: string,
+    options: StreamOptions & { after?: Loose<After> } = {},
+  ): AsyncGenerator<pb.Message, void> {
     is.text("timeline", timeline);
     shapes.followOptions("", options);
     for await (const event of tail(this.#nodes, this.#session, [[timeline, options.after ?? 0]], options.signal)) {
@@ -303,7 +216,7 @@ export class Client {
 
   /** Replaces the type, payload and attributes of a message. */
   async edit(
-    edit: Revision & Pick<Draft, "payload" | "type" | "attributes">,
+    edit: Loose<Revision> & Pick<Draft, "payload" | "type" | "attributes">,
     options?: CallOptions,
   ): Promise<pb.ReviseResponse> {
     shapes.edit("", edit);
@@ -312,7 +225,7 @@ export class Client {
   }
 
   /** Removes the content of a message for good. */
-  async redact(message: Revision, options?: CallOptions): Promise<pb.ReviseResponse> {
+  async redact(message: Loose<Revision>, options?: CallOptions): Promise<pb.ReviseResponse> {
     shapes.redaction("", message);
     return this.#write("revise", { ...revisionOf(message), redact: true }, options);
   }
@@ -321,7 +234,7 @@ export class Client {
    * Removes the entries before `firstSeqId`, or all but the newest `keepMessages` messages. It makes as many calls as
    * that takes, each with the whole timeout. After OutcomeUnknownError a part may be gone: repeat it.
    */
-  async trim(timeline: string, to: TrimTarget, options: CallOptions = {}): Promise<pb.TrimResponse> {
+  async trim(timeline: string, to: Loose<TrimTarget>, options: CallOptions = {}): Promise<pb.TrimResponse> {
     is.text("timeline", timeline);
     shapes.trimTarget("", to);
     return trim({ timeline, ...to }, (step) => this.#write("trim", step, options));
@@ -329,7 +242,7 @@ export class Client {
 
   /** Moves the reader's marks forward to these SeqIds. */
   async ack(
-    marks: { timeline: string; reader: string; delivered?: Count; read?: Count },
+    marks: { timeline: string; reader: string; delivered?: Loose<Count>; read?: Loose<Count> },
     options?: CallOptions,
   ): Promise<pb.Cursor> {
     shapes.marks("", marks);
@@ -348,7 +261,7 @@ export class Client {
   /** Adds, changes and removes up to 1,000 users, all or none. */
   async setParticipants(
     timeline: string,
-    change: ParticipantsChange,
+    change: Loose<ParticipantsChange>,
     options?: CallOptions,
   ): Promise<pb.SetParticipantsResponse> {
     is.text("timeline", timeline);
@@ -423,9 +336,37 @@ export class Client {
     const queries = users.map((user) => (typeof user === "string" ? { user } : user));
     return (await this.#call("getUnread", { users: queries, prefix }, rest)).users;
   }
+
+  /** Returns who the cluster takes the caller for. With a user's `token`, it checks that the token is still good. */
+  async whoAmI(options: CallOptions = {}): Promise<pb.WhoAmIResponse> {
+    shapes.callOptions("", options);
+    return this.#call("whoAmI", {}, options);
+  }
+
+  /** Returns one page of hits from a search server. With a user's `token`, it finds only what that user may read. */
+  async search(query: string, options: SearchOptions = {}): Promise<pb.SearchResponse> {
+    is.text("query", query);
+    shapes.searchOptions("", options);
+    const { signal, timeoutMs, token, ...conditions } = options;
+    const rest = is.isGiven(token) ? { signal, timeoutMs, token } : { signal, timeoutMs };
+    return this.#call("search", { ...conditions, query }, rest);
+  }
+
+  /** Signs one device of a user out for good. The user's other devices go on. It needs the verb sign-out. */
+  async signOut(user: string, device: string, options?: CallOptions): Promise<pb.ChangeAccessResponse> {
+    shapes.user("user", user);
+    is.name("device", device);
+    return this.#write("changeAccess", { revokePrincipal: `${user}#${device}` }, options);
+  }
+
+  /** Refuses all tokens that a user has now, on all devices. Later ones work. It needs the verb sign-out. */
+  async signOutEverywhere(user: string, options?: CallOptions): Promise<pb.ChangeAccessResponse> {
+    shapes.user("user", user);
+    return this.#write("changeAccess", { revokePrincipal: user }, options);
+  }
 }
 
-function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Revision): Request<"revise"> {
+function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Loose<Revision>): Request<"revise"> {
   return {
     timeline,
     seqId: toCount("seqId", seqId),
@@ -435,7 +376,7 @@ function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Re
   };
 }
 
-function joinOf({ user, role, firstSeqId, markRead }: Join): pb.DeepPartial<pb.Join> {
+function joinOf({ user, role, firstSeqId, markRead }: Loose<Join>): pb.DeepPartial<pb.Join> {
   if (!roles.has(role)) throw invalid("role", `must be "reader", "writer" or "moderator", not ${role}`);
   return { user, role: roles.get(role), firstSeqId: toCount("firstSeqId", firstSeqId), markRead };
 }

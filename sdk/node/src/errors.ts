@@ -1,5 +1,10 @@
 // The errors of the client: a class for each reason of docs/errors.md that a backend can meet.
 
+/** As that of ES2022, which a project with an older `lib` does not have. */
+interface ErrorOptions {
+  cause?: unknown;
+}
+
 /** A call has failed. It changed nothing, unless this is an OutcomeUnknownError. */
 export class TidemarkError extends Error {
   /** One of docs/errors.md, or empty if the error comes from gRPC or from the client itself. */

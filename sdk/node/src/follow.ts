@@ -4,9 +4,10 @@ import type { ClientReadableStream, Metadata } from "@grpc/grpc-js";
 import { HistoryChangedError, type TidemarkError, UnavailableError } from "./errors.js";
 import { Failure, fromItem, fromRpc, invalid, silence } from "./failure.js";
 import * as pb from "./generated/timeline.js";
+import { withJson } from "./json.js";
 import { Backoff, type Node, type Nodes, onAbort, throwIfAborted } from "./nodes.js";
 import type { Session } from "./session.js";
-import { type Count, toCount } from "./values.js";
+import { type Count, type Loose, toCount } from "./values.js";
 
 const heartbeatMs = 2000;
 const subscriptionsPerRequest = 1024;
@@ -58,7 +59,7 @@ async function* resume<R extends { stalenessMillis: bigint }, T>(
         clearTimeout(timer);
         for (const item of take(node, response)) {
           throwIfAborted(signals);
-          yield item;
+          yield withJson(item);
         }
         await nodes.checkFresh(node, response.stalenessMillis, signals);
         timer = setTimeout(giveUp, maxSilenceMs);
@@ -105,7 +106,7 @@ class Subscription {
 
   constructor(
     private readonly timeline: string,
-    after: After,
+    after: Loose<After>,
   ) {
     if (typeof after === "object") {
       this.seqId = toCount("after.seqId", after.seqId);
@@ -163,7 +164,7 @@ class Subscription {
 export async function* tail(
   nodes: Nodes,
   session: Session,
-  timelines: readonly (readonly [string, After])[],
+  timelines: readonly (readonly [string, Loose<After>])[],
   signal: AbortSignal | undefined,
 ): AsyncGenerator<TailEvent, void> {
   if (timelines.length < 1 || timelines.length > 100_000) throw invalid("timelines", "must be 1 to 100000");

@@ -1,14 +1,15 @@
 // The Node.js SDK of Tidemark. `pb` has the generated messages and stubs.
 
 export type { Appended, Draft } from "./append.js";
-export * from "./client.js";
+export { Client } from "./client.js";
 export * from "./errors.js";
 export type { After, TailEvent } from "./follow.js";
-export * as pb from "./generated/timeline.js";
 export { newMessageId } from "./ids.js";
+export type { Method, Reply, Request } from "./methods.js";
 export type { Tls } from "./nodes.js";
+export * from "./options.js";
+export * as pb from "./pb.js";
 export { salted } from "./salt.js";
 export type { Consistency } from "./session.js";
-export type { Method, Reply, Request } from "./unary.js";
-export type { Count } from "./values.js";
+export type { Count, Loose } from "./values.js";
 export { type RequestHeaders, WebhookVerifier } from "./webhook.js";

@@ -177,14 +177,16 @@ export class Nodes {
   constructor(
     private readonly options: ConnectOptions,
     stallTimeoutMs: number,
+    /** The option that has the endpoints, for errors. */
+    option = "endpoints",
   ) {
     const { endpoints = [], tls, token } = options;
     const given = typeof endpoints === "string" ? endpoints.split(",") : endpoints;
     const addresses = [...new Set(given.map((address) => address.trim()))];
     if (addresses.length === 0 || !addresses.every((address) => /^[^\s/]+:\d+$/.test(address))) {
-      throw invalid("endpoints", `must be one or more of HOST:PORT, not ${JSON.stringify(endpoints)}`);
+      throw invalid(option, `must be one or more of HOST:PORT, not ${JSON.stringify(endpoints)}`);
     }
-    if (token !== undefined && !tls) throw invalid("token", "needs tls: a token is never sent without encryption");
+    this.checkTls(token);
     if (tls && !tls.cert !== !tls.key) throw invalid("tls", "must have both cert and key, or neither");
     const credentials = tls
       ? grpc.credentials.createSsl(pem("ca", tls.ca), pem("key", tls.key), pem("cert", tls.cert))
@@ -196,6 +198,12 @@ export class Nodes {
       this.all.splice(Math.floor(Math.random() * (this.all.length + 1)), 0, this.dial(address));
     }
     setMaxListeners(0, this.closed);
+  }
+
+  checkTls(token: ConnectOptions["token"]): void {
+    if (token !== undefined && !this.options.tls) {
+      throw invalid("token", "needs tls: a token is never sent without encryption");
+    }
   }
 
   /** Returns the node whose last failure is longest ago. The caller releases it. */
@@ -267,10 +275,9 @@ export class Nodes {
   }
 
   /** Connects to the node, and returns the metadata for one attempt or stream. */
-  async prepare(node: Node, ms: number, signals: Signals): Promise<grpc.Metadata> {
+  async prepare(node: Node, ms: number, signals: Signals, source = this.options.token): Promise<grpc.Metadata> {
     await node.connect(ms, signals);
     const metadata = new grpc.Metadata();
-    const source = this.options.token;
     if (source !== undefined) {
       const answer = await within(ms, signals, tokenOf(source));
       if (answer === undefined) throw new TokenFailure(new UnavailableError("the token source did not answer"));
@@ -292,10 +299,19 @@ async function tokenOf(source: NonNullable<ConnectOptions["token"]>): Promise<st
   } catch (cause) {
     throw new TokenFailure(new UnauthenticatedError(`the token source failed: ${String(cause)}`, { cause }));
   }
-  if (typeof token !== "string" || !/^[!-~]+$/.test(token)) {
-    throw new Failure("final", new UnauthenticatedError("the token must be ASCII text without spaces"));
-  }
+  if (!isToken(token)) throw new Failure("final", malformedToken());
   return token;
+}
+
+/** Nodes refuse a longer token, and one far beyond it could end the connection that all calls share. */
+const maxTokenBytes = 16 << 10;
+
+export function isToken(token: unknown): token is string {
+  return typeof token === "string" && token.length <= maxTokenBytes && /^[!-~]+$/.test(token);
+}
+
+export function malformedToken(): UnauthenticatedError {
+  return new UnauthenticatedError(`the token must be ASCII text without spaces, of 1 to ${maxTokenBytes} bytes`);
 }
 
 function pem(name: string, content: string | Buffer | undefined): Buffer | null {

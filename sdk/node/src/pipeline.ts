@@ -10,6 +10,7 @@ import { type Appended, sizeOf, toRequest } from "./append.js";
 import { ClosedError, InvalidArgumentError, OverloadedError, UnavailableError } from "./errors.js";
 import { Failure, fromItem, fromRpc, silence, timedOut, unknownOutcome } from "./failure.js";
 import * as pb from "./generated/timeline.js";
+import { withJson } from "./json.js";
 import { Backoff, type Node, type Nodes, onAbort } from "./nodes.js";
 import type { Session } from "./session.js";
 
@@ -18,6 +19,10 @@ const frameBytes = 64 << 10;
 const frameAppends = 512;
 // One timer checks all deadlines and signals at this interval, which is cheaper than a timer for each append.
 const tickMs = 50;
+// An open stream keeps the process running, so one without appends is ended after this many ticks.
+const maxIdleTicks = 5;
+// How long a node may take to end its side of such a stream.
+const lingerMs = 1000;
 
 /** An append without an outcome. */
 export class Pending {
@@ -39,7 +44,7 @@ export class Pending {
     const messageId = this.append.messageId.toString();
     const serverTime = new Date(Number(outcome.serverTime / 1_000_000n));
     this.done = true;
-    this.resolve({ timeline, messageId, seqId, duplicate, digest, position, inboxes, serverTime });
+    this.resolve(withJson({ timeline, messageId, seqId, duplicate, digest, position, inboxes, serverTime }));
   }
 
   /** Ends the append with the error, or as unknown if it may have been applied. */
@@ -61,6 +66,9 @@ class Stream {
   busy = false;
   silentTicks = 0;
   stalled = false;
+  idleTicks = 0;
+  /** Has `serve` end the stream, which must have no appends. */
+  retire = () => {};
 }
 
 export class Pipeline {
@@ -87,6 +95,7 @@ export class Pipeline {
   submit(pending: Pending): void {
     if (this.closing) throw new ClosedError("the client is closed");
     this.unsent.add(pending);
+    this.stream.idleTicks = 0;
     this.timer ??= setInterval(() => this.tick(), tickMs);
     if (this.running) this.sendSoon(this.stream);
     else void this.run();
@@ -116,10 +125,12 @@ export class Pipeline {
       this.stream.stalled = true;
       this.stream.call?.cancel();
     }
-    if (this.owed.size + this.unsent.size === 0) {
-      clearInterval(this.timer);
-      this.timer = undefined;
-    }
+    if (this.owed.size + this.unsent.size > 0) return;
+    if (this.running && ++this.stream.idleTicks < maxIdleTicks) return;
+    // A stream that is still being opened ends at a later tick.
+    if (this.running) return this.stream.retire();
+    clearInterval(this.timer);
+    this.timer = undefined;
   }
 
   /** Opens one stream after another while there are appends to send. */
@@ -131,6 +142,10 @@ export class Pipeline {
       const node = this.nodes.choose();
       const stream = (this.stream = new Stream());
       const failure = await this.serve(node, stream);
+      if (!failure) {
+        backoff = new Backoff();
+        continue;
+      }
       this.takeBack(stream, failure);
       if (this.nodes.closed.aborted) break;
       if (failure.verdict === "final") {
@@ -158,8 +173,8 @@ export class Pipeline {
     this.owed.clear();
   }
 
-  /** Runs one stream, and returns why it has ended. */
-  private async serve(node: Node, stream: Stream): Promise<Failure> {
+  /** Runs one stream, and returns why it has ended, or nothing if it was idle. */
+  private async serve(node: Node, stream: Stream): Promise<Failure | undefined> {
     let stop = () => {};
     try {
       const metadata = await this.nodes.prepare(node, this.stallTimeoutMs, [this.nodes.closed]);
@@ -172,8 +187,15 @@ export class Pipeline {
         stream.framed = header.get(framesKey).includes("1");
       });
       this.sendSoon(stream);
-      for await (const response of call as AsyncIterable<pb.AppendStreamResponse>) this.settle(node, stream, response);
-      return new Failure("unknown", new UnavailableError(`${node.address}: the stream has ended`));
+      const idle = new Promise<void>((resolve) => (stream.retire = resolve));
+      if (await Promise.race([this.receive(node, stream, call), idle])) {
+        return new Failure("unknown", new UnavailableError(`${node.address}: the stream has ended`));
+      }
+      // A node counts a cancelled stream as a failure. The next stream does not wait for the end of this one.
+      stream.call = undefined;
+      call.end();
+      setTimeout(() => call.cancel(), lingerMs).unref();
+      return undefined;
     } catch (thrown) {
       if (stream.stalled) return silence(node.address, `no answer for ${this.stallTimeoutMs} ms`);
       return fromRpc(node.address, thrown);
@@ -183,6 +205,14 @@ export class Pipeline {
       stream.call = undefined;
       node.release();
     }
+  }
+
+  /** Settles the answers of a stream until the node ends it. */
+  private async receive(node: Node, stream: Stream, answers: AsyncIterable<pb.AppendStreamResponse>): Promise<true> {
+    for await (const response of answers) {
+      if (stream.call) this.settle(node, stream, response);
+    }
+    return true;
   }
 
   /** Sends after the callers that are about to append too, mostly those that the last answers have woken. */

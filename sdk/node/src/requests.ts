@@ -1,4 +1,4 @@
-// Checks a request of `call` against timeline.proto.
+// Checks a request of `call` against the .proto files.
 
 import * as is from "./checks.js";
 import { invalid } from "./failure.js";
@@ -25,7 +25,10 @@ const checks = new Map<string, is.Check>([
   ["uint32", integer(32, false)],
   ["int64", integer(64, true)],
   ["sfixed64", integer(64, true)],
+  ["sint64", integer(64, true)],
   ["uint64", integer(64, false)],
+  ["fixed64", integer(64, false)],
+  ["double", is.number],
   [".google.protobuf.Timestamp", is.date],
 ]);
 

@@ -1,5 +1,6 @@
 // The newest position that a client has seen, and the consistency of its reads.
 
+import { types } from "node:util";
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
 
@@ -54,7 +55,7 @@ export class Session {
   }
 
   consistency(wanted: Consistency): pb.Consistency {
-    if (wanted instanceof Uint8Array) return { session: { position: Buffer.from(wanted) } };
+    if (types.isUint8Array(wanted)) return { session: { position: Buffer.from(wanted) } };
     if (wanted === "linearizable" || (wanted === "session" && this.blind)) return { linearizable: {} };
     if (wanted === "session") return { session: { position: this.lost ?? this.position } };
     if (wanted === "local") return { local: {} };

@@ -2,6 +2,7 @@
 
 import { OutcomeUnknownError } from "./errors.js";
 import * as pb from "./generated/timeline.js";
+import { withJson } from "./json.js";
 import { checkRequest } from "./requests.js";
 
 /** Repeats `step` until the trim is complete. It returns the last reply, with the sum of `trimmed`. */
@@ -25,5 +26,5 @@ export async function trim(
     }
     trimmed += reply.trimmed;
   }
-  return { ...reply, trimmed };
+  return withJson({ ...reply, trimmed });
 }

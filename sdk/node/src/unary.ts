@@ -2,47 +2,18 @@
 
 import { HistoryChangedError, OverloadedError } from "./errors.js";
 import { Failure, invalid, timedOut, unknownOutcome } from "./failure.js";
-import * as pb from "./generated/timeline.js";
 import { clientTimeOf } from "./ids.js";
+import { withJson } from "./json.js";
+import { isRepeatable, type Method, type Reply, type Request, service, type Traits, writes } from "./methods.js";
 import { Backoff, type Nodes, type Signals, throwIfAborted } from "./nodes.js";
+import * as pb from "./pb.js";
 import { checkRequest } from "./requests.js";
 import type { Consistency, Session } from "./session.js";
-
-type Service = typeof pb.TimelineServiceService;
-/** The unary methods of TimelineService. */
-export type Method = { [M in keyof Service]: Service[M]["responseStream"] extends false ? M : never }[keyof Service];
-export type Request<M extends Method> = pb.DeepPartial<ReturnType<Service[M]["requestDeserialize"]>>;
-export type Reply<M extends Method> = ReturnType<Service[M]["responseDeserialize"]>;
-
-/** The fields of any request that decide how it is retried. */
-interface Traits {
-  consistency?: pb.Consistency;
-  ack?: unknown;
-  acks?: unknown[];
-  rewind?: boolean;
-  expectedVersion?: bigint;
-  dryRun?: boolean;
-  messageId?: string;
-  message?: pb.AppendRequest;
-}
 
 function appendsOf(method: Method, request: Traits): pb.AppendRequest[] {
   if (method === "append") return [request as pb.AppendRequest];
   if (method === "appendBatch") return (request as pb.AppendBatchRequest).items;
   return request.message ? [request.message] : [];
-}
-
-function writes(method: Method, request: Traits): boolean {
-  if (method === "read") return request.ack !== undefined;
-  if (method === "sync") return Boolean(request.acks?.length);
-  return !request.dryRun && !/^(get|list|verify|explain|findUser|syncDialogs)/.test(method);
-}
-
-/** Whether a write may be sent again although an earlier attempt may have been applied. */
-function isRepeatable(method: Method, request: Traits): boolean {
-  // The error of an item in a repeated batch would hide that the first attempt may have applied that item.
-  if (method === "deleteTimeline" || method === "appendBatch" || request.rewind) return false;
-  return request.expectedVersion === undefined || request.message !== undefined;
 }
 
 export interface Settings {
@@ -51,12 +22,14 @@ export interface Settings {
   consistency: Consistency;
   ifHistoryOf?: Uint8Array;
   signal?: AbortSignal;
+  /** Replaces the token of the client. */
+  token?: string;
 }
 
 /** Completes and encodes a request, once for all attempts. */
 function encode<M extends Method>(method: M, partial: Request<M>, consistency: pb.Consistency): [Traits, Buffer] {
-  if (pb.TimelineServiceService[method]?.responseStream !== false) {
-    throw invalid("method", `must be a unary method of TimelineService, not ${method}`);
+  if (service[method]?.responseStream !== false) {
+    throw invalid("method", `must be a unary method of a service, not ${method}`);
   }
   const name = `${method.charAt(0).toUpperCase()}${method.slice(1)}Request`;
   checkRequest(name, partial);
@@ -84,7 +57,8 @@ export async function call<M extends Method>(
   settings: Settings,
 ): Promise<Reply<M>> {
   const [request, body] = encode(method, partial, session.consistency(settings.consistency));
-  const { path, responseDeserialize } = pb.TimelineServiceService[method];
+  nodes.checkTls(settings.token);
+  const { path, responseDeserialize } = service[method];
   const repeatable = isRepeatable(method, request);
   const unknown = (cause: unknown) => unknownOutcome(method, request.message ?? request, cause);
   const signals = [settings.signal, nodes.closed];
@@ -101,13 +75,14 @@ export async function call<M extends Method>(
     const patience = repeatable ? Math.min(settings.stallTimeoutMs * 2 ** timeouts, share) : left;
     const end = performance.now() + patience;
     try {
-      const metadata = await nodes.prepare(node, patience, signals);
+      const metadata = await nodes.prepare(node, patience, signals, settings.token);
       if (signals.some((signal) => signal?.aborted)) break;
       if (settings.ifHistoryOf?.length) metadata.set("tidemark-if-history-of-bin", Buffer.from(settings.ifHistoryOf));
       const reply = responseDeserialize(await node.request(path, body, metadata, end - performance.now(), signals));
-      session.observe(reply.position);
-      nodes.answered(node, "stalenessMillis" in reply ? reply.stalenessMillis : 0n);
-      return reply as Reply<M>;
+      const { position, stalenessMillis = 0n } = reply as { position?: Buffer; stalenessMillis?: bigint };
+      if (position) session.observe(position);
+      nodes.answered(node, stalenessMillis);
+      return withJson(reply) as Reply<M>;
     } catch (failure) {
       if (!(failure instanceof Failure)) throw failure;
       if (failure.verdict === "final") {

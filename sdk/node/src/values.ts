@@ -1,17 +1,31 @@
 // Checks of the values that callers pass.
 
+import { types } from "node:util";
 import { invalid } from "./failure.js";
 
 /** A SeqId, a version or a revision. Results have a bigint, because they may exceed 53 bits. */
 export type Count = bigint | number;
 
-export function toCount(field: string, value: Count): bigint;
-export function toCount(field: string, value: Count | undefined): bigint | undefined;
-export function toCount(field: string, value: Count | undefined): bigint | undefined {
+/** An argument T in which each Count may also be a decimal string, as in JSON. Every T is one. */
+export type Loose<T> = T | WithStrings<T>;
+
+type WithStrings<T> = T extends bigint
+  ? string
+  : T extends Date | Uint8Array | AbortSignal
+    ? T
+    : T extends object
+      ? { [K in keyof T]: T[K] | WithStrings<T[K]> }
+      : T;
+
+export function toCount(field: string, value: Count | string): bigint;
+export function toCount(field: string, value: Count | string | undefined): bigint | undefined;
+export function toCount(field: string, value: Count | string | undefined): bigint | undefined {
   if (value === undefined) return undefined;
-  const whole = typeof value === "bigint" || Number.isSafeInteger(value);
-  if (!whole || value < 0 || value >= 2n ** 64n) {
-    throw invalid(field, `must be a whole number that is not negative, not ${value}`);
+  const isDecimal = typeof value === "string" && /^\d{1,20}$/.test(value);
+  const whole = isDecimal || typeof value === "bigint" || Number.isSafeInteger(value);
+  if (!whole || BigInt(value) < 0n || BigInt(value) >= 2n ** 64n) {
+    const shown = typeof value === "string" ? JSON.stringify(value) : value;
+    throw invalid(field, `must be a whole number that is not negative, not ${shown}`);
   }
   return BigInt(value);
 }
@@ -32,7 +46,7 @@ export function utf8(field: string, text: string): Buffer {
 
 /** Returns a copy, so that each attempt sends the same bytes even if the caller reuses its own. */
 export function toPayload(payload: Uint8Array | string): Buffer {
-  if (payload instanceof Uint8Array) return Buffer.from(payload);
+  if (types.isUint8Array(payload)) return Buffer.from(payload);
   if (typeof payload !== "string") throw invalid("payload", "must be a string or a Uint8Array");
   return utf8("payload", payload);
 }

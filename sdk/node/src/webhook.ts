@@ -1,5 +1,6 @@
 // Verifies the requests of a hook server or a gateway, which are signed by the Standard Webhooks specification.
 
+import { types } from "node:util";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
 import { WebhookError } from "./errors.js";
 import { invalid } from "./failure.js";
@@ -22,7 +23,7 @@ export class WebhookVerifier {
    * the secrets has signed the request, within five minutes of now.
    */
   verify(body: Uint8Array | string, headers: RequestHeaders): Record<string, unknown> {
-    if (typeof body !== "string" && !(body instanceof Uint8Array)) {
+    if (typeof body !== "string" && !types.isUint8Array(body)) {
       throw invalid("body", "must be the bytes of the request, not what a body parser has made of them");
     }
     const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers);

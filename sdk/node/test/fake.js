@@ -3,7 +3,8 @@
 import { promisify } from "node:util";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import * as grpc from "@grpc/grpc-js";
-import { Client, pb } from "../dist/index.js";
+import { Client } from "../dist/index.js";
+import { service } from "../dist/methods.js";
 
 /**
  * Serves on two ports, or with `ports: 1` as a balancer does. The n-th call gets the n-th handler, and later calls the
@@ -17,7 +18,6 @@ export async function start(t, handlers, { ports = 2, ...options } = {}) {
     calls.push(call);
     handlers[Math.min(calls.length, handlers.length) - 1](call, fail, (value) => reply(null, value));
   };
-  const service = pb.TimelineServiceService;
   server.addService(service, Object.fromEntries(Object.keys(service).map((method) => [method, serve])));
   const health = { serves: true, checks: 0 };
   const same = (bytes) => bytes;
@@ -34,7 +34,7 @@ export async function start(t, handlers, { ports = 2, ...options } = {}) {
     await client.close();
     server.forceShutdown();
   });
-  return { client, calls, server, health };
+  return { client, calls, server, health, endpoints };
 }
 
 function encode(...fields) {

@@ -65,6 +65,10 @@ test("each method refuses an unknown option", async (t) => {
     listDialogs: ["bob"],
     syncDialogs: ["bob"],
     getUnread: [["bob"]],
+    whoAmI: [],
+    search: ["tide"],
+    signOut: ["bob", "phone"],
+    signOutEverywhere: ["bob"],
   };
   const withoutOptions = ["constructor", "close", "position", "observe"];
   const all = Object.getOwnPropertyNames(Client.prototype);
@@ -105,9 +109,23 @@ test("a wrong type is refused at any depth", (t) =>
     ["position", "observe", [2]],
   ]));
 
+test("a call is refused if it would have another caller, server or target than meant", (t) =>
+  refuses(t, [
+    ["token", "whoAmI", { token: "without-tls" }],
+    ["token", "append", draft, { token: "of-a-user" }],
+    ["token", "follow", timeline, { token: "of-a-user" }],
+    ["token", "changes", { token: "of-a-user" }],
+    ["searchEndpoints", "search", "tide"],
+    ["device", "signOut", "bob"],
+    ["device", "signOut", "bob", ""],
+    ["user", "signOutEverywhere", "bob#phone"],
+    ["method", "call", "backup", {}],
+  ]));
+
 test("the client refuses unknown options and wrong types", () => {
   for (const [field, options] of [
     ["timeout", { timeout: 5 }],
+    ["searchEndpoints", { searchEndpoints: "https://search:7407" }],
     ["tls.CA", { tls: { CA: "-----BEGIN" } }],
     ["tls", { tls: "ca.pem" }],
     ["onRetry", { onRetry: console }],

@@ -1,0 +1,139 @@
+// The options and other arguments of Client.
+
+import type { Draft } from "./append.js";
+import type { ConnectOptions } from "./nodes.js";
+import type * as pb from "./pb.js";
+import type { Consistency } from "./session.js";
+import type { Count } from "./values.js";
+
+export interface ClientOptions extends ConnectOptions {
+  /** The HOST:PORT of search servers that index the same timelines. They get the same `tls` and `token`. */
+  searchEndpoints?: string | readonly string[];
+  /** That of reads which name none. The default is "linearizable". */
+  consistency?: Consistency;
+  /** The time for a call with all its retries, unless the call has its own. The default is 10 s. */
+  timeoutMs?: number;
+  /** After this time without an answer, the client turns to another node. The default is 3 s. */
+  stallTimeoutMs?: number;
+  /** How many appends are sent and unanswered at most. Others wait in the client. The default is 4,096. */
+  maxInFlight?: number;
+}
+
+export interface StreamOptions {
+  /** Ends the call with the signal's reason, or with OutcomeUnknownError if it may have changed something. */
+  signal?: AbortSignal;
+}
+
+export interface AppendOptions extends StreamOptions {
+  /** For all attempts together. Each page of an iterator has this much time. */
+  timeoutMs?: number;
+}
+
+export interface CallOptions extends AppendOptions {
+  /** A position of an earlier reply. In another history, the call fails with HistoryChangedError. */
+  ifHistoryOf?: Uint8Array;
+  /**
+   * Signs this call alone in with another key or token, such as that of a user. It needs `tls`. An empty or undefined
+   * one fails with UnauthenticatedError, so a caller without a token never gets the rights of the client.
+   */
+  token?: string;
+}
+
+export interface ReadOptions extends CallOptions {
+  consistency?: Consistency;
+}
+
+export interface PageOptions extends ReadOptions {
+  /** At most 1,000. */
+  pageSize?: number;
+}
+
+export interface MessagesOptions extends PageOptions {
+  /** The first SeqId to yield. By default that is the oldest one, or with `reverse` the newest. */
+  start?: Count;
+  /** Goes from new to old. */
+  reverse?: boolean;
+  /** How many messages to yield at most. */
+  limit?: number;
+}
+
+export interface ChangesOptions extends StreamOptions {
+  /** The position of a batch or a change. By default the feed starts with the first change that is retained. */
+  after?: Uint8Array | "now";
+  prefix?: string;
+  withParticipants?: boolean;
+  /** Adds a change whenever a dialog may have changed, appeared or gone. */
+  withDialogs?: boolean;
+  /** Each message comes with its entries in inboxes. */
+  withInboxes?: boolean;
+}
+
+export interface UnreadOptions extends ReadOptions {
+  /** Only timelines whose ids begin with it count. */
+  prefix?: string;
+}
+
+export interface DialogsOptions extends UnreadOptions, PageOptions {
+  withPreviews?: boolean;
+  withHidden?: boolean;
+}
+
+export interface ListDialogsOptions extends DialogsOptions {
+  /** The `nextPageToken` of the page before. */
+  pageToken?: string;
+}
+
+export interface SyncDialogsOptions extends UnreadOptions {
+  /** That of the last reply that was stored. Without one, all dialogs come. */
+  syncToken?: string;
+  withPreviews?: boolean;
+}
+
+export interface UpdateDialogsOptions extends CallOptions {
+  /** The reply's `failed` has the updates that were refused, and the others are done. */
+  partialSuccess?: boolean;
+}
+
+/** Changes the fields that it has. */
+export type DialogUpdate = pb.DeepPartial<pb.DialogUpdate> & { timeline: string };
+
+/** Can also ask how far the user is in some timelines. */
+export type UnreadQuery = pb.DeepPartial<pb.UnreadQuery> & { user: string };
+
+/** Names a message, and says who revises it. */
+export interface Revision {
+  timeline: string;
+  seqId: Count;
+  sender?: string;
+  /** The id of the revision, by default a new one. */
+  messageId?: string;
+  expectedRevision?: Count;
+}
+
+/** What stays after a trim. */
+export type TrimTarget = { firstSeqId: Count } | { keepMessages: Count };
+
+export type Role = "reader" | "writer" | "moderator";
+
+export interface Join {
+  user: string;
+  /** By default a participant keeps its role, and a new one is a writer. */
+  role?: Role;
+  /** The first SeqId that the user may see: 1 for the whole history. By default it sees only later messages. */
+  firstSeqId?: Count;
+  /** A new participant has read the messages before its join. */
+  markRead?: boolean;
+}
+
+export interface ParticipantsChange {
+  add?: readonly (string | Join)[];
+  remove?: readonly string[];
+  expectedVersion?: Count;
+  /** Delivers every append to the inboxes, whether or not it asks for that. By default the setting stays. */
+  alwaysFanOut?: boolean;
+  /** Is appended in the same step, such as "Bob has left". */
+  message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime">;
+}
+
+/** The conditions of a search besides its query, as in search.proto, and the options of the call. */
+export type SearchOptions = Omit<pb.DeepPartial<pb.SearchRequest>, "query"> & Omit<CallOptions, "ifHistoryOf">;
