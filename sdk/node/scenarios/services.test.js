@@ -66,6 +66,7 @@ before(async () => {
   await admin.call("changeAccess", { createKey: { name: "backend", principal: "backend", hash } });
   for (const grant of [
     { subject: "backend", verbs: ["read", "append", "append-as", "recipients"], scope: "conv/" },
+    { subject: "backend", verbs: ["sign-out", "erase-user"], scope: "user:" },
     { subject: "role:everyone", verbs: ["read"], scope: "conv/", participants: true },
   ]) {
     await admin.call("changeAccess", { grant });
@@ -127,9 +128,19 @@ test("a search with a user's token finds only what that user may read", async ()
 });
 
 test("a device is signed out, and then its user", async () => {
-  await admin.signOut("user:bob", "phone");
+  await backend.signOut("user:bob", "phone");
   await assert.rejects(backend.whoAmI({ token: tokenOf("bob", "phone") }), UnauthenticatedError);
   assert.deepEqual((await backend.whoAmI({ token: tokenOf("bob", "laptop") })).signedOutDevices, ["phone"]);
-  await admin.signOutEverywhere("user:bob");
+  await backend.signOutEverywhere("user:bob");
   await assert.rejects(backend.whoAmI({ token: tokenOf("bob", "laptop") }), UnauthenticatedError);
+});
+
+test("a backend erases a user, and nobody outside its scope", async () => {
+  await backend.setParticipants("conv/cy", { add: ["user:cy", "user:di"] });
+  for (const sender of ["user:cy", "user:di"]) await backend.append({ timeline: "conv/cy", sender, payload: "hello" });
+  const erasure = await backend.eraseUser("user:cy");
+  assert.deepEqual([erasure.messages, erasure.participations], [1n, 1n]);
+  const texts = [String((await backend.get("conv/cy", 1)).payload), String((await backend.get("conv/cy", 2)).payload)];
+  assert.deepEqual(texts, ["", "hello"]);
+  await assert.rejects(backend.eraseUser("admin"), PermissionDeniedError);
 });

@@ -2,6 +2,7 @@ import { types } from "node:util";
 import { type Appended, type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import * as is from "./checks.js";
+import { eraseUser } from "./erase.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
 import { newMessageId } from "./ids.js";
@@ -363,6 +364,17 @@ export class Client {
   async signOutEverywhere(user: string, options?: CallOptions): Promise<pb.ChangeAccessResponse> {
     shapes.user("user", user);
     return this.#write("changeAccess", { revokePrincipal: user }, options);
+  }
+
+  /**
+   * Has the cluster erase a user, and waits for the end of that job. `timeoutMs` is for each call, and `signal` ends
+   * the wait. After OutcomeUnknownError the job may go on: repeat the call. After ArchiveDamagedError all is erased but
+   * the messages in damaged objects. It needs the verb erase-user.
+   */
+  async eraseUser(user: string, options: CallOptions = {}): Promise<pb.UserErasure> {
+    shapes.user("user", user);
+    shapes.callOptions("", options);
+    return eraseUser((method) => this.#call(method, { user }, options), options.signal);
   }
 }
 

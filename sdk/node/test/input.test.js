@@ -69,6 +69,7 @@ test("each method refuses an unknown option", async (t) => {
     search: ["tide"],
     signOut: ["bob", "phone"],
     signOutEverywhere: ["bob"],
+    eraseUser: ["bob"],
   };
   const withoutOptions = ["constructor", "close", "position", "observe"];
   const all = Object.getOwnPropertyNames(Client.prototype);

@@ -52,3 +52,19 @@ test("a missing token never becomes that of the client", async (t) => {
   }
   assert.equal(calls.length, 0);
 });
+
+test("erasing waits for the job, and succeeds only if that is done", async (t) => {
+  const job = (state) => answer(pb.GetUserErasureResponse, { erasure: { state, messages: 2, damage: "object 7" } });
+  const running = job(pb.UserErasureState.USER_ERASURE_STATE_RUNNING);
+  const erase = async (end) => {
+    const { client, calls } = await start(t, [refuse("OUTCOME_UNKNOWN"), running, running, end]);
+    const outcome = await client.eraseUser("user:bob").catch((thrown) => thrown);
+    const methods = calls.map((call) => call.getPath().split("/").at(-1));
+    assert.deepEqual(methods, ["EraseUser", "EraseUser", "GetUserErasure", "GetUserErasure"]);
+    return outcome;
+  };
+  assert.equal((await erase(job(pb.UserErasureState.USER_ERASURE_STATE_DONE))).messages, 2n);
+  assert.match(String(await erase(job(pb.UserErasureState.USER_ERASURE_STATE_INCOMPLETE))), /ArchiveDamaged.*object 7/);
+  assert.ok((await erase(answer(pb.GetUserErasureResponse))) instanceof OutcomeUnknownError);
+  assert.ok((await erase(refuse("PERMISSION_DENIED"))) instanceof OutcomeUnknownError);
+});

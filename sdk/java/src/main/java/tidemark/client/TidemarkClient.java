@@ -55,6 +55,7 @@ import tidemark.api.TrimResponse;
 import tidemark.api.UnreadQuery;
 import tidemark.api.UpdateDialogsRequest;
 import tidemark.api.UpdateDialogsResponse;
+import tidemark.api.UserErasure;
 import tidemark.api.UserUnread;
 import tidemark.api.WhoAmIRequest;
 import tidemark.api.WhoAmIResponse;
@@ -305,6 +306,15 @@ public final class TidemarkClient implements AutoCloseable {
   /** Refuses all tokens that a user has now, on all devices. Later ones work. It needs the verb sign-out. */
   public ChangeAccessResponse signOutEverywhere(String user) {
     return call(AccessServiceGrpc.getChangeAccessMethod(), Users.signOutEverywhere(user));
+  }
+
+  /**
+   * Has the cluster erase a user, and waits for the end of that job. The timeout is for each call, and an interrupt
+   * ends the wait. After {@link OutcomeUnknownException} the job may go on: repeat the call. After
+   * {@link Reason#ARCHIVE_DAMAGED} all is erased but the messages in damaged objects. It needs the verb erase-user.
+   */
+  public UserErasure eraseUser(String user) {
+    return Users.erase(this, user);
   }
 
   /**

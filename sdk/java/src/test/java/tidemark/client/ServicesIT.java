@@ -60,6 +60,7 @@ class ServicesIT {
     admin.call(AccessServiceGrpc.getChangeAccessMethod(), ChangeAccessRequest.newBuilder()
         .setCreateKey(CreateKey.newBuilder().setName("backend").setPrincipal("backend").setHash(hash)).build());
     grant(Grant.newBuilder().setSubject("backend").setScope("conv/"), "read", "append", "append-as", "recipients");
+    grant(Grant.newBuilder().setSubject("backend").setScope("user:"), "sign-out", "erase-user");
     grant(Grant.newBuilder().setSubject("role:everyone").setScope("conv/").setParticipants(true), "read");
   }
 
@@ -136,12 +137,22 @@ class ServicesIT {
   }
 
   @Test
+  void erasesUserButNobodyOutsideItsScope() {
+    backend.append(draft("conv/cy", "hello").setSender("user:cy").build());
+    backend.append(draft("conv/cy", "hello").setSender("user:di").build());
+    assertEquals(1, backend.eraseUser("user:cy").getMessages());
+    var texts = backend.messages("conv/cy").stream().limit(2).map(message -> message.getPayload().toStringUtf8());
+    assertEquals(List.of("", "hello"), texts.toList());
+    assertFails(Reason.PERMISSION_DENIED, () -> backend.eraseUser("admin"));
+  }
+
+  @Test
   void signsOutOneDeviceAndThenItsUser() {
     TidemarkClient laptop = backend.withToken(cluster.token("bob", "laptop", HOUR));
-    admin.signOut("user:bob", "phone");
+    backend.signOut("user:bob", "phone");
     assertFails(Reason.UNAUTHENTICATED, backend.withToken(cluster.token("bob", "phone", HOUR))::whoAmI);
     assertEquals(List.of("phone"), laptop.whoAmI().getSignedOutDevicesList());
-    admin.signOutEverywhere("user:bob");
+    backend.signOutEverywhere("user:bob");
     assertFails(Reason.UNAUTHENTICATED, laptop::whoAmI);
   }
 }

@@ -25,11 +25,15 @@ import tidemark.api.ChangeAccessRequest;
 import tidemark.api.ChangeAccessResponse;
 import tidemark.api.ChangesRequest;
 import tidemark.api.ClusterServiceGrpc;
+import tidemark.api.EraseUserResponse;
+import tidemark.api.GetUserErasureResponse;
 import tidemark.api.SearchRequest;
 import tidemark.api.SearchResponse;
 import tidemark.api.TakeSnapshotRequest;
 import tidemark.api.TakeSnapshotResponse;
 import tidemark.api.TimelineServiceGrpc;
+import tidemark.api.UserErasure;
+import tidemark.api.UserErasureState;
 import tidemark.client.FakeCluster.Call;
 
 class ServicesTest {
@@ -113,6 +117,38 @@ class ServicesTest {
       second.reply(SearchResponse.newBuilder().setTotal(3));
       assertEquals(3, future.join().getTotal());
     }
+  }
+
+  /** Returns an erasure whose job has been seen running twice. Its next poll is the next call of the cluster. */
+  private CompletableFuture<UserErasure> erasing() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    var future = async(() -> client.eraseUser("user:bob"));
+    var running = job(UserErasureState.USER_ERASURE_STATE_RUNNING);
+    cluster.accept().fail(Reason.OUTCOME_UNKNOWN);
+    cluster.accept().reply(EraseUserResponse.newBuilder().setErasure(running.getErasure()));
+    cluster.accept().fail(Reason.OUTCOME_UNKNOWN);
+    cluster.accept().reply(running);
+    return future;
+  }
+
+  private static GetUserErasureResponse.Builder job(UserErasureState state) {
+    return GetUserErasureResponse.newBuilder().setErasure(UserErasure.newBuilder().setState(state).setMessages(2));
+  }
+
+  @Test
+  void erasingWaitsForTheJobAndSucceedsOnlyIfThatIsDone() throws InterruptedException {
+    var done = erasing();
+    cluster.accept().reply(job(UserErasureState.USER_ERASURE_STATE_DONE));
+    assertEquals(2, done.join().getMessages());
+    var incomplete = erasing();
+    cluster.accept().reply(job(UserErasureState.USER_ERASURE_STATE_INCOMPLETE));
+    assertFails(Reason.ARCHIVE_DAMAGED, incomplete::join);
+    var lost = erasing();
+    cluster.accept().reply(GetUserErasureResponse.newBuilder());
+    assertFails(Reason.OUTCOME_UNKNOWN, lost::join);
+    var refused = erasing();
+    cluster.accept().fail(Reason.PERMISSION_DENIED);
+    assertFails(Reason.OUTCOME_UNKNOWN, refused::join);
   }
 
   @Test
