@@ -3,13 +3,16 @@
 PYTHON ?= python3
 PYTHON_SDK := $(CURDIR)/sdk/python
 PYTHON_TOOLS := sdk/python/.venv/installed
+# The oldest Python and dependencies that pyproject.toml allows. Without that Python in PATH, micromamba installs it.
+PYTHON_OLDEST := sdk/python/.venv-oldest/installed
+OLDEST_PYTHON_VERSION := $(shell sed -n 's/^requires-python = ">=\(.*\)"/\1/p' sdk/python/pyproject.toml)
 
 .PHONY: test-python fix-python sdk-python-check sdk-python-gate sdk-python-package sdk-python-driver sdk-python-bug
 
 test-python: build sdk-python-check sdk-python-gate ## check the Python SDK, and run its package against a cluster; needs Python
 	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
 
-fix-python: $(PYTHON_TOOLS) ## format the Python SDK, and generate its code from timeline.proto
+fix-python: $(PYTHON_TOOLS) $(PYTHON_OLDEST) ## format the Python SDK, and generate its code from the .proto files
 	cd sdk/python && scripts/generate.sh src && .venv/bin/ruff format --quiet
 
 $(PYTHON_TOOLS): sdk/python/requirements-dev.txt
@@ -17,11 +20,16 @@ $(PYTHON_TOOLS): sdk/python/requirements-dev.txt
 	sdk/python/.venv/bin/pip install --quiet --disable-pip-version-check --no-compile -r $<
 	touch $@
 
-sdk-python-check: $(PYTHON_TOOLS)
+$(PYTHON_OLDEST): sdk/python/pyproject.toml sdk/python/requirements-oldest.txt sdk/python/scripts/oldest.sh | $(PYTHON_TOOLS)
+	cd sdk/python && scripts/oldest.sh $(OLDEST_PYTHON_VERSION) $(CACHE)
+	touch $@
+
+sdk-python-check: $(PYTHON_TOOLS) $(PYTHON_OLDEST)
 	cd sdk/python && rm -rf build/generated && mkdir -p build/generated && scripts/generate.sh build/generated
 	@diff -r -q -x __init__.py -x __pycache__ sdk/python/build/generated/tidemark/v1 sdk/python/src/tidemark/v1 || \
 		{ echo "the generated Python code is stale; run make fix-python"; exit 1; }
 	cd sdk/python && .venv/bin/ruff check && .venv/bin/ruff format --check && .venv/bin/mypy && .venv/bin/pytest -q
+	cd sdk/python && .venv-oldest/bin/python -m pytest -q
 
 sdk-python-gate: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
 	cd sdk/python && PYTHONPATH=$(SDK_RELEASED)/sdk/python/src .venv/bin/python scripts/list_api.py >$(SDK_RELEASED)/python.api
@@ -30,7 +38,7 @@ sdk-python-gate: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
 
 # The tests of the release against a cluster are a program that must keep working.
 sdk-python-package: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
-	cd sdk/python && scripts/check-package.sh && .venv/bin/pytest -q scenarios/test_cluster.py
+	cd sdk/python && scripts/check-package.sh && .venv/bin/pytest -q scenarios/test_cluster.py scenarios/test_messenger.py
 	cd sdk/python && .venv/bin/pytest -q -c pyproject.toml $(SDK_RELEASED)/sdk/python/scenarios/test_cluster.py
 
 # python-drivers writes the two drivers into the directory $1, for the SDK whose source is in $2.

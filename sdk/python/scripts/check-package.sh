@@ -1,8 +1,10 @@
 #!/bin/sh
 # Installs the SDK in an empty project outside the checkout, first as a wheel and then from a git URL. Each time it runs
-# the README's programs against the cluster at TIDEMARK_ENDPOINTS. Run it in sdk/python.
+# the README's programs against the cluster at TIDEMARK_ENDPOINTS. Then it runs the README's test, with
+# TEST_TIDEMARK_BINARY as tidemark. Run it in sdk/python.
 set -eu
 : "${TIDEMARK_ENDPOINTS:?must name the nodes of a running cluster}"
+: "${TEST_TIDEMARK_BINARY:?must be the absolute path of the binary}"
 sdk=$PWD
 project=$(mktemp -d)
 trap 'rm -rf "$project"' EXIT
@@ -34,3 +36,9 @@ for package in "$sdk"/build/wheel/*.whl "git+file://$project/repository#subdirec
 	done
 	pip uninstall --yes tidemark-client
 done
+
+mkdir bin
+ln -s "$TEST_TIDEMARK_BINARY" bin/tidemark
+mv program3.py test_readme.py
+pip install --no-compile "$sdk"/build/wheel/*.whl "$(grep '^pytest==' "$sdk/requirements-dev.txt")"
+PATH="$PWD/bin:$PATH" venv/bin/python -m pytest -q test_readme.py

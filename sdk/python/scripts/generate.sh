@@ -2,5 +2,13 @@
 # Generates the protocol's Python code below the directory $1. Run it in sdk/python.
 set -eu
 # The path of a .proto file decides the name of its module, so tidemark/v1 stands for the repository's folder.
-.venv/bin/python -m grpc_tools.protoc -Itidemark/v1=../../rpc/tidemarkv1 \
-	--python_out="$1" --pyi_out="$1" --grpc_python_out="$1" tidemark/v1/timeline.proto
+sources=$(mktemp -d)
+trap 'rm -rf "$sources"' EXIT
+mkdir -p "$sources/tidemark/v1"
+for file in ../../rpc/tidemarkv1/*.proto; do
+	sed '/^import /s|"rpc/tidemarkv1/|"tidemark/v1/|' "$file" >"$sources/tidemark/v1/${file##*/}"
+done
+# Generated code needs a runtime that is at least as new as its generator. Type stubs do not, and newer ones say more.
+.venv-oldest/bin/python -m grpc_tools.protoc -I"$sources" --python_out="$1" --grpc_python_out="$1" \
+	"$sources"/tidemark/v1/*.proto
+.venv/bin/python -m grpc_tools.protoc -I"$sources" --pyi_out="$1" "$sources"/tidemark/v1/*.proto

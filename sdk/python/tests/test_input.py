@@ -30,6 +30,9 @@ METHODS = {
     "list_dialogs": ("bob",),
     "sync_dialogs": ("bob",),
     "get_unread": (["bob"],),
+    "who_am_i": (),
+    "search": ("tide",),
+    "sign_out": ("bob", "phone"),
     "observe": (b"",),
 }
 
@@ -46,7 +49,7 @@ def assert_refused(fake, field, call):
 
 
 def test_each_method_refuses_an_unknown_option(fake, client):
-    assert {name for name in vars(tidemark.AsyncClient) if name[0] != "_"} == {*METHODS, "close", "position"}
+    assert {name for name in dir(tidemark.AsyncClient) if name[0] != "_"} == {*METHODS, "close", "position"}
     for name in METHODS.keys() - {"observe"}:
         error = assert_refused(fake, "dryrun", lambda name=name: getattr(client, name)(*METHODS[name], dryrun=True))
         assert isinstance(error, TypeError)

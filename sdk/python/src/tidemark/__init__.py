@@ -1,11 +1,13 @@
 """The Python SDK of Tidemark: `Client` for threads, `AsyncClient` for asyncio, and `pb` for the generated messages."""
 
+from . import pb
 from ._append import Appended, AppendOptions
-from ._async_client import AsyncClient, CallOptions, DialogListOptions, ReadOptions, Role
+from ._async_client import AsyncClient, Role
 from ._client import Client, Stream
 from ._follow import After, TailEvent
 from ._ids import new_message_id
 from ._nodes import Tls, Token
+from ._options import CallOptions, DialogListOptions, ReadOptions
 from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
@@ -37,7 +39,6 @@ from .errors import (
     UpgradeIncompleteError,
     WebhookError,
 )
-from .v1 import timeline_pb2 as pb
 
 __all__ = [
     "After",

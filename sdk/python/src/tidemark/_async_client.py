@@ -3,61 +3,35 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, cast
-
-from google.protobuf.message import Message
+from typing import Any, Literal, Self, Unpack
 
 from . import _follow
 from ._append import Appended, AppendOptions, encode, to_bytes
-from ._checks import check_message, checked
+from ._checks import check_message, checked, positive
 from ._failure import invalid
 from ._follow import After, TailEvent
 from ._ids import new_message_id
-from ._nodes import Nodes, Tls, Token
+from ._nodes import Tls, Token
+from ._options import CallOptions, DialogListOptions, ReadOptions
 from ._pipeline import Pending, Pipeline
-from ._session import Consistency, Session, at_least
+from ._services import Services
+from ._session import Consistency, at_least
 from ._stream import AsyncStream
 from ._trim import trim
-from ._unary import Call, method_of
 from .v1 import timeline_pb2 as pb
-
-R = TypeVar("R", bound=Message)
 
 Role = Literal["reader", "writer", "moderator"]
 
 
-class CallOptions(TypedDict, total=False):
-    """The keyword arguments of every call but appends, tails and the change feed."""
-
-    # In seconds, for all attempts together. Each page of an iterator has this much time.
-    timeout: float | None
-    # A position of an earlier reply. In another history, the call fails with HistoryChangedError.
-    if_history_of: bytes | None
-
-
-class ReadOptions(CallOptions, total=False):
-    """The keyword arguments of every read."""
-
-    consistency: Consistency | None
-
-
-class DialogListOptions(ReadOptions, total=False):
-    """The keyword arguments of a list of dialogs."""
-
-    # Only timelines whose ids begin with it, in the totals too.
-    prefix: str
-    with_previews: bool
-    with_hidden: bool
-
-
-class AsyncClient:
+class AsyncClient(Services):
     """A client of one cluster. Share it among the tasks of one event loop, and close it at the end.
 
     `endpoints` are the HOST:PORT of several nodes or of a balancer. `token` is an API key or a JSON Web Token, or a
     function that returns the current one. That is called for each attempt and each stream, so it should keep its
     token. If it raises, the client pauses and asks again. `timeout` is the default time in seconds for a call with all
     its retries. After `stall_timeout` without an answer, the client turns to another node. At most
-    `max_in_flight` appends are sent and unanswered.
+    `max_in_flight` appends are sent and unanswered. `search_endpoints` are the HOST:PORT of search servers, which get
+    the same `tls` and `token`.
     """
 
     @checked
@@ -71,14 +45,10 @@ class AsyncClient:
         timeout: float = 10,
         stall_timeout: float = 3,
         max_in_flight: int = 4096,
+        search_endpoints: str | Iterable[str] | None = None,
     ) -> None:
-        self._timeout = _positive("timeout", timeout)
-        self._stall_timeout = _positive("stall_timeout", stall_timeout)
-        _positive("max_in_flight", max_in_flight)
-        self._nodes = Nodes(endpoints, tls, token, stall_timeout)
-        self._session = Session()
-        self._session.consistency(consistency)
-        self._consistency = consistency
+        super().__init__(endpoints, search_endpoints, tls, token, consistency, timeout, stall_timeout)
+        positive("max_in_flight", max_in_flight)
         self._appends = Pipeline(self._nodes, self._session, max_in_flight, stall_timeout)
 
     async def __aenter__(self) -> Self:
@@ -92,7 +62,8 @@ class AsyncClient:
         try:
             await self._appends.close()
         finally:
-            await self._nodes.close()
+            for nodes in self._servers():
+                await nodes.close()
 
     @property
     def position(self) -> bytes:
@@ -103,9 +74,6 @@ class AsyncClient:
     def observe(self, position: bytes) -> None:
         """Makes the session reads of this client show at least everything up to the position."""
         self._session.adopt(bytes(position))
-
-    def _time(self, timeout: float | None) -> float:
-        return self._timeout if timeout is None else _positive("timeout", timeout)
 
     async def append(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
@@ -126,29 +94,6 @@ class AsyncClient:
         future: asyncio.Future[Appended] = asyncio.get_running_loop().create_future()
         self._appends.submit(Pending(encode(timeline, payload, **options), self._time(timeout), future))
         return future
-
-    @checked
-    async def call(self, request: Message, reply_type: type[R], **options: Unpack[ReadOptions]) -> R:
-        """Calls any unary method of TimelineService, with the retries that are safe for it.
-
-        For example: `call(pb.SyncRequest(reader="bob"), pb.SyncResponse)`.
-        """
-        name = f"{method_of(request)}Response"
-        if not issubclass(reply_type, Message) or reply_type.DESCRIPTOR.name != name:
-            raise invalid("reply_type", f"must be {name}")
-        check_message(request)
-        own = type(request)()
-        own.CopyFrom(request)
-        if isinstance(own, pb.TrimRequest):
-            return cast(R, await trim(own, lambda: self._call(own, options)))
-        return cast(R, await self._call(own, options))
-
-    async def _call(self, request: Any, options: Mapping[str, Any]) -> Any:
-        if hasattr(request, "consistency") and not request.HasField("consistency"):
-            wanted = options.get("consistency")
-            request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
-        call = Call(self._nodes, self._session, request, options.get("if_history_of"))
-        return await call.run(self._time(options.get("timeout")), self._stall_timeout)
 
     async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:
         while True:
@@ -181,7 +126,7 @@ class AsyncClient:
         **options: Unpack[ReadOptions],
     ) -> AsyncStream[pb.Message]:
         """Yields up to `limit` messages from the SeqId `start` on, by default all. `reverse` goes from new to old."""
-        _positive("page_size", page_size)
+        positive("page_size", page_size)
         if limit is not None and limit < 0:
             raise invalid("limit", "must not be negative")
         direction = pb.DIRECTION_BACKWARD if reverse else pb.DIRECTION_FORWARD
@@ -475,9 +420,3 @@ def _dialogs_request(user: str, page_size: int, page_token: str, options: Dialog
         with_previews=options.get("with_previews", False),
         with_hidden=options.get("with_hidden", False),
     )
-
-
-def _positive(name: str, value: float) -> float:
-    if not 0 < value < float("inf"):
-        raise invalid(name, f"must be positive and finite, not {value}")
-    return value

@@ -5,7 +5,7 @@ import inspect
 import numbers
 import types
 import typing
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any, TypeVar
 
 from google.protobuf.message import Message
@@ -128,15 +128,23 @@ def check_fields(prefix: str, instance: object) -> None:
 
 
 def check_message(message: Message, prefix: str = "") -> None:
-    """Refuses fields and values of enums that timeline.proto does not have, as after parsing other bytes."""
+    """Refuses fields and values of enums that the protocol does not have, as after parsing other bytes."""
     if len(unknown := UnknownFieldSet(message)) > 0:
         raise invalid(f"{prefix}field {unknown[0].field_number}", f"is not a field of {message.DESCRIPTOR.name}")
     for field, value in message.ListFields():
         if isinstance(value, Mapping) or not (field.message_type or field.enum_type):
             continue  # maps hold only strings
-        for at, item in enumerate(value if field.is_repeated else [value]):
-            name = f"{prefix}{field.name}[{at}]" if field.is_repeated else prefix + field.name
+        # No attribute of a field says this in all versions of protobuf.
+        repeated = isinstance(value, Sequence)
+        for at, item in enumerate(value if repeated else [value]):
+            name = f"{prefix}{field.name}[{at}]" if repeated else prefix + field.name
             if field.enum_type is None:
                 check_message(item, f"{name}.")
             elif item not in field.enum_type.values_by_number:
                 raise invalid(name, f"must be a value of {field.enum_type.name}, not {item}")
+
+
+def positive(name: str, value: float) -> float:
+    if not 0 < value < float("inf"):
+        raise invalid(name, f"must be positive and finite, not {value}")
+    return value

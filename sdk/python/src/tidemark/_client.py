@@ -1,77 +1,37 @@
-"""The synchronous client: an AsyncClient on an event loop in a background thread."""
+"""The synchronous client: an AsyncClient that runs on another thread."""
 
-import asyncio
-import concurrent.futures
+import contextlib
 import functools
-import os
-import threading
+import weakref
 from collections import deque
 from collections.abc import Callable, Coroutine, Iterable, Sequence
+from concurrent.futures import Future
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack
 
 from . import errors
 from ._append import Appended, AppendOptions, encode
 from ._async_client import AsyncClient
+from ._bridge import Bridge, Job
 from ._checks import checked
 from ._nodes import Tls, Token
-from ._pipeline import Pending
 from ._session import Consistency
 from ._stream import AsyncStream
+from ._submit import Submissions
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 
-class _Background:
-    """The event loop of all synchronous clients. It starts with the first call, so a server may fork before that."""
-
-    def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._loop: asyncio.AbstractEventLoop | None = None
-        self._thread: threading.Thread | None = None
-        self._pid = 0
-
-    def loop(self) -> asyncio.AbstractEventLoop:
-        with self._lock:
-            if self._loop is None:
-                self._pid = os.getpid()
-                self._loop = asyncio.new_event_loop()
-                self._thread = threading.Thread(target=self._loop.run_forever, name="tidemark", daemon=True)
-                self._thread.start()
-        if self._pid != os.getpid():
-            raise RuntimeError("gRPC does not survive a fork: use the client only after it, or spawn processes")
-        return self._loop
-
-    def is_current(self) -> bool:
-        return threading.current_thread() is self._thread
-
-    def refuse_to_block(self) -> None:
-        if self.is_current():
-            raise RuntimeError("the callback of a future must not wait for the client, whose thread it runs on")
-
-    def start(self, work: Callable[[], Coroutine[Any, Any, T]]) -> concurrent.futures.Future[T]:
-        self.refuse_to_block()
-        loop = self.loop()
-        return asyncio.run_coroutine_threadsafe(work(), loop)
-
-    def run(self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
-        future = self.start(work)
-        try:
-            return future.result()
-        finally:
-            future.cancel()  # after a KeyboardInterrupt
-
-
-_background = _Background()
-
-
 class Stream(Generic[T]):
     """An iterator that fetches its items as they are needed. One thread iterates; any thread may close it."""
 
-    def __init__(self, stream: AsyncStream[T]) -> None:
+    def __init__(self, stream: AsyncStream[T], client: "Client | None" = None) -> None:
+        # A client that nothing refers to is closed.
+        self._client = client
+        self._bridge = Bridge(None) if client is None else client._bridge
         self._stream = stream
         self._items: deque[T] = deque()
-        self._fetch: concurrent.futures.Future[Sequence[T] | None] | None = None
+        self._fetch: Job[Sequence[T] | None] | None = None
         self._closed = False
 
     def __iter__(self) -> Self:
@@ -86,10 +46,10 @@ class Stream(Generic[T]):
         while not self._closed:
             if self._items:
                 return self._items.popleft()
-            fetch = self._fetch = self._fetch or _background.start(self._stream._next_batch)
-            fetch.exception(timeout)
+            fetch = self._fetch = self._fetch or self._bridge.start(self._stream._next_batch)
+            fetch.future.exception(timeout)
             self._fetch = None
-            if (batch := fetch.result()) is None:
+            if (batch := fetch.future.result()) is None:
                 break
             self._items.extend(batch)
         raise StopIteration
@@ -97,7 +57,8 @@ class Stream(Generic[T]):
     def close(self) -> None:
         """Ends the iteration, also for a thread that waits in it."""
         self._closed = True
-        _background.run(self._stream.aclose)
+        with contextlib.suppress(errors.ClosedError):
+            self._bridge.run(self._stream.aclose)
 
     def __enter__(self) -> Self:
         return self
@@ -115,7 +76,7 @@ def _blocking(
 ) -> Callable[Concatenate["Client", P], T]:
     @functools.wraps(method)
     def wrapper(self: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return _background.run(lambda: method(self._client, *args, **kwargs))
+        return self._bridge.run(lambda: method(self._client, *args, **kwargs))
 
     return wrapper
 
@@ -125,7 +86,7 @@ def _iterating(
 ) -> Callable[Concatenate["Client", P], Stream[T]]:
     @functools.wraps(method)
     def wrapper(self: "Client", /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]:
-        return Stream(method(self._client, *args, **kwargs))
+        return Stream(method(self._client, *args, **kwargs), self)
 
     return wrapper
 
@@ -143,6 +104,7 @@ class Client:
         timeout: float = 10,
         stall_timeout: float = 3,
         max_in_flight: int = 4096,
+        search_endpoints: str | Iterable[str] | None = None,
     ) -> None:
         self._client = AsyncClient(
             endpoints,
@@ -152,11 +114,15 @@ class Client:
             timeout=timeout,
             stall_timeout=stall_timeout,
             max_in_flight=max_in_flight,
+            search_endpoints=search_endpoints,
         )
-        self._room = threading.Semaphore(max_in_flight)
-        # Appends on their way to the event loop, which is woken once for all of them.
-        self._lock = threading.Lock()
-        self._submitted: list[Pending] = []
+        self._bridge = Bridge(self._client)
+        self._submissions = Submissions(self._bridge, self._client._appends, max_in_flight)
+        weakref.finalize(self, self._bridge.abandon).atexit = False
+
+    def close(self) -> None:
+        """Waits for the appends in flight, each up to its timeout. Then it ends all other calls with ClosedError."""
+        self._bridge.close()
 
     def __enter__(self) -> Self:
         return self
@@ -175,7 +141,10 @@ class Client:
         async def on_the_loop() -> None:
             self._client.observe(position)
 
-        _background.run(on_the_loop)
+        try:
+            self._bridge.run(on_the_loop)
+        except errors.ClosedError:
+            self._client.observe(position)
 
     def append(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
@@ -184,41 +153,20 @@ class Client:
 
         After OutcomeUnknownError, repeat the call with the error's `message_id`.
         """
-        _background.refuse_to_block()
+        self._bridge.refuse_to_block()
         return self.submit(timeline, payload, timeout=timeout, **options).result()
 
     @checked
     def submit(
         self, timeline: str, payload: bytes | str, *, timeout: float | None = None, **options: Unpack[AppendOptions]
-    ) -> concurrent.futures.Future[Appended]:
+    ) -> Future[Appended]:
         """Starts an append, which cannot be cancelled. It waits only while `max_in_flight` appends have no outcome.
 
-        The appends of one thread to one timeline take effect in the order of the calls.
+        The appends of one thread to one timeline take effect in the order of the calls. The process waits for them at
+        its exit. A failure for which nobody asks the future is logged.
         """
-        loop = _background.loop()
-        future: concurrent.futures.Future[Appended] = concurrent.futures.Future()
-        future.set_running_or_notify_cancel()
-        timeout = self._client._time(timeout)
-        pending = Pending(encode(timeline, payload, **options), timeout, future)
-        if not self._room.acquire(blocking=False):
-            _background.refuse_to_block()
-            if not self._room.acquire(timeout=timeout):
-                raise errors.DeadlineExceededError("the append timed out behind max_in_flight others")
-        future.add_done_callback(lambda _: self._room.release())
-        with self._lock:
-            self._submitted.append(pending)
-            if len(self._submitted) == 1:
-                loop.call_soon_threadsafe(self._hand_over)
-        return future
+        return self._submissions.submit(encode(timeline, payload, **options), self._client._time(timeout))
 
-    def _hand_over(self) -> None:
-        with self._lock:
-            submitted = self._submitted
-            self._submitted = []
-        for pending in submitted:
-            self._client._appends.submit(pending)
-
-    close = _blocking(AsyncClient.close)
     get = _blocking(AsyncClient.get)
     edit = _blocking(AsyncClient.edit)
     redact = _blocking(AsyncClient.redact)
@@ -230,6 +178,9 @@ class Client:
     sync_dialogs = _blocking(AsyncClient.sync_dialogs)
     get_unread = _blocking(AsyncClient.get_unread)
     call = _blocking(AsyncClient.call)
+    who_am_i = _blocking(AsyncClient.who_am_i)
+    search = _blocking(AsyncClient.search)
+    sign_out = _blocking(AsyncClient.sign_out)
     messages = _iterating(AsyncClient.messages)
     timelines = _iterating(AsyncClient.timelines)
     conversations = _iterating(AsyncClient.conversations)

@@ -68,6 +68,7 @@ async def _resume(
         try:
             with nodes.using(node):
                 call = start(node, await nodes.prepare(node, _HEARTBEAT + nodes.stream_patience))
+                node.streams.add(call)
                 async with contextlib.aclosing(_responses(nodes, node, call)) as responses:
                     async for response in responses:
                         for items in take(node, response):

@@ -8,6 +8,7 @@ import os
 import random
 import re
 import time
+import weakref
 from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -15,10 +16,12 @@ from typing import Any
 
 import grpc
 
-from . import errors
+from . import _forks, errors
 from ._budget import RetryBudget
 from ._checks import check_fields
 from ._failure import Failure, TokenFailure, Verdict, from_rpc, invalid, silence
+from ._hosts import Offload, in_thread
+from ._methods import Method
 from .v1.timeline_pb2_grpc import TimelineServiceStub
 
 log = logging.getLogger("tidemark")
@@ -34,6 +37,8 @@ _SILENCE_PENALTY = 5.0
 _TRIES_PER_MOVE = 3
 # The pause after a move, so that many calls that fail together cause few handshakes.
 _REST = 1.0
+# Nodes refuse a longer token. One that is much longer would fail like a broken connection.
+_MAX_TOKEN_BYTES = 16 << 10
 _HEALTH_CHECK = "/grpc.health.v1.Health/Check"
 # A HealthCheckResponse with the status SERVING.
 _SERVING = b"\x08\x01"
@@ -83,6 +88,12 @@ def _read_pem(name: str, pem: Pem | None) -> bytes | None:
     return content
 
 
+def _bearer(token: object) -> Metadata:
+    if not isinstance(token, str) or len(token) > _MAX_TOKEN_BYTES or not re.fullmatch("[!-~]+", token):
+        raise errors.UnauthenticatedError("the token must be ASCII text without spaces, of 1 to 16384 bytes")
+    return (("authorization", f"Bearer {token}"),)
+
+
 class Backoff:
     """Exponential pauses with full jitter, on top of the pause that a node asks for."""
 
@@ -97,6 +108,16 @@ class Backoff:
         return min(failure.error.retry_after, 10.0) + random.uniform(0, ceiling)
 
 
+class _Closed:
+    """Stands for the channel and the stub of a connection that is closed."""
+
+    def __getattr__(self, name: str) -> Any:
+        raise errors.ClosedError("the client is closed")
+
+
+_CLOSED = _Closed()
+
+
 class Node:
     """One connection to an endpoint. If that is a balancer, the next connection may reach another node.
 
@@ -105,7 +126,10 @@ class Node:
 
     def __init__(self, address: str, channel: grpc.aio.Channel) -> None:
         self.address = address
-        self.channel = channel
+        self.channel: Any = channel
+        self._unary: dict[str, Any] = {}
+        # Older versions of gRPC leave a stream that is being read running when its channel is closed.
+        self.streams: weakref.WeakSet[Any] = weakref.WeakSet()
         self.stub: Any = TimelineServiceStub(channel)  # type: ignore[no-untyped-call]
         self.failed_at = float("-inf")
         # The calls and streams on the connection.
@@ -114,8 +138,26 @@ class Node:
         self.move: asyncio.Task[None] | None = None
         self.rests_until = float("-inf")
 
+    def unary(self, method: Method) -> Any:
+        """Returns the function that calls the method."""
+        if method.path not in self._unary:
+            self._unary[method.path] = self.channel.unary_unary(
+                method.path, lambda request: request.SerializeToString(), method.reply_type.FromString
+            )
+        return self._unary[method.path]
+
+    async def close(self) -> None:
+        """Cancels all calls, and lets go of the channel: gRPC stops only when its last object is freed."""
+        channel = self.channel
+        self.channel = self.stub = _CLOSED
+        self._unary.clear()
+        for stream in list(self.streams):
+            stream.cancel()
+        if channel is not _CLOSED:
+            await channel.close(None)
+
     def is_ready(self) -> bool:
-        return self.channel.get_state() is grpc.ChannelConnectivity.READY
+        return self.channel is not _CLOSED and self.channel.get_state() is grpc.ChannelConnectivity.READY
 
     async def serves(self) -> bool:
         """Connects, and reports whether the node is ready. A proxy may keep health checks from it: it then counts."""
@@ -144,16 +186,20 @@ class Nodes:
     """All endpoints of a client. It stays with one until that fails; followers forward writes to the leader."""
 
     def __init__(
-        self, endpoints: str | Iterable[str], tls: Tls | None, token: Token | None, stall_timeout: float
+        self,
+        endpoints: str | Iterable[str],
+        tls: Tls | None,
+        token: Token | None,
+        stall_timeout: float,
+        option: str = "endpoints",
     ) -> None:
         given = endpoints.split(",") if isinstance(endpoints, str) else endpoints
         self.addresses = list({str.strip(address) for address in given})
         if not self.addresses or not all(re.fullmatch(r"[^\s/]+:\d+", address) for address in self.addresses):
-            raise invalid("endpoints", f"must be one or more of HOST:PORT, not {self.addresses}")
-        if token is not None and tls is None:
-            raise invalid("token", "needs tls: a token is never sent without encryption")
+            raise invalid(option, f"must be one or more of HOST:PORT, not {self.addresses}")
         random.shuffle(self.addresses)
         self._token = token
+        self.offload: Offload = in_thread
         self._options: list[tuple[str, str | int]] = list(_CHANNEL_OPTIONS)
         self._credentials: grpc.ChannelCredentials | None = None
         if tls is not None:
@@ -164,6 +210,8 @@ class Nodes:
             )
             if tls.server_name:
                 self._options.append(("grpc.ssl_target_name_override", tls.server_name))
+        if token is not None:
+            self._need_tls()
         self._nodes: dict[str, Node] = {}
         # Connections that were replaced or are being tried. Each is closed after its last user.
         self._spare: set[Node] = set()
@@ -174,10 +222,20 @@ class Nodes:
         self._loop: asyncio.AbstractEventLoop | None = None
         self.closed = False
 
+    def _need_tls(self) -> None:
+        if self._credentials is None:
+            raise invalid("token", "needs tls: a token is never sent without encryption")
+
+    def as_caller(self, token: object) -> Metadata:
+        """Returns the metadata that signs one call in with the token."""
+        self._need_tls()
+        return _bearer(token)
+
     def check(self) -> None:
         """Raises unless the client can be used here and now."""
         if self.closed:
             raise errors.ClosedError("the client is closed")
+        _forks.check()
         loop = asyncio.get_running_loop()
         if self._loop is None:
             self._loop = loop
@@ -188,6 +246,7 @@ class Nodes:
         """Returns the node whose last failure is longest ago."""
         self.check()
         if not self._nodes:
+            _forks.claim()
             self._nodes = {address: self._dial(address) for address in self.addresses}
         return min(self._nodes.values(), key=lambda node: node.failed_at)
 
@@ -204,7 +263,7 @@ class Nodes:
     def _close_if_unused(self, node: Node) -> None:
         if node.users == 0 and node in self._spare and not self.closed:
             self._spare.remove(node)
-            self._start(node.channel.close(None))
+            self._start(node.close())
 
     def answered(self, node: Node, staleness_millis: int) -> None:
         """Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells."""
@@ -275,10 +334,10 @@ class Nodes:
             return Node(address, grpc.aio.insecure_channel(f"dns:///{address}", self._options))
         return Node(address, grpc.aio.secure_channel(f"dns:///{address}", self._credentials, self._options))
 
-    async def prepare(self, node: Node, timeout: float) -> Metadata:
+    async def prepare(self, node: Node, timeout: float, caller: Metadata | None = None) -> Metadata:
         """Connects to the node, and returns the metadata for one attempt or stream."""
         await node.connect(timeout)
-        metadata = await self._sign_in(timeout)
+        metadata = caller or await self._sign_in(timeout)
         self.check()
         return metadata
 
@@ -289,22 +348,23 @@ class Nodes:
         try:
             async with asyncio.timeout(timeout) as limit:
                 if callable(token):
-                    token = await asyncio.to_thread(token)  # a plain function may block
+                    token = await self.offload(token)  # a plain function may block
                 if inspect.isawaitable(token):
                     token = await token
         except Exception as cause:
             if limit.expired():
                 raise TokenFailure(errors.UnavailableError("the token source did not answer")) from None
             raise TokenFailure(errors.UnauthenticatedError(f"the token source failed: {cause!r}")) from cause
-        if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
-            raise Failure(Verdict.FINAL, errors.UnauthenticatedError("the token must be ASCII text without spaces"))
-        return (("authorization", f"Bearer {token}"),)
+        try:
+            return _bearer(token)
+        except errors.UnauthenticatedError as malformed:
+            raise Failure(Verdict.FINAL, malformed) from None
 
     async def close(self) -> None:
         """Cancels all calls and streams."""
         self.closed = True
         for node in (*self._nodes.values(), *self._spare):
-            await node.channel.close(None)
+            await node.close()
         await asyncio.gather(*self._tasks, return_exceptions=True)
 
 

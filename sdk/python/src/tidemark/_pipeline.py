@@ -6,7 +6,6 @@ the order of the calls.
 """
 
 import asyncio
-import concurrent.futures
 import contextlib
 import copy
 import time
@@ -18,6 +17,7 @@ import grpc
 from . import errors
 from ._append import Appended, to_request
 from ._failure import Failure, StreamStatus, Verdict, from_item, silence, timed_out, unknown
+from ._hosts import Outcome
 from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
@@ -34,12 +34,7 @@ class Pending:
 
     __slots__ = ("append", "carried", "deadline", "future")
 
-    def __init__(
-        self,
-        append: pb.FramedAppend,
-        timeout: float,
-        future: asyncio.Future[Appended] | concurrent.futures.Future[Appended],
-    ) -> None:
+    def __init__(self, append: pb.FramedAppend, timeout: float, future: Outcome[Appended]) -> None:
         self.append = append
         self.deadline = time.monotonic() + timeout
         self.future = future
@@ -101,6 +96,8 @@ class Pipeline:
             if self._task is not None:
                 self._task.cancel()
                 await asyncio.wait([self._task])
+            # Each of them refers to a call, which would keep gRPC running.
+            self._task = self._call = self._last = None
 
     def _fail_all(self, error: errors.TidemarkError) -> None:
         failed = [*self._owed.values(), *self._unsent]

@@ -8,42 +8,12 @@ import grpc
 from google.protobuf.message import Message
 
 from . import errors
-from ._failure import Failure, Verdict, from_rpc, invalid, timed_out, unknown
+from ._failure import Failure, Verdict, from_rpc, timed_out, unknown
 from ._ids import client_time_of
-from ._nodes import Backoff, Node, Nodes, cancelled_by_caller
+from ._methods import is_repeatable, method_of, writes
+from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
-
-_METHODS = {
-    method.input_type.full_name: method.name
-    for method in pb.DESCRIPTOR.services_by_name["TimelineService"].methods
-    if not method.server_streaming
-}
-_READS = ("Get", "List", "Verify", "Explain", "FindUser", "SyncDialogs")
-
-
-def _writes(method: str, request: Message) -> bool:
-    match request:
-        case pb.ReadRequest():
-            return request.HasField("ack")
-        case pb.SyncRequest():
-            return bool(request.acks)
-        case pb.SetPolicyRequest():
-            return not request.dry_run
-    return not method.startswith(_READS)
-
-
-def _is_repeatable(request: Message) -> bool:
-    """Whether a write may be sent again although an earlier attempt may have been applied."""
-    match request:
-        case pb.AckRequest():
-            return not request.rewind
-        case pb.SetRecipientsRequest():
-            return not request.HasField("expected_version")
-        case pb.SetParticipantsRequest():
-            return not request.HasField("expected_version") or request.HasField("message")
-    # The error of an item in a repeated batch would hide that the first attempt may have applied that item.
-    return not isinstance(request, pb.DeleteTimelineRequest | pb.AppendBatchRequest)
 
 
 def _set_client_times(request: Message) -> None:
@@ -59,26 +29,21 @@ def _set_client_times(request: Message) -> None:
                 request.client_time.FromNanoseconds(nanoseconds)
 
 
-def method_of(request: Message) -> str:
-    """Returns the name of the method that takes the request."""
-    name = request.DESCRIPTOR.full_name
-    if name not in _METHODS:
-        raise invalid("request", f"must be that of a unary method of TimelineService, not {name}")
-    return _METHODS[name]
-
-
 class Call:
-    """One call across its attempts."""
+    """One call across its attempts. `caller` signs it in, in place of the client's own token."""
 
-    def __init__(self, nodes: Nodes, session: Session, request: Message, if_history_of: bytes | None) -> None:
+    def __init__(
+        self, nodes: Nodes, session: Session, request: Message, if_history_of: bytes | None, caller: Metadata | None
+    ) -> None:
         _set_client_times(request)
         self._nodes = nodes
         self._session = session
         self._request = request
         self._if_history_of = if_history_of
+        self._caller = caller
         self._method = method_of(request)
-        self._writes = _writes(self._method, request)
-        self._repeatable = _is_repeatable(request)
+        self._writes = writes(request)
+        self._repeatable = is_repeatable(request)
         self._maybe_applied = False
         self._timeouts = 0
 
@@ -104,7 +69,7 @@ class Call:
                 await self._pause(backoff, failure, deadline)
         if self._maybe_applied and last is not None:
             raise self._unknown(last.error)
-        raise timed_out(self._method, last)
+        raise timed_out(self._method.name, last)
 
     async def _pause(self, backoff: Backoff, failure: Failure, deadline: float) -> None:
         """Waits until the next attempt may begin, or the call must end."""
@@ -126,11 +91,11 @@ class Call:
         deadline = time.monotonic() + patience
         sent = False
         try:
-            metadata = await self._nodes.prepare(node, patience)
+            metadata = await self._nodes.prepare(node, patience, self._caller)
             if self._if_history_of:
                 metadata += (("tidemark-if-history-of-bin", bytes(self._if_history_of)),)
             sent = True
-            reply = await getattr(node.stub, self._method)(
+            reply = await node.unary(self._method)(
                 self._request, metadata=metadata, timeout=deadline - time.monotonic()
             )
         except grpc.aio.AioRpcError as failed:
@@ -140,12 +105,15 @@ class Call:
                 raise
             self._maybe_applied |= sent and self._writes
             raise errors.ClosedError("the client is closed") from None
-        self._session.observe(reply.position)
+        self._session.observe(getattr(reply, "position", b""))
         self._nodes.answered(node, getattr(reply, "staleness_millis", 0))
         return reply
 
     def _conclude(self, node: Node, failure: Failure) -> None:
         """Raises if the failure ends the call."""
+        if self._caller and failure.error.reason == "CREDENTIALS_ENDED":
+            # No retry would have a newer token.
+            failure = Failure(Verdict.FINAL, errors.UnauthenticatedError(str(failure.error)))
         if failure.verdict is Verdict.FINAL:
             if self._maybe_applied and not failure.settles():
                 raise self._unknown(failure.error) from None
@@ -162,4 +130,4 @@ class Call:
                 raise self._unknown(failure.error) from None
 
     def _unknown(self, cause: object) -> errors.OutcomeUnknownError:
-        return unknown(self._method, self._request, cause)
+        return unknown(self._method.name, self._request, cause)

@@ -1,0 +1,31 @@
+"""The keyword arguments that many methods share."""
+
+from typing import TypedDict
+
+from ._session import Consistency
+
+
+class CallOptions(TypedDict, total=False):
+    """The keyword arguments of every call but appends, tails and the change feed."""
+
+    # In seconds, for all attempts together. Each page of an iterator has this much time.
+    timeout: float | None
+    # A position of an earlier reply. In another history, the call fails with HistoryChangedError.
+    if_history_of: bytes | None
+    # Signs this call in, in place of the client's credentials. None or "" is an error, and never means the client.
+    token: str
+
+
+class ReadOptions(CallOptions, total=False):
+    """The keyword arguments of every read."""
+
+    consistency: Consistency | None
+
+
+class DialogListOptions(ReadOptions, total=False):
+    """The keyword arguments of a list of dialogs."""
+
+    # Only timelines whose ids begin with it, in the totals too.
+    prefix: str
+    with_previews: bool
+    with_hidden: bool

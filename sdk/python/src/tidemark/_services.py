@@ -1,0 +1,122 @@
+"""The calls of AsyncClient that reach any service, and those about users and search."""
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Literal, TypeVar, Unpack, cast
+
+from google.protobuf.message import Message
+
+from . import pb
+from ._checks import check_message, checked, positive
+from ._failure import invalid
+from ._methods import method_of
+from ._nodes import Nodes, Tls, Token
+from ._options import CallOptions, ReadOptions
+from ._session import Consistency, Session
+from ._trim import trim
+from ._unary import Call
+
+R = TypeVar("R", bound=Message)
+
+
+class Services:
+    def __init__(
+        self,
+        endpoints: str | Iterable[str],
+        search_endpoints: str | Iterable[str] | None,
+        tls: Tls | None,
+        token: Token | None,
+        consistency: Consistency,
+        timeout: float,
+        stall_timeout: float,
+    ) -> None:
+        self._timeout = positive("timeout", timeout)
+        self._stall_timeout = positive("stall_timeout", stall_timeout)
+        self._nodes = Nodes(endpoints, tls, token, stall_timeout)
+        self._search: Nodes | None = None
+        if search_endpoints:
+            self._search = Nodes(search_endpoints, tls, token, stall_timeout, "search_endpoints")
+        self._session = Session()
+        self._session.consistency(consistency)
+        self._consistency = consistency
+
+    def _servers(self) -> list[Nodes]:
+        return [self._nodes] if self._search is None else [self._nodes, self._search]
+
+    def _time(self, timeout: float | None) -> float:
+        return self._timeout if timeout is None else positive("timeout", timeout)
+
+    @checked
+    async def call(self, request: Message, reply_type: type[R], **options: Unpack[ReadOptions]) -> R:
+        """Calls any unary method of any service, with the retries that are safe for it.
+
+        For example: `call(pb.SyncRequest(reader="bob"), pb.SyncResponse)`.
+        """
+        name = method_of(request).reply_type.DESCRIPTOR.name
+        if not issubclass(reply_type, Message) or reply_type.DESCRIPTOR.name != name:
+            raise invalid("reply_type", f"must be {name}")
+        check_message(request)
+        own = type(request)()
+        own.CopyFrom(request)
+        if isinstance(own, pb.TrimRequest):
+            return cast(R, await trim(own, lambda: self._call(own, options)))
+        return cast(R, await self._call(own, options))
+
+    async def _call(self, request: Any, options: Mapping[str, Any]) -> Any:
+        nodes = self._search if method_of(request).service == "SearchService" else self._nodes
+        if nodes is None:
+            raise invalid("search_endpoints", "must be given to the client: nodes do not answer searches")
+        # The token of a request that had no header is None. It must not become the client's own.
+        caller = nodes.as_caller(options["token"]) if "token" in options else None
+        if hasattr(request, "consistency") and not request.HasField("consistency"):
+            wanted = options.get("consistency")
+            request.consistency.CopyFrom(self._session.consistency(self._consistency if wanted is None else wanted))
+        call = Call(nodes, self._session, request, options.get("if_history_of"), caller)
+        return await call.run(self._time(options.get("timeout")), self._stall_timeout)
+
+    @checked
+    async def who_am_i(self, **options: Unpack[CallOptions]) -> pb.WhoAmIResponse:
+        """Returns who the cluster takes the caller for.
+
+        `who_am_i(token=…)` raises UnauthenticatedError if a user's token is wrong, expired or signed out.
+        """
+        reply: pb.WhoAmIResponse = await self._call(pb.WhoAmIRequest(), options)
+        return reply
+
+    @checked
+    async def search(
+        self,
+        query: str,
+        *,
+        prefix: str = "",
+        timeline: str = "",
+        sender: str = "",
+        order: Literal["newest", "score"] = "newest",
+        page_size: int = 20,
+        page_token: str = "",
+        **options: Unpack[CallOptions],
+    ) -> pb.SearchResponse:
+        """Returns one page of the messages that match and that the caller may read. `call` takes further conditions."""
+        request = pb.SearchRequest(
+            query=query,
+            prefix=prefix,
+            timeline=timeline,
+            sender=sender,
+            order=pb.SEARCH_ORDER_SCORE if order == "score" else pb.SEARCH_ORDER_NEWEST,
+            page_size=page_size,
+            page_token=page_token,
+        )
+        reply: pb.SearchResponse = await self._call(request, options)
+        return reply
+
+    @checked
+    async def sign_out(
+        self, user: str, device: str | None = None, **options: Unpack[CallOptions]
+    ) -> pb.ChangeAccessResponse:
+        """Refuses all tokens of one device for good. Without `device`, it refuses all tokens that the user has now."""
+        if not user or "#" in user:
+            raise invalid("user", "must be a principal without a device")
+        if device == "":
+            raise invalid("device", "must not be empty")
+        request = pb.ChangeAccessRequest(revoke_principal=user if device is None else f"{user}#{device}")
+        reply: pb.ChangeAccessResponse = await self._call(request, options)
+        return reply

@@ -1,0 +1,232 @@
+from tidemark.v1 import http_pb2 as _http_pb2
+from tidemark.v1 import sessions_pb2 as _sessions_pb2
+from tidemark.v1 import timeline_pb2 as _timeline_pb2
+from tidemark.v1 import timeline_pb2 as _timeline_pb2_1
+from google.protobuf.internal import containers as _containers
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+
+DESCRIPTOR: _descriptor.FileDescriptor
+
+class DeviceFrame(_message.Message):
+    __slots__ = ("id", "hello", "ping", "renew", "subscribe", "unsubscribe", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signal", "watch", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs")
+    ID_FIELD_NUMBER: _ClassVar[int]
+    HELLO_FIELD_NUMBER: _ClassVar[int]
+    PING_FIELD_NUMBER: _ClassVar[int]
+    RENEW_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
+    UNSUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
+    APPEND_FIELD_NUMBER: _ClassVar[int]
+    ACK_FIELD_NUMBER: _ClassVar[int]
+    SYNC_FIELD_NUMBER: _ClassVar[int]
+    REVISE_FIELD_NUMBER: _ClassVar[int]
+    READ_FIELD_NUMBER: _ClassVar[int]
+    VERIFY_FIELD_NUMBER: _ClassVar[int]
+    LIST_CURSORS_FIELD_NUMBER: _ClassVar[int]
+    SIGNAL_FIELD_NUMBER: _ClassVar[int]
+    WATCH_FIELD_NUMBER: _ClassVar[int]
+    SET_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    LIST_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    UPDATE_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    LIST_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    id: int
+    hello: Hello
+    ping: Ping
+    renew: str
+    subscribe: Subscribe
+    unsubscribe: str
+    append: _timeline_pb2_1.AppendRequest
+    ack: _timeline_pb2_1.AckRequest
+    sync: _timeline_pb2_1.SyncRequest
+    revise: _timeline_pb2_1.ReviseRequest
+    read: _timeline_pb2_1.ReadRequest
+    verify: _timeline_pb2_1.VerifyRequest
+    list_cursors: _timeline_pb2_1.ListCursorsRequest
+    signal: _sessions_pb2.SignalRequest
+    watch: Watch
+    set_participants: _timeline_pb2_1.SetParticipantsRequest
+    list_participants: _timeline_pb2_1.ListParticipantsRequest
+    update_dialogs: _timeline_pb2_1.UpdateDialogsRequest
+    list_dialogs: _timeline_pb2_1.ListDialogsRequest
+    sync_dialogs: _timeline_pb2_1.SyncDialogsRequest
+    def __init__(self, id: _Optional[int] = ..., hello: _Optional[_Union[Hello, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., renew: _Optional[str] = ..., subscribe: _Optional[_Union[Subscribe, _Mapping]] = ..., unsubscribe: _Optional[str] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendRequest, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckRequest, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncRequest, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseRequest, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadRequest, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyRequest, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsRequest, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsRequest, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsRequest, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsRequest, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsRequest, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsRequest, _Mapping]] = ...) -> None: ...
+
+class Hello(_message.Message):
+    __slots__ = ("token", "user", "device", "subscribe", "app_version")
+    TOKEN_FIELD_NUMBER: _ClassVar[int]
+    USER_FIELD_NUMBER: _ClassVar[int]
+    DEVICE_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
+    APP_VERSION_FIELD_NUMBER: _ClassVar[int]
+    token: str
+    user: str
+    device: str
+    subscribe: _containers.RepeatedCompositeFieldContainer[Follow]
+    app_version: str
+    def __init__(self, token: _Optional[str] = ..., user: _Optional[str] = ..., device: _Optional[str] = ..., subscribe: _Optional[_Iterable[_Union[Follow, _Mapping]]] = ..., app_version: _Optional[str] = ...) -> None: ...
+
+class Watch(_message.Message):
+    __slots__ = ("presence", "receipts", "merge_receipts")
+    PRESENCE_FIELD_NUMBER: _ClassVar[int]
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    MERGE_RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    presence: _containers.RepeatedScalarFieldContainer[str]
+    receipts: _containers.RepeatedScalarFieldContainer[str]
+    merge_receipts: bool
+    def __init__(self, presence: _Optional[_Iterable[str]] = ..., receipts: _Optional[_Iterable[str]] = ..., merge_receipts: _Optional[bool] = ...) -> None: ...
+
+class Ping(_message.Message):
+    __slots__ = ()
+    def __init__(self) -> None: ...
+
+class Subscribe(_message.Message):
+    __slots__ = ("timelines",)
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    timelines: _containers.RepeatedCompositeFieldContainer[Follow]
+    def __init__(self, timelines: _Optional[_Iterable[_Union[Follow, _Mapping]]] = ...) -> None: ...
+
+class Follow(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "digest", "newest")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    NEWEST_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    after_seq_id: int
+    digest: bytes
+    newest: bool
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., digest: _Optional[bytes] = ..., newest: _Optional[bool] = ...) -> None: ...
+
+class GatewayFrame(_message.Message):
+    __slots__ = ("id", "welcome", "pong", "done", "problem", "append", "ack", "sync", "revise", "read", "verify", "list_cursors", "signalled", "set_participants", "list_participants", "update_dialogs", "list_dialogs", "sync_dialogs", "messages", "caught_up", "head", "trimmed", "ended", "goodbye", "signal", "receipt", "presence", "receipts", "dialogs_changed")
+    ID_FIELD_NUMBER: _ClassVar[int]
+    WELCOME_FIELD_NUMBER: _ClassVar[int]
+    PONG_FIELD_NUMBER: _ClassVar[int]
+    DONE_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    APPEND_FIELD_NUMBER: _ClassVar[int]
+    ACK_FIELD_NUMBER: _ClassVar[int]
+    SYNC_FIELD_NUMBER: _ClassVar[int]
+    REVISE_FIELD_NUMBER: _ClassVar[int]
+    READ_FIELD_NUMBER: _ClassVar[int]
+    VERIFY_FIELD_NUMBER: _ClassVar[int]
+    LIST_CURSORS_FIELD_NUMBER: _ClassVar[int]
+    SIGNALLED_FIELD_NUMBER: _ClassVar[int]
+    SET_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    LIST_PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    UPDATE_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    LIST_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    SYNC_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    HEAD_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_FIELD_NUMBER: _ClassVar[int]
+    ENDED_FIELD_NUMBER: _ClassVar[int]
+    GOODBYE_FIELD_NUMBER: _ClassVar[int]
+    SIGNAL_FIELD_NUMBER: _ClassVar[int]
+    RECEIPT_FIELD_NUMBER: _ClassVar[int]
+    PRESENCE_FIELD_NUMBER: _ClassVar[int]
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    DIALOGS_CHANGED_FIELD_NUMBER: _ClassVar[int]
+    id: int
+    welcome: Welcome
+    pong: Pong
+    done: Done
+    problem: _http_pb2.Problem
+    append: _timeline_pb2_1.AppendResponse
+    ack: _timeline_pb2_1.AckResponse
+    sync: _timeline_pb2_1.SyncResponse
+    revise: _timeline_pb2_1.ReviseResponse
+    read: _timeline_pb2_1.ReadResponse
+    verify: _timeline_pb2_1.VerifyResponse
+    list_cursors: _timeline_pb2_1.ListCursorsResponse
+    signalled: _sessions_pb2.SignalResponse
+    set_participants: _timeline_pb2_1.SetParticipantsResponse
+    list_participants: _timeline_pb2_1.ListParticipantsResponse
+    update_dialogs: _timeline_pb2_1.UpdateDialogsResponse
+    list_dialogs: _timeline_pb2_1.ListDialogsResponse
+    sync_dialogs: _timeline_pb2_1.SyncDialogsResponse
+    messages: _timeline_pb2_1.TailMessages
+    caught_up: _http_pb2.TimelineMark
+    head: _http_pb2.TimelineMark
+    trimmed: _http_pb2.TimelineMark
+    ended: _http_pb2.Problem
+    goodbye: _http_pb2.Problem
+    signal: _sessions_pb2.SignalRequest
+    receipt: _sessions_pb2.Receipt
+    presence: _sessions_pb2.Presence
+    receipts: Receipts
+    dialogs_changed: DialogsChanged
+    def __init__(self, id: _Optional[int] = ..., welcome: _Optional[_Union[Welcome, _Mapping]] = ..., pong: _Optional[_Union[Pong, _Mapping]] = ..., done: _Optional[_Union[Done, _Mapping]] = ..., problem: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., append: _Optional[_Union[_timeline_pb2_1.AppendResponse, _Mapping]] = ..., ack: _Optional[_Union[_timeline_pb2_1.AckResponse, _Mapping]] = ..., sync: _Optional[_Union[_timeline_pb2_1.SyncResponse, _Mapping]] = ..., revise: _Optional[_Union[_timeline_pb2_1.ReviseResponse, _Mapping]] = ..., read: _Optional[_Union[_timeline_pb2_1.ReadResponse, _Mapping]] = ..., verify: _Optional[_Union[_timeline_pb2_1.VerifyResponse, _Mapping]] = ..., list_cursors: _Optional[_Union[_timeline_pb2_1.ListCursorsResponse, _Mapping]] = ..., signalled: _Optional[_Union[_sessions_pb2.SignalResponse, _Mapping]] = ..., set_participants: _Optional[_Union[_timeline_pb2_1.SetParticipantsResponse, _Mapping]] = ..., list_participants: _Optional[_Union[_timeline_pb2_1.ListParticipantsResponse, _Mapping]] = ..., update_dialogs: _Optional[_Union[_timeline_pb2_1.UpdateDialogsResponse, _Mapping]] = ..., list_dialogs: _Optional[_Union[_timeline_pb2_1.ListDialogsResponse, _Mapping]] = ..., sync_dialogs: _Optional[_Union[_timeline_pb2_1.SyncDialogsResponse, _Mapping]] = ..., messages: _Optional[_Union[_timeline_pb2_1.TailMessages, _Mapping]] = ..., caught_up: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., head: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., trimmed: _Optional[_Union[_http_pb2.TimelineMark, _Mapping]] = ..., ended: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., goodbye: _Optional[_Union[_http_pb2.Problem, _Mapping]] = ..., signal: _Optional[_Union[_sessions_pb2.SignalRequest, _Mapping]] = ..., receipt: _Optional[_Union[_sessions_pb2.Receipt, _Mapping]] = ..., presence: _Optional[_Union[_sessions_pb2.Presence, _Mapping]] = ..., receipts: _Optional[_Union[Receipts, _Mapping]] = ..., dialogs_changed: _Optional[_Union[DialogsChanged, _Mapping]] = ...) -> None: ...
+
+class Receipts(_message.Message):
+    __slots__ = ("receipts",)
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    receipts: _containers.RepeatedCompositeFieldContainer[_sessions_pb2.Receipt]
+    def __init__(self, receipts: _Optional[_Iterable[_Union[_sessions_pb2.Receipt, _Mapping]]] = ...) -> None: ...
+
+class Welcome(_message.Message):
+    __slots__ = ("user", "heartbeat_millis", "expires_in_millis", "merges_receipts", "knows_dialogs")
+    USER_FIELD_NUMBER: _ClassVar[int]
+    HEARTBEAT_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_IN_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    MERGES_RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    KNOWS_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    heartbeat_millis: int
+    expires_in_millis: int
+    merges_receipts: bool
+    knows_dialogs: bool
+    def __init__(self, user: _Optional[str] = ..., heartbeat_millis: _Optional[int] = ..., expires_in_millis: _Optional[int] = ..., merges_receipts: _Optional[bool] = ..., knows_dialogs: _Optional[bool] = ...) -> None: ...
+
+class Pong(_message.Message):
+    __slots__ = ("cluster_available", "clock_millis")
+    CLUSTER_AVAILABLE_FIELD_NUMBER: _ClassVar[int]
+    CLOCK_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    cluster_available: bool
+    clock_millis: int
+    def __init__(self, cluster_available: _Optional[bool] = ..., clock_millis: _Optional[int] = ...) -> None: ...
+
+class Done(_message.Message):
+    __slots__ = ()
+    def __init__(self) -> None: ...
+
+class DialogsChanged(_message.Message):
+    __slots__ = ("access",)
+    ACCESS_FIELD_NUMBER: _ClassVar[int]
+    access: bool
+    def __init__(self, access: _Optional[bool] = ...) -> None: ...
+
+class PushRequest(_message.Message):
+    __slots__ = ("message_id", "sender", "type", "payload", "attributes", "timeline", "users", "devices", "broadcast", "ephemeral")
+    class AttributesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SENDER_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    USERS_FIELD_NUMBER: _ClassVar[int]
+    DEVICES_FIELD_NUMBER: _ClassVar[int]
+    BROADCAST_FIELD_NUMBER: _ClassVar[int]
+    EPHEMERAL_FIELD_NUMBER: _ClassVar[int]
+    message_id: str
+    sender: str
+    type: str
+    payload: bytes
+    attributes: _containers.ScalarMap[str, str]
+    timeline: str
+    users: _containers.RepeatedScalarFieldContainer[str]
+    devices: _containers.RepeatedScalarFieldContainer[str]
+    broadcast: bool
+    ephemeral: bool
+    def __init__(self, message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., timeline: _Optional[str] = ..., users: _Optional[_Iterable[str]] = ..., devices: _Optional[_Iterable[str]] = ..., broadcast: _Optional[bool] = ..., ephemeral: _Optional[bool] = ...) -> None: ...
