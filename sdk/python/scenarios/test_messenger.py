@@ -164,3 +164,36 @@ def test_search_finds_what_its_caller_may_read(backend: Backend) -> None:
     assert [hit.timeline for hit in backend.client.search("spring", token=backend.token("dee")).hits] == ["conv/dee"]
     with pytest.raises(tidemark.UnauthenticatedError):
         backend.client.search("spring", token="nonsense")
+
+
+def test_signing_a_device_out(backend: Backend) -> None:
+    client = backend.client
+    phone = backend.token("fay", "phone")
+    assert client.who_am_i(token=phone).principal == "user:fay"
+    client.sign_out("user:fay", "phone")
+    for token in phone, backend.token("fay", "phone"):
+        with pytest.raises(tidemark.UnauthenticatedError):
+            client.who_am_i(token=token)
+    assert client.who_am_i(token=backend.token("fay", "laptop")).signed_out_devices == ["phone"]
+    with pytest.raises(tidemark.PermissionDeniedError):
+        client.sign_out("admin")
+
+
+def test_erasing_a_user(backend: Backend) -> None:
+    client = backend.client
+    backend.group("conv/harbour", "gil", "hal")
+    backend.say("gil", "conv/harbour", "the harbour is full")
+    backend.say("hal", "conv/harbour", "my harbour is a secret")
+    until(lambda: len(client.search("harbour").hits) == 2)
+    token = backend.token("hal")
+    with pytest.raises(tidemark.PermissionDeniedError):
+        client.erase_user("user:gil", token=token)
+
+    client.sign_out("user:hal")
+    erasure = client.erase_user("user:hal", wait=LONG)
+    assert (erasure.messages, erasure.participations) == (1, 1)
+    with pytest.raises(tidemark.UnauthenticatedError):
+        client.who_am_i(token=token)
+    assert [member.user for member in client.participants("conv/harbour")] == ["user:gil"]
+    assert [client.get("conv/harbour", n).payload for n in (2, 3)] == [b"the harbour is full", b""]
+    until(lambda: [hit.sender for hit in client.search("harbour").hits] == ["user:gil"])

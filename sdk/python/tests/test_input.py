@@ -33,6 +33,7 @@ METHODS = {
     "who_am_i": (),
     "search": ("tide",),
     "sign_out": ("bob", "phone"),
+    "erase_user": ("bob",),
     "observe": (b"",),
 }
 

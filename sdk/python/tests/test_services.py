@@ -150,3 +150,31 @@ def test_a_token_is_not_sent_in_the_clear_or_dropped(fake: Fake, client: tidemar
 def test_signing_out_needs_clear_names(client: tidemark.Client, user: str, device: str | None) -> None:
     with pytest.raises(tidemark.InvalidArgumentError):
         client.sign_out(user, device)
+
+
+def erasure(state: str) -> Callable[..., Message]:
+    """Answers both calls, whose replies have the same fields."""
+    return answer(pb.EraseUserResponse(erasure=pb.UserErasure(state=f"USER_ERASURE_STATE_{state}", messages=3)))
+
+
+def test_erasing_waits_for_the_end_of_the_job(fake: Fake, client: tidemark.Client) -> None:
+    fake.script(refuse("OUTCOME_UNKNOWN"), erasure("RUNNING"), refuse("NO_LEADER"), erasure("RUNNING"), erasure("DONE"))
+    assert client.erase_user("bob").messages == 3
+    assert fake.methods == ["EraseUser"] * 2 + ["GetUserErasure"] * 3
+
+
+@pytest.mark.parametrize(
+    ("then", "wait", "error"),
+    [
+        (erasure("INCOMPLETE"), None, tidemark.ArchiveDamagedError),
+        (erasure("RUNNING"), 0.1, tidemark.OutcomeUnknownError),
+        (answer(pb.GetUserErasureResponse()), None, tidemark.OutcomeUnknownError),
+        (refuse("PERMISSION_DENIED"), None, tidemark.OutcomeUnknownError),
+    ],
+)
+def test_an_erasure_that_is_not_done_raises(
+    fake: Fake, client: tidemark.Client, then: object, wait: float | None, error: type[Exception]
+) -> None:
+    fake.script(erasure("RUNNING"), then)
+    with pytest.raises(error):
+        client.erase_user("bob", wait=wait)

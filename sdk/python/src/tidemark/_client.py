@@ -181,6 +181,7 @@ class Client:
     who_am_i = _blocking(AsyncClient.who_am_i)
     search = _blocking(AsyncClient.search)
     sign_out = _blocking(AsyncClient.sign_out)
+    erase_user = _blocking(AsyncClient.erase_user)
     messages = _iterating(AsyncClient.messages)
     timelines = _iterating(AsyncClient.timelines)
     conversations = _iterating(AsyncClient.conversations)

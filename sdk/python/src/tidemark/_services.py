@@ -1,13 +1,15 @@
 """The calls of AsyncClient that reach any service, and those about users and search."""
 
+import asyncio
+import time
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, TypeVar, Unpack, cast
 
 from google.protobuf.message import Message
 
-from . import pb
+from . import errors, pb
 from ._checks import check_message, checked, positive
-from ._failure import invalid
+from ._failure import invalid, unknown
 from ._methods import method_of
 from ._nodes import Nodes, Tls, Token
 from ._options import CallOptions, ReadOptions
@@ -120,3 +122,30 @@ class Services:
         request = pb.ChangeAccessRequest(revoke_principal=user if device is None else f"{user}#{device}")
         reply: pb.ChangeAccessResponse = await self._call(request, options)
         return reply
+
+    @checked
+    async def erase_user(
+        self, user: str, *, wait: float | None = None, **options: Unpack[CallOptions]
+    ) -> pb.UserErasure:
+        """Has the cluster erase what it holds of a user, and waits for the end of that job. Sign the user out first.
+
+        `timeout` bounds each request, and `wait` the whole. After OutcomeUnknownError the job may go on: repeat the
+        call. ArchiveDamagedError means that all is erased but the messages in a damaged object of the archive.
+        """
+        deadline = float("inf") if wait is None else time.monotonic() + positive("wait", wait)
+        reply = await self._call(pb.EraseUserRequest(user=user), options)
+        pause = 0.02
+        while reply.erasure.state == pb.USER_ERASURE_STATE_RUNNING and time.monotonic() < deadline:
+            await asyncio.sleep(min(pause, deadline - time.monotonic()))
+            pause = min(2 * pause, 1.0)
+            request = pb.GetUserErasureRequest(user=user)
+            try:
+                reply = await self._call(request, options)
+            except errors.TidemarkError as error:
+                raise unknown(f"the erasure of {user!r}", request, error) from None
+        erasure: pb.UserErasure = reply.erasure
+        if erasure.state == pb.USER_ERASURE_STATE_INCOMPLETE:
+            raise errors.ArchiveDamagedError(f"{user!r} is erased but for a part of the archive: {erasure.damage}")
+        if erasure.state != pb.USER_ERASURE_STATE_DONE:
+            raise unknown(f"the erasure of {user!r}", reply, erasure.outage or "the job has not ended")
+        return erasure

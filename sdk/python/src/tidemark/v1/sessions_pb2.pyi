@@ -73,6 +73,11 @@ from tidemark.v1.timeline_pb2 import ListParticipantsResponse as ListParticipant
 from tidemark.v1.timeline_pb2 import FindUserRequest as FindUserRequest
 from tidemark.v1.timeline_pb2 import FindUserResponse as FindUserResponse
 from tidemark.v1.timeline_pb2 import UserTrace as UserTrace
+from tidemark.v1.timeline_pb2 import EraseUserRequest as EraseUserRequest
+from tidemark.v1.timeline_pb2 import EraseUserResponse as EraseUserResponse
+from tidemark.v1.timeline_pb2 import GetUserErasureRequest as GetUserErasureRequest
+from tidemark.v1.timeline_pb2 import GetUserErasureResponse as GetUserErasureResponse
+from tidemark.v1.timeline_pb2 import UserErasure as UserErasure
 from tidemark.v1.timeline_pb2 import Timeline as Timeline
 from tidemark.v1.timeline_pb2 import UpdateTimelineRequest as UpdateTimelineRequest
 from tidemark.v1.timeline_pb2 import UpdateTimelineResponse as UpdateTimelineResponse
@@ -120,6 +125,7 @@ from tidemark.v1.timeline_pb2 import SyncPriority as SyncPriority
 from tidemark.v1.timeline_pb2 import TailPriority as TailPriority
 from tidemark.v1.timeline_pb2 import CursorOrder as CursorOrder
 from tidemark.v1.timeline_pb2 import ParticipantRole as ParticipantRole
+from tidemark.v1.timeline_pb2 import UserErasureState as UserErasureState
 from tidemark.v1.timeline_pb2 import TimelineOrder as TimelineOrder
 
 DESCRIPTOR: _descriptor.FileDescriptor
@@ -140,6 +146,10 @@ PARTICIPANT_ROLE_UNSPECIFIED: _timeline_pb2.ParticipantRole
 PARTICIPANT_ROLE_READER: _timeline_pb2.ParticipantRole
 PARTICIPANT_ROLE_WRITER: _timeline_pb2.ParticipantRole
 PARTICIPANT_ROLE_MODERATOR: _timeline_pb2.ParticipantRole
+USER_ERASURE_STATE_UNSPECIFIED: _timeline_pb2.UserErasureState
+USER_ERASURE_STATE_RUNNING: _timeline_pb2.UserErasureState
+USER_ERASURE_STATE_DONE: _timeline_pb2.UserErasureState
+USER_ERASURE_STATE_INCOMPLETE: _timeline_pb2.UserErasureState
 TIMELINE_ORDER_UNSPECIFIED: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_MESSAGES: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_BYTES: _timeline_pb2.TimelineOrder

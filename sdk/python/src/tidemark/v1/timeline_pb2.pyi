@@ -43,6 +43,13 @@ class ParticipantRole(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     PARTICIPANT_ROLE_WRITER: _ClassVar[ParticipantRole]
     PARTICIPANT_ROLE_MODERATOR: _ClassVar[ParticipantRole]
 
+class UserErasureState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    USER_ERASURE_STATE_UNSPECIFIED: _ClassVar[UserErasureState]
+    USER_ERASURE_STATE_RUNNING: _ClassVar[UserErasureState]
+    USER_ERASURE_STATE_DONE: _ClassVar[UserErasureState]
+    USER_ERASURE_STATE_INCOMPLETE: _ClassVar[UserErasureState]
+
 class TimelineOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     TIMELINE_ORDER_UNSPECIFIED: _ClassVar[TimelineOrder]
@@ -66,6 +73,10 @@ PARTICIPANT_ROLE_UNSPECIFIED: ParticipantRole
 PARTICIPANT_ROLE_READER: ParticipantRole
 PARTICIPANT_ROLE_WRITER: ParticipantRole
 PARTICIPANT_ROLE_MODERATOR: ParticipantRole
+USER_ERASURE_STATE_UNSPECIFIED: UserErasureState
+USER_ERASURE_STATE_RUNNING: UserErasureState
+USER_ERASURE_STATE_DONE: UserErasureState
+USER_ERASURE_STATE_INCOMPLETE: UserErasureState
 TIMELINE_ORDER_UNSPECIFIED: TimelineOrder
 TIMELINE_ORDER_MESSAGES: TimelineOrder
 TIMELINE_ORDER_BYTES: TimelineOrder
@@ -1073,6 +1084,62 @@ class UserTrace(_message.Message):
     readers: _containers.RepeatedScalarFieldContainer[str]
     recipient: bool
     def __init__(self, timeline: _Optional[str] = ..., seq_ids: _Optional[_Iterable[int]] = ..., readers: _Optional[_Iterable[str]] = ..., recipient: _Optional[bool] = ...) -> None: ...
+
+class EraseUserRequest(_message.Message):
+    __slots__ = ("user",)
+    USER_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    def __init__(self, user: _Optional[str] = ...) -> None: ...
+
+class EraseUserResponse(_message.Message):
+    __slots__ = ("erasure", "position")
+    ERASURE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    erasure: UserErasure
+    position: bytes
+    def __init__(self, erasure: _Optional[_Union[UserErasure, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class GetUserErasureRequest(_message.Message):
+    __slots__ = ("user",)
+    USER_FIELD_NUMBER: _ClassVar[int]
+    user: str
+    def __init__(self, user: _Optional[str] = ...) -> None: ...
+
+class GetUserErasureResponse(_message.Message):
+    __slots__ = ("erasure", "position")
+    ERASURE_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    erasure: UserErasure
+    position: bytes
+    def __init__(self, erasure: _Optional[_Union[UserErasure, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
+
+class UserErasure(_message.Message):
+    __slots__ = ("state", "started_at", "ended_at", "messages", "participations", "cursors", "recipient_sets", "inboxes", "searched", "total", "damage", "outage")
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    STARTED_AT_FIELD_NUMBER: _ClassVar[int]
+    ENDED_AT_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    PARTICIPATIONS_FIELD_NUMBER: _ClassVar[int]
+    CURSORS_FIELD_NUMBER: _ClassVar[int]
+    RECIPIENT_SETS_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    SEARCHED_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_FIELD_NUMBER: _ClassVar[int]
+    DAMAGE_FIELD_NUMBER: _ClassVar[int]
+    OUTAGE_FIELD_NUMBER: _ClassVar[int]
+    state: UserErasureState
+    started_at: _timestamp_pb2.Timestamp
+    ended_at: _timestamp_pb2.Timestamp
+    messages: int
+    participations: int
+    cursors: int
+    recipient_sets: int
+    inboxes: int
+    searched: int
+    total: int
+    damage: str
+    outage: str
+    def __init__(self, state: _Optional[_Union[UserErasureState, str]] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., ended_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., messages: _Optional[int] = ..., participations: _Optional[int] = ..., cursors: _Optional[int] = ..., recipient_sets: _Optional[int] = ..., inboxes: _Optional[int] = ..., searched: _Optional[int] = ..., total: _Optional[int] = ..., damage: _Optional[str] = ..., outage: _Optional[str] = ...) -> None: ...
 
 class Timeline(_message.Message):
     __slots__ = ("timeline", "first_seq_id", "last_seq_id", "count", "bytes", "created_at", "last_server_time", "digest", "trimmed_digest", "attributes", "participant_count")

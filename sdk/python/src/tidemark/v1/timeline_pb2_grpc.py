@@ -138,6 +138,16 @@ class TimelineServiceStub(object):
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.FindUserResponse.FromString,
                 )
+        self.EraseUser = channel.unary_unary(
+                '/tidemark.v1.TimelineService/EraseUser',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.EraseUserRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.EraseUserResponse.FromString,
+                )
+        self.GetUserErasure = channel.unary_unary(
+                '/tidemark.v1.TimelineService/GetUserErasure',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUserErasureRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUserErasureResponse.FromString,
+                )
         self.UpdateTimeline = channel.unary_unary(
                 '/tidemark.v1.TimelineService/UpdateTimeline',
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.UpdateTimelineRequest.SerializeToString,
@@ -375,6 +385,22 @@ class TimelineServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def EraseUser(self, request, context):
+        """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
+        docs/security.md. It can be repeated: while the job runs, it only returns the job. This call and the next
+        need the verb erase-user on the user, and feature level 18.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetUserErasure(self, request, context):
+        """GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def UpdateTimeline(self, request, context):
         """UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
         """
@@ -549,6 +575,16 @@ def add_TimelineServiceServicer_to_server(servicer, server):
                     servicer.FindUser,
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.FindUserResponse.SerializeToString,
+            ),
+            'EraseUser': grpc.unary_unary_rpc_method_handler(
+                    servicer.EraseUser,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.EraseUserRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.EraseUserResponse.SerializeToString,
+            ),
+            'GetUserErasure': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetUserErasure,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUserErasureRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUserErasureResponse.SerializeToString,
             ),
             'UpdateTimeline': grpc.unary_unary_rpc_method_handler(
                     servicer.UpdateTimeline,
@@ -997,6 +1033,40 @@ class TimelineService(object):
         return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/FindUser',
             tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.SerializeToString,
             tidemark_dot_v1_dot_timeline__pb2.FindUserResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def EraseUser(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/EraseUser',
+            tidemark_dot_v1_dot_timeline__pb2.EraseUserRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.EraseUserResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetUserErasure(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/GetUserErasure',
+            tidemark_dot_v1_dot_timeline__pb2.GetUserErasureRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.GetUserErasureResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 
