@@ -86,7 +86,7 @@ func devCommand(a *app) *cobra.Command {
 			case f.gateways < 0 || f.gateways > 99:
 				return exit.Usagef("--gateways must be 0 to 99; it is %d", f.gateways)
 			case f.basePort < 0 || f.basePort > 65535-10*max(f.nodes, f.gateways):
-				return exit.Usagef("--base-port must be 0, or leave room for the ports below 65536; it is %d", f.basePort)
+				return exit.Usagef("--base-port must be 0, or leave room for ports below 65536; it is %d", f.basePort)
 			case accepted.Leeway < 0 || accepted.Leeway > authn.MaxLeeway:
 				return exit.Usagef("--jwt-leeway must be 0 to %v; it is %v", authn.MaxLeeway, accepted.Leeway)
 			case f.dataDir == "":
