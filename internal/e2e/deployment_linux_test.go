@@ -75,6 +75,7 @@ func (p *pods) place(node *localcluster.Node, name string, host int) {
 }
 
 // rendered returns the arguments of the container, and the file of settings, in what the chart renders for a case.
+// The file also has the settings that a pod takes from the ConfigMap into its environment.
 func rendered(t *testing.T, name string) (args []string, settings string) {
 	decoder := yaml.NewDecoder(strings.NewReader(readRoot(t, "deploy/helm/testdata/"+name+".golden.yaml")))
 	for {
@@ -82,7 +83,8 @@ func rendered(t *testing.T, name string) (args []string, settings string) {
 			Data map[string]string
 			Spec struct {
 				Template struct {
-					Spec struct{ Containers []struct{ Args []string } }
+					Metadata struct{ Annotations map[string]string }
+					Spec     struct{ Containers []struct{ Args []string } }
 				}
 			}
 		}
@@ -91,7 +93,12 @@ func rendered(t *testing.T, name string) (args []string, settings string) {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-		settings += object.Data["tidemark.yaml"]
+		settings += object.Spec.Template.Metadata.Annotations["tidemark/settings"]
+		for _, key := range []string{"initial-cluster", "join"} {
+			if value, found := object.Data[key]; found {
+				settings += key + ": " + value + "\n"
+			}
+		}
 		for _, container := range object.Spec.Template.Spec.Containers {
 			args = container.Args
 		}

@@ -1,6 +1,7 @@
 // Command manuals writes the man pages and shell completions of tidemark into a directory, for packages. It is a
 // program of its own, so that tidemark does not contain a converter of Markdown. SOURCE_DATE_EPOCH sets the date
-// of the pages. With -markdown FILE it writes the reference of commands and flags instead.
+// of the pages. With -markdown FILE it writes the reference of commands and flags instead, and with -chart FILE the
+// flags that the Helm chart accepts.
 package main
 
 import (
@@ -23,8 +24,18 @@ func main() {
 		}
 		return
 	}
+	if len(os.Args) == 3 && os.Args[1] == "-chart" {
+		flags, err := chartFlags(cli.Commands())
+		if err == nil {
+			err = os.WriteFile(os.Args[2], []byte(flags), 0o644)
+		}
+		if err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if len(os.Args) != 2 {
-		log.Fatal("usage: manuals DIRECTORY, or manuals -markdown FILE")
+		log.Fatal("usage: manuals DIRECTORY, manuals -markdown FILE, or manuals -chart FILE")
 	}
 	dir, root := os.Args[1], cli.Commands()
 	root.DisableAutoGenTag = true

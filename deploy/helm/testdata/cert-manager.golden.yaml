@@ -55,6 +55,9 @@ metadata:
     app.kubernetes.io/instance: chat-tidemark
     app.kubernetes.io/managed-by: Helm
 data:
+  # Only a pod without data needs this, so a change restarts none.
+  initial-cluster: chat-tidemark-0=chat-tidemark-0.chat-tidemark-nodes.im.svc.cluster.local:7401,chat-tidemark-1=chat-tidemark-1.chat-tidemark-nodes.im.svc.cluster.local:7401,chat-tidemark-2=chat-tidemark-2.chat-tidemark-nodes.im.svc.cluster.local:7401
+  # Only pods of chart 0.1.0 read this. An upgrade leaves it as it is, because they may restart during the rollout.
   tidemark.yaml: |
     changes-max-age: "168h0m0s"
     changes-max-entries: 50000000
@@ -76,7 +79,6 @@ data:
     trace-ratio: 0.001
     trailing-bytes: "4GiB"
     trailing-time: "10m0s"
-    # Only a pod without data reads this, so a change restarts none.
     initial-cluster: chat-tidemark-0=chat-tidemark-0.chat-tidemark-nodes.im.svc.cluster.local:7401,chat-tidemark-1=chat-tidemark-1.chat-tidemark-nodes.im.svc.cluster.local:7401,chat-tidemark-2=chat-tidemark-2.chat-tidemark-nodes.im.svc.cluster.local:7401
 
 ---
@@ -148,19 +150,36 @@ spec:
         app.kubernetes.io/instance: chat-tidemark
         app.kubernetes.io/managed-by: Helm
       annotations:
-        checksum/settings: f8ffae4f50d8aaae42bd62dcae04a026d4ea843e701120c041c1de3e45c9ae21
+        "example.com/team": "chat"
+        # The file of settings is a part of the pod, so a pod keeps its settings until the rollout replaces it.
+        tidemark/settings: |
+          changes-max-age: "168h0m0s"
+          changes-max-entries: 50000000
+          disk-reserve: "256MiB"
+          first-admin: "admin"
+          id-filter: "32MiB"
+          jwt-secret-file: "/etc/tidemark/jwt/secret"
+          log-format: "text"
+          log-level: "info"
+          log-store: "wal"
+          retention-interval: "1m0s"
+          retention-share: 20
+          shutdown-timeout: "15s"
+          snapshot-interval: "10s"
+          standstill-limit: "30s"
+          store-buffer: "20MiB"
+          store-cache: "256MiB"
+          store-heads: "512MiB"
+          trace-ratio: 0.001
+          trailing-bytes: "4GiB"
+          trailing-time: "10m0s"
     spec:
       automountServiceAccountToken: false
       # These variables would have the prefix TIDEMARK_ of the node's own.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}}
+      priorityClassName: "databases"
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -176,6 +195,10 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: TIDEMARK_INITIAL_CLUSTER
+              valueFrom: {configMapKeyRef: {name: chat-tidemark, key: initial-cluster, optional: true}}
+            - name: TIDEMARK_JOIN
+              valueFrom: {configMapKeyRef: {name: chat-tidemark, key: join, optional: true}}
             - {"name":"GOMEMLIMIT","value":"1500MiB"}
           args:
             - serve
@@ -225,7 +248,8 @@ spec:
             - {"mountPath":"/etc/tidemark/jwt","name":"jwt","readOnly":true}
       volumes:
         - name: settings
-          configMap: {name: chat-tidemark}
+          downwardAPI:
+            items: [{path: tidemark.yaml, fieldRef: {fieldPath: "metadata.annotations['tidemark/settings']"}}]
         - name: tls
           projected:
             defaultMode: 0440
@@ -328,6 +352,23 @@ spec:
     - chat-tidemark-2.chat-tidemark-nodes.im.svc.cluster.local
     - chat-tidemark.im.svc.cluster.local
     - localhost
+
+---
+# Source: tidemark/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: chat-tidemark-admin
+  labels:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: chat-tidemark
+    app.kubernetes.io/managed-by: Helm
+spec:
+  secretName: chat-tidemark-admin-tls
+  issuerRef: {"kind":"Issuer","name":"chat-ca"}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  usages: [digital signature, client auth]
+  uris: ["tidemark://chat-tidemark/client/admin"]
 
 ---
 # Source: tidemark/templates/servicemonitor.yaml

@@ -55,6 +55,9 @@ metadata:
     app.kubernetes.io/instance: chat
     app.kubernetes.io/managed-by: Helm
 data:
+  # Only a pod without data needs this, so a change restarts none.
+  join: chat.im.svc.cluster.local:7400
+  # Only pods of chart 0.1.0 read this. An upgrade leaves it as it is, because they may restart during the rollout.
   tidemark.yaml: |
     changes-max-age: "168h0m0s"
     changes-max-entries: 50000000
@@ -75,7 +78,6 @@ data:
     trace-ratio: 0.001
     trailing-bytes: "4GiB"
     trailing-time: "10m0s"
-    # Only a pod without data reads this, so a change restarts none.
     join: chat.im.svc.cluster.local:7400
 
 ---
@@ -147,7 +149,27 @@ spec:
         app.kubernetes.io/instance: chat
         app.kubernetes.io/managed-by: Helm
       annotations:
-        checksum/settings: 67b1a3ead19959a7b0df27131c6d136a7ad2c6716940ab5f6ad3634bca622475
+        # The file of settings is a part of the pod, so a pod keeps its settings until the rollout replaces it.
+        tidemark/settings: |
+          changes-max-age: "168h0m0s"
+          changes-max-entries: 50000000
+          disk-reserve: "256MiB"
+          first-admin: "admin"
+          id-filter: "32MiB"
+          log-format: "text"
+          log-level: "info"
+          log-store: "wal"
+          retention-interval: "1m0s"
+          retention-share: 20
+          shutdown-timeout: "15s"
+          snapshot-interval: "10s"
+          standstill-limit: "30s"
+          store-buffer: "20MiB"
+          store-cache: "256MiB"
+          store-heads: "512MiB"
+          trace-ratio: 0.001
+          trailing-bytes: "4GiB"
+          trailing-time: "10m0s"
     spec:
       automountServiceAccountToken: false
       # These variables would have the prefix TIDEMARK_ of the node's own.
@@ -176,6 +198,10 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: TIDEMARK_INITIAL_CLUSTER
+              valueFrom: {configMapKeyRef: {name: chat, key: initial-cluster, optional: true}}
+            - name: TIDEMARK_JOIN
+              valueFrom: {configMapKeyRef: {name: chat, key: join, optional: true}}
           args:
             - serve
             - --config=/etc/tidemark/settings/tidemark.yaml
@@ -224,7 +250,8 @@ spec:
             - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
       volumes:
         - name: settings
-          configMap: {name: chat}
+          downwardAPI:
+            items: [{path: tidemark.yaml, fieldRef: {fieldPath: "metadata.annotations['tidemark/settings']"}}]
         - name: tls
           secret:
             secretName: chat-tls

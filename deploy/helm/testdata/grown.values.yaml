@@ -9,3 +9,7 @@ archive: null
 gateway: null
 search: null
 hooks: null
+backup: null
+restore: null
+podAnnotations: null
+podSecurityContext: null

@@ -6,6 +6,8 @@ gateway:
   enabled: true
   tokenSecretName: chat-gateway
   certSecretName: chat-devices
+  priorityClassName: front
+  podAnnotations: {example.com/team: chat}
   flags: {origins: [https://chat.example.com, https://example.com], max-connections: 1000000, compress: true}
   service: {type: LoadBalancer, port: 443, annotations: {example.com/idle-timeout: "120"}}
 search:

@@ -1,4 +1,4 @@
-# docs/installing.md#kubernetes says how to install, grow and repair a cluster.
+# docs/kubernetes.md says how to install, change, back up and restore a cluster.
 
 # The name of all objects. Empty is the name of the release; set it in a subchart. Never change it for a cluster that
 # has data: the pods and their volumes are named after it.
@@ -29,6 +29,8 @@ tls:
   # In place of secretName: an issuer of cert-manager, such as {name: chat-ca, kind: Issuer}. The chart then requests
   # a certificate for each pod. The issuer must put ca.crt into its secrets, as those of the kinds CA and Vault do.
   issuerRef: {}
+  # With issuerRef: also requests the certificate of server.first-admin, into the secret NAME-admin-tls.
+  adminCertificate: false
 # Runs without TLS, and lets anybody who reaches a pod read and delete everything.
 insecure: false
 
@@ -79,6 +81,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 storage:
+  # docs/kubernetes.md#enlarging-the-disks says how to raise it later.
   size: 50Gi
   # Empty for the default class.
   className: ""
@@ -97,6 +100,11 @@ terminationGracePeriodSeconds: 60
 antiAffinityKey: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+# Replaces the security context of all pods of the chart, which run as the user 65532 otherwise. For OpenShift, which
+# chooses the user: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}.
+podSecurityContext: {}
 clusterDomain: cluster.local
 
 networkPolicy:
@@ -116,7 +124,54 @@ serviceMonitor:
   # Required unless insecure: a secret with tls.crt and tls.key of a client. Its principal needs no grant.
   certSecretName: ""
 
-# Gateways hold the connections of devices. docs/installing.md#on-kubernetes says how to make their keys.
+# Scheduled backups. docs/kubernetes.md#backups says how to set them up.
+backup:
+  enabled: false
+  # Required: either a location such as s3://bucket/backups, or a volume claim of your own.
+  bucket: ""
+  claimName: ""
+  # The folder in it. Empty is the name of the objects. A restored cluster needs a new one.
+  folder: ""
+  # For a bucket, as in archive.
+  endpoint: ""
+  region: ""
+  credentialsSecretName: ""
+  serviceAccountName: ""
+  # Required unless insecure: a secret whose key `token` is an API key with the verb backup.
+  tokenSecretName: ""
+  # Each run writes an increment, or a full backup if the newest one is as old as fullEvery.
+  schedule: "*/5 * * * *"
+  fullEvery: 24h
+  # Every moment within this time can be restored, and older backups are deleted. Empty deletes none.
+  keepFor: 14d
+  # A run that takes longer is stopped. A full backup must fit.
+  activeDeadlineSeconds: 21600
+  # More flags of `tidemark backup`, such as {part-size: 16MiB}.
+  flags: {}
+  resources:
+    requests:
+      cpu: 100m
+      # An upload holds about four parts of flags.part-size.
+      memory: 640Mi
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Restores the backups that the values of backup name. Follow docs/kubernetes.md#restoring. The Job has the resources,
+# nodeSelector and tolerations of the nodes, and the other values of backup.
+restore:
+  # Runs the Job, and no other pod.
+  enabled: false
+  # The moment to restore, such as "2026-01-05T03:12:00Z". Empty is the newest one.
+  toTime: ""
+  # More flags of `tidemark restore`, such as {to-index: 4711}.
+  flags: {}
+
+# Gateways hold the connections of devices. docs/kubernetes.md#gateways-search-and-hooks says how to make their keys.
 gateway:
   enabled: false
   replicas: 2
@@ -142,6 +197,8 @@ gateway:
   terminationGracePeriodSeconds: 60
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
   extraEnv: []
   extraVolumes: []
   extraVolumeMounts: []
@@ -170,6 +227,8 @@ search:
   terminationGracePeriodSeconds: 60
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
   extraEnv: []
   extraVolumes: []
   extraVolumeMounts: []
@@ -186,4 +245,5 @@ hooks: {}
 #    replicas: 2
 #    # More flags of `tidemark hooks serve`. A url with http:// needs {insecure: true}.
 #    flags: {prefix: conv/}
-#    # Also resources, terminationGracePeriodSeconds, nodeSelector, tolerations and the three extras, as for gateway.
+#    # Also resources, terminationGracePeriodSeconds, nodeSelector, tolerations, priorityClassName, podAnnotations and
+#    # the three extras, as for gateway.

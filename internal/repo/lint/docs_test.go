@@ -72,7 +72,7 @@ var (
 	figure = regexp.MustCompile(`^(up to )?` + number.String() +
 		`( (s|seconds|ms|µs|bytes|KB|MiB|GiB|messages/s|a second|times))?$`)
 	// foreign matches the flags of other programs, and texts that go into hashes.
-	foreign = regexp.MustCompile(`flock --.*?/|(kubectl|npm|protoc|psql|mysql) .*|--set |tidemark [a-z]+ 1\\n`)
+	foreign = regexp.MustCompile(`flock --.*?/|(helm|kubectl|npm|protoc|psql|mysql) .*|--set |tidemark [a-z]+ 1\\n`)
 )
 
 // Each link to a file of the repository has a target, and each link to a heading of a page too. A

@@ -30,9 +30,50 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "tidemark.settings" -}}
+{{- include "tidemark.checkFlags" (dict "root" . "command" "serve" "key" "server" "flags" .Values.server) }}
 {{- range $flag, $value := .Values.server }}
+{{- if not (kindIs "invalid" $value) }}
 {{ $flag }}: {{ toJson $value }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Flags and their values as arguments. */}}
+{{- define "tidemark.flagArgs" -}}
+{{- range $flag, $value := . }}
+{{- range $item := kindIs "slice" $value | ternary $value (list $value) }}
+{{- /* As JSON, a large number keeps its digits. */}}
+{{- if not (kindIs "invalid" $item) }}
+- {{ printf "--%s=%s" $flag (kindIs "string" $item | ternary $item (toJson $item)) | toJson }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The default is not in values.yaml, where Helm would merge it with a user's context. */}}
+{{- define "tidemark.podSecurityContext" -}}
+{{- with .Values.podSecurityContext -}}
+securityContext: {{ toJson . }}
+{{- else -}}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- end }}
+{{- end }}
+
+{{/* The spec of a volume claim. It takes the values of storage. */}}
+{{- define "tidemark.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .className }}
+storageClassName: {{ . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ .size }}
 {{- end }}
 
 {{- define "tidemark.archiveArgs" -}}

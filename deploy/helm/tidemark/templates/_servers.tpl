@@ -3,6 +3,7 @@ Gateways, search servers and hook servers stand in front of the cluster. These t
 
   root      the context of the chart
   role      gateway, search or hooks
+  command   its name in flags.yaml
   name      the name of its objects
   key       the place of its values, for errors
   values    its values
@@ -61,21 +62,30 @@ metadata:
 - --insecure
 {{- end }}
 {{- end }}
-{{- range $flag, $value := $v.flags }}
-{{- range $item := kindIs "slice" $value | ternary $value (list $value) }}
-{{- /* As JSON, a large number keeps its digits. */}}
-{{- if not (kindIs "invalid" $item) }}
-- {{ printf "--%s=%s" $flag (kindIs "string" $item | ternary $item (toJson $item)) | toJson }}
+{{- include "tidemark.checkFlags" (dict "root" .root "command" .command "key" (print .key ".flags") "flags" $v.flags) }}
+{{- include "tidemark.flagArgs" $v.flags }}
 {{- end }}
-{{- end }}
-{{- end }}
+
+{{/* The volume with the authority and the API key, by which a pod reaches a secure cluster. */}}
+{{- define "tidemark.clusterVolume" -}}
+- name: cluster
+  projected:
+    defaultMode: 0440
+    sources:
+      # Only the authority: the secret also has the keys of nodes.
+      - secret:
+          name: {{ include "tidemark.authoritySecret" .root }}
+          items: [{key: ca.crt, path: ca.crt}]
+      - secret:
+          name: {{ required (printf "%s.tokenSecretName must name a secret with an API key" .key) .values.tokenSecretName }}
+          items: [{key: token, path: token}]
 {{- end }}
 
 {{/* The part of a Deployment or StatefulSet that both have. */}}
 {{- define "tidemark.server.pods" -}}
 {{- $v := .values -}}
 {{- $all := .root.Values -}}
-replicas: {{ hasKey $v "replicas" | ternary $v.replicas 2 }}
+replicas: {{ if ($all.restore).enabled }}0{{ else }}{{ hasKey $v "replicas" | ternary $v.replicas 2 }}{{ end }}
 selector:
   matchLabels:
     {{- include "tidemark.server.selector" . | nindent 4 }}
@@ -83,18 +93,18 @@ template:
   metadata:
     labels:
       {{- include "tidemark.server.labels" . | nindent 6 }}
+    {{- with $v.podAnnotations }}
+    annotations: {{ toJson . }}
+    {{- end }}
   spec:
     automountServiceAccountToken: false
     # These variables would have the prefix TIDEMARK_ of the server's own.
     enableServiceLinks: false
     terminationGracePeriodSeconds: {{ $v.terminationGracePeriodSeconds | default 60 }}
-    securityContext:
-      runAsNonRoot: true
-      runAsUser: 65532
-      runAsGroup: 65532
-      fsGroup: 65532
-      fsGroupChangePolicy: OnRootMismatch
-      seccompProfile: {type: RuntimeDefault}
+    {{- include "tidemark.podSecurityContext" .root | nindent 4 }}
+    {{- with $v.priorityClassName }}
+    priorityClassName: {{ toJson . }}
+    {{- end }}
     {{- with $all.image.pullSecrets }}
     imagePullSecrets: {{ toJson . }}
     {{- end }}
@@ -169,17 +179,7 @@ template:
     {{- if or $volumes $v.certSecretName (not $all.insecure) }}
     volumes:
       {{- if not $all.insecure }}
-      - name: cluster
-        projected:
-          defaultMode: 0440
-          sources:
-            # Only the authority: the secret also has the keys of nodes.
-            - secret:
-                name: {{ include "tidemark.authoritySecret" .root }}
-                items: [{key: ca.crt, path: ca.crt}]
-            - secret:
-                name: {{ required (printf "%s.tokenSecretName must name a secret with an API key" .key) $v.tokenSecretName }}
-                items: [{key: token, path: token}]
+      {{- include "tidemark.clusterVolume" . | nindent 6 }}
       {{- end }}
       {{- with $v.certSecretName }}
       - name: tls
@@ -256,6 +256,28 @@ spec:
       from: {{ toJson . }}
     {{- end }}
   {{- end }}
+{{ include "tidemark.server.toNodes" . }}
+{{- end }}
+{{- if $all.serviceMonitor.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+{{ include "tidemark.server.metadata" . }}
+    {{- with $all.serviceMonitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "tidemark.server.selector" . | nindent 6 }}
+      app.kubernetes.io/component: admin
+  endpoints:
+    - port: admin
+      interval: {{ $all.serviceMonitor.interval }}
+{{- end }}
+{{- end }}
+
+{{- define "tidemark.server.toNodes" -}}
 ---
 # The server reaches the nodes, whatever networkPolicy.clients says.
 apiVersion: networking.k8s.io/v1
@@ -275,22 +297,4 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "tidemark.server.selector" . | nindent 14 }}
-{{- end }}
-{{- if $all.serviceMonitor.enabled }}
----
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-{{ include "tidemark.server.metadata" . }}
-    {{- with $all.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-spec:
-  selector:
-    matchLabels:
-      {{- include "tidemark.server.selector" . | nindent 6 }}
-      app.kubernetes.io/component: admin
-  endpoints:
-    - port: admin
-      interval: {{ $all.serviceMonitor.interval }}
-{{- end }}
 {{- end }}

@@ -23,4 +23,23 @@ spec:
     - {{ include "tidemark.host" $ }}
     - localhost
 {{- end }}
+{{- if .Values.tls.adminCertificate }}
+{{- $name := include "tidemark.name" . }}
+{{- $admin := get (.Values.server | default dict) "first-admin" | default "admin" }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}-admin
+  labels:
+    {{- include "tidemark.labels" . | nindent 4 }}
+spec:
+  secretName: {{ $name }}-admin-tls
+  issuerRef: {{ toJson .Values.tls.issuerRef }}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  usages: [digital signature, client auth]
+  uris: [{{ printf "tidemark://%s/client/%v" $name $admin | toJson }}]
+{{- end }}
+{{- else if .Values.tls.adminCertificate }}
+{{- fail "tls.adminCertificate needs tls.issuerRef, and no insecure" }}
 {{- end }}

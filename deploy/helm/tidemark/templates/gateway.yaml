@@ -1,6 +1,6 @@
 {{- /* `helm upgrade --reuse-values` brings no values that the installed chart did not have. */}}
 {{- if (.Values.gateway).enabled }}
-{{- $server := dict "root" . "role" "gateway" "key" "gateway" "values" .Values.gateway
+{{- $server := dict "root" . "role" "gateway" "command" "gateway" "key" "gateway" "values" .Values.gateway
   "name" (printf "%s-gateway" (include "tidemark.name" .))
   "args" (list "gateway" "--admin-listen=:7406") "portFlags" "device" "port" 7405 "admin" 7406 }}
 apiVersion: apps/v1

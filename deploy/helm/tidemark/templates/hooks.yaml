@@ -2,7 +2,7 @@
 {{- $args := list "hooks" "serve" (print "--name=" $hook) (print "--url=" $own.url)
   "--secret-file=/etc/tidemark/hook/secret" "--hooks-admin-listen=:7404" }}
 {{- $secret := dict "secretName" $own.secretName "defaultMode" 0440 "items" (list (dict "key" "secret" "path" "secret")) }}
-{{- $server := dict "root" $ "role" "hooks" "key" (print "hooks." $hook) "values" $own
+{{- $server := dict "root" $ "role" "hooks" "command" "hooks serve" "key" (print "hooks." $hook) "values" $own
   "name" (printf "%s-hooks-%s" (include "tidemark.name" $) $hook) "args" $args "admin" 7404
   "mounts" (list (dict "name" "hook" "mountPath" "/etc/tidemark/hook" "readOnly" true))
   "volumes" (list (dict "name" "hook" "secret" $secret)) }}

@@ -1,9 +1,10 @@
 {{- if (.Values.search).enabled }}
-{{- $server := dict "root" . "role" "search" "key" "search" "values" .Values.search
+{{- $server := dict "root" . "role" "search" "command" "search serve" "key" "search" "values" .Values.search
   "name" (printf "%s-search" (include "tidemark.name" .))
   "args" (list "search" "serve" "--index-dir=/var/lib/tidemark/index" "--search-admin-listen=:7409")
   "portFlags" "search" "port" 7407 "admin" 7409
   "mounts" (list (dict "name" "index" "mountPath" "/var/lib/tidemark")) }}
+{{- include "tidemark.checkStorage" (dict "root" . "name" $server.name "key" "search.storage" "storage" .Values.search.storage) }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "tidemark.server.metadata" $server }}
@@ -16,12 +17,6 @@ spec:
     - metadata:
         name: index
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.search.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.search.storage.size }}
+        {{- include "tidemark.claim" .Values.search.storage | nindent 8 }}
 {{- include "tidemark.server.objects" $server }}
 {{- end }}

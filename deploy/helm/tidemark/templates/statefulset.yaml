@@ -1,4 +1,5 @@
 {{- $archive := .Values.archive | default dict -}}
+{{- include "tidemark.checkStorage" (dict "root" . "name" (include "tidemark.name" .) "key" "storage" "storage" .Values.storage) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -7,7 +8,7 @@ metadata:
     {{- include "tidemark.labels" . | nindent 4 }}
 spec:
   serviceName: {{ include "tidemark.name" . }}-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if (.Values.restore).enabled }}0{{ else }}{{ .Values.replicas }}{{ end }}
   # The first pod cannot become ready without the others.
   podManagementPolicy: Parallel
   minReadySeconds: 10
@@ -20,7 +21,12 @@ spec:
       labels:
         {{- include "tidemark.labels" . | nindent 8 }}
       annotations:
-        checksum/settings: {{ include "tidemark.settings" . | sha256sum }}
+        {{- range $key, $value := .Values.podAnnotations }}
+        {{ toJson $key }}: {{ toJson $value }}
+        {{- end }}
+        # The file of settings is a part of the pod, so a pod keeps its settings until the rollout replaces it.
+        tidemark/settings: |
+          {{- include "tidemark.settings" . | trim | nindent 10 }}
     spec:
       automountServiceAccountToken: false
       {{- with .Values.serviceAccountName }}
@@ -29,13 +35,10 @@ spec:
       # These variables would have the prefix TIDEMARK_ of the node's own.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      {{- include "tidemark.podSecurityContext" . | nindent 6 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ toJson . }}
+      {{- end }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{ toJson . }}
       {{- end }}
@@ -61,6 +64,10 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: TIDEMARK_INITIAL_CLUSTER
+              valueFrom: {configMapKeyRef: {name: {{ include "tidemark.name" . }}, key: initial-cluster, optional: true}}
+            - name: TIDEMARK_JOIN
+              valueFrom: {configMapKeyRef: {name: {{ include "tidemark.name" . }}, key: join, optional: true}}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
@@ -129,7 +136,8 @@ spec:
             {{- end }}
       volumes:
         - name: settings
-          configMap: {name: {{ include "tidemark.name" . }}}
+          downwardAPI:
+            items: [{path: tidemark.yaml, fieldRef: {fieldPath: "metadata.annotations['tidemark/settings']"}}]
         {{- if not .Values.insecure }}
         - name: tls
           {{- if .Values.tls.issuerRef }}
@@ -167,10 +175,4 @@ spec:
     - metadata:
         name: data
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+        {{- include "tidemark.claim" .Values.storage | nindent 8 }}
