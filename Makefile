@@ -45,7 +45,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	jepsen-scripts jepsen-failover jepsen-spikes jepsen-soak jepsen-bugs bench bench-all bench-peers bench-growth bench-tail \
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
-	fix-chart jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
+	fix-chart test-kubernetes jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
 	bench-dialogs test-archive bench-archive jepsen-archive jepsen-everything model
 
 help:
@@ -129,17 +129,28 @@ test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_mod
 CHART := deploy/helm/tidemark
 CHART_CASES := $(basename $(basename $(wildcard deploy/helm/testdata/*.values.yaml)))
 RENDER = $(HELM) template chat $(CHART) --namespace im --kube-version 1.33.0 --values $$case.values.yaml
+# Versions of Helm differ in the blank lines between objects.
 test-deploy: ## test the alerts with promtool; lint the chart, and compare what it renders with the golden files
 	$(PROMTOOL) check config deploy/prometheus/compose.yaml
 	$(PROMTOOL) test rules deploy/prometheus/rules_test.yaml
 	@for case in $(CHART_CASES); do \
 		$(HELM) lint --strict --quiet $(CHART) --kube-version 1.33.0 --values $$case.values.yaml || exit 1; \
-		$(RENDER) | diff -u $$case.golden.yaml - || { echo "run make fix-chart"; exit 1; }; \
+		$(RENDER) | diff -u --ignore-blank-lines $$case.golden.yaml - || { echo "run make fix-chart"; exit 1; }; \
 	done
 	@while read -r value word; do \
 		$(HELM) template chat $(CHART) --values deploy/helm/testdata/new.values.yaml --set-json "$$value" 2>&1 >/dev/null | \
 			grep -q "$$word" || { echo "the chart does not refuse $$value"; exit 1; }; \
 	done < deploy/helm/testdata/refused.txt
+
+KUBERNETES := $(CACHE)/kubernetes-1.34.3
+test-kubernetes: build $(KUBERNETES)/bin/helm ## install, upgrade, back up and restore the chart against a real API server; needs Linux and micromamba
+	TEST_KUBERNETES_PROGRAMS=$(KUBERNETES)/bin TEST_TIDEMARK_BINARY=$(abspath $(BIN)) \
+		go test -C deploy -vet=off -count=1 -v -timeout 60m $(TESTFLAGS) ./kubetest
+
+$(KUBERNETES)/bin/helm:
+	@command -v micromamba >/dev/null || { echo "install micromamba"; exit 1; }
+	micromamba create --yes --quiet --prefix $(KUBERNETES) --override-channels --channel conda-forge \
+		kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16
 
 test-install: ## install the binary and use the SDK from a local git host, outside the checkout; check a package's documents
 	go test -C deploy -count=1 -timeout 30m -run 'TestInstall|TestPackageHasItsDocuments' ./cmd/release ./cmd/dist
@@ -147,7 +158,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
-	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-upgrade jepsen-soak
+	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-kubernetes test-upgrade jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -372,7 +383,7 @@ verify-vulnerabilities: ## run govulncheck, if its database can be reached
 verify-generated: ## fail if a generated file differs from its source
 	$(TOOL) buf lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/cli.md docs/metrics.md); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/cli.md docs/metrics.md $(CHART)/flags.yaml); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 verify-bench: ## vet the module bench, and run its quick tests
@@ -383,8 +394,9 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 	go vet -C deploy ./...
 	go test -C deploy -short ./...
 
-fix-references: ## write docs/cli.md and docs/metrics.md
+fix-references: ## write docs/cli.md, docs/metrics.md and the flags that the chart knows
 	go run ./cmd/tidemark/manuals -markdown docs/cli.md
+	go run ./cmd/tidemark/manuals -chart $(CHART)/flags.yaml
 	go run ./internal/repo/gen/metrics docs/metrics.md
 
 fix-console: console/node_modules ## build the bundle of the console from its sources
