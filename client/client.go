@@ -12,6 +12,7 @@ import (
 type Client struct {
 	options options
 	nodes   *endpoints
+	search  searchServers
 	appends *pipeline
 	seen    atomic.Pointer[seen]
 	budget  retryBudget
@@ -52,6 +53,11 @@ func New(endpoints []string, opts ...Option) (*Client, error) {
 		return nil, err
 	}
 	c.nodes = nodes
+	if err := c.search.open(c.options.searchEndpoints, nodes.dial); err != nil {
+		c.search.close()
+		nodes.close()
+		return nil, err
+	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.closing, c.close = context.WithCancel(c.ctx)
 	c.appends = newPipeline(c)
@@ -80,6 +86,7 @@ func (c *Client) Close() error {
 	drain.Stop()
 	c.cancel()
 	c.nodes.close()
+	c.search.close()
 	return nil
 }
 

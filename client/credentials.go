@@ -62,11 +62,18 @@ type bearer struct{ source TokenSource }
 func (bearer) RequireTransportSecurity() bool { return true }
 
 func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	if ctx.Value(callerBearer{}) != nil {
+		return nil, nil
+	}
 	token, err := b.source(ctx)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, sourceFailed(ctx, err)
-	case token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }):
+	}
+	return authorization(token)
+}
+
+func authorization(token string) (map[string]string, error) {
+	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, unauthenticated("UNAUTHENTICATED", nil,
 			"the token is empty, or has spaces or characters that are not ASCII")
 	}

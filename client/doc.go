@@ -47,6 +47,7 @@
 //   - For a user's list of conversations and its badge: [Client.Dialogs], [Client.SyncDialogs],
 //     [Client.UpdateDialogs] and [Client.GetUnread].
 //   - To bring a device up to date: [Client.Sync].
+//   - To search: [Client.Search]. To make a call with the token of a user: [Client.As].
 //   - To operate a cluster: [Client.Cluster].
 //
 // # Retries and errors

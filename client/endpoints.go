@@ -147,7 +147,7 @@ func dialOptions(o *options) []grpc.DialOption {
 		// Detects a dead node under an idle stream. Ten seconds is the shortest time that gRPC
 		// allows.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
-	}, o.dialOptions)
+	}, o.dialOptions, o.callerCredentials())
 }
 
 // connect creates an endpoint. gRPC connects when it is first used.

@@ -18,6 +18,7 @@ type options struct {
 	dialOptions      []grpc.DialOption
 	tls              *tls.Config
 	tokens           TokenSource
+	searchEndpoints  []string
 	observer         func(Attempt)
 	consistency      Consistency
 	discovery        bool

@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 func TestSDKStreamsWaitForTheTokenSource(t *testing.T) {
@@ -45,4 +46,28 @@ func testSDKStreamsWaitForTheTokenSource(t *testing.T) {
 	must(queued.Wait(ctx))(t)
 	for len(must(tail.Next(ctx))(t).Messages) == 0 {
 	}
+}
+
+func TestSDKMakesACallWithAUsersToken(t *testing.T) { bubble.Run(t, testSDKMakesACallWithAUsersToken) }
+func testSDKMakesACallWithAUsersToken(t *testing.T) {
+	c, ctx := startSecure(t), within(t)
+	c.append("conv/1", "bob")
+	token := c.signIn("alice").Token
+	read := &pb.ReadRequest{Timeline: "conv/1"}
+	key := c.signIn("backend", tidemark.Grant{Verbs: tidemark.VerbRead, Scope: "conv/"})
+	byDialOption := c.client(c.withToken(""), key.OnBehalf(struct{}{})...)
+	bySource := c.client(c.withToken(""), client.WithToken(key.Token))
+	for _, backend := range []*client.Client{byDialOption, bySource, c.admin} {
+		if who := must(backend.As(token).WhoAmI(ctx))(t); who.GetPrincipal() != "alice" {
+			t.Errorf("the caller is %v", who)
+		}
+		err := backend.As(token).Forward(ctx, pb.TimelineService_Read_FullMethodName, read, &pb.ReadResponse{})
+		wantError(t, "a read by the user", err, tidemark.ErrPermissionDenied)
+		_, err = backend.As("").WhoAmI(ctx)
+		wantError(t, "an empty token", err, tidemark.ErrUnauthenticated)
+		must(backend.Timeline(ctx, "conv/1"))(t)
+	}
+	must(c.admin.Access().RevokePrincipal(ctx, "alice"))(t)
+	_, err := bySource.As(token).WhoAmI(ctx)
+	wantError(t, "a revoked token", err, tidemark.ErrUnauthenticated)
 }
