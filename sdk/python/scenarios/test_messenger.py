@@ -176,7 +176,7 @@ def test_signing_a_device_out(backend: Backend) -> None:
             client.who_am_i(token=token)
     assert client.who_am_i(token=backend.token("fay", "laptop")).signed_out_devices == ["phone"]
     with pytest.raises(tidemark.PermissionDeniedError):
-        client.sign_out("admin")
+        client.sign_out_everywhere("admin")
 
 
 def test_erasing_a_user(backend: Backend) -> None:
@@ -189,7 +189,7 @@ def test_erasing_a_user(backend: Backend) -> None:
     with pytest.raises(tidemark.PermissionDeniedError):
         client.erase_user("user:gil", token=token)
 
-    client.sign_out("user:hal")
+    client.sign_out_everywhere("user:hal")
     erasure = client.erase_user("user:hal", wait=LONG)
     assert (erasure.messages, erasure.participations) == (1, 1)
     with pytest.raises(tidemark.UnauthenticatedError):

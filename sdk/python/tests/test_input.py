@@ -33,6 +33,7 @@ METHODS = {
     "who_am_i": (),
     "search": ("tide",),
     "sign_out": ("bob", "phone"),
+    "sign_out_everywhere": ("bob",),
     "erase_user": ("bob",),
     "observe": (b"",),
 }

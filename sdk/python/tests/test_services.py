@@ -51,11 +51,14 @@ def test_both_clients_reach_each_method(fake: Fake) -> None:
         (pb.StatusRequest(), True),
         (pb.GetPresenceRequest(), True),
         (pb.GetArchiveStatusRequest(), True),
-        (pb.ChangeAccessRequest(grant=pb.Grant()), True),
+        (pb.ChangeAccessRequest(grant=pb.Grant()), False),
+        (pb.ChangeAccessRequest(assign_role={}), False),
         (pb.ChangeAccessRequest(revoke_principal="bob#phone"), True),
         (pb.ChangeAccessRequest(revoke=pb.Grant()), False),
         (pb.ChangeAccessRequest(rotate_key=pb.RotateKey()), False),
         (pb.TransferLeadershipRequest(), False),
+        (pb.DrainRequest(), False),
+        (pb.TakeSnapshotRequest(), False),
         (pb.SignalRequest(), False),
         (pb.ThawArchiveRequest(), False),
     ],
@@ -146,15 +149,27 @@ def test_a_token_is_not_sent_in_the_clear_or_dropped(fake: Fake, client: tidemar
     assert not fake.requests
 
 
-@pytest.mark.parametrize(("user", "device"), [("", "phone"), ("ann#phone", None), ("ann", "")])
-def test_signing_out_needs_clear_names(client: tidemark.Client, user: str, device: str | None) -> None:
+@pytest.mark.parametrize(("user", "device"), [("", "phone"), ("ann#phone", "phone"), ("ann", ""), ("ann", None)])
+def test_signing_out_needs_clear_names(fake: Fake, client: tidemark.Client, user: str, device: Any) -> None:
+    fake.script(answer(pb.ChangeAccessResponse()))
     with pytest.raises(tidemark.InvalidArgumentError):
         client.sign_out(user, device)
+    assert not fake.requests
 
 
-def erasure(state: str) -> Callable[..., Message]:
+def test_only_sign_out_everywhere_signs_out_all_devices(fake: Fake, client: tidemark.Client) -> None:
+    fake.script(answer(pb.ChangeAccessResponse()))
+    client.sign_out("ann", "phone")
+    client.sign_out_everywhere("ann")
+    with pytest.raises(tidemark.InvalidArgumentError):
+        client.sign_out_everywhere("ann#phone")
+    assert [request.revoke_principal for request in fake.requests] == ["ann#phone", "ann"]
+
+
+def erasure(state: str, started: int = 2) -> Callable[..., Message]:
     """Answers both calls, whose replies have the same fields."""
-    return answer(pb.EraseUserResponse(erasure=pb.UserErasure(state=f"USER_ERASURE_STATE_{state}", messages=3)))
+    job = pb.UserErasure(state=f"USER_ERASURE_STATE_{state}", started_at={"seconds": started}, messages=3)
+    return answer(pb.EraseUserResponse(erasure=job))
 
 
 def test_erasing_waits_for_the_end_of_the_job(fake: Fake, client: tidemark.Client) -> None:
@@ -169,6 +184,7 @@ def test_erasing_waits_for_the_end_of_the_job(fake: Fake, client: tidemark.Clien
         (erasure("INCOMPLETE"), None, tidemark.ArchiveDamagedError),
         (erasure("RUNNING"), 0.1, tidemark.OutcomeUnknownError),
         (answer(pb.GetUserErasureResponse()), None, tidemark.OutcomeUnknownError),
+        (erasure("DONE", started=1), None, tidemark.OutcomeUnknownError),
         (refuse("PERMISSION_DENIED"), None, tidemark.OutcomeUnknownError),
     ],
 )

@@ -181,6 +181,7 @@ class Client:
     who_am_i = _blocking(AsyncClient.who_am_i)
     search = _blocking(AsyncClient.search)
     sign_out = _blocking(AsyncClient.sign_out)
+    sign_out_everywhere = _blocking(AsyncClient.sign_out_everywhere)
     erase_user = _blocking(AsyncClient.erase_user)
     messages = _iterating(AsyncClient.messages)
     timelines = _iterating(AsyncClient.timelines)

@@ -65,8 +65,7 @@ def is_repeatable(request: Message) -> bool:
         # The error of an item in a repeated batch would hide that the first attempt may have applied that item.
         case pb.DeleteTimelineRequest() | pb.AppendBatchRequest():
             return False
+        # The late first attempt of a grant could undo a revocation that follows the second one.
         case pb.ChangeAccessRequest():
-            return request.WhichOneof("change") in ("grant", "assign_role", "revoke_principal")
-        case pb.DrainRequest() | pb.ResetClockRequest() | pb.TakeSnapshotRequest():
-            return True
+            return request.HasField("revoke_principal")
     return method_of(request).service == "TimelineService" or not writes(request)

@@ -111,15 +111,18 @@ class Services:
         return reply
 
     @checked
-    async def sign_out(
-        self, user: str, device: str | None = None, **options: Unpack[CallOptions]
-    ) -> pb.ChangeAccessResponse:
-        """Refuses all tokens of one device for good. Without `device`, it refuses all tokens that the user has now."""
-        if not user or "#" in user:
-            raise invalid("user", "must be a principal without a device")
-        if device == "":
+    async def sign_out(self, user: str, device: str, **options: Unpack[CallOptions]) -> pb.ChangeAccessResponse:
+        """Signs one device of a user out for good. The user's other devices go on."""
+        if not device:
             raise invalid("device", "must not be empty")
-        request = pb.ChangeAccessRequest(revoke_principal=user if device is None else f"{user}#{device}")
+        request = pb.ChangeAccessRequest(revoke_principal=f"{_without_device(user)}#{device}")
+        reply: pb.ChangeAccessResponse = await self._call(request, options)
+        return reply
+
+    @checked
+    async def sign_out_everywhere(self, user: str, **options: Unpack[CallOptions]) -> pb.ChangeAccessResponse:
+        """Refuses all tokens that a user has now, on all devices. Later ones work."""
+        request = pb.ChangeAccessRequest(revoke_principal=_without_device(user))
         reply: pb.ChangeAccessResponse = await self._call(request, options)
         return reply
 
@@ -133,7 +136,8 @@ class Services:
         call. ArchiveDamagedError means that all is erased but the messages in a damaged object of the archive.
         """
         deadline = float("inf") if wait is None else time.monotonic() + positive("wait", wait)
-        reply = await self._call(pb.EraseUserRequest(user=user), options)
+        reply = await self._call(pb.EraseUserRequest(user=_without_device(user)), options)
+        started = reply.erasure.started_at.ToNanoseconds()
         pause = 0.02
         while reply.erasure.state == pb.USER_ERASURE_STATE_RUNNING and time.monotonic() < deadline:
             await asyncio.sleep(min(pause, deadline - time.monotonic()))
@@ -143,9 +147,18 @@ class Services:
                 reply = await self._call(request, options)
             except errors.TidemarkError as error:
                 raise unknown(f"the erasure of {user!r}", request, error) from None
+            # The end of an earlier job says nothing of what the user has written since.
+            if reply.erasure.started_at.ToNanoseconds() < started:
+                raise unknown(f"the erasure of {user!r}", request, "the cluster has lost the job, as after a restore")
         erasure: pb.UserErasure = reply.erasure
         if erasure.state == pb.USER_ERASURE_STATE_INCOMPLETE:
             raise errors.ArchiveDamagedError(f"{user!r} is erased but for a part of the archive: {erasure.damage}")
         if erasure.state != pb.USER_ERASURE_STATE_DONE:
             raise unknown(f"the erasure of {user!r}", reply, erasure.outage or "the job has not ended")
         return erasure
+
+
+def _without_device(user: str) -> str:
+    if not user or "#" in user:
+        raise invalid("user", "must be a principal without a device")
+    return user
