@@ -54,7 +54,8 @@ test("a missing token never becomes that of the client", async (t) => {
 });
 
 test("erasing waits for the job, and succeeds only if that is done", async (t) => {
-  const job = (state) => answer(pb.GetUserErasureResponse, { erasure: { state, messages: 2, damage: "object 7" } });
+  const job = (state, startedAt = new Date(2000)) =>
+    answer(pb.GetUserErasureResponse, { erasure: { state, startedAt, messages: 2, damage: "object 7" } });
   const running = job(pb.UserErasureState.USER_ERASURE_STATE_RUNNING);
   const erase = async (end) => {
     const { client, calls } = await start(t, [refuse("OUTCOME_UNKNOWN"), running, running, end]);
@@ -66,5 +67,7 @@ test("erasing waits for the job, and succeeds only if that is done", async (t) =
   assert.equal((await erase(job(pb.UserErasureState.USER_ERASURE_STATE_DONE))).messages, 2n);
   assert.match(String(await erase(job(pb.UserErasureState.USER_ERASURE_STATE_INCOMPLETE))), /ArchiveDamaged.*object 7/);
   assert.ok((await erase(answer(pb.GetUserErasureResponse))) instanceof OutcomeUnknownError);
+  const earlier = job(pb.UserErasureState.USER_ERASURE_STATE_DONE, new Date(1000));
+  assert.ok((await erase(earlier)) instanceof OutcomeUnknownError);
   assert.ok((await erase(refuse("PERMISSION_DENIED"))) instanceof OutcomeUnknownError);
 });

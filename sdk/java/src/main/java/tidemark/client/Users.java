@@ -1,5 +1,6 @@
 package tidemark.client;
 
+import java.time.Instant;
 import tidemark.api.ChangeAccessRequest;
 import tidemark.api.EraseUserRequest;
 import tidemark.api.GetUserErasureRequest;
@@ -31,6 +32,7 @@ final class Users {
     var start = EraseUserRequest.newBuilder().setUser(checked(user)).build();
     var poll = GetUserErasureRequest.newBuilder().setUser(user).build();
     UserErasure erasure = client.call(TimelineServiceGrpc.getEraseUserMethod(), start).getErasure();
+    Instant started = startOf(erasure);
     try {
       long pause = FIRST_PAUSE_MILLIS;
       while (erasure.getState() == UserErasureState.USER_ERASURE_STATE_RUNNING) {
@@ -43,6 +45,10 @@ final class Users {
     } catch (TidemarkException e) {
       throw new OutcomeUnknownException(start, e); // any other exception would say that nothing has changed
     }
+    if (startOf(erasure).isBefore(started)) {
+      // The end of an earlier job says nothing of what the user has written since.
+      erasure = UserErasure.getDefaultInstance();
+    }
     return switch (erasure.getState()) {
       case USER_ERASURE_STATE_DONE -> erasure;
       case USER_ERASURE_STATE_INCOMPLETE -> throw new TidemarkException(Reason.ARCHIVE_DAMAGED,
@@ -50,6 +56,10 @@ final class Users {
       default -> throw new OutcomeUnknownException(
           start, new TidemarkException(Reason.UNRECOGNIZED, "the cluster has lost the job, as after a restore"));
     };
+  }
+
+  private static Instant startOf(UserErasure erasure) {
+    return Instant.ofEpochSecond(erasure.getStartedAt().getSeconds(), erasure.getStartedAt().getNanos());
   }
 
   /** With "#", the name would be that of a device. */

@@ -132,7 +132,9 @@ class ServicesTest {
   }
 
   private static GetUserErasureResponse.Builder job(UserErasureState state) {
-    return GetUserErasureResponse.newBuilder().setErasure(UserErasure.newBuilder().setState(state).setMessages(2));
+    var erasure = UserErasure.newBuilder().setState(state).setMessages(2);
+    erasure.getStartedAtBuilder().setSeconds(2);
+    return GetUserErasureResponse.newBuilder().setErasure(erasure);
   }
 
   @Test
@@ -146,6 +148,11 @@ class ServicesTest {
     var lost = erasing();
     cluster.accept().reply(GetUserErasureResponse.newBuilder());
     assertFails(Reason.OUTCOME_UNKNOWN, lost::join);
+    var restored = erasing();
+    var earlier = job(UserErasureState.USER_ERASURE_STATE_DONE);
+    earlier.getErasureBuilder().getStartedAtBuilder().setSeconds(1);
+    cluster.accept().reply(earlier);
+    assertFails(Reason.OUTCOME_UNKNOWN, restored::join);
     var refused = erasing();
     cluster.accept().fail(Reason.PERMISSION_DENIED);
     assertFails(Reason.OUTCOME_UNKNOWN, refused::join);
