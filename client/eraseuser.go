@@ -30,12 +30,16 @@ type UserErasure struct {
 	// Ended is zero while the job runs.
 	Started, Ended time.Time
 	// Err wraps [tidemark.ErrArchiveDamaged] if the job has ended without the messages in a damaged object of the
-	// archive, and [tidemark.ErrArchiveUnavailable] while it waits for the archive. Otherwise it is nil.
+	// archive, and [tidemark.ErrArchiveUnavailable] while it waits for the archive. Any other error says why the last
+	// attempt of a running job has failed. The cluster tries again every few seconds.
 	Err error
 }
 
 // The pause between two questions of EraseUser about its job grows from the first of these to the second.
 const minErasurePoll, maxErasurePoll = 5 * time.Millisecond, 250 * time.Millisecond
+
+// erasurePatience is how long EraseUser waits for a job whose attempts fail without progress.
+const erasurePatience = 20 * time.Second
 
 // EraseUser removes a user from all conversations, redacts every message that it has sent, removes its dialogs,
 // mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb erase-user on the user.
@@ -43,8 +47,8 @@ const minErasurePoll, maxErasurePoll = 5 * time.Millisecond, 250 * time.Millisec
 //
 // It calls [Client.StartUserErasure], and waits for the job, which continues if ctx ends. Below feature level 18 it
 // does the work itself: that needs the verb admin, and searches all timelines. After an error, call it again: what is
-// done is not done twice. progress may be nil; it is called after each step. The text leaves the files by the
-// cluster's deadline for erasing.
+// done is not done twice. progress may be nil; it is called repeatedly unless the job fails. The text leaves the
+// files by the cluster's deadline for erasing.
 //
 // A mute whose message was trimmed goes only with the timeline settings/USER. EraseUser deletes trimmed settings
 // unless they have attributes, or messages of others that are no mutes. In that case, delete them yourself.
@@ -75,24 +79,30 @@ func (c *Client) EraseUser(
 	return done, err
 }
 
-// awaitErasure returns when the job has ended, or waits for the archive.
+// awaitErasure returns when the job has ended, waits for the archive, or keeps failing.
 func (c *Client) awaitErasure(
 	ctx context.Context, user tidemark.Principal, job UserErasure, progress func(UserErased),
 ) (UserErased, error) {
 	progress(job.UserErased)
-	for wait := minErasurePoll; job.Ended.IsZero() && job.Err == nil; wait = min(2*wait, maxErasurePoll) {
+	worked := time.Now()
+	for wait := minErasurePoll; job.Ended.IsZero(); wait = min(2*wait, maxErasurePoll) {
+		if errors.Is(job.Err, tidemark.ErrArchiveUnavailable) ||
+			job.Err != nil && time.Since(worked) >= erasurePatience {
+			break
+		}
 		if !pause.For(ctx, wait) {
-			return job.UserErased, ctx.Err()
+			return job.UserErased, errors.Join(ctx.Err(), job.Err)
 		}
 		now, found, err := c.UserErasure(ctx, user)
 		if err == nil && (!found || now.Started.Before(job.Started)) { // an older backup was restored
 			now, err = c.StartUserErasure(ctx, user)
 		}
 		if err != nil {
-			return job.UserErased, err
+			return job.UserErased, errors.Join(err, job.Err)
 		}
-		if now.UserErased != job.UserErased {
-			progress(now.UserErased)
+		if now.Err == nil || now.UserErased != job.UserErased {
+			worked = time.Now()
+			progress(now.UserErased) // a job that waits for its turn is not stalled
 		}
 		job = now
 	}
@@ -100,8 +110,8 @@ func (c *Client) awaitErasure(
 }
 
 // StartUserErasure starts a job of the cluster that does what [Client.EraseUser] describes, and returns without
-// waiting for it. If the user's job runs already, it returns that. It needs the verb erase-user on the user, and
-// feature level 18.
+// waiting for it. If the user's job runs already, that makes another pass before it ends. Use [Client.UserErasure] to
+// follow it. Both need the verb erase-user on the user, and feature level 18.
 func (c *Client) StartUserErasure(ctx context.Context, user tidemark.Principal) (UserErasure, error) {
 	kind, request := call{name: "EraseUser", write: true, repeatable: true}, &pb.EraseUserRequest{User: string(user)}
 	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.EraseUser, request)
@@ -128,7 +138,11 @@ func userErasureOf(e *pb.UserErasure) UserErasure {
 	if e.GetState() == pb.UserErasureState_USER_ERASURE_STATE_INCOMPLETE {
 		kind, text = tidemark.ErrArchiveDamaged, cmp.Or(e.GetDamage(), "the job is incomplete")
 	}
-	if text != "" {
+	switch {
+	case text == "":
+	case job.Ended.IsZero() && !strings.Contains(text, kind.Error()):
+		job.Err = fmt.Errorf("the job fails, and the cluster tries it again: %s", text)
+	default:
 		job.Err = fmt.Errorf("%w: %s", kind, strings.Replace(text, kind.Error()+": ", "", 1))
 	}
 	return job

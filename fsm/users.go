@@ -22,8 +22,8 @@ const (
 	_ uint = rule18Verbs - uint(tidemark.AllVerbs|tidemark.UserVerbs)
 )
 
-// EraseUser starts the job that erases a user, unless that runs. The leader then does the job with ordinary commands.
-// It needs LevelUserErasure. Its result is an ErasureResult.
+// EraseUser starts the job that erases a user. If that runs, it gets another pass after the present one. The leader
+// does the job with ordinary commands. It needs LevelUserErasure. Its result is an ErasureResult.
 type EraseUser struct {
 	User tidemark.Principal
 	// Author, if it names a principal, must still have the verb erase-user on the user when the command is applied.
@@ -124,6 +124,8 @@ func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 	}
 	if job == nil || job.Phase == erasure.Done {
 		job = &erasure.Job{User: c.User, Actor: c.Author.Principal, Version: t.index, Started: t.time}
+	} else {
+		job.Again = true
 	}
 	job.Outage = "" // the caller must not take an old error for the outcome of this attempt
 	return ErasureResult{Job: *job}, t.batch.PutErasure(c.User, job)
@@ -157,6 +159,10 @@ func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
 	job.Version = t.index
 	job.Progress = c.Progress
 	job.Outage = c.Outage
+	if job.Phase == erasure.Done && job.Again {
+		job.Again = false
+		job.Rewind()
+	}
 	if job.Phase == erasure.Done {
 		job.Ended = max(t.time, job.Started)
 		job.User = ""

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -281,11 +282,18 @@ func TestAJobIsStartedOnceAndForgetsItsUser(t *testing.T) {
 	if err := b.erasure(record.Encode()).Err; !errors.Is(err, tidemark.ErrInvalid) {
 		t.Errorf("the record of a former leader: %v", err)
 	}
-	if again := b.erasure(start).Job; again != second || again.Messages != 7 || len(b.chores().Running) != 1 {
+	again := b.erasure(start).Job
+	if again.Version != second.Version || again.Progress != second.Progress || len(b.chores().Running) != 1 {
 		t.Errorf("a second start makes %+v of %+v", again, second)
 	}
+	b.reopen()
 	record.Version = second.Version
-	record.Progress.Phase = erasure.Done
+	record.Progress = erasure.Progress{Phase: erasure.Done, Messages: 8, Searched: 2, Total: 2, Damage: "lost"}
+	repeated := b.erasure(record.Encode()).Job
+	if repeated.Progress != (erasure.Progress{Messages: 8}) || repeated.Started != first.Started {
+		t.Fatalf("after a second start, the end of the first pass makes %+v", repeated)
+	}
+	record.Version = repeated.Version
 	ended := b.erasure(record.Encode()).Job.Ended
 	if chores := b.chores(); len(chores.Running) > 0 || chores.OldestEnd != ended || strings.Contains(b.dump(), fmt.Sprintf("%x", longUser)) {
 		t.Errorf("after the end there is %+v, and\n%s", chores, b.dump())
@@ -294,6 +302,53 @@ func TestAJobIsStartedOnceAndForgetsItsUser(t *testing.T) {
 		b.next(TendUsers{ForgetBefore: before}.Encode())
 		if job, _, err := b.store.Erasure(longUser); err != nil || (job == nil) != (before > ended) {
 			t.Errorf("of the jobs before %d, %+v is left; %v", before, job, err)
+		}
+	}
+}
+
+func TestJobsThatWaitHoldUpNoLaterOne(t *testing.T) {
+	t.Parallel()
+	b := newDialogBench(t, LevelUserErasure)
+	for i := range 200 {
+		job := b.erasure(EraseUser{User: tidemark.Principal(fmt.Sprint("u", i))}.Encode()).Job
+		b.succeed(b.erasure(RecordErasure{User: job.User, Version: job.Version, Outage: "down"}.Encode()).Err)
+	}
+	b.next(EraseUser{User: "late"}.Encode())
+	running := b.chores().Running
+	if len(running) != 64+1 || !slices.ContainsFunc(running, func(j erasure.Job) bool { return j.User == "late" }) {
+		t.Errorf("the leader gets %d jobs, of which the last is %+v", len(running), running[len(running)-1])
+	}
+}
+
+func TestSignOutLeavesRoomForAdmins(t *testing.T) {
+	t.Parallel()
+	records := []tidemark.AccessRecord{
+		{Grant: &tidemark.Grant{Subject: "root", Verbs: tidemark.VerbAdmin}},
+		{Grant: &tidemark.Grant{Subject: "backend", Verbs: tidemark.VerbSignOut, Scope: "user:"}},
+	}
+	for i := 1_000_000; len(records) < 900_000-1; i++ {
+		revocation := &tidemark.Revocation{Principal: tidemark.Principal(fmt.Sprint("user:", i)), NotBefore: 1}
+		records = append(records, tidemark.AccessRecord{Revocation: revocation})
+	}
+	rules := access.NewRules(records...)
+	for _, step := range []struct {
+		author, revoked tidemark.Principal
+		want            error
+	}{
+		{"backend", "user:ann", nil},
+		{"backend", "user:bob", tidemark.ErrInvalid},
+		{"backend", "user:ann#phone", tidemark.ErrInvalid},
+		{"backend", "user:ann", nil}, // it has a record
+		{"root", "user:bob", nil},
+	} {
+		change := changing(tidemark.RevokePrincipal, step.revoked, "", 0)
+		change.Author = Author{Principal: step.author, Issued: 1}
+		edits, err := planAccess(rules, &change, 2)
+		if !errors.Is(err, step.want) {
+			t.Errorf("%s revokes %s beside %d records: %v", step.author, step.revoked, rules.Len(), err)
+		}
+		for _, edit := range edits {
+			rules = edit.on(rules)
 		}
 	}
 }

@@ -212,7 +212,8 @@
 //
 // Job that erases a user:
 //
-//	version u8  phase u8  started i64  ended i64  log index of its progress uvarint
+//	version u8  phase u8, plus 0x80 if another pass follows
+//	started i64  ended i64  log index of its progress uvarint
 //	participations, messages, cursors, recipient sets, inboxes, searched, total: uvarint each
 //	user text  actor text  token text      these three are empty when it has ended
 //	damage text  outage text

@@ -16,8 +16,11 @@ const (
 	queueEnded
 )
 
-// listedErasures bounds erasure.Chores.Running.
+// listedErasures bounds the jobs with an outage in erasure.Chores.Running, and likewise those without.
 const listedErasures = 64
+
+// phaseAgain is the bit of a stored phase that stands for erasure.Job.Again.
+const phaseAgain = 0x80
 
 func erasureKey(user tidemark.Principal) []byte {
 	hash := sha256.Sum256([]byte(user))
@@ -33,7 +36,11 @@ func erasureQueueKey(key []byte, j *erasure.Job) []byte {
 }
 
 func appendErasure(b []byte, j *erasure.Job) []byte {
-	b = appendTime(appendTime(append(b, recordVersion, byte(j.Phase)), j.Started), j.Ended)
+	phase := byte(j.Phase)
+	if j.Again {
+		phase |= phaseAgain
+	}
+	b = appendTime(appendTime(append(b, recordVersion, phase), j.Started), j.Ended)
 	for _, n := range [...]uint64{
 		j.Version, j.Participations, j.Messages, j.Cursors, j.Recipients, j.Inboxes, j.Searched, j.Total,
 	} {
@@ -50,7 +57,9 @@ func decodeErasure(key, record []byte) (j erasure.Job, err error) {
 	if err := d.version(key); err != nil {
 		return j, err
 	}
-	j.Phase = erasure.Phase(d.u8())
+	phase := d.u8()
+	j.Phase = erasure.Phase(phase &^ phaseAgain)
+	j.Again = phase&phaseAgain != 0
 	j.Started = d.time()
 	j.Ended = d.time()
 	for _, n := range [...]*uint64{
@@ -115,25 +124,45 @@ func (v *view) userChores() (c erasure.Chores, err error) {
 	if left.end > 0 {
 		c = erasure.Chores{Indexed: left.number - 1, Timelines: left.end - 1}
 	}
-	running, err := v.queuedErasures(queueRunning, listedErasures)
-	if err != nil {
+	if c.Running, err = v.runningErasures(); err != nil {
 		return c, err
-	}
-	for _, queued := range running {
-		j, err := v.erasure(queued.key)
-		if err != nil {
-			return c, err
-		}
-		if j == nil {
-			return c, damaged(queued.key, "record is missing")
-		}
-		c.Running = append(c.Running, *j)
 	}
 	ended, err := v.queuedErasures(queueEnded, 1)
 	if len(ended) > 0 {
 		c.OldestEnd = ended[0].time
 	}
 	return c, err
+}
+
+// runningErasures looks past the jobs with an outage, which would otherwise hold up all later ones.
+func (v *view) runningErasures() (jobs []erasure.Job, err error) {
+	var working, waiting int
+	for seen, limit := 0, listedErasures; ; seen, limit = limit, 2*limit {
+		queue, err := v.queuedErasures(queueRunning, limit)
+		if err != nil {
+			return nil, err
+		}
+		for _, queued := range queue[seen:] {
+			j, err := v.erasure(queued.key)
+			if err != nil {
+				return nil, err
+			}
+			if j == nil {
+				return nil, damaged(queued.key, "record is missing")
+			}
+			count := &working
+			if j.Outage != "" {
+				count = &waiting
+			}
+			if *count < listedErasures {
+				*count++
+				jobs = append(jobs, *j)
+			}
+		}
+		if len(queue) < limit || working == listedErasures {
+			return jobs, nil
+		}
+	}
 }
 
 // Erasure returns the last job of a user as this batch leaves it, or nil.

@@ -31,6 +31,14 @@ type Progress struct {
 	Damage string
 }
 
+// Rewind moves to the start, and keeps the counts of what is erased.
+func (p *Progress) Rewind() {
+	*p = Progress{
+		Participations: p.Participations, Messages: p.Messages, Cursors: p.Cursors, Recipients: p.Recipients,
+		Inboxes: p.Inboxes,
+	}
+}
+
 // Job is an erasure that the cluster does by itself.
 type Job struct {
 	// User is erased, and Actor has asked for that. A job that has ended keeps neither.
@@ -40,8 +48,11 @@ type Job struct {
 	// Ended means nothing before the phase Done.
 	Started, Ended tidemark.Time
 	Progress
-	// Outage is the text of the archive's error while the job waits for the archive.
+	// Outage says why the last attempt has failed, in words that the caller may see. The leader tries again.
 	Outage string
+	// Again says that the job was requested again during this pass, which may have missed what the user has written
+	// meanwhile. Another pass follows.
+	Again bool
 }
 
 // KeptFor is how long the cluster keeps a job that has ended.
@@ -51,7 +62,7 @@ const KeptFor = 30 * 24 * time.Hour
 type Chores struct {
 	// Indexed of Timelines from before the index of users are in it. Both are 0 when all are.
 	Indexed, Timelines uint64
-	// Running are the oldest jobs that have not ended.
+	// Running are the oldest jobs that have not ended: some with an outage, and some without.
 	Running []Job
 	// OldestEnd is when the oldest of the other jobs has ended, or 0 if there is none.
 	OldestEnd tidemark.Time

@@ -11,6 +11,7 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/erasure"
+	"tidemark/rpc/service/internal/check"
 )
 
 // erasureStore is a Store that has the jobs that erase users; a *pebblestore.Store is one.
@@ -44,7 +45,7 @@ func (g *guard) authorOf(caller *authn.Caller) fsm.Author {
 	return fsm.Author{Principal: tidemark.Principal(caller.Name), Issued: caller.Issued, Key: caller.Hash}
 }
 
-// EraseUser starts the job that erases a user, unless that runs, and returns it.
+// EraseUser starts the job that erases a user, or adds a pass to the one that runs, and returns it.
 func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (started UserErasure, err error) {
 	if err := user.ValidateUser("user"); err != nil {
 		return started, err
@@ -109,21 +110,29 @@ func (s *Service) ContinueErasure(ctx context.Context, job erasure.Job, rest fun
 	if errors.Is(err, errTurnOver) {
 		err = nil
 	}
-	record := fsm.RecordErasure{User: job.User, Version: job.Version, Progress: e.Progress}
+	record := fsm.RecordErasure{User: job.User, Version: job.Version, Progress: e.Progress, Outage: outageOf(err)}
 	record.Progress.Damage = actText(e.Damage)
-	if errors.Is(err, tidemark.ErrArchiveUnavailable) {
-		record.Outage = actText(err.Error())
-	}
 	if record.Progress == job.Progress && record.Outage == job.Outage {
 		return err
 	}
-	return errors.Join(err, s.recordErasure(ctx, &record))
+	return errors.Join(err, s.recordErasure(ctx, &record, job.Again))
 }
 
-// recordErasure also puts the end of a job into the audit trail.
-func (s *Service) recordErasure(ctx context.Context, r *fsm.RecordErasure) error {
+// outageOf returns what the caller may know of the error of a turn. Others than these may name files or addresses.
+func outageOf(err error) string {
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, tidemark.ErrArchiveUnavailable), check.IsFinal(err):
+		return actText(err.Error())
+	}
+	return "the last attempt has failed; the leader's log says why"
+}
+
+// recordErasure also puts the end of a pass into the audit trail, unless again says that another one follows.
+func (s *Service) recordErasure(ctx context.Context, r *fsm.RecordErasure, again bool) error {
 	command := r.Encode()
-	if p := &r.Progress; p.Phase == erasure.Done && s.options.Auth != nil {
+	if p := &r.Progress; p.Phase == erasure.Done && !again && s.options.Auth != nil {
 		detail := fmt.Sprintf("%s, %d messages", r.User, p.Messages)
 		if p.Damage != "" {
 			detail += ", but not those in damaged objects of the archive"
