@@ -6635,7 +6635,7 @@ type UserErasure struct {
 	Total    uint64 `protobuf:"varint,10,opt,name=total,proto3" json:"total,omitempty"`
 	// The error about the first damaged object of the archive, with the object's name; empty if there was none.
 	Damage string `protobuf:"bytes,11,opt,name=damage,proto3" json:"damage,omitempty"`
-	// The error of the archive while the job waits for that to answer again; otherwise empty.
+	// Why the last attempt failed, such as an archive that does not answer; otherwise empty.
 	Outage        string `protobuf:"bytes,12,opt,name=outage,proto3" json:"outage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -387,7 +387,7 @@ class TimelineServiceServicer(object):
 
     def EraseUser(self, request, context):
         """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-        docs/security.md. It can be repeated: while the job runs, it only returns the job. This call and the next
+        docs/security.md. It can be repeated: a job that runs then makes one more pass. This call and the next
         need the verb erase-user on the user, and feature level 18.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
