@@ -158,7 +158,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	go test -C bench -count=1 -timeout 30m ./cmd/internal/suitecmd
-	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-postgres test-kubernetes test-upgrade jepsen-soak
+	$(MAKE) model sim sim-bugs store-bugs device-model device-bugs sdk-bugs jepsen-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
 
 coverage: ## print the statement coverage of each package by all quick tests together
 	mkdir -p build
@@ -408,4 +408,4 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include internal/repo/compat/gates.mk sdk/sdk.mk
+include internal/repo/compat/gates.mk sdk/sdk.mk deploy/systemd/systemd.mk
