@@ -84,24 +84,57 @@ func (s *Series) FullIsDue(now time.Time, every time.Duration) bool {
 }
 
 // Prune deletes the backups that no restore of a moment from oldest on needs: those before the last full backup that
-// had begun by then. It deletes nothing unless that one is a readable backup of the history. It returns the number of
-// deleted backups, also with an error.
+// had begun by then. It deletes nothing unless that one is an intact backup of the history. A file that is no backup of
+// the history stays, and is an error. Prune returns the number of deleted backups, also with an error.
 func (s *Series) Prune(ctx context.Context, oldest time.Time, history tidemark.History) (deleted int, err error) {
-	base := s.lastFull(oldest)
-	if base <= 0 {
+	last := s.lastFull(oldest)
+	if last <= 0 {
 		return 0, nil
 	}
-	kept, err := s.backups[base].Open()
-	if err == nil && (!kept.Full || kept.History != history) {
-		err = fmt.Errorf("%s is not a full backup of cluster %v", kept.Name, history)
+	base, err := s.backups[last].openOf(history)
+	if err == nil && !base.Full {
+		err = fmt.Errorf("%s is not a full backup", base.Name)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("the oldest backup to keep is not usable, so those before it stay: %w", err)
+		return 0, fmt.Errorf(unusableBase, err)
 	}
-	for i, expired := range s.backups[:base] {
-		if err := s.place.folder.Delete(ctx, expired.Name); err != nil {
+	expired, stray := coveredBy(&base, s.backups[:last])
+	if len(expired) == 0 {
+		return 0, stray
+	}
+	// The header says nothing of the rest, and the expired backups are the only other way to the state of the base.
+	if _, err := s.backups[last].Verify(nil); err != nil {
+		return 0, fmt.Errorf(unusableBase, err)
+	}
+	for i, name := range expired {
+		if err := s.place.folder.Delete(ctx, name); err != nil {
 			return i, err
 		}
 	}
-	return base, nil
+	return len(expired), stray
+}
+
+const unusableBase = "the oldest backup to keep is not usable, so those before it stay: %w"
+
+// coveredBy returns the names of the backups that end no later than base. It reads their headers, because a name may
+// be wrong. The error names the last of the files that are no backups of the history of base.
+func coveredBy(base *File, backups []scheduled) (names []string, stray error) {
+	for _, b := range backups {
+		switch f, err := b.openOf(base.History); {
+		case err != nil:
+			stray = fmt.Errorf("%w; move it away or delete it yourself", err)
+		case f.To <= base.To:
+			names = append(names, b.Name)
+		}
+	}
+	return names, stray
+}
+
+// openOf reads the header of a backup that must be of a history.
+func (b scheduled) openOf(history tidemark.History) (File, error) {
+	f, err := b.Open()
+	if err == nil && f.History != history {
+		err = fmt.Errorf("%s is of cluster %v, and not of %v", f.Name, f.History, history)
+	}
+	return f, err
 }

@@ -45,18 +45,30 @@ func (s *backupSchedule) check(flags *pflag.FlagSet, target *backup.Place) error
 }
 
 // backupOnSchedule writes the backup that is due. Only then it deletes those that have expired, so a schedule that
-// fails keeps all that it has.
+// fails keeps all that it has. Names and ages come from the cluster clock: a jump of this machine's clock would make
+// all backups expire.
 func (a *app) backupOnSchedule(ctx context.Context, folder *backup.Place, flags backupFlags) error {
-	now := time.Now()
+	var status *tidemarkv1.StatusResponse
+	err := a.call(ctx, func(ctx context.Context, c *client.Client) (err error) {
+		status, err = c.Cluster().Status(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
 	series, err := folder.Series(ctx)
 	if err != nil {
 		return err
 	}
-	made, err := a.continueSeries(ctx, folder, series, flags)
+	made, err := a.continueSeries(ctx, folder, series, status, flags)
 	if err != nil || flags.schedule.keepFor == 0 {
 		return err
 	}
-	deleted, err := series.Prune(ctx, now.Add(-flags.schedule.keepFor), made.History)
+	if reason := status.GetRetentionHeldReason(); reason != "" {
+		fmt.Fprintln(a.Err, "warning: --keep-for deletes nothing in this run:", reason)
+		return nil
+	}
+	deleted, err := series.Prune(ctx, status.GetClusterTime().AsTime().Add(-flags.schedule.keepFor), made.History)
 	if deleted > 0 {
 		fmt.Fprintf(a.Err, "deleted %s (--keep-for)\n", counted(deleted, "expired backup"))
 	}
@@ -67,7 +79,8 @@ func (a *app) backupOnSchedule(ctx context.Context, folder *backup.Place, flags 
 }
 
 func (a *app) continueSeries(
-	ctx context.Context, folder *backup.Place, series *backup.Series, flags backupFlags,
+	ctx context.Context, folder *backup.Place, series *backup.Series, status *tidemarkv1.StatusResponse,
+	flags backupFlags,
 ) (backup.File, error) {
 	earlier, strays, err := folder.Newest(ctx)
 	warnOfStrays(a, strays, earlier)
@@ -79,35 +92,31 @@ func (a *app) continueSeries(
 		after = append(after, endOfBackup(file))
 	}
 	if len(after) > 0 {
-		if err := a.refuseOtherCluster(ctx, earlier[0]); err != nil {
+		if err := refuseOtherCluster(status, earlier[0]); err != nil {
 			return backup.File{}, err
 		}
 	}
-	if len(after) > 0 && !series.FullIsDue(time.Now(), flags.schedule.fullEvery) {
-		made, err := a.backupAfter(ctx, "", series.Next(time.Now(), false), after, flags)
+	now := status.GetClusterTime().AsTime()
+	if len(after) > 0 && !series.FullIsDue(now, flags.schedule.fullEvery) {
+		made, err := a.backupAfter(ctx, "", series.Next(now, false), after, flags)
 		if !errors.Is(err, tidemark.ErrLogTrimmed) {
 			return made, err
 		}
 		fmt.Fprintln(a.Err, "writing a full backup instead:", err)
 	}
-	return a.backupAfter(ctx, "", series.Next(time.Now(), true), nil, flags)
+	return a.backupAfter(ctx, "", series.Next(now, true), nil, flags)
 }
 
 // refuseOtherCluster keeps two histories out of one folder, from which no restore would work. The cluster may also be
 // an empty one that has formed by mistake, and its backups must not make the real ones expire.
-func (a *app) refuseOtherCluster(ctx context.Context, newest backup.File) error {
-	return a.call(ctx, func(ctx context.Context, c *client.Client) error {
-		status, err := c.Cluster().Status(ctx)
-		// A node that is still joining knows no cluster. It refuses the backup, and the next one is asked.
-		if err != nil || status.GetClusterId() == "" {
-			return err
-		}
-		end := endOfBackup(newest)
-		if status.GetClusterId() != end.GetClusterId() || status.GetEpoch() != end.GetEpoch() {
-			return fmt.Errorf("%s is of cluster %s, epoch %d, and --endpoints lead to cluster %s, epoch %d: "+
-				"after a restore or a recovery, move the backups away or choose a new folder",
-				newest.Name, end.GetClusterId(), end.GetEpoch(), status.GetClusterId(), status.GetEpoch())
-		}
+func refuseOtherCluster(status *tidemarkv1.StatusResponse, newest backup.File) error {
+	end := endOfBackup(newest)
+	same := status.GetClusterId() == end.GetClusterId() && status.GetEpoch() == end.GetEpoch()
+	// A node that is still joining knows no cluster. It refuses the backup, and the next one is asked.
+	if same || status.GetClusterId() == "" {
 		return nil
-	})
+	}
+	return fmt.Errorf("%s is of cluster %s, epoch %d, and --endpoints lead to cluster %s, epoch %d: "+
+		"after a restore or a recovery, move the backups away or choose a new folder",
+		newest.Name, end.GetClusterId(), end.GetEpoch(), status.GetClusterId(), status.GetEpoch())
 }

@@ -1,15 +1,19 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/raftnode"
 	"tidemark/rpc/rpctest"
 )
 
@@ -17,12 +21,21 @@ import (
 type scheduleOnDisk struct {
 	t         *testing.T
 	node, dir string
+	// ahead is by how much the wall clock of the node is ahead of that of the command.
+	ahead atomic.Int64
 }
 
 func newScheduleOnDisk(t *testing.T) *scheduleOnDisk {
-	node := rpctest.Start(t, 1, rpctest.Options{}).Leader().Address
-	return &scheduleOnDisk{t, node, filepath.Join(t.TempDir(), "backups")}
+	s := &scheduleOnDisk{t: t, dir: filepath.Join(t.TempDir(), "backups")}
+	s.ahead.Store(int64(-commandAhead))
+	s.node = rpctest.Start(t, 1, rpctest.Options{Raft: func(_ string, cfg *raftnode.Config) {
+		cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load())) }
+	}}).Leader().Address
+	return s
 }
+
+// commandAhead is by how much the clock of the command is wrong in these tests.
+const commandAhead = 1000 * 24 * time.Hour
 
 func (s *scheduleOnDisk) folder() string { return "file://" + s.dir + "/" }
 
@@ -107,6 +120,65 @@ func TestScheduleAfterAPauseOrAWrongClock(t *testing.T) {
 	s.pass(-200 * 24 * time.Hour)
 	s.want("full")
 	s.want("increment")
+}
+
+func TestScheduleGoesByTheClusterClock(t *testing.T) {
+	t.Parallel()
+	s := newScheduleOnDisk(t)
+	name := path.Base(s.want("full").document(t)["file"].(string))
+	if name > time.Now().Add(48*time.Hour-commandAhead).Format("20060102") {
+		t.Errorf("%s is named by the clock of the command", name)
+	}
+	s.pass(2 * 24 * time.Hour)
+	s.want("full")
+	s.pass(4 * 24 * time.Hour)
+	s.ahead.Add(int64(100 * 24 * time.Hour))
+	if run := s.want("full"); !strings.Contains(run.errs, "deletes nothing") || len(s.names("*.tmb")) != 3 {
+		t.Errorf("after a jump of the node's clock, %q are left: %+v", s.names("*.tmb"), run)
+	}
+}
+
+func TestScheduleDeletesOnlyWhatItsOldestFullBackupCovers(t *testing.T) {
+	t.Parallel()
+	s, other := newScheduleOnDisk(t), newScheduleOnDisk(t)
+	other.want("full")
+	foreign := filepath.Join(s.dir, "20000101T000000.000Z-full.tmb")
+	note := filepath.Join(s.dir, "20000102T000000.000Z-full.tmb")
+	misnamed := filepath.Join(s.dir, "20000103T000000.000Z-increment.tmb")
+	s.want("full")
+	s.pass(2 * 24 * time.Hour)
+	s.want("full")
+	s.want("increment")
+	s.want("increment")
+	s.pass(4 * 24 * time.Hour)
+	err := errors.Join(os.Rename(other.names("*.tmb")[0], foreign), os.WriteFile(note, []byte("text"), 0o600),
+		os.Rename(s.names("*-increment.tmb")[0], misnamed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := s.run()
+	if run.status == 0 || !strings.Contains(run.errs, "deleted 1 expired") || !strings.Contains(run.errs, "move it") {
+		t.Errorf("%+v", run)
+	}
+	if left := s.names("2000*"); !slices.Equal(left, []string{foreign, note, misnamed}) {
+		t.Errorf("only %q are left", left)
+	}
+}
+
+func TestScheduleKeepsWhatReplacesADamagedFullBackup(t *testing.T) {
+	t.Parallel()
+	s := newScheduleOnDisk(t)
+	s.want("full")
+	s.pass(2 * 24 * time.Hour)
+	size := s.want("full").index(t, "bytes")
+	s.pass(4 * 24 * time.Hour)
+	if err := os.Truncate(s.names("*.tmb")[1], int64(size)-1); err != nil {
+		t.Fatal(err)
+	}
+	s.run().wantFailure(t, 3, "the oldest backup to keep is not usable")
+	if all := s.names("*.tmb"); len(all) != 3 {
+		t.Errorf("the folder has %q", all)
+	}
 }
 
 func TestScheduleThatTheLogNoLongerReaches(t *testing.T) {
