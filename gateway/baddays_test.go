@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
@@ -96,7 +97,7 @@ func testSubscriptionBeyondTheLimitOfANode(t *testing.T) {
 func TestElsewhereIsChecked(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"", "b", "ftp://b", "https://", "https://b/", "https://b?x", "https://u@b"} {
-		if checkElsewhere([]string{"https://b:8443/chat", bad}) == nil {
+		if gatewayname.Check("a", []string{"https://b:8443/chat", bad}) == nil {
 			t.Errorf("%q is taken", bad)
 		}
 	}

@@ -31,6 +31,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
@@ -158,10 +159,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if o.MaxDevices > tidemark.MaxUserSessions {
 		return nil, tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
 	}
-	if err := tidemark.TimelineID(o.Name).Validate("name"); err != nil {
-		return nil, err
-	}
-	if err := checkElsewhere(o.Elsewhere); err != nil {
+	if err := gatewayname.Check(o.Name, o.Elsewhere); err != nil {
 		return nil, err
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"tidemark"
+	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 )
@@ -246,7 +247,7 @@ func testLongBacklogIsToldWhenToCome(t *testing.T) {
 
 func TestDrainIsSpread(t *testing.T) { bubble.Run(t, testDrainIsSpread) }
 func testDrainIsSpread(t *testing.T) {
-	other := "https://" + strings.Repeat("b", maxElsewhereBytes-len("https://"))
+	other := "https://" + strings.Repeat("b", gatewayname.MaxAddressBytes-len("https://"))
 	s := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) { o.Elsewhere = []string{other} })
 	var devices []*device
 	for i := range 4 {

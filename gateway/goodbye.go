@@ -4,12 +4,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"github.com/gobwas/ws"
 
-	"tidemark"
 	"tidemark/internal/api/relay"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -70,25 +68,8 @@ func (g *Gateway) goodbyeOf(err error) *goodbye {
 	return &goodbye{ws.StatusPolicyViolation, p}
 }
 
-const (
-	// elsewhereKey is that of the metadata that says where to come again.
-	elsewhereKey = "elsewhere"
-	// maxElsewhereBytes fit into a close frame, beside the reason and the time.
-	maxElsewhereBytes = 72
-)
-
-func checkElsewhere(gateways []string) error {
-	for _, address := range gateways {
-		u, err := url.Parse(address)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" ||
-			u.Host == "" || len(address) > maxElsewhereBytes ||
-			address != u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/") {
-			return tidemark.Invalid(elsewhereKey, "must be http[s]://HOST[:PORT][/PATH] of at most %d bytes, "+
-				"without a / at the end; it is %q", maxElsewhereBytes, address)
-		}
-	}
-	return nil
-}
+// elsewhereKey is that of the metadata that says where to come again.
+const elsewhereKey = "elsewhere"
 
 // silent returns the goodbye for a device that was not heard of in time.
 func (g *Gateway) silent() *goodbye {

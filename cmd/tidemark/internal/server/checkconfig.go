@@ -8,6 +8,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
+	"tidemark/internal/api/gatewayname"
 	"tidemark/raftnode"
 	"tidemark/rpc/web"
 )
@@ -47,7 +48,7 @@ func CheckGateway(cfg GatewayConfig) error {
 	if err := cfg.check(); err != nil {
 		return err
 	}
-	if err := cfg.Options.Check(); err != nil {
+	if err := gatewayname.Check(cfg.Name, cfg.Elsewhere); err != nil {
 		return err
 	}
 	return checkFront(gatewayRole, cfg.Ports, cfg.Origins)
