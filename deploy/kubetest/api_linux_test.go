@@ -82,7 +82,7 @@ type pod struct {
 		NodeName, Hostname, Subdomain string
 		RestartPolicy                 string
 		Priority                      int
-		TerminationGracePeriodSeconds time.Duration
+		TerminationGracePeriodSeconds int
 		SecurityContext               struct{ RunAsUser int }
 		Containers                    []container
 		Volumes                       []volume
@@ -135,7 +135,7 @@ type container struct {
 	}
 	Lifecycle struct {
 		PreStop struct {
-			Sleep struct{ Seconds time.Duration }
+			Sleep struct{ Seconds int }
 		}
 	}
 }

@@ -84,8 +84,8 @@ func (r *runner) runContainer(ctx context.Context) (succeeded bool, err error) {
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
 	defer context.AfterFunc(r.deleted, func() {
-		signal := func(seconds time.Duration, s syscall.Signal) {
-			time.AfterFunc(seconds*time.Second, func() { cmd.Process.Signal(s) })
+		signal := func(seconds int, s syscall.Signal) {
+			time.AfterFunc(time.Duration(seconds)*time.Second, func() { cmd.Process.Signal(s) })
 		}
 		signal(r.container.Lifecycle.PreStop.Sleep.Seconds, syscall.SIGTERM)
 		signal(r.pod.Spec.TerminationGracePeriodSeconds, syscall.SIGKILL)
