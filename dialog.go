@@ -57,6 +57,7 @@ type Dialog struct {
 	Version uint64
 	// ActiveTime is the server time of the newest message that is not silent.
 	ActiveTime Time
+	Mentions   Mentions
 }
 
 // UnreadTotals are sums over the dialogs of a user.
@@ -66,6 +67,8 @@ type UnreadTotals struct {
 	// UnreadDialogs counts the dialogs that have unread messages or are marked as unread, and BadgeDialogs those of
 	// them that are not muted.
 	UnreadDialogs, BadgeDialogs uint64
+	// Mentions counts the unread messages that mention the user, and MutedMentions those of them that Badge leaves out.
+	Mentions, MutedMentions uint64
 }
 
 // UnreadQuery asks for the totals of a user, and for its progress in some timelines, which may be inboxes.
@@ -99,7 +102,8 @@ type Progress struct {
 	Unread     uint64
 	Muted      bool
 	// Stored is the highest delivered mark of the user and its devices.
-	Stored SeqID
+	Stored   SeqID
+	Mentions Mentions
 }
 
 // DialogUpdate changes a dialog. A field that is zero changes nothing.
@@ -116,6 +120,8 @@ type DialogUpdate struct {
 	// SetAttributes are ordered by key.
 	SetAttributes    Attributes
 	RemoveAttributes []string
+	// ReadTags raises up to MaxTags read marks of tags.
+	ReadTags []TagMark
 }
 
 // Validate returns an *InvalidError unless the update is valid.
@@ -131,8 +137,18 @@ func (u *DialogUpdate) Validate() error {
 	case u.MutedUntil < 0:
 		return Invalid("muted_until", "must be after 1970")
 	case u.Muted == nil && u.Pinned == nil && u.MarkedUnread == nil && u.Read|u.Floor|u.HideBefore == 0 &&
-		len(u.SetAttributes)+len(u.RemoveAttributes) == 0:
+		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) == 0:
 		return Invalid("timeline", "is all that the update has: give a setting, a mark or an attribute")
+	case len(u.ReadTags) > MaxTags:
+		return Invalid("read_tags", "has %d marks; limit is %d marks", len(u.ReadTags), MaxTags)
+	}
+	for _, mark := range u.ReadTags {
+		if err := ValidateTag("read_tags", mark.Tag); err != nil {
+			return err
+		}
+		if mark.Read == 0 {
+			return Invalid("read_tags", "has no SeqId for %q", mark.Tag)
+		}
 	}
 	return u.validateAttributes()
 }

@@ -55,4 +55,6 @@ type Cursor struct {
 	// UpdatedTime is the cluster clock at the last change of the cursor. Acknowledging the same
 	// SeqIDs again also updates it, but at most once in each CursorLifeInterval.
 	UpdatedTime Time
+	// Mentions is not stored. It is counted wherever a cursor comes with its unread count.
+	Mentions Mentions
 }

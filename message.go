@@ -138,6 +138,16 @@ func (a Attributes) Map() map[string]string {
 	return m
 }
 
+// Value returns that of a key, or "" if there is none.
+func (a Attributes) Value(key string) string {
+	for i := range a {
+		if a[i].Key == key {
+			return a[i].Value
+		}
+	}
+	return ""
+}
+
 // Size returns the total bytes of all keys and values.
 func (a Attributes) Size() int {
 	size := 0

@@ -82,6 +82,10 @@ type Conversation struct {
 	PrivateReadMarks bool
 	// AlwaysFanOut delivers every append to the recipient set, whether or not it asks for that.
 	AlwaysFanOut bool
+	// ReadersReact lets participants with the role Reader give reactions.
+	ReadersReact bool
+	// ModeratorsMentionAll refuses MentionAll from participants who are no moderators.
+	ModeratorsMentionAll bool
 }
 
 // Join adds a participant, or changes one.
@@ -105,8 +109,8 @@ type ParticipantChange struct {
 	FanOut, PrivateReadMarks *bool
 	// ExpectedVersion, if not nil, must equal Conversation.Version.
 	ExpectedVersion *uint64
-	// AlwaysFanOut changes that setting of the Conversation, unless it is nil.
-	AlwaysFanOut *bool
+	// AlwaysFanOut, ReadersReact and ModeratorsMentionAll change those settings too, unless they are nil.
+	AlwaysFanOut, ReadersReact, ModeratorsMentionAll *bool
 }
 
 // Validate returns an *InvalidError unless the change is valid for the timeline.

@@ -52,6 +52,8 @@ type Range struct {
 	// Memory, if not nil, is reused for the messages of the page. They are valid until it is used
 	// for another page or given to another caller. If it is nil, the page allocates its own memory.
 	Memory *PageMemory
+	// Tags, if not nil, selects messages by their tags, or asks for their summaries.
+	Tags *TagOptions
 }
 
 // PageMemory is reusable memory for the messages of one page at a time. The zero value is ready for
@@ -63,8 +65,8 @@ type PageMemory struct {
 	Bytes    []byte
 }
 
-// Page is a contiguous run of messages. They are in ascending order of SeqID, whichever direction
-// they were read in.
+// Page is a run of messages, which is contiguous unless Range.Tags leaves some out. They are in
+// ascending order of SeqID, whichever direction they were read in.
 type Page struct {
 	Messages []Message
 	// More reports that the timeline has further messages in the direction of the range.
@@ -78,6 +80,11 @@ type Page struct {
 	Floor SeqID
 	// Applied is a log index that covers everything in the page.
 	Applied uint64
+	// Next is where the next page starts, if the range has Tags and More is set.
+	Next SeqID
+	// Summaries are those of Messages that are not empty, and PreviousDigests has the digest before each of Messages.
+	Summaries       []MessageSummary
+	PreviousDigests []Digest
 }
 
 var pageMemories = sync.Pool{New: func() any { return new(PageMemory) }}

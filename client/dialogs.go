@@ -262,6 +262,9 @@ func dialogUpdateOf(u *tidemark.DialogUpdate) *pb.DialogUpdate {
 		ReadSeqId: uint64(u.Read), FloorSeqId: uint64(u.Floor), HideBeforeSeqId: uint64(u.HideBefore),
 		SetAttributes: u.SetAttributes.Map(), RemoveAttributes: u.RemoveAttributes,
 	}
+	for _, mark := range u.ReadTags {
+		update.ReadTags = append(update.ReadTags, &pb.TagMark{Tag: mark.Tag, ReadSeqId: uint64(mark.Read)})
+	}
 	if u.MutedUntil != 0 {
 		update.MutedUntil = timestamppb.New(u.MutedUntil.Go())
 	}
@@ -283,7 +286,7 @@ func dialogsOf(given []*pb.Dialog) ([]Dialog, error) {
 			Pinned: d.GetPinned(), MarkedUnread: d.GetMarkedUnread(),
 			Hidden: d.GetHidden(), HiddenBefore: tidemark.SeqID(d.GetHiddenBeforeSeqId()),
 			Attributes: tidemark.AttributesFromMap(d.GetAttributes()), Version: d.GetVersion(),
-			ActiveTime: timeOr(d.GetActiveAt(), tidemark.NoTime),
+			ActiveTime: timeOr(d.GetActiveAt(), tidemark.NoTime), Mentions: mentionsOf(d),
 		}}
 	}
 	return dialogs, nil
@@ -293,6 +296,7 @@ func totalsOf(t *pb.UnreadTotals) tidemark.UnreadTotals {
 	return tidemark.UnreadTotals{
 		Unread: t.GetUnread(), Badge: t.GetBadge(),
 		UnreadDialogs: t.GetUnreadDialogs(), BadgeDialogs: t.GetBadgeDialogs(),
+		Mentions: t.GetMentions(), MutedMentions: t.GetMutedMentions(),
 	}
 }
 
@@ -302,6 +306,6 @@ func progressOf(p *pb.Progress) tidemark.Progress {
 		Missing:  p.GetMissing(), Listed: p.GetListed(), Outsider: p.GetOutsider(),
 		Visible: tidemark.SeqID(p.GetVisibleSeqId()), Last: tidemark.SeqID(p.GetLastSeqId()),
 		Read: tidemark.SeqID(p.GetReadSeqId()), Unread: p.GetUnread(), Muted: p.GetMuted(),
-		Stored: tidemark.SeqID(p.GetStoredSeqId()),
+		Stored: tidemark.SeqID(p.GetStoredSeqId()), Mentions: mentionsOf(p),
 	}
 }

@@ -16,8 +16,8 @@ import (
 //
 // method is a full name, such as pb.TimelineService_Sync_FullMethodName. Forward takes the calls that a device
 // needs: Append, AppendBatch, Revise, Ack, Sync, Read, Get, Verify, GetTimeline, ListTimelines, ListCursors,
-// SetParticipants, ListParticipants, UpdateDialogs, ListDialogs, SyncDialogs, GetUnread, Signal and GetPresence.
-// For any other its error wraps [tidemark.ErrInvalid].
+// SetParticipants, ListParticipants, UpdateDialogs, ListDialogs, SyncDialogs, GetUnread, CountTags, Signal and
+// GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true, forwarded: true}
 	switch request := request.(type) {
@@ -34,7 +34,7 @@ func (c *Client) Forward(ctx context.Context, method string, request, reply prot
 	case *pb.SetParticipantsRequest:
 		kind.write, kind.repeatable = true, isRepeatable(request)
 	case *pb.GetPresenceRequest, *pb.ListParticipantsRequest:
-	case *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest:
+	case *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest, *pb.CountTagsRequest:
 	case *pb.GetRequest, *pb.VerifyRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest, *pb.ListCursorsRequest:
 	default:
 		return tidemark.Invalid("method", "is %s, which gateways do not pass on; call a node", kind.name)

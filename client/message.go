@@ -55,6 +55,8 @@ type Message struct {
 	Revises *tidemark.Revises
 	// Silent marks a message that was appended with [tidemark.SilentAttribute], even after a redaction.
 	Silent bool
+	// Summary is nil unless the read has the option [WithSummaries], and the message has reactions or replies.
+	Summary *tidemark.MessageSummary
 }
 
 // AppendResult describes a message that was appended.
@@ -120,6 +122,8 @@ type Cursor struct {
 	UnreadKnown bool
 	// Preview is nil unless the listing has the option [WithPreviews].
 	Preview *Preview
+	// Mentions are known if Unread is.
+	Mentions tidemark.Mentions
 }
 
 // Preview is what a list of conversations shows of one.
@@ -238,6 +242,7 @@ func cursorOf(c *pb.Cursor) Cursor {
 		LastTime:    timeOf(c.GetLastServerTime()),
 		Unread:      c.GetUnread(),
 		UnreadKnown: c.Unread != nil,
+		Mentions:    mentionsOf(c),
 	}
 }
 

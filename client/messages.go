@@ -56,7 +56,7 @@ func (w *walk) run(ctx context.Context, yield func(Message, error) bool) {
 	for {
 		w.request.Limit = w.pageSize()
 		page, err := w.c.read(ctx, w.request)
-		if err == nil {
+		if err == nil && !w.options.filters() {
 			err = w.check(page)
 		}
 		if err != nil {
@@ -75,7 +75,7 @@ func (w *walk) run(ctx context.Context, yield func(Message, error) bool) {
 			}
 		}
 		w.left -= n
-		if !page.More || n == 0 || w.options.limit > 0 && w.left <= 0 {
+		if !page.More || n == 0 && page.Next == 0 || w.options.limit > 0 && w.left <= 0 {
 			return
 		}
 		w.advance(page)
@@ -95,9 +95,12 @@ func (w *walk) pageSize() uint32 {
 
 // advance requests the page after the last message.
 func (w *walk) advance(page *Page) {
-	if w.options.backward() {
+	switch {
+	case page.Next != 0:
+		w.request.Start = startAt(page.Next)
+	case w.options.backward():
 		w.request.Start = startBefore(w.last)
-	} else {
+	default:
 		w.request.Start = startAt(w.last + 1)
 	}
 	w.request.Consistency = atLeast(page.Position.Token())

@@ -45,6 +45,7 @@ func (c *Client) SetParticipants(
 	request := &pb.SetParticipantsRequest{
 		Timeline: string(timeline), FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
 		ExpectedVersion: change.ExpectedVersion, AlwaysFanOut: change.AlwaysFanOut,
+		ReadersReact: change.ReadersReact, ModeratorsMentionAll: change.ModeratorsMentionAll,
 	}
 	for _, join := range change.Add {
 		request.Add = append(request.Add, &pb.Join{
@@ -145,6 +146,7 @@ func conversationOf(c *pb.Conversation) tidemark.Conversation {
 	return tidemark.Conversation{
 		Version: c.GetVersion(), Count: c.GetCount(), WithoutFanOut: c != nil && !c.GetFanOut(),
 		PrivateReadMarks: c.GetPrivateReadMarks(), AlwaysFanOut: c.GetAlwaysFanOut(),
+		ReadersReact: c.GetReadersReact(), ModeratorsMentionAll: c.GetModeratorsMentionAll(),
 	}
 }
 

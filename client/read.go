@@ -99,7 +99,7 @@ func As(reader tidemark.ReaderID) ReadOption {
 	return readOption(func(o *readOptions) { o.request.Reader = string(reader) })
 }
 
-// Page is a contiguous run of messages of one timeline.
+// Page is a run of messages of one timeline. It is contiguous unless the read selects by tags.
 type Page struct {
 	// Messages are in ascending order of SeqID, in either direction of the read. Several messages
 	// share one allocation of up to 32 KiB. Copy a message to keep it without its neighbours.
@@ -122,6 +122,9 @@ type Page struct {
 	Staleness time.Duration
 	// Endpoint is the address of the node that answered.
 	Endpoint string
+	// Next is where the next page starts in the same direction, for [From]. It is set with More in a read by tags,
+	// whose page may then be empty.
+	Next tidemark.SeqID
 }
 
 // Read returns one page of a timeline. Its error wraps [tidemark.ErrTimelineNotFound] if the
@@ -206,6 +209,7 @@ func (c *Client) read(ctx context.Context, request *pb.ReadRequest) (*Page, erro
 		if err != nil {
 			return nil, err
 		}
+		attachSummaries(reply.messages, reply.GetSummaries())
 		return &Page{
 			Messages:       reply.messages,
 			More:           reply.GetHasMore(),
@@ -216,6 +220,7 @@ func (c *Client) read(ctx context.Context, request *pb.ReadRequest) (*Page, erro
 			AppliedIndex:   reply.GetAppliedIndex(),
 			Staleness:      stalenessOf(reply.GetStalenessMillis()),
 			Endpoint:       node.address,
+			Next:           tidemark.SeqID(reply.GetNextSeqId()),
 		}, nil
 	})
 }

@@ -60,9 +60,13 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 			return v, err
 		}
 	}
+	tags := tagging{t, *head, a.Draft, writer.Role, writer.First}
+	if a.Participant {
+		if v.err, err = tags.judgeRole(); v.err != nil || err != nil {
+			return v, err
+		}
+	}
 	switch {
-	case a.Participant && writer.Role < tidemark.Writer:
-		v.err = &tidemark.TimelineError{Timeline: a.Draft.Timeline, Err: refusalOf(writer.Role)}
 	case planned:
 		v.err = &tidemark.MessageIDConflictError{}
 	case found && known.SeqID < writer.First:
@@ -71,6 +75,8 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 		v.err, err = t.conflict(&a.Draft, head.Number, known.SeqID)
 	case a.Expected != nil && (*a.Expected != head.Last || plantedFalseConflict(head)):
 		v.err = &tidemark.SequenceConflictError{Expected: *a.Expected, Last: head.Last, First: head.First}
+	default:
+		v.err, err = tags.judgeAppend()
 	}
 	return v, err
 }

@@ -20,9 +20,10 @@ type plan struct {
 
 type plannedTimeline struct {
 	// head is marked as deleted for a deleted timeline until an item creates it again.
-	head   tidemark.Head
-	exists bool
-	added  added
+	head      tidemark.Head
+	exists    bool
+	added     added
+	reactions plannedReactions
 }
 
 // add plans one more message.
@@ -86,6 +87,12 @@ func (t *transition) planItem(p *plan, a *Append, item itemIndex) error {
 		if p.failed != whole && errors.Is(v.err, tidemark.ErrSequenceConflict) {
 			v.err = nil
 		}
+		if v.err == nil && v.duplicate == 0 {
+			if v.err, err = timeline.reactions.plan(t, &timeline.head, &a.Draft); err != nil {
+				return err
+			}
+		}
+		v.err = item.within(v.err)
 		if v.err == nil && v.duplicate == 0 {
 			timeline.add()
 			timeline.added[a.Draft.ID] = pebblestore.DedupeEntry{

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -69,6 +70,10 @@ func (u *UpdateDialogs) fields(c *coder.Coder) {
 		attributes(c, 9, &item.SetAttributes)
 		coder.Texts(c, 10, &item.RemoveAttributes)
 		coder.Flag(c, 11, &item.Participant)
+		for mark := range coder.Messages(c, 12, "tag_mark", &item.ReadTags) {
+			coder.Text(c, 1, &mark.Tag)
+			coder.Number(c, 2, &mark.Read)
+		}
 	}
 	coder.Flag(c, 3, &u.Partial)
 }
@@ -155,7 +160,7 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 		err = tidemark.Invalid("set_attributes", "would make %d bytes of attributes; limit is %d bytes",
 			size, rule16DialogAttributesBytes)
 	default:
-		err = checkAttributes(p.attributes, whole)
+		err = cmp.Or(checkAttributes(p.attributes, whole), checkTagMarks(item.ReadTags, &p.head))
 	}
 	if err != nil {
 		return p, businessError{err}
@@ -183,7 +188,12 @@ func (t *transition) moveDialog(user tidemark.Principal, p *dialogPlan, result *
 func (t *transition) setDialog(user tidemark.Principal, p *dialogPlan) error {
 	item := p.item
 	t.batch.Dialogs().Named(item.Timeline, tidemark.ReaderID(user))
-	t.delivered += 4
+	t.delivered += 4 * (1 + len(item.ReadTags))
+	for _, mark := range item.ReadTags {
+		if err := t.batch.Dialogs().MarkTag(&p.head, user, mark); err != nil {
+			return err
+		}
+	}
 	err := t.batch.Dialogs().EditSettings(p.head.Number, user, func(s *pebblestore.DialogSettings) {
 		s.Attributes = p.attributes
 		if item.Pinned != nil {

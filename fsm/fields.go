@@ -286,6 +286,8 @@ func (s *SetParticipants) fields(c *coder.Coder) {
 	}
 	coder.Setting(c, 8, &s.Change.AlwaysFanOut)
 	coder.Text(c, 9, &s.Actor)
+	coder.Setting(c, 10, &s.Change.ReadersReact)
+	coder.Setting(c, 11, &s.Change.ModeratorsMentionAll)
 }
 
 func (t *Trim) fields(c *coder.Coder) {

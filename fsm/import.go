@@ -59,7 +59,8 @@ type importChain struct {
 	// revised has messages of the timeline that revision entries in added change.
 	revised map[tidemark.SeqID]*tidemark.Message
 	// redacted has the messages of added and revised that such entries redact.
-	redacted []*tidemark.Message
+	redacted  []*tidemark.Message
+	reactions plannedReactions
 }
 
 // importedMessage is a message and the content hash by which a retry of it is recognized.
@@ -148,6 +149,9 @@ func (t importing) judgeImport(
 	case item.ServerTime < head.LastTime:
 		return false, businessError{tidemark.Invalid(at.field("server_time"),
 			"is before that of the message before it")}
+	}
+	if err := t.judgeTags(item, at, chain); err != nil {
+		return false, err
 	}
 	message.Digest = message.digestAfter(head.Digest)
 	if message.Revises != nil && !message.isCompacted() {

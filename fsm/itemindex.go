@@ -1,6 +1,10 @@
 package fsm
 
-import "strconv"
+import (
+	"strconv"
+
+	"tidemark"
+)
 
 // itemIndex is the index of an item in its command, or whole for the command itself. It names
 // fields in errors.
@@ -24,4 +28,15 @@ func (i itemIndex) field(name string) string {
 		return name
 	}
 	return i.String() + "." + name
+}
+
+// within names the item in an *InvalidError that has only the field. Other errors pass unchanged.
+func (i itemIndex) within(err error) error {
+	invalid, ok := err.(*tidemark.InvalidError)
+	if !ok {
+		return err
+	}
+	named := *invalid
+	named.Field = i.field(named.Field)
+	return &named
 }

@@ -91,7 +91,11 @@ const (
 	// LevelUserErasure adds the jobs that erase users, and the index of users. The entry that raises the level begins
 	// to add older data to the index.
 	LevelUserErasure uint32 = pebblestore.UserIndexLevel
+
+	// LevelTags gives tidemark.TagsAttribute its meaning, and adds read marks of tags and two settings of
+	// conversations. Older messages are not indexed.
+	LevelTags uint32 = pebblestore.TagLevel
 )
 
 // Level is the feature level that this version knows.
-const Level uint32 = 18
+const Level uint32 = 19

@@ -112,6 +112,12 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if change.AlwaysFanOut != nil {
 		p.after.AlwaysFanOut = *change.AlwaysFanOut
 	}
+	if change.ReadersReact != nil {
+		p.after.ReadersReact = *change.ReadersReact
+	}
+	if change.ModeratorsMentionAll != nil {
+		p.after.ModeratorsMentionAll = *change.ModeratorsMentionAll
+	}
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}
@@ -333,6 +339,9 @@ func (t *transition) setFloor(head *tidemark.Head, edit *participantEdit) error 
 	if edit.markRead {
 		cursor.Read = head.Last
 		cursor.Delivered = head.Last
+		if err := t.batch.Dialogs().MarkAllTags(head, edit.after.User); err != nil {
+			return err
+		}
 	}
 	cursor.UpdatedTime = max(cursor.UpdatedTime, t.time)
 	t.batch.PutCursor(head.Number, cursor)

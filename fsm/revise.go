@@ -59,6 +59,12 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	if err != nil {
 		return ReviseResult{}, err
 	}
+	if !c.Redact {
+		tags := tagging{t, *head, c.Draft, reviser.Role, reviser.First}
+		if refusal, err := tags.judgeEdit(&target); refusal != nil || err != nil {
+			return ReviseResult{Err: refusal}, err
+		}
+	}
 	return t.execRevise(c, head, &target, request)
 }
 

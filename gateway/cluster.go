@@ -108,6 +108,9 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 			return err
 		}
 	}
+	if isAboutTags(request) {
+		defer func() { err = unlessTooOld(err) }()
+	}
 	if isAboutDialogs(request) {
 		return c.forwardDialogs(ctx, method, request.(proto.Message), reply.(proto.Message))
 	}

@@ -25,7 +25,7 @@ import (
 // settings, or are never stored.
 var storingNoContent = []string{
 	"Ack", "Get", "GetPresence", "GetTimeline", "ListCursors", "ListParticipants", "ListTimelines", "Read", "Signal",
-	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs",
+	"Sync", "Verify", "GetUnread", "ListDialogs", "SyncDialogs", "UpdateDialogs", "CountTags",
 }
 
 func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {

@@ -236,6 +236,9 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 	if err == nil {
 		err = b.raiseCeiling(number, m)
 	}
+	if err == nil && m.Revises == nil {
+		err = b.Tags().appended(number, m)
+	}
 	if err != nil {
 		b.fail(err)
 		return nil
@@ -259,6 +262,7 @@ func (b *Batch) ReplaceMessage(number uint64, m *tidemark.Message) {
 	if b.err == nil {
 		b.putRecord(number, m, spell(m.ID, b.Level() >= LeanLevel))
 		b.engine.Purge(b.key)
+		b.fail(b.Tags().revised(number, m))
 	}
 }
 

@@ -59,6 +59,7 @@ type CheckReport struct {
 //     unless its user's inbox gets the messages;
 //   - each cursor is within its timeline, Read at most Delivered, and is in its
 //     reader's index, which has no others;
+//   - what the index of tags has of a message agrees with it, and the counts of blocks and reactions with the index;
 //   - the index of users has each sender and each user's inbox in a recipient set, but for older timelines that it has
 //     not reached yet, and nothing of a deleted timeline; each job that erases a user is in their queue.
 //

@@ -81,6 +81,9 @@ func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 	if d.Unread, err = u.view.unread(h, &c.Cursor); err != nil {
 		return d, err
 	}
+	if d.Mentions, err = u.view.mentions(h, &c.Cursor, d.Unread); err != nil {
+		return d, err
+	}
 	if d.Hidden, err = u.isHidden(s); err != nil {
 		return d, err
 	}

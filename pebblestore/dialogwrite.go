@@ -199,6 +199,9 @@ func (d DialogBatch) removed(number uint64, c *cursorRecord) error {
 		}
 		j.removed.add(number, d.batch.entry.index)
 	})
+	if err == nil {
+		err = d.dropTagMarks(number, c.Reader)
+	}
 	if err != nil {
 		return err
 	}

@@ -70,6 +70,16 @@
 //	0x2a                                  progress of the index of users, while that lacks older timelines
 //	0x2b  SHA-256 of a user               job that erases the user
 //	0x2c  ended u8  time i64  SHA-256     nothing: the running jobs by their start, and the others by their end
+//	0x2d  number u64  0x00  seq u64       class  target uvarint  tags: a message in the index of tags; see tagrecord.go
+//	0x2d  number u64  0x01  tag  seq u64  class: a message with the tag
+//	0x2d  number u64  0x02  tag  seq u64  list of classes with their counts, in the 1,024 entries from seq on
+//	0x2d  number u64  0x03  seq u64       list of the keys of the reactions to a message, with their counts
+//	0x2d  number u64  0x04  user  seq u64 list of the keys of a user's reactions to it, with their seqs
+//	0x2e  number u64  user  tag           seq uvarint: a read mark. The tag of zeros stands for all
+//
+// In the last two tables, a tag is the first 16 bytes of the SHA-256 of the number and its text, and a user is as a
+// sender's name in a head, filled to 16 bytes. A list has a text and a uvarint for each item. A class is a byte (bit 0:
+// silent; 1: it has @all; 2: a reply; 3: a reaction; 4: the sender's name follows).
 //
 // Server times never run backwards within a timeline, so a time is found by
 // binary search over its messages, without keys of its own.
@@ -234,7 +244,8 @@
 //
 // Conversation record:
 //
-//	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks; bit 2: always fan out)
+//	version u8  flags u8 (bit 0: without fan-out; bit 1: private read marks; bit 2: always fan out;
+//	                      bit 3: readers react; bit 4: only moderators mention all)
 //	version of the participants uvarint  count uvarint
 //
 // Retention policy:

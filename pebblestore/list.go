@@ -222,6 +222,9 @@ func (v *view) addCursor(page *query.CursorPage, h *tidemark.Head, c *tidemark.C
 		page.Hidden = append(page.Hidden, hidden)
 	}
 	unread, err := v.unread(h, c)
+	if err == nil {
+		c.Mentions, err = v.mentions(h, c, unread)
+	}
 	if err != nil {
 		return err
 	}

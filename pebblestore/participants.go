@@ -13,6 +13,8 @@ const (
 	flagWithoutFanOut byte = 1 << iota
 	flagPrivateReadMarks
 	flagAlwaysFanOut
+	flagReadersReact
+	flagModeratorsMentionAll
 )
 
 func appendParticipantKey(b []byte, number uint64, user tidemark.Principal) []byte {
@@ -71,7 +73,8 @@ func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 }
 
 func appendConversation(b []byte, c *tidemark.Conversation) []byte {
-	flags := flagIf(c.AlwaysFanOut, flagAlwaysFanOut)
+	flags := flagIf(c.AlwaysFanOut, flagAlwaysFanOut) | flagIf(c.ReadersReact, flagReadersReact) |
+		flagIf(c.ModeratorsMentionAll, flagModeratorsMentionAll)
 	if c.WithoutFanOut {
 		flags |= flagWithoutFanOut
 	}
@@ -90,9 +93,11 @@ func decodeConversation(key, record []byte) (c tidemark.Conversation, err error)
 	c.WithoutFanOut = flags&flagWithoutFanOut != 0
 	c.PrivateReadMarks = flags&flagPrivateReadMarks != 0
 	c.AlwaysFanOut = flags&flagAlwaysFanOut != 0
+	c.ReadersReact = flags&flagReadersReact != 0
+	c.ModeratorsMentionAll = flags&flagModeratorsMentionAll != 0
 	c.Version = d.uvarint()
 	c.Count = d.uvarint()
-	d.bad = d.bad || c.Version == 0 || flags&^(flagWithoutFanOut|flagPrivateReadMarks|flagAlwaysFanOut) != 0
+	d.bad = d.bad || c.Version == 0 || flags >= flagModeratorsMentionAll<<1
 	return c, d.finish(key)
 }
 

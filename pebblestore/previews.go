@@ -35,7 +35,7 @@ func (s sight) Previews(page *query.CursorPage, maxBytes int) ([]query.Preview, 
 
 // previewBytes is an upper bound for the size of a cursor with its preview in a reply.
 func previewBytes(c *tidemark.Cursor, p *query.Preview) int {
-	const cursor, attribute = 128, 9 // tags, lengths, SeqIDs and times
+	const cursor, attribute = 152, 9 // tags, lengths, SeqIDs and times
 	size := cursor + len(c.Timeline) + len(c.Reader) + p.Attributes.Size() + attribute*len(p.Attributes)
 	if p.Newest != nil {
 		size += p.Newest.ReplyBytes()

@@ -93,6 +93,9 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 			if pulled.Unread, err = v.unread(&head, &pulled.Cursor); err != nil {
 				return nil, err
 			}
+			if pulled.Cursor.Mentions, err = v.mentions(&head, &pulled.Cursor, pulled.Unread); err != nil {
+				return nil, err
+			}
 		}
 		if err := v.countOthers(&pulled.Head); err != nil {
 			return nil, err

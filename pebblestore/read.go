@@ -139,9 +139,12 @@ func (s sight) Read(r query.Range) (query.Page, error) {
 		defer v.giveBack(r.Memory, &page)
 	}
 	lowest := max(h.First, page.Floor)
-	if direction == query.Forward {
+	switch {
+	case r.Tags != nil:
+		err = v.readTagged(&page, seq, direction, &r)
+	case direction == query.Forward:
 		err = v.readForward(&page, max(seq, lowest), &r)
-	} else {
+	default:
 		err = v.readBackward(&page, min(seq, h.Last), lowest, &r)
 	}
 	if err == nil && r.Count {

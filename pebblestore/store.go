@@ -95,7 +95,7 @@ func layout() engine.Layout {
 		Migrate:   migrate,
 		Installed: installed,
 		Time:      appliedTime,
-		Purged:    []byte{tableMessage, tableCursor, tableAttributes},
+		Purged:    []byte{tableMessage, tableCursor, tableAttributes, tableTag, tableTagMark},
 		Cuts:      []byte{tableMessage, tableDedupe, tableCursor},
 		// Nearly each request of a device looks some of these up.
 		Cached: []byte{

@@ -54,6 +54,8 @@ const (
 	tableBackfill
 	tableErasure
 	tableErasureQueue
+	tableTag
+	tableTagMark
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -164,6 +166,14 @@ func withNewerTables(all [tableEnd]table) [tableEnd]table {
 	all[tableBackfill] = table{describe: always("progress of the index of users")}
 	all[tableErasure] = table{describe: named("erasure of the user with the hash %x")}
 	all[tableErasureQueue] = table{describe: named("entry %x in the queue of erasures")}
+	all[tableTag] = table{
+		Table: engine.Table{Shape: engine.Series, Filter: true}, numbered: true, deleted: true,
+		describe: describeTagKey, check: (*checker).checkTags,
+	}
+	all[tableTagMark] = table{
+		numbered: true, deleted: true, describe: numberedName("read mark %x of a tag in"),
+		check: (*checker).checkTagMarks,
+	}
 	return all
 }
 

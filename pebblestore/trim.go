@@ -42,6 +42,9 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if err := b.trimIndexes(h.Number, from, first); err != nil {
 		return 0, err
 	}
+	if err := b.Tags().dropped(h.Number, from, first); err != nil {
+		return 0, err
+	}
 	if s.nonMessages > 0 {
 		if s.nonMessages, err = b.view.countNonMessages(h.Number, first); err != nil {
 			return 0, err

@@ -10,8 +10,8 @@ import (
 
 // share is what one dialog adds to the totals.
 type share struct {
-	unread uint64
-	muted  bool
+	unread, mentions uint64
+	muted            bool
 }
 
 // tally has the totals of a scope, and the shares of the dialogs that are unread or marked so.
@@ -24,7 +24,10 @@ type tally struct {
 func (t *tally) count(s share, sign int64) {
 	t.totals.Unread += uint64(sign) * s.unread
 	t.totals.UnreadDialogs += uint64(sign)
-	if !s.muted {
+	t.totals.Mentions += uint64(sign) * s.mentions
+	if s.muted {
+		t.totals.MutedMentions += uint64(sign) * s.mentions
+	} else {
 		t.totals.Badge += uint64(sign) * s.unread
 		t.totals.BadgeDialogs += uint64(sign)
 	}
@@ -47,11 +50,15 @@ func (t *tally) update(u *userView, scope *query.DialogScope, number uint64) err
 	if hidden, err := u.isHidden(&s); hidden || err != nil {
 		return err // the user could not open it to end the mark
 	}
+	mentions, err := u.view.mentions(&s.head, &s.cursor.Cursor, unread)
+	if err != nil {
+		return err
+	}
 	mute, err := u.mute(s.head.Timeline)
 	if t.shares == nil {
 		t.shares = make(map[uint64]share)
 	}
-	t.shares[number] = share{unread, mute.muted}
+	t.shares[number] = share{unread, mentions.Unread, mute.muted}
 	t.count(t.shares[number], 1)
 	return err
 }
@@ -138,6 +145,9 @@ func (u *userView) progress(
 	}
 	if err == nil && s.listed && p.Unread == 0 {
 		p.Unread, err = u.view.unread(h, c)
+	}
+	if err == nil {
+		p.Mentions, err = u.view.mentions(h, c, p.Unread)
 	}
 	if err == nil && s.role == 0 && id.HasDialogs() {
 		p.Outsider, err = u.isOutsider(h.Number)

@@ -8,6 +8,7 @@ package rpc_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -200,6 +201,9 @@ func (c *largeCluster) requests() map[string]proto.Message {
 		},
 		"SyncDialogs": &pb.SyncDialogsRequest{User: ahead.Reader, WithPreviews: true, MaxBytes: tidemark.MaxPageBytes},
 		"GetUnread":   unread,
+		"CountTags": &pb.CountTagsRequest{
+			Timeline: "group", Tags: slices.Repeat([]string{long("", tidemark.MaxTagBytes)}, tidemark.MaxCountedTags),
+		},
 
 		"UpdateTimeline": &pb.UpdateTimelineRequest{Timeline: c.many[0], Remove: []string{"none"}},
 		"Trim":           &pb.TrimRequest{Timeline: "group", FirstSeqId: 3},

@@ -64,6 +64,8 @@ func toCursor(c *tidemark.Cursor, h *tidemark.Head) *tidemarkv1.Cursor {
 		UpdatedAt:      toTimestamp(c.UpdatedTime),
 		LastSeqId:      uint64(h.Last),
 		LastServerTime: toTimestamp(h.LastTime),
+
+		UnreadMentions: c.Mentions.Unread, NextMentionSeqId: uint64(c.Mentions.Next),
 	}
 }
 

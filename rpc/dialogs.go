@@ -30,6 +30,10 @@ func parseUpdateDialogs(req *tidemarkv1.UpdateDialogsRequest) (*fsm.UpdateDialog
 			Floor: tidemark.SeqID(u.GetFloorSeqId()), HideBefore: tidemark.SeqID(u.GetHideBeforeSeqId()),
 			SetAttributes: tidemark.AttributesFromMap(u.GetSetAttributes()), RemoveAttributes: u.GetRemoveAttributes(),
 		}
+		for _, mark := range u.GetReadTags() {
+			read := tidemark.SeqID(mark.GetReadSeqId())
+			update.ReadTags = append(update.ReadTags, tidemark.TagMark{Tag: mark.GetTag(), Read: read})
+		}
 		if u.GetMutedUntil() != nil {
 			until, err := parseTime(fmt.Sprintf("updates[%d].muted_until", i), u.GetMutedUntil())
 			if err != nil {
@@ -112,7 +116,8 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 			LastSeqId: uint64(d.Last), ReadSeqId: uint64(d.Read), FloorSeqId: uint64(d.Floor), Unread: d.Unread,
 			Muted: d.Muted, Pinned: d.Pinned, MarkedUnread: d.MarkedUnread, Hidden: d.Hidden,
 			HiddenBeforeSeqId: uint64(d.HiddenBefore), Attributes: d.Attributes.Map(), Version: d.Version,
-			ActiveAt: toTimestamp(d.ActiveTime),
+			ActiveAt:       toTimestamp(d.ActiveTime),
+			UnreadMentions: d.Mentions.Unread, NextMentionSeqId: uint64(d.Mentions.Next),
 		}
 		if d.MutedUntil != 0 {
 			dialogs[i].MutedUntil = toTimestamp(d.MutedUntil)
@@ -127,6 +132,7 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 func toTotals(t tidemark.UnreadTotals) *tidemarkv1.UnreadTotals {
 	return &tidemarkv1.UnreadTotals{
 		Unread: t.Unread, Badge: t.Badge, UnreadDialogs: t.UnreadDialogs, BadgeDialogs: t.BadgeDialogs,
+		Mentions: t.Mentions, MutedMentions: t.MutedMentions,
 	}
 }
 
@@ -172,6 +178,7 @@ func toUserUnread(u *tidemark.UserUnread, asked *tidemarkv1.UnreadQuery) *tidema
 			Timeline: string(p.Timeline), Missing: p.Missing, Listed: p.Listed, Outsider: p.Outsider,
 			VisibleSeqId: uint64(p.Visible), LastSeqId: uint64(p.Last), ReadSeqId: uint64(p.Read), Unread: p.Unread,
 			Muted: p.Muted, StoredSeqId: uint64(p.Stored),
+			UnreadMentions: p.Mentions.Unread, NextMentionSeqId: uint64(p.Mentions.Next),
 		})
 	}
 	return answer

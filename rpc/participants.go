@@ -22,6 +22,7 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 	c := &fsm.SetParticipants{Timeline: tidemark.TimelineID(req.GetTimeline()), Change: tidemark.ParticipantChange{
 		FanOut: req.FanOut, PrivateReadMarks: req.PrivateReadMarks, ExpectedVersion: req.ExpectedVersion,
 		AlwaysFanOut: req.AlwaysFanOut,
+		ReadersReact: req.ReadersReact, ModeratorsMentionAll: req.ModeratorsMentionAll,
 	}}
 	for i, join := range req.GetAdd() {
 		role := join.GetRole()
@@ -58,6 +59,7 @@ func toConversation(c *tidemark.Conversation) *tidemarkv1.Conversation {
 	return &tidemarkv1.Conversation{
 		Version: c.Version, Count: c.Count, FanOut: !c.WithoutFanOut, PrivateReadMarks: c.PrivateReadMarks,
 		AlwaysFanOut: c.AlwaysFanOut,
+		ReadersReact: c.ReadersReact, ModeratorsMentionAll: c.ModeratorsMentionAll,
 	}
 }
 

@@ -19,7 +19,7 @@ func (s *Server) Read(ctx context.Context, req *tidemarkv1.ReadRequest) (*tidema
 func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) {
 	r = &service.ReadRequest{Range: query.Range{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), Reader: tidemark.ReaderID(req.GetReader()),
-		Limit: int(req.GetLimit()), MaxBytes: int(req.GetMaxBytes()),
+		Limit: int(req.GetLimit()), MaxBytes: int(req.GetMaxBytes()), Tags: parseTagOptions(req),
 	}, ReuseMemory: true, WithoutContent: req.GetWithoutContent()}
 	if ack := req.GetAck(); ack != nil {
 		r.Ack = &fsm.AckItem{Delivered: given(ack.GetDeliveredSeqId()), Read: given(ack.GetReadSeqId())}
@@ -98,6 +98,11 @@ func toReadResponse(page service.Page) *tidemarkv1.ReadResponse {
 		AppliedIndex:    page.AppliedIndex,
 		StalenessMillis: toMillis(page.Staleness),
 		FloorSeqId:      uint64(page.Floor),
+		Summaries:       toSummaries(page.Summaries),
+		NextSeqId:       uint64(page.Next),
+	}
+	for i := range page.PreviousDigests {
+		reply.PreviousDigests = append(reply.PreviousDigests, page.PreviousDigests[i][:])
 	}
 	setMessages(reply, wire.ReadMessages, sentRoom, page.Messages...)
 	if n := len(page.Messages); n > 0 {

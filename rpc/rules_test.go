@@ -91,6 +91,8 @@ var callRules = []callRule{
 	{"SyncDialogs", `{"user": "bob"}`, "ack-any"},
 	{"GetUnread", `{"users": [{"user": "ME"}]}`, ""},
 	{"GetUnread", `{"users": [{"user": "ME"}, {"user": "bob"}]}`, "ack-any"},
+	{"CountTags", `{"timeline": "conv/1", "tags": ["x"]}`, "read"},
+	{"CountTags", `{"timeline": "conv/1", "tags": ["x"], "reader": "bob"}`, "read ack-any"},
 	{"FindUser", `{"user": "bob"}`, "admin"},
 	{"EraseUser", `{"user": "nobody"}`, "admin"},
 	{"GetUserErasure", `{"user": "nobody"}`, "admin"},

@@ -43,6 +43,7 @@ export interface Calls {
   "TimelineService/Ack": [AckRequest, AckResponse];
   "TimelineService/Append": [AppendRequest, AppendResponse];
   "TimelineService/AppendBatch": [AppendBatchRequest, AppendBatchResponse];
+  "TimelineService/CountTags": [CountTagsRequest, CountTagsResponse];
   "TimelineService/DeleteCursors": [DeleteCursorsRequest, DeleteCursorsResponse];
   "TimelineService/DeleteTimeline": [DeleteTimelineRequest, DeleteTimelineResponse];
   "TimelineService/EraseUser": [EraseUserRequest, EraseUserResponse];
@@ -551,6 +552,22 @@ export interface AppendBatchResponse {
   position: string;
 }
 
+export interface CountTagsRequest {
+  timeline: string;
+  reader: string;
+  tags: string[];
+  seq_ids: string[];
+  consistency?: Consistency;
+}
+
+export interface CountTagsResponse {
+  counts: TagCount[];
+  summaries: MessageSummary[];
+  last_seq_id: string;
+  position: string;
+  applied_index: string;
+}
+
 export interface DeleteCursorsRequest {
   reader: string;
   timelines: string[];
@@ -799,6 +816,11 @@ export interface ReadRequest {
   reader: string;
   ack?: ReadAck;
   without_content: boolean;
+  tags: string[];
+  without_reactions: boolean;
+  without_replies: boolean;
+  with_summaries: boolean;
+  with_previous_digests: boolean;
 }
 
 export interface ReadResponse {
@@ -812,6 +834,9 @@ export interface ReadResponse {
   applied_index: string;
   staleness_millis: string;
   floor_seq_id: string;
+  summaries: MessageSummary[];
+  next_seq_id: string;
+  previous_digests: string[];
 }
 
 export interface ReviseRequest {
@@ -843,6 +868,8 @@ export interface SetParticipantsRequest {
   expected_version?: string;
   message?: AppendRequest;
   always_fan_out?: boolean;
+  readers_react?: boolean;
+  moderators_mention_all?: boolean;
 }
 
 export interface SetParticipantsResponse {
@@ -1196,6 +1223,8 @@ export interface Cursor {
   last_server_time?: string;
   first_seq_id: string;
   preview?: Preview;
+  unread_mentions: string;
+  next_mention_seq_id: string;
 }
 
 export interface TimelineError {
@@ -1211,6 +1240,21 @@ export interface FanOut {
 export interface AppendBatchResult {
   response?: AppendResponse;
   error?: Error;
+}
+
+export interface TagCount {
+  tag: string;
+  count: string;
+  last_seq_id: string;
+  read_seq_id: string;
+  unread: string;
+  first_unread_seq_id: string;
+}
+
+export interface MessageSummary {
+  seq_id: string;
+  reactions: ReactionCount[];
+  replies?: TagCount;
 }
 
 export interface Timeline {
@@ -1320,6 +1364,8 @@ export interface Dialog {
   version: string;
   active_at?: string;
   preview?: Preview;
+  unread_mentions: string;
+  next_mention_seq_id: string;
 }
 
 export interface UnreadTotals {
@@ -1327,6 +1373,8 @@ export interface UnreadTotals {
   badge: string;
   unread_dialogs: string;
   badge_dialogs: string;
+  mentions: string;
+  muted_mentions: string;
 }
 
 export interface Conversation {
@@ -1335,6 +1383,8 @@ export interface Conversation {
   fan_out: boolean;
   private_read_marks: boolean;
   always_fan_out: boolean;
+  readers_react: boolean;
+  moderators_mention_all: boolean;
 }
 
 export interface Policy {
@@ -1411,6 +1461,7 @@ export interface DialogUpdate {
   hide_before_seq_id: string;
   set_attributes: Record<string, string>;
   remove_attributes: string[];
+  read_tags: TagMark[];
 }
 
 export interface VerifyPoint {
@@ -1513,6 +1564,12 @@ export interface Error {
   metadata: Record<string, string>;
 }
 
+export interface ReactionCount {
+  key: string;
+  count: string;
+  own: boolean;
+}
+
 export type UserErasureState =
   | "USER_ERASURE_STATE_UNSPECIFIED"
   | "USER_ERASURE_STATE_RUNNING"
@@ -1556,6 +1613,8 @@ export interface Progress {
   unread: string;
   muted: boolean;
   stored_seq_id: string;
+  unread_mentions: string;
+  next_mention_seq_id: string;
 }
 
 export type SyncPriority =
@@ -1572,6 +1631,11 @@ export interface SeqInterval {
 export interface Diverged {
   equal_to_seq_id: string;
   differs_at_seq_id: string;
+}
+
+export interface TagMark {
+  tag: string;
+  read_seq_id: string;
 }
 
 export interface DialogChange {

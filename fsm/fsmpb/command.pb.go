@@ -1199,10 +1199,13 @@ type SetParticipants struct {
 	// Appended to the timeline after the change.
 	Message *Append `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
 	// These two need feature level 16.
-	AlwaysFanOut  *bool  `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
-	Actor         []byte `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	AlwaysFanOut *bool  `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
+	Actor        []byte `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
+	// These two need feature level 19.
+	ReadersReact         *bool `protobuf:"varint,10,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
+	ModeratorsMentionAll *bool `protobuf:"varint,11,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *SetParticipants) Reset() {
@@ -1296,6 +1299,20 @@ func (x *SetParticipants) GetActor() []byte {
 		return x.Actor
 	}
 	return nil
+}
+
+func (x *SetParticipants) GetReadersReact() bool {
+	if x != nil && x.ReadersReact != nil {
+		return *x.ReadersReact
+	}
+	return false
+}
+
+func (x *SetParticipants) GetModeratorsMentionAll() bool {
+	if x != nil && x.ModeratorsMentionAll != nil {
+		return *x.ModeratorsMentionAll
+	}
+	return false
 }
 
 // Join adds a participant, or changes one.
@@ -3232,7 +3249,9 @@ type DialogItem struct {
 	Set             []*Attribute `protobuf:"bytes,9,rep,name=set,proto3" json:"set,omitempty"`
 	Remove          [][]byte     `protobuf:"bytes,10,rep,name=remove,proto3" json:"remove,omitempty"`
 	// The item fails unless the user is a participant.
-	Participant   bool `protobuf:"varint,11,opt,name=participant,proto3" json:"participant,omitempty"`
+	Participant bool `protobuf:"varint,11,opt,name=participant,proto3" json:"participant,omitempty"`
+	// They need feature level 19.
+	ReadTags      []*TagMark `protobuf:"bytes,12,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3344,6 +3363,65 @@ func (x *DialogItem) GetParticipant() bool {
 	return false
 }
 
+func (x *DialogItem) GetReadTags() []*TagMark {
+	if x != nil {
+		return x.ReadTags
+	}
+	return nil
+}
+
+type TagMark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tag           []byte                 `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	ReadSeqId     uint64                 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TagMark) Reset() {
+	*x = TagMark{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TagMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TagMark) ProtoMessage() {}
+
+func (x *TagMark) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
+func (*TagMark) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *TagMark) GetTag() []byte {
+	if x != nil {
+		return x.Tag
+	}
+	return nil
+}
+
+func (x *TagMark) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
 // TendDialogs needs feature level 16. Without end_mutes it reconciles the next part of the older data.
 type TendDialogs struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3358,7 +3436,7 @@ type TendDialogs struct {
 
 func (x *TendDialogs) Reset() {
 	*x = TendDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3370,7 +3448,7 @@ func (x *TendDialogs) String() string {
 func (*TendDialogs) ProtoMessage() {}
 
 func (x *TendDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3383,7 +3461,7 @@ func (x *TendDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendDialogs.ProtoReflect.Descriptor instead.
 func (*TendDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TendDialogs) GetEndMutes() uint64 {
@@ -3421,7 +3499,7 @@ type EraseUser struct {
 
 func (x *EraseUser) Reset() {
 	*x = EraseUser{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3511,7 @@ func (x *EraseUser) String() string {
 func (*EraseUser) ProtoMessage() {}
 
 func (x *EraseUser) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3524,7 @@ func (x *EraseUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUser.ProtoReflect.Descriptor instead.
 func (*EraseUser) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *EraseUser) GetUser() []byte {
@@ -3501,7 +3579,7 @@ type RecordErasure struct {
 
 func (x *RecordErasure) Reset() {
 	*x = RecordErasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3513,7 +3591,7 @@ func (x *RecordErasure) String() string {
 func (*RecordErasure) ProtoMessage() {}
 
 func (x *RecordErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3526,7 +3604,7 @@ func (x *RecordErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordErasure.ProtoReflect.Descriptor instead.
 func (*RecordErasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RecordErasure) GetUser() []byte {
@@ -3631,7 +3709,7 @@ type TendUsers struct {
 
 func (x *TendUsers) Reset() {
 	*x = TendUsers{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3643,7 +3721,7 @@ func (x *TendUsers) String() string {
 func (*TendUsers) ProtoMessage() {}
 
 func (x *TendUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3656,7 +3734,7 @@ func (x *TendUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
 func (*TendUsers) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TendUsers) GetForgetBefore() uint64 {
@@ -3771,7 +3849,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"\xae\x03\n" +
+	"\x11_expected_version\"\xc0\x04\n" +
 	"\x0fSetParticipants\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
 	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
@@ -3781,12 +3859,17 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x121\n" +
 	"\amessage\x18\a \x01(\v2\x17.tidemark.fsm.v1.AppendR\amessage\x12)\n" +
 	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01\x12\x14\n" +
-	"\x05actor\x18\t \x01(\fR\x05actorB\n" +
+	"\x05actor\x18\t \x01(\fR\x05actor\x12(\n" +
+	"\rreaders_react\x18\n" +
+	" \x01(\bH\x04R\freadersReact\x88\x01\x01\x129\n" +
+	"\x16moderators_mention_all\x18\v \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
 	"\x11_expected_versionB\x11\n" +
-	"\x0f_always_fan_out\"m\n" +
+	"\x0f_always_fan_outB\x10\n" +
+	"\x0e_readers_reactB\x19\n" +
+	"\x17_moderators_mention_all\"m\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12 \n" +
@@ -3967,7 +4050,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
 	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
-	"\apartial\x18\x03 \x01(\bR\apartial\"\xa9\x03\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\xe0\x03\n" +
 	"\n" +
 	"DialogItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
@@ -3983,10 +4066,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03set\x18\t \x03(\v2\x1a.tidemark.fsm.v1.AttributeR\x03set\x12\x16\n" +
 	"\x06remove\x18\n" +
 	" \x03(\fR\x06remove\x12 \n" +
-	"\vparticipant\x18\v \x01(\bR\vparticipantB\b\n" +
+	"\vparticipant\x18\v \x01(\bR\vparticipant\x125\n" +
+	"\tread_tags\x18\f \x03(\v2\x18.tidemark.fsm.v1.TagMarkR\breadTagsB\b\n" +
 	"\x06_mutedB\t\n" +
 	"\a_pinnedB\x10\n" +
-	"\x0e_marked_unread\"b\n" +
+	"\x0e_marked_unread\";\n" +
+	"\aTagMark\x12\x10\n" +
+	"\x03tag\x18\x01 \x01(\fR\x03tag\x12\x1e\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"b\n" +
 	"\vTendDialogs\x12\x1b\n" +
 	"\tend_mutes\x18\x01 \x01(\x04R\bendMutes\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x1e\n" +
@@ -4029,7 +4116,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4067,10 +4154,11 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*TendArchive)(nil),     // 33: tidemark.fsm.v1.TendArchive
 	(*UpdateDialogs)(nil),   // 34: tidemark.fsm.v1.UpdateDialogs
 	(*DialogItem)(nil),      // 35: tidemark.fsm.v1.DialogItem
-	(*TendDialogs)(nil),     // 36: tidemark.fsm.v1.TendDialogs
-	(*EraseUser)(nil),       // 37: tidemark.fsm.v1.EraseUser
-	(*RecordErasure)(nil),   // 38: tidemark.fsm.v1.RecordErasure
-	(*TendUsers)(nil),       // 39: tidemark.fsm.v1.TendUsers
+	(*TagMark)(nil),         // 36: tidemark.fsm.v1.TagMark
+	(*TendDialogs)(nil),     // 37: tidemark.fsm.v1.TendDialogs
+	(*EraseUser)(nil),       // 38: tidemark.fsm.v1.EraseUser
+	(*RecordErasure)(nil),   // 39: tidemark.fsm.v1.RecordErasure
+	(*TendUsers)(nil),       // 40: tidemark.fsm.v1.TendUsers
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4098,10 +4186,10 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	33, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
 	27, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
 	34, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
-	36, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
-	37, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
-	38, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
-	39, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	37, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
+	38, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
+	39, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
+	40, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
 	3,  // 29: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
 	2,  // 30: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
 	6,  // 31: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
@@ -4117,11 +4205,12 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	28, // 41: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
 	35, // 42: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
 	3,  // 43: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	44, // [44:44] is the sub-list for method output_type
-	44, // [44:44] is the sub-list for method input_type
-	44, // [44:44] is the sub-list for extension type_name
-	44, // [44:44] is the sub-list for extension extendee
-	0,  // [0:44] is the sub-list for field type_name
+	36, // 44: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	45, // [45:45] is the sub-list for method output_type
+	45, // [45:45] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4179,7 +4268,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   40,
+			NumMessages:   41,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

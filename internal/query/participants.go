@@ -34,6 +34,7 @@ type Sight interface {
 
 	ParticipantSight
 	DialogSight
+	TagSight
 }
 
 // ParticipantSight is the part of a Sight that is about participants.

@@ -73,7 +73,7 @@ type SyncPage struct {
 // ReplyBytes returns an upper bound, and a close one, of the encoded size of the timeline in the
 // answer, without its messages.
 func (p *SyncQuery) ReplyBytes(timeline tidemark.TimelineID) int {
-	const head, cursor = 192, 96 // tags, lengths, SeqIDs, times and digests
+	const head, cursor = 192, 118 // tags, lengths, SeqIDs, times and digests
 	if p.Reader == "" {
 		return head + len(timeline)
 	}

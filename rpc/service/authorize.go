@@ -21,9 +21,10 @@ const recheckInterval = 500 * time.Millisecond
 type guard struct {
 	history wholeHistory
 	// auth is nil if everybody may do everything.
-	auth  *authn.Authenticator
-	store Store
-	gate  *readGate
+	auth   *authn.Authenticator
+	store  Store
+	gate   *readGate
+	levels *levelGate
 }
 
 // rechecks returns a channel that tells a stream when to ask again, or nil without authentication.

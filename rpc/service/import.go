@@ -37,6 +37,11 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
+	for i := range c.Items {
+		if err := s.levels.needForTags(ctx, &c.Items[i].Draft); err != nil {
+			return w, err
+		}
+	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
 		w, err := proposeAct[fsm.ImportResult](ctx, s.trail, encoded, "import",
 			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))

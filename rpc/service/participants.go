@@ -35,6 +35,11 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err := s.levels.need(ctx, levelOf(&c.Change)); err != nil {
 		return set, err
 	}
+	if c.Message != nil {
+		if err := s.levels.needForTags(ctx, &c.Message.Draft); err != nil {
+			return set, err
+		}
+	}
 	if s.store.Level() >= fsm.LevelDialogs {
 		c.Actor = actor
 	}
@@ -61,6 +66,9 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 
 // levelOf returns the feature level that a change needs.
 func levelOf(c *tidemark.ParticipantChange) uint32 {
+	if c.ReadersReact != nil || c.ModeratorsMentionAll != nil {
+		return fsm.LevelTags
+	}
 	if c.AlwaysFanOut != nil || slices.ContainsFunc(c.Add, func(join tidemark.Join) bool { return join.MarkRead }) {
 		return fsm.LevelDialogs
 	}
@@ -94,7 +102,8 @@ func prepareParticipants(c *fsm.SetParticipants) error {
 // leaves reports whether a change removes the caller, and does nothing else.
 func leaves(p *access.Permissions, c *tidemark.ParticipantChange) bool {
 	return slices.Equal(c.Remove, []tidemark.Principal{p.Principal()}) && len(c.Add) == 0 &&
-		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil
+		c.FanOut == nil && c.PrivateReadMarks == nil && c.AlwaysFanOut == nil && c.ExpectedVersion == nil &&
+		c.ReadersReact == nil && c.ModeratorsMentionAll == nil
 }
 
 // setsParticipants is the rule of SetParticipants. Anybody may leave.

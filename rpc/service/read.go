@@ -48,6 +48,9 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if err := r.validate(); err != nil {
 		return page, err
 	}
+	if err := s.admitTagOptions(ctx, r); err != nil {
+		return page, err
+	}
 	held := s.guard.history.hold(archive.HoldOptions{})
 	if r.Ack == nil {
 		return s.pager.readPage(ctx, held, r)
@@ -123,6 +126,9 @@ func (pg *pager) readPage(ctx context.Context, held holding, r *ReadRequest) (pa
 func (pg *pager) pageOf(
 	ctx context.Context, held holding, p *access.Permissions, r *ReadRequest,
 ) (page Page, err error) {
+	if r.Tags != nil {
+		r.Tags.User = userOfCounts(p, r.Reader)
+	}
 	viewer := viewerOf(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
 	err = held.again(ctx, viewer, func(sight query.Sight) (err error) {
 		page, err = pg.tryPage(ctx, sight, r)

@@ -21,6 +21,9 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if err := s.levels.need(ctx, fsm.LevelRevisions); err != nil {
 		return w, err
 	}
+	if err := s.levels.needForTags(ctx, &command.Draft); err != nil {
+		return w, err
+	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
 		if err := s.guard.authorizeTarget(ctx, command); err != nil {
 			return w, err

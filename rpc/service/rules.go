@@ -290,6 +290,10 @@ func (r *ReadRequest) allowed(p *access.Permissions) error {
 	return needOrParticipate(p, toRead(p, r.Reader), r.Timeline)
 }
 
+func (r *CountTagsRequest) allowed(p *access.Permissions) error {
+	return needOrParticipate(p, toRead(p, r.Reader), r.Timeline)
+}
+
 func (r *SyncRequest) allowed(p *access.Permissions) error {
 	if len(r.Positions) == 0 {
 		return needReader(p, r.Reader)

@@ -143,12 +143,14 @@ func (s *Service) makeParts() {
 	s.admission = newAdmission(s.limits, s.meter)
 	s.faults = &faults{onCorrupt: o.OnCorrupt, asError: o.Recovered}
 	s.gate = &readGate{node: s.node, store: s.store, admission: s.admission, sessionWait: s.limits.SessionWait}
-	s.guard = &guard{auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate}
+	s.levels = &levelGate{node: s.node, store: s.store}
+	s.guard = &guard{
+		auth: o.Auth, store: s.store, history: wholeHistory{s.store, o.Archive}, gate: s.gate, levels: s.levels,
+	}
 	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
 	s.leader = &leaderWatch{
 		nodeID: s.nodeID, node: s.node, thawer: s.thawer, wait: s.limits.LeaderWait, stopping: s.stopping,
 	}
-	s.levels = &levelGate{node: s.node, store: s.store}
 	s.proposer = &proposer{node: s.node, admission: s.admission, tracer: o.Tracer}
 	s.trail = &auditTrail{
 		nodeID: s.nodeID, auth: o.Auth, recordAt: o.RecordAt, store: s.store,

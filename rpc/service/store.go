@@ -19,6 +19,7 @@ type Store interface {
 	AuditStore
 	ParticipantStore
 	DialogStore
+	query.TagSight
 	Applied() raftlog.Applied
 	// Level returns the feature level of the cluster, as far as this node has applied.
 	Level() uint32

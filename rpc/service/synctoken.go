@@ -12,7 +12,7 @@ import (
 
 // syncToken says what a client has of a user's dialogs. It is URL-safe base64 without padding of:
 //
-//	u8    version, 1
+//	u8    version, 2
 //	8 B   scope
 //	      the numbers, each a uvarint
 //	u32   CRC-32 of all that
@@ -23,7 +23,7 @@ type syncToken struct {
 	query.DialogSync
 }
 
-const syncTokenVersion = 1
+const syncTokenVersion = 2
 
 // syncScope identifies the history, the user, the prefix and the caller's rights.
 type syncScope [8]byte
@@ -37,6 +37,7 @@ func (t *syncToken) numbers() []*uint64 {
 	return []*uint64{
 		&t.Since.Index, (*uint64)(&t.Since.Inbox), &t.Next.Index, (*uint64)(&t.Next.Inbox), &t.After,
 		&t.Totals.Unread, &t.Totals.Badge, &t.Totals.UnreadDialogs, &t.Totals.BadgeDialogs,
+		&t.Totals.Mentions, &t.Totals.MutedMentions,
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -18,7 +19,11 @@ func (s *Service) UpdateDialogs(ctx context.Context, c *fsm.UpdateDialogs) (Acke
 	if err != nil || len(c.Items) == 0 {
 		return Acked{Failed: failed}, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelDialogs); err != nil {
+	level := fsm.LevelDialogs
+	if slices.ContainsFunc(c.Items, func(item fsm.DialogItem) bool { return len(item.ReadTags) > 0 }) {
+		level = fsm.LevelTags
+	}
+	if err := s.levels.need(ctx, level); err != nil {
 		return Acked{}, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Acked, error) {

@@ -49,6 +49,7 @@ type DeviceFrame struct {
 	//	*DeviceFrame_UpdateDialogs
 	//	*DeviceFrame_ListDialogs
 	//	*DeviceFrame_SyncDialogs
+	//	*DeviceFrame_CountTags
 	Request       isDeviceFrame_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -269,6 +270,15 @@ func (x *DeviceFrame) GetSyncDialogs() *SyncDialogsRequest {
 	return nil
 }
 
+func (x *DeviceFrame) GetCountTags() *CountTagsRequest {
+	if x != nil {
+		if x, ok := x.Request.(*DeviceFrame_CountTags); ok {
+			return x.CountTags
+		}
+	}
+	return nil
+}
+
 type isDeviceFrame_Request interface {
 	isDeviceFrame_Request()
 }
@@ -355,6 +365,11 @@ type DeviceFrame_SyncDialogs struct {
 	SyncDialogs *SyncDialogsRequest `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
 }
 
+type DeviceFrame_CountTags struct {
+	// Send this only if the welcome has knows_tags.
+	CountTags *CountTagsRequest `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
+}
+
 func (*DeviceFrame_Hello) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Ping) isDeviceFrame_Request() {}
@@ -392,6 +407,8 @@ func (*DeviceFrame_UpdateDialogs) isDeviceFrame_Request() {}
 func (*DeviceFrame_ListDialogs) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_SyncDialogs) isDeviceFrame_Request() {}
+
+func (*DeviceFrame_CountTags) isDeviceFrame_Request() {}
 
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -717,6 +734,7 @@ type GatewayFrame struct {
 	//	*GatewayFrame_UpdateDialogs
 	//	*GatewayFrame_ListDialogs
 	//	*GatewayFrame_SyncDialogs
+	//	*GatewayFrame_CountTags
 	//	*GatewayFrame_Messages
 	//	*GatewayFrame_CaughtUp
 	//	*GatewayFrame_Head
@@ -930,6 +948,15 @@ func (x *GatewayFrame) GetSyncDialogs() *SyncDialogsResponse {
 	return nil
 }
 
+func (x *GatewayFrame) GetCountTags() *CountTagsResponse {
+	if x != nil {
+		if x, ok := x.Content.(*GatewayFrame_CountTags); ok {
+			return x.CountTags
+		}
+	}
+	return nil
+}
+
 func (x *GatewayFrame) GetMessages() *TailMessages {
 	if x != nil {
 		if x, ok := x.Content.(*GatewayFrame_Messages); ok {
@@ -1102,6 +1129,10 @@ type GatewayFrame_SyncDialogs struct {
 	SyncDialogs *SyncDialogsResponse `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
 }
 
+type GatewayFrame_CountTags struct {
+	CountTags *CountTagsResponse `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
+}
+
 type GatewayFrame_Messages struct {
 	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
@@ -1192,6 +1223,8 @@ func (*GatewayFrame_ListDialogs) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_SyncDialogs) isGatewayFrame_Content() {}
 
+func (*GatewayFrame_CountTags) isGatewayFrame_Content() {}
+
 func (*GatewayFrame_Messages) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_CaughtUp) isGatewayFrame_Content() {}
@@ -1269,7 +1302,10 @@ type Welcome struct {
 	// The gateway knows Watch.merge_receipts.
 	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
 	// The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE.
-	KnowsDialogs  bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
+	KnowsDialogs bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
+	// The gateway knows count_tags, the options of read for tags, and read_tags. While the cluster does not, they
+	// fail with UPGRADE_INCOMPLETE.
+	KnowsTags     bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1335,6 +1371,13 @@ func (x *Welcome) GetMergesReceipts() bool {
 func (x *Welcome) GetKnowsDialogs() bool {
 	if x != nil {
 		return x.KnowsDialogs
+	}
+	return false
+}
+
+func (x *Welcome) GetKnowsTags() bool {
+	if x != nil {
+		return x.KnowsTags
 	}
 	return false
 }
@@ -1602,7 +1645,7 @@ var File_rpc_tidemarkv1_gateway_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\n" +
-	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc7\b\n" +
+	"\x1crpc/tidemarkv1/gateway.proto\x12\vtidemark.v1\x1a\x19rpc/tidemarkv1/http.proto\x1a\x1drpc/tidemarkv1/sessions.proto\x1a\x1drpc/tidemarkv1/timeline.proto\"\x87\t\n" +
 	"\vDeviceFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12*\n" +
 	"\x05hello\x18\x02 \x01(\v2\x12.tidemark.v1.HelloH\x00R\x05hello\x12'\n" +
@@ -1624,7 +1667,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x11list_participants\x18\x1a \x01(\v2$.tidemark.v1.ListParticipantsRequestH\x00R\x10listParticipants\x12J\n" +
 	"\x0eupdate_dialogs\x18\x1c \x01(\v2!.tidemark.v1.UpdateDialogsRequestH\x00R\rupdateDialogs\x12D\n" +
 	"\flist_dialogs\x18\x1d \x01(\v2\x1f.tidemark.v1.ListDialogsRequestH\x00R\vlistDialogs\x12D\n" +
-	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogsB\t\n" +
+	"\fsync_dialogs\x18\x1e \x01(\v2\x1f.tidemark.v1.SyncDialogsRequestH\x00R\vsyncDialogs\x12>\n" +
+	"\n" +
+	"count_tags\x18  \x01(\v2\x1d.tidemark.v1.CountTagsRequestH\x00R\tcountTagsB\t\n" +
 	"\arequest\"\x9d\x01\n" +
 	"\x05Hello\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
@@ -1645,7 +1690,7 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
 	"afterSeqId\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\fR\x06digest\x12\x16\n" +
-	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xf1\f\n" +
+	"\x06newest\x18\x04 \x01(\bR\x06newest\"\xb2\r\n" +
 	"\fGatewayFrame\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x120\n" +
 	"\awelcome\x18\x02 \x01(\v2\x14.tidemark.v1.WelcomeH\x00R\awelcome\x12'\n" +
@@ -1665,7 +1710,9 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x11list_participants\x18\x1a \x01(\v2%.tidemark.v1.ListParticipantsResponseH\x00R\x10listParticipants\x12K\n" +
 	"\x0eupdate_dialogs\x18\x1c \x01(\v2\".tidemark.v1.UpdateDialogsResponseH\x00R\rupdateDialogs\x12E\n" +
 	"\flist_dialogs\x18\x1d \x01(\v2 .tidemark.v1.ListDialogsResponseH\x00R\vlistDialogs\x12E\n" +
-	"\fsync_dialogs\x18\x1e \x01(\v2 .tidemark.v1.SyncDialogsResponseH\x00R\vsyncDialogs\x127\n" +
+	"\fsync_dialogs\x18\x1e \x01(\v2 .tidemark.v1.SyncDialogsResponseH\x00R\vsyncDialogs\x12?\n" +
+	"\n" +
+	"count_tags\x18  \x01(\v2\x1e.tidemark.v1.CountTagsResponseH\x00R\tcountTags\x127\n" +
 	"\bmessages\x18\x10 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x128\n" +
 	"\tcaught_up\x18\x11 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\bcaughtUp\x12/\n" +
 	"\x04head\x18\x12 \x01(\v2\x19.tidemark.v1.TimelineMarkH\x00R\x04head\x125\n" +
@@ -1679,13 +1726,15 @@ const file_rpc_tidemarkv1_gateway_proto_rawDesc = "" +
 	"\x0fdialogs_changed\x18\x1f \x01(\v2\x1b.tidemark.v1.DialogsChangedH\x00R\x0edialogsChangedB\t\n" +
 	"\acontent\"<\n" +
 	"\bReceipts\x120\n" +
-	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xdd\x01\n" +
+	"\breceipts\x18\x01 \x03(\v2\x14.tidemark.v1.ReceiptR\breceipts\"\xfc\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12)\n" +
 	"\x10heartbeat_millis\x18\x02 \x01(\rR\x0fheartbeatMillis\x12/\n" +
 	"\x11expires_in_millis\x18\x03 \x01(\x04H\x00R\x0fexpiresInMillis\x88\x01\x01\x12'\n" +
 	"\x0fmerges_receipts\x18\x04 \x01(\bR\x0emergesReceipts\x12#\n" +
-	"\rknows_dialogs\x18\x05 \x01(\bR\fknowsDialogsB\x14\n" +
+	"\rknows_dialogs\x18\x05 \x01(\bR\fknowsDialogs\x12\x1d\n" +
+	"\n" +
+	"knows_tags\x18\x06 \x01(\bR\tknowsTagsB\x14\n" +
 	"\x12_expires_in_millis\"V\n" +
 	"\x04Pong\x12+\n" +
 	"\x11cluster_available\x18\x01 \x01(\bR\x10clusterAvailable\x12!\n" +
@@ -1753,24 +1802,26 @@ var file_rpc_tidemarkv1_gateway_proto_goTypes = []any{
 	(*UpdateDialogsRequest)(nil),     // 24: tidemark.v1.UpdateDialogsRequest
 	(*ListDialogsRequest)(nil),       // 25: tidemark.v1.ListDialogsRequest
 	(*SyncDialogsRequest)(nil),       // 26: tidemark.v1.SyncDialogsRequest
-	(*Problem)(nil),                  // 27: tidemark.v1.Problem
-	(*AppendResponse)(nil),           // 28: tidemark.v1.AppendResponse
-	(*AckResponse)(nil),              // 29: tidemark.v1.AckResponse
-	(*SyncResponse)(nil),             // 30: tidemark.v1.SyncResponse
-	(*ReviseResponse)(nil),           // 31: tidemark.v1.ReviseResponse
-	(*ReadResponse)(nil),             // 32: tidemark.v1.ReadResponse
-	(*VerifyResponse)(nil),           // 33: tidemark.v1.VerifyResponse
-	(*ListCursorsResponse)(nil),      // 34: tidemark.v1.ListCursorsResponse
-	(*SignalResponse)(nil),           // 35: tidemark.v1.SignalResponse
-	(*SetParticipantsResponse)(nil),  // 36: tidemark.v1.SetParticipantsResponse
-	(*ListParticipantsResponse)(nil), // 37: tidemark.v1.ListParticipantsResponse
-	(*UpdateDialogsResponse)(nil),    // 38: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsResponse)(nil),      // 39: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsResponse)(nil),      // 40: tidemark.v1.SyncDialogsResponse
-	(*TailMessages)(nil),             // 41: tidemark.v1.TailMessages
-	(*TimelineMark)(nil),             // 42: tidemark.v1.TimelineMark
-	(*Receipt)(nil),                  // 43: tidemark.v1.Receipt
-	(*Presence)(nil),                 // 44: tidemark.v1.Presence
+	(*CountTagsRequest)(nil),         // 27: tidemark.v1.CountTagsRequest
+	(*Problem)(nil),                  // 28: tidemark.v1.Problem
+	(*AppendResponse)(nil),           // 29: tidemark.v1.AppendResponse
+	(*AckResponse)(nil),              // 30: tidemark.v1.AckResponse
+	(*SyncResponse)(nil),             // 31: tidemark.v1.SyncResponse
+	(*ReviseResponse)(nil),           // 32: tidemark.v1.ReviseResponse
+	(*ReadResponse)(nil),             // 33: tidemark.v1.ReadResponse
+	(*VerifyResponse)(nil),           // 34: tidemark.v1.VerifyResponse
+	(*ListCursorsResponse)(nil),      // 35: tidemark.v1.ListCursorsResponse
+	(*SignalResponse)(nil),           // 36: tidemark.v1.SignalResponse
+	(*SetParticipantsResponse)(nil),  // 37: tidemark.v1.SetParticipantsResponse
+	(*ListParticipantsResponse)(nil), // 38: tidemark.v1.ListParticipantsResponse
+	(*UpdateDialogsResponse)(nil),    // 39: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsResponse)(nil),      // 40: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsResponse)(nil),      // 41: tidemark.v1.SyncDialogsResponse
+	(*CountTagsResponse)(nil),        // 42: tidemark.v1.CountTagsResponse
+	(*TailMessages)(nil),             // 43: tidemark.v1.TailMessages
+	(*TimelineMark)(nil),             // 44: tidemark.v1.TimelineMark
+	(*Receipt)(nil),                  // 45: tidemark.v1.Receipt
+	(*Presence)(nil),                 // 46: tidemark.v1.Presence
 }
 var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	1,  // 0: tidemark.v1.DeviceFrame.hello:type_name -> tidemark.v1.Hello
@@ -1790,43 +1841,45 @@ var file_rpc_tidemarkv1_gateway_proto_depIdxs = []int32{
 	24, // 14: tidemark.v1.DeviceFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsRequest
 	25, // 15: tidemark.v1.DeviceFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsRequest
 	26, // 16: tidemark.v1.DeviceFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsRequest
-	5,  // 17: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
-	5,  // 18: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
-	8,  // 19: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
-	9,  // 20: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
-	10, // 21: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
-	27, // 22: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
-	28, // 23: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
-	29, // 24: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
-	30, // 25: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
-	31, // 26: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
-	32, // 27: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
-	33, // 28: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
-	34, // 29: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
-	35, // 30: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
-	36, // 31: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
-	37, // 32: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
-	38, // 33: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
-	39, // 34: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
-	40, // 35: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
-	41, // 36: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
-	42, // 37: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
-	42, // 38: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
-	42, // 39: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
-	27, // 40: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
-	27, // 41: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
-	21, // 42: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
-	43, // 43: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
-	44, // 44: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
-	7,  // 45: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
-	11, // 46: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
-	43, // 47: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
-	13, // 48: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	27, // 17: tidemark.v1.DeviceFrame.count_tags:type_name -> tidemark.v1.CountTagsRequest
+	5,  // 18: tidemark.v1.Hello.subscribe:type_name -> tidemark.v1.Follow
+	5,  // 19: tidemark.v1.Subscribe.timelines:type_name -> tidemark.v1.Follow
+	8,  // 20: tidemark.v1.GatewayFrame.welcome:type_name -> tidemark.v1.Welcome
+	9,  // 21: tidemark.v1.GatewayFrame.pong:type_name -> tidemark.v1.Pong
+	10, // 22: tidemark.v1.GatewayFrame.done:type_name -> tidemark.v1.Done
+	28, // 23: tidemark.v1.GatewayFrame.problem:type_name -> tidemark.v1.Problem
+	29, // 24: tidemark.v1.GatewayFrame.append:type_name -> tidemark.v1.AppendResponse
+	30, // 25: tidemark.v1.GatewayFrame.ack:type_name -> tidemark.v1.AckResponse
+	31, // 26: tidemark.v1.GatewayFrame.sync:type_name -> tidemark.v1.SyncResponse
+	32, // 27: tidemark.v1.GatewayFrame.revise:type_name -> tidemark.v1.ReviseResponse
+	33, // 28: tidemark.v1.GatewayFrame.read:type_name -> tidemark.v1.ReadResponse
+	34, // 29: tidemark.v1.GatewayFrame.verify:type_name -> tidemark.v1.VerifyResponse
+	35, // 30: tidemark.v1.GatewayFrame.list_cursors:type_name -> tidemark.v1.ListCursorsResponse
+	36, // 31: tidemark.v1.GatewayFrame.signalled:type_name -> tidemark.v1.SignalResponse
+	37, // 32: tidemark.v1.GatewayFrame.set_participants:type_name -> tidemark.v1.SetParticipantsResponse
+	38, // 33: tidemark.v1.GatewayFrame.list_participants:type_name -> tidemark.v1.ListParticipantsResponse
+	39, // 34: tidemark.v1.GatewayFrame.update_dialogs:type_name -> tidemark.v1.UpdateDialogsResponse
+	40, // 35: tidemark.v1.GatewayFrame.list_dialogs:type_name -> tidemark.v1.ListDialogsResponse
+	41, // 36: tidemark.v1.GatewayFrame.sync_dialogs:type_name -> tidemark.v1.SyncDialogsResponse
+	42, // 37: tidemark.v1.GatewayFrame.count_tags:type_name -> tidemark.v1.CountTagsResponse
+	43, // 38: tidemark.v1.GatewayFrame.messages:type_name -> tidemark.v1.TailMessages
+	44, // 39: tidemark.v1.GatewayFrame.caught_up:type_name -> tidemark.v1.TimelineMark
+	44, // 40: tidemark.v1.GatewayFrame.head:type_name -> tidemark.v1.TimelineMark
+	44, // 41: tidemark.v1.GatewayFrame.trimmed:type_name -> tidemark.v1.TimelineMark
+	28, // 42: tidemark.v1.GatewayFrame.ended:type_name -> tidemark.v1.Problem
+	28, // 43: tidemark.v1.GatewayFrame.goodbye:type_name -> tidemark.v1.Problem
+	21, // 44: tidemark.v1.GatewayFrame.signal:type_name -> tidemark.v1.SignalRequest
+	45, // 45: tidemark.v1.GatewayFrame.receipt:type_name -> tidemark.v1.Receipt
+	46, // 46: tidemark.v1.GatewayFrame.presence:type_name -> tidemark.v1.Presence
+	7,  // 47: tidemark.v1.GatewayFrame.receipts:type_name -> tidemark.v1.Receipts
+	11, // 48: tidemark.v1.GatewayFrame.dialogs_changed:type_name -> tidemark.v1.DialogsChanged
+	45, // 49: tidemark.v1.Receipts.receipts:type_name -> tidemark.v1.Receipt
+	13, // 50: tidemark.v1.PushRequest.attributes:type_name -> tidemark.v1.PushRequest.AttributesEntry
+	51, // [51:51] is the sub-list for method output_type
+	51, // [51:51] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_gateway_proto_init() }
@@ -1857,6 +1910,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*DeviceFrame_UpdateDialogs)(nil),
 		(*DeviceFrame_ListDialogs)(nil),
 		(*DeviceFrame_SyncDialogs)(nil),
+		(*DeviceFrame_CountTags)(nil),
 	}
 	file_rpc_tidemarkv1_gateway_proto_msgTypes[6].OneofWrappers = []any{
 		(*GatewayFrame_Welcome)(nil),
@@ -1876,6 +1930,7 @@ func file_rpc_tidemarkv1_gateway_proto_init() {
 		(*GatewayFrame_UpdateDialogs)(nil),
 		(*GatewayFrame_ListDialogs)(nil),
 		(*GatewayFrame_SyncDialogs)(nil),
+		(*GatewayFrame_CountTags)(nil),
 		(*GatewayFrame_Messages)(nil),
 		(*GatewayFrame_CaughtUp)(nil),
 		(*GatewayFrame_Head)(nil),

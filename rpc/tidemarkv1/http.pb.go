@@ -24,7 +24,7 @@ const (
 // MessagePage is a ReadResponse without what changes at each append, so that it can be cached.
 type MessagePage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Contiguous, in rising order of SeqId in either direction.
+	// In rising order of SeqId in either direction, and contiguous unless the request leaves some out.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
 	// Of messages; 0 if there are none.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
@@ -33,8 +33,11 @@ type MessagePage struct {
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
 	// The digest before the first of messages.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// These two are as in ReadResponse.
+	Summaries     []*MessageSummary `protobuf:"bytes,6,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	NextSeqId     uint64            `protobuf:"varint,7,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MessagePage) Reset() {
@@ -100,6 +103,20 @@ func (x *MessagePage) GetPreviousDigest() []byte {
 		return x.PreviousDigest
 	}
 	return nil
+}
+
+func (x *MessagePage) GetSummaries() []*MessageSummary {
+	if x != nil {
+		return x.Summaries
+	}
+	return nil
+}
+
+func (x *MessagePage) GetNextSeqId() uint64 {
+	if x != nil {
+		return x.NextSeqId
+	}
+	return 0
 }
 
 // TimelineMark is the data of the events "notice", "caught_up" and "trimmed".
@@ -251,14 +268,16 @@ var File_rpc_tidemarkv1_http_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_http_proto_rawDesc = "" +
 	"\n" +
-	"\x19rpc/tidemarkv1/http.proto\x12\vtidemark.v1\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc5\x01\n" +
+	"\x19rpc/tidemarkv1/http.proto\x12\vtidemark.v1\x1a\x1drpc/tidemarkv1/timeline.proto\"\xa0\x02\n" +
 	"\vMessagePage\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
 	"firstSeqId\x12\x1e\n" +
 	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x19\n" +
 	"\bhas_more\x18\x04 \x01(\bR\ahasMore\x12'\n" +
-	"\x0fprevious_digest\x18\x05 \x01(\fR\x0epreviousDigest\"A\n" +
+	"\x0fprevious_digest\x18\x05 \x01(\fR\x0epreviousDigest\x129\n" +
+	"\tsummaries\x18\x06 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
+	"\vnext_seq_id\x18\a \x01(\x04R\tnextSeqId\"A\n" +
 	"\fTimelineMark\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xaa\x02\n" +
@@ -288,20 +307,22 @@ func file_rpc_tidemarkv1_http_proto_rawDescGZIP() []byte {
 
 var file_rpc_tidemarkv1_http_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_rpc_tidemarkv1_http_proto_goTypes = []any{
-	(*MessagePage)(nil),  // 0: tidemark.v1.MessagePage
-	(*TimelineMark)(nil), // 1: tidemark.v1.TimelineMark
-	(*Problem)(nil),      // 2: tidemark.v1.Problem
-	nil,                  // 3: tidemark.v1.Problem.MetadataEntry
-	(*Message)(nil),      // 4: tidemark.v1.Message
+	(*MessagePage)(nil),    // 0: tidemark.v1.MessagePage
+	(*TimelineMark)(nil),   // 1: tidemark.v1.TimelineMark
+	(*Problem)(nil),        // 2: tidemark.v1.Problem
+	nil,                    // 3: tidemark.v1.Problem.MetadataEntry
+	(*Message)(nil),        // 4: tidemark.v1.Message
+	(*MessageSummary)(nil), // 5: tidemark.v1.MessageSummary
 }
 var file_rpc_tidemarkv1_http_proto_depIdxs = []int32{
 	4, // 0: tidemark.v1.MessagePage.messages:type_name -> tidemark.v1.Message
-	3, // 1: tidemark.v1.Problem.metadata:type_name -> tidemark.v1.Problem.MetadataEntry
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	5, // 1: tidemark.v1.MessagePage.summaries:type_name -> tidemark.v1.MessageSummary
+	3, // 2: tidemark.v1.Problem.metadata:type_name -> tidemark.v1.Problem.MetadataEntry
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_http_proto_init() }

@@ -2110,8 +2110,19 @@ type ReadRequest struct {
 	// Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
 	// zeros. The verb inspect then allows the call too, unless it names a reader.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Only the messages that have one of these tags, of which there may be 16; see docs/tags.md. This field
+	// and the next four need feature level 19, and do not go with without_content.
+	Tags []string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty"`
+	// Leaves out the messages that give a reaction or take one back. Not with tags.
+	WithoutReactions bool `protobuf:"varint,14,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
+	// Leaves out the messages that are in a thread. Not with tags.
+	WithoutReplies bool `protobuf:"varint,15,opt,name=without_replies,json=withoutReplies,proto3" json:"without_replies,omitempty"`
+	// Asks for summaries, for the reader's user or else for the caller.
+	WithSummaries bool `protobuf:"varint,16,opt,name=with_summaries,json=withSummaries,proto3" json:"with_summaries,omitempty"`
+	// Asks for previous_digests, by which each message of a page with gaps can be checked.
+	WithPreviousDigests bool `protobuf:"varint,17,opt,name=with_previous_digests,json=withPreviousDigests,proto3" json:"with_previous_digests,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ReadRequest) Reset() {
@@ -2243,6 +2254,41 @@ func (x *ReadRequest) GetWithoutContent() bool {
 	return false
 }
 
+func (x *ReadRequest) GetTags() []string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
+func (x *ReadRequest) GetWithoutReactions() bool {
+	if x != nil {
+		return x.WithoutReactions
+	}
+	return false
+}
+
+func (x *ReadRequest) GetWithoutReplies() bool {
+	if x != nil {
+		return x.WithoutReplies
+	}
+	return false
+}
+
+func (x *ReadRequest) GetWithSummaries() bool {
+	if x != nil {
+		return x.WithSummaries
+	}
+	return false
+}
+
+func (x *ReadRequest) GetWithPreviousDigests() bool {
+	if x != nil {
+		return x.WithPreviousDigests
+	}
+	return false
+}
+
 type isReadRequest_Start interface {
 	isReadRequest_Start()
 }
@@ -2331,7 +2377,7 @@ func (x *ReadAck) GetReadSeqId() uint64 {
 
 type ReadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Contiguous, in rising order of SeqId in either direction.
+	// In rising order of SeqId in either direction, and contiguous unless the request leaves some out.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
 	// Of messages; 0 if there are none.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
@@ -2347,9 +2393,16 @@ type ReadResponse struct {
 	// How long ago this node last heard from a leader; 0 on the leader and for linearizable reads.
 	StalenessMillis uint64 `protobuf:"varint,9,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	// Of ReadRequest.reader: what is before it was left out. 0 if there is none.
-	FloorSeqId    uint64 `protobuf:"varint,10,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FloorSeqId uint64 `protobuf:"varint,10,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	// For those of messages that have reactions or replies, in the same order. They count up to timeline.last_seq_id.
+	Summaries []*MessageSummary `protobuf:"bytes,11,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	// Only with has_more and an option for tags: the from_seq_id of the next page in the same direction. Such
+	// a page ends after it has left out 50,000 entries, even if it is empty.
+	NextSeqId uint64 `protobuf:"varint,12,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
+	// For each of messages, the digest of the timeline's entry before it.
+	PreviousDigests [][]byte `protobuf:"bytes,13,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ReadResponse) Reset() {
@@ -2450,6 +2503,27 @@ func (x *ReadResponse) GetFloorSeqId() uint64 {
 		return x.FloorSeqId
 	}
 	return 0
+}
+
+func (x *ReadResponse) GetSummaries() []*MessageSummary {
+	if x != nil {
+		return x.Summaries
+	}
+	return nil
+}
+
+func (x *ReadResponse) GetNextSeqId() uint64 {
+	if x != nil {
+		return x.NextSeqId
+	}
+	return 0
+}
+
+func (x *ReadResponse) GetPreviousDigests() [][]byte {
+	if x != nil {
+		return x.PreviousDigests
+	}
+	return nil
 }
 
 type GetRequest struct {
@@ -4774,9 +4848,12 @@ type Cursor struct {
 	// Only with unread: the first SeqId that the timeline has for the caller.
 	FirstSeqId uint64 `protobuf:"varint,10,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
 	// Only with with_previews.
-	Preview       *Preview `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Preview *Preview `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
+	// Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0.
+	UnreadMentions   uint64 `protobuf:"varint,12,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	NextMentionSeqId uint64 `protobuf:"varint,13,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Cursor) Reset() {
@@ -4884,6 +4961,20 @@ func (x *Cursor) GetPreview() *Preview {
 		return x.Preview
 	}
 	return nil
+}
+
+func (x *Cursor) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *Cursor) GetNextMentionSeqId() uint64 {
+	if x != nil {
+		return x.NextMentionSeqId
+	}
+	return 0
 }
 
 // Preview is what a list of conversations shows of one.
@@ -5700,13 +5791,15 @@ func (x *Participant) GetJoinedAt() *timestamppb.Timestamp {
 type Conversation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Counts the changes. A call that changes nothing leaves it. It is 0 before the first one.
-	Version          uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Count            uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	FanOut           bool   `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
-	PrivateReadMarks bool   `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
-	AlwaysFanOut     bool   `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	Version              uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Count                uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	FanOut               bool   `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
+	PrivateReadMarks     bool   `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
+	AlwaysFanOut         bool   `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
+	ReadersReact         bool   `protobuf:"varint,6,opt,name=readers_react,json=readersReact,proto3" json:"readers_react,omitempty"`
+	ModeratorsMentionAll bool   `protobuf:"varint,7,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3" json:"moderators_mention_all,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
@@ -5770,6 +5863,20 @@ func (x *Conversation) GetPrivateReadMarks() bool {
 func (x *Conversation) GetAlwaysFanOut() bool {
 	if x != nil {
 		return x.AlwaysFanOut
+	}
+	return false
+}
+
+func (x *Conversation) GetReadersReact() bool {
+	if x != nil {
+		return x.ReadersReact
+	}
+	return false
+}
+
+func (x *Conversation) GetModeratorsMentionAll() bool {
+	if x != nil {
+		return x.ModeratorsMentionAll
 	}
 	return false
 }
@@ -5868,9 +5975,13 @@ type SetParticipantsRequest struct {
 	Message *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
 	// Every append goes to the recipient set, whether or not it asks for that. It needs fan-out, and
 	// feature level 16.
-	AlwaysFanOut  *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	AlwaysFanOut *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
+	// Lets participants with the role reader give reactions. This and the next need feature level 19.
+	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
+	// Refuses the tag @all from participants who are no moderators.
+	ModeratorsMentionAll *bool `protobuf:"varint,10,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *SetParticipantsRequest) Reset() {
@@ -5955,6 +6066,20 @@ func (x *SetParticipantsRequest) GetMessage() *AppendRequest {
 func (x *SetParticipantsRequest) GetAlwaysFanOut() bool {
 	if x != nil && x.AlwaysFanOut != nil {
 		return *x.AlwaysFanOut
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetReadersReact() bool {
+	if x != nil && x.ReadersReact != nil {
+		return *x.ReadersReact
+	}
+	return false
+}
+
+func (x *SetParticipantsRequest) GetModeratorsMentionAll() bool {
+	if x != nil && x.ModeratorsMentionAll != nil {
+		return *x.ModeratorsMentionAll
 	}
 	return false
 }
@@ -8953,9 +9078,12 @@ type Dialog struct {
 	// The server time of the newest message that is not silent. Lists are ordered by it.
 	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
 	// Only with with_previews.
-	Preview       *Preview `protobuf:"bytes,17,opt,name=preview,proto3" json:"preview,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Preview *Preview `protobuf:"bytes,17,opt,name=preview,proto3" json:"preview,omitempty"`
+	// How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0.
+	UnreadMentions   uint64 `protobuf:"varint,18,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	NextMentionSeqId uint64 `protobuf:"varint,19,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Dialog) Reset() {
@@ -9107,6 +9235,20 @@ func (x *Dialog) GetPreview() *Preview {
 	return nil
 }
 
+func (x *Dialog) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *Dialog) GetNextMentionSeqId() uint64 {
+	if x != nil {
+		return x.NextMentionSeqId
+	}
+	return 0
+}
+
 // UnreadTotals are sums over the dialogs of a user that the caller may see.
 type UnreadTotals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9117,7 +9259,11 @@ type UnreadTotals struct {
 	// The dialogs that have unread messages, or are marked as unread.
 	UnreadDialogs uint64 `protobuf:"varint,3,opt,name=unread_dialogs,json=unreadDialogs,proto3" json:"unread_dialogs,omitempty"`
 	// Those of them that are not muted.
-	BadgeDialogs  uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
+	BadgeDialogs uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
+	// The unread messages that mention the user.
+	Mentions uint64 `protobuf:"varint,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	// Those of them in muted dialogs, which badge leaves out.
+	MutedMentions uint64 `protobuf:"varint,6,opt,name=muted_mentions,json=mutedMentions,proto3" json:"muted_mentions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9180,6 +9326,20 @@ func (x *UnreadTotals) GetBadgeDialogs() uint64 {
 	return 0
 }
 
+func (x *UnreadTotals) GetMentions() uint64 {
+	if x != nil {
+		return x.Mentions
+	}
+	return 0
+}
+
+func (x *UnreadTotals) GetMutedMentions() uint64 {
+	if x != nil {
+		return x.MutedMentions
+	}
+	return 0
+}
+
 // DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins.
 type DialogUpdate struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -9198,8 +9358,10 @@ type DialogUpdate struct {
 	// A dialog has at most 1,024 bytes of keys and values.
 	SetAttributes    map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	RemoveAttributes []string          `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19.
+	ReadTags      []*TagMark `protobuf:"bytes,11,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DialogUpdate) Reset() {
@@ -9298,6 +9460,13 @@ func (x *DialogUpdate) GetSetAttributes() map[string]string {
 func (x *DialogUpdate) GetRemoveAttributes() []string {
 	if x != nil {
 		return x.RemoveAttributes
+	}
+	return nil
+}
+
+func (x *DialogUpdate) GetReadTags() []*TagMark {
+	if x != nil {
+		return x.ReadTags
 	}
 	return nil
 }
@@ -10102,9 +10271,12 @@ type Progress struct {
 	Unread       uint64 `protobuf:"varint,8,opt,name=unread,proto3" json:"unread,omitempty"`
 	Muted        bool   `protobuf:"varint,9,opt,name=muted,proto3" json:"muted,omitempty"`
 	// Only with with_stored: the highest delivered mark of the user and its devices.
-	StoredSeqId   uint64 `protobuf:"varint,10,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	StoredSeqId uint64 `protobuf:"varint,10,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
+	// These two are as in Dialog.
+	UnreadMentions   uint64 `protobuf:"varint,11,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Progress) Reset() {
@@ -10207,6 +10379,20 @@ func (x *Progress) GetStoredSeqId() uint64 {
 	return 0
 }
 
+func (x *Progress) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *Progress) GetNextMentionSeqId() uint64 {
+	if x != nil {
+		return x.NextMentionSeqId
+	}
+	return 0
+}
+
 // DialogChange says that a dialog may have changed, appeared or gone. Ask for its state. A message or
 // a revision that goes to the recipient set makes no such change.
 type DialogChange struct {
@@ -10255,6 +10441,431 @@ func (x *DialogChange) GetUser() string {
 	return ""
 }
 
+type CountTagsRequest struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// Nothing before its floor counts. Read marks and own reactions are those of its user, or else of the caller.
+	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
+	// Up to 100 tags to count, and up to 100 messages to summarize. Give at least one of either.
+	Tags          []string     `protobuf:"bytes,3,rep,name=tags,proto3" json:"tags,omitempty"`
+	SeqIds        []uint64     `protobuf:"varint,4,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
+	Consistency   *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CountTagsRequest) Reset() {
+	*x = CountTagsRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountTagsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountTagsRequest) ProtoMessage() {}
+
+func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
+func (*CountTagsRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+}
+
+func (x *CountTagsRequest) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *CountTagsRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
+	}
+	return ""
+}
+
+func (x *CountTagsRequest) GetTags() []string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
+func (x *CountTagsRequest) GetSeqIds() []uint64 {
+	if x != nil {
+		return x.SeqIds
+	}
+	return nil
+}
+
+func (x *CountTagsRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+type CountTagsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One for each tag, in the order of the request.
+	Counts []*TagCount `protobuf:"bytes,1,rep,name=counts,proto3" json:"counts,omitempty"`
+	// For those of seq_ids that the caller can see and that have reactions or replies.
+	Summaries []*MessageSummary `protobuf:"bytes,2,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	// The timeline's last SeqId, up to which all was counted.
+	LastSeqId     uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CountTagsResponse) Reset() {
+	*x = CountTagsResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountTagsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountTagsResponse) ProtoMessage() {}
+
+func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
+func (*CountTagsResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+}
+
+func (x *CountTagsResponse) GetCounts() []*TagCount {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *CountTagsResponse) GetSummaries() []*MessageSummary {
+	if x != nil {
+		return x.Summaries
+	}
+	return nil
+}
+
+func (x *CountTagsResponse) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *CountTagsResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *CountTagsResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+// TagCount counts the messages with one tag that the caller can see. If there are none, all numbers are 0.
+type TagCount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty in a MessageSummary.
+	Tag   string `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// The newest of them.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// The user's read mark for the tag. That of the dialog does not move it.
+	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// Those after the mark that are neither silent nor the user's own, and the oldest of these. 0 without a user.
+	Unread           uint64 `protobuf:"varint,5,opt,name=unread,proto3" json:"unread,omitempty"`
+	FirstUnreadSeqId uint64 `protobuf:"varint,6,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *TagCount) Reset() {
+	*x = TagCount{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TagCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TagCount) ProtoMessage() {}
+
+func (x *TagCount) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
+func (*TagCount) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+}
+
+func (x *TagCount) GetTag() string {
+	if x != nil {
+		return x.Tag
+	}
+	return ""
+}
+
+func (x *TagCount) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *TagCount) GetLastSeqId() uint64 {
+	if x != nil {
+		return x.LastSeqId
+	}
+	return 0
+}
+
+func (x *TagCount) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+func (x *TagCount) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *TagCount) GetFirstUnreadSeqId() uint64 {
+	if x != nil {
+		return x.FirstUnreadSeqId
+	}
+	return 0
+}
+
+// MessageSummary is what later messages say of one message.
+type MessageSummary struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	SeqId uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// Up to 32, in the order in which their keys appeared. A redacted message has none.
+	Reactions []*ReactionCount `protobuf:"bytes,2,rep,name=reactions,proto3" json:"reactions,omitempty"`
+	// The count of the tag thread/SEQ; absent if that is 0.
+	Replies       *TagCount `protobuf:"bytes,3,opt,name=replies,proto3" json:"replies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MessageSummary) Reset() {
+	*x = MessageSummary{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MessageSummary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MessageSummary) ProtoMessage() {}
+
+func (x *MessageSummary) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
+func (*MessageSummary) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+}
+
+func (x *MessageSummary) GetSeqId() uint64 {
+	if x != nil {
+		return x.SeqId
+	}
+	return 0
+}
+
+func (x *MessageSummary) GetReactions() []*ReactionCount {
+	if x != nil {
+		return x.Reactions
+	}
+	return nil
+}
+
+func (x *MessageSummary) GetReplies() *TagCount {
+	if x != nil {
+		return x.Replies
+	}
+	return nil
+}
+
+// ReactionCount counts the users who have given one reaction to a message.
+type ReactionCount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Count uint64                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// The user is one of them.
+	Own           bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReactionCount) Reset() {
+	*x = ReactionCount{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReactionCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReactionCount) ProtoMessage() {}
+
+func (x *ReactionCount) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
+func (*ReactionCount) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+}
+
+func (x *ReactionCount) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *ReactionCount) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *ReactionCount) GetOwn() bool {
+	if x != nil {
+		return x.Own
+	}
+	return false
+}
+
+// TagMark says that a user has read the messages with a tag up to a SeqId. A mark that passes no further
+// message with the tag changes nothing.
+type TagMark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tag           string                 `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	ReadSeqId     uint64                 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TagMark) Reset() {
+	*x = TagMark{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TagMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TagMark) ProtoMessage() {}
+
+func (x *TagMark) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
+func (*TagMark) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+}
+
+func (x *TagMark) GetTag() string {
+	if x != nil {
+		return x.Tag
+	}
+	return ""
+}
+
+func (x *TagMark) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
 type Consistency_Linearizable struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -10263,7 +10874,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10275,7 +10886,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10300,7 +10911,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10312,7 +10923,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10346,7 +10957,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10358,7 +10969,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10547,7 +11158,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05Local\x125\n" +
 	"\x14max_staleness_millis\x18\x01 \x01(\x04H\x00R\x12maxStalenessMillis\x88\x01\x01B\x17\n" +
 	"\x15_max_staleness_millisB\a\n" +
-	"\x05level\"\xdd\x03\n" +
+	"\x05level\"\xa2\x05\n" +
 	"\vReadRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\vfrom_seq_id\x18\x02 \x01(\x04H\x00R\tfromSeqId\x12$\n" +
@@ -10561,11 +11172,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06reader\x18\n" +
 	" \x01(\tR\x06reader\x12&\n" +
 	"\x03ack\x18\v \x01(\v2\x14.tidemark.v1.ReadAckR\x03ack\x12'\n" +
-	"\x0fwithout_content\x18\f \x01(\bR\x0ewithoutContentB\a\n" +
+	"\x0fwithout_content\x18\f \x01(\bR\x0ewithoutContent\x12\x12\n" +
+	"\x04tags\x18\r \x03(\tR\x04tags\x12+\n" +
+	"\x11without_reactions\x18\x0e \x01(\bR\x10withoutReactions\x12'\n" +
+	"\x0fwithout_replies\x18\x0f \x01(\bR\x0ewithoutReplies\x12%\n" +
+	"\x0ewith_summaries\x18\x10 \x01(\bR\rwithSummaries\x122\n" +
+	"\x15with_previous_digests\x18\x11 \x01(\bR\x13withPreviousDigestsB\a\n" +
 	"\x05start\"S\n" +
 	"\aReadAck\x12(\n" +
 	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
-	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\x87\x03\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\x8d\x04\n" +
 	"\fReadResponse\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -10579,7 +11195,10 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x10staleness_millis\x18\t \x01(\x04R\x0fstalenessMillis\x12 \n" +
 	"\ffloor_seq_id\x18\n" +
 	" \x01(\x04R\n" +
-	"floorSeqId\"\xcd\x01\n" +
+	"floorSeqId\x129\n" +
+	"\tsummaries\x18\v \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
+	"\vnext_seq_id\x18\f \x01(\x04R\tnextSeqId\x12)\n" +
+	"\x10previous_digests\x18\r \x03(\fR\x0fpreviousDigests\"\xcd\x01\n" +
 	"\n" +
 	"GetRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x17\n" +
@@ -10754,7 +11373,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vAckResponse\x12-\n" +
 	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\fR\bposition\x122\n" +
-	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xc3\x03\n" +
+	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\x9b\x04\n" +
 	"\x06Cursor\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -10770,7 +11389,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ffirst_seq_id\x18\n" +
 	" \x01(\x04R\n" +
 	"firstSeqId\x12.\n" +
-	"\apreview\x18\v \x01(\v2\x14.tidemark.v1.PreviewR\apreviewB\t\n" +
+	"\apreview\x18\v \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x12'\n" +
+	"\x0funread_mentions\x18\f \x01(\x04R\x0eunreadMentions\x12-\n" +
+	"\x13next_mention_seq_id\x18\r \x01(\x04R\x10nextMentionSeqIdB\t\n" +
 	"\a_unread\"\xee\x01\n" +
 	"\aPreview\x12,\n" +
 	"\x06newest\x18\x01 \x01(\v2\x14.tidemark.v1.MessageR\x06newest\x12D\n" +
@@ -10841,19 +11462,21 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x04role\x18\x03 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x04 \x01(\x04R\n" +
 	"firstSeqId\x127\n" +
-	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\xab\x01\n" +
+	"\tjoined_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bjoinedAt\"\x86\x02\n" +
 	"\fConversation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x17\n" +
 	"\afan_out\x18\x03 \x01(\bR\x06fanOut\x12,\n" +
 	"\x12private_read_marks\x18\x04 \x01(\bR\x10privateReadMarks\x12$\n" +
-	"\x0ealways_fan_out\x18\x05 \x01(\bR\falwaysFanOut\"\x8b\x01\n" +
+	"\x0ealways_fan_out\x18\x05 \x01(\bR\falwaysFanOut\x12#\n" +
+	"\rreaders_react\x18\x06 \x01(\bR\freadersReact\x124\n" +
+	"\x16moderators_mention_all\x18\a \x01(\bR\x14moderatorsMentionAll\"\x8b\x01\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
 	"\ffirst_seq_id\x18\x03 \x01(\x04R\n" +
 	"firstSeqId\x12\x1b\n" +
-	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\x9e\x03\n" +
+	"\tmark_read\x18\x04 \x01(\bR\bmarkRead\"\xb0\x04\n" +
 	"\x16SetParticipantsRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12#\n" +
 	"\x03add\x18\x02 \x03(\v2\x11.tidemark.v1.JoinR\x03add\x12\x16\n" +
@@ -10862,12 +11485,17 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x12private_read_marks\x18\x05 \x01(\bH\x01R\x10privateReadMarks\x88\x01\x01\x12.\n" +
 	"\x10expected_version\x18\x06 \x01(\x04H\x02R\x0fexpectedVersion\x88\x01\x01\x124\n" +
 	"\amessage\x18\a \x01(\v2\x1a.tidemark.v1.AppendRequestR\amessage\x12)\n" +
-	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01B\n" +
+	"\x0ealways_fan_out\x18\b \x01(\bH\x03R\falwaysFanOut\x88\x01\x01\x12(\n" +
+	"\rreaders_react\x18\t \x01(\bH\x04R\freadersReact\x88\x01\x01\x129\n" +
+	"\x16moderators_mention_all\x18\n" +
+	" \x01(\bH\x05R\x14moderatorsMentionAll\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
 	"\x11_expected_versionB\x11\n" +
-	"\x0f_always_fan_out\"\xab\x01\n" +
+	"\x0f_always_fan_outB\x10\n" +
+	"\x0e_readers_reactB\x19\n" +
+	"\x17_moderators_mention_all\"\xab\x01\n" +
 	"\x17SetParticipantsResponse\x12=\n" +
 	"\fconversation\x18\x01 \x01(\v2\x19.tidemark.v1.ConversationR\fconversation\x125\n" +
 	"\amessage\x18\x02 \x01(\v2\x1b.tidemark.v1.AppendResponseR\amessage\x12\x1a\n" +
@@ -11121,7 +11749,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ttimelines\x18\x01 \x03(\v2\x15.tidemark.v1.TimelineR\ttimelines\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1a\n" +
 	"\bposition\x18\x03 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xd2\x05\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"\xaa\x06\n" +
 	"\x06Dialog\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x120\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x1c.tidemark.v1.ParticipantRoleR\x04role\x12 \n" +
@@ -11145,15 +11773,19 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"attributes\x12\x18\n" +
 	"\aversion\x18\x0f \x01(\x04R\aversion\x127\n" +
 	"\tactive_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x12.\n" +
-	"\apreview\x18\x11 \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x1a=\n" +
+	"\apreview\x18\x11 \x01(\v2\x14.tidemark.v1.PreviewR\apreview\x12'\n" +
+	"\x0funread_mentions\x18\x12 \x01(\x04R\x0eunreadMentions\x12-\n" +
+	"\x13next_mention_seq_id\x18\x13 \x01(\x04R\x10nextMentionSeqId\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x88\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcb\x01\n" +
 	"\fUnreadTotals\x12\x16\n" +
 	"\x06unread\x18\x01 \x01(\x04R\x06unread\x12\x14\n" +
 	"\x05badge\x18\x02 \x01(\x04R\x05badge\x12%\n" +
 	"\x0eunread_dialogs\x18\x03 \x01(\x04R\runreadDialogs\x12#\n" +
-	"\rbadge_dialogs\x18\x04 \x01(\x04R\fbadgeDialogs\"\xa3\x04\n" +
+	"\rbadge_dialogs\x18\x04 \x01(\x04R\fbadgeDialogs\x12\x1a\n" +
+	"\bmentions\x18\x05 \x01(\x04R\bmentions\x12%\n" +
+	"\x0emuted_mentions\x18\x06 \x01(\x04R\rmutedMentions\"\xd6\x04\n" +
 	"\fDialogUpdate\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x19\n" +
 	"\x05muted\x18\x02 \x01(\bH\x00R\x05muted\x88\x01\x01\x12;\n" +
@@ -11167,7 +11799,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x12hide_before_seq_id\x18\b \x01(\x04R\x0fhideBeforeSeqId\x12S\n" +
 	"\x0eset_attributes\x18\t \x03(\v2,.tidemark.v1.DialogUpdate.SetAttributesEntryR\rsetAttributes\x12+\n" +
 	"\x11remove_attributes\x18\n" +
-	" \x03(\tR\x10removeAttributes\x1a@\n" +
+	" \x03(\tR\x10removeAttributes\x121\n" +
+	"\tread_tags\x18\v \x03(\v2\x14.tidemark.v1.TagMarkR\breadTags\x1a@\n" +
 	"\x12SetAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
@@ -11239,7 +11872,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"UserUnread\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x121\n" +
 	"\x06totals\x18\x02 \x01(\v2\x19.tidemark.v1.UnreadTotalsR\x06totals\x123\n" +
-	"\ttimelines\x18\x03 \x03(\v2\x15.tidemark.v1.ProgressR\ttimelines\"\xac\x02\n" +
+	"\ttimelines\x18\x03 \x03(\v2\x15.tidemark.v1.ProgressR\ttimelines\"\x84\x03\n" +
 	"\bProgress\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\amissing\x18\x02 \x01(\bR\amissing\x12\x16\n" +
@@ -11251,9 +11884,41 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x06unread\x18\b \x01(\x04R\x06unread\x12\x14\n" +
 	"\x05muted\x18\t \x01(\bR\x05muted\x12\"\n" +
 	"\rstored_seq_id\x18\n" +
-	" \x01(\x04R\vstoredSeqId\"\"\n" +
+	" \x01(\x04R\vstoredSeqId\x12'\n" +
+	"\x0funread_mentions\x18\v \x01(\x04R\x0eunreadMentions\x12-\n" +
+	"\x13next_mention_seq_id\x18\f \x01(\x04R\x10nextMentionSeqId\"\"\n" +
 	"\fDialogChange\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user*U\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\"\xaf\x01\n" +
+	"\x10CountTagsRequest\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
+	"\x06reader\x18\x02 \x01(\tR\x06reader\x12\x12\n" +
+	"\x04tags\x18\x03 \x03(\tR\x04tags\x12\x17\n" +
+	"\aseq_ids\x18\x04 \x03(\x04R\x06seqIds\x12:\n" +
+	"\vconsistency\x18\x05 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\"\xde\x01\n" +
+	"\x11CountTagsResponse\x12-\n" +
+	"\x06counts\x18\x01 \x03(\v2\x15.tidemark.v1.TagCountR\x06counts\x129\n" +
+	"\tsummaries\x18\x02 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
+	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x1a\n" +
+	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\"\xb9\x01\n" +
+	"\bTagCount\x12\x10\n" +
+	"\x03tag\x18\x01 \x01(\tR\x03tag\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x1e\n" +
+	"\vlast_seq_id\x18\x03 \x01(\x04R\tlastSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\x04 \x01(\x04R\treadSeqId\x12\x16\n" +
+	"\x06unread\x18\x05 \x01(\x04R\x06unread\x12-\n" +
+	"\x13first_unread_seq_id\x18\x06 \x01(\x04R\x10firstUnreadSeqId\"\x92\x01\n" +
+	"\x0eMessageSummary\x12\x15\n" +
+	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x128\n" +
+	"\treactions\x18\x02 \x03(\v2\x1a.tidemark.v1.ReactionCountR\treactions\x12/\n" +
+	"\areplies\x18\x03 \x01(\v2\x15.tidemark.v1.TagCountR\areplies\"I\n" +
+	"\rReactionCount\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x10\n" +
+	"\x03own\x18\x03 \x01(\bR\x03own\";\n" +
+	"\aTagMark\x12\x10\n" +
+	"\x03tag\x18\x01 \x01(\tR\x03tag\x12\x1e\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId*U\n" +
 	"\tDirection\x12\x19\n" +
 	"\x15DIRECTION_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11DIRECTION_FORWARD\x10\x01\x12\x16\n" +
@@ -11285,7 +11950,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x1aTIMELINE_ORDER_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17TIMELINE_ORDER_MESSAGES\x10\x01\x12\x18\n" +
 	"\x14TIMELINE_ORDER_BYTES\x10\x02\x12\x1b\n" +
-	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\x97\x14\n" +
+	"\x17TIMELINE_ORDER_ACTIVITY\x10\x032\xe3\x14\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
@@ -11308,7 +11973,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12!.tidemark.v1.UpdateDialogsRequest\x1a\".tidemark.v1.UpdateDialogsResponse\x12P\n" +
 	"\vListDialogs\x12\x1f.tidemark.v1.ListDialogsRequest\x1a .tidemark.v1.ListDialogsResponse\x12P\n" +
 	"\vSyncDialogs\x12\x1f.tidemark.v1.SyncDialogsRequest\x1a .tidemark.v1.SyncDialogsResponse\x12J\n" +
-	"\tGetUnread\x12\x1d.tidemark.v1.GetUnreadRequest\x1a\x1e.tidemark.v1.GetUnreadResponse\x12G\n" +
+	"\tGetUnread\x12\x1d.tidemark.v1.GetUnreadRequest\x1a\x1e.tidemark.v1.GetUnreadResponse\x12J\n" +
+	"\tCountTags\x12\x1d.tidemark.v1.CountTagsRequest\x1a\x1e.tidemark.v1.CountTagsResponse\x12G\n" +
 	"\bFindUser\x12\x1c.tidemark.v1.FindUserRequest\x1a\x1d.tidemark.v1.FindUserResponse\x12J\n" +
 	"\tEraseUser\x12\x1d.tidemark.v1.EraseUserRequest\x1a\x1e.tidemark.v1.EraseUserResponse\x12Y\n" +
 	"\x0eGetUserErasure\x12\".tidemark.v1.GetUserErasureRequest\x1a#.tidemark.v1.GetUserErasureResponse\x12Y\n" +
@@ -11334,7 +12000,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 134)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
@@ -11459,38 +12125,44 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*UserUnread)(nil),               // 120: tidemark.v1.UserUnread
 	(*Progress)(nil),                 // 121: tidemark.v1.Progress
 	(*DialogChange)(nil),             // 122: tidemark.v1.DialogChange
-	nil,                              // 123: tidemark.v1.Message.AttributesEntry
-	nil,                              // 124: tidemark.v1.AppendRequest.AttributesEntry
-	nil,                              // 125: tidemark.v1.Error.MetadataEntry
-	(*Consistency_Linearizable)(nil), // 126: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 127: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 128: tidemark.v1.Consistency.Local
-	nil,                              // 129: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 130: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 131: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 132: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 133: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 134: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 135: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 136: google.protobuf.Duration
+	(*CountTagsRequest)(nil),         // 123: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 124: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 125: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 126: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 127: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 128: tidemark.v1.TagMark
+	nil,                              // 129: tidemark.v1.Message.AttributesEntry
+	nil,                              // 130: tidemark.v1.AppendRequest.AttributesEntry
+	nil,                              // 131: tidemark.v1.Error.MetadataEntry
+	(*Consistency_Linearizable)(nil), // 132: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 133: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 134: tidemark.v1.Consistency.Local
+	nil,                              // 135: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 136: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 137: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 138: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 139: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 140: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 141: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 142: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	123, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	135, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	135, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	129, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	141, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	141, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	10,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	8,   // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	9,   // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
-	135, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	124, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	135, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	141, // 6: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	130, // 7: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	141, // 8: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	12,  // 9: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	135, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	141, // 10: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	11,  // 11: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	16,  // 12: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	13,  // 13: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	17,  // 14: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	125, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	131, // 15: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	17,  // 16: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	11,  // 17: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	20,  // 18: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -11500,209 +12172,218 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	17,  // 22: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	24,  // 23: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	17,  // 24: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	126, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	127, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	128, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	135, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	132, // 25: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	133, // 26: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	134, // 27: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	141, // 28: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	0,   // 29: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	26,  // 30: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	28,  // 31: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
 	7,   // 32: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
 	81,  // 33: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 34: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 35: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	33,  // 36: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	54,  // 37: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	26,  // 38: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	1,   // 39: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	39,  // 40: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	34,  // 41: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	36,  // 42: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	25,  // 43: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	18,  // 44: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	81,  // 45: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 46: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	56,  // 47: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	37,  // 48: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	39,  // 49: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	26,  // 50: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	81,  // 51: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	42,  // 52: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	2,   // 53: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	39,  // 54: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	44,  // 55: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	25,  // 56: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	45,  // 57: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	46,  // 58: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	47,  // 59: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	48,  // 60: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	17,  // 61: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	49,  // 62: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	7,   // 63: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	26,  // 64: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	52,  // 65: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	25,  // 66: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	7,   // 67: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	66,  // 68: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	122, // 69: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	135, // 70: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	88,  // 71: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	54,  // 72: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	56,  // 73: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	18,  // 74: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	135, // 75: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	135, // 76: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	57,  // 77: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	7,   // 78: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	129, // 79: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 80: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	26,  // 81: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 82: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	56,  // 83: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	25,  // 84: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	18,  // 85: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	26,  // 86: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 87: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	135, // 88: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	4,   // 89: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	68,  // 90: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	11,  // 91: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	67,  // 92: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	13,  // 93: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	26,  // 94: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	66,  // 95: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	67,  // 96: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	75,  // 97: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	80,  // 98: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	80,  // 99: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 100: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	135, // 101: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	135, // 102: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	135, // 103: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	135, // 104: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	130, // 105: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	131, // 106: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	81,  // 107: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	7,   // 108: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	88,  // 109: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	56,  // 110: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	89,  // 111: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	86,  // 112: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	87,  // 113: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	91,  // 114: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	132, // 115: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	135, // 116: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	81,  // 117: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	136, // 118: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	136, // 119: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	136, // 120: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	136, // 121: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	95,  // 122: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	7,   // 123: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	7,   // 124: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	81,  // 125: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 126: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	95,  // 127: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	81,  // 128: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 129: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	81,  // 130: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	26,  // 131: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	6,   // 132: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	81,  // 133: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 134: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	135, // 135: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	133, // 136: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	135, // 137: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	57,  // 138: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	135, // 139: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	134, // 140: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	110, // 141: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	18,  // 142: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	26,  // 143: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 144: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	109, // 145: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	25,  // 146: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	26,  // 147: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	108, // 148: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	109, // 149: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	25,  // 150: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	118, // 151: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	26,  // 152: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	120, // 153: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	25,  // 154: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	109, // 155: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	121, // 156: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	11,  // 157: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 158: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	19,  // 159: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	27,  // 160: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	30,  // 161: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	32,  // 162: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	38,  // 163: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	41,  // 164: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	84,  // 165: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	90,  // 166: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	50,  // 167: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	53,  // 168: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	58,  // 169: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	60,  // 170: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	62,  // 171: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	64,  // 172: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	69,  // 173: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	71,  // 174: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	111, // 175: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	113, // 176: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	115, // 177: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	117, // 178: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	73,  // 179: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	76,  // 180: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	78,  // 181: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	82,  // 182: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	93,  // 183: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	102, // 184: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	96,  // 185: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	100, // 186: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	98,  // 187: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	104, // 188: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	106, // 189: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 190: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	15,  // 191: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	23,  // 192: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	29,  // 193: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	31,  // 194: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	35,  // 195: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	40,  // 196: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	43,  // 197: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	85,  // 198: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	92,  // 199: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	51,  // 200: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	55,  // 201: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	59,  // 202: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	61,  // 203: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	63,  // 204: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	65,  // 205: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	70,  // 206: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	72,  // 207: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	112, // 208: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	114, // 209: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	116, // 210: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	119, // 211: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	74,  // 212: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	77,  // 213: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	79,  // 214: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	83,  // 215: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	94,  // 216: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	103, // 217: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	97,  // 218: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	101, // 219: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	99,  // 220: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	105, // 221: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	107, // 222: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	190, // [190:223] is the sub-list for method output_type
-	157, // [157:190] is the sub-list for method input_type
-	157, // [157:157] is the sub-list for extension type_name
-	157, // [157:157] is the sub-list for extension extendee
-	0,   // [0:157] is the sub-list for field type_name
+	126, // 34: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	26,  // 35: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 36: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	33,  // 37: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	54,  // 38: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	26,  // 39: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	1,   // 40: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	39,  // 41: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	34,  // 42: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	36,  // 43: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	25,  // 44: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	18,  // 45: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	81,  // 46: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 47: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	56,  // 48: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	37,  // 49: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	39,  // 50: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	26,  // 51: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	81,  // 52: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	42,  // 53: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	2,   // 54: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	39,  // 55: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	44,  // 56: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	25,  // 57: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	45,  // 58: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	46,  // 59: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	47,  // 60: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	48,  // 61: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	17,  // 62: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	49,  // 63: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	7,   // 64: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	26,  // 65: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	52,  // 66: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	25,  // 67: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	7,   // 68: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	66,  // 69: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	122, // 70: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	141, // 71: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	88,  // 72: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	54,  // 73: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	56,  // 74: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	18,  // 75: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	141, // 76: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	141, // 77: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	57,  // 78: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	7,   // 79: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	135, // 80: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 81: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	26,  // 82: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 83: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	56,  // 84: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	25,  // 85: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	18,  // 86: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	26,  // 87: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 88: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	141, // 89: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	4,   // 90: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	68,  // 91: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	11,  // 92: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	67,  // 93: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	13,  // 94: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	26,  // 95: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	66,  // 96: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	67,  // 97: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	75,  // 98: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	80,  // 99: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	80,  // 100: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 101: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	141, // 102: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	141, // 103: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	141, // 104: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	141, // 105: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	136, // 106: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	137, // 107: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	81,  // 108: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	7,   // 109: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	88,  // 110: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	56,  // 111: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	89,  // 112: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	86,  // 113: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	87,  // 114: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	91,  // 115: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	138, // 116: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	141, // 117: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	81,  // 118: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	142, // 119: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	142, // 120: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	142, // 121: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	142, // 122: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	95,  // 123: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	7,   // 124: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	7,   // 125: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	81,  // 126: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 127: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	95,  // 128: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	81,  // 129: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 130: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	81,  // 131: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	26,  // 132: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	6,   // 133: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	81,  // 134: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 135: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	141, // 136: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	139, // 137: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	141, // 138: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	57,  // 139: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	141, // 140: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	140, // 141: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	128, // 142: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	110, // 143: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	18,  // 144: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	26,  // 145: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 146: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	109, // 147: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	25,  // 148: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	26,  // 149: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	108, // 150: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	109, // 151: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	25,  // 152: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	118, // 153: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	26,  // 154: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	120, // 155: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	25,  // 156: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	109, // 157: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	121, // 158: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	26,  // 159: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 160: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	126, // 161: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	127, // 162: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	125, // 163: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	11,  // 164: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 165: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	19,  // 166: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	27,  // 167: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	30,  // 168: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	32,  // 169: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	38,  // 170: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	41,  // 171: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	84,  // 172: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	90,  // 173: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	50,  // 174: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	53,  // 175: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	58,  // 176: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	60,  // 177: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	62,  // 178: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	64,  // 179: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	69,  // 180: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	71,  // 181: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	111, // 182: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	113, // 183: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	115, // 184: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	117, // 185: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	123, // 186: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	73,  // 187: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	76,  // 188: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	78,  // 189: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	82,  // 190: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	93,  // 191: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	102, // 192: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	96,  // 193: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	100, // 194: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	98,  // 195: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	104, // 196: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	106, // 197: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 198: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	15,  // 199: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	23,  // 200: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	29,  // 201: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	31,  // 202: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	35,  // 203: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	40,  // 204: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	43,  // 205: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	85,  // 206: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	92,  // 207: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	51,  // 208: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	55,  // 209: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	59,  // 210: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	61,  // 211: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	63,  // 212: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	65,  // 213: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	70,  // 214: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	72,  // 215: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	112, // 216: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	114, // 217: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	116, // 218: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	119, // 219: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	124, // 220: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	74,  // 221: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	77,  // 222: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	79,  // 223: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	83,  // 224: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	94,  // 225: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	103, // 226: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	97,  // 227: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	101, // 228: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	99,  // 229: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	105, // 230: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	107, // 231: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	198, // [198:232] is the sub-list for method output_type
+	164, // [164:198] is the sub-list for method input_type
+	164, // [164:164] is the sub-list for extension type_name
+	164, // [164:164] is the sub-list for extension extendee
+	0,   // [0:164] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -11782,14 +12463,14 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[86].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[95].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[103].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[121].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[127].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      7,
-			NumMessages:   128,
+			NumMessages:   134,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -41,6 +41,7 @@ const (
 	TimelineService_ListDialogs_FullMethodName      = "/tidemark.v1.TimelineService/ListDialogs"
 	TimelineService_SyncDialogs_FullMethodName      = "/tidemark.v1.TimelineService/SyncDialogs"
 	TimelineService_GetUnread_FullMethodName        = "/tidemark.v1.TimelineService/GetUnread"
+	TimelineService_CountTags_FullMethodName        = "/tidemark.v1.TimelineService/CountTags"
 	TimelineService_FindUser_FullMethodName         = "/tidemark.v1.TimelineService/FindUser"
 	TimelineService_EraseUser_FullMethodName        = "/tidemark.v1.TimelineService/EraseUser"
 	TimelineService_GetUserErasure_FullMethodName   = "/tidemark.v1.TimelineService/GetUserErasure"
@@ -78,7 +79,7 @@ type TimelineServiceClient interface {
 	// append that may be retried, so that a retry cannot overtake: everything that
 	// was not answered is then to be sent again, in the same order.
 	AppendStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AppendStreamRequest, AppendStreamResponse], error)
-	// Read returns one contiguous page of a timeline.
+	// Read returns one page of a timeline. It is contiguous unless the request selects by tags.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (*ReadResponse, error)
 	// Get returns one message.
 	Get(ctx context.Context, in *GetRequest, opts ...grpc.CallOption) (*GetResponse, error)
@@ -133,6 +134,9 @@ type TimelineServiceClient interface {
 	SyncDialogs(ctx context.Context, in *SyncDialogsRequest, opts ...grpc.CallOption) (*SyncDialogsResponse, error)
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error)
+	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
+	// docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
@@ -404,6 +408,16 @@ func (c *timelineServiceClient) GetUnread(ctx context.Context, in *GetUnreadRequ
 	return out, nil
 }
 
+func (c *timelineServiceClient) CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CountTagsResponse)
+	err := c.cc.Invoke(ctx, TimelineService_CountTags_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(FindUserResponse)
@@ -538,7 +552,7 @@ type TimelineServiceServer interface {
 	// append that may be retried, so that a retry cannot overtake: everything that
 	// was not answered is then to be sent again, in the same order.
 	AppendStream(grpc.BidiStreamingServer[AppendStreamRequest, AppendStreamResponse]) error
-	// Read returns one contiguous page of a timeline.
+	// Read returns one page of a timeline. It is contiguous unless the request selects by tags.
 	Read(context.Context, *ReadRequest) (*ReadResponse, error)
 	// Get returns one message.
 	Get(context.Context, *GetRequest) (*GetResponse, error)
@@ -593,6 +607,9 @@ type TimelineServiceServer interface {
 	SyncDialogs(context.Context, *SyncDialogsRequest) (*SyncDialogsResponse, error)
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error)
+	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
+	// docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
@@ -694,6 +711,9 @@ func (UnimplementedTimelineServiceServer) SyncDialogs(context.Context, *SyncDial
 }
 func (UnimplementedTimelineServiceServer) GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetUnread not implemented")
+}
+func (UnimplementedTimelineServiceServer) CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CountTags not implemented")
 }
 func (UnimplementedTimelineServiceServer) FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindUser not implemented")
@@ -1116,6 +1136,24 @@ func _TimelineService_GetUnread_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _TimelineService_CountTags_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CountTagsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TimelineServiceServer).CountTags(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: TimelineService_CountTags_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TimelineServiceServer).CountTags(ctx, req.(*CountTagsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _TimelineService_FindUser_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(FindUserRequest)
 	if err := dec(in); err != nil {
@@ -1396,6 +1434,10 @@ var TimelineService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "GetUnread",
 			Handler:    _TimelineService_GetUnread_Handler,
+		},
+		{
+			MethodName: "CountTags",
+			Handler:    _TimelineService_CountTags_Handler,
 		},
 		{
 			MethodName: "FindUser",

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
@@ -95,6 +96,7 @@ func (d *Door) servePage(x *exchange) error {
 	body, err := ToJSON(&pb.MessagePage{
 		Messages: reply.GetMessages(), FirstSeqId: reply.GetFirstSeqId(), LastSeqId: reply.GetLastSeqId(),
 		HasMore: reply.GetHasMore(), PreviousDigest: reply.GetPreviousDigest(),
+		Summaries: reply.GetSummaries(), NextSeqId: reply.GetNextSeqId(),
 	})
 	if err != nil {
 		return err
@@ -140,6 +142,8 @@ func isClosed(request *pb.ReadRequest, page *pb.ReadResponse) bool {
 	switch {
 	case request.GetReader() != "" || request.GetNewest() || request.GetFromTime() != nil:
 		return false
+	case request.GetWithSummaries() || len(request.GetTags()) > 0: // a later reaction changes both
+		return false
 	case request.GetBeforeSeqId() != 0:
 		return request.GetBeforeSeqId()-1 <= page.GetTimeline().GetLastSeqId()
 	}
@@ -153,9 +157,10 @@ func (x *exchange) nextPage(request *pb.ReadRequest, page *pb.ReadResponse) stri
 		query.Del(start)
 	}
 	if isBackward(request) {
-		query.Set("before_seq_id", strconv.FormatUint(page.GetFirstSeqId(), 10))
+		next := cmp.Or(page.GetNextSeqId(), page.GetFirstSeqId()-1)
+		query.Set("before_seq_id", strconv.FormatUint(next+1, 10))
 	} else {
-		query.Set("from_seq_id", strconv.FormatUint(page.GetLastSeqId()+1, 10))
+		query.Set("from_seq_id", strconv.FormatUint(cmp.Or(page.GetNextSeqId(), page.GetLastSeqId()+1), 10))
 	}
 	return linkTo(x.r, request.GetTimeline(), "messages", query)
 }

@@ -53,7 +53,7 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.ReadRequest{}, Response: &pb.MessagePage{}, Reads: true,
 	Query: []string{
 		"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader",
-		"without_content",
+		"without_content", "tags", "without_reactions", "without_replies", "with_summaries",
 	},
 	call: pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
 }, {
@@ -62,6 +62,12 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true,
 	Query: []string{"message_id", "seq_id", "without_content"},
 	call:  pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
+}, {
+	Name: "getTags", Method: http.MethodGet, Path: "/v1/timelines/{id}/tags",
+	Summary: "Count the messages with some tags, and the reactions and replies to some messages.",
+	Request: &pb.CountTagsRequest{}, Response: &pb.CountTagsResponse{}, Reads: true,
+	Query: []string{"tags", "seq_ids", "reader"},
+	call:  pb.TimelineService_CountTags_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "followTimeline", Method: http.MethodGet, Path: "/v1/timelines/{id}/events",
 	Summary: "Follow a timeline as Server-Sent Events.",

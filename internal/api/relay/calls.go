@@ -54,6 +54,9 @@ func CallOf(frame *pb.DeviceFrame, answer *pb.GatewayFrame) (Call, bool) {
 	case *pb.DeviceFrame_SyncDialogs:
 		answer.Content = &pb.GatewayFrame_SyncDialogs{SyncDialogs: &pb.SyncDialogsResponse{}}
 		return Call{pb.TimelineService_SyncDialogs_FullMethodName, r.SyncDialogs, answer.GetSyncDialogs()}, true
+	case *pb.DeviceFrame_CountTags:
+		answer.Content = &pb.GatewayFrame_CountTags{CountTags: &pb.CountTagsResponse{}}
+		return Call{pb.TimelineService_CountTags_FullMethodName, r.CountTags, answer.GetCountTags()}, true
 	case *pb.DeviceFrame_Signal:
 		answer.Content = &pb.GatewayFrame_Signalled{Signalled: &pb.SignalResponse{}}
 		return Call{pb.SessionService_Signal_FullMethodName, r.Signal, answer.GetSignalled()}, true

@@ -36,6 +36,8 @@ export interface DeviceFrame {
   update_dialogs?: UpdateDialogsRequest;
   list_dialogs?: ListDialogsRequest;
   sync_dialogs?: SyncDialogsRequest;
+  /** Send this only if the welcome has knows_tags. */
+  count_tags?: CountTagsRequest;
 }
 
 /** GatewayFrame is an answer, or news. */
@@ -60,6 +62,7 @@ export interface GatewayFrame {
   update_dialogs?: UpdateDialogsResponse;
   list_dialogs?: ListDialogsResponse;
   sync_dialogs?: SyncDialogsResponse;
+  count_tags?: CountTagsResponse;
   /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
   messages?: TailMessages;
   /** The subscription has had everything up to this SeqId, and is live from now on. */
@@ -247,6 +250,19 @@ export interface ReadRequest {
    * zeros. The verb inspect then allows the call too, unless it names a reader.
    */
   without_content?: boolean;
+  /**
+   * Only the messages that have one of these tags, of which there may be 16; see docs/tags.md. This field
+   * and the next four need feature level 19, and do not go with without_content.
+   */
+  tags?: string[];
+  /** Leaves out the messages that give a reaction or take one back. Not with tags. */
+  without_reactions?: boolean;
+  /** Leaves out the messages that are in a thread. Not with tags. */
+  without_replies?: boolean;
+  /** Asks for summaries, for the reader's user or else for the caller. */
+  with_summaries?: boolean;
+  /** Asks for previous_digests, by which each message of a page with gaps can be checked. */
+  with_previous_digests?: boolean;
 }
 
 export interface VerifyRequest {
@@ -334,6 +350,10 @@ export interface SetParticipantsRequest {
    * feature level 16.
    */
   always_fan_out?: boolean;
+  /** Lets participants with the role reader give reactions. This and the next need feature level 19. */
+  readers_react?: boolean;
+  /** Refuses the tag @all from participants who are no moderators. */
+  moderators_mention_all?: boolean;
 }
 
 export interface ListParticipantsRequest {
@@ -389,6 +409,16 @@ export interface SyncDialogsRequest {
   max_bytes?: number;
 }
 
+export interface CountTagsRequest {
+  timeline?: string;
+  /** Nothing before its floor counts. Read marks and own reactions are those of its user, or else of the caller. */
+  reader?: string;
+  /** Up to 100 tags to count, and up to 100 messages to summarize. Give at least one of either. */
+  tags?: string[];
+  seq_ids?: string[];
+  consistency?: Consistency;
+}
+
 export interface Welcome {
   user?: string;
   /** Send a ping, or any other frame, at least this often. A device that is silent for twice as long is dropped. */
@@ -399,6 +429,11 @@ export interface Welcome {
   merges_receipts?: boolean;
   /** The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE. */
   knows_dialogs?: boolean;
+  /**
+   * The gateway knows count_tags, the options of read for tags, and read_tags. While the cluster does not, they
+   * fail with UPGRADE_INCOMPLETE.
+   */
+  knows_tags?: boolean;
 }
 
 export interface Pong {
@@ -495,7 +530,7 @@ export interface ReviseResponse {
 }
 
 export interface ReadResponse {
-  /** Contiguous, in rising order of SeqId in either direction. */
+  /** In rising order of SeqId in either direction, and contiguous unless the request leaves some out. */
   messages?: Message[];
   /** Of messages; 0 if there are none. */
   first_seq_id?: string;
@@ -512,6 +547,15 @@ export interface ReadResponse {
   staleness_millis?: string;
   /** Of ReadRequest.reader: what is before it was left out. 0 if there is none. */
   floor_seq_id?: string;
+  /** For those of messages that have reactions or replies, in the same order. They count up to timeline.last_seq_id. */
+  summaries?: MessageSummary[];
+  /**
+   * Only with has_more and an option for tags: the from_seq_id of the next page in the same direction. Such
+   * a page ends after it has left out 50,000 entries, even if it is empty.
+   */
+  next_seq_id?: string;
+  /** For each of messages, the digest of the timeline's entry before it. */
+  previous_digests?: string[];
 }
 
 export interface VerifyResponse {
@@ -610,6 +654,17 @@ export interface SyncDialogsResponse {
   position?: string;
   applied_index?: string;
   history?: History;
+}
+
+export interface CountTagsResponse {
+  /** One for each tag, in the order of the request. */
+  counts?: TagCount[];
+  /** For those of seq_ids that the caller can see and that have reactions or replies. */
+  summaries?: MessageSummary[];
+  /** The timeline's last SeqId, up to which all was counted. */
+  last_seq_id?: string;
+  position?: string;
+  applied_index?: string;
 }
 
 export interface TailMessages {
@@ -800,6 +855,8 @@ export interface DialogUpdate {
   /** A dialog has at most 1,024 bytes of keys and values. */
   set_attributes?: Record<string, string>;
   remove_attributes?: string[];
+  /** Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19. */
+  read_tags?: TagMark[];
 }
 
 export interface Cursor {
@@ -832,6 +889,9 @@ export interface Cursor {
   first_seq_id?: string;
   /** Only with with_previews. */
   preview?: Preview;
+  /** Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0. */
+  unread_mentions?: string;
+  next_mention_seq_id?: string;
 }
 
 /** TimelineError says which timeline of a call for many failed, and why. */
@@ -940,6 +1000,15 @@ export interface Timeline {
   participant_count?: string;
 }
 
+/** MessageSummary is what later messages say of one message. */
+export interface MessageSummary {
+  seq_id?: string;
+  /** Up to 32, in the order in which their keys appeared. A redacted message has none. */
+  reactions?: ReactionCount[];
+  /** The count of the tag thread/SEQ; absent if that is 0. */
+  replies?: TagCount;
+}
+
 /** Conversation describes the participants of a timeline as a whole. */
 export interface Conversation {
   /** Counts the changes. A call that changes nothing leaves it. It is 0 before the first one. */
@@ -948,6 +1017,8 @@ export interface Conversation {
   fan_out?: boolean;
   private_read_marks?: boolean;
   always_fan_out?: boolean;
+  readers_react?: boolean;
+  moderators_mention_all?: boolean;
 }
 
 /** Participant is a user in a conversation. */
@@ -993,6 +1064,9 @@ export interface Dialog {
   active_at?: string;
   /** Only with with_previews. */
   preview?: Preview;
+  /** How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0. */
+  unread_mentions?: string;
+  next_mention_seq_id?: string;
 }
 
 /** UnreadTotals are sums over the dialogs of a user that the caller may see. */
@@ -1005,6 +1079,24 @@ export interface UnreadTotals {
   unread_dialogs?: string;
   /** Those of them that are not muted. */
   badge_dialogs?: string;
+  /** The unread messages that mention the user. */
+  mentions?: string;
+  /** Those of them in muted dialogs, which badge leaves out. */
+  muted_mentions?: string;
+}
+
+/** TagCount counts the messages with one tag that the caller can see. If there are none, all numbers are 0. */
+export interface TagCount {
+  /** Empty in a MessageSummary. */
+  tag?: string;
+  count?: string;
+  /** The newest of them. */
+  last_seq_id?: string;
+  /** The user's read mark for the tag. That of the dialog does not move it. */
+  read_seq_id?: string;
+  /** Those after the mark that are neither silent nor the user's own, and the oldest of these. 0 without a user. */
+  unread?: string;
+  first_unread_seq_id?: string;
 }
 
 /**
@@ -1043,6 +1135,15 @@ export type ParticipantRole =
   | "PARTICIPANT_ROLE_READER"
   | "PARTICIPANT_ROLE_WRITER"
   | "PARTICIPANT_ROLE_MODERATOR";
+
+/**
+ * TagMark says that a user has read the messages with a tag up to a SeqId. A mark that passes no further
+ * message with the tag changes nothing.
+ */
+export interface TagMark {
+  tag?: string;
+  read_seq_id?: string;
+}
 
 /** Preview is what a list of conversations shows of one. */
 export interface Preview {
@@ -1134,4 +1235,12 @@ export interface Revises {
    * entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
    */
   lost?: boolean;
+}
+
+/** ReactionCount counts the users who have given one reaction to a message. */
+export interface ReactionCount {
+  key?: string;
+  count?: string;
+  /** The user is one of them. */
+  own?: boolean;
 }

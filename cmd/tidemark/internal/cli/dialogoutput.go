@@ -41,6 +41,8 @@ type totalsDocument struct {
 	Badge         uint64 `json:"badge,string"`
 	UnreadDialogs uint64 `json:"unread_dialogs,string"`
 	BadgeDialogs  uint64 `json:"badge_dialogs,string"`
+	Mentions      uint64 `json:"mentions,string"`
+	MutedMentions uint64 `json:"muted_mentions,string"`
 }
 
 type dialogsDocument struct {

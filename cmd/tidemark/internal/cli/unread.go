@@ -67,6 +67,7 @@ type progressDocument struct {
 	Unread   uint64              `json:"unread,string"`
 	Muted    bool                `json:"muted"`
 	Stored   tidemark.SeqID      `json:"stored_seq_id,string"`
+	Mentions tidemark.Mentions   `json:"-"`
 }
 
 func (p *progressDocument) state() string {

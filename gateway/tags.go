@@ -1,0 +1,40 @@
+package gateway
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"tidemark"
+	pb "tidemark/rpc/tidemarkv1"
+)
+
+var errNoTags = fmt.Errorf("%w: a node does not know tags", tidemark.ErrUpgradeIncomplete)
+
+// isAboutTags reports whether a request is one that Welcome.knows_tags invites.
+func isAboutTags(request any) bool {
+	switch r := request.(type) {
+	case *pb.CountTagsRequest:
+		return true
+	case *pb.ReadRequest:
+		return len(r.GetTags()) > 0 || r.GetWithoutReactions() || r.GetWithoutReplies() || r.GetWithSummaries() ||
+			r.GetWithPreviousDigests()
+	case *pb.UpdateDialogsRequest:
+		return slices.ContainsFunc(r.GetUpdates(), func(u *pb.DialogUpdate) bool { return len(u.GetReadTags()) > 0 })
+	}
+	return false
+}
+
+// unlessTooOld gives devices one error for an older node, which knows neither the call nor the fields. It names an
+// unknown field by its number.
+func unlessTooOld(err error) error {
+	invalid, ok := errors.AsType[*tidemark.InvalidError](err)
+	if ok && strings.Contains(invalid.Field, "field ") || status.Code(err) == codes.Unimplemented {
+		return errNoTags
+	}
+	return err
+}

@@ -1,0 +1,104 @@
+package service
+
+import (
+	"context"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/auth/access"
+	"tidemark/internal/query"
+	"tidemark/rpc/service/internal/check"
+)
+
+// CountTagsRequest asks for counts of tags and summaries of messages. Its User is set by the call.
+type CountTagsRequest struct {
+	query.TagQuery
+	Consistency Consistency
+}
+
+// TagCounts is the answer to a CountTagsRequest.
+type TagCounts struct {
+	query.TagCounts
+	Shown
+}
+
+// CountTags counts in what the caller can see of one timeline.
+func (s *Service) CountTags(ctx context.Context, r *CountTagsRequest) (counts TagCounts, err error) {
+	if err := r.validate(); err != nil {
+		return counts, err
+	}
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
+	if err == nil {
+		err = s.levels.need(ctx, fsm.LevelTags)
+	}
+	if err != nil {
+		return counts, err
+	}
+	r.User = userOfCounts(p, r.Reader)
+	if counts.TagCounts, err = s.guard.sight(ctx, p, tidemark.VerbRead).CountTags(&r.TagQuery); err != nil {
+		return counts, s.guard.refusal(ctx, err)
+	}
+	counts.Shown = s.gate.shown(&r.Consistency, counts.Applied, age)
+	return counts, nil
+}
+
+// userOfCounts returns whose reactions and marks an answer has.
+func userOfCounts(p *access.Permissions, reader tidemark.ReaderID) tidemark.Principal {
+	if reader == "" {
+		return p.Principal()
+	}
+	return tidemark.Principal(reader.User())
+}
+
+func (r *CountTagsRequest) validate() error {
+	if err := r.Timeline.Validate("timeline"); err != nil {
+		return err
+	}
+	if len(r.Tags)+len(r.SeqIDs) == 0 {
+		return tidemark.Invalid("tags", "or seq_ids must be given")
+	}
+	if err := AtMost("seq_ids", len(r.SeqIDs), tidemark.MaxCountedTags, "items"); err != nil {
+		return err
+	}
+	for _, seq := range r.SeqIDs {
+		if err := check.SeqID("seq_ids", seq); err != nil {
+			return err
+		}
+	}
+	if err := validateTags(r.Tags, tidemark.MaxCountedTags); err != nil || r.Reader == "" {
+		return err
+	}
+	return r.Reader.Validate("reader")
+}
+
+func validateTags(tags []string, limit int) error {
+	err := AtMost("tags", len(tags), limit, "tags")
+	for i := 0; i < len(tags) && err == nil; i++ {
+		err = tidemark.ValidateTag("tags", tags[i])
+	}
+	return err
+}
+
+// admitTagOptions validates those of a read, if it has any.
+func (s *Service) admitTagOptions(ctx context.Context, r *ReadRequest) error {
+	switch o := r.Tags; {
+	case o == nil:
+		return nil
+	case r.WithoutContent:
+		return tidemark.Invalid("without_content", "does not go with the options for tags, which tell of content")
+	case len(o.Tags) > 0 && (o.WithoutReactions || o.WithoutReplies):
+		return tidemark.Invalid("tags", "does not go with without_reactions or without_replies")
+	}
+	if err := validateTags(r.Tags.Tags, tidemark.MaxTags); err != nil {
+		return err
+	}
+	return s.levels.need(ctx, fsm.LevelTags)
+}
+
+// needForTags refuses a draft whose tags would be stored and never indexed.
+func (l *levelGate) needForTags(ctx context.Context, d *tidemark.Draft) error {
+	if d.Attributes.Value(tidemark.TagsAttribute) == "" {
+		return nil
+	}
+	return l.need(ctx, fsm.LevelTags)
+}

@@ -1,0 +1,217 @@
+package tidemark
+
+import (
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// TagsAttribute is the key of the attribute that has a message's tags, with a line feed between two of them. The
+// cluster indexes them; see docs/tags.md. As an attribute, they are part of the digest for every reader of any version.
+const TagsAttribute = "tidemark.tags"
+
+// The limits of tags.
+const (
+	// MaxTags and MaxTagBytes bound those of one message, which then take half of MaxAttributesBytes.
+	MaxTags, MaxTagBytes = 16, 128
+	// MaxReactionKeys bounds the distinct reactions to one message, and MaxReactionKeyBytes each key. A page has all of
+	// them beside the message.
+	MaxReactionKeys, MaxReactionKeyBytes = 32, 64
+	// MaxCountedTags bounds the tags of one count, and its messages. The answer then fits into a frame of a gateway.
+	MaxCountedTags = 100
+)
+
+// MentionAll is the tag that mentions every user of a conversation.
+const MentionAll = "@all"
+
+const (
+	tagSeparator  = "\n"
+	threadPrefix  = "thread/"
+	reactPrefix   = "react/"
+	unreactPrefix = "unreact/"
+)
+
+// MentionTag returns the tag that mentions a user.
+func MentionTag(user Principal) string { return "@" + string(user) }
+
+// ThreadTag returns the tag of the replies to a message.
+func ThreadTag(root SeqID) string { return threadPrefix + strconv.FormatUint(uint64(root), 10) }
+
+// Reaction is what a silent message says of an earlier one. Of a user's reactions with one target and key, the last
+// one decides.
+type Reaction struct {
+	Target SeqID
+	// Key is an emoji or any other text of at most MaxReactionKeyBytes.
+	Key string
+	// Removed takes the reaction back.
+	Removed bool
+}
+
+// Tag returns react/SEQ/KEY or unreact/SEQ/KEY.
+func (r Reaction) Tag() string {
+	prefix := reactPrefix
+	if r.Removed {
+		prefix = unreactPrefix
+	}
+	return prefix + strconv.FormatUint(uint64(r.Target), 10) + "/" + r.Key
+}
+
+// WithTags returns a copy of attributes that has exactly these tags, each once. With the tag of a reaction it also has
+// SilentAttribute. The error is an *InvalidError.
+func WithTags(attributes map[string]string, tags ...string) (map[string]string, error) {
+	tagged := make(map[string]string, len(attributes)+1)
+	maps.Copy(tagged, attributes)
+	delete(tagged, TagsAttribute)
+	var distinct []string
+	for _, tag := range tags {
+		if err := ValidateTag("tags", tag); err != nil {
+			return nil, err
+		}
+		if !slices.Contains(distinct, tag) {
+			distinct = append(distinct, tag)
+		}
+		if len(distinct) > MaxTags {
+			return nil, errTooManyTags(len(tags))
+		}
+	}
+	parsed, err := ParseTags(strings.Join(distinct, tagSeparator))
+	if err != nil {
+		return nil, err
+	}
+	if !parsed.None() {
+		tagged[TagsAttribute] = parsed.text
+	}
+	if _, silent := tagged[SilentAttribute]; parsed.IsReaction() && !silent {
+		tagged[SilentAttribute] = ""
+	}
+	return tagged, nil
+}
+
+func errTooManyTags(n int) error { return Invalid("tags", "has %d tags; limit is %d tags", n, MaxTags) }
+
+// Tags are the valid tags of one message. The zero value has none.
+type Tags struct {
+	text string
+	// Thread is the message that this one replies to, or 0.
+	Thread SeqID
+	// Reaction is zero unless the message is one.
+	Reaction Reaction
+}
+
+// None reports whether there is no tag.
+func (t Tags) None() bool { return t.text == "" }
+
+// IsReaction reports whether the message gives a reaction, or takes one back.
+func (t Tags) IsReaction() bool { return t.Reaction.Target != 0 }
+
+// All yields the tags in the sender's order.
+func (t Tags) All() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for tag, rest := "", t.text; rest != ""; {
+			if tag, rest, _ = strings.Cut(rest, tagSeparator); !yield(tag) {
+				return
+			}
+		}
+	}
+}
+
+// Has reports whether tag is one of them.
+func (t Tags) Has(tag string) bool {
+	for own := range t.All() {
+		if own == tag {
+			return true
+		}
+	}
+	return false
+}
+
+// Mention reports whether they mention a user, by name or by MentionAll.
+func (t Tags) Mention(user Principal) bool { return t.Has(MentionAll) || t.Has(MentionTag(user)) }
+
+// TagsOf returns the tags in the attributes of a stored message. It returns none if they are not valid, as in a
+// message from before the attribute had a meaning.
+func TagsOf(attributes map[string]string) Tags {
+	tags, _ := ParseTags(attributes[TagsAttribute])
+	return tags
+}
+
+// Tags returns those of a draft, or none and an *InvalidError.
+func (d *Draft) Tags() (Tags, error) {
+	tags, err := ParseTags(d.Attributes.Value(TagsAttribute))
+	if tags.IsReaction() && (!d.Attributes.Silent() || UserOf(d.Sender) == "") {
+		return Tags{}, Invalid("tags", "has a reaction, which needs a sender and the attribute %s", SilentAttribute)
+	}
+	return tags, err
+}
+
+// ParseTags parses the value of TagsAttribute, or returns no tags and an *InvalidError. The state machine uses it, so
+// any change of what it accepts needs a feature level.
+func ParseTags(text string) (t Tags, err error) {
+	if text == "" {
+		return t, nil
+	}
+	count := strings.Count(text, tagSeparator) + 1
+	if count > MaxTags {
+		return t, errTooManyTags(count)
+	}
+	seen := make([]string, 0, MaxTags)
+	for tag := range strings.SplitSeq(text, tagSeparator) {
+		one, err := parseTag("tags", tag)
+		switch {
+		case err != nil:
+			return Tags{}, err
+		case slices.Contains(seen, tag):
+			return Tags{}, Invalid("tags", "has %q twice", tag)
+		case one.Thread != 0 && t.Thread != 0:
+			return Tags{}, Invalid("tags", "names two threads; a message can be in one")
+		case one.IsReaction() && count > 1:
+			return Tags{}, Invalid("tags", "has the reaction %q, which must be the only tag", tag)
+		}
+		seen = append(seen, tag)
+		t = Tags{text, max(t.Thread, one.Thread), one.Reaction}
+	}
+	return t, nil
+}
+
+// ValidateTag returns an *InvalidError that names field unless a message could have the tag.
+func ValidateTag(field, tag string) error {
+	_, err := parseTag(field, tag)
+	return err
+}
+
+func parseTag(field, tag string) (t Tags, err error) {
+	switch {
+	case tag == "" || len(tag) > MaxTagBytes:
+		return t, Invalid(field, "has a tag of %d bytes; limit is 1 to %d bytes", len(tag), MaxTagBytes)
+	case !utf8.ValidString(tag) || strings.ContainsFunc(tag, unicode.IsControl):
+		return t, Invalid(field, "has %q; a tag must be valid UTF-8 without control characters", tag)
+	}
+	end := strings.IndexByte(tag, '/') + 1
+	switch prefix, rest := tag[:end], tag[end:]; prefix {
+	case threadPrefix:
+		if t.Thread = parseSeqID(rest); t.Thread == 0 {
+			return t, Invalid(field, "has %q; a thread's tag is thread/SEQ, with the SeqId of its root", tag)
+		}
+	case reactPrefix, unreactPrefix:
+		target, key, _ := strings.Cut(rest, "/")
+		t.Reaction = Reaction{Target: parseSeqID(target), Key: key, Removed: prefix == unreactPrefix}
+		if !t.IsReaction() || key == "" || len(key) > MaxReactionKeyBytes {
+			return t, Invalid(field, "has %q; a reaction's tag is %sSEQ/KEY, with a key of 1 to %d bytes",
+				tag, prefix, MaxReactionKeyBytes)
+		}
+	}
+	return t, nil
+}
+
+// parseSeqID returns 0 for all but the one spelling that a SeqID has in a tag.
+func parseSeqID(text string) SeqID {
+	n, err := strconv.ParseUint(text, 10, 63)
+	if err != nil || text[0] == '0' {
+		return 0
+	}
+	return SeqID(n)
+}
