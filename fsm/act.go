@@ -23,6 +23,7 @@ type Act struct {
 	// Outcome is that of an act without a command. That of a command is Done or Refused.
 	Outcome string
 	// Command is an encoded ChangeAccess, SetPolicy, Trim, DeleteTimeline, Import, EraseUser or RecordErasure, or nil.
+	// From LevelLifetimes on it may be an UpdateTimeline.
 	Command []byte
 }
 
@@ -74,6 +75,8 @@ func outcomeOf(result any) (string, error) {
 	case TrimResult:
 		refusal = r.Err
 	case DeleteTimelineResult:
+		refusal = r.Err
+	case UpdateTimelineResult:
 		refusal = r.Err
 	case ImportResult:
 		refusal = r.Err

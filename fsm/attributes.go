@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"time"
 
 	"tidemark"
 )
@@ -30,8 +31,18 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 	if err := checkAttributes(after, whole); err != nil {
 		return UpdateTimelineResult{Err: err}, nil
 	}
+	lifetime, named, refusal := c.Lifetime()
+	named = named && t.batch.Level() >= LevelLifetimes
+	if named && refusal != nil {
+		return UpdateTimelineResult{Err: refusal}, nil
+	}
 	if !exists {
 		head = t.batch.CreateTimeline(c.Timeline, t.time)
+	}
+	if named {
+		if err := t.batch.SetLifetime(&head, lifetime); err != nil {
+			return UpdateTimelineResult{}, err
+		}
 	}
 	if !slices.Equal(before, after) {
 		if err = t.batch.SetAttributes(head.Number, after); err == nil {
@@ -39,6 +50,24 @@ func (t *transition) updateTimeline(c *UpdateTimeline) (UpdateTimelineResult, er
 		}
 	}
 	return UpdateTimelineResult{Head: head, Attributes: after}, err
+}
+
+// Apply parses lifetimes with the root package, so this limit must stay as it is until a new feature level.
+const _ = uint(-(tidemark.MaxLifetime ^ 100*365*24*time.Hour))
+
+// Lifetime reports whether the command sets or removes tidemark.LifetimeAttribute, and returns the new lifetime, which
+// is 0 for a removal. The error is an *InvalidError.
+func (u *UpdateTimeline) Lifetime() (lifetime time.Duration, named bool, err error) {
+	const key = tidemark.LifetimeAttribute
+	if !slices.ContainsFunc(u.Set, func(a tidemark.Attribute) bool { return a.Key == key }) {
+		return 0, slices.Contains(u.Remove, key), nil
+	}
+	if !u.Timeline.HasDialogs() {
+		return 0, true, tidemark.Invalid("set", `has %s, which is for conversations: the timeline must not begin `+
+			`with %q, %q or "_"`, key, tidemark.InboxPrefix, tidemark.SettingsPrefix)
+	}
+	lifetime, err = tidemark.ParseLifetime("set", u.Set.Value(key))
+	return lifetime, true, err
 }
 
 // merge returns the attributes after an update, ordered by key.

@@ -95,6 +95,9 @@ const (
 	// LevelTags gives tidemark.TagsAttribute its meaning, and adds read marks of tags and two settings of
 	// conversations. Older messages are not indexed.
 	LevelTags uint32 = pebblestore.TagLevel
+	// LevelLifetimes gives tidemark.LifetimeAttribute its meaning, from the next UpdateTimeline that sets it. That
+	// command may be an Act's.
+	LevelLifetimes uint32 = pebblestore.TagLevel
 )
 
 // Level is the feature level that this version knows.

@@ -157,6 +157,9 @@ func (k *Keeper) Start(ctx context.Context) (ended <-chan struct{}) {
 		}
 		moving.Go(func() { k.tendDialogs(ctx) })
 		moving.Go(func() { k.tendUsers(ctx) })
+		if store, ok := k.Store.(expiryStore); ok {
+			moving.Go(func() { newExpirer(k, store).run(ctx) })
+		}
 		k.run(ctx)
 		moving.Wait()
 	}()

@@ -76,8 +76,10 @@
 //	0x2d  number u64  0x03  seq u64       list of the keys of the reactions to a message, with their counts
 //	0x2d  number u64  0x04  user  seq u64 list of the keys of a user's reactions to it, with their seqs
 //	0x2e  number u64  user  tag           seq uvarint: a read mark. The tag of zeros stands for all
+//	0x2f  number u64                      lifetime of a timeline's entries; see lifetimes.go
+//	0x30  due i64  number u64             nothing: the timelines with a lifetime, by their next expiry
 //
-// In the last two tables, a tag is the first 16 bytes of the SHA-256 of the number and its text, and a user is as a
+// In 0x2d and 0x2e, a tag is the first 16 bytes of the SHA-256 of the number and its text, and a user is as a
 // sender's name in a head, filled to 16 bytes. A list has a text and a uvarint for each item. A class is a byte (bit 0:
 // silent; 1: it has @all; 2: a reply; 3: a reaction; 4: the sender's name follows).
 //
@@ -279,6 +281,10 @@
 // Attributes of a timeline:
 //
 //	version u8  count uvarint, then for each: key text, value text
+//
+// Lifetime:
+//
+//	version u8  lifetime uvarint, in nanoseconds  due i64, or 0 while the timeline is empty
 //
 // Start of the change feed:
 //

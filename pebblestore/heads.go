@@ -107,6 +107,9 @@ func (b *Batch) PutHead(h tidemark.Head) {
 	if row == nil {
 		row = b.addHead(&h)
 	} else {
+		if row.first != h.First || row.last < row.first && h.Last >= h.First || h.Deleted {
+			b.fail(b.requeue(&h))
+		}
 		row.set(&h)
 	}
 	if row.summary.stamp != 0 {

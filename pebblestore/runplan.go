@@ -20,7 +20,7 @@ const (
 )
 
 // Plan returns the next run that a policy asks for in a timeline, from a SeqID on, at a time of the cluster clock.
-// The last entry of a timeline, inboxes and trails are never archived.
+// The last entry of a timeline, inboxes, trails and timelines with a lifetime are never archived.
 func (a Archive) Plan(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time, from tidemark.SeqID,
 ) (query.RunPlan, error) {
@@ -34,6 +34,9 @@ func (a Archive) Plan(
 			return query.RunPlan{}, nil
 		}
 		if last, err := v.record(h.Number, h.Last); err != nil || isReference(last) {
+			return query.RunPlan{}, err
+		}
+		if r, err := v.lifetime(h.Number); err != nil || r.lifetime != 0 {
 			return query.RunPlan{}, err
 		}
 		pl := planner{view: v, head: &h, policy: p, now: now}

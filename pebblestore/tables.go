@@ -56,6 +56,8 @@ const (
 	tableErasureQueue
 	tableTag
 	tableTagMark
+	tableLifetime
+	tableExpiry
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -174,6 +176,10 @@ func withNewerTables(all [tableEnd]table) [tableEnd]table {
 		numbered: true, deleted: true, describe: numberedName("read mark %x of a tag in"),
 		check: (*checker).checkTagMarks,
 	}
+	all[tableLifetime] = table{
+		Table: engine.Table{Shape: engine.Hashed, Filter: true}, numbered: true, describe: numbered("lifetime"),
+	}
+	all[tableExpiry] = table{describe: named("item %x in the queue of expiries")}
 	return all
 }
 

@@ -18,6 +18,7 @@ type upkeep struct {
 	remains      atomic.Pointer[remembered[query.Remains]]
 	dialogs      atomic.Pointer[remembered[query.DialogChores]]
 	users        atomic.Pointer[remembered[erasure.Chores]]
+	expiry       atomic.Pointer[remembered[[]query.Expiry]]
 }
 
 // remembered is what the records were after so many changes.

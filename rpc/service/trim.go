@@ -1,10 +1,12 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -159,31 +161,50 @@ func (t *trimmer) countMessages(h *tidemark.Head) {
 	t.faults.checkCorrupt(err)
 }
 
-// UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order.
+// UpdateTimeline changes the attributes of a timeline. Set and Remove may be in any order. A lifetime
+// destroys history, so a change of it needs what a trim needs, and is recorded as one is.
 func (s *Service) UpdateTimeline(
 	ctx context.Context, command *fsm.UpdateTimeline,
 ) (w Written[fsm.UpdateTimelineResult], err error) {
 	if err := validateUpdate(command); err != nil {
 		return w, err
 	}
-	if err := s.guard.authorize(ctx, writes(tidemark.VerbRecipients, command.Timeline)); err != nil {
+	lifetime, changesLifetime, err := command.Lifetime()
+	if err != nil {
 		return w, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelTrims); err != nil {
+	verbs, level := tidemark.VerbRecipients, fsm.LevelTrims
+	if changesLifetime {
+		verbs, level = verbs|tidemark.VerbTrim, fsm.LevelLifetimes
+	}
+	if err := s.guard.authorize(ctx, writes(verbs, command.Timeline)); err != nil {
+		return w, err
+	}
+	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.UpdateTimelineResult], err error) {
 		err = s.trail.recordHookRequest(ctx, command, func() (err error) {
-			if w, err = propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode()); err == nil {
-				err = w.Result.Err
+			if changesLifetime {
+				detail := describeLifetime(command.Timeline, lifetime)
+				w, err = proposeAct[fsm.UpdateTimelineResult](ctx, s.trail, command.Encode(), "lifetime", detail)
+			} else {
+				w, err = propose[fsm.UpdateTimelineResult](ctx, s.proposer, command.Encode())
 			}
-			return err
+			return cmp.Or(err, w.Result.Err)
 		})
 		if err == nil {
 			s.trimmer.countMessages(&w.Result.Head)
 		}
 		return w, err
 	})
+}
+
+func describeLifetime(id tidemark.TimelineID, lifetime time.Duration) string {
+	if lifetime == 0 {
+		return fmt.Sprintf("%s has none", id)
+	}
+	return fmt.Sprintf("%s has %v", id, lifetime)
 }
 
 // validateUpdate refuses what could never be. Whether all attributes together fit is known where
