@@ -24,6 +24,7 @@ type event struct {
 	User     string `json:"user"`
 	Reason   string `json:"reason"`
 	Badge    int    `json:"badge"`
+	Mention  bool   `json:"mention"`
 	Message  struct {
 		Body string `json:"body"`
 	} `json:"message"`
@@ -67,7 +68,11 @@ func handle(e event) {
 	case "message":
 		fmt.Printf("message in %s: %q\n", e.Timeline, e.Message.Body)
 	case "undelivered":
-		fmt.Printf("notify %s of %q, badge %d\n", e.User, e.Message.Body, e.Badge)
+		what := fmt.Sprintf("%q", e.Message.Body)
+		if e.Mention {
+			what = "the mention " + what
+		}
+		fmt.Printf("notify %s of %s, badge %d\n", e.User, what, e.Badge)
 	case "withdrawn":
 		fmt.Printf("withdraw from %s (%s), badge %d\n", e.User, e.Reason, e.Badge)
 	case "badge":

@@ -169,10 +169,15 @@ func (u *undelivered) note(c *client.Change, from origin) {
 	case m != nil && m.Revises != nil && m.Revises.Redacted:
 		h.recalled = m.Revises.SeqID
 		u.markRecalled(ref{c.Timeline, h.recalled})
+	case m != nil && m.Revises != nil && !m.Revises.Superseded && !m.Revises.Gone:
+		// Nothing tells whom the message has mentioned before, so all its readers are compared.
+		u.markEdited(ref{c.Timeline, m.Revises.SeqID}, tidemark.TagsOf(m.Attributes))
+	case c.Kind == tidemark.ChangeTrimmed:
+		h.trimmed = max(c.SeqID, 1) - 1
 	case c.Kind == tidemark.ChangeParticipant && c.Participant.Role == 0:
 		h.left = true
 		user = string(c.Participant.User)
-	case c.Kind != tidemark.ChangeDialog && c.Kind != tidemark.ChangeTrimmed:
+	case c.Kind != tidemark.ChangeDialog:
 		return
 	}
 	j := u.journal

@@ -14,7 +14,13 @@ const (
 	reasonLeft     = "left"
 	reasonMuted    = "muted"
 	reasonLost     = "lost"
+	reasonEdited   = "edited"
 )
+
+// coversEarlier reports whether a withdrawal also removes the notifications before its SeqID.
+func coversEarlier(reason string) bool {
+	return reason != reasonRecalled && reason != reasonLost && reason != reasonEdited
+}
 
 // firstSeqs has the first SeqID of the timelines in which a trim may have made a notification obsolete.
 type firstSeqs map[tidemark.TimelineID]tidemark.SeqID
@@ -47,7 +53,7 @@ func (d *duePlace) judge(untilRead bool) {
 		if i < d.due && isStored {
 			d.stored++
 		}
-		if !in.Muted && e.seq > known && e.inboxSeq > passed(inbox) && (untilRead || !isStored) {
+		if (!in.Muted || e.mention) && e.seq > known && e.inboxSeq > passed(inbox) && (untilRead || !isStored) {
 			d.missed = append(d.missed, e)
 		}
 	}
@@ -56,6 +62,7 @@ func (d *duePlace) judge(untilRead bool) {
 // difference returns the events that bring the endpoint up to the state of a user, and notes them in the ledger.
 // Withdrawals come first, because a push service keeps only the last push of a conversation.
 func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Event) {
+	events = u.forgottenTrims(c)
 	for _, n := range c.notices {
 		events = append(events, c.withdrawals(n, firsts[n.timeline])...)
 	}
@@ -64,11 +71,11 @@ func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Even
 			events = append(events, u.show(d))
 		}
 	}
-	badge, forgotten := c.state.Totals.Badge, u.mayBeForgotten(c)
+	now, forgotten := totalsOf(&c.state), u.mayBeForgotten(c)
 	if len(events) == 0 && (c.account != nil || forgotten) {
 		events = u.withdrawalsWithoutNotice(c, firsts)
 	}
-	differs := forgotten || c.account != nil && (c.account.certainty != answered || c.account.badge != badge)
+	differs := forgotten || c.account != nil && (c.account.certainty != answered || c.account.totals != now)
 	if len(events) == 0 && !differs {
 		return nil
 	}
@@ -80,16 +87,16 @@ func (u *undelivered) difference(c *comparison, firsts firstSeqs) (events []Even
 	if len(events) > 0 {
 		first = place{events[0].Inbox, events[0].Timeline}
 	}
-	u.journal.intend(a, badge, u.journal.last+1, first)
+	u.journal.intend(a, now, u.journal.last+1, first)
 	if differs && !slices.ContainsFunc(events, func(e Event) bool { return a.isToldBy(&e) }) {
 		events = append(events, Event{Type: TypeBadge, User: c.user})
 	}
 	for i := range events {
 		e := &events[i]
-		e.Badge = &badge
+		e.setTotals(now)
 		e.BadgeVersion = uint64(a.stamp)
 		if e.Type != TypeUndelivered {
-			e.ID = idOf(e.Type, u.history, a.stamp, e.User, e.Inbox, e.Timeline, e.SeqID, e.Reason, badge)
+			e.ID = idOf(e.Type, u.history, a.stamp, e.User, e.Inbox, e.Timeline, e.SeqID, e.Reason, now.badge)
 		}
 	}
 	return events
@@ -103,17 +110,19 @@ func (u *undelivered) show(d *duePlace) Event {
 	n.guest = in.Outsider
 	// The endpoint drops a repeated event, and with it the badge. ledger.intend judges the retry of an unanswered one.
 	mayRepeat := a.certainty == answered
-	if n.show(shown{seq: newest.seq, inboxSeq: newest.inboxSeq}) {
+	mention := d.isMention(d.message)
+	if n.show(shown{seq: newest.seq, inboxSeq: newest.inboxSeq, mention: mention}) {
 		u.journal.touch(a, d.place)
 		mayRepeat = newest.seq <= d.shown || newest.serverTime.UnixMicro() <= u.shownBefore
 	}
-	hasBadge := a.certainty == answered && a.badge == d.of.state.Totals.Badge
+	hasBadge := a.certainty == answered && a.totals == totalsOf(&d.of.state)
 	if mayRepeat && !hasBadge && d.of.account != nil {
 		a.doubt()
 	}
 	d.shown = max(d.shown, newest.seq)
 	u.journal.newest = max(u.journal.newest, newest.serverTime.UnixMicro())
-	e := d.event(TypeUndelivered, newest.seq, in.Unread)
+	e := d.event(TypeUndelivered, newest.seq, in)
+	e.Mention = mention
 	e.ID = idOf(e.Type, d.inbox, newest.inboxSeq, d.message.ID)
 	e.FirstSeqID = d.missed[0].seq
 	e.InboxSeqID = newest.inboxSeq
@@ -122,7 +131,7 @@ func (u *undelivered) show(d *duePlace) Event {
 }
 
 func (p place) withdrawal(seq tidemark.SeqID, reason string, in *tidemark.Progress) Event {
-	e := p.event(TypeWithdrawn, seq, in.Unread)
+	e := p.event(TypeWithdrawn, seq, in)
 	e.Reason = reason
 	return e
 }
@@ -145,18 +154,48 @@ func (c *comparison) withdrawals(n *notice, first tidemark.SeqID) (events []Even
 			reason = reasonRead
 		case m.recalled || in.Listed && in.Unread == 0: // the feed may not have shown the recall yet
 			reason = reasonRecalled
-		case in.Muted:
+		case m.mention && (m.editedAway || !mayMention(in, m.seq)):
+			reason = reasonEdited
+		case in.Muted && !m.mention:
 			reason = reasonMuted
 		default:
 			continue
 		}
 		events = append(events, n.withdrawal(m.seq, reason, in))
-		if reason != reasonRecalled && reason != reasonLost { // it covers the earlier ones
+		if coversEarlier(reason) {
 			break
 		}
 	}
 	slices.Reverse(events)
 	return events
+}
+
+// forgottenTrims withdraws trimmed messages that the endpoint may show although the ledger lacks them. Their text must
+// not stay until the rest of the conversation is read.
+func (u *undelivered) forgottenTrims(c *comparison) (events []Event) {
+	for _, h := range c.hints() {
+		in, p := c.progress(h.timeline), place{c.inbox(), h.timeline}
+		if h.trimmed <= in.Read || h.trimmed != passed(in) || in.Unread == 0 {
+			continue
+		}
+		var known []shown
+		if n := c.account.find(p); n != nil {
+			known = n.shown
+		}
+		if len(known) > 0 && known[0].seq <= h.trimmed { // that one has a withdrawal of its own
+			continue
+		}
+		lacks := len(known) == maxShown || u.journal.partial && c.account != nil
+		if u.mayBeForgotten(c) || lacks && (!in.Muted || c.lostMutedMention()) {
+			events = append(events, p.withdrawal(h.trimmed, reasonTrimmed, in))
+		}
+	}
+	return events
+}
+
+// lostMutedMention reports whether a mention has ended that the badge has not counted.
+func (c *comparison) lostMutedMention() bool {
+	return c.account != nil && c.state.Totals.MutedMentions < c.account.mutedMentions
 }
 
 // withdrawalsWithoutNotice withdraws the changed conversations that add nothing to the badge any more. That removes the
@@ -166,7 +205,7 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 	if c.account != nil {
 		heard = c.account.noticeBadge
 	}
-	if heard == c.state.Totals.Badge {
+	if heard == c.state.Totals.Badge && !c.lostMutedMention() {
 		return nil
 	}
 	for _, h := range c.hints() {
@@ -183,7 +222,11 @@ func (u *undelivered) withdrawalsWithoutNotice(c *comparison, firsts firstSeqs) 
 			continue
 		case h.recalled > seq && (in.Unread == 0 || c.account == nil):
 			seq, reason = h.recalled, reasonRecalled
-		case in.Unread > 0 && in.Muted && c.state.Totals.Badge < heard:
+		case in.Muted && in.Mentions.Unread > 0 && c.state.Totals.Badge < heard:
+			seq, reason = in.Mentions.Next-1, reasonMuted
+		case in.Mentions.Unread > 0:
+			continue
+		case in.Unread > 0 && in.Muted && (c.state.Totals.Badge < heard || c.lostMutedMention()):
 			seq, reason = in.Last, reasonMuted
 		case in.Unread > 0:
 			continue

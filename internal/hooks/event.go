@@ -54,6 +54,13 @@ type Event struct {
 	BadgeVersion uint64  `json:"badge_version,omitzero,string"`
 	Devices      *int    `json:"devices,omitempty"`
 
+	// Mention is about Message, the next two are about the conversation, and the last two are totals as Badge is.
+	Mention        bool   `json:"mention,omitzero"`
+	Muted          bool   `json:"muted,omitzero"`
+	UnreadMentions uint64 `json:"unread_mentions,omitzero"`
+	Mentions       uint64 `json:"mentions,omitzero"`
+	MutedMentions  uint64 `json:"muted_mentions,omitzero"`
+
 	Reason   string    `json:"reason,omitempty"`
 	Stream   string    `json:"stream,omitempty"`
 	From     string    `json:"from,omitempty"`
@@ -73,11 +80,24 @@ type Message struct {
 	Body       string            `json:"body,omitempty"`
 	Payload    []byte            `json:"payload,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty"`
+	Tags       []string          `json:"tags,omitempty"`
 	ClientTime time.Time         `json:"client_time,omitzero"`
 	ServerTime time.Time         `json:"server_time"`
 	Silent     bool              `json:"silent,omitzero"`
 	Revision   uint64            `json:"revision,omitzero"`
 	Redacted   bool              `json:"redacted,omitzero"`
+}
+
+func (e *Event) setProgress(in *tidemark.Progress) {
+	e.Unread = new(in.Unread)
+	e.UnreadMentions = in.Mentions.Unread
+	e.Muted = in.Muted
+}
+
+func (e *Event) setTotals(t totals) {
+	e.Badge = new(t.badge)
+	e.Mentions = t.mentions
+	e.MutedMentions = t.mutedMentions
 }
 
 // setMessage puts a message into the event. nil stands for one that is gone.
@@ -105,6 +125,7 @@ func (e *Event) setMessage(m *client.Message, withoutContent bool) {
 		return
 	}
 	e.Message.Attributes = m.Attributes
+	e.Message.Tags = m.Tags()
 	if utf8.Valid(m.Payload) {
 		e.Message.Body = string(m.Payload)
 	} else {

@@ -258,6 +258,7 @@ func summary(e *Event) string {
 	add(e.Gone, "gone")
 	if m := e.Message; m != nil {
 		add(true, m.Body)
+		add(m.Tags != nil, m.Tags)
 		add(m.Redacted, "redacted")
 	}
 	if e.Unread != nil {
@@ -265,6 +266,8 @@ func summary(e *Event) string {
 	} else if e.Badge != nil {
 		add(true, *e.Badge)
 	}
+	add(e.Mention, "mention")
+	add(e.Mentions > 0, "@", e.UnreadMentions, "/", e.Mentions, "/", e.MutedMentions)
 	if e.Devices != nil {
 		add(true, *e.Devices)
 	}

@@ -122,18 +122,18 @@ func (j *journal) catchUp(ctx context.Context, doubted func(user string)) error 
 // save appends what has changed. After errOtherWriter, call catchUp.
 func (j *journal) save(ctx context.Context) error {
 	for len(j.unsaved) > 0 || j.header != j.saved {
-		payload := j.encode()
+		kind, payload := typeFor(j.unsaved), j.encode()
 		var written []rowKey
 		for key := range j.unsaved {
 			written = append(written, key)
 			if j.accounts[key.account.user] == key.account { // otherwise it is forgotten
-				payload = appendRow(payload, key.account, key.place)
+				payload = appendRowAs(kind, payload, key)
 			}
 			if len(payload) > recordBytes {
 				break
 			}
 		}
-		seq, err := j.server.appendRecord(ctx, ledgerType, payload, client.ExpectLastSeqIDOf(j.id, j.last))
+		seq, err := j.server.appendRecord(ctx, kind, payload, client.ExpectLastSeqIDOf(j.id, j.last))
 		if conflict, ok := errors.AsType[*tidemark.SequenceConflictError](err); ok {
 			j.end = conflict.Last
 			j.last = min(j.last, j.end) // all disks were rolled back

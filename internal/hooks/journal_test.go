@@ -13,7 +13,7 @@ import (
 func TestRecordFormat(t *testing.T) {
 	const stored = "\x07\x01\x00\x01s\x2a" + "\x03bob\x01\xac\x02\x00\x09" + "\x06conv/1\x06/phone\x01\x04\x02\x04\x0a\x01\x02"
 	h := header{base: 7, partial: true, scope: "s", newest: 42}
-	a := account{user: "bob", certainty: sending, badge: 300, noticeBadge: unknownBadge, stamp: 9}
+	a := account{user: "bob", certainty: sending, totals: totals{badge: 300}, noticeBadge: unknownBadge, stamp: 9}
 	n := notice{place{"inbox/bob/phone", "conv/1"}, []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12}}, 4, true}
 	decode := func(text string) (record, bool) {
 		return decodeRecord(&client.Message{Draft: client.Draft{Type: ledgerType, Payload: []byte(text)}})
@@ -29,6 +29,24 @@ func TestRecordFormat(t *testing.T) {
 		if _, ok := decode(stored[:cut]); ok && cut != len(h.encode()) {
 			t.Errorf("the first %d bytes are taken for a record", cut)
 		}
+	}
+}
+
+func TestRecordFormatWithMentions(t *testing.T) {
+	const stored = "\x07\x00\x00\x00\x00" + "\x03bob\x00\x01\x01\x09" + "\x06conv/1\x00\x00\x04\x02\x04\x0a\x01\x02" + "\x05\x03\x02"
+	h, a := header{base: 7}, account{user: "bob", totals: totals{1, 5, 3}, stamp: 9}
+	n := notice{place{"inbox/bob", "conv/1"}, []shown{{seq: 4, inboxSeq: 10}, {seq: 5, inboxSeq: 12, mention: true}}, 4, false}
+	m := client.Message{Draft: client.Draft{Type: "tidemark.hooks.ledger.mentions", Payload: []byte(stored)}}
+	if r, ok := decodeRecord(&m); !ok || !reflect.DeepEqual(r, record{&h, []row{{a, n}}}) {
+		t.Errorf("it is read as %+v", r)
+	}
+	a.notices = []*notice{&n}
+	key := rowKey{&a, n.place}
+	if got := appendRowAs(typeFor(map[rowKey]struct{}{key: {}}), h.encode(), key); string(got) != stored {
+		t.Errorf("it is written as %q", got)
+	}
+	if got := typeFor(map[rowKey]struct{}{{account: &account{}}: {}}); got != ledgerType {
+		t.Errorf("a record without mentions has the type %s, which releases cannot read", got)
 	}
 }
 
@@ -81,7 +99,7 @@ func TestCompactionKeepsTheLedger(t *testing.T) {
 				a := j.account(fmt.Sprint("user", i))
 				n := j.notice(a, place{tidemark.TimelineID("inbox/" + a.user), "conv/1"})
 				n.show(shown{seq: seq + 1, inboxSeq: seq + 1})
-				j.intend(a, uint64(seq), j.last+1, n.place)
+				j.intend(a, totals{badge: uint64(seq)}, j.last+1, n.place)
 			}
 			check(j.save(w.ctx))
 			check(j.compact(w.ctx))
@@ -100,7 +118,7 @@ func TestBadgeOfAReplacedServerIsCorrected(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newChat(t)
 		replaced := must(loadJournal(w.ctx, w.notified().Server))
-		replaced.intend(replaced.account("bob"), 7, replaced.last+1, place{})
+		replaced.intend(replaced.account("bob"), totals{badge: 7}, replaced.last+1, place{})
 		check(replaced.save(w.ctx))
 		w.expect("badge bob 2")
 	})

@@ -71,18 +71,22 @@ func (s *Server) readKept(
 	return page.Messages[0].SeqID, events, nil
 }
 
-// sendKept is post for events without content. The notification of a user who has left is settled without a request.
+// sendKept is post for events without content. A notification is settled without a request if its user has left, or
+// has muted it.
 func (t *term) sendKept(ctx context.Context, size *requestSize, kept []Event) (n int, err error) {
 	events := slices.Clone(kept[:min(len(kept), keptAtOnce)])
 	if n, err = t.refreshCounts(ctx, events); err != nil {
 		return 0, err
 	}
-	if n == 0 {
-		return 1, t.recordDoubt(ctx, events[:1])
-	}
 	if err := t.restoreContent(ctx, events[:n]); err != nil {
 		size.halve(n) // one of the messages may be denied
 		return n, err
+	}
+	if i := slices.IndexFunc(events[:n], isSilenced); i >= 0 {
+		n = i
+	}
+	if n == 0 {
+		return 1, t.recordDoubt(ctx, events[:1])
 	}
 	if n, err = t.post(ctx, size, events[:n]); err != nil {
 		return n, err
@@ -112,9 +116,9 @@ func (s *Server) refreshCounts(ctx context.Context, events []Event) (n int, err 
 	var outside []ref
 	for i, state := range states {
 		e := counted[i]
-		e.Badge = &state.Totals.Badge
+		e.setTotals(totalsOf(&state))
 		for _, in := range state.Timelines {
-			e.Unread = &in.Unread
+			e.setProgress(&in)
 			if in.Outsider && e.Type == TypeUndelivered {
 				outside = append(outside, sourceOf(e))
 			}
@@ -153,11 +157,13 @@ func (s *Server) restoreMessage(ctx context.Context, e *Event) error {
 	switch {
 	case isGone(err):
 		e.setMessage(nil, false)
+		e.Mention = false
 	case isDamaged(err) || isLost(&m): // it is not gone, so the event goes as it was kept, without content
 	case err != nil:
 		return err
 	default:
 		e.setMessage(&m, s.options.WithoutContent)
+		e.Mention = e.Inbox != "" && place{e.Inbox, e.Timeline}.mentions(tidemark.TagsOf(m.Attributes))
 	}
 	return nil
 }

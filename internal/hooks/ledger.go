@@ -12,7 +12,7 @@ import (
 const (
 	// maxUserNotices keeps the query about one user within tidemark.MaxUnreadTimelines.
 	maxUserNotices = 1000
-	// maxShown bounds the messages of one notice. An older one is withdrawn only together with later ones.
+	// maxShown bounds the messages of one notice. An older one is withdrawn by a trim, or with later ones.
 	maxShown = 32
 	// evictionSample is among how many users the one with the oldest event is forgotten.
 	evictionSample = 16
@@ -28,11 +28,11 @@ func (p place) compare(q place) int {
 }
 
 // event returns what undelivered events and withdrawals have in common.
-func (p place) event(kind string, seq tidemark.SeqID, unread uint64) Event {
+func (p place) event(kind string, seq tidemark.SeqID, in *tidemark.Progress) Event {
 	user, device := ownerOf(p.inbox)
-	return Event{
-		Type: kind, Timeline: p.timeline, SeqID: seq, User: user, Device: device, Inbox: p.inbox, Unread: &unread,
-	}
+	e := Event{Type: kind, Timeline: p.timeline, SeqID: seq, User: user, Device: device, Inbox: p.inbox}
+	e.setProgress(in)
+	return e
 }
 
 // ownerOf returns the user of inbox/USER or inbox/USER/DEVICE. The user is empty for any other timeline.
@@ -52,8 +52,10 @@ func isUser(name string) bool {
 // shown is a message that an undelivered event has shown.
 type shown struct {
 	seq, inboxSeq tidemark.SeqID
-	// recalled is not in the journal, because the stream's position stays before the recall until it is withdrawn.
-	recalled bool
+	// mention says that it was shown as one.
+	mention bool
+	// These are not in the journal, because the stream's position stays before a revision until its withdrawal.
+	recalled, editedAway bool
 }
 
 // notice is what the endpoint has heard of a place.
@@ -73,6 +75,7 @@ func (n *notice) show(m shown) bool {
 	if found {
 		isNew := n.shown[at].inboxSeq != m.inboxSeq // a restore has given the SeqID to another message
 		n.shown[at].inboxSeq = m.inboxSeq
+		n.shown[at].mention = m.mention || n.shown[at].mention && !isNew
 		return isNew
 	}
 	n.shown = slices.Insert(n.shown, at, m)
@@ -92,12 +95,20 @@ const (
 	doubted
 )
 
+// totals are the numbers that each event of a user carries. What holds for the badge holds for all of them.
+type totals struct{ badge, mentions, mutedMentions uint64 }
+
+func totalsOf(state *tidemark.UserUnread) totals {
+	return totals{state.Totals.Badge, state.Totals.Mentions, state.Totals.MutedMentions}
+}
+
 // account is what the endpoint has heard of a user.
 type account struct {
 	user      string
 	certainty certainty
-	// badge is that of the last event. noticeBadge leaves badge events out, which older endpoints ignore.
-	badge, noticeBadge uint64
+	// totals are those of the last event. noticeBadge leaves badge events out, which older endpoints ignore.
+	totals
+	noticeBadge uint64
 	// stamp sets the ids of the last events apart from those of earlier ones that said the same. It is a SeqID of the
 	// journal, or 0 if the next events need a new one.
 	stamp tidemark.SeqID
@@ -200,16 +211,16 @@ func (l *ledger) touch(a *account, p place) { l.unsaved[rowKey{a, p}] = struct{}
 
 // intend notes events of one user before they are sent, because the endpoint may act on a request whose answer is lost.
 // A retry with the same badge changes nothing.
-func (l *ledger) intend(a *account, badge uint64, stamp tidemark.SeqID, first place) {
+func (l *ledger) intend(a *account, now totals, stamp tidemark.SeqID, first place) {
 	switch {
 	case a.certainty == answered:
 		a.certainty = sending
-	case a.badge != badge:
+	case a.totals != now:
 		a.doubt()
 	case a.stamp != 0:
 		return
 	}
-	a.badge = badge
+	a.totals = now
 	a.stamp = stamp
 	l.touch(a, first)
 }
@@ -221,9 +232,11 @@ func (l *ledger) answer(e *Event, isLast bool) {
 	case n == nil:
 	case e.Type == TypeUndelivered:
 		n.covered = e.SeqID
+		// The event before may have withdrawn what a failed attempt had shown of this message.
+		n.show(shown{seq: e.SeqID, inboxSeq: e.InboxSeqID, mention: e.Mention})
 	default:
 		n.shown = slices.DeleteFunc(n.shown, func(m shown) bool {
-			return m.seq == e.SeqID || m.seq < e.SeqID && e.Reason != reasonRecalled && e.Reason != reasonLost
+			return m.seq == e.SeqID || m.seq < e.SeqID && coversEarlier(e.Reason)
 		})
 	}
 	if e.Type != TypeBadge && a.isToldBy(e) {
@@ -251,7 +264,7 @@ func (l *ledger) adopt(user string, theirs *notice) {
 	n := l.notice(a, theirs.place)
 	n.guest = theirs.guest
 	for _, m := range theirs.shown {
-		n.show(shown{seq: m.seq, inboxSeq: m.inboxSeq})
+		n.show(shown{seq: m.seq, inboxSeq: m.inboxSeq, mention: m.mention})
 	}
 	l.touch(a, n.place)
 }

@@ -82,6 +82,8 @@ func (u *undelivered) readMissed(ctx context.Context, b *batch) error {
 			case !notifies(m):
 				newest.gone = newest.gone || refs[i] == newest.ref
 				d.missed = d.missed[:len(d.missed)-1]
+			case d.of.progress(d.timeline).Muted && !d.isMention(m): // the feed has not shown the edit yet
+				d.missed = d.missed[:len(d.missed)-1]
 			case m.Revision != nil && refs[i].timeline != d.inbox:
 				edited[newest.ref] = true
 			default:

@@ -54,6 +54,8 @@ type pending struct {
 type entry struct {
 	*waiting
 	inboxSeq tidemark.SeqID
+	// mention says that it mentions the owner of the inbox, as far as the feed has shown.
+	mention bool
 }
 
 func (p *pending) has(w *waiting) bool { return len(p.entries) > 0 && p.entries[0].seq <= w.seq }
@@ -88,6 +90,7 @@ func (q *queue) add(c *client.Change, before tidemark.ChangePosition) {
 	timeline := tidemark.TimelineID(strings.Clone(string(c.Timeline)))
 	w := &waiting{ref: ref{timeline, c.SeqID}, before: before, serverTime: c.Message.ServerTime}
 	sender := tidemark.UserOf(c.Message.Sender)
+	tags := tidemark.TagsOf(c.Message.Attributes)
 	for _, in := range append(c.Inboxes(), tidemark.InboxEntry{Inbox: timeline, SeqID: c.SeqID}) {
 		if user, _ := ownerOf(in.Inbox); user == sender || !isUser(user) {
 			continue
@@ -97,7 +100,7 @@ func (q *queue) add(c *client.Change, before tidemark.ChangePosition) {
 			p = &pending{place: place{in.Inbox, timeline}}
 			q.places[p.place] = p
 		}
-		p.entries = append(p.entries, entry{w, in.SeqID})
+		p.entries = append(p.entries, entry{w, in.SeqID, p.mentions(tags)})
 		w.places = append(w.places, p)
 	}
 	lane := largeLane

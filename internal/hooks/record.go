@@ -12,6 +12,9 @@ import (
 const (
 	// ledgerType has a header, and then rows. Numbers are uvarints, and a text follows its length.
 	ledgerType = "tidemark.hooks.ledger"
+	// mentionsType is ledgerType with the mentions after each row. An older version takes such a record for a lost one,
+	// so it is written only if a row has any.
+	mentionsType = "tidemark.hooks.ledger.mentions"
 	// doubtType has a JSON list of users who have got an event out of turn.
 	doubtType = "tidemark.hooks.doubt"
 	// noticeType has one notice as JSON. Only older versions write it, and they skip the other types.
@@ -40,7 +43,7 @@ type row struct {
 
 // record is a decoded message of the journal.
 type record struct {
-	// header is nil unless the type is ledgerType.
+	// header is nil unless the type is ledgerType or mentionsType.
 	header *header
 	rows   []row
 }
@@ -86,16 +89,53 @@ func appendRow(b []byte, a *account, p place) []byte {
 	return b
 }
 
+// mentionsOf returns what mentionsType adds to a row: two totals, and a bit for each shown message.
+func mentionsOf(key rowKey) [3]uint64 {
+	var bits uint64
+	if n := key.account.find(key.place); n != nil {
+		for i, m := range n.shown {
+			if m.mention {
+				bits |= 1 << i
+			}
+		}
+	}
+	return [...]uint64{key.account.mentions, key.account.mutedMentions, bits}
+}
+
+// typeFor returns the type of a record that can hold the rows.
+func typeFor(rows map[rowKey]struct{}) string {
+	for key := range rows {
+		if mentionsOf(key) != [3]uint64{} {
+			return mentionsType
+		}
+	}
+	return ledgerType
+}
+
+// appendRowAs is appendRow for a record of either type.
+func appendRowAs(kind string, b []byte, key rowKey) []byte {
+	b = appendRow(b, key.account, key.place)
+	if kind == mentionsType {
+		for _, number := range mentionsOf(key) {
+			b = binary.AppendUvarint(b, number)
+		}
+	}
+	return b
+}
+
 // decodeRecord reports false for a message that was redacted, or is no record.
 func decodeRecord(m *client.Message) (r record, ok bool) {
 	switch m.Type {
-	case ledgerType:
+	case ledgerType, mentionsType:
 		d := decoder{rest: m.Payload}
 		r.header = &header{
 			base: d.seq(), partial: d.number() > 0, sweep: d.number() > 0, scope: d.text(), newest: int64(d.number()),
 		}
 		for len(d.rest) > 0 && !d.bad {
 			r.rows = append(r.rows, d.row())
+			if m.Type == mentionsType {
+				d.mentions(&r.rows[len(r.rows)-1])
+			}
 		}
 		ok = !d.bad
 	case doubtType:
@@ -176,8 +216,8 @@ func (d *decoder) text() string {
 
 func (d *decoder) row() (r row) {
 	r.account = account{
-		user: d.text(), certainty: certainty(d.number()), badge: d.number(), noticeBadge: d.number() - 1,
-		stamp: d.seq(),
+		user: d.text(), certainty: certainty(d.number()), totals: totals{badge: d.number()},
+		noticeBadge: d.number() - 1, stamp: d.seq(),
 	}
 	n := &r.notice
 	if n.timeline = tidemark.TimelineID(d.text()); n.timeline == "" {
@@ -193,4 +233,13 @@ func (d *decoder) row() (r row) {
 		n.shown = append(n.shown, m)
 	}
 	return r
+}
+
+func (d *decoder) mentions(r *row) {
+	r.account.mentions = d.number()
+	r.account.mutedMentions = d.number()
+	bits := d.number()
+	for i := range r.notice.shown {
+		r.notice.shown[i].mention = bits>>i&1 == 1
+	}
 }

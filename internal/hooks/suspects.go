@@ -40,8 +40,17 @@ type hint struct {
 	timeline tidemark.TimelineID
 	// recalled is the newest message that was recalled, which the state does not show.
 	recalled tidemark.SeqID
+	// trimmed is the newest message that was trimmed.
+	trimmed tidemark.SeqID
 	// left says that the user was removed. The state is the same for one who never took part.
 	left bool
+}
+
+// merge adds another hint of the same timeline.
+func (h *hint) merge(other hint) {
+	h.recalled = max(h.recalled, other.recalled)
+	h.trimmed = max(h.trimmed, other.trimmed)
+	h.left = h.left || other.left
 }
 
 // suspect is a user whose state may differ from what the endpoint has heard.
@@ -99,8 +108,7 @@ func (all *suspects) add(user string, h hint, from origin, urgent bool) {
 	s.lower(from)
 	switch i := slices.IndexFunc(s.hints, func(had hint) bool { return had.timeline == h.timeline }); {
 	case i >= 0:
-		s.hints[i].recalled = max(s.hints[i].recalled, h.recalled)
-		s.hints[i].left = s.hints[i].left || h.left
+		s.hints[i].merge(h)
 	case h.timeline == "" || !h.timeline.HasDialogs() || len(s.hints) == maxHints:
 		s.everywhere = true
 	default:
@@ -122,7 +130,7 @@ func (all *suspects) addWalk(h hint, from origin) *walk {
 		}
 		w = w.again
 	}
-	w.recalled = max(w.recalled, h.recalled)
+	w.merge(h)
 	return w
 }
 

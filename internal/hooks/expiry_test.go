@@ -1,0 +1,68 @@
+package hooks
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"tidemark"
+	"tidemark/internal/testbed/bubble"
+)
+
+func TestTrimOfSomeUnreadMessagesWithdrawsThem(t *testing.T) {
+	for name, c := range map[string]struct{ messages, maxNotices int }{
+		"remembered": {3, 100}, "forgotten user": {3, 1}, "forgotten messages": {maxShown + 2, 100},
+	} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			w := newChat(t)
+			w.options.UndeliveredAfter = time.Second
+			w.options.MaxNotices = c.maxNotices
+			w.leave("conv/1", "alice")
+			w.serve()
+			for n := 1; n <= c.messages; n++ {
+				w.chat("conv/1", "text")
+				want := []string{fmt.Sprintf("undelivered bob conv/1 from %d %[1]d text %[1]d/%[1]d", n)}
+				if n > c.maxNotices { // to a forgotten user it may be a repeat
+					want = append(want, fmt.Sprint("badge bob ", n))
+				}
+				w.expect(want...)
+			}
+			for n := 1; n <= 3; n++ {
+				must(w.Trim(w.ctx, "conv/1", tidemark.SeqID(n+1)))
+				w.expect(fmt.Sprintf("withdrawn bob conv/1 trimmed %d %d/%[2]d", n, c.messages-n))
+			}
+		})
+	}
+}
+
+func TestExpiredTextIsNotSentLate(t *testing.T) {
+	for name, status := range map[string]int{"retried": 429, "refused": 422, "held": 500} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			w := newChat(t)
+			w.options.Prefix = "conv/"
+			w.options.Events = []string{TypeMessage, TypeUndelivered}
+			w.serve()
+			w.backend.answerBy(func(answer http.ResponseWriter, _ *http.Request, _ []Event) int {
+				if status == http.StatusTooManyRequests {
+					answer.Header().Set("Retry-After", "100")
+				}
+				return status
+			})
+			w.chat("conv/1", "secret")
+			time.Sleep(90 * time.Second)
+			must(w.Trim(w.ctx, "conv/1", 2))
+			w.backend.answerBy(nil)
+			must(Resend(w.ctx, w.Client, "test"))
+			w.eventually("the events have come", func() bool {
+				hook := w.status()
+				return hook.Held+hook.Refused == 0 && !hook.Failing &&
+					slices.Contains(w.backend.summaries(), "message conv/1 1 gone")
+			})
+			if slices.ContainsFunc(w.backend.events(), func(e Event) bool { return e.Message != nil }) {
+				t.Errorf("the endpoint has %q", w.backend.summaries())
+			}
+		})
+	}
+}
