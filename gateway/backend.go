@@ -15,6 +15,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -145,6 +146,7 @@ type question struct {
 		Body       string            `json:"body"`
 		Payload    []byte            `json:"payload,omitempty"`
 		Attributes map[string]string `json:"attributes,omitempty"`
+		Tags       []string          `json:"tags,omitempty"`
 	} `json:"message"`
 }
 
@@ -160,6 +162,7 @@ func questionOf(user string, w *write) *question {
 	q.Message.Type = d.Type
 	q.Message.Body = strings.ToValidUTF8(string(d.Payload), string(utf8.RuneError))
 	q.Message.Attributes = d.Attributes.Map()
+	q.Message.Tags = slices.Collect(tidemark.TagsOf(q.Message.Attributes).All())
 	if !utf8.Valid(d.Payload) {
 		q.Message.Payload = d.Payload
 	}

@@ -18,7 +18,7 @@ import (
 const (
 	appendCall = "POST " + pb.TimelineService_Append_FullMethodName
 	editFrame  = `"revise": {"timeline": "conv/1", "seq_id": 1, "sender": "alice#d", "message_id": "e", ` +
-		`"content": {"payload": "aGk="}}`
+		`"content": {"payload": "aGk=", "attributes": {"tidemark.tags": "@bob\nlink"}}}`
 )
 
 func TestTheBackendDecides(t *testing.T) { bubble.Run(t, testTheBackendDecides) }
@@ -43,7 +43,8 @@ func testTheBackendDecides(t *testing.T) {
 		`{"type":"append",` + ofAlice +
 			`"message":{"message_id":"m2","sender":"alice#d","type":"","body":"�spam","payload":"/3NwYW0="}}`,
 		`{"type":"edit",` + ofAlice +
-			`"revises_seq_id":"1","message":{"message_id":"e","sender":"alice#d","type":"","body":"hi"}}`,
+			`"revises_seq_id":"1","message":{"message_id":"e","sender":"alice#d","type":"","body":"hi",` +
+			`"attributes":{"tidemark.tags":"@bob\nlink"},"tags":["@bob","link"]}}`,
 		`{"type":"append","user":"shop","timeline":"push","inboxes":["inbox/bob"],` +
 			`"message":{"message_id":"p","sender":"shop","type":"","body":"","attributes":{"a":"b"}}}`,
 	}
