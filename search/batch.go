@@ -41,10 +41,12 @@ func (b *batch) remove(timeline tidemark.TimelineID, seq tidemark.SeqID) {
 	b.hits[documentID(timeline, seq)] = nil
 }
 
-// putMessage leaves out references and revision entries, so each message is found once, and the news of participations.
+// putMessage leaves out references and revision entries, so each message is found once. It also leaves out reactions
+// and the news of participations.
 func (b *batch) putMessage(m *client.Message) {
 	switch {
 	case m.Source != nil || m.Revises != nil || m.Type == tidemark.ParticipationType:
+	case m.Silent && tidemark.TagsOf(m.Attributes).IsReaction():
 	case m.Revision != nil && m.Revision.Redacted:
 		b.remove(m.Timeline, m.SeqID)
 	case b.isTooOld(m.ServerTime):

@@ -71,11 +71,13 @@ func messageHit(m *client.Message) *pb.SearchHit {
 	return hit
 }
 
-// timelineHit has the values of the attributes as its text.
+// timelineHit has the values of the attributes as its text. A lifetime is no text.
 func timelineHit(t *client.Timeline) *pb.SearchHit {
 	var values []string
 	for _, key := range slices.Sorted(maps.Keys(t.Attributes)) {
-		values = append(values, t.Attributes[key])
+		if key != tidemark.LifetimeAttribute {
+			values = append(values, t.Attributes[key])
+		}
 	}
 	return &pb.SearchHit{
 		Timeline: string(t.ID), ServerTime: timestamppb.New(t.CreatedTime), Attributes: t.Attributes,
