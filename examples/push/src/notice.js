@@ -13,6 +13,11 @@ import { createHash } from "node:crypto";
  * @property {string} [seq_id]
  * @property {number} [unread]
  * @property {number} badge
+ * @property {number} [muted_mentions] Of all conversations. The badge leaves them out.
+ * @property {number} [unread_mentions] Of the conversation.
+ * @property {boolean} [mention]
+ * @property {boolean} [muted]
+ * @property {boolean} [gone] The message has expired while its event was held.
  * @property {string} [reason]
  * @property {{ sender?: string, type?: string, body?: string }} [message]
  */
@@ -26,7 +31,7 @@ import { createHash } from "node:crypto";
  * @property {number} seq
  * @property {string} title
  * @property {string} body
- * @property {number} unread Of the conversation.
+ * @property {number} unread Of the conversation. In a muted one, only mentions count.
  * @property {number} badge Of all conversations.
  * @property {boolean} withdrawn It makes no sound. If nothing is unread, it only removes the notification.
  */
@@ -51,15 +56,18 @@ const tagOf = ({ user, timeline = "" }) =>
  * @returns {Notice}
  */
 export function noticeOf(event, device) {
-  const { message, badge, reason, timeline = "" } = event;
-  // A muted conversation shows no count. Nor does a lost message, whose SeqId would hide the next notices.
-  const unread = reason === "muted" || reason === "lost" ? 0 : (event.unread ?? 0);
+  const { message, reason, timeline = "" } = event;
+  const muted = event.muted || reason === "muted";
+  // A lost message shows no count, because its SeqId would hide the next notices.
+  const unread = reason === "lost" ? 0 : ((muted ? event.unread_mentions : event.unread) ?? 0);
+  const badge = event.badge + (event.muted_mentions ?? 0);
   const sender = message?.sender?.replace(/^user:|#.*/gs, "");
-  const count = unread === 1 ? "1 unread message" : `${unread} unread messages`;
+  const count = `${unread} unread ${muted ? "mention" : "message"}${unread === 1 ? "" : "s"}`;
   const text = message?.type === "text" && message.body;
   return {
     tag: tagOf(event), device, conversation: timeline, seq: Number(event.seq_id ?? 0), unread, badge,
-    title: shortened(sender || "Tidemark chat", maxTitle), body: text ? shortened(text, maxBody) : count,
-    withdrawn: event.type !== "undelivered",
+    title: shortened(sender || "Tidemark chat", maxTitle) + (event.mention ? " mentioned you" : ""),
+    body: text ? shortened(text, maxBody) : count,
+    withdrawn: event.type !== "undelivered" || !!event.gone,
   };
 }

@@ -18,6 +18,8 @@ export const browserHosts = [
 
 /** How long a push service keeps a notice for a browser that is off. */
 const keepSeconds = 24 * 60 * 60;
+/** A withdrawal waits as long as push services allow: the browser may still show a recalled or expired text. */
+const keepWithdrawalSeconds = 28 * keepSeconds;
 const timeoutMillis = 10_000;
 
 /**
@@ -44,7 +46,8 @@ export function webPush(vapidDetails, hosts) {
     try {
       // The topic replaces a notice that still waits, so a browser that was off never gets a recalled text.
       await sendNotification(to, JSON.stringify(notice), {
-        vapidDetails, agent, topic: notice.tag, TTL: keepSeconds, timeout: timeoutMillis,
+        vapidDetails, agent, topic: notice.tag, timeout: timeoutMillis,
+        TTL: notice.withdrawn ? keepWithdrawalSeconds : keepSeconds,
         urgency: notice.withdrawn ? "normal" : "high",
       });
       return "sent";

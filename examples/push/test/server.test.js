@@ -83,6 +83,26 @@ test("a badge and a mute show nothing, and the badges of a user keep their order
     [["conv/1", true, 0, 9], ["conv/1", true, 0, 9], ["", true, 0, 4]]);
 });
 
+test("a muted conversation shows and counts only its mentions, and an expired message makes no sound", async () => {
+  const browser = push.service.browser();
+  await subscribe("ida", "laptop", browser);
+  const muted = (mentions) => ({ muted: true, unread_mentions: mentions, muted_mentions: mentions });
+  const withdrawn = { type: "withdrawn", message: undefined };
+  await post([
+    undelivered("ida", "look", { ...muted(2), mention: true }),
+    undelivered("ida", "", { ...muted(1), ...withdrawn, reason: "edited" }),
+    undelivered("ida", "", { ...muted(undefined), ...withdrawn, reason: "trimmed" }),
+    undelivered("ida", "", { message: undefined, gone: true }),
+  ]);
+  assert.deepEqual(browser.pushes.map(({ notice: n }) => [n.title, n.body, n.unread, n.badge, n.withdrawn]), [
+    ["ann mentioned you", "look", 2, 14, false],
+    ["Tidemark chat", "1 unread mention", 1, 13, true],
+    ["Tidemark chat", "0 unread mentions", 0, 12, true],
+    ["Tidemark chat", "3 unread messages", 3, 12, true],
+  ]);
+  assert.deepEqual(browser.pushes.map(({ headers }) => headers.ttl / 86_400), [1, 28, 28, 28]);
+});
+
 test("a request with another secret, or an old one, sends nothing", async () => {
   const browser = push.service.browser();
   await subscribe("dee", "laptop", browser);
