@@ -51,11 +51,13 @@ func (r *Replica) takeCursor(t *timeline, c *pb.Cursor, had uint64) {
 	if r.takeMarks(t, c.GetReadSeqId(), floor); t.Stale {
 		return
 	}
-	// An older cluster tells of a trim below what the device has by nothing but this.
-	if stored, ok := r.countStored(t, last); ok && stored != c.GetUnread() && !t.unackable {
-		t.Doubt = Suspected
+	t.setTally(tally{c.GetUnread(), c.GetUnreadMentions(), c.GetNextMentionSeqId()})
+	switch stored, ok := r.countStored(t, last); {
+	case ok && t.Expired >= t.Floor: // the cluster has yet to trim
+		t.setTally(stored)
+	case ok && stored.unread != c.GetUnread() && !t.unackable:
+		t.Doubt = Suspected // an older cluster tells of a trim below what the device has by nothing but this
 	}
-	t.Unread = c.GetUnread()
 	t.Counted = last
 	t.uncounted = false
 }
@@ -89,6 +91,7 @@ func (r *Replica) takeListed(c *pb.Cursor) {
 		t.overtaken = false
 	}
 	t.Listed = true
+	t.outdateMarks()
 	r.takeCursor(t, c, had)
 }
 

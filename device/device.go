@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -212,28 +213,36 @@ type Content struct {
 	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it by
 	// itself if the device has the message.
 	Silent bool
+	// Tags are those of docs/tags.md. An edit with nil keeps those of its message, if the device has it. Any other
+	// value replaces them all.
+	Tags []string
 }
 
-func (c *Content) attributes() map[string]string {
+func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
+	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
 	if c.Silent {
-		return withSilence(c.Attributes)
+		op.Attributes = withSilence(op.Attributes)
 	}
-	return c.Attributes
+	if c.Tags != nil {
+		if op.Attributes, err = tidemark.WithTags(op.Attributes, c.Tags...); err != nil {
+			return "", err
+		}
+		if len(c.Tags) == 0 && op.Kind == Edit {
+			op.Attributes[tidemark.TagsAttribute] = ""
+		}
+	}
+	return d.Submit(op)
 }
 
 // Send appends a message to a timeline and the inboxes of its recipient set, and returns its id. Its client time is
 // the device's clock, corrected by the measured offset.
 func (d *Device) Send(timeline string, c Content) (id string, err error) {
-	return d.Submit(Operation{
-		Kind: Append, Timeline: timeline, Type: c.Type, Payload: c.Payload, Attributes: c.attributes(),
-	})
+	return d.submitContent(Operation{Kind: Append, Timeline: timeline}, c)
 }
 
 // Edit replaces the content of a message. It is rejected if the message was changed meanwhile.
 func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
-	return d.Submit(Operation{
-		Kind: Edit, Timeline: timeline, Target: seq, Type: c.Type, Payload: c.Payload, Attributes: c.attributes(),
-	})
+	return d.submitContent(Operation{Kind: Edit, Timeline: timeline, Target: seq}, c)
 }
 
 // Recall takes the content of a message away for good.

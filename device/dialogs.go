@@ -230,6 +230,7 @@ func (r *Replica) takeDialog(d *pb.Dialog) {
 	r.takeListed(&pb.Cursor{
 		Timeline: id, FirstSeqId: d.GetFirstSeqId(), LastSeqId: d.GetLastSeqId(), ReadSeqId: d.GetReadSeqId(),
 		FloorSeqId: d.GetFloorSeqId(), Unread: new(d.GetUnread()), LastServerTime: d.GetActiveAt(),
+		UnreadMentions: d.GetUnreadMentions(), NextMentionSeqId: d.GetNextMentionSeqId(),
 		Preview: &pb.Preview{Newest: preview.GetNewest(), Attributes: preview.GetAttributes(), Role: d.GetRole()},
 	})
 	t := r.change(id)

@@ -18,12 +18,13 @@ func (r *ledger) shown(t *timeline, seq uint64) *pb.Message {
 	return t.Newest
 }
 
-// prepareEdit keeps a silent message silent, and adds the condition unless Config.OverwritingEdits.
+// prepareEdit keeps the silence and the tags of a message, and adds the condition unless Config.OverwritingEdits.
 func (r *postbox) prepareEdit(op *Operation) {
 	m := r.shown(r.timelines[op.Timeline], op.Target)
 	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
 		op.Attributes = withSilence(op.Attributes)
 	}
+	r.keepTags(op, m)
 	if !r.config.OverwritingEdits && op.ExpectedRevision == nil {
 		op.ExpectedRevision = r.knownRevision(op)
 	}

@@ -132,6 +132,7 @@ func (r *Replica) apply(t *timeline, m parkedMessage) {
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
 	r.put(t, m.Message)
 	r.count(t, m.Message)
+	r.noteTags(t, m.Message)
 	r.echo(t, m.Message)
 	switch {
 	case r.refersToConversation(m.Message):
@@ -240,6 +241,7 @@ func (r *Replica) raiseFloor(t *timeline, floor uint64) {
 	r.emit(Event{Kind: Trimmed, Timeline: t.ID, From: t.Floor, To: floor})
 	gone := Interval{1, floor - 1}
 	r.drop(t, gone)
+	t.changeGaps(func(s Selection) Intervals { return s.Gaps.Without(gone) })
 	t.Floor, t.wanted, t.uncounted, t.overtaken = floor, t.wanted.Without(gone), true, true
 	if t.Complete < gone.Last {
 		if t.ID == r.inbox() && !t.FromNow {

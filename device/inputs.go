@@ -30,6 +30,7 @@ func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
 			t.revised = nil
 			r.pending[id] = t
 		}
+		r.learnTags(welcome.GetKnowsTags())
 		r.beginListing(welcome.GetKnowsDialogs())
 	})
 }
@@ -92,7 +93,7 @@ func (r *Replica) Follow(now time.Time, id string, priority Priority) (Output, e
 func (r *Replica) Load(now time.Time, id string, wanted Interval) (Output, error) {
 	return r.step(now, func() {
 		if t := r.change(id); t != nil {
-			t.wanted = t.wanted.With(Interval{max(wanted.First, t.Floor), min(wanted.Last, t.Complete)})
+			t.want(wanted)
 		}
 	})
 }

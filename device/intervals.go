@@ -73,3 +73,23 @@ func (s Intervals) Without(removed Interval) (rest Intervals) {
 	}
 	return rest
 }
+
+func (s Intervals) withAll(added Intervals) Intervals {
+	for _, i := range added {
+		s = s.With(i)
+	}
+	return s
+}
+
+// back returns the first of the last n SeqIds up to last, or 1 if there are fewer.
+func (s Intervals) back(last, n uint64) uint64 {
+	for _, i := range slices.Backward(s) {
+		if end := min(i.Last, last) + 1; end > i.First {
+			if end-i.First >= n {
+				return end - n
+			}
+			n -= end - i.First
+		}
+	}
+	return 1
+}

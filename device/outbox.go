@@ -2,6 +2,7 @@ package device
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -18,7 +19,7 @@ const maxSending, maxSendingBytes = 8, 128 << 10
 // gaveUp is the Reason of an operation that has used up Config.MaxAttempts or MaxAge.
 const gaveUp = "GAVE_UP"
 
-// unsupported is the Reason of a Leave where nothing shows that the cluster knows participants.
+// unsupported is the Reason of a Leave or a reaction where nothing shows that the cluster knows it.
 const unsupported = "UNSUPPORTED"
 
 // Outbox returns the operations in their order.
@@ -52,7 +53,7 @@ func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, erro
 		Attributes: tidemark.AttributesFromMap(op.Attributes),
 	}
 	_, timeErr := time.Parse(time.RFC3339Nano, op.ClientTime)
-	switch err := draft.Validate(""); {
+	switch err := cmp.Or(draft.Validate(""), op.validateTags()); {
 	case err != nil:
 		return Output{}, err
 	case op.ClientTime != "" && timeErr != nil:
@@ -133,6 +134,9 @@ func (r *postbox) storeOperation(op *Operation) { r.batch.Puts[outboxKey(op.Orde
 func (r *postbox) setState(op *Operation, state State) {
 	if op.State = state; state == Sent {
 		r.rebase(op)
+		if op.writes() {
+			op.ExpiresMillis = r.timelines[op.Timeline].endOf(r.clusterMillis(r.now))
+		}
 	}
 	r.noteMute(op)
 	r.storeOperation(op)
@@ -265,6 +269,10 @@ func (r *Replica) sendOutbox() {
 			r.end(op, unsupported)
 			continue
 		}
+		if !r.link.knowsTags && op.tags().IsReaction() { // an older cluster would never count it
+			r.end(op, unsupported)
+			continue
+		}
 		if op.awaitsAudience() {
 			if t.Left || t.refused || !r.link.modern { // nobody would list the participants
 				r.end(op, participantsChanged)
@@ -339,7 +347,7 @@ func (r *Replica) answered(op *Operation, f *pb.GatewayFrame) {
 		op.SeqID, t.Announced = seq, max(t.Announced, seq)
 		r.setState(op, Sent)
 		r.forgetSent(t)
-	case mayPass(p):
+	case mayPass(p) && (!lacksDialogs(p) || op.tags().None()): // an upgrade would hold up the outbox for too long
 		// Of the failures that name a time, only this one may have changed something.
 		op.Maybe = op.Maybe || p == nil || p.RetryAfterMillis == nil || p.GetTitle() == "OUTCOME_UNKNOWN"
 		r.pauseOutbox(p)

@@ -105,6 +105,7 @@ func (r *Replica) readmit(t *timeline) {
 		t.Dropped = false
 	}
 	t.Left = false
+	t.viewing = viewing{}
 	t.Stale = true
 	t.overtaken = true
 	t.unseen = true
@@ -141,7 +142,7 @@ func (r *postbox) settleLeft(t *timeline) {
 	r.unpark(t, everything.Last)
 	t.Announced = t.Complete
 	t.wanted = nil
-	t.Unread = 0
+	t.setTally(tally{})
 	t.Stale = false
 	for _, op := range slices.Clone(r.outbox) {
 		if op.Timeline == t.ID && op.State == Sent {

@@ -76,6 +76,8 @@ type postbox struct {
 	mutesDue int64
 	// hearsOfMutes says that the device is connected, and has synced its dialogs.
 	hearsOfMutes bool
+	// expiryDue is when an entry or an operation may expire, by the cluster's clock.
+	expiryDue int64
 }
 
 // ledger is what a device has stored, and what the present step changes of that. It knows neither the outbox nor a
@@ -216,6 +218,7 @@ func (r *Replica) step(now time.Time, input func()) (Output, error) {
 	r.now, r.out, r.batch = now, Output{}, Batch{Puts: map[string][]byte{}}
 	r.touched, r.written = map[string]touch{}, map[string]map[uint64]*pb.Message{}
 	input()
+	r.reviewLifetimes()
 	r.reviewMutes()
 	r.out.Changed = slices.Sorted(maps.Keys(r.touched))
 	for _, id := range r.out.Changed {
@@ -254,6 +257,9 @@ func (r *Replica) settle(t touch) {
 		t.Newest = nil
 	}
 	r.storePreview(t)
+	if t.Floor != t.before.Floor {
+		t.outdateMarks()
+	}
 	r.recount(t.timeline)
 	if t.Left {
 		r.settleLeft(t.timeline)
@@ -360,6 +366,8 @@ func (r *ledger) get(t *timeline, seq uint64) *pb.Message {
 func (r *ledger) put(t *timeline, m *pb.Message) {
 	if m.GetSource() == nil && m.GetRevises() != nil || r.refersToConversation(m) {
 		m = withContent(m, nil)
+	} else if m.GetSource() != nil {
+		r.noteCopy(m)
 	}
 	if r.written[t.ID] == nil {
 		r.written[t.ID] = map[uint64]*pb.Message{}
@@ -380,6 +388,7 @@ var everything = Interval{1, math.MaxUint64 - 1}
 func (r *ledger) drop(t *timeline, gone Interval) {
 	if rest := t.Intervals.Without(gone); !slices.Equal(rest, t.Intervals) {
 		t.Intervals = rest
+		r.dropSummaries(t, gone)
 		r.batch.Deletes = append(r.batch.Deletes, [2]string{messageKey(t.ID, gone.First), messageKey(t.ID, gone.Last)})
 		maps.DeleteFunc(r.written[t.ID], func(seq uint64, _ *pb.Message) bool { return !rest.Has(seq) })
 	}

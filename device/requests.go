@@ -54,6 +54,9 @@ type link struct {
 	// modern says that the cluster and the gateway know previews and participants. previews bounds those of a count.
 	modern   bool
 	previews int
+	// knowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at tagsAt.
+	knowsTags bool
+	tagsAt    time.Time
 	// unfollowed are subscriptions that the device has given up, and the gateway may still have.
 	unfollowed []string
 	// pausedUntil is when requests go on after a failure. ackAt is when stored messages are acknowledged, or zero.
@@ -123,6 +126,8 @@ func (r *Replica) failedFor(t *timeline, p *pb.Problem) (final bool) {
 // needs are the timelines that need each kind of request, by priority and then by id.
 type needs struct {
 	subscribe, unsubscribe, verify, count, pull, ackStored, ackRead, hide, update, askHidden, audience []*timeline
+
+	views, markTags []*timeline
 }
 
 func byPriority(a, b *timeline) int {
@@ -137,6 +142,7 @@ func (r *Replica) findNeeds() (n needs) {
 				*to, needed = append(*to, t), true
 			}
 		}
+		r.pullPages(t)
 		sure, probe := t.Doubt == NoDoubt, r.mustProbe(t)
 		add(&n.verify, !sure)
 		add(&n.subscribe, sure && t.Priority > Background && !t.subscribed && !t.unfollowable && !probe)
@@ -155,6 +161,8 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.update, sure && !t.Unsent.IsZero() && r.mayUpdate(t))
 		add(&n.askHidden, !r.link.dialogs && !t.frozen() && !t.Stale && t.mayBeHidden(r.link.hasPreviews()))
 		add(&n.audience, sure && r.needsAudience(t))
+		add(&n.views, r.link.knowsTags && !t.frozen() && (len(t.pages) > 0 || !t.wished.none()))
+		add(&n.markTags, r.link.knowsTags && sure && len(t.UnsentTags) > 0 && !t.unsettable)
 		if !needed {
 			delete(r.pending, t.ID)
 		}
@@ -210,6 +218,7 @@ func (r *Replica) request() {
 	if due(ackingRead, n.update) && !r.now.Before(l.outboxPausedUntil) {
 		r.updateDialogs(n.update)
 	}
+	r.requestTags(n)
 	if due(counting, n.askHidden) {
 		r.askHidden(n.askHidden[:min(len(n.askHidden), maxCursors)])
 	}
@@ -218,6 +227,20 @@ func (r *Replica) request() {
 	}
 	if l.live && !l.busy[counting] && r.mayList() {
 		r.list()
+	}
+}
+
+func (r *Replica) requestTags(n needs) {
+	l := r.link
+	if !r.hasTags() && len(n.views)+len(n.markTags) > 0 {
+		r.wakeAt(l.tagsAt)
+		return
+	}
+	if len(n.markTags) > 0 && !l.busy[ackingRead] && !r.now.Before(l.outboxPausedUntil) {
+		r.sendTagMarks(n.markTags[0])
+	}
+	if !l.busy[selecting] {
+		r.askViews(n.views)
 	}
 }
 

@@ -65,6 +65,12 @@ func (r *postbox) lostOperations(t *timeline, equal, first uint64) []Operation {
 			l.adapt(op)
 		}
 	}
+	l.writes = slices.DeleteFunc(l.writes, func(op Operation) bool { return r.hasPassed(op.ExpiresMillis) })
+	for i, op := range l.writes {
+		if refersTo(op.tags()) > equal {
+			l.writes[i].Reason = diverged
+		}
+	}
 	return append(l.recalls, l.writes...)
 }
 
@@ -88,6 +94,12 @@ func (l *loss) takeEntry(entry *pb.Message) {
 func (l *loss) takeMessage(m *pb.Message) {
 	seq, revision := m.GetSeqId(), m.GetRevision()
 	entry := l.entries[revision.GetSeqId()]
+	if tags := TagsOf(m); tags.IsReaction() && l.isUsers(m) { // the last one decides, from whichever device
+		l.writes = slices.DeleteFunc(l.writes, func(op Operation) bool {
+			earlier := op.tags().Reaction
+			return earlier.Target == tags.Reaction.Target && earlier.Key == tags.Reaction.Key
+		})
+	}
 	switch {
 	case seq <= l.equal && revision.GetSeqId() <= l.equal:
 	case revision.GetRedacted() && !l.isUsers(m) && !l.isUsers(entry): // the user had no part in it
@@ -115,7 +127,7 @@ func (l *loss) takeMessage(m *pb.Message) {
 func (l *loss) writeOf(kind Kind, id string, m *pb.Message) Operation {
 	return Operation{
 		Kind: kind, ID: id, Timeline: l.t.ID, Type: m.GetType(), Payload: m.GetPayload(), Attributes: m.GetAttributes(),
-		Maybe: true, Restored: l.t.hasAudience(),
+		Maybe: true, Restored: l.t.hasAudience(), ExpiresMillis: l.t.endOf(millisOf(m.GetServerTime())),
 	}
 }
 
@@ -174,6 +186,7 @@ func (r *postbox) rewindOutbox(t *timeline, equal uint64) {
 			r.end(op, diverged)
 		}
 	}
+	r.rewindTags(t, equal)
 }
 
 // repeat queues lost operations before all that waits in their timeline. With a reason, they wait for Retry.
@@ -187,6 +200,7 @@ func (r *postbox) repeat(t *timeline, lost []Operation, reason string) {
 		}
 		op := r.enqueue(given)
 		op.Maybe, op.Restored = given.Maybe, given.Restored
+		op.ExpiresMillis = given.ExpiresMillis
 		if why := cmp.Or(given.Reason, reason); why != "" {
 			r.end(op, why)
 		} else {

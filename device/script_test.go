@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -50,6 +51,10 @@ type input struct {
 	Operation  *Operation        `json:"operation,omitempty"`
 	Update     *DialogUpdate     `json:"update,omitempty"`
 	Dialogs    bool              `json:"dialogs,omitempty"`
+	Tags       bool              `json:"tags,omitempty"`
+	Tag        string            `json:"tag,omitempty"`
+	MainLine   bool              `json:"without_replies,omitempty"`
+	Offset     int64             `json:"offset,omitempty"`
 	StoreFails bool              `json:"store_fails,omitempty"`
 }
 
@@ -114,7 +119,11 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "tick":
 		return p.Tick(now)
 	case "connected":
-		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs})
+		return p.Welcomed(now, &pb.Welcome{KnowsDialogs: in.Dialogs, KnowsTags: in.Tags})
+	case "mark_tag_read":
+		return p.MarkTagRead(now, in.Timeline, in.Tag, in.Last)
+	case "set_clock_offset":
+		return p.SetClockOffset(now, time.Duration(in.Offset)*time.Millisecond)
 	case "update_dialog":
 		return p.UpdateDialog(now, in.Timeline, *in.Update)
 	case "disconnected":
@@ -136,9 +145,9 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "forget":
 		return p.Forget(now, in.Timeline)
 	case "window":
-		w, wanted := p.window(in.Timeline, in.Last, in.Count)
-		if p.seen = describeWindow(w); w.Loading && !p.timelines[in.Timeline].isWanted(wanted) {
-			return p.Load(now, in.Timeline, wanted)
+		w, fetch := p.window(in.Timeline, View{in.Tag, in.MainLine, in.Last, in.Count})
+		if p.seen = describeWindow(w); fetch != nil {
+			return fetch(p.Replica, now)
 		}
 		return p.Tick(now)
 	case "submit":
@@ -239,7 +248,13 @@ func describeListing(t Timeline) (text string) {
 	for _, key := range slices.Sorted(maps.Keys(t.DialogAttributes)) {
 		text += fmt.Sprintf(" %s:%.8s", key, t.DialogAttributes[key])
 	}
-	if !t.Unsent.IsZero() {
+	if t.UnreadMentions+t.NextMention > 0 {
+		text += fmt.Sprintf(" mentions=%d:%d", t.UnreadMentions, t.NextMention)
+	}
+	if t.Expired > 0 {
+		text += fmt.Sprint(" expired=", t.Expired)
+	}
+	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 {
 		text += " unsent"
 	}
 	return text
@@ -248,9 +263,23 @@ func describeListing(t Timeline) (text string) {
 func describeWindow(w Window) string {
 	var seqs []string
 	for _, m := range w.Messages {
-		seqs = append(seqs, fmt.Sprint(m.SeqId))
+		text, s := fmt.Sprint(m.SeqId), w.Summaries[m.SeqId]
+		for _, c := range s.Reactions {
+			if text += fmt.Sprintf(" %s=%d", c.Key, c.Count); c.Own {
+				text += "*"
+			}
+		}
+		seqs = append(seqs, text+describeCount("replies", s.Replies))
 	}
-	return fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older)
+	return fmt.Sprintf("[%s] loading=%t older=%t", strings.Join(seqs, ","), w.Loading, w.Older) +
+		describeCount("tagged", w.Tagged)
+}
+
+func describeCount(name string, c tidemark.TagCount) string {
+	if c.Count == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" %s=%d:%d:%d", name, c.Count, c.Unread, c.FirstUnread)
 }
 
 // plain returns a value as JSON has it, so that spaces do not count.

@@ -325,6 +325,11 @@ func (d *Device) ping(s *session, interval time.Duration) {
 			if first || uncertain <= now.ClockError || (offset-now.ClockOffset).Abs() > uncertain+now.ClockError {
 				now.ClockOffset, now.ClockError, first = offset, uncertain, false
 			}
+			if f.GetPong().GetClockMillis() != 0 {
+				_ = d.doLocked(func(r *Replica, at time.Time) (Output, error) {
+					return r.SetClockOffset(at, now.ClockOffset)
+				})
+			}
 			now.ClusterAvailable = f.GetPong().GetClusterAvailable()
 			d.notify(topic{status: true})
 			d.mu.Unlock()

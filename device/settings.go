@@ -218,7 +218,7 @@ func (r *postbox) settleDialog(t *timeline) {
 	t.Muted, t.MutedUntilMillis = d.Muted, d.MutedUntilMillis
 	t.Pinned, t.MarkedUnread, t.DialogAttributes = d.Pinned, d.MarkedUnread, d.Attributes
 	t.Listed = t.Listed || r.isSynced(t) && !t.Left
-	t.Hidden = max(t.HiddenAt, d.HiddenBefore) >= t.Floor && t.Newest == nil && t.Unread == 0
+	t.Hidden = max(t.HiddenAt, d.HiddenBefore) >= t.first() && t.Newest == nil && t.Unread == 0
 }
 
 func (u DialogUpdate) request(id string) *pb.DialogUpdate {

@@ -23,6 +23,7 @@ func (r *Replica) skip(t *timeline) {
 		r.setMissed(true)
 	} else {
 		r.drop(t, everything) // what is skipped may have edited or recalled any of it
+		t.forgetViews()
 		t.Stale = t.Stale || t.Counted < t.Announced
 		if t.previewed < t.Announced {
 			t.dropPreview()

@@ -46,7 +46,8 @@ const (
 func messageKey(timeline string, seq uint64) string {
 	return fmt.Sprintf("m%s\x01%016x", timeline, seq)
 }
-func outboxKey(order uint64) string { return fmt.Sprintf("%s%016x", outboxPrefix, order) }
+func summaryKey(timeline string, seq uint64) string { return "s" + messageKey(timeline, seq)[1:] }
+func outboxKey(order uint64) string                 { return fmt.Sprintf("%s%016x", outboxPrefix, order) }
 
 // account is the record at accountKey.
 type account struct {
@@ -67,6 +68,9 @@ type account struct {
 	Token       string   `json:"token,omitempty"`
 	Forgotten   []string `json:"forgotten,omitempty"`
 	InboxMillis int64    `json:"inbox_millis,omitempty"`
+	// Mentions says that the last gateway knew tags. OffsetMillis is the cluster's clock minus the device's.
+	Mentions     bool  `json:"mentions,omitempty"`
+	OffsetMillis int64 `json:"offset_millis,omitempty"`
 }
 
 // Migration adds to a batch what turns a store of one layout into the next.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -104,6 +105,16 @@ type Timeline struct {
 	LeftAt uint64 `json:"left_at,omitempty"`
 	// LostAfterMillis is the server time after which a restore may have lost entries, until they are compared; or 0.
 	LostAfterMillis int64 `json:"lost_after_millis,omitempty"`
+
+	// UnreadMentions counts those of Unread that mention the user. NextMention is the oldest of them, or 0.
+	UnreadMentions uint64 `json:"unread_mentions,omitempty"`
+	NextMention    uint64 `json:"next_mention,omitempty"`
+	// UnsentTags are the read marks of tags that the cluster has yet to learn. Nobody may change them or Selections.
+	UnsentTags []tidemark.TagMark `json:"unsent_tags,omitempty"`
+	Selections []Selection        `json:"selections,omitempty"`
+	// Expired is the last entry that the device has dropped for its lifetime, or 0. ExpiredMillis is its server time.
+	Expired       uint64 `json:"expired,omitempty"`
+	ExpiredMillis int64  `json:"expired_millis,omitempty"`
 }
 
 // timeline is a Timeline with what is not stored.
@@ -132,6 +143,10 @@ type timeline struct {
 	between Interval
 	// returned says that a restore may have undone the user's removal, and the app has not been told.
 	returned bool
+	// expiryDue is when the next entry expires. The inbox has no copy of an entry before the SeqId copiesFrom.
+	expiryDue  int64
+	copiesFrom uint64
+	viewing
 	access
 }
 
@@ -240,6 +255,8 @@ type Operation struct {
 	// Restored marks a recall that the device repeats after a restore, and an append or an edit that waits until the
 	// participants have been compared after one.
 	Restored bool `json:"restored,omitempty"`
+	// ExpiresMillis is when content that the cluster has once taken expires and leaves the outbox, or 0.
+	ExpiresMillis int64 `json:"expires_millis,omitempty"`
 }
 
 // EventKind is what an Event is about.
@@ -281,6 +298,8 @@ const (
 	Left EventKind = "left"
 	// Skipped says that the entries From to To do not arrive, by Config.MaxBehind. A window fetches them.
 	Skipped EventKind = "skipped"
+	// Expired says that the lifetime of the entries From to To has ended by the device's clock, and they are dropped.
+	Expired EventKind = "expired"
 )
 
 // Event is something that the app is told, after it was stored. Its kind says which fields it has. Nobody may change

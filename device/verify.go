@@ -19,7 +19,8 @@ func (r *ledger) points(t *timeline) []*pb.VerifyPoint {
 		digests[t.Complete] = t.Digest
 	}
 	if len(t.Intervals) > 0 {
-		lowest := t.Intervals[0].First
+		lowest, highest := t.Intervals[0].First, t.Intervals[len(t.Intervals)-1].Last
+		digests[highest] = r.get(t, highest).GetDigest() // a view may have left out all after it
 		for back, seq := uint64(0), t.Complete+1; seq > lowest; back = max(1, 2*back) {
 			seq = t.Complete - min(back, t.Complete-lowest)
 			if m := r.get(t, seq); m != nil {
@@ -102,6 +103,9 @@ func (r *Replica) verified(t *timeline, answer *pb.VerifyResponse, absent bool, 
 	default:
 		r.compare(t, answer, had)
 	}
+	if t.Doubt == Restored {
+		r.rewindTags(t, answer.GetEqualToSeqId())
+	}
 	t.Doubt = NoDoubt
 	t.LostAfterMillis = 0
 	r.drain(t)
@@ -123,6 +127,9 @@ func (r *Replica) compare(t *timeline, answer *pb.VerifyResponse, had uint64) {
 		begin := t.Complete
 		if newest, stored := t.Intervals.Find(t.Complete); stored {
 			begin = newest.First - 1
+		}
+		if len(t.Selections) > 0 && equal > 0 { // the gaps may now have revisions of what stays
+			begin = equal
 		}
 		to := min(max(equal, begin), last)
 		r.stats.Differences++

@@ -40,6 +40,9 @@ func observe[T any](ctx context.Context, d *Device, of topic, query func() T) it
 		}()
 		for {
 			d.mu.Lock()
+			if d.replica.clusterMillis(time.Now()) >= d.replica.expiryDue { // the timer may be late
+				_ = d.doLocked((*Replica).Tick)
+			}
 			d.observers[wake] = of
 			result := query()
 			if d.replica.failed != nil {
@@ -104,7 +107,10 @@ func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
 		}
 		totals.Unread += t.Unread
 		totals.UnreadDialogs++
-		if !t.Muted {
+		totals.Mentions += t.UnreadMentions
+		if t.Muted {
+			totals.MutedMentions += t.UnreadMentions
+		} else {
 			totals.Badge += t.Unread
 			totals.BadgeDialogs++
 		}
@@ -112,24 +118,43 @@ func TotalsOf(timelines []Timeline) (totals tidemark.UnreadTotals) {
 	return totals
 }
 
-// Window is a part of a timeline without a gap.
+// Window is a part of a timeline in which no message of its View is missing.
 type Window struct {
 	Timeline Timeline
-	// Messages are in the order of their SeqIds, without revision entries.
+	// Messages are in the order of their SeqIds, without revision entries and reactions.
 	Messages []*pb.Message
-	// Pending are the timeline's operations. None of them is in Messages too.
+	// Pending are the timeline's operations, without the appends that the view leaves out. None of them is in
+	// Messages too.
 	Pending []Operation
 	// Loading says that older messages of the window are being fetched, and Older that there are more before it.
 	Loading, Older bool
+	// Summaries has the reactions and replies of the messages that have some, by SeqId. Tagged counts the view's tag in
+	// the whole timeline. Both include the reactions and marks that the device has yet to send.
+	Summaries map[uint64]tidemark.MessageSummary
+	Tagged    tidemark.TagCount
+	// Counting says that either may be outdated until the cluster has answered.
+	Counting bool
 }
 
 // Window observes up to count messages of a timeline that end at the SeqId last, or at the newest one if that is 0.
 // Silent messages among and after them come too, and do not count. It fetches what the device lacks.
 func (d *Device) Window(ctx context.Context, timeline string, last uint64, count int) iter.Seq[Window] {
+	return d.view(ctx, timeline, View{Last: last, Count: count})
+}
+
+// View is Window for a thread, another tag, or the main line. Its error wraps tidemark.ErrInvalid.
+func (d *Device) View(ctx context.Context, timeline string, v View) (iter.Seq[Window], error) {
+	if err := v.validate(); err != nil {
+		return nil, err
+	}
+	return d.view(ctx, timeline, v), nil
+}
+
+func (d *Device) view(ctx context.Context, timeline string, v View) iter.Seq[Window] {
 	return observe(ctx, d, topic{timeline: timeline}, func() Window {
-		w, wanted := d.replica.window(timeline, last, count)
-		if t := d.replica.timelines[timeline]; w.Loading && !t.isWanted(wanted) {
-			_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { return r.Load(now, timeline, wanted) })
+		w, fetch := d.replica.window(timeline, v)
+		if fetch != nil {
+			_ = d.doLocked(fetch) // the status has the error
 		}
 		return w
 	})
@@ -162,7 +187,7 @@ func (d *Device) consume(t *timeline, handle func(context.Context, *pb.Message) 
 	for {
 		d.mu.Lock()
 		id, from := t.ID, t.Consumed
-		to := min(max(from, t.Floor-1)+consumerBatch, t.Complete)
+		to := min(max(from, t.first()-1)+consumerBatch, t.Complete)
 		if from >= to || d.ctx.Err() != nil || d.replica.timelines[id] != t {
 			delete(running, id)
 			if again := d.replica.timelines[id]; again != nil && again != t { // it was forgotten, and is back

@@ -9,7 +9,8 @@ import { hasPreviews, takePreview, withPreviews } from "./preview.js";
 import { hasContent, mayMissRecalls } from "./recalls.js";
 import { leaveAgain } from "./restore.js";
 import { isFarBehind } from "./skip.js";
-import { askedOf, frozen, suspect, type State, type Tracked } from "./state.js";
+import { askedOf, firstOf, frozen, suspect, type State, type Tracked } from "./state.js";
+import { outdateMarks } from "./summaries.js";
 import { Doubt } from "./timeline.js";
 import { countStored } from "./unread.js";
 import { mayBeUnknown } from "./unverified.js";
@@ -51,10 +52,13 @@ async function takeCount(r: State, t: Tracked, c: Cursor): Promise<void> {
   t.stale ||= t.unseen && r.listing.dialogs && hasPreviews(r);
   await takeMarks(r, t, read, floor);
   if (t.stale) return;
-  // An older cluster tells of a trim below what the device has by nothing but this.
-  const stored = await countStored(r, t, last);
-  if (stored !== undefined && stored !== num(c.unread) && !t.unackable) suspect(t);
   t.unread = num(c.unread);
+  t.unreadMentions = num(c.unread_mentions) || undefined;
+  t.nextMention = num(c.next_mention_seq_id) || undefined;
+  const stored = await countStored(r, t, last);
+  if (firstOf(t) > t.floor) Object.assign(t, stored); // the cluster has yet to trim
+  // An older cluster tells of a trim below what the device has by nothing but this.
+  if (stored && stored.unread !== t.unread && !t.unackable) suspect(t);
   t.counted = last;
   t.uncounted = false;
 }
@@ -88,6 +92,7 @@ export async function takeListed(r: State, c: Cursor): Promise<void> {
     t.overtaken = false;
   }
   t.listed = true;
+  outdateMarks(t);
   await takeCursor(r, t, c, had);
 }
 

@@ -1,15 +1,19 @@
 import { toBase64 } from "./encoding.js";
-import type { Engine, Handler, Status, Unsubscribe, Window } from "./engine.js";
+import type { Engine, Handler, Status, Unsubscribe, View, Window } from "./engine.js";
 import type { Interval } from "./intervals.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
+import { matches } from "./selections.js";
 import type { Dialer } from "./session.js";
+import { checkView } from "./shapes.js";
 import { checkContent, checkInterval, checkNames, checkOptions, checkSubmission, checkUpdate } from "./shapes.js";
 import type { Store } from "./store.js";
+import { reactionIn, tagsAttribute } from "./tags.js";
 import { silentAttribute } from "./timeline.js";
 import type { Config, DialogUpdate, Event, Kind, Operation, Priority, Stats, Timeline } from "./timeline.js";
-import { checkSeq } from "./validate.js";
+import { checkSeq, checkTags, checkText } from "./validate.js";
 import { totalsOf, type Totals } from "./views.js";
+import { isPendingIn } from "./window.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /** Options are what a Device is made of. */
@@ -34,6 +38,8 @@ export interface Content {
   attributes?: Record<string, string>;
   /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
   silent?: boolean;
+  /** See docs/tags.md. An edit without this keeps those of its message, if the device has it. An array replaces all. */
+  tags?: string[];
 }
 
 /** Submission is an operation as the app gives it. */
@@ -95,6 +101,22 @@ export class Device {
     return this.submit({ kind: "recall", timeline, target: seq });
   }
 
+  /** Gives a reaction to a message, by way of the outbox. Windows show it at once. The user counts once for a key. */
+  react(timeline: string, seq: number, key: string): Promise<string> {
+    return this.#react("react", timeline, seq, key);
+  }
+
+  /** Takes a reaction back, also one that another device of the user has given. */
+  unreact(timeline: string, seq: number, key: string): Promise<string> {
+    return this.#react("unreact", timeline, seq, key);
+  }
+
+  async #react(verb: string, timeline: string, seq: number, key: string): Promise<string> {
+    checkSeq("seq", seq);
+    checkText("key", key, 64);
+    return this.send(timeline, { tags: [`${verb}/${seq}/${key}`] });
+  }
+
   /** Removes the user from the participants, after the operations before it. The event "left" follows. */
   leave(timeline: string): Promise<string> {
     return this.submit({ kind: "leave", timeline });
@@ -116,7 +138,7 @@ export class Device {
     const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const payload = toBase64(given.payload ?? "");
-    const attributes = given.silent ? { [silentAttribute]: "", ...given.attributes } : given.attributes;
+    const attributes = attributesOf(given);
     await this.#engine.run("submit", { ...given, id, payload, attributes, clientTime: given.clientTime || now });
     return id;
   }
@@ -145,6 +167,11 @@ export class Device {
   /** Moves the user's read mark forward, but not beyond what is complete. */
   markRead(timeline: string, seq: number): Promise<void> {
     return this.#engine.run("markRead", timeline, seq);
+  }
+
+  /** Moves the user's read mark for a tag forward on all devices. The mark of the conversation stays. */
+  markTagRead(timeline: string, tag: string, seq: number): Promise<void> {
+    return this.#engine.run("markTagRead", timeline, tag, seq);
   }
 
   /** Moves the user's read mark back to before a message, on all devices. */
@@ -273,7 +300,19 @@ export class Device {
   window(timeline: string, last: number, count: number, observer: (window: Window) => void): Unsubscribe {
     checkSeq("last", last);
     checkSeq("count", count);
-    return this.#engine.observe({ of: "window", timeline, last, count }, observer);
+    return this.view(timeline, { last, count }, observer);
+  }
+
+  /** Is `window` for a thread, another tag, or the main line. */
+  view(timeline: string, view: View, observer: (window: Window) => void): Unsubscribe {
+    checkView(view);
+    const query = { ...view, of: "window", timeline, last: view.last ?? 0 } as const;
+    // A tab of an older version that holds the store answers with all messages, and without summaries.
+    const filtered = (w: Window) => ({
+      ...w, messages: w.messages.filter((m) => matches(query, m)),
+      pending: w.pending.filter((op) => isPendingIn(query, op)),
+    });
+    return this.#engine.observe(query, (w) => observer(w.summaries ? w : filtered(w)));
   }
 
   /**
@@ -295,4 +334,14 @@ export class Device {
   logout(): Promise<void> {
     return this.#engine.run("logout");
   }
+}
+
+function attributesOf({ kind, attributes, silent, tags }: Submission): Record<string, string> {
+  const distinct = [...new Set(tags)];
+  checkTags("tags", distinct);
+  const all: Record<string, string> = { ...attributes };
+  if (silent || reactionIn(distinct[0])) all[silentAttribute] ??= "";
+  if (tags) all[tagsAttribute] = distinct.join("\n");
+  if (tags?.length === 0 && kind !== "edit") delete all[tagsAttribute];
+  return all;
 }

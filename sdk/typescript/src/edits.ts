@@ -1,16 +1,22 @@
 import { num } from "./encoding.js";
 import type { State } from "./state.js";
 import { outboxKey } from "./store.js";
+import { tagsAttribute, tagsOf } from "./tags.js";
 import { silentAttribute, type ConditionalDraft, type Operation } from "./timeline.js";
 
 /** The reason of an edit whose message no longer has the expected revision. */
 export const conflict = "REVISION_CONFLICT";
 
-/** Returns an edit that keeps a silent message silent, with its condition unless overwritingEdits. */
+/** Returns an edit that keeps the silence and the tags of a message, with its condition unless overwritingEdits. */
 export async function prepareEdit(r: State, draft: ConditionalDraft): Promise<ConditionalDraft> {
   const edit = { ...draft };
   const m = await r.shown(r.timelines.get(edit.timeline)!, edit.target!);
   if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
+  // An edit before it in the outbox has newer tags. An empty attribute removes them.
+  const earlier = r.outbox.filter((op) =>
+    op.kind === "edit" && op.timeline === edit.timeline && op.target === edit.target && !op.reason);
+  edit.attributes = { [tagsAttribute]: (earlier.at(-1) ?? m)?.attributes?.[tagsAttribute] ?? "", ...edit.attributes };
+  if (tagsOf(edit).length === 0) delete edit.attributes[tagsAttribute];
   if (!r.config.overwritingEdits) edit.expectedRevision ??= await knownRevision(r, edit);
   return edit;
 }

@@ -1,5 +1,6 @@
 import type { Interval } from "./intervals.js";
 import type { ConditionalDraft, DialogUpdate, Draft, Operation, Priority, Stats, Timeline } from "./timeline.js";
+import type { Filter, Summary, TagCount } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
 /**
@@ -22,17 +23,31 @@ export interface Status {
   clockError: number;
 }
 
-/** Window is a part of a timeline without a gap. */
+/** View says which messages a window has. */
+export interface View extends Filter {
+  /** The SeqId at which it ends; by default the newest one. */
+  last?: number;
+  /** The most messages. Silent ones count only with a tag. */
+  count: number;
+}
+
+/** Window is a part of a timeline in which no message of its view is missing. */
 export interface Window {
   timeline: Timeline;
-  /** In the order of their SeqIds, without revision entries. */
+  /** In the order of their SeqIds, without revision entries and reactions. */
   messages: Message[];
-  /** The timeline's operations. None of them is in messages too. */
+  /** The timeline's operations, without the appends that the view leaves out. None of them is in messages too. */
   pending: Operation[];
   /** Older messages of the window are being fetched. */
   loading: boolean;
   /** There are more messages before the window. */
   older: boolean;
+  /** By SeqId, for the messages that have reactions or replies. It includes what the device has yet to send. */
+  summaries?: Record<number, Summary>;
+  /** Counts the view's tag in the whole timeline. */
+  tagged?: TagCount;
+  /** Either may be outdated until the cluster has answered. */
+  counting?: boolean;
 }
 
 /** Unsubscribe ends an observation. No call of the observer follows. */
@@ -50,6 +65,7 @@ export interface Commands {
   load(timeline: string, wanted: Interval): void;
   markRead(timeline: string, seq: number): void;
   markUnread(timeline: string, seq: number): void;
+  markTagRead(timeline: string, tag: string, seq: number): void;
   clear(timeline: string): void;
   hide(timeline: string): void;
   updateDialog(timeline: string, update: DialogUpdate): void;
@@ -66,7 +82,7 @@ export interface Commands {
 export type Query =
   | { of: "status" | "outbox" | "timelines" }
   | { of: "timelines"; totals: true }
-  | { of: "window"; timeline: string; last: number; count: number };
+  | { of: "window"; timeline: string; last: number; count: number; tag?: string; withoutReplies?: boolean };
 
 /** Results has the type of each query's result. */
 export interface Results {

@@ -14,7 +14,7 @@ import type { State, Tracked } from "./state.js";
 import type { ListCursorsResponse, Message, Problem } from "./wire.js";
 
 /** After so many milliseconds a device asks again whether the cluster has got dialogs. */
-const dialogsRetry = 60_000;
+export const dialogsRetry = 60_000;
 
 /** Reports whether a request has failed because the cluster has no dialogs. */
 export const lacksDialogs = (p?: Problem): boolean => p?.title === "UPGRADE_INCOMPLETE" || p?.status === 501;

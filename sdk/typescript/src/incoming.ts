@@ -9,6 +9,7 @@ import { echo, forgetSent, resendSent } from "./outbox.js";
 import { ended, isParticipation, placeJoined, readmit, setMissed, takeParticipation } from "./participation.js";
 import { mayMissRecalls, redactCopies } from "./recalls.js";
 import { recallAgain } from "./restore.js";
+import { changeGaps, noteTags } from "./selections.js";
 import { broadcast, frozen, isOwnRevision, suspect, withContent } from "./state.js";
 import type { Parked, State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
@@ -112,6 +113,7 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   t.digest = m.digest ?? "";
   r.put(t, m);
   count(r, t, m);
+  await noteTags(r, t, m);
   await echo(r, t, m);
   if (r.refersToConversation(m)) return derive(r, m);
   if (isOwnRevision(m)) return revise(r, t, m);
@@ -125,7 +127,8 @@ async function apply(r: State, t: Tracked, { message: m, derived }: Parked): Pro
   r.emit({ kind: "arrived", timeline: t.id, new: m });
 }
 
-function damaged(r: State, t: Tracked, seq: number): void {
+/** Follows an entry that does not fit its digest. */
+export function damaged(r: State, t: Tracked, seq: number): void {
   r.stats.differences++;
   r.emit({ kind: "damaged", timeline: t.id, to: seq });
   suspect(t);
@@ -191,6 +194,7 @@ export async function raiseFloor(r: State, t: Tracked, floor: number): Promise<v
   r.emit({ kind: "trimmed", timeline: t.id, from: t.floor, to: floor });
   const gone = span(1, floor - 1);
   r.drop(t, gone);
+  changeGaps(t, (s) => without(s.gaps, gone));
   t.floor = floor;
   t.wanted = without(t.wanted, gone);
   t.uncounted = t.overtaken = true;
@@ -225,7 +229,8 @@ export async function fill(r: State, t: Tracked, messages: Message[], previous?:
   for (const i of filled) r.emit({ kind: "loaded", timeline: t.id, from: i.first, to: i.last });
 }
 
-async function fitsBetween(r: State, t: Tracked, m: Message, previous?: string): Promise<boolean> {
+/** Reports whether an older entry fits the digests of its neighbours. */
+export async function fitsBetween(r: State, t: Tracked, m: Message, previous?: string): Promise<boolean> {
   const before = await r.get(t, seqOf(m) - 1);
   const after = await r.get(t, seqOf(m) + 1);
   if (before) previous = before.digest;

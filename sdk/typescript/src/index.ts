@@ -1,11 +1,12 @@
 export { Device, type Content, type Options, type Submission } from "./device.js";
 export { openShared, type SharedOptions } from "./tabs.js";
-export type { Phase, Status, Unsubscribe, Window } from "./engine.js";
+export type { Phase, Status, Unsubscribe, View, Window } from "./engine.js";
 export { DeviceError, SignedOut } from "./errors.js";
 export { setCryptography, type Cryptography } from "./platform.js";
-export { Priority, Doubt } from "./timeline.js";
+export { Priority, Doubt, lifetimeAttribute, lifetimeOf } from "./timeline.js";
 export type { Audience, Config, Event, EventKind, Kind, Operation, Role, State, Stats, Timeline } from "./timeline.js";
-export type { Dialog, DialogUpdate } from "./timeline.js";
+export type { Dialog, DialogUpdate, Summary, TagCount, TagMark } from "./timeline.js";
+export { mentionAll, mentionTag, reactionOf, tagsOf, threadOf, threadTag, type Reaction } from "./tags.js";
 export type { Interval } from "./intervals.js";
 export { badge, interleave, totalsOf, type Badge, type Folder, type Totals } from "./views.js";
 export { bytesOf, seqOf, textOf, toBase64, userOf } from "./encoding.js";

@@ -10,6 +10,9 @@ export type Intervals = readonly Interval[];
 /** Returns an interval. By default it has no end. */
 export const span = (first: number, last = Number.MAX_SAFE_INTEGER): Interval => ({ first, last });
 
+/** Returns the interval of one SeqId. */
+export const only = (seq: number): Interval => span(seq, seq);
+
 /** Returns the interval that has a SeqId. */
 export function find(s: Intervals, seq: number): Interval | undefined {
   for (let low = 0, high = s.length; low < high; ) {
@@ -56,4 +59,13 @@ export function within(s: Intervals, bounds: Interval): Intervals {
   return s
     .map((i) => span(Math.max(i.first, bounds.first), Math.min(i.last, bounds.last)))
     .filter((i) => i.first <= i.last);
+}
+
+/** Returns the first of the last n SeqIds up to last, or 1 if there are fewer. */
+export function back(s: Intervals, last: number, n: number): number {
+  for (const i of [...within(s, span(1, last))].reverse()) {
+    if (i.last + 1 - i.first >= n) return i.last + 1 - n;
+    n -= i.last + 1 - i.first;
+  }
+  return 1;
 }

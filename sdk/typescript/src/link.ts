@@ -6,7 +6,8 @@ export const defaultPause = 1000;
 
 /** One request of each kind is under way at a time, except those of the outbox. */
 export type RequestKind =
-  | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox";
+  | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
+  | "select";
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 
@@ -32,6 +33,9 @@ export class Link {
   ackAt?: number;
   /** Counts the changes of the user's grants. */
   grants = 0;
+  /** That of the welcome. If the cluster does not know tags yet, it is asked again at tagsAt. */
+  knowsTags = false;
+  tagsAt = longAgo;
 }
 
 /** Listing is what a connection knows of dialogs. */

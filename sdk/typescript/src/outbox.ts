@@ -2,11 +2,14 @@ import { awaitsAudience, outdate, participantsChanged, writes, wrote } from "./a
 import { contentHash } from "./digest.js";
 import { conflict, rebase } from "./edits.js";
 import { seqOf, sizeOf } from "./encoding.js";
+import { lacksDialogs } from "./fallback.js";
+import { clusterMillis, endOf } from "./lifetime.js";
 import { ask, mayPass, pauseOutbox } from "./link.js";
 import { isDone, setQuit } from "./restore.js";
 import { noteMute } from "./settings.js";
 import { withContent, type State, type Tracked } from "./state.js";
 import { outboxKey } from "./store.js";
+import { reactionOf, tagsOf } from "./tags.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
 import type { DeviceFrame, GatewayFrame, Message } from "./wire.js";
 
@@ -43,6 +46,10 @@ export function storeOperation(r: State, op: Operation): void {
 function setState(r: State, op: Operation, state: Operation["state"]): void {
   op.state = state;
   if (state === "sent") rebase(r, op);
+  if (state === "sent" && writes(op)) {
+    op.expiresMillis = endOf(r.timelines.get(op.timeline)!, clusterMillis(r));
+    if (!op.expiresMillis) delete op.expiresMillis;
+  }
   noteMute(r, op);
   storeOperation(r, op);
   r.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
@@ -144,6 +151,10 @@ export function sendOutbox(r: State): void {
       end(r, op, "UNSUPPORTED"); // an older gateway would end each connection
       continue;
     }
+    if (!r.link!.knowsTags && reactionOf(op)) {
+      end(r, op, "UNSUPPORTED"); // an older cluster would never count it
+      continue;
+    }
     if (awaitsAudience(op)) {
       if (t.left || t.refused || !r.gateway.modern) end(r, op, participantsChanged); // nobody would list them
       else blocked.add(t.id);
@@ -187,6 +198,7 @@ function requestOf(r: State, op: Operation): DeviceFrame {
 function answered(r: State, op: Operation, { append, revise, set_participants, problem: p }: GatewayFrame): void {
   if (op.state !== "sending") return; // its echo came first
   const seq = seqOf(append ?? revise);
+  const needsUpgrade = lacksDialogs(p) && tagsOf(op).length > 0; // that would hold up the outbox for too long
   if (set_participants) {
     setQuit(r, op.timeline, true);
     setState(r, op, "sent");
@@ -199,7 +211,7 @@ function answered(r: State, op: Operation, { append, revise, set_participants, p
     t.announced = Math.max(t.announced, seq);
     setState(r, op, "sent");
     forgetSent(r, t);
-  } else if (mayPass(p)) {
+  } else if (mayPass(p) && !needsUpgrade) {
     // Of the failures that name a time, only this one may have changed something.
     op.maybe ||= p?.retry_after_millis === undefined || p.title === "OUTCOME_UNKNOWN";
     pauseOutbox(r, p);

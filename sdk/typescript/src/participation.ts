@@ -11,9 +11,10 @@ import { mayMissRecalls, takeLacks } from "./recalls.js";
 import { unfollow } from "./requests.js";
 import { setQuit } from "./restore.js";
 import { jump } from "./skip.js";
-import { noAccess, noRefusals, type State, type Tracked } from "./state.js";
+import { noAccess, noRefusals, noViews, type State, type Tracked } from "./state.js";
 import { previewKey, timelineKey } from "./store.js";
 import { Doubt, type Role } from "./timeline.js";
+import { noTally } from "./unread.js";
 import { isTimeline } from "./validate.js";
 import { vanished } from "./verify.js";
 import type { Cursor, Message, Problem } from "./wire.js";
@@ -100,6 +101,7 @@ export function readmit(r: State, t: Tracked): void {
   if (t.dropped) t.floor = 1; // the cursor tells the floor
   t.dropped = undefined;
   t.left = undefined;
+  t.views = noViews();
   t.stale = true;
   t.unseen = true;
 }
@@ -128,7 +130,7 @@ export function settleLeft(r: State, t: Tracked): void {
   unpark(r, t);
   t.announced = t.complete;
   t.wanted = [];
-  t.unread = 0;
+  Object.assign(t, noTally);
   t.stale = false;
   for (const op of r.outbox) if (op.timeline === t.id && op.state === "sent") remove(r, op);
 }

@@ -9,7 +9,7 @@ const methods = {
   list_cursors: "TimelineService/ListCursors", signal: "SessionService/Signal",
   set_participants: "TimelineService/SetParticipants", list_participants: "TimelineService/ListParticipants",
   sync_dialogs: "TimelineService/SyncDialogs", update_dialogs: "TimelineService/UpdateDialogs",
-  list_dialogs: "TimelineService/ListDialogs",
+  list_dialogs: "TimelineService/ListDialogs", count_tags: "TimelineService/CountTags",
 } as const;
 
 /** Makes the call of a frame by the protocol Connect. Returns the answer as a frame, and the gateway's Date header. */

@@ -1,9 +1,9 @@
 import { num } from "./encoding.js";
 import { fill, raiseFloor, take, takeHistory } from "./incoming.js";
-import { span, union, without, type Intervals } from "./intervals.js";
+import { span, union, without, type Interval, type Intervals } from "./intervals.js";
 import { ask, failedFor, pause } from "./link.js";
 import { concludeRemoval } from "./participation.js";
-import { askedOf, frozen, longAgo, suspect, type State, type Tracked } from "./state.js";
+import { askedOf, firstOf, frozen, longAgo, suspect, type State, type Tracked } from "./state.js";
 import { Priority } from "./timeline.js";
 import type { SyncPosition, SyncResponse } from "./wire.js";
 
@@ -15,9 +15,14 @@ const inBackground = { quiet: 500, age: 5000 };
 // These bound the items of one request.
 const maxPulled = 256;
 const maxIntervals = 64;
-const pullMessages = 1000;
+export const pullMessages = 1000;
 
 const syncPriorities = ["SYNC_PRIORITY_LOW", "SYNC_PRIORITY_NORMAL", "SYNC_PRIORITY_HIGH"] as const;
+
+/** Asks for older entries. */
+export function want(t: Tracked, { first, last }: Interval): void {
+  t.wanted = union(t.wanted, span(Math.max(first, firstOf(t)), Math.min(last, t.complete)));
+}
 
 /** Returns what the app has asked for, and the store lacks. */
 export function history(t: Tracked): Intervals {

@@ -9,7 +9,7 @@ import { withContent, type State, type Tracked } from "./state.js";
 import type { Message } from "./wire.js";
 
 /** How many entries redactCopies reads at a time. */
-const copiesPage = 256;
+export const copiesPage = 256;
 
 /** Reports whether the device has a message or a preview of a timeline. */
 export const hasContent = (t: Tracked): boolean => t.intervals.length > 0 || !!t.newest;

@@ -1,29 +1,34 @@
 import { beginListing, relist, setForgotten } from "./dialogs.js";
 import { conflict, knownRevision, prepareEdit } from "./edits.js";
 import { compareText, num } from "./encoding.js";
-import type { Window } from "./engine.js";
+import type { View, Window } from "./engine.js";
 import { asDeviceError, DeviceError } from "./errors.js";
 import { takeNews } from "./incoming.js";
-import { span, union, type Interval } from "./intervals.js";
+import { span, type Interval } from "./intervals.js";
+import { clusterMillis, reviewLifetimes, setClockOffset } from "./lifetime.js";
 import { Link } from "./link.js";
 import { clear, markUnread } from "./marks.js";
 import { disconnect, enqueue, expire, operation, remove, requeue } from "./outbox.js";
 import { forget, settleLeft } from "./participation.js";
 import { maxPreviews, storePreview } from "./preview.js";
+import { want } from "./pull.js";
 import { dropUnreached } from "./recalls.js";
 import { request } from "./requests.js";
 import { diverged } from "./restore.js";
 import { addSalt } from "./salt.js";
+import { learnTags } from "./selections.js";
 import { endReminder, replaceMute, reviewMutes, settleDialog, unsentAfter } from "./settings.js";
 import { checkUpdate } from "./shapes.js";
 import { isFarBehind, skip } from "./skip.js";
 import { broadcast, longAgo, noAccess, State, track, type Output, type Tracked } from "./state.js";
 import { corrupt, messageKey, openAccount, scanRecords, timelineKey, type Store } from "./store.js";
+import { outdateMarks } from "./summaries.js";
+import { markTagRead } from "./tagmarks.js";
 import { newTimeline, optionalFields, Priority, type Config, type Draft, type Operation } from "./timeline.js";
 import type { ConditionalDraft, DialogUpdate, Stats, Timeline } from "./timeline.js";
 import { recount } from "./unread.js";
-import { check, checkConfig, checkDraft, checkSeq, checkTimeline } from "./validate.js";
-import { isMessage, windowOf } from "./window.js";
+import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
+import { isMessage, viewOf, windowOf } from "./window.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
 
 const blank = newTimeline("");
@@ -109,7 +114,30 @@ export class Replica {
   /** Returns what is stored of a window, and what has to be loaded for it if nobody has asked for that yet. */
   async window(id: string, last: number, count: number): Promise<[Window, Interval?]> {
     const t = this.#r.timelines.get(id) ?? track(newTimeline(id), newTimeline(id));
-    return this.#guarded(() => windowOf(this.#r, t, last, count));
+    const [window, page] = await this.#guarded(() => windowOf(this.#r, t, { last, count }));
+    return page ? [window, span(page.first, page.last)] : [window];
+  }
+
+  /** Returns what is stored of a view with its counts. If it lacks something, a step asks for that. */
+  async view(now: number, id: string, view: View): Promise<[Window, Output?]> {
+    const t = this.#r.timelines.get(id) ?? track(newTimeline(id), newTimeline(id));
+    const [window, wish] = await this.#guarded(() => viewOf(this.#r, t, view));
+    return [window, wish && (await this.#step(now, wish))];
+  }
+
+  /** Stores the cluster's clock minus the device's, in milliseconds. Messages expire by the corrected clock. */
+  setClockOffset(now: number, offset: number): Promise<Output> {
+    return this.#step(now, (r) => setClockOffset(r, offset));
+  }
+
+  /** Says how far `now` is ahead of the device's clock, because that was set back. */
+  clockWasSetBack(millis: number): void {
+    this.#r.setBack = millis;
+  }
+
+  /** Reports whether a tick has to come before anything is shown. */
+  mayHaveExpired(now: number): boolean {
+    return clusterMillis(this.#r, now) >= this.#r.expiryDue;
   }
 
   /** Does what has become due. */
@@ -138,6 +166,7 @@ export class Replica {
         t.revised = undefined;
         r.pending.add(t);
       }
+      learnTags(r, !!welcome.knows_tags);
       beginListing(r, !!welcome.knows_dialogs);
     });
   }
@@ -182,9 +211,7 @@ export class Replica {
   async load(now: number, id: string, { first, last }: Interval): Promise<Output> {
     checkSeq("first", first);
     checkSeq("last", last);
-    return this.#change(now, id, (t) => {
-      t.wanted = union(t.wanted, span(Math.max(first, t.floor), Math.min(last, t.complete)));
-    });
+    return this.#change(now, id, (t) => want(t, span(first, last)));
   }
 
   /** Moves the user's read mark forward, but not beyond complete. The cluster gets only the newest one. */
@@ -196,6 +223,13 @@ export class Replica {
       t.uncounted = true;
       endReminder(t);
     });
+  }
+
+  /** Moves the user's read mark for a tag forward on all devices, but not beyond complete. */
+  async markTagRead(now: number, id: string, tag: string, seq: number): Promise<Output> {
+    checkTags("tag", [tag]);
+    checkSeq("seq", seq);
+    return this.#step(now, (r) => markTagRead(r, id, tag, seq));
   }
 
   /** Moves the user's read mark back to before a message, on all devices. */
@@ -313,6 +347,7 @@ export class Replica {
       r.out = { frames: [], events: [], changed: [] };
       r.batch = { deletes: [], puts: new Map() };
       await input(r);
+      await reviewLifetimes(r);
       reviewMutes(r);
       for (const t of [...r.touched].sort((a, b) => compareText(a.id, b.id))) await settle(r, t);
       expire(r);
@@ -341,6 +376,7 @@ async function settle(r: State, t: Tracked): Promise<void> {
   if (!t.left && isFarBehind(r, t, t.announced)) await skip(r, t);
   await dropUnreached(r, t);
   storePreview(r, t);
+  if (t.floor !== t.saved?.floor) outdateMarks(t);
   await recount(r, t);
   if (t.left) settleLeft(r, t);
   t.stale &&= !r.isFeed(t.id);

@@ -9,9 +9,11 @@ import { sendOutbox } from "./outbox.js";
 import { hasPreviews } from "./preview.js";
 import { history, pull } from "./pull.js";
 import { mayList } from "./restore.js";
+import { askViews, hasTags, pullPages } from "./selections.js";
 import { mayUpdate, updateDialogs } from "./settings.js";
 import { mustProbe } from "./skip.js";
-import { broadcast, frozen, type State, type Tracked } from "./state.js";
+import { broadcast, frozen, hasCounts, type State, type Tracked } from "./state.js";
+import { sendTagMarks } from "./tagmarks.js";
 import { Doubt, Priority } from "./timeline.js";
 import { verify } from "./verify.js";
 import type { Follow } from "./wire.js";
@@ -22,8 +24,8 @@ const ackDelay = 200;
 /** Bounds the items of one request. */
 const maxSubscribes = 256;
 
-/** The last three needs take turns with requests of another kind. */
-type Need = RequestKind | "hide" | "update" | "ask hidden";
+/** The last four needs take turns with requests of another kind. */
+type Need = RequestKind | "hide" | "update" | "ask hidden" | "mark tags";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(r: State): Map<Need, Tracked[]> {
@@ -36,6 +38,7 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
       if (!needs.has(kind)) needs.set(kind, []);
       needs.get(kind)!.push(t);
     };
+    pullPages(r, t);
     const sure = t.doubt === Doubt.NoDoubt;
     add("verify", !sure);
     const probe = mustProbe(r, t);
@@ -55,6 +58,8 @@ function findNeeds(r: State): Map<Need, Tracked[]> {
     add("update", sure && !!t.unsent && mayUpdate(r, t));
     add("ask hidden", !r.listing.dialogs && !frozen(t) && !t.stale && mayBeHidden(t, hasPreviews(r)));
     add("audience", sure && needsAudience(r, t));
+    add("select", r.link!.knowsTags && !frozen(t) && (t.views.pages.length > 0 || hasCounts(t.views.wished)));
+    add("mark tags", r.link!.knowsTags && sure && !!t.unsentTags && !t.unsettable);
     if (!needed) r.pending.delete(t);
   }
   return needs;
@@ -80,7 +85,14 @@ export async function request(r: State): Promise<void> {
   ifDue("audience", (r, [t]) => askAudience(r, t!));
   ifDue("ack read", (r, timelines) => ack(r, "ack read", timelines));
   ifDue("ack read", (r, timelines) => ack(r, "hide", timelines), "hide");
-  if (r.now >= (l.outboxPausedUntil ?? r.now)) ifDue("ack read", updateDialogs, "update");
+  const mayWrite = r.now >= (l.outboxPausedUntil ?? r.now);
+  if (mayWrite) ifDue("ack read", updateDialogs, "update");
+  if (hasTags(r)) {
+    if (mayWrite) ifDue("ack read", (r, [t]) => sendTagMarks(r, t!), "mark tags");
+    ifDue("select", askViews);
+  } else if (needs.has("select") || needs.has("mark tags")) {
+    r.wakeAt(l.tagsAt);
+  }
   ifDue("count", (r, timelines) => askHidden(r, timelines.slice(0, maxCursors)), "ask hidden");
   ifDue("ack stored", (r, timelines) => isAckDue(r) && ack(r, "ack stored", timelines));
   if (l.live && !l.busy.has("count") && mayList(r)) list(r);

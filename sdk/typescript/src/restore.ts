@@ -3,10 +3,14 @@
 
 import { hasAudience } from "./audience.js";
 import { shortHash } from "./digest.js";
-import { num, seqOf, userOf } from "./encoding.js";
+import { millisOf, num, seqOf, userOf } from "./encoding.js";
 import { find, span } from "./intervals.js";
+import { endOf, hasPassed } from "./lifetime.js";
 import { end, enqueue, nextOrder, operation, remove, requeue, storeOperation, waits } from "./outbox.js";
+import { forgetViews } from "./selections.js";
 import type { State, Tracked } from "./state.js";
+import { keepMarks } from "./tagmarks.js";
+import { reactionOf, refersTo } from "./tags.js";
 import { Doubt, type ConditionalDraft, type Operation } from "./timeline.js";
 import type { Message, Problem } from "./wire.js";
 
@@ -17,7 +21,7 @@ export const diverged = "DIVERGED";
 export const maxRemembered = 256;
 
 /** Lost is an operation that repeats something. */
-export type Lost = ConditionalDraft & Partial<Pick<Operation, "maybe" | "restored" | "reason">>;
+export type Lost = ConditionalDraft & Partial<Pick<Operation, "maybe" | "restored" | "reason" | "expiresMillis">>;
 
 const except = (names: string[] = [], name: string) => names.filter((other) => other !== name);
 const remember = (names: string[] | undefined, name: string) => [...except(names, name), name].slice(-maxRemembered);
@@ -48,6 +52,11 @@ class Loss {
     const { r, t, equal } = this;
     const seq = seqOf(m);
     const entry = this.#entries.get(seqOf(m.revision));
+    const reaction = isUsers(r, m) && reactionOf(m);
+    if (reaction) {
+      // The last one decides, from whichever device.
+      this.writes = this.writes.filter((w) => refersTo(w) !== reaction.target || reactionOf(w)?.key !== reaction.key);
+    }
     if (seq <= equal && seqOf(m.revision) <= equal) return;
     if (m.revision?.redacted) {
       if (!isUsers(r, m) && !isUsers(r, entry)) return; // the user had no part in it
@@ -57,7 +66,8 @@ class Loss {
     }
     // The cluster had acknowledged it. It gets the newest content.
     const { type, payload, attributes } = m;
-    const write = { timeline: t.id, type, payload, attributes, maybe: true, restored: hasAudience(t) };
+    const expiresMillis = endOf(t, millisOf(m.server_time));
+    const write = { timeline: t.id, type, payload, attributes, maybe: true, restored: hasAudience(t), expiresMillis };
     if (seq > equal && m.sender === r.reader) {
       this.writes.push({ ...write, kind: "append", id: m.message_id!, clientTime: m.client_time });
     } else if (seq <= equal && entry?.sender === r.reader) {
@@ -108,7 +118,8 @@ export async function lostOperations(r: State, t: Tracked, equal: number, first:
   for (const op of r.outbox) {
     if (op.timeline === t.id && op.target > 0 && op.state !== "sending" && op.state !== "sent") await loss.adapt(op);
   }
-  return [...loss.recalls, ...loss.writes];
+  for (const op of loss.writes) if (refersTo(op) > equal) op.reason = diverged;
+  return [...loss.recalls, ...loss.writes.filter((op) => !hasPassed(r, op.expiresMillis))];
 }
 
 /** Returns a recall that repeats a lost redaction. Each device and history has its own id for it. */
@@ -124,6 +135,22 @@ export function rewindOutbox(r: State, t: Tracked, equal: number): void {
     if (op.state === "sent") remove(r, op);
     else if (op.target > equal) end(r, op, diverged);
   }
+  rewindTags(r, t, equal);
+}
+
+/**
+ * Follows a comparison that vouches only for the entries up to equal. A later SeqId may be another message's now, so no
+ * reply, reaction or mark may name one.
+ */
+export function rewindTags(r: State, t: Tracked, equal: number): void {
+  for (const op of r.outbox) {
+    if (op.timeline !== t.id || op.state === "sending" || op.reason === diverged) continue;
+    if (refersTo(op) > equal) end(r, op, diverged);
+  }
+  keepMarks(t, (mark) => mark.read <= equal);
+  t.expired = t.expiredMillis = undefined;
+  forgetViews(t);
+  r.dropSummaries(t, span(1));
 }
 
 /** Queues lost operations before all that waits in their timeline. With a reason, they wait for retry. */
@@ -133,6 +160,7 @@ export function repeat(r: State, t: Tracked, lost: Lost[], reason = ""): void {
     if (operation(r, t.id, given.id)) continue;
     const op = enqueue(r, given);
     op.maybe = !!given.maybe;
+    if (given.expiresMillis) op.expiresMillis = given.expiresMillis;
     if (given.restored) op.restored = true;
     if (given.reason || reason) end(r, op, given.reason || reason);
     else requeue(r, op);

@@ -8,7 +8,7 @@ import { checkPlatform } from "./platform.js";
 import { Replica } from "./replica.js";
 import { eventForApp, withoutSalt } from "./salt.js";
 import type { Session } from "./session.js";
-import type { Output } from "./state.js";
+import { firstOf, type Output } from "./state.js";
 import { wipe } from "./store.js";
 import { newTimeline, type Timeline } from "./timeline.js";
 import { totalsOf } from "./views.js";
@@ -69,7 +69,7 @@ export class Runtime implements Engine {
         this.#inbound = undefined;
         this.#start((r, now) => r.disconnected(now));
       },
-      statusChanged: () => this.#notify((query) => query.of === "status"),
+      statusChanged: () => this.#statusChanged(),
     });
     this.#start((r, now) => r.tick(now));
   }
@@ -86,6 +86,7 @@ export class Runtime implements Engine {
     load: (timeline, wanted) => this.#step((r, now) => r.load(now, timeline, wanted)),
     markRead: (timeline, seq) => this.#step((r, now) => r.markRead(now, timeline, seq)),
     markUnread: (timeline, seq) => this.#step((r, now) => r.markUnread(now, timeline, seq)),
+    markTagRead: (timeline, tag, seq) => this.#step((r, now) => r.markTagRead(now, timeline, tag, seq)),
     clear: (timeline) => this.#step((r, now) => r.clear(now, timeline)),
     hide: (timeline) => this.#step((r, now) => r.hide(now, timeline)),
     updateDialog: (timeline, update) => this.#step((r, now) => r.updateDialog(now, timeline, update)),
@@ -95,7 +96,7 @@ export class Runtime implements Engine {
     setOnline: async (online) => this.#connection.setOnline(online),
     stats: async () => this.#replica.stats(),
     messages: (timeline, within) =>
-      this.#inTurn(() => this.#replica.messages(timeline, within))
+      this.#look(() => this.#replica.messages(timeline, within))
         .then((entries) => entries.filter((m) => this.#replica.isMessage(m)).map(withoutSalt)),
     logout: () => this.close().then(() => wipe(this.options.store)),
   };
@@ -120,6 +121,21 @@ export class Runtime implements Engine {
     return this.#inTurn(async () => this.#fail(closed())).catch(inStatus);
   }
 
+  #statusChanged(): void {
+    this.#notify((query) => query.of === "status");
+    if (!this.#session) return; // nothing was measured, and the connection may still be in its constructor
+    const { clockOffset, clockError } = this.#connection.status;
+    if (clockError > 0) this.#start((r, now) => r.setClockOffset(now, clockOffset));
+  }
+
+  /** Runs a query without what has expired. The timer for that may be late. */
+  #look<T>(query: () => Promise<T>): Promise<T> {
+    return this.#inTurn(async () => {
+      if (this.#replica.mayHaveExpired(this.#now())) this.#passOn(await this.#replica.tick(this.#now()));
+      return query();
+    });
+  }
+
   #fail(error: DeviceError): void {
     this.#failed ??= error;
     clearTimeout(this.#timer);
@@ -129,6 +145,7 @@ export class Runtime implements Engine {
   /** Returns the wall clock, but never goes back: a timer would then wait as long as the clock was set back. */
   #now(): number {
     this.#setBack = Math.max(this.#setBack, this.#lastNow - Date.now());
+    this.#replica.clockWasSetBack(this.#setBack);
     return (this.#lastNow = Date.now() + this.#setBack);
   }
 
@@ -191,7 +208,7 @@ export class Runtime implements Engine {
       queueMicrotask(() => this.#observations.has(o) && o.observer(result() as never));
     // The status does not wait for the store, and is told after a failure too.
     if (o.query.of === "status") return tell(() => ((o.due = false), this.#connection.status));
-    this.#inTurn(async () => {
+    this.#look(async () => {
       o.due = false;
       const result = this.#observations.has(o) && (await this.#evaluate(o.query));
       tell(() => result);
@@ -203,8 +220,8 @@ export class Runtime implements Engine {
     if (query.of === "outbox") return r.outbox().map(withoutSalt);
     if ("totals" in query) return totalsOf(r.timelines());
     if (query.of !== "window") return r.timelines().filter((t) => !t.hidden && !r.isFeed(t.id)).map(timelineForApp);
-    const [window, wanted] = await r.window(query.timeline, query.last, query.count);
-    if (wanted) this.#passOn(await r.load(this.#now(), query.timeline, wanted));
+    const [window, output] = await r.view(this.#now(), query.timeline, query);
+    if (output) this.#passOn(output);
     const { timeline, messages, pending } = window;
     return {
       ...window, timeline: timelineForApp(timeline), messages: messages.map(withoutSalt),
@@ -222,9 +239,9 @@ export class Runtime implements Engine {
   }
 
   async #consumeBatch(id: string, handle: Handler): Promise<void> {
-    const [from, to, entries] = await this.#inTurn(async () => {
+    const [from, to, entries] = await this.#look(async () => {
       const t = this.#replica.timeline(id) ?? newTimeline(id); // it may be forgotten
-      const to = Math.min(Math.max(t.consumed, t.floor - 1) + consumerBatch, t.complete);
+      const to = Math.min(Math.max(t.consumed, firstOf(t) - 1) + consumerBatch, t.complete);
       return [t.consumed, to, await this.#replica.messages(id, span(t.consumed + 1, to))] as const;
     });
     for (const entry of entries) {

@@ -5,7 +5,7 @@ import { compareText, toBase64 } from "./encoding.js";
 import { fallBack, lacksDialogs } from "./fallback.js";
 import { ask, mayPass, pauseOutbox } from "./link.js";
 import { hasUnsentMarks } from "./marks.js";
-import { askedOf, type State, type Tracked } from "./state.js";
+import { askedOf, firstOf, type State, type Tracked } from "./state.js";
 import type { Dialog, DialogUpdate, Operation } from "./timeline.js";
 import { check, checkText } from "./validate.js";
 import type * as wire from "./wire.js";
@@ -140,7 +140,7 @@ export function settleDialog(r: State, t: Tracked): void {
   const shown = pruned(attributes);
   if (JSON.stringify(shown) !== JSON.stringify(t.dialogAttributes)) t.dialogAttributes = shown;
   t.listed ||= r.isSynced(t) && !t.left;
-  t.hidden = (Math.max(t.hiddenAt ?? 0, hiddenBefore) >= t.floor && !t.newest && t.unread === 0) || undefined;
+  t.hidden = (Math.max(t.hiddenAt ?? 0, hiddenBefore) >= firstOf(t) && !t.newest && t.unread === 0) || undefined;
 }
 
 function requestOf(timeline: string, u: DialogUpdate): wire.DialogUpdate {

@@ -2,10 +2,12 @@
 // `expected_revision` would overwrite another edit, so it refuses what it does not know.
 
 import type { Content, Submission } from "./device.js";
+import type { View } from "./engine.js";
 import type { Interval } from "./intervals.js";
 import type { SharedOptions } from "./tabs.js";
+import { reactionIn } from "./tags.js";
 import type { DialogUpdate } from "./timeline.js";
-import { check } from "./validate.js";
+import { check, checkSeq, checkTags } from "./validate.js";
 
 /** Rule is what a value must be, in words and as a test. */
 type Rule = [what: string, holds: (value: unknown) => boolean];
@@ -28,6 +30,7 @@ const content: Shape<Content> = {
   payload: ["a string or a Uint8Array", (value) => isText(value) || isA("Uint8Array", value)],
   attributes: ["a plain object of strings", (value) => isA("Object", value) && Object.values(value!).every(isText)],
   silent: flag,
+  tags: ["an array of strings", (value) => Array.isArray(value) && value.every(isText)],
 };
 
 const submission: Shape<Submission> = {
@@ -37,6 +40,8 @@ const submission: Shape<Submission> = {
 const update: Shape<DialogUpdate> = {
   muted: flag, mutedUntilMillis: amount, pinned: flag, markedUnread: flag, attributes: content.attributes,
 };
+
+const view: Shape<View> = { tag: text, withoutReplies: flag, last: amount, count: amount };
 
 const interval: Shape<Interval> = { first: amount, last: amount };
 
@@ -71,6 +76,17 @@ export function checkSubmission(given: Submission): void {
 /** Throws unless it is an update of a dialog, with the fields that are required. */
 export function checkUpdate(given: DialogUpdate, required?: string[]): void {
   checkShape("the update", given, update, required);
+}
+
+/** Throws unless it is a view. */
+export function checkView(given: View): void {
+  checkShape("the view", given, view, ["count"]);
+  checkSeq("last", given.last ?? 0);
+  checkSeq("count", given.count);
+  if (!given.tag) return;
+  checkTags("tag", [given.tag]);
+  const fits = !reactionIn(given.tag) && !given.withoutReplies;
+  check(fits, "tag", "must not be that of a reaction, or go with withoutReplies");
 }
 
 /** Throws unless it is an interval. */

@@ -4,6 +4,7 @@ import { forgetSent } from "./outbox.js";
 import { setMissed } from "./participation.js";
 import { dropPreview } from "./preview.js";
 import { unfollow } from "./requests.js";
+import { forgetViews } from "./selections.js";
 import { frozen, type State, type Tracked } from "./state.js";
 import { Priority } from "./timeline.js";
 
@@ -32,6 +33,7 @@ export async function skip(r: State, t: Tracked): Promise<void> {
     setMissed(r, true);
   } else {
     r.drop(t, span(1)); // what is skipped may have edited or recalled any of it
+    forgetViews(t);
     t.stale ||= t.counted < t.announced;
     if (t.previewed < t.announced) dropPreview(t);
   }

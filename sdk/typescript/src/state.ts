@@ -2,9 +2,10 @@ import { initialDigest } from "./digest.js";
 import { num, seqOf } from "./encoding.js";
 import { find, span, union, within, without, type Interval, type Intervals } from "./intervals.js";
 import type { Link, Listing } from "./link.js";
+import { summaryKey } from "./store.js";
 import { accountKey, corrupt, messageKey, scanRecords, type Account, type Batch, type Store } from "./store.js";
-import { Doubt, hasDialogs, newTimeline } from "./timeline.js";
-import type { Config, Event, Operation, Stats, Timeline } from "./timeline.js";
+import { Doubt, hasDialogs, lifetimeOf, newTimeline } from "./timeline.js";
+import type { Config, Event, Filter, Operation, Stats, Timeline } from "./timeline.js";
 import type { DeviceFrame, Message } from "./wire.js";
 
 /** Output is the result of a step. The store has all that it tells of. */
@@ -52,7 +53,54 @@ export interface Tracked extends Timeline, Access {
   between?: Interval;
   /** A restore may have undone the user's removal, and the app has not been told. */
   returned: boolean;
+  /** When the next entry expires. The inbox has no copy of an entry before the SeqId copiesFrom. */
+  expiryDue: number;
+  copiesFrom: number;
+  views: Viewing;
 }
+
+/** PageWish asks for as many messages as its interval has SeqIds, back from the last of those. */
+export type PageWish = Filter & Interval;
+
+/** Counts names some counts of a timeline. replies stands for the part of summaries that read marks change. */
+export interface Counts {
+  summaries: Intervals;
+  replies: Intervals;
+  tags: Set<string>;
+}
+
+export const countsOf = (summaries: Intervals = [], tags?: string[]): Counts =>
+  ({ summaries, replies: summaries, tags: new Set(tags) });
+
+export const hasCounts = (c: Counts): boolean => c.summaries.length + c.tags.size > 0;
+
+/** Viewing is what a timeline keeps in memory for its views. */
+interface Viewing {
+  pages: PageWish[];
+  /** The SeqIds of the page in flight that no revision has overtaken. */
+  unrevised: Intervals;
+  /** The counts that nothing has changed since the cluster gave them, and the same for the request in flight. */
+  fresh: Counts;
+  asking: Counts;
+  /** Those that views lack. They are asked for at countAt or later. */
+  wished: Counts;
+  countAt: number;
+  /** The SeqId of the user's last reaction. Older counts would undo it. */
+  reacted: number;
+  /**
+   * The marks that the cluster has answered. It stores none that passes no message, so an app that marks after each
+   * change of a window would otherwise never come to rest.
+   */
+  sentMarks: Map<string, number>;
+}
+
+export const noViews = (): Viewing => ({
+  pages: [], unrevised: [], fresh: countsOf(), asking: countsOf(), wished: countsOf(), countAt: 0, reacted: 0,
+  sentMarks: new Map(),
+});
+
+/** Returns the first SeqId that the app may see. */
+export const firstOf = (t: Timeline): number => Math.max(t.floor, (t.expired ?? 0) + 1);
 
 /** Access holds for one connection and one participation. */
 interface Access {
@@ -98,6 +146,7 @@ export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, parked: new Map(), holeSince: longAgo, lastPush: longAgo, wanted: [], revised: undefined, uncounted: false,
     overtaken: false, unseen: false, previewed: 0, turn: 0, writing: 0, returned: false, ...noAccess,
+    expiryDue: 0, copiesFrom: 0, views: noViews(),
   });
 }
 
@@ -141,6 +190,10 @@ export class State {
   mutesDue = 0;
   /** The device is connected, and has synced its dialogs. */
   hearsOfMutes = false;
+  /** When an entry or an operation may expire, by the cluster's clock. */
+  expiryDue = 0;
+  /** How far the time of a step is ahead of the device's clock. */
+  setBack = 0;
   readonly settings: string;
   readonly inbox: string;
   readonly deviceInbox: string;
@@ -262,7 +315,16 @@ export class State {
     const kept = isOwnRevision(m) || this.refersToConversation(m) ? withContent(m, {}) : m;
     this.written.get(t.id)!.set(seq, kept);
     this.#offerPreview(t, kept);
+    if (kept === m) this.#noteCopy(m);
     t.intervals = union(t.intervals, span(seq, seq));
+  }
+
+  /** Follows an entry that may be stored with the content of a source. */
+  #noteCopy(m: Message): void {
+    const source = this.timelines.get(m.source?.timeline ?? "");
+    if (!source || m.source?.gone) return;
+    source.copiesFrom = Math.min(source.copiesFrom, seqOf(m));
+    if (lifetimeOf(source)) this.change(source.id);
   }
 
   /** Makes a message the preview if it is newer, or a newer revision. */
@@ -277,10 +339,18 @@ export class State {
     return !!m.source && this.isConversation(m.source.timeline ?? "");
   }
 
+  dropSummaries(t: Tracked, gone: Interval): void {
+    const [first, last] = [summaryKey(t.id, gone.first), summaryKey(t.id, gone.last)];
+    for (const key of this.batch.puts.keys()) if (first <= key && key <= last) this.batch.puts.delete(key);
+    this.batch.deletes.push([first, last]);
+    t.views.fresh.summaries = without(t.views.fresh.summaries, gone);
+  }
+
   /** Removes stored entries. */
   drop(t: Tracked, gone: Interval): void {
     if (within(t.intervals, gone).length === 0) return;
     t.intervals = without(t.intervals, gone);
+    this.dropSummaries(t, gone);
     this.batch.deletes.push([messageKey(t.id, gone.first), messageKey(t.id, gone.last)]);
     const written = this.written.get(t.id);
     written?.forEach((_, seq) => find(t.intervals, seq) || written.delete(seq));

@@ -22,6 +22,7 @@ export type Migration = (store: Store, batch: Batch) => void | Promise<void>;
 export const accountKey = "a";
 export const timelineKey = (id: string): string => "t" + id;
 export const messageKey = (timeline: string, seq: number): string => `m${timeline}\x01${hex(seq)}`;
+export const summaryKey = (timeline: string, seq: number): string => `s${timeline}\x01${hex(seq)}`;
 export const previewKey = (id: string): string => "p" + id;
 export const outboxKey = (order: number): string => "o" + hex(order);
 
@@ -68,6 +69,10 @@ export interface Account {
   forgotten?: string[];
   /** When a sync last followed the inbox's cursor. */
   inboxMillis?: number;
+  /** The last gateway knew tags. */
+  mentions?: boolean;
+  /** The cluster's clock minus the device's. */
+  offsetMillis?: number;
 }
 
 /** Reads the account, or creates it. Each migration is one transaction with its number. */

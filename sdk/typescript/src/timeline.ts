@@ -137,6 +137,68 @@ export interface Timeline {
   leftAt?: number;
   /** The server time after which a restore may have lost entries, until they are compared. */
   lostAfterMillis?: number;
+  /** How many of the unread messages mention the user, and the oldest of them. Both are absent if none does. */
+  unreadMentions?: number;
+  nextMention?: number;
+  /** The read marks of tags that the cluster has yet to learn. */
+  unsentTags?: TagMark[];
+  selections?: Selection[];
+  /** The last entry that the device has dropped for its lifetime, and its server time. */
+  expired?: number;
+  expiredMillis?: number;
+}
+
+/** The key of the attribute of a timeline that makes its messages disappear. Its value is a number of seconds. */
+export const lifetimeAttribute = "tidemark.lifetime";
+
+const maxLifetimeSeconds = 100 * 365 * 86_400;
+
+/** Returns after how many milliseconds the messages of a timeline disappear, or 0 if they stay. */
+export function lifetimeOf(t: Pick<Timeline, "attributes">): number {
+  const seconds = t.attributes?.[lifetimeAttribute] ?? "";
+  return /^[1-9]\d*$/.test(seconds) && Number(seconds) <= maxLifetimeSeconds ? 1000 * Number(seconds) : 0;
+}
+
+/** Filter says which messages a view has. None has reactions. */
+export interface Filter {
+  /** Selects the messages with it, such as the replies of `threadTag`. */
+  tag?: string;
+  /** Leaves out the messages that are in a thread. It does not go with a tag. */
+  withoutReplies?: boolean;
+}
+
+/** Selection is what a device remembers of the views with one filter. Apps do not need it. */
+export interface Selection extends Filter {
+  /** SeqIds that such a view leaves out. */
+  gaps: Intervals;
+  /** What the cluster has last said of the tag. */
+  count?: TagCount;
+  fetchedMillis: number;
+}
+
+/** TagMark says that the user has read the messages with a tag up to a SeqId. */
+export interface TagMark {
+  tag: string;
+  read: number;
+}
+
+/** TagCount counts the messages with one tag that the user can see. */
+export interface TagCount {
+  count: number;
+  /** The newest of them, or 0. */
+  last: number;
+  /** The user's read mark for the tag. */
+  read: number;
+  /** Those after the mark that are neither silent nor the user's own, and the oldest of these, or 0. */
+  unread: number;
+  firstUnread: number;
+}
+
+/** Summary is what later messages say of one message. */
+export interface Summary {
+  /** How many users have given each reaction, and whether the user is one of them. */
+  reactions: { key: string; count: number; own: boolean }[];
+  replies: TagCount;
 }
 
 /** DialogUpdate changes the user's settings in a conversation. A field that is absent changes nothing. */
@@ -186,6 +248,7 @@ export const optionalFields = [
   "newest", "attributes", "role", "left", "joinedMillis", "hidden", "hiddenAt", "rewound", "cleared", "hiding",
   "audience", "clearedTo", "recalled", "unreached", "dropped", "leftAt", "lostAfterMillis",
   "muted", "mutedUntilMillis", "pinned", "markedUnread", "dialogAttributes", "dialog", "unsent",
+  "unreadMentions", "nextMention", "unsentTags", "selections", "expired", "expiredMillis",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -257,6 +320,8 @@ export interface Operation {
    * have been compared after one.
    */
   restored?: boolean;
+  /** When content that the cluster has once taken expires and leaves the outbox. */
+  expiresMillis?: number;
 }
 
 /** Draft is the part of an operation that the app decides. */
@@ -296,6 +361,8 @@ export type Event =
   | { kind: "left"; timeline: string }
   /** These entries do not arrive, by maxBehind. A window fetches them. */
   | { kind: "skipped"; timeline: string; from: number; to: number }
+  /** The lifetime of these entries has ended by the device's clock, and they are dropped. */
+  | { kind: "expired"; timeline: string; from: number; to: number }
   /** A frame that is never stored: a signal, a receipt or a presence. */
   | { kind: "news"; frame: GatewayFrame };
 

@@ -2,8 +2,10 @@
 // count its store again, or ask the cluster if the store lacks some of what is unread. The inbox has no count.
 
 import { seqOf, userOf } from "./encoding.js";
-import { covers, span } from "./intervals.js";
-import { isAloud, type State, type Tracked } from "./state.js";
+import { find, span } from "./intervals.js";
+import { selection } from "./selections.js";
+import { firstOf, isAloud, type State, type Tracked } from "./state.js";
+import { mentions } from "./tags.js";
 import type { Message } from "./wire.js";
 
 function isUnread(r: State, t: Tracked, m: Message): boolean {
@@ -11,34 +13,61 @@ function isUnread(r: State, t: Tracked, m: Message): boolean {
   return counts && seqOf(m) > t.read && userOf(m.sender) !== r.config.user;
 }
 
+/** Tally is what is unread in a timeline. */
+type Tally = Pick<Tracked, "unread" | "unreadMentions" | "nextMention">;
+
+export const noTally: Readonly<Tally> = { unread: 0, unreadMentions: undefined, nextMention: undefined };
+
+function add(r: State, t: Tracked, to: Tally, m: Message): void {
+  if (!isUnread(r, t, m)) return;
+  to.unread++;
+  if (!mentions(m, r.config.user)) return;
+  to.unreadMentions = (to.unreadMentions ?? 0) + 1;
+  to.nextMention ??= seqOf(m);
+}
+
+/** Reports whether an entry revises a message that was an unread mention, or is one now. */
+function mayChangeMentions(r: State, t: Tracked, { revises, attributes }: Message): boolean {
+  return seqOf(revises) > t.read && (!!t.unreadMentions || mentions({ attributes }, r.config.user));
+}
+
 /** Counts the entry at complete. */
 export function count(r: State, t: Tracked, m: Message): void {
   const seq = seqOf(m);
   if (seq <= t.counted || r.isFeed(t.id)) return;
-  if (seq !== t.counted + 1 || m.revises?.redacted) {
+  if (seq !== t.counted + 1 || m.revises?.redacted || mayChangeMentions(r, t, m)) {
     t.uncounted = true;
     return;
   }
-  if (isUnread(r, t, m)) t.unread++;
+  add(r, t, t, m);
   t.counted = seq;
 }
 
 /** Counts from the store, if that has all that may be unread up to a SeqId. */
-export async function countStored(r: State, t: Tracked, upTo: number): Promise<number | undefined> {
-  const candidates = span(Math.max(t.read + 1, t.floor), upTo);
-  if (!covers(t.intervals, candidates)) return undefined;
-  return (await r.read(t, candidates)).filter((m) => isUnread(r, t, m)).length;
+export async function countStored(r: State, t: Tracked, upTo: number): Promise<Tally | undefined> {
+  const first = Math.max(t.read + 1, firstOf(t));
+  // Views leave out the reactions after the newest message.
+  const last = t.selections && t.newest && upTo === t.complete ? Math.min(upTo, seqOf(t.newest)) : upTo;
+  const reactions = selection(t, {}).gaps;
+  for (let next = first; next <= last; ) {
+    const known = find(t.intervals, next) ?? find(reactions, next);
+    if (!known) return undefined;
+    next = known.last + 1;
+  }
+  const tally = { ...noTally };
+  for (const m of await r.read(t, span(first, last))) add(r, t, tally, m);
+  return tally;
 }
 
 /** Counts again, if the step has made that necessary. */
 export async function recount(r: State, t: Tracked): Promise<void> {
   if (!t.uncounted || r.isFeed(t.id)) return;
   const upTo = Math.max(t.complete, t.counted);
-  const unread = await countStored(r, t, upTo);
-  if (unread === undefined) {
+  const tally = await countStored(r, t, upTo);
+  if (!tally) {
     t.stale = true;
   } else {
-    t.unread = unread;
+    Object.assign(t, tally);
     t.counted = upTo;
   }
   t.uncounted = false;

@@ -2,7 +2,8 @@
 
 import { sizeOf, utf8 } from "./encoding.js";
 import { DeviceError } from "./errors.js";
-import type { Config, ConditionalDraft } from "./timeline.js";
+import { brokenRule, reactionOf, splitTags } from "./tags.js";
+import { silentAttribute, type Config, type ConditionalDraft } from "./timeline.js";
 
 /** Throws unless a rule is kept. */
 export function check(kept: boolean, field: string, rule: string): void {
@@ -50,6 +51,9 @@ export function checkDraft(draft: ConditionalDraft): void {
   const texts = Object.entries(attributes ?? {}).flat();
   for (const text of [...texts, texts.join("")]) checkText("attributes", text, 4 << 10);
   check(attributes?.[""] === undefined, "attributes", "must not have an empty key");
+  checkTags("tags", splitTags(attributes));
+  const silent = kind === "append" && attributes?.[silentAttribute] !== undefined;
+  check(silent || !reactionOf(draft), "tags", "has a reaction, which must be a silent append");
   const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
   check(!clientTime || (time.test(clientTime) && !isNaN(Date.parse(clientTime))), "client_time", "must be in RFC 3339");
   checkSeq("target", target);
@@ -59,4 +63,10 @@ export function checkDraft(draft: ConditionalDraft): void {
   if (expectedRevision === undefined) return;
   check(revises, "expectedRevision", "goes with an edit or a recall only");
   checkSeq("expectedRevision", expectedRevision);
+}
+
+/** Throws unless a message could have these tags. */
+export function checkTags(field: string, tags: string[]): void {
+  const rule = brokenRule(tags);
+  check(!rule, field, rule ?? "");
 }

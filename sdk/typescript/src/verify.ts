@@ -5,7 +5,7 @@ import { find, span, union, within, without } from "./intervals.js";
 import { ask, failedFor } from "./link.js";
 import { concludeRemoval, depart } from "./participation.js";
 import { dropPreview } from "./preview.js";
-import { lostOperations, repeat, restoreFloor, rewindOutbox } from "./restore.js";
+import { lostOperations, repeat, restoreFloor, rewindOutbox, rewindTags } from "./restore.js";
 import type { State, Tracked } from "./state.js";
 import { Doubt } from "./timeline.js";
 import { doubtByInbox, keepUnverified } from "./unverified.js";
@@ -23,6 +23,8 @@ async function pointsOf(r: State, t: Tracked): Promise<VerifyPoint[]> {
   const digests = new Map<number, string | undefined>([[t.complete + 1, await initialDigest(t.id)]]);
   // After a clear or a trim it may be all that is left to compare.
   if (t.complete > 0 && t.digest) digests.set(t.complete, t.digest);
+  const highest = t.intervals.at(-1)?.last; // a view may have left out all after it
+  if (highest) digests.set(highest, (await r.get(t, highest))!.digest);
   const lowest = t.intervals[0]?.first ?? Infinity;
   for (let back = 0, seq = t.complete + 1; seq > lowest; back = Math.max(1, 2 * back)) {
     seq = Math.max(t.complete - back, lowest);
@@ -85,6 +87,7 @@ async function verified(r: State, t: Tracked, answer: VerifyResponse | undefined
   if (absent) await notFound(r, t, had);
   else if (answer) await compare(r, t, answer, had);
   else await raiseFloor(r, t, t.complete + 2);
+  if (t.doubt === Doubt.Restored) rewindTags(r, t, num(answer?.equal_to_seq_id));
   t.doubt = Doubt.NoDoubt;
   t.lostAfterMillis = undefined;
   await drain(r, t);
@@ -101,7 +104,9 @@ async function compare(r: State, t: Tracked, answer: VerifyResponse, had: number
   if (differs(t, answer)) {
     // What the device never had before its newest interval is not fetched now either.
     const newest = find(t.intervals, t.complete);
-    const to = Math.min(Math.max(equal, newest ? newest.first - 1 : t.complete), last);
+    let begin = newest ? newest.first - 1 : t.complete;
+    if (t.selections && equal > 0) begin = equal; // the gaps may now have revisions of what stays
+    const to = Math.min(Math.max(equal, begin), last);
     r.stats.differences++;
     r.emit({ kind: "diverged", timeline: t.id, from: t.complete, to });
     // The cluster has forgotten the ids of what it has trimmed, and would take that twice.

@@ -28,6 +28,9 @@ export interface Totals {
   /** The dialogs that have unread messages or are marked as unread, and those of them that are not muted. */
   unreadDialogs: number;
   badgeDialogs: number;
+  /** The unread messages that mention the user, and those of them that badge leaves out. Each is absent if it is 0. */
+  mentions?: number;
+  mutedMentions?: number;
 }
 
 /** Sums timelines as the cluster does: only those count in which the user has a dialog. */
@@ -35,7 +38,15 @@ export function totalsOf(timelines: readonly Timeline[]): Totals {
   const unread = timelines.filter((t) => t.listed && isUnread(t) && hasDialogs(t.id));
   const loud = unread.filter((t) => !t.muted);
   const sum = (all: Timeline[]) => all.reduce((count, t) => count + t.unread, 0);
-  return { unread: sum(unread), badge: sum(loud), unreadDialogs: unread.length, badgeDialogs: loud.length };
+  const totals: Totals = {
+    unread: sum(unread), badge: sum(loud), unreadDialogs: unread.length, badgeDialogs: loud.length,
+  };
+  for (const { unreadMentions, muted } of unread) {
+    if (!unreadMentions) continue;
+    totals.mentions = (totals.mentions ?? 0) + unreadMentions;
+    if (muted) totals.mutedMentions = (totals.mutedMentions ?? 0) + unreadMentions;
+  }
+  return totals;
 }
 
 /** Folder is a node of a tree of unread counts. */

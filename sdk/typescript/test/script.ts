@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Memory, Replica, seqOf, textOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
+import type { TagCount, Window } from "@tidemark/device";
 import { nanosOf } from "../dist/encoding.js";
 
 export interface Script {
@@ -30,6 +31,10 @@ interface Input {
   operation?: Parameters<Replica["submit"]>[1] & { client_time?: string; expected_revision?: number };
   update?: Parameters<Replica["updateDialog"]>[2] & { muted_until_millis?: number; marked_unread?: boolean };
   dialogs?: boolean;
+  tags?: boolean;
+  tag?: string;
+  without_replies?: boolean;
+  offset?: number;
   store_fails?: boolean;
 }
 
@@ -70,7 +75,9 @@ export class Player {
     switch (input.do) {
       case "restart": return (await this.open()).replica.tick(at);
       case "tick": return r.tick(at);
-      case "connected": return r.welcomed(at, { knows_dialogs: input.dialogs });
+      case "connected": return r.welcomed(at, { knows_dialogs: input.dialogs, knows_tags: input.tags });
+      case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);
+      case "set_clock_offset": return r.setClockOffset(at, input.offset ?? 0);
       case "update_dialog": {
         const { muted_until_millis: mutedUntilMillis, marked_unread: markedUnread, ...others } = input.update!;
         return r.updateDialog(at, timeline, { ...others, mutedUntilMillis, markedUnread });
@@ -85,9 +92,10 @@ export class Player {
       case "hide": return r.hide(at, timeline);
       case "forget": return r.forget(at, timeline);
       case "window": {
-        const [window, wanted] = await r.window(timeline, last, input.count ?? 0);
-        this.seen = `[${window.messages.map(seqOf).join()}] loading=${window.loading} older=${window.older}`;
-        return wanted ? r.load(at, timeline, wanted) : r.tick(at);
+        const { tag, without_replies: withoutReplies, count = 0 } = input;
+        const [window, output] = await r.view(at, timeline, { tag, withoutReplies, last, count });
+        this.seen = describeWindow(window);
+        return output ?? r.tick(at);
       }
       case "submit": {
         const { client_time: clientTime, expected_revision: expectedRevision } = operation!;
@@ -161,7 +169,21 @@ function describeTimeline(id: string, t?: Timeline): string {
     t.role && `role=${t.role}`, t.left && "left", t.hidden && "hidden",
     t.muted && `muted=${t.mutedUntilMillis ?? 0}`, t.pinned && "pinned", t.markedUnread && "marked",
     ...Object.entries(t.dialogAttributes ?? {}).map(([key, value]) => `${key}:${value.slice(0, 8)}`).sort(),
-    t.unsent && "unsent",
+    t.unreadMentions && `mentions=${t.unreadMentions}:${t.nextMention}`, t.expired && `expired=${t.expired}`,
+    (t.unsent || t.unsentTags) && "unsent",
   ];
   return words.filter(Boolean).join(" ");
+}
+
+const describeCount = (name: string, c?: TagCount) =>
+  (c?.count ? ` ${name}=${c.count}:${c.unread}:${c.firstUnread}` : "");
+
+/** Returns the line of a window in a script. */
+export function describeWindow(w: Window): string {
+  const messages = w.messages.map(seqOf).map((seq) => {
+    const { reactions = [], replies } = w.summaries?.[seq] ?? {};
+    const keys = reactions.map((c) => ` ${c.key}=${c.count}${c.own ? "*" : ""}`);
+    return seq + keys.join("") + describeCount("replies", replies);
+  });
+  return `[${messages.join()}] loading=${w.loading} older=${w.older}${describeCount("tagged", w.tagged)}`;
 }
