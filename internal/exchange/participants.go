@@ -1,7 +1,10 @@
 package exchange
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
+	"time"
 
 	"tidemark"
 )
@@ -13,6 +16,20 @@ type Conversation struct {
 	// AlwaysFanOut is false if the line has FanOut without it. An export has it only if it is true, because earlier
 	// versions refuse the field.
 	AlwaysFanOut *bool `json:"always_fan_out,omitempty"`
+	// The same holds for ReadersReact and ModeratorsMentionAll.
+	ReadersReact         *bool `json:"readers_react,omitempty"`
+	ModeratorsMentionAll *bool `json:"moderators_mention_all,omitempty"`
+	// Lifetime is tidemark.LifetimeAttribute. An export has it on a line before the messages, so that an import can
+	// tell which of them have expired.
+	Lifetime *Uint64 `json:"lifetime,omitempty"`
+}
+
+// Lifetime returns that of a record which Change accepts, or 0.
+func (r *Record) Lifetime() time.Duration {
+	if r.Conversation == nil || r.Conversation.Lifetime == nil {
+		return 0
+	}
+	return time.Duration(*r.Conversation.Lifetime) * time.Second
 }
 
 // Participant is a user in the timeline. Its line follows the timeline's messages.
@@ -41,9 +58,22 @@ func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
 	if c := r.Conversation; c != nil {
 		change.FanOut = c.FanOut
 		change.PrivateReadMarks = c.PrivateReadMarks
-		change.AlwaysFanOut = c.AlwaysFanOut
-		if c.AlwaysFanOut == nil && c.FanOut != nil {
-			change.AlwaysFanOut = new(false)
+		var unnamed *bool
+		if c.FanOut != nil {
+			unnamed = new(false)
+		}
+		change.AlwaysFanOut = cmp.Or(c.AlwaysFanOut, unnamed)
+		change.ReadersReact = cmp.Or(c.ReadersReact, unnamed)
+		change.ModeratorsMentionAll = cmp.Or(c.ModeratorsMentionAll, unnamed)
+		if c.Lifetime != nil {
+			seconds := strconv.FormatUint(uint64(*c.Lifetime), 10)
+			if _, err := tidemark.ParseLifetime("conversation.lifetime", seconds); err != nil {
+				return change, err
+			}
+		}
+		if *c == (Conversation{Lifetime: c.Lifetime}) && c.Lifetime != nil && r.Participant == nil {
+			// A timeline that can have no participants may still have a lifetime.
+			return change, tidemark.TimelineID(r.Timeline).Validate("timeline")
 		}
 	}
 	if p := r.Participant; p != nil {

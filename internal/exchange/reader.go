@@ -40,8 +40,9 @@ type Reader struct {
 	exported bool // that of Exported
 	dated    bool // that of Dated
 	omitted  Omitted
-	// serverTime is that of ServerTime.
+	// serverTime and seq are those of ServerTime and SeqID.
 	serverTime time.Time
+	seq        tidemark.SeqID
 }
 
 // Omitted counts the records of an export that Next leaves out or reduces.
@@ -119,6 +120,7 @@ func (r *Reader) Next() (tidemark.Draft, int, error) {
 	if err != nil {
 		return tidemark.Draft{}, line, &LineError{line, err}
 	}
+	r.seq = tidemark.SeqID(record.SeqID)
 	r.serverTime = time.Time{}
 	if record.ServerTime != nil {
 		r.serverTime = *record.ServerTime
@@ -128,6 +130,9 @@ func (r *Reader) Next() (tidemark.Draft, int, error) {
 
 // ServerTime returns the server time on the line of the draft that Next has returned last, or zero.
 func (r *Reader) ServerTime() time.Time { return r.serverTime }
+
+// SeqID returns the SeqID on that line, or 0.
+func (r *Reader) SeqID() tidemark.SeqID { return r.seq }
 
 // NextRecord is like Next, but returns the whole record without validating it, and skips only empty
 // lines.

@@ -192,7 +192,7 @@ func (b *body) writeRichText(out *strings.Builder, path string, element any) {
 	case "channel":
 		text = "<#" + take(object, "channel_id") + ">"
 	case "broadcast":
-		text = "@" + take(object, "range")
+		text = "<!" + take(object, "range") + ">"
 	case "emoji":
 		text = ":" + take(object, "name") + ":"
 	case "link":

@@ -23,7 +23,6 @@ import (
 
 // What all readers count as left out.
 const (
-	reactions    = "reactions"
 	profiles     = "further fields of users"
 	notices      = "notices, such as joins and new topics"
 	fileContents = "files, of which the attribute attachments has the address"
@@ -40,7 +39,14 @@ type message struct {
 	parent      uint64
 	edited      bool
 	// mentions has users of the source.
-	mentions []string
+	mentions  []string
+	everybody bool
+	// root is the id of the first message of its thread, and rootOrdinal its staging.Entry.Root.
+	root        string
+	rootOrdinal uint64
+	// moreReactions says that the source counts more than it lists.
+	reactions     []staging.Reaction
+	moreReactions bool
 	// attributes may have empty values, which are left out.
 	attributes  map[string]string
 	attachments []staging.Attachment
@@ -99,7 +105,11 @@ func (m *message) addTo(stage *staging.Stage, at staging.Place) error {
 	m.complete(stage)
 	return stage.Add(staging.Entry{
 		Place: at, Kind: staging.Message, Time: m.time, MadeID: m.madeID,
-		Words: staging.WordsOf(m.words), Parent: m.parent,
+		Words: staging.WordsOf(m.words), Parent: m.parent, Root: m.rootOrdinal,
+		Reactions: m.reactions, AllReactions: !m.moreReactions,
+		Tagging: exchange.Tagging{
+			Plain: stage.MentionTags(m.mentions, m.everybody), Reply: m.root != "", To: tidemark.MessageID(m.root),
+		},
 		Draft: tidemark.Draft{
 			Timeline: m.timeline, ID: tidemark.MessageID(m.id), Sender: m.sender, Type: "text",
 			Payload: []byte(m.text), Attributes: tidemark.AttributesFromMap(m.attributes), ClientTime: m.time,

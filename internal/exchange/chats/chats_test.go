@@ -74,11 +74,11 @@ func TestSlack(t *testing.T) {
 	const want = `
 C01 is named general
 C01 1709633730.000200 2024-03-05T10:15:30.0002Z U01 \
-"@here Q&A in #general: 1 < 2, notes (https://example.org/?a=1&b=2), example.org" sender_name=Alice
+"@here Q&A in #general: 1 < 2, notes (https://example.org/?a=1&b=2), example.org" sender_name=Alice [@all] U01:👋 U02:👋
 C01 1709633800.000300 2024-03-05T10:16:40.0003Z B01 "build 7 passed" sender_name=ci
 C01 1709720000.000100 2024-03-06T10:13:20.0001Z U02 "here you are, @Alice" attachments=[{"name":"plan.pdf",\
 "type":"application/pdf","size":1200,"url":"https://files.example.org/F01/plan.pdf"}] \
-mentions=U01 reply_to=1709633730.000200 sender_name=bob
+mentions=U01 reply_to=1709633730.000200 sender_name=bob in 1709633730.000200 [@U01]
 C01 has U01
 C01 has U02
 D01 1709640000.000100 2024-03-05T12:00:00.0001Z U02 "grüß dich" sender_name=bob
@@ -88,7 +88,6 @@ D01 has U02
 1 files, of which the attribute attachments has the address
 1 further fields of files
 1 notices, such as joins and new topics
-2 reactions
 2 values of the field "channel.created"
 1 values of the field "reply_count"
 `
@@ -143,7 +142,7 @@ reply_to=41 sender_name=Bob
 1 formats of texts
 1 messages that Telegram could not export
 1 notices, such as joins and new topics
-1 reactions
+1 reactions whose user the files do not name
 1 values of the field "about"
 1 values of the field "contacts"
 1 groups and channels without participants, because Telegram exports none
@@ -174,17 +173,16 @@ func TestMattermost(t *testing.T) {
 @alice+bob has bob
 @alice+bob has alice
 acme/town-square is named Town Square
-acme/town-square 1709633730000-alice 2024-03-05T10:15:30Z alice "**hello**"
+acme/town-square 1709633730000-alice 2024-03-05T10:15:30Z alice "**hello**" bob:👋
 acme/town-square 1709633730000-alice-2 2024-03-05T10:15:30Z alice "in the same millisecond"
 acme/town-square 1709720000000-bob 2024-03-06T10:13:20Z bob "late answer" \
-attachments=[{"name":"plan.pdf","path":"data/20240306/plan.pdf"}] reply_to=1709633730000-alice
+attachments=[{"name":"plan.pdf","path":"data/20240306/plan.pdf"}] reply_to=1709633730000-alice in 1709633730000-alice
 acme/town-square has alice moderator
 acme/town-square has bob
 1 files, of which the attribute attachments has the address
 1 lines of the type "team"
 1 memberships of deactivated users
 1 notices, such as joins and new topics
-1 reactions
 1 values of the field "channel.type"
 `
 	same(t, "the lines", stagingtest.File(t, "testdata/bulk.jsonl", chats.ReadMattermost), want)

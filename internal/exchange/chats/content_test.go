@@ -16,8 +16,8 @@ func TestWhatSlackShowsArrives(t *testing.T) {
 		{`"attachments":[{"fallback":"f","text":"b","title":"a","fields":[{"title":"k","value":"v"}]}]`, `"a\nb\nk: v"`},
 		{`"text":"look","attachments":[{"author_name":"bob","text":"words"}]`, `"look\nbob\nwords"`},
 		{`"text":"a","blocks":[{"text":{"text":"a"}},{"text":{"text":"b"},"value":"hidden"}]`, `"a\nb"`},
-		{rich, `"a < @ann" mentions=U1`},
-		{`"text":"*a* &lt; <@U1>",` + rich, `"*a* < @ann" mentions=U1`},
+		{rich, `"a < @ann" mentions=U1 [@U1]`},
+		{`"text":"*a* &lt; <@U1>",` + rich, `"*a* < @ann" mentions=U1 [@U1]`},
 		{`"text":"<#C1|> <@U9>","edited":{"ts":"1"}`, `"#c @U9" edited=true`},
 		{`"text":"a","comment":{"user":"U1","comment":"a"}`, `U1 "a"`},
 		{`"files":[{"is_external":true,"url_private":"u?id=1&t=xoxe-1"}]`, `"url":"u?id=1"`},
@@ -40,7 +40,7 @@ func TestWhatTelegramShowsArrives(t *testing.T) {
 		{`"inline_bot_buttons":[[{"text":"A","data":"\x01"}]]`, `"A"`},
 		{`"reply_to_message_id":1`, "topic=Plans"},
 		{`"edited":"1970-01-01T03:00:00"`, "\"\"\n"},
-		{`"text":[{"text":"Bob","user_id":2}],"edited":"2024-03-05T11:15:30"`, `"Bob" edited=true mentions=user2`},
+		{`"text":[{"text":"Bob","user_id":2}],"edited":"2024-03-05T11:15:30"`, `"Bob" edited=true mentions=user2 [@user2]`},
 		{`"text":"` + strings.Repeat(`\x01\\x\"`, 3000) + `"`, `"` + strings.Repeat(`\x01\\x\"`, 3000) + `"`},
 		{"\"text\":[{\"text\":\"a\",\"document_id\": stickers/a (1).webp\r\n}]", `"a"`},
 		{`"text":[{"document_id": "d","text":"a"},{"document_id":7,"text":"b"}]`, `"ab"`},
@@ -61,7 +61,7 @@ func TestWhatMattermostShowsArrives(t *testing.T) {
 	}
 	for _, c := range [][2]string{
 		{post(""), "@ann+gone has ann\n1 memberships of deactivated users"},
-		{post(`,"props":{"attachments":[{"text":"hi @gone."}]},"edit_at":1`), `"hi @gone." edited=true mentions=gone`},
+		{post(`,"props":{"attachments":[{"text":"hi @gone."}]},"edit_at":1`), `"hi @gone." edited=true mentions=gone [@gone]`},
 		{post(",\"message\":\"a@gone `@gone`\""), "`\"\n"},
 		{post("") + post(`,"replies":[{"create_at":1709633740000}]`), "reply_to=1709633730000-ann-2"},
 		{post(`,"replies":[{},{},{}]`), "2 further bad replies"},

@@ -74,7 +74,7 @@ type mattermostPost struct {
 	CreateAt       scalar           `json:"create_at"`
 	Replies        []jsontext.Value `json:"replies"`
 	EditAt         any              `json:"edit_at"`
-	Reactions      []ignored        `json:"reactions"`
+	Reactions      []any            `json:"reactions"`
 	Attachments    []struct {
 		Path string `json:"path"`
 	} `json:"attachments"`
@@ -279,6 +279,9 @@ type thread struct {
 	id       string
 	parent   uint64
 	depth    int
+	// root and rootOrdinal are the same for the post at the top.
+	root        string
+	rootOrdinal uint64
 }
 
 // maxReplyDepth bounds how often a line is decoded. Mattermost itself writes no replies within replies.
@@ -305,8 +308,9 @@ func (r *mattermostReader) addPost(at staging.Place, p *mattermostPost, in threa
 	m := message{
 		timeline: in.timeline, id: string(p.CreateAt) + "-" + r.stage.Users().Name(p.User), madeID: true,
 		sender: p.User, time: sent, parent: in.parent, attributes: map[string]string{staging.ReplyTo: in.id},
+		root: in.root, rootOrdinal: in.rootOrdinal,
 	}
-	below := thread{timeline: in.timeline, id: m.id, depth: in.depth + 1}
+	below := thread{timeline: in.timeline, id: m.id, depth: in.depth + 1, root: in.root, rootOrdinal: in.rootOrdinal}
 	before := r.stage.Added()
 	if strings.HasPrefix(p.Type, "system_") {
 		r.stage.LeftOut.Add(notices, 1)
@@ -315,6 +319,10 @@ func (r *mattermostReader) addPost(at staging.Place, p *mattermostPost, in threa
 	}
 	if r.stage.Added() > before {
 		below.parent = r.stage.Added()
+	}
+	if in.depth == 0 {
+		below.root = below.id
+		below.rootOrdinal = below.parent
 	}
 	for _, value := range p.Replies {
 		var reply mattermostPost
@@ -342,7 +350,12 @@ func (r *mattermostReader) addContent(at staging.Place, m *message, p *mattermos
 	for _, file := range p.Attachments {
 		m.attachments = append(m.attachments, staging.Attachment{Name: path.Base(file.Path), Path: file.Path})
 	}
-	r.stage.LeftOut.Add(reactions, len(p.Reactions))
+	m.everybody = r.stage.ScanMentions(p.Message, r.known, staging.WordsForEverybody...)
+	for _, reaction := range p.Reactions {
+		user, name := inner(reaction, "user"), inner(reaction, "emoji_name")
+		origin := r.stage.Users().Name(user) + " " + name
+		m.reactions = append(m.reactions, staging.Reaction{User: user, Key: keyOfName(name), Origin: origin})
+	}
 	countFields(r.stage, "props.", p.Props)
 	countFields(r.stage, "", p.Others)
 	return m.addTo(r.stage, at)

@@ -60,13 +60,11 @@ type slackMessage struct {
 	File  *slackFile  `json:"file"`
 	Files []slackFile `json:"files"`
 	// Attachments are previews of links, and the cards of bots.
-	Attachments []fields `json:"attachments"`
-	Blocks      []any    `json:"blocks"`
-	Edited      any      `json:"edited"`
-	Reactions   []struct {
-		Count int `json:"count"`
-	} `json:"reactions"`
-	Others fields `json:",embed"`
+	Attachments []fields          `json:"attachments"`
+	Blocks      []any             `json:"blocks"`
+	Edited      any               `json:"edited"`
+	Reactions   []countedReaction `json:"reactions"`
+	Others      fields            `json:",embed"`
 }
 
 type slackFile struct {
@@ -237,6 +235,7 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 	}
 	if s.ThreadTS != s.TS {
 		m.attributes[staging.ReplyTo] = string(s.ThreadTS)
+		m.root = string(s.ThreadTS)
 	}
 	if s.File != nil && len(s.Files) == 0 {
 		s.Files = []slackFile{*s.File}
@@ -257,9 +256,8 @@ func (r *slackReader) add(at staging.Place, timeline tidemark.TimelineID, s *sla
 	}
 	m.text = text.String()
 	countFields(r.stage, "", s.Others)
-	for _, reaction := range s.Reactions {
-		r.stage.LeftOut.Add(reactions, reaction.Count)
-	}
+	m.addReactions(r.stage, s.Reactions)
+	r.stage.LeftOut.Add(staging.UnknownMentions, strings.Count(s.Text, "<!subteam^"))
 	return m.addTo(r.stage, at)
 }
 
@@ -298,6 +296,8 @@ func (f *slackFile) address() string {
 	return url
 }
 
+var slackEverybody = regexp.MustCompile(`<!(channel|everyone|group|here)[|>]`)
+
 // resolving returns the markup function for a message, which collects its mentions.
 func (r *slackReader) resolving(m *message) func(string) string {
 	name := func(target, label string) string {
@@ -312,6 +312,7 @@ func (r *slackReader) resolving(m *message) func(string) string {
 		if strings.Contains(text, "=xoxe-") {
 			text = slackToken.ReplaceAllString(text, "")
 		}
+		m.everybody = m.everybody || slackEverybody.MatchString(text)
 		return plainText(text, name)
 	}
 }

@@ -41,10 +41,8 @@ type telegramMessage struct {
 	FileSize  int64  `json:"file_size"`
 	MimeType  string `json:"mime_type"`
 
-	Reactions []struct {
-		Count int `json:"count"`
-	} `json:"reactions"`
-	Poll *struct {
+	Reactions []countedReaction `json:"reactions"`
+	Poll      *struct {
 		Question telegramText `json:"question"`
 		Others   fields       `json:",embed"`
 	} `json:"poll"`
@@ -324,17 +322,12 @@ func (r *telegramReader) add(at staging.Place, chat *telegramChat, t *telegramMe
 		}
 		m.attachments = append(m.attachments, file)
 	}
-	r.countLeftOut(t)
-	return m.addTo(r.stage, at)
-}
-
-func (r *telegramReader) countLeftOut(t *telegramMessage) {
-	for _, reaction := range t.Reactions {
-		r.stage.LeftOut.Add(reactions, reaction.Count)
-	}
+	m.addReactions(r.stage, t.Reactions)
+	r.stage.ScanMentions(t.Text.plain, nil) // Telegram has no word for everybody.
 	if t.Text.formatted {
 		r.stage.LeftOut.Add("formats of texts", 1)
 	}
+	return m.addTo(r.stage, at)
 }
 
 func (r *telegramReader) setText(m *message, t *telegramMessage) {

@@ -28,6 +28,8 @@ var usualNames = map[string][]string{
 	// These need --map: a title may be that of a message, and setting one needs another grant.
 	"title":   {},
 	"deleted": {},
+	// So does this one: many tables call a whole conversation a thread.
+	"thread": {},
 
 	attributePrefix + staging.ReplyTo: {"attributesreplyto replyto replytoid"},
 }
@@ -53,7 +55,7 @@ func ParseMap(pairs []string) (map[string]string, error) {
 		key, isAttribute := strings.CutPrefix(name, attributePrefix)
 		if !ok || usualNames[name] == nil && (!isAttribute || key == "") {
 			return nil, fmt.Errorf("%q must be FIELD=COLUMN; the fields are timeline, message_id, sender, type, "+
-				"body, time, client_time, attributes.KEY, deleted, title, participant and role", pair)
+				"body, time, client_time, attributes.KEY, thread, deleted, title, participant and role", pair)
 		}
 		if _, twice := columns[name]; twice {
 			return nil, fmt.Errorf("names %s twice", name)

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"tidemark"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
 )
@@ -151,11 +152,26 @@ func (m *mapping) add(stage *staging.Stage, at staging.Place, fields []field, es
 		stage.LeftOut.Add("deleted messages", 1)
 		return stage.Add(e)
 	}
+	everybody := stage.ScanMentions(string(e.Payload), nil, staging.WordsForEverybody...)
 	renameMentions(stage.Users(), &e)
+	tag(stage, &e, tidemark.MessageID(m.value("thread", fields)), everybody)
 	if e.MadeID {
 		stage.Remarks.Add("messages without an id, which get one from their time, sender and body", 1)
 	}
 	return stage.Add(e)
+}
+
+// tag adds the mentions and the thread to the tags that a column may have. Tables give a message outside of threads
+// no root, the root 0, or itself.
+func tag(stage *staging.Stage, e *staging.Entry, root tidemark.MessageID, everybody bool) {
+	own, _ := e.Tags() // The stage rejects invalid ones.
+	e.Tagging = exchange.TaggingOf(own)
+	mentions := stage.MentionTags(strings.Fields(e.Attributes.Value(staging.Mentions)), everybody)
+	e.Tagging.Plain = append(e.Tagging.Plain, mentions...)
+	if root != "" && root != "0" && root != e.ID && !own.IsReaction() {
+		e.Tagging.Reply = true
+		e.Tagging.To = root
+	}
 }
 
 // addTitle stages the first title of a row's timeline.
@@ -191,7 +207,7 @@ func renameMentions(users staging.Users, e *staging.Entry) {
 	}
 }
 
-var idFields = []string{"timeline", "message_id", "sender", "participant", attributePrefix + staging.ReplyTo}
+var idFields = []string{"timeline", "message_id", "sender", "participant", "thread", attributePrefix + staging.ReplyTo}
 
 // check finds what a spreadsheet or an editor may have damaged.
 func (m *mapping) check(stage *staging.Stage, fields []field) error {

@@ -49,11 +49,11 @@ func WordsOf(text string) string {
 	return hex.EncodeToString(hash[:8])
 }
 
-// Content returns a hash of what a message says. It leaves out the times and SenderName.
+// Content returns a hash of what a message says. It leaves out the times, the tags and SenderName.
 func Content(d tidemark.Draft) tidemark.ContentHash {
 	var kept tidemark.Attributes
 	for _, attribute := range d.Attributes {
-		if attribute.Key != SenderName && attribute.Key != SourceTime {
+		if attribute.Key != SenderName && attribute.Key != SourceTime && attribute.Key != tidemark.TagsAttribute {
 			kept = append(kept, attribute)
 		}
 	}
@@ -63,7 +63,7 @@ func Content(d tidemark.Draft) tidemark.ContentHash {
 }
 
 // Says reports whether a stored message has the type, body and attributes of the entry. For a messenger's export it
-// ignores what differs between two exports of one message.
+// ignores what differs between two exports of one message. It always ignores the tags.
 func (e *Entry) Says(kind string, payload []byte, attributes map[string]string) bool {
 	return kind == e.Type && string(payload) == string(e.Payload) &&
 		maps.Equal(e.lasting(maps.Clone(attributes)), e.lasting(e.Attributes.Map()))
@@ -73,6 +73,7 @@ func (e *Entry) Says(kind string, payload []byte, attributes map[string]string) 
 func (e *Entry) lasting(attributes map[string]string) map[string]string {
 	delete(attributes, SenderName)
 	delete(attributes, SourceTime)
+	delete(attributes, tidemark.TagsAttribute)
 	if e.Words == "" {
 		return attributes
 	}

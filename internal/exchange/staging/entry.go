@@ -4,8 +4,10 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
+	"time"
 
 	"tidemark"
+	"tidemark/internal/exchange"
 )
 
 // Place is a line of a file.
@@ -30,7 +32,7 @@ type Kind byte
 const (
 	// earliest has the earliest time of a timeline's messages, or NoTime. It exists only between two passes.
 	earliest Kind = iota + 1
-	// Settings has Source, Name, the Attributes of the timeline, FanOut, AlwaysFanOut or PrivateReadMarks.
+	// Settings has Source, Name, the Attributes of the timeline, Lifetime, or settings of the participants.
 	Settings
 	// Message has Draft and Time.
 	Message
@@ -38,6 +40,8 @@ const (
 	Deletion
 	// Member has Join.
 	Member
+	// Listed is one of the Reactions of a message. Only ReactionEntry returns it.
+	Listed
 )
 
 // Entry is one thing to import.
@@ -60,12 +64,22 @@ type Entry struct {
 	// Parent is what Stage.Added returned after the message that ReplyTo names, if that one may get a suffix.
 	Parent uint64
 
+	// Tagging has the tags that the message is to get. Root is to Tagging.To what Parent is to ReplyTo.
+	Tagging exchange.Tagging
+	Root    uint64
+	// AllReactions says that the message has no others than Reactions in its source.
+	Reactions    []Reaction
+	AllReactions bool
+
 	Join tidemark.Join
 
 	Source                   Source
 	Name                     string
 	FanOut, PrivateReadMarks *bool
 	AlwaysFanOut             *bool
+	ReadersReact             *bool
+	ModeratorsMentionAll     *bool
+	Lifetime                 time.Duration
 
 	// ordinal counts the entries in the order of the input. file is the index of File.
 	ordinal, file uint64
@@ -76,6 +90,7 @@ func appendEntry(b []byte, e *Entry) []byte {
 	for _, n := range [...]uint64{
 		uint64(e.Kind), e.ordinal, e.file, uint64(e.Line), uint64(e.Time), uint64(e.ClientTime),
 		fromFlag(&e.Undated), fromFlag(&e.MadeID), fromFlag(e.FanOut), fromFlag(e.PrivateReadMarks),
+		fromFlag(e.ReadersReact), fromFlag(e.ModeratorsMentionAll), uint64(e.Lifetime),
 		fromFlag(e.AlwaysFanOut), uint64(e.Join.Role), uint64(e.Join.First), e.Parent, uint64(len(e.Attributes)),
 	} {
 		b = binary.AppendUvarint(b, n)
@@ -88,7 +103,25 @@ func appendEntry(b []byte, e *Entry) []byte {
 	for _, attribute := range e.Attributes {
 		b = appendText(appendText(b, attribute.Key), attribute.Value)
 	}
-	return append(b, e.Payload...)
+	return append(appendTags(b, e), e.Payload...)
+}
+
+func appendTags(b []byte, e *Entry) []byte {
+	t := &e.Tagging
+	for _, n := range [...]uint64{
+		e.Root, fromFlag(&e.AllReactions), fromFlag(&t.Reply), fromFlag(&t.Removed), uint64(len(t.Plain)),
+	} {
+		b = binary.AppendUvarint(b, n)
+	}
+	for _, tag := range t.Plain {
+		b = appendText(b, tag)
+	}
+	b = appendText(appendText(b, t.Key), string(t.To))
+	b = binary.AppendUvarint(b, uint64(len(e.Reactions)))
+	for _, r := range e.Reactions {
+		b = appendText(appendText(appendText(b, r.User), r.Key), r.Origin)
+	}
+	return b
 }
 
 func appendText(b []byte, text string) []byte {
@@ -134,6 +167,21 @@ func (d *decoder) text() string {
 	return text
 }
 
+func (d *decoder) tags(e *Entry) {
+	e.Root = d.number()
+	e.AllReactions = d.number() == flagTrue
+	e.Tagging.Reply = d.number() == flagTrue
+	e.Tagging.Removed = d.number() == flagTrue
+	for range d.number() {
+		e.Tagging.Plain = append(e.Tagging.Plain, d.text())
+	}
+	e.Tagging.Key = d.text()
+	e.Tagging.To = tidemark.MessageID(d.text())
+	for range d.number() {
+		e.Reactions = append(e.Reactions, Reaction{d.text(), d.text(), d.text()})
+	}
+}
+
 // decode returns an entry that shares no memory with the record.
 func (s *Stage) decode(record []byte) (e Entry) {
 	d := decoder(record)
@@ -147,6 +195,9 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	e.MadeID = d.number() == flagTrue
 	e.FanOut = d.flag()
 	e.PrivateReadMarks = d.flag()
+	e.ReadersReact = d.flag()
+	e.ModeratorsMentionAll = d.flag()
+	e.Lifetime = time.Duration(d.number())
 	e.AlwaysFanOut = d.flag()
 	e.Join.Role = tidemark.ParticipantRole(d.number())
 	e.Join.First = tidemark.SeqID(d.number())
@@ -163,6 +214,7 @@ func (s *Stage) decode(record []byte) (e Entry) {
 	for range attributes {
 		e.Attributes = append(e.Attributes, tidemark.Attribute{Key: d.text(), Value: d.text()})
 	}
+	d.tags(&e)
 	e.Payload = append(e.Payload, d...)
 	return e
 }

@@ -13,6 +13,8 @@ import (
 func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
 	lines := exchange.NewReader(in)
 	lines.Times = &times
+	var numbering exchange.Numbering
+	defer numbering.Close()
 	var omitted exchange.Omitted
 	for {
 		record, line, err := lines.NextRecord()
@@ -31,7 +33,7 @@ func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
 		case record.OfParticipants():
 			err = s.addParticipants(at, &record)
 		case !omitted.Omits(&record):
-			err = s.addMessage(at, &record)
+			err = s.addMessage(at, &record, &numbering)
 		}
 		if err != nil {
 			return err
@@ -39,7 +41,7 @@ func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
 	}
 }
 
-func (s *Stage) addMessage(at Place, r *exchange.Record) error {
+func (s *Stage) addMessage(at Place, r *exchange.Record, numbering *exchange.Numbering) error {
 	draft, err := r.UncheckedDraft()
 	sent := draft.ClientTime
 	if err == nil && r.ServerTime != nil {
@@ -48,7 +50,11 @@ func (s *Stage) addMessage(at Place, r *exchange.Record) error {
 	if err != nil {
 		return s.Reject(at, err)
 	}
-	return s.Add(Entry{Place: at, Kind: Message, Draft: draft, Time: sent})
+	tagging, err := numbering.Take(&draft, tidemark.SeqID(r.SeqID))
+	if err != nil {
+		return err
+	}
+	return s.Add(Entry{Place: at, Kind: Message, Draft: draft, Time: sent, Tagging: tagging})
 }
 
 func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
@@ -60,7 +66,8 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 	if r.Conversation != nil {
 		err = s.Add(Entry{
 			Place: at, Kind: Settings, Draft: of, FanOut: change.FanOut, PrivateReadMarks: change.PrivateReadMarks,
-			AlwaysFanOut: change.AlwaysFanOut,
+			AlwaysFanOut: change.AlwaysFanOut, ReadersReact: change.ReadersReact,
+			ModeratorsMentionAll: change.ModeratorsMentionAll, Lifetime: r.Lifetime(),
 		})
 	}
 	if err != nil || r.Participant == nil {

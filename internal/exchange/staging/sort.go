@@ -89,9 +89,10 @@ type deduplicator struct {
 
 type kept struct {
 	Place
-	time    tidemark.Time
-	content tidemark.ContentHash
-	id      tidemark.MessageID
+	time      tidemark.Time
+	content   tidemark.ContentHash
+	id        tidemark.MessageID
+	reactions int
 }
 
 func (d *deduplicator) visit(e *Entry) error {
@@ -152,15 +153,19 @@ func (d *deduplicator) isForeign(e *Entry) (bool, error) {
 func (d *deduplicator) message(e *Entry) error {
 	s, index := d.stage, d.next
 	d.next++
-	this := kept{e.Place, e.Time, e.identity(), e.ID}
+	this := kept{e.Place, e.Time, e.identity(), e.ID, len(e.Reactions)}
 	if index < len(d.kept) {
 		first := d.kept[index]
 		if first.content != this.content || first.time != this.time {
+			if e.Words == "" {
+				s.ambiguous[messageName{e.Timeline, e.ID}] = true
+			}
 			return s.Reject(e.Place, fmt.Errorf("message_id %q is that of another message of %s, on line %d of %s",
 				e.ID, e.Timeline, first.Line, first.File))
 		}
 		s.settleID(e, first.id)
 		s.LeftOut.Add("repeats of a message", 1)
+		s.LeftOut.Add("reactions that only a repeat of their message has", len(e.Reactions)-first.reactions)
 		return nil
 	}
 	this.id = d.freeID(e.ID, index)
@@ -172,6 +177,7 @@ func (d *deduplicator) message(e *Entry) error {
 		}
 	}
 	s.Messages++
+	s.Reactions += len(e.Reactions)
 	d.earliest = earlier(d.earliest, e.Time)
 	s.First = earlier(s.First, e.Time)
 	s.Last = max(s.Last, e.Time)

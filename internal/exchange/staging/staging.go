@@ -5,6 +5,7 @@
 package staging
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,8 @@ type Options struct {
 // Totals describes what a Stage holds. They are complete after Sort.
 type Totals struct {
 	Messages, Timelines, Members, Bad int
+	// Reactions counts those that are listed with the messages.
+	Reactions int
 	// First and Last are the extremes of the messages' times, or NoTime.
 	First, Last tidemark.Time
 	// Sample is the first message of the input, or nil.
@@ -76,6 +79,8 @@ type Stage struct {
 	key, value        []byte
 	// finalIDs has the ids that have got a suffix, by ordinal.
 	finalIDs map[uint64]tidemark.MessageID
+	// ambiguous has the ids of bad lines that belong to another message too. No tag may go by them.
+	ambiguous map[messageName]bool
 	// unmapped has the users that Users.Names lacks.
 	unmapped      map[string]bool
 	firstUnmapped string
@@ -83,12 +88,17 @@ type Stage struct {
 	bearers map[string][]string
 }
 
+type messageName struct {
+	timeline tidemark.TimelineID
+	id       tidemark.MessageID
+}
+
 // New returns an empty Stage.
 func New(ctx context.Context, options Options) *Stage {
 	s := &Stage{
 		Totals: Totals{First: tidemark.NoTime, Last: tidemark.NoTime, LeftOut: Counts{}, Remarks: Counts{}},
 		ctx:    ctx, options: options, entries: &sorter.Sorter{Memory: options.Memory},
-		finalIDs: map[uint64]tidemark.MessageID{}, unmapped: map[string]bool{},
+		finalIDs: map[uint64]tidemark.MessageID{}, unmapped: map[string]bool{}, ambiguous: map[messageName]bool{},
 	}
 	s.invertNames()
 	return s
@@ -111,6 +121,8 @@ func (s *Stage) Add(e Entry) error {
 	if err := s.check(&e); err != nil {
 		return s.Reject(e.Place, err)
 	}
+	s.settleTags(&e)
+	s.settleReactions(&e)
 	if len(s.files) == 0 || s.files[len(s.files)-1] != e.File {
 		s.files = append(s.files, e.File)
 	}
@@ -166,6 +178,9 @@ func (s *Stage) check(e *Entry) error {
 		return tidemark.Invalid("time", "is %s, which lies in the future; check its zone",
 			e.Time.Go().Format(time.RFC3339))
 	}
+	if _, err := e.Tags(); err != nil {
+		return err
+	}
 	return e.Draft.Validate("")
 }
 
@@ -189,6 +204,10 @@ func (s *Stage) Each(ctx context.Context, visit func(*Entry) error) error {
 			if id := s.finalIDs[e.Parent]; id != "" && e.Attributes[i].Key == ReplyTo {
 				e.Attributes[i].Value = string(id)
 			}
+		}
+		e.Tagging.To = cmp.Or(s.finalIDs[e.Root], e.Tagging.To)
+		if s.ambiguous[messageName{e.Timeline, e.Tagging.To}] {
+			e.Tagging.To = ""
 		}
 		return visit(&e)
 	})

@@ -115,7 +115,7 @@ func (s *Stage) ListOf(users []string) string {
 	return strings.TrimSpace(list)
 }
 
-// Users returns those of the options. Add applies them to senders, participants and the attribute Mentions.
+// Users returns those of the options. Add applies them to senders, participants, tags and the attribute Mentions.
 func (s *Stage) Users() Users { return s.options.Users }
 
 // invertNames sets bearers, and counts the names under which several users will share their conversations.

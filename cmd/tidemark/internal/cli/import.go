@@ -23,6 +23,8 @@ type importDocument struct {
 	Messages   int `json:"messages"`
 	Duplicates int `json:"duplicates"`
 	Rejected   int `json:"rejected"`
+	// Reactions are those that were added beside the messages.
+	Reactions int `json:"reactions,omitempty"`
 	// Narrowed participants see only what follows the import.
 	Participants int `json:"participants,omitempty"`
 	Narrowed     int `json:"narrowed_participants,omitempty"`
@@ -46,7 +48,7 @@ type importDocument struct {
 func importDocumentOf(s transfer.Summary) importDocument {
 	d := importDocument{
 		Messages: s.Messages, Duplicates: s.Duplicates, Rejected: s.Rejected,
-		Participants: s.Participants, Narrowed: s.Narrowed,
+		Participants: s.Participants, Narrowed: s.Narrowed, Reactions: s.Reactions,
 		InboxEntries: s.InboxEntries, RevisionEntries: s.RevisionEntries,
 		Redacted: s.Redacted, Edited: s.Edited, Inboxes: s.Inboxes, LeftOut: s.LeftOut, Warnings: s.Warnings,
 		ElapsedSeconds: s.Elapsed.Seconds(), Rate: s.Rate(),
@@ -324,7 +326,7 @@ trimmed since then, the command reports where the timeline begins now. It verifi
 The file appears under its name only when it is complete. The summary goes to standard error.
 A timeline that needs a damaged object of the archive is named and left out, and the command then fails.
 
-An export has the participants, but no cursors, recipient sets, attributes of timelines or policies.
+An export has participants and lifetimes, but no cursors, recipient sets, other attributes of timelines or policies.
 Of dialogs it has only the mutes, which are messages below settings/.`,
 		Example: `  tidemark export messages.jsonl.gz
   tidemark export --prefix conv/ > conversations.jsonl`,
@@ -419,7 +421,8 @@ func printExported(a *app, summary transfer.Exported) error {
 		if summary.Participants > 0 {
 			t.row("exported " + counted(summary.Participants, "participant"))
 		}
-		t.row("left out: cursors, recipient sets, attributes of timelines, policies, dialogs but for their mutes")
+		t.row("left out: cursors, recipient sets, attributes of timelines but for lifetimes, policies, " +
+			"dialogs but for their mutes")
 		for _, trimmed := range summary.Trimmed {
 			t.row(fmt.Sprintf("%s was trimmed during the export: it begins with message %d",
 				trimmed.Timeline, trimmed.First))

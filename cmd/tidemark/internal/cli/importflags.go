@@ -40,7 +40,8 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.prefix, "prefix", "",
 		"`text` to put before the id of each timeline; conv/ for slack, telegram and mattermost")
 	flags.StringSliceVar(&f.pairs, "map", nil, "`FIELD=COLUMN` pairs for csv and jsonl; the fields are timeline, "+
-		"message_id, sender, type, body, time, client_time, attributes.KEY, deleted, title, participant and role")
+		"message_id, sender, type, body, time, client_time, attributes.KEY, thread, deleted, title, "+
+		"participant and role")
 	flags.StringArrayVar(&f.roles, "role-map", nil,
 		"`VALUE=ROLE` for a table of members, such as guest=reader; repeat it for more")
 	flags.StringVar(&f.users.Prefix, "user-prefix", "",

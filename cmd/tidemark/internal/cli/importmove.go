@@ -137,6 +137,7 @@ type dryRunDocument struct {
 	Messages     int `json:"messages"`
 	Timelines    int `json:"timelines,omitempty"`
 	Participants int `json:"participants,omitempty"`
+	Reactions    int `json:"reactions,omitempty"`
 	BadLines     int `json:"bad_lines"`
 	// FirstTime and LastTime are the extremes of the messages' times.
 	FirstTime time.Time `json:"first_time,omitzero"`
@@ -151,6 +152,7 @@ func printDryRun(a *app, totals *staging.Totals) error {
 	d := dryRunDocument{
 		Messages: totals.Messages, Timelines: totals.Timelines, Participants: totals.Members, BadLines: totals.Bad,
 		FirstTime: totals.First.Go(), LastTime: totals.Last.Go(), LeftOut: totals.LeftOut, Remarks: totals.Remarks,
+		Reactions: totals.Reactions,
 	}
 	if e := totals.Sample; e != nil {
 		d.Sample = new(exchange.FromMessage(&tidemark.Message{Draft: e.Draft, ServerTime: tidemark.NoTime}))
@@ -158,6 +160,9 @@ func printDryRun(a *app, totals *staging.Totals) error {
 	}
 	err := a.printOne(d, func(t *table) {
 		line := "would import " + counted(d.Messages, "message")
+		if d.Reactions > 0 {
+			line += " with " + counted(d.Reactions, "reaction")
+		}
 		if d.Participants > 0 {
 			line += " and " + counted(d.Participants, "participant")
 		}

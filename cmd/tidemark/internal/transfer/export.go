@@ -107,6 +107,9 @@ func (e *Export) timeline(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, first tidemark.SeqID, err error) {
 	for head.First <= head.Last {
+		if err := exportLifetime(lines, &head); err != nil {
+			return 0, 0, err
+		}
 		n, missing, err := e.messages(ctx, c, lines, head)
 		if err != nil || missing == 0 {
 			return n, head.First, err
@@ -123,6 +126,9 @@ func (e *Export) timeline(
 				tidemark.ErrCorrupt, missing, now.First)
 		}
 		head.First, head.TrimmedDigest = min(now.First, head.Last+1), now.TrimmedDigest
+	}
+	if err := exportLifetime(lines, &head); err != nil {
+		return 0, 0, err
 	}
 	if head.Last == 0 {
 		return 0, head.First, nil

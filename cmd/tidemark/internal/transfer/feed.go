@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -15,6 +16,9 @@ import (
 type parsed struct {
 	line  int
 	draft tidemark.Draft
+	// seq is that of the line. Without one tagging is empty, and the tags stay as they are.
+	seq     tidemark.SeqID
+	tagging exchange.Tagging
 	// written is the server time of the message, if the line has one.
 	written      time.Time
 	participants *exchange.Record
@@ -34,6 +38,7 @@ type feeder struct {
 	// timelines has those that existed before the import, or were deleted.
 	timelines map[tidemark.TimelineID]*repeats
 	last      *client.Pending
+	stretch   stretch
 	// exported and dated say that Renumbered and Redated were called.
 	exported, dated bool
 	// summary has the lines that were not sent.
@@ -61,7 +66,7 @@ func (f *feeder) run(ctx, feeding context.Context, lines *exchange.Reader) error
 		}
 		for i := range batch {
 			if err := f.send(ctx, feeding, &batch[i]); errors.Is(err, io.EOF) && batch[i].err != nil {
-				return nil
+				return f.turnTo(feeding, "")
 			} else if err != nil {
 				return err
 			}
@@ -88,11 +93,16 @@ func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- 
 		}
 		return put(parsed{line: line, participants: new(*r)})
 	}
+	var numbering exchange.Numbering
+	defer numbering.Close()
 	for {
 		draft, line, err := lines.Next()
+		p := parsed{line: line, draft: draft, seq: lines.SeqID(), written: lines.ServerTime(), err: err}
+		if err == nil && p.seq != 0 {
+			p.tagging, p.err = numbering.Take(&draft, p.seq)
+		}
 		_, invalid := errors.AsType[*exchange.LineError](err)
-		if put(parsed{line: line, draft: draft, written: lines.ServerTime(), err: err}) != nil ||
-			err != nil && !(invalid && f.SkipInvalid) {
+		if put(p) != nil || p.err != nil && !(invalid && f.SkipInvalid) {
 			return
 		}
 	}
@@ -117,6 +127,10 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		if f.last != nil {
 			_, _ = f.last.Wait(ctx) // A join must follow the messages before it. collect reports their errors.
 		}
+		if err := f.turnTo(feeding, tidemark.TimelineID(p.participants.Timeline)); err != nil {
+			return err
+		}
+		f.stretch.lifetime = cmp.Or(p.participants.Lifetime(), f.stretch.lifetime)
 		return f.participants.add(ctx, p.participants, p.line)
 	}
 	if err := f.participants.send(ctx); err != nil {
@@ -130,7 +144,14 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if p.err != nil {
 		return p.err
 	}
-	if appends, err := f.screen(feeding, p); err != nil || !appends {
+	if err := f.turnTo(feeding, p.draft.Timeline); err != nil {
+		return err
+	}
+	appends, err := f.screen(feeding, p)
+	if appends {
+		appends, err = f.renumber(feeding, p)
+	}
+	if err != nil || !appends {
 		f.past.progress()
 		return err
 	}
@@ -144,11 +165,12 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if f.Sending != nil {
 		f.Sending(p.draft)
 	}
-	var err error
 	if f.last, err = f.past.c.AppendAsync(ctx, clientDraft(&p.draft)); err != nil {
 		return &exchange.LineError{Line: p.line, Err: err}
 	}
-	f.flight <- sent{p.line, f.last} // never blocks: it has room for every slot
+	f.flight <- sent{p.line, f.last, p.tagging.IsReaction()} // never blocks: it has room for every slot
+	f.stretch.unsettled = append(f.stretch.unsettled, unsettled{p.draft.ID, f.last})
+	f.stretch.settle(ctx, max(len(f.stretch.unsettled)-cap(f.slots), 0)) // Those have freed their slots.
 	return nil
 }
 
@@ -171,6 +193,9 @@ func (f *feeder) skip(err *exchange.LineError) {
 // screen reports whether to append a message, and accounts for the others.
 func (f *feeder) screen(ctx context.Context, p *parsed) (appends bool, err error) {
 	id := p.draft.Timeline
+	if f.past.leavesOutExpired(p.written, f.stretch.lifetime) {
+		return false, nil
+	}
 	if was := f.past.of(id); was.last == 0 && !was.deleted {
 		f.past.warnOfErased(p.draft.Sender)
 		return true, nil
@@ -178,17 +203,17 @@ func (f *feeder) screen(ctx context.Context, p *parsed) (appends bool, err error
 	if f.timelines[id] == nil {
 		f.timelines[id] = &repeats{past: f.past, id: id}
 	}
-	fate, _, err := f.timelines[id].fateOf(ctx, &p.draft, p.written)
+	fate, seq, err := f.timelines[id].fateOf(ctx, &p.draft, p.written)
 	switch {
 	case errors.Is(err, errDeleted):
 		f.participants.refuse(id)
 	case refused(err) && f.SkipInvalid:
+		f.stretch.disown(p.draft.ID)
 		f.skip(&exchange.LineError{Line: p.line, Err: err})
 	case err != nil:
 		return false, &exchange.LineError{Line: p.line, Err: err}
 	case fate == isDuplicate:
-		f.summary.Messages++
-		f.summary.Duplicates++
+		f.countDuplicate(p.draft.ID, spot{seq: seq})
 	}
 	return fate == toAppend && err == nil, nil
 }

@@ -137,6 +137,11 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 				return summary, err
 			}
 		}
+		if timeline != r.current.id && (err == nil || errors.Is(err, io.EOF)) {
+			if err := r.turnTo(ctx, timeline, &participants); err != nil {
+				return summary, err
+			}
+		}
 		switch {
 		case errors.Is(err, io.EOF):
 			return summary, nil
@@ -144,10 +149,12 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 		case timeline == summary.failing:
 			h.report(0)
 		case record.OfParticipants():
+			r.current.lifetime = cmp.Or(record.Lifetime(), r.current.lifetime)
 			participants.renumbered = timeline == r.inbox.latest
 			err = participants.add(ctx, &record, line)
 			h.report(0)
 		default:
+			r.current.hasMessages = true
 			err = r.add(ctx, &record, line)
 		}
 		if err != nil {
@@ -163,6 +170,35 @@ type historyRun struct {
 	summary *Summary
 	next    part
 	inbox   inbox
+	current historyTimeline
+}
+
+// historyTimeline is what the lines of a timeline have said so far.
+type historyTimeline struct {
+	id          tidemark.TimelineID
+	lifetime    time.Duration
+	hasMessages bool
+}
+
+// turnTo gives the timeline whose lines have ended its lifetime.
+func (r *historyRun) turnTo(ctx context.Context, id tidemark.TimelineID, participants *roster) error {
+	ended := r.current
+	r.current = historyTimeline{id: id}
+	if ended.lifetime == 0 {
+		return nil
+	}
+	if ended.id == r.summary.failing {
+		r.past.warnf("%s does not get the lifetime of the file, because its import has failed", ended.id)
+		return nil
+	}
+	if err := participants.send(ctx); err != nil {
+		return err
+	}
+	var least tidemark.SeqID
+	if ended.hasMessages && (ended.id != r.inbox.latest || r.past.of(ended.id).last == 0) {
+		least = 1 // The digests have shown that all earlier messages are of this history.
+	}
+	return r.past.setLifetime(ctx, ended.id, ended.lifetime, least)
 }
 
 // timeline returns that of the last line, unless it has ended.
@@ -319,6 +355,11 @@ func (p *part) lookBack(ctx context.Context, past *past) error {
 	senders := make([]string, len(p.messages))
 	for i := range p.messages {
 		senders[i] = p.messages[i].Sender
+		if p.messages[i].Attributes[tidemark.TagsAttribute] != "" {
+			if err := past.needTags(ctx, p.timeline); err != nil {
+				return err
+			}
+		}
 	}
 	return past.lookAtUsers(ctx, senders)
 }

@@ -43,6 +43,8 @@ type Import struct {
 type Summary struct {
 	// Messages were acknowledged. Duplicates are those of them that existed before.
 	Messages, Duplicates int
+	// Reactions were added for those that another system lists with its messages. They are not among Messages.
+	Reactions int
 	// Rejected lines were skipped.
 	Rejected int
 	// Participants have joined. Narrowed are those of them who could see a part of the history, and now see none of it,
@@ -75,6 +77,7 @@ func (s *Summary) fail(timeline tidemark.TimelineID, err error) {
 func (s *Summary) Add(other Summary) {
 	s.Messages += other.Messages
 	s.Duplicates += other.Duplicates
+	s.Reactions += other.Reactions
 	s.Rejected += other.Rejected
 	s.Participants += other.Participants
 	s.Narrowed += other.Narrowed
@@ -99,6 +102,8 @@ func rate(messages int, elapsed time.Duration) float64 {
 type sent struct {
 	line    int
 	pending *client.Pending
+	// reaction says that it is one of an export.
+	reaction bool
 }
 
 // Run imports all lines. Within each timeline it keeps their order. After an error it stops
@@ -123,7 +128,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	})
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
-		timelines: map[tidemark.TimelineID]*repeats{},
+		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
 	}
 	go func() {
 		defer close(flight)
@@ -158,6 +163,10 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 
 func (i *Import) collect(s sent, summary *Summary) error {
 	result, err := s.pending.Wait(context.Background()) // ends with the context of the append
+	if s.reaction && reactionRefused(err) {
+		summary.leaveOut(refusedReactions, 1)
+		return nil
+	}
 	if err != nil {
 		lineErr := &exchange.LineError{Line: s.line, Err: err}
 		if i.SkipInvalid && refused(err) {
@@ -208,6 +217,7 @@ func (s Summary) String() string {
 		{s.RevisionEntries, "revision entries left out"},
 		{s.Redacted, "redacted messages left out"},
 		{s.Edited, "edited messages taken as they are now"},
+		{s.Reactions, "reactions added"},
 		{s.Participants, "participants added"},
 		{s.Narrowed, "of them see only what follows the import, because the SeqIds are new"},
 	} {

@@ -98,6 +98,13 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 	change.FanOut = m.setting("fan-out", change.FanOut, !m.conversation.WithoutFanOut)
 	change.PrivateReadMarks = m.setting("private read marks", change.PrivateReadMarks, m.conversation.PrivateReadMarks)
 	change.AlwaysFanOut = m.setting("fan-out of every append", change.AlwaysFanOut, m.conversation.AlwaysFanOut)
+	change.ReadersReact = m.setting("reactions of readers", change.ReadersReact, m.conversation.ReadersReact)
+	change.ModeratorsMentionAll = m.setting("@all", change.ModeratorsMentionAll, m.conversation.ModeratorsMentionAll)
+	if change.ReadersReact != nil || change.ModeratorsMentionAll != nil {
+		if err := m.needTags(ctx, m.id); err != nil {
+			return nil, err
+		}
+	}
 	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
 	}
@@ -132,7 +139,8 @@ func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange
 }
 
 func hasSettings(change *tidemark.ParticipantChange) bool {
-	return change.FanOut != nil || change.PrivateReadMarks != nil || change.AlwaysFanOut != nil
+	return change.FanOut != nil || change.PrivateReadMarks != nil || change.AlwaysFanOut != nil ||
+		change.ReadersReact != nil || change.ModeratorsMentionAll != nil
 }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.

@@ -79,7 +79,7 @@ func (m *mover) timelines(ctx context.Context) error {
 	group.SetLimit(moveCalls)
 	var batches chan []*staging.Entry
 	var batch []*staging.Entry
-	size := 0
+	size, messages := 0, 0
 	send := func(last bool) {
 		select {
 		case batches <- batch:
@@ -89,12 +89,18 @@ func (m *mover) timelines(ctx context.Context) error {
 			close(batches)
 			batches = nil
 		}
-		batch, size = nil, 0
+		batch, size, messages = nil, 0, 0
 	}
 	err := m.stage.Each(ctx, func(e *staging.Entry) error {
 		cost := e.Size() + 8*len(e.Attributes) + 256
+		for _, tag := range e.Tagging.Plain {
+			cost += len(tag)
+		}
+		for _, r := range e.Reactions {
+			cost += len(r.User) + reactionBytes
+		}
 		if len(batch) > 0 && (e.Timeline != batch[0].Timeline || e.Kind != batch[0].Kind ||
-			len(batch) == historyMessages || size+cost > historyBytes) {
+			messages+len(e.Reactions) >= historyMessages || size+cost > historyBytes) {
 			send(e.Timeline != batch[0].Timeline)
 		}
 		if batches == nil {
@@ -104,6 +110,7 @@ func (m *mover) timelines(ctx context.Context) error {
 		}
 		batch = append(batch, e)
 		size += cost
+		messages += 1 + len(e.Reactions)
 		return ctx.Err()
 	})
 	if batches != nil {

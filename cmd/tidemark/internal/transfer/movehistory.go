@@ -39,7 +39,14 @@ func (t *movedTimeline) continueHistory(ctx context.Context, batch []*staging.En
 			err = t.importNew(ctx, missing)
 		}
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	reactions, err := t.lackingReactions(ctx)
+	if err != nil {
+		return err
+	}
+	return t.importNew(ctx, reactions)
 }
 
 // missing returns the entries that can follow the timeline's last message, and accounts for the others.
@@ -53,6 +60,9 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 	near, err := t.readNear(ctx, entries)
 	if err != nil {
 		return nil, err
+	}
+	for id, held := range near {
+		t.spots.remember(id, spotOf(&held))
 	}
 	for _, e := range entries {
 		held, isNear := near[e.ID]
@@ -72,6 +82,8 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 			missing = append(missing, e) // The caller leaves it out.
 		case t.Update && t.was.shared:
 			missing = append(missing, e)
+		case e.Tagging.IsReaction() && sent.Before(t.lastTime):
+			t.past.leaveOut("reactions that are older than the last message of their timeline")
 		case sent.Before(t.lastTime) || emptied && sent.Equal(t.lastTime):
 			t.reject(e, fmt.Errorf("message %q of %s cannot go before the last one of %s, which is of %s; "+
 				"--update puts it at the end, if the files overlap the timeline",
@@ -116,7 +128,11 @@ func (t *movedTimeline) readNear(
 	if t.near >= t.found.First && t.near > 0 {
 		start = client.From(t.near + 1)
 	}
-	return readByID(ctx, t.c, t.id, start, client.Limit(len(entries)+readSlack))
+	n := len(entries)
+	for _, e := range entries {
+		n += len(e.Reactions)
+	}
+	return readByID(ctx, t.c, t.id, start, client.Limit(min(n, historyMessages)+readSlack))
 }
 
 // readByID reads one page, and returns its messages by their ids.
@@ -141,25 +157,88 @@ func sameContent(held *client.Message, d *tidemark.Draft) bool {
 	})
 }
 
+// importNew puts the entries at the end of the timeline, each with its reactions after it.
 func (t *movedTimeline) importNew(ctx context.Context, entries []*staging.Entry) error {
-	if len(entries) == 0 {
+	var all []*staging.Entry
+	for _, e := range entries {
+		all = append(append(all, e), t.reactionsOf(e)...)
+	}
+	for some := range slices.Chunk(all, historyMessages) {
+		if err := t.importAccepted(ctx, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importAccepted leaves out the reactions that the cluster refuses. It finds them by halving a refused call.
+func (t *movedTimeline) importAccepted(ctx context.Context, entries []*staging.Entry) error {
+	call, err := t.number(ctx, entries)
+	if err == nil && len(call.messages) > 0 {
+		err = t.importCall(ctx, &call)
+	}
+	t.Progress(0)
+	isReaction := func(e *staging.Entry) bool { return e.Tagging.IsReaction() }
+	switch {
+	case err == nil:
+		for _, what := range call.leftOut {
+			t.past.leaveOut(what)
+		}
+		return nil
+	case !errors.Is(err, tidemark.ErrInvalid) || !slices.ContainsFunc(entries, isReaction):
+		return err
+	case len(entries) == 1:
+		t.past.leaveOut(refusedReactions)
 		return nil
 	}
-	messages := make([]client.Message, len(entries))
-	late := 0
-	for i, e := range entries {
-		messages[i] = client.Message{
-			Draft: clientDraft(&e.Draft), SeqID: t.last + tidemark.SeqID(i+1), ServerTime: e.Time.Go(),
+	if err := t.importAccepted(ctx, entries[:len(entries)/2]); err != nil {
+		return err
+	}
+	return t.importAccepted(ctx, entries[len(entries)/2:])
+}
+
+// numbered is the content of one call. late and leftOut are counted if the call succeeds.
+type numbered struct {
+	entries  []*staging.Entry
+	messages []client.Message
+	late     int
+	leftOut  []string
+}
+
+// number gives the entries their SeqIDs, server times and tags.
+func (t *movedTimeline) number(ctx context.Context, entries []*staging.Entry) (call numbered, err error) {
+	planned := make(map[tidemark.MessageID]tidemark.SeqID, len(entries))
+	for _, e := range entries {
+		to := planned[e.Tagging.To]
+		if to == 0 {
+			if to, err = t.spots.target(ctx, &e.Tagging); err != nil {
+				return call, err
+			}
 		}
-		if m := &messages[i]; t.last > 0 && m.ServerTime.Before(t.lastTime) {
+		draft, sends := draftOf(e, to, func(what string) { call.leftOut = append(call.leftOut, what) })
+		if !sends {
+			continue
+		}
+		planned[e.ID] = t.last + tidemark.SeqID(len(call.messages)+1)
+		m := client.Message{Draft: clientDraft(&draft), SeqID: planned[e.ID], ServerTime: e.Time.Go()}
+		if t.last > 0 && m.ServerTime.Before(t.lastTime) {
 			if m.ClientTime.IsZero() {
 				m.ClientTime = m.ServerTime
 			}
-			m.Attributes = withSourceTime(e.Attributes, m.ServerTime.UTC().Format(time.RFC3339Nano))
+			m.Attributes = withSourceTime(draft.Attributes, m.ServerTime.UTC().Format(time.RFC3339Nano))
 			m.ServerTime = t.lastTime
-			late++
+			if e.Kind == staging.Message {
+				call.late++
+			}
 		}
+		call.entries = append(call.entries, e)
+		call.messages = append(call.messages, m)
 	}
+	return call, nil
+}
+
+func (t *movedTimeline) importCall(ctx context.Context, call *numbered) error {
+	entries, messages := call.entries, call.messages
 	imported, err := t.c.Import(ctx, t.id, tidemark.Digest{}, messages)
 	// The cluster takes SeqIDs before a timeline's start for those of trimmed messages, and reports them as duplicates.
 	last := &messages[len(messages)-1]
@@ -173,11 +252,13 @@ func (t *movedTimeline) importNew(ctx context.Context, entries []*staging.Entry)
 	}
 	t.last = last.SeqID
 	t.lastTime = last.ServerTime
-	t.ours = t.last
-	t.remark("messages whose date is in client_time, because server times never run back", late)
-	t.count(func() {
-		t.summary.Messages += len(messages)
-		t.summary.Duplicates += imported.Duplicates
-	})
+	t.remark("messages whose date is in client_time, because server times never run back", call.late)
+	for i, e := range entries {
+		t.extended = t.extended || e.Kind == staging.Message
+		t.accept(e, spot{seq: messages[i].SeqID}, i < imported.Duplicates)
+		if err := t.noteReply(tidemark.TagsOf(messages[i].Attributes).Thread, messages[i].SeqID); err != nil {
+			return err
+		}
+	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/exchange/sorter"
 	"tidemark/internal/exchange/staging"
 )
 
@@ -37,10 +39,24 @@ type movedTimeline struct {
 	change tidemark.ParticipantChange
 	// checked says that the source was compared, and labelled that it was written.
 	checked, labelled bool
-	// hasMessages says that the stage has some.
-	hasMessages bool
+	// hasMessages says that the stage has some, and hasExpired that a lifetime has left some out.
+	hasMessages, hasExpired bool
 	// otherNames says that the timeline has one of them from another sender.
 	otherNames bool
+
+	// extended says that this import has added messages with their times.
+	extended bool
+	// lifetime is that of the stage.
+	lifetime time.Duration
+
+	spots *locator
+	// reacted has the entries of the batch that have reactions, and that the timeline had before.
+	reacted []*staging.Entry
+	// withdrawals are by user, and nil until they are needed.
+	withdrawals map[string]*withdrawals
+	// replies has those of the stage by their roots. caughtUp has the users whose joins have marked them as read.
+	replies  sorter.Sorter
+	caughtUp map[tidemark.Principal]bool
 
 	repeats    repeats
 	membership membership
@@ -59,7 +75,7 @@ var errOtherNames = errors.New("its senders have other names than in the files, 
 
 // run returns only the errors that end the whole import.
 func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry) error {
-	err := t.importAll(ctx, batches)
+	err := errors.Join(t.importAll(ctx, batches), t.replies.Close())
 	if err == nil {
 		return nil
 	}
@@ -87,6 +103,9 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	}
 	t.repeats = repeats{past: t.past, id: t.id}
 	t.membership = membership{past: t.past, id: t.id}
+	t.spots = newLocator(t.past, t.id)
+	t.replies.Memory = replyMemory
+	t.caughtUp = map[tidemark.Principal]bool{}
 	t.was = t.compared[t.id]
 	t.labels = map[string]string{}
 	t.last = t.found.Last
@@ -120,16 +139,26 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 			t.remark("conversations without participants, which need a table of members", 1)
 		}
 	}
-	return t.noteMarks(ctx)
+	if err := t.noteMarks(ctx); err != nil {
+		return err
+	}
+	return t.past.setLifetime(ctx, t.id, t.lifetime, t.spots.least)
 }
 
 // taken reports that the timeline seems to be another conversation. The participants of the stage must not see it.
-func (t *movedTimeline) taken() bool { return t.KeepTimes && t.rejected > 0 && t.ours == 0 }
+func (t *movedTimeline) taken() bool {
+	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
+		!wasTrimmed(&t.found)
+	return t.KeepTimes && t.ours == 0 && (t.rejected > 0 || t.hasExpired && unrelated)
+}
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
 	if batch[0].Kind == staging.Settings {
 		for _, e := range batch {
 			t.takeSettings(e)
+		}
+		if t.lifetime > 0 {
+			return t.past.needTags(ctx, t.id)
 		}
 		return nil
 	}
@@ -150,14 +179,25 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 		return t.applyDeletions(ctx, batch)
 	}
 	t.hasMessages = true
-	senders := make([]string, len(batch))
-	for i, e := range batch {
-		senders[i] = e.Sender
+	defer t.Progress(len(batch))
+	lifetime := cmp.Or(tidemark.LifetimeOf(t.found.Attributes), t.lifetime)
+	expired := func(e *staging.Entry) bool { return t.past.leavesOutExpired(e.Time.Go(), lifetime) }
+	given := len(batch)
+	batch = slices.DeleteFunc(batch, expired)
+	t.hasExpired = t.hasExpired || len(batch) < given
+	if err := t.admitTags(ctx, batch); err != nil {
+		return err
+	}
+	var senders []string
+	for _, e := range batch {
+		senders = append(senders, e.Sender)
+		for _, r := range e.Reactions {
+			senders = append(senders, r.User)
+		}
 	}
 	if err := t.past.lookAtUsers(ctx, senders); err != nil {
 		return err
 	}
-	defer t.Progress(len(batch))
 	if t.KeepTimes {
 		return t.continueHistory(ctx, batch)
 	}
@@ -201,6 +241,9 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 		t.change.FanOut = e.FanOut
 		t.fanOutGiven = true
 	}
+	t.lifetime = cmp.Or(e.Lifetime, t.lifetime)
+	t.change.ReadersReact = cmp.Or(e.ReadersReact, t.change.ReadersReact)
+	t.change.ModeratorsMentionAll = cmp.Or(e.ModeratorsMentionAll, t.change.ModeratorsMentionAll)
 	if e.AlwaysFanOut != nil {
 		t.change.AlwaysFanOut = e.AlwaysFanOut
 	}
@@ -209,54 +252,18 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 	}
 }
 
-func (t *movedTimeline) appendAll(ctx context.Context, batch []*staging.Entry) error {
-	var drafts []client.Draft
-	var sent []*staging.Entry
-	for _, e := range batch {
-		switch fate, seq, err := t.repeats.fateOf(ctx, &e.Draft, e.Time.Go()); {
-		case refused(err):
-			t.reject(e, err)
-		case err != nil:
-			return err
-		case fate == isDuplicate:
-			t.accept(seq, true)
-		case fate == toAppend:
-			drafts = append(drafts, clientDraft(&e.Draft))
-			sent = append(sent, e)
+func (t *movedTimeline) accept(e *staging.Entry, at spot, duplicate bool) {
+	if e.Kind == staging.Listed {
+		if !duplicate {
+			t.count(func() { t.summary.Reactions++ })
 		}
+		return
 	}
-	if len(drafts) == 0 {
-		return nil
+	t.ours = max(t.ours, at.seq)
+	t.spots.own(e.ID, at)
+	if duplicate && len(e.Reactions) > 0 {
+		t.reacted = append(t.reacted, e)
 	}
-	results, err := t.c.AppendBatch(ctx, drafts)
-	if results == nil {
-		return err
-	}
-	for i, result := range results {
-		switch {
-		case result.Err == nil:
-			t.accept(result.SeqID, result.Duplicate)
-		case errors.Is(result.Err, tidemark.ErrMessageIDConflict) && sent[i].Words != "":
-			// The cluster also compares what differs between two exports.
-			held, err := t.c.GetByID(ctx, t.id, sent[i].ID)
-			if err == nil {
-				err = t.compare(ctx, sent[i], &held)
-			}
-			if err != nil {
-				return err
-			}
-			t.Progress(0)
-		case refused(result.Err):
-			t.reject(sent[i], result.Err)
-		default:
-			return result.Err
-		}
-	}
-	return nil
-}
-
-func (t *movedTimeline) accept(seq tidemark.SeqID, duplicate bool) {
-	t.ours = max(t.ours, seq)
 	t.count(func() {
 		t.summary.Messages++
 		if duplicate {
@@ -273,11 +280,22 @@ func (t *movedTimeline) reject(e *staging.Entry, err error) {
 	})
 }
 
+// rejectForeign rejects an entry whose id may be that of another message in the timeline.
+func (t *movedTimeline) rejectForeign(e *staging.Entry, err error) {
+	t.spots.disown(e.ID)
+	t.reject(e, err)
+}
+
 // addMembers also sends the settings that wait.
 func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) error {
 	change := t.change
 	t.change = tidemark.ParticipantChange{}
+	marksThreads, err := t.past.indexesTags(ctx, t.id)
+	if err != nil {
+		return err
+	}
 	for _, e := range batch {
+		e.Join.MarkRead = marksThreads && t.marksRead()
 		change.Add = append(change.Add, e.Join)
 	}
 	if t.members += len(batch); t.members > tidemark.MaxRecipients && !t.fanOutGiven {
@@ -290,17 +308,25 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 	if err != nil {
 		return err
 	}
+	for _, join := range joined {
+		t.caughtUp[join.User] = join.MarkRead
+	}
 	t.count(func() { t.summary.Participants += len(joined) })
 	t.Progress(0)
 	return nil
 }
 
+// marksRead reports whether there is a history, and none that was appended like new messages.
+func (t *movedTimeline) marksRead() bool { return t.last > 0 && (t.KeepTimes || t.ours == 0) }
+
 // noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
 // joined after the last message: the history may have come with an earlier import.
 func (t *movedTimeline) noteMarks(ctx context.Context) error {
-	appended := !t.KeepTimes && t.ours > 0
-	if appended || t.last == 0 || t.members == 0 && t.found.Participants == 0 {
+	if !t.marksRead() || t.members == 0 && t.found.Participants == 0 {
 		return nil
+	}
+	if err := t.replies.Sort(ctx); err != nil {
+		return err
 	}
 	for p, err := range t.c.Participants(ctx, t.id) {
 		if err != nil {
@@ -310,11 +336,16 @@ func (t *movedTimeline) noteMarks(ctx context.Context) error {
 		// A late message may follow live ones, which must stay unread. Only a survey finds those.
 		if t.was.live > 0 && t.Update {
 			read = min(read, t.was.live-1)
-		} else if t.firstLate > 0 && !t.Update && t.last == t.found.Last {
+		} else if t.firstLate > 0 && !t.Update && !t.extended {
 			read = min(read, t.firstLate-1)
 		}
 		if t.members > 0 && p.JoinedTime.Go().After(t.lastTime) {
 			read = t.last
+		}
+		if !t.caughtUp[p.User] {
+			if err := t.markThreads(ctx, p.User, read); err != nil {
+				return err
+			}
 		}
 		if read >= max(p.First, 1) {
 			if err := t.noteRead(p.User, t.id, read); err != nil {

@@ -35,7 +35,7 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	// A revision may have removed the attribute with the time.
 	sameTime := sourceTime(held).Equal(sent) || held.Revision != nil && held.ClientTime.Equal(sent)
 	if t.KeepTimes && !e.Undated && !sameTime {
-		t.reject(e, fmt.Errorf("%s has message %q already, with the time %s, which stays without --anew",
+		t.rejectForeign(e, fmt.Errorf("%s has message %q already, with the time %s, which stays without --anew",
 			t.id, e.ID, sourceTime(held).UTC().Format(time.RFC3339Nano)))
 		return nil
 	}
@@ -48,28 +48,39 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	if err != nil {
 		return err
 	}
+	wanted, sameTags, err := t.wanted(ctx, e, held)
+	if err != nil {
+		return err
+	}
+	says := e.Says(held.Type, held.Payload, held.Attributes)
 	sameWords := e.HasWordsOf(held.Payload, held.Attributes)
 	switch {
 	case revised:
 	// Earlier releases have found no sender for some messages.
 	case held.Sender != e.Sender && (held.Sender != "" || !sameWords):
 		t.otherNames = true
+		t.spots.disown(e.ID)
 		t.reject(e, fmt.Errorf("%s has message %q already, from %q and not from %q; name the users as the first "+
 			"import did, or give --anew", t.id, e.ID, held.Sender, e.Sender))
 		return nil
-	case e.Says(held.Type, held.Payload, held.Attributes):
-	case t.Update:
-		if err := t.revise(ctx, held, &e.Draft); err != nil {
+	case says && sameTags:
+	case t.Update && !e.Tagging.IsReaction():
+		if err := t.revise(ctx, held, &wanted); err != nil {
 			return err
 		}
+	case says:
+		t.remark("messages that keep their former tags, or none; --keep-times --update changes those", 1)
 	case sameWords:
 		t.remark("messages with other cards, files or names than before, which --update applies", 1)
 	default:
+		if !t.KeepTimes && e.Words == "" {
+			t.spots.disown(e.ID)
+		}
 		t.reject(e, fmt.Errorf("%s has message %q already, as number %d, with other content; "+
 			"--update applies the edit", t.id, e.ID, held.SeqID))
 		return nil
 	}
-	t.accept(held.SeqID, true)
+	t.accept(e, spotOf(held), true)
 	return nil
 }
 
@@ -85,6 +96,9 @@ func (t *movedTimeline) revise(ctx context.Context, held *client.Message, to *ti
 	what := "messages that were redacted, because the source has deleted them"
 	if to != nil {
 		what = "messages that were edited, because the source has changed them"
+		if sameContent(held, to) {
+			what = "messages that were edited to give them their tags"
+		}
 		entry.Type = to.Type
 		entry.Payload = to.Payload
 		entry.Attributes = withSourceTime(to.Attributes, held.Attributes[staging.SourceTime])

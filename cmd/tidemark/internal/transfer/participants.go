@@ -24,6 +24,12 @@ func (e *Export) participants(
 		return 0, err
 	}
 	line := &exchange.Conversation{FanOut: new(!settings.WithoutFanOut), PrivateReadMarks: &settings.PrivateReadMarks}
+	if settings.ReadersReact {
+		line.ReadersReact = new(true)
+	}
+	if settings.ModeratorsMentionAll {
+		line.ModeratorsMentionAll = new(true)
+	}
 	if settings.AlwaysFanOut {
 		line.AlwaysFanOut = new(true)
 	}
@@ -94,6 +100,13 @@ func (r *roster) add(ctx context.Context, record *exchange.Record, line int) err
 	change, err := record.Change()
 	if err != nil {
 		return &exchange.LineError{Line: line, Err: err}
+	}
+	if record.Lifetime() > 0 {
+		// The caller sets it.
+		err := r.needTags(ctx, tidemark.TimelineID(record.Timeline))
+		if err != nil || len(change.Add) == 0 && !hasSettings(&change) {
+			return err
+		}
 	}
 	again := len(change.Add) > 0 && slices.ContainsFunc(r.change.Add,
 		func(join tidemark.Join) bool { return join.User == change.Add[0].User })

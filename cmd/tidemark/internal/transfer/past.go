@@ -86,7 +86,9 @@ type past struct {
 	blind map[bool]bool
 	// archived is nil until the cluster was asked whether it has archived messages.
 	archived *bool
-	kept     Kept
+	// tags is nil until the cluster was asked whether it indexes them.
+	tags *bool
+	kept Kept
 }
 
 func newPast(c *client.Client, overrule bool, progress func()) *past {

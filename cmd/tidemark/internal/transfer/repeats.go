@@ -86,6 +86,10 @@ func (r *repeats) trimmed(ctx context.Context, d *tidemark.Draft, written time.T
 		if len(page.Messages) > 0 {
 			r.first = &page.Messages[0]
 		}
+		if err := r.skipReactions(ctx); err != nil {
+			r.first = nil
+			return false, err
+		}
 	}
 	start := r.first.ServerTime
 	switch sent := d.ClientTime.Go(); {
@@ -108,6 +112,23 @@ func (r *repeats) trimmed(ctx context.Context, d *tidemark.Draft, written time.T
 	return true, nil
 }
 
+// skipReactions moves first past imported reactions. They have the client times of their targets, which may be older
+// than other trimmed messages.
+func (r *repeats) skipReactions(ctx context.Context) error {
+	if !isImportedReaction(r.first) {
+		return nil
+	}
+	for m, err := range r.c.Messages(ctx, r.id) {
+		if err != nil || !isImportedReaction(&m) {
+			r.first = &m
+			return err
+		}
+		r.first = &client.Message{ServerTime: m.ServerTime}
+		r.progress()
+	}
+	return nil
+}
+
 // findArchived looks a message up by its id, if the cluster has an archive.
 func (r *repeats) findArchived(ctx context.Context, d *tidemark.Draft) (fate, tidemark.SeqID, error) {
 	if archives, err := r.archives(ctx); err != nil || !archives {
@@ -117,8 +138,9 @@ func (r *repeats) findArchived(ctx context.Context, d *tidemark.Draft) (fate, ti
 	if !isNear {
 		var err error
 		if held, err = r.c.GetByID(ctx, r.id, d.ID); errors.Is(err, tidemark.ErrMessageNotFound) {
-			// Imports append in order, so an earlier one has ended here.
-			r.beyond = r.of(r.id).first <= 1 || r.passed
+			// Imports append in order, so an earlier one has ended here. It may have left out a reaction, though.
+			tags, _ := d.Tags()
+			r.beyond = (r.of(r.id).first <= 1 || r.passed) && !tags.IsReaction()
 			r.near = nil
 			return toAppend, 0, nil
 		}

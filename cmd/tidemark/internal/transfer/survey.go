@@ -37,10 +37,11 @@ type survey struct {
 	openings map[int64]*staging.Entry
 
 	// The rest is about the current timeline. messages and members stay empty if the cluster has none.
-	head     client.Timeline
-	result   comparison
-	messages map[tidemark.MessageID]outline
-	members  map[tidemark.Principal]bool
+	head      client.Timeline
+	result    comparison
+	messages  map[tidemark.MessageID]outline
+	members   map[tidemark.Principal]bool
+	reactions map[tidemark.MessageID]bool
 }
 
 // outline is what a survey keeps of a message of the stage.
@@ -48,7 +49,8 @@ type outline struct {
 	time   tidemark.Time
 	sender string
 	// hasContent is false if the stage has only the record of its deletion.
-	hasContent bool
+	hasContent   bool
+	allReactions bool
 }
 
 // compareAll sets m.compared. It fails if a user seems to be renamed, or if an update has outdated files.
@@ -88,6 +90,7 @@ func (s *survey) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 	s.head.ID = id
 	s.result = comparison{last: head.Last}
 	s.messages = map[tidemark.MessageID]outline{}
+	s.reactions = map[tidemark.MessageID]bool{}
 	s.members = map[tidemark.Principal]bool{}
 	if s.DirectPrefix != "" && strings.HasPrefix(string(id), s.DirectPrefix) {
 		s.directs[id] = true
@@ -104,7 +107,11 @@ func (s *survey) take(e *staging.Entry) {
 			s.members[e.Join.User] = true
 		}
 	case s.head.Last > 0:
-		s.messages[e.ID] = outline{e.Time, e.Sender, e.Kind == staging.Message || s.messages[e.ID].hasContent}
+		hasContent := e.Kind == staging.Message || s.messages[e.ID].hasContent
+		s.messages[e.ID] = outline{e.Time, e.Sender, hasContent, e.AllReactions}
+		for _, r := range e.Reactions {
+			s.reactions[e.ReactionID(r)] = true
+		}
 	case s.directs[e.Timeline] && !s.result.hasMessages:
 		s.openings[int64(e.Time)] = e
 	}
@@ -139,6 +146,7 @@ func (s *survey) compareMessages(ctx context.Context) error {
 	lacking := map[int64]string{}
 	// redacted has those of them that are redacted. An id that is made of a sender changes with its name.
 	redacted := map[int64]tidemark.MessageID{}
+	listed := map[tidemark.SeqID]bool{}
 	for held, err := range s.c.Messages(ctx, s.head.ID) {
 		if err != nil {
 			return err
@@ -146,6 +154,10 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		s.Progress(0)
 		staged, has := s.messages[held.ID]
 		delete(s.messages, held.ID)
+		if !has && isImportedReaction(&held) {
+			s.compareReaction(&held, listed)
+			continue
+		}
 		if !has && s.DirectPrefix != "" && !held.ClientTime.IsZero() {
 			lacking[held.ClientTime.UnixNano()] = held.Sender
 		}
@@ -158,6 +170,7 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		case held.Revises != nil && (held.Revises.Compacted || isImportedRevision(&held)):
 		case has && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
 			r.shared = true
+			listed[held.SeqID] = staged.allReactions
 			r.otherNames = r.otherNames || held.Sender != staged.sender && held.Sender != ""
 		case !isImported(&held):
 			r.live = cmp.Or(r.live, held.SeqID)

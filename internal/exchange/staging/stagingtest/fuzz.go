@@ -2,6 +2,7 @@ package stagingtest
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -43,6 +44,17 @@ func Sound(t *testing.T, name string, stdin []byte, read Reader) {
 	}
 }
 
+// validate checks a message with its tags and its reactions.
+func validate(e *staging.Entry) error {
+	d := e.Draft
+	d.Attributes, _ = e.Tagging.Apply(d.Attributes, 1, 0)
+	_, err := d.Tags()
+	for _, r := range e.Reactions {
+		err = cmp.Or(err, validate(e.ReactionEntry(r)))
+	}
+	return cmp.Or(err, e.Draft.Validate(""))
+}
+
 // staged checks the entries of a stage in their order.
 type staged struct {
 	messages, members int
@@ -69,7 +81,7 @@ func (s *staged) add(e *staging.Entry) (err error) {
 	case e.Kind == staging.Message:
 		s.messages++
 		s.ids[e.ID] = true
-		err = e.Draft.Validate("")
+		err = validate(e)
 	case e.Kind == staging.Member && (s.users[e.Join.User] || s.private && len(s.users) == 2):
 		return fmt.Errorf("%+v is a member twice, or the third one of a personal chat", *e)
 	case e.Kind == staging.Member:

@@ -75,6 +75,15 @@ func lineOf(e *staging.Entry) string {
 			line += " " + attribute.Key + "=" + attribute.Value
 		}
 	}
+	if e.Tagging.Reply {
+		line += " in " + string(e.Tagging.To)
+	}
+	if len(e.Tagging.Plain) > 0 {
+		line += fmt.Sprint(" ", e.Tagging.Plain)
+	}
+	for _, r := range e.Reactions {
+		line += " " + r.User + ":" + r.Key
+	}
 	if e.ClientTime == tidemark.NoTime {
 		line += " without client time"
 	}

@@ -1,0 +1,155 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// What an import counts as left out.
+const (
+	withoutRoot      = "tags of replies whose root is not imported, which join the main line"
+	withoutTarget    = "reactions whose message is not imported, or was recalled"
+	withoutRoom      = "tags that do not fit into the attributes"
+	refusedReactions = "reactions that their message does not take, such as a 33rd distinct one"
+)
+
+// maxSpots bounds each map of a locator.
+const maxSpots = 1 << 13
+
+// spot is where a timeline has a message. It is zero if the timeline has none.
+type spot struct {
+	seq      tidemark.SeqID
+	redacted bool
+}
+
+func spotOf(m *client.Message) spot { return spot{m.SeqID, isRedacted(m)} }
+
+// locator finds the messages of one timeline by their ids. It asks the cluster for all but the recent ones.
+type locator struct {
+	*past
+	id            tidemark.TimelineID
+	recent, older map[tidemark.MessageID]spot
+	// foreign has the ids that mean another message in the timeline than in the files. Once it is full, any id may.
+	foreign map[tidemark.MessageID]bool
+	// least is the lowest SeqID of a message of the files, or 0.
+	least tidemark.SeqID
+}
+
+func newLocator(p *past, id tidemark.TimelineID) *locator {
+	return &locator{past: p, id: id, recent: map[tidemark.MessageID]spot{}, foreign: map[tidemark.MessageID]bool{}}
+}
+
+func (l *locator) remember(id tidemark.MessageID, at spot) {
+	if len(l.recent) == maxSpots {
+		l.older = l.recent
+		l.recent = map[tidemark.MessageID]spot{}
+	}
+	l.recent[id] = at
+}
+
+// own records where the timeline has a message of the files.
+func (l *locator) own(id tidemark.MessageID, at spot) {
+	l.remember(id, at)
+	if l.least == 0 || at.seq < l.least {
+		l.least = at.seq
+	}
+}
+
+// disown records that the timeline has another message with the id.
+func (l *locator) disown(id tidemark.MessageID) {
+	if len(l.foreign) < maxSpots {
+		l.foreign[id] = true
+	}
+}
+
+func (l *locator) find(ctx context.Context, id tidemark.MessageID) (spot, error) {
+	if at, ok := l.recent[id]; ok {
+		return at, nil
+	}
+	if at, ok := l.older[id]; ok {
+		return at, nil
+	}
+	held, err := l.c.GetByID(ctx, l.id, id)
+	l.progress()
+	if err != nil && !isAbsent(err) {
+		return spot{}, fmt.Errorf("look for message %q: %w", id, err)
+	}
+	l.remember(id, spotOf(&held))
+	return spotOf(&held), nil
+}
+
+func isAbsent(err error) bool {
+	return errors.Is(err, tidemark.ErrMessageNotFound) || errors.Is(err, tidemark.ErrTimelineNotFound)
+}
+
+// target returns the SeqID that the tags are to name, or 0.
+func (l *locator) target(ctx context.Context, t *exchange.Tagging) (tidemark.SeqID, error) {
+	if !t.Links() || t.To.Validate("message_id") != nil || l.foreign[t.To] || len(l.foreign) == maxSpots {
+		return 0, nil
+	}
+	at, err := l.find(ctx, t.To)
+	if at.redacted && t.IsReaction() {
+		return 0, err
+	}
+	return at.seq, err
+}
+
+// retag gives a draft its tags, as exchange.Tagging.Apply does, and calls leaveOut for each one that is lost. It
+// returns false for a reaction that has lost its tag, which must not be sent.
+func retag(d *tidemark.Draft, t *exchange.Tagging, to tidemark.SeqID, spare int, leaveOut func(string)) bool {
+	switch {
+	case t.None() && d.Attributes.Value(tidemark.TagsAttribute) == "":
+		return true
+	case to == 0 && t.IsReaction():
+		leaveOut(withoutTarget)
+		return false
+	case to == 0 && t.Reply:
+		leaveOut(withoutRoot)
+	}
+	var lost int
+	d.Attributes, lost = t.Apply(d.Attributes, to, spare)
+	for range lost {
+		leaveOut(withoutRoom)
+	}
+	return lost == 0 || !t.IsReaction()
+}
+
+// reactionRefused reports whether the error of a reaction is about its target.
+func reactionRefused(err error) bool {
+	return errors.Is(err, tidemark.ErrInvalid) || errors.Is(err, tidemark.ErrRedacted) || isAbsent(err)
+}
+
+// indexesTags reports whether the cluster has the feature level of tags. A node of an earlier release would store
+// them without a complaint, and never index them.
+func (p *past) indexesTags(ctx context.Context, id tidemark.TimelineID) (bool, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.tags == nil {
+		switch _, err := p.c.CountTags(ctx, id, client.TagQuery{Tags: []string{tidemark.MentionAll}}); {
+		case errors.Is(err, tidemark.ErrUpgradeIncomplete), status.Code(err) == codes.Unimplemented:
+			p.tags = new(false)
+		case err == nil, isAbsent(err), errors.Is(err, tidemark.ErrPermissionDenied):
+			p.tags = new(true) // This node checks the level of each write.
+		default:
+			return false, err
+		}
+	}
+	return *p.tags, nil
+}
+
+// needTags returns an error unless indexesTags.
+func (p *past) needTags(ctx context.Context, id tidemark.TimelineID) error {
+	if indexes, err := p.indexesTags(ctx, id); indexes || err != nil {
+		return err
+	}
+	return fmt.Errorf("%w: the tags, their settings or the lifetime of %s need feature level 19; "+
+		"upgrade all nodes, and repeat the import", tidemark.ErrUpgradeIncomplete, id)
+}
