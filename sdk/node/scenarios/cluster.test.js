@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client, HistoryChangedError, newMessageId, pb, RedactedError } from "../dist/index.js";
+import { Client, HistoryChangedError, lifetimeOf, newMessageId, pb, RedactedError, tagsOf } from "../dist/index.js";
 import { take } from "../test/fake.js";
 
 const client = new Client({ endpoints: process.env.TIDEMARK_ENDPOINTS, timeoutMs: 60_000 });
@@ -84,4 +84,38 @@ test("dialogs", async () => {
   }
   assert.ok(changes.some((change) => change.dialog?.user === user));
   assert.deepEqual(changes.flatMap((change) => change.inboxes.map((entry) => entry.inbox)), [`inbox/${user}`]);
+});
+
+test("mentions, threads, reactions and a lifetime", async () => {
+  const timeline = newName();
+  const bob = `bob-${timeline}`;
+  const change = { add: [bob], readersReact: true, moderatorsMentionAll: true };
+  const { conversation } = await client.setParticipants(timeline, change);
+  assert.deepEqual([conversation.readersReact, conversation.moderatorsMentionAll], [true, true]);
+  const say = (...tags) => client.append({ timeline, sender: "alice", payload: "x", tags });
+  const reaction = { timeline, seqId: 1, sender: bob };
+  await say();
+  await say("thread/1", "thread/1");
+  await client.react({ ...reaction, key: "👍" });
+  await client.react({ ...reaction, key: "🎉" });
+  await client.unreact({ ...reaction, key: "🎉" });
+  await say("thread/1");
+  await say();
+  const read = async (options) =>
+    (await take(client.messages(timeline, { pageSize: 1, ...options }))).map((message) => Number(message.seqId));
+  assert.deepEqual(await read({ tags: ["thread/1"] }), [2, 6]);
+  assert.deepEqual(await read({ withoutReactions: true, reverse: true }), [7, 6, 2, 1]);
+  await client.updateDialogs(bob, [{ timeline, readTags: [{ tag: "thread/1", readSeqId: 2 }] }]);
+  const mainLine = { reverse: true, reader: bob, withoutReactions: true, withoutReplies: true };
+  const [plain, root] = await take(client.summarized(timeline, mainLine));
+  assert.equal(JSON.stringify(plain.summary), '{"seqId":"7","reactions":[]}');
+  assert.deepEqual(root.summary.reactions, [{ key: "👍", count: 1n, own: true }]);
+  const { counts, summaries } = await client.countTags(timeline, { tags: ["thread/1"], seqIds: [1], reader: bob });
+  assert.deepEqual([counts[0].count, counts[0].unread, summaries], [2n, 1n, [root.summary]]);
+  await client.edit({ timeline, seqId: 6, payload: "for Bob", tags: ["thread/1", `@${bob}`] });
+  assert.deepEqual(tagsOf(await client.get(timeline, 6)), ["thread/1", `@${bob}`]);
+  const { dialogs, totals } = await client.listDialogs(bob);
+  assert.deepEqual([dialogs[0].nextMentionSeqId, totals.mentions], [6n, 1n]);
+  assert.equal(lifetimeOf(await client.setLifetime(timeline, 86_400)), 86_400);
+  assert.equal(lifetimeOf(await client.setLifetime(timeline, null)), null);
 });

@@ -12,9 +12,13 @@ const checker = program.getTypeChecker();
 
 const isOwn = (symbol) => symbol.declarations?.some((node) => !node.getSourceFile().fileName.includes("node_modules"));
 const isOptional = (symbol) => Boolean(symbol.flags & ts.SymbolFlags.Optional);
-// Loose<T> is a union with T, so a parameter of that type takes all that it took as T.
+// Loose<T> is a union with T, so a parameter of that type takes all that it took as T. So does T & Tagged, which
+// adds an optional field.
 const textOf = (type) =>
-  checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation).replace(/\bLoose<(\w+)>/g, "$1");
+  checker
+    .typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)
+    .replace(/\bLoose<(\w+)>/g, "$1")
+    .replace(/\((Pick<[^>]+>) & Tagged\)| & Tagged\b/g, "$1");
 const withoutComments = ts.createPrinter({ removeComments: true });
 
 function* membersOf(name, type) {

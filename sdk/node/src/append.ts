@@ -3,10 +3,11 @@
 import { invalid } from "./failure.js";
 import type * as pb from "./generated/timeline.js";
 import { clientTimeOf, newMessageId } from "./ids.js";
+import { attributesOf, type Tagged } from "./tags.js";
 import { type Count, type Loose, toCount, toPayload, utf8 } from "./values.js";
 
 /** A message before it has a SeqId. AppendRequest in timeline.proto has the limits. */
-export interface Draft {
+export interface Draft extends Tagged {
   timeline: string;
   /** A string is stored as UTF-8. */
   payload: Uint8Array | string;
@@ -51,7 +52,7 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
     messageId: utf8("messageId", messageId),
     sender: utf8("sender", draft.sender ?? ""),
     type: utf8("type", draft.type ?? ""),
-    attributes: Object.entries(draft.attributes ?? {})
+    attributes: Object.entries(attributesOf(draft))
       .map(([key, value]) => ({ key: utf8("attributes", key), value: utf8(`attributes.${key}`, value) }))
       .sort((a, b) => a.key.compare(b.key)),
     clientTime: clientTime && nanoseconds(clientTime),

@@ -57,6 +57,14 @@ export const messagesOptions = options<api.MessagesOptions>({
   start: is.count,
   reverse: is.flag,
   limit: is.count,
+  tags: (field, value) => {
+    names(field, value);
+    // A node would take an empty list for no condition, and return all messages.
+    if ((value as string[]).length === 0) throw invalid(field, "must have at least one tag, or be undefined");
+  },
+  withoutReactions: is.flag,
+  withoutReplies: is.flag,
+  reader: is.text,
 });
 export const changesOptions = options<api.ChangesOptions>({
   signal,
@@ -117,7 +125,7 @@ export const starts: is.Check = (field, value) => {
   }
 };
 
-const ofContent = { payload: is.content, type: is.text, attributes };
+const ofContent = { payload: is.content, type: is.text, attributes, tags: names };
 const ofMessage = { ...ofContent, messageId: is.text, sender: is.text, clientTime: is.date };
 
 export const draft = is.shape<Draft>(
@@ -148,6 +156,18 @@ export const edit = is.shape<Parameters<Client["edit"]>[0]>("an edit", { ...ofRe
   "payload",
 ]);
 
+export const reaction = is.shape<api.Reaction>(
+  "a reaction",
+  { timeline: is.text, seqId: is.count, key: is.name, sender: is.name, messageId: is.text },
+  ["timeline", "seqId", "key", "sender"],
+);
+
+export const tagQuery = is.shape<api.TagQuery>("a query of tags", {
+  tags: names,
+  seqIds: is.arrayOf(is.count),
+  reader: is.text,
+});
+
 export const marks = is.shape<Parameters<Client["ack"]>[0]>(
   "the marks",
   { timeline: is.text, reader: is.text, delivered: is.count, read: is.count },
@@ -175,5 +195,7 @@ export const participantsChange = is.shape<api.ParticipantsChange>("a change of 
   remove: names,
   expectedVersion: is.count,
   alwaysFanOut: is.flag,
+  readersReact: is.flag,
+  moderatorsMentionAll: is.flag,
   message: is.shape<NonNullable<api.ParticipantsChange["message"]>>("a message", ofMessage, ["payload"]),
 });

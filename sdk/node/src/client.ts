@@ -6,6 +6,7 @@ import { eraseUser } from "./erase.js";
 import { invalid } from "./failure.js";
 import { type After, changes, tail, type TailEvent } from "./follow.js";
 import { newMessageId } from "./ids.js";
+import { withJson } from "./json.js";
 import type { Method, Reply, Request } from "./methods.js";
 import { Nodes } from "./nodes.js";
 import type {
@@ -20,11 +21,13 @@ import type {
   MessagesOptions,
   PageOptions,
   ParticipantsChange,
+  Reaction,
   ReadOptions,
   Revision,
   SearchOptions,
   StreamOptions,
   SyncDialogsOptions,
+  TagQuery,
   TrimTarget,
   UnreadOptions,
   UnreadQuery,
@@ -33,6 +36,7 @@ import type {
 import * as pb from "./pb.js";
 import { Pending, Pipeline } from "./pipeline.js";
 import { type Consistency, Session } from "./session.js";
+import { attributesOf, lifetimeChange, type Summarized, type Tagged } from "./tags.js";
 import { trim } from "./trim.js";
 import { call } from "./unary.js";
 import { type Count, type Loose, positive, toCount, toPayload } from "./values.js";
@@ -134,20 +138,51 @@ export class Client {
 
   /** Yields the messages of a timeline, and fetches each page when it is needed. */
   async *messages(timeline: string, options: Loose<MessagesOptions> = {}): AsyncGenerator<pb.Message, void> {
+    for await (const page of this.#read(timeline, options, false)) yield* page.messages;
+  }
+
+  /** Yields what `messages` does, each with its reactions and the count of its replies. */
+  async *summarized(timeline: string, options: Loose<MessagesOptions> = {}): AsyncGenerator<Summarized, void> {
+    for await (const page of this.#read(timeline, options, true)) {
+      const found = new Map(page.summaries.map((summary) => [summary.seqId, summary]));
+      for (const message of page.messages) {
+        const { seqId } = message;
+        yield { message, summary: found.get(seqId) ?? withJson(pb.MessageSummary.create({ seqId })) };
+      }
+    }
+  }
+
+  /** Counts messages by tag, and reactions and replies by message. It never waits for the archive. */
+  async countTags(timeline: string, query: Loose<TagQuery>, options?: ReadOptions): Promise<pb.CountTagsResponse> {
+    is.text("timeline", timeline);
+    shapes.tagQuery("", query);
+    const { reader, tags, seqIds } = query;
+    return this.call("countTags", { timeline, reader, tags: tags?.slice(), seqIds: seqIds?.slice() }, options);
+  }
+
+  /** Yields pages whose messages are in the order of the read. */
+  async *#read(
+    timeline: string,
+    options: Loose<MessagesOptions>,
+    withSummaries: boolean,
+  ): AsyncGenerator<pb.ReadResponse, void> {
     is.text("timeline", timeline);
     shapes.messagesOptions("", options);
-    const { reverse = false } = options;
+    const { reverse = false, reader, tags, withoutReactions, withoutReplies } = options;
+    const request = { timeline, reader, tags: tags?.slice(), withoutReactions, withoutReplies, withSummaries };
     const pageSize = positive("pageSize", options.pageSize ?? 1000);
     const direction = reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD;
     const fromSeqId = toCount("start", options.start);
     let start: Request<"read"> = reverse && fromSeqId === undefined ? { newest: true } : { fromSeqId };
     for (let left = Number(toCount("limit", options.limit) ?? Infinity); left > 0; ) {
       const limit = Math.min(pageSize, left);
-      const page = await this.#call("read", { timeline, direction, limit, ...start }, options);
-      yield* reverse ? page.messages.reverse() : page.messages;
-      if (!page.hasMore || page.messages.length === 0) return;
+      const page = await this.#call("read", { ...request, direction, limit, ...start }, options);
+      if (reverse) page.messages.reverse();
+      yield page;
+      if (!page.hasMore || (page.messages.length === 0 && page.nextSeqId === 0n)) return;
       left -= page.messages.length;
-      start = reverse ? { beforeSeqId: page.firstSeqId } : { fromSeqId: page.lastSeqId + 1n };
+      if (page.nextSeqId > 0n) start = { fromSeqId: page.nextSeqId };
+      else start = reverse ? { beforeSeqId: page.firstSeqId } : { fromSeqId: page.lastSeqId + 1n };
       options = { ...options, consistency: page.position };
     }
   }
@@ -215,13 +250,13 @@ export class Client {
     yield* changes(this.#nodes, request, signal);
   }
 
-  /** Replaces the type, payload and attributes of a message. */
+  /** Replaces the type, payload, attributes and tags of a message. */
   async edit(
-    edit: Loose<Revision> & Pick<Draft, "payload" | "type" | "attributes">,
+    edit: Loose<Revision> & Pick<Draft, "payload" | "type" | "attributes"> & Tagged,
     options?: CallOptions,
   ): Promise<pb.ReviseResponse> {
     shapes.edit("", edit);
-    const content = { type: edit.type, payload: toPayload(edit.payload), attributes: edit.attributes };
+    const content = { type: edit.type, payload: toPayload(edit.payload), attributes: attributesOf(edit) };
     return this.#write("revise", { ...revisionOf(edit), content }, options);
   }
 
@@ -229,6 +264,22 @@ export class Client {
   async redact(message: Loose<Revision>, options?: CallOptions): Promise<pb.ReviseResponse> {
     shapes.redaction("", message);
     return this.#write("revise", { ...revisionOf(message), redact: true }, options);
+  }
+
+  /** Gives a reaction to a message, by a silent message with fan-out. The sender's user counts once for each key. */
+  async react(reaction: Loose<Reaction>, options?: CallOptions): Promise<pb.AppendResponse> {
+    return this.#write("append", reactionOf("react", reaction), options);
+  }
+
+  /** Takes a reaction back. */
+  async unreact(reaction: Loose<Reaction>, options?: CallOptions): Promise<pb.AppendResponse> {
+    return this.#write("append", reactionOf("unreact", reaction), options);
+  }
+
+  /** Makes each message disappear that many seconds after its server time, also an older one. null ends that. */
+  async setLifetime(timeline: string, seconds: number | null, options?: CallOptions): Promise<pb.Timeline> {
+    is.text("timeline", timeline);
+    return (await this.#write("updateTimeline", { timeline, ...lifetimeChange(seconds) }, options)).timeline!;
   }
 
   /**
@@ -273,6 +324,8 @@ export class Client {
       remove: [...(change.remove ?? [])],
       expectedVersion: toCount("expectedVersion", change.expectedVersion),
       alwaysFanOut: change.alwaysFanOut,
+      readersReact: change.readersReact,
+      moderatorsMentionAll: change.moderatorsMentionAll,
       message: change.message && toRequest(encode({ ...change.message, timeline: "" })),
     };
     return this.#write("setParticipants", request, options);
@@ -386,6 +439,13 @@ function revisionOf({ timeline, seqId, sender, messageId, expectedRevision }: Lo
     messageId: messageId ?? newMessageId(),
     expectedRevision: toCount("expectedRevision", expectedRevision),
   };
+}
+
+function reactionOf(verb: "react" | "unreact", reaction: Loose<Reaction>): pb.AppendRequest {
+  shapes.reaction("", reaction);
+  const { timeline, seqId, key, sender, messageId } = reaction;
+  const tags = [`${verb}/${toCount("seqId", seqId)}/${key}`];
+  return toRequest(encode({ timeline, sender, messageId, tags, payload: "", fanOut: true }));
 }
 
 function joinOf({ user, role, firstSeqId, markRead }: Loose<Join>): pb.DeepPartial<pb.Join> {

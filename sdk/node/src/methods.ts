@@ -34,7 +34,7 @@ export interface Traits {
 export function writes(method: Method, request: Traits): boolean {
   if (method === "read") return request.ack !== undefined;
   if (method === "sync") return Boolean(request.acks?.length);
-  const reads = /^(get|list|verify|explain|findUser|syncDialogs|whoAmI$|can$|status$|search$)/;
+  const reads = /^(get|list|count|verify|explain|findUser|syncDialogs|whoAmI$|can$|status$|search$)/;
   return !request.dryRun && !reads.test(method);
 }
 

@@ -4,6 +4,7 @@ import type { Draft } from "./append.js";
 import type { ConnectOptions } from "./nodes.js";
 import type * as pb from "./pb.js";
 import type { Consistency } from "./session.js";
+import type { Tagged } from "./tags.js";
 import type { Count } from "./values.js";
 
 export interface ClientOptions extends ConnectOptions {
@@ -55,6 +56,31 @@ export interface MessagesOptions extends PageOptions {
   reverse?: boolean;
   /** How many messages to yield at most. */
   limit?: number;
+  /** Only the messages that have one of up to 16 tags. The next two do not go with it. */
+  tags?: readonly string[];
+  withoutReactions?: boolean;
+  withoutReplies?: boolean;
+  /** Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's. */
+  reader?: string;
+}
+
+/** Asks for the counts of up to 100 tags, and the summaries of up to 100 messages. */
+export interface TagQuery {
+  tags?: readonly string[];
+  seqIds?: readonly Count[];
+  /** Whose floor, read marks and reactions count. By default the marks and reactions are the caller's. */
+  reader?: string;
+}
+
+/** Names a message, and says who reacts to it. */
+export interface Reaction {
+  timeline: string;
+  seqId: Count;
+  /** An emoji or any other text of up to 64 bytes. */
+  key: string;
+  sender: string;
+  /** The id of the reaction, by default a new one. */
+  messageId?: string;
 }
 
 export interface ChangesOptions extends StreamOptions {
@@ -131,8 +157,12 @@ export interface ParticipantsChange {
   expectedVersion?: Count;
   /** Delivers every append to the inboxes, whether or not it asks for that. By default the setting stays. */
   alwaysFanOut?: boolean;
+  /** Lets participants with the role "reader" give reactions. By default the setting stays. */
+  readersReact?: boolean;
+  /** Refuses the tag "@all" from participants who are no moderators. By default the setting stays. */
+  moderatorsMentionAll?: boolean;
   /** Is appended in the same step, such as "Bob has left". */
-  message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime">;
+  message?: Pick<Draft, "payload" | "messageId" | "sender" | "type" | "attributes" | "clientTime"> & Tagged;
 }
 
 /** The conditions of a search besides its query, as in search.proto, and the options of the call. */

@@ -1,7 +1,7 @@
 """The calls that the shared scenarios leave out, against the real cluster at TIDEMARK_ENDPOINTS."""
 
 import os
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -92,3 +92,34 @@ def test_dialogs(client, name):
             changes += feed.next(60).changes
     assert bob in [change.dialog.user for change in changes]
     assert [entry.inbox for change in changes for entry in change.inboxes] == [f"inbox/{bob}"]
+
+
+def test_mentions_threads_and_reactions(client, name):
+    bob = f"bob-{name}"
+    kept = client.set_participants(name, add=[bob], readers_react=True, moderators_mention_all=True).conversation
+    assert (kept.readers_react, kept.moderators_mention_all) == (True, True)
+    client.append(name, "root", sender="alice")
+    client.append(name, "reply", sender="alice", tags=["thread/1", "thread/1"])
+    client.react(name, 1, "👍", sender=bob)
+    client.react(name, 1, "🎉", sender=bob)
+    client.unreact(name, 1, "🎉", sender=bob)
+    client.append(name, "later", sender="alice", tags=["thread/1"])
+    client.append(name, "plain", sender="alice")
+
+    def read(**options):
+        return [message.seq_id for message in client.messages(name, page_size=1, **options)]
+
+    assert read(tags=["thread/1"]) == [2, 6]
+    assert read(without_reactions=True, reverse=True) == [7, 6, 2, 1]
+    client.update_dialogs(bob, [pb.DialogUpdate(timeline=name, read_tags=[pb.TagMark(tag="thread/1", read_seq_id=2)])])
+    plain, root = client.summarized(name, reverse=True, reader=bob, without_reactions=True, without_replies=True)
+    assert plain.summary == pb.MessageSummary(seq_id=7)
+    assert list(root.summary.reactions) == [pb.ReactionCount(key="👍", count=1, own=True)]
+    counted = client.count_tags(name, ["thread/1"], seq_ids=[1], reader=bob)
+    assert (counted.counts[0].count, counted.counts[0].unread, counted.summaries[0]) == (2, 1, root.summary)
+    client.edit(name, 6, "for Bob", tags=["thread/1", f"@{bob}"])
+    assert tidemark.tags_of(client.get(name, 6)) == ["thread/1", f"@{bob}"]
+    page = client.list_dialogs(bob)
+    assert (page.dialogs[0].next_mention_seq_id, page.totals.mentions) == (6, 1)
+    assert tidemark.lifetime_of(client.set_lifetime(name, timedelta(days=1))) == timedelta(days=1)
+    assert tidemark.lifetime_of(client.set_lifetime(name, None)) is None

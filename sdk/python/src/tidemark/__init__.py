@@ -6,11 +6,13 @@ from ._async_client import AsyncClient, Role
 from ._client import Client, Stream
 from ._follow import After, TailEvent
 from ._ids import new_message_id
+from ._messages import Summarized
 from ._nodes import Tls, Token
-from ._options import CallOptions, DialogListOptions, ReadOptions
+from ._options import CallOptions, DialogListOptions, MessageListOptions, ReactionOptions, ReadOptions
 from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
+from ._tags import lifetime_of, tags_of
 from ._webhook import WebhookVerifier
 from .errors import (
     ArchiveDamagedError,
@@ -60,11 +62,13 @@ __all__ = [
     "HistoryChangedError",
     "InvalidArgumentError",
     "MessageIdConflictError",
+    "MessageListOptions",
     "MessageNotFoundError",
     "NoLeaderError",
     "OutcomeUnknownError",
     "OverloadedError",
     "PermissionDeniedError",
+    "ReactionOptions",
     "ReadOptions",
     "RecipientsConflictError",
     "RedactedError",
@@ -72,6 +76,7 @@ __all__ = [
     "Role",
     "SequenceConflictError",
     "Stream",
+    "Summarized",
     "TailEvent",
     "TidemarkError",
     "TimelineNotFoundError",
@@ -82,7 +87,9 @@ __all__ = [
     "UpgradeIncompleteError",
     "WebhookError",
     "WebhookVerifier",
+    "lifetime_of",
     "new_message_id",
     "pb",
     "salted",
+    "tags_of",
 ]

@@ -7,6 +7,7 @@ from typing import NamedTuple, TypedDict
 from ._checks import wrong_type
 from ._failure import invalid
 from ._ids import client_time_of, new_message_id
+from ._tags import tagged
 from .v1 import timeline_pb2 as pb
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -19,6 +20,8 @@ class AppendOptions(TypedDict, total=False):
     sender: str
     type: str
     attributes: Mapping[str, str] | None
+    # Up to 16, such as "@bob" or "thread/17". They replace any in `attributes`.
+    tags: Iterable[str] | None
     # By default the time in an id that the SDK has made. With an id of your own, a late retry needs one.
     client_time: datetime | None
     expected_last_seq_id: int | None
@@ -67,6 +70,7 @@ def encode(
     sender: str = "",
     type: str = "",
     attributes: Mapping[str, str] | None = None,
+    tags: Iterable[str] | None = None,
     client_time: datetime | None = None,
     expected_last_seq_id: int | None = None,
     fan_out: bool = False,
@@ -91,7 +95,7 @@ def encode(
         client_time=client_time_of(message_id),
         expected_last_seq_id=expected_last_seq_id,
     )
-    if attributes:
+    if attributes := tagged(attributes, tags):
         pairs = sorted((_utf8("attributes", key), _utf8("attributes", value)) for key, value in attributes.items())
         if sum(len(key) + len(value) for key, value in pairs) > 4 << 10:
             raise invalid("attributes", "must be at most 4096 bytes, all keys and values together")

@@ -3,20 +3,23 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from datetime import timedelta
 from typing import Any, Literal, Self, Unpack
 
 from . import _follow
-from ._append import Appended, AppendOptions, encode, to_bytes
+from ._append import Appended, AppendOptions, encode, to_bytes, to_request
 from ._checks import check_message, checked, positive
 from ._failure import invalid
 from ._follow import After, TailEvent
 from ._ids import new_message_id
+from ._messages import Summarized, first_request, summarized, walk
 from ._nodes import Tls, Token
-from ._options import CallOptions, DialogListOptions, ReadOptions
+from ._options import CallOptions, DialogListOptions, MessageListOptions, ReactionOptions, ReadOptions
 from ._pipeline import Pending, Pipeline
 from ._services import Services
 from ._session import Consistency, at_least
 from ._stream import AsyncStream
+from ._tags import lifetime_request, tagged
 from ._trim import trim
 from .v1 import timeline_pb2 as pb
 
@@ -123,33 +126,42 @@ class AsyncClient(Services):
         reverse: bool = False,
         limit: int | None = None,
         page_size: int = 1000,
-        **options: Unpack[ReadOptions],
+        **options: Unpack[MessageListOptions],
     ) -> AsyncStream[pb.Message]:
         """Yields up to `limit` messages from the SeqId `start` on, by default all. `reverse` goes from new to old."""
-        positive("page_size", page_size)
-        if limit is not None and limit < 0:
-            raise invalid("limit", "must not be negative")
-        direction = pb.DIRECTION_BACKWARD if reverse else pb.DIRECTION_FORWARD
-        request = pb.ReadRequest(timeline=timeline, from_seq_id=start, direction=direction)
-        if reverse and start is None:
-            request.newest = True
+        request = first_request(timeline, start, reverse, options)
+        return walk(request, limit, page_size, lambda: self._call(request, options), lambda page: page.messages)
 
-        async def pages(left: int | None) -> AsyncGenerator[Sequence[pb.Message], None]:
-            while left != 0:
-                request.limit = min(page_size, left or page_size)
-                page: pb.ReadResponse = await self._call(request, options)
-                yield page.messages[::-1] if reverse else page.messages
-                if not page.has_more or not page.messages:
-                    return
-                if left is not None:
-                    left -= len(page.messages)
-                if reverse:
-                    request.before_seq_id = page.first_seq_id
-                else:
-                    request.from_seq_id = page.last_seq_id + 1
-                request.consistency.CopyFrom(at_least(page.position))
+    @checked
+    def summarized(
+        self,
+        timeline: str,
+        *,
+        start: int | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        page_size: int = 1000,
+        **options: Unpack[MessageListOptions],
+    ) -> AsyncStream[Summarized]:
+        """Yields what `messages` does, each with its reactions and the count of its replies."""
+        request = first_request(timeline, start, reverse, options)
+        request.with_summaries = True
+        return walk(request, limit, page_size, lambda: self._call(request, options), summarized)
 
-        return AsyncStream(pages(limit))
+    @checked
+    async def count_tags(
+        self,
+        timeline: str,
+        tags: Iterable[str] = (),
+        *,
+        seq_ids: Iterable[int] = (),
+        reader: str = "",
+        **options: Unpack[ReadOptions],
+    ) -> pb.CountTagsResponse:
+        """Counts up to 100 tags, and summarizes up to 100 messages, for the reader's user or else for the caller."""
+        request = pb.CountTagsRequest(timeline=timeline, tags=tags, seq_ids=seq_ids, reader=reader)
+        reply: pb.CountTagsResponse = await self._call(request, options)
+        return reply
 
     @checked
     def timelines(
@@ -215,13 +227,14 @@ class AsyncClient(Services):
         *,
         type: str = "",
         attributes: Mapping[str, str] | None = None,
+        tags: Iterable[str] | None = None,
         sender: str = "",
         message_id: str | None = None,
         expected_revision: int | None = None,
         **options: Unpack[CallOptions],
     ) -> pb.ReviseResponse:
-        """Replaces the type, payload and attributes of a message. `message_id` is that of the revision."""
-        content = pb.RevisedContent(type=type, payload=to_bytes(payload), attributes=attributes)
+        """Replaces the type, payload, attributes and tags of a message. `message_id` is that of the revision."""
+        content = pb.RevisedContent(type=type, payload=to_bytes(payload), attributes=tagged(attributes, tags))
         request = pb.ReviseRequest(
             timeline=timeline, seq_id=seq_id, sender=sender, content=content, expected_revision=expected_revision
         )
@@ -247,6 +260,33 @@ class AsyncClient(Services):
         request.message_id = new_message_id() if message_id is None else message_id
         reply: pb.ReviseResponse = await self._call(request, options)
         return reply
+
+    @checked
+    async def react(
+        self, timeline: str, seq_id: int, key: str, *, sender: str, **options: Unpack[ReactionOptions]
+    ) -> pb.AppendResponse:
+        """Gives a reaction to a message, by a silent message with fan-out. The sender's user counts once for a key."""
+        return await self._react(timeline, f"react/{seq_id}/{key}", sender, options)
+
+    @checked
+    async def unreact(
+        self, timeline: str, seq_id: int, key: str, *, sender: str, **options: Unpack[ReactionOptions]
+    ) -> pb.AppendResponse:
+        """Takes a reaction back."""
+        return await self._react(timeline, f"unreact/{seq_id}/{key}", sender, options)
+
+    async def _react(self, timeline: str, tag: str, sender: str, options: ReactionOptions) -> pb.AppendResponse:
+        append = encode(timeline, b"", message_id=options.get("message_id"), sender=sender, tags=[tag], fan_out=True)
+        reply: pb.AppendResponse = await self._call(to_request(append), options)
+        return reply
+
+    @checked
+    async def set_lifetime(
+        self, timeline: str, lifetime: timedelta | int | None, **options: Unpack[CallOptions]
+    ) -> pb.Timeline:
+        """Makes each message disappear that many seconds after its server time, also an older one. None ends that."""
+        reply: pb.UpdateTimelineResponse = await self._call(lifetime_request(timeline, lifetime), options)
+        return reply.timeline
 
     @checked
     async def trim(
@@ -305,13 +345,16 @@ class AsyncClient(Services):
         message: pb.AppendRequest | None = None,
         mark_read: bool = False,
         always_fan_out: bool | None = None,
+        readers_react: bool | None = None,
+        moderators_mention_all: bool | None = None,
         **options: Unpack[CallOptions],
     ) -> pb.SetParticipantsResponse:
         """Adds, changes and removes up to 1,000 users, all or none.
 
         `role`, `whole_history` and `mark_read` apply to the users that `add` names by a str. By default a new one is a
         writer and sees only later messages. With `mark_read`, its history is not unread. `always_fan_out` delivers
-        every append to the inboxes. `message`, such as "Bob has left", is appended in the same step.
+        every append to the inboxes, `readers_react` lets readers give reactions, and `moderators_mention_all` keeps
+        "@all" to moderators. `message`, such as "Bob has left", is appended in the same step.
         """
         request = pb.SetParticipantsRequest(
             timeline=timeline,
@@ -319,6 +362,8 @@ class AsyncClient(Services):
             expected_version=expected_version,
             message=message,
             always_fan_out=always_fan_out,
+            readers_react=readers_react,
+            moderators_mention_all=moderators_mention_all,
         )
         role_name = f"PARTICIPANT_ROLE_{(role or 'unspecified').upper()}"
         for user in add or ():

@@ -31,7 +31,7 @@ _METHODS = {
     for method in service.methods
     if not method.server_streaming
 }
-_READS = ("Get", "List", "Verify", "Explain", "FindUser", "SyncDialogs", "WhoAmI", "Can", "Status", "Search")
+_READS = ("Get", "List", "Count", "Verify", "Explain", "FindUser", "SyncDialogs", "WhoAmI", "Can", "Status", "Search")
 
 
 def method_of(request: Message) -> Method:

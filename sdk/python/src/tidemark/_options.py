@@ -1,5 +1,6 @@
 """The keyword arguments that many methods share."""
 
+from collections.abc import Iterable
 from typing import TypedDict
 
 from ._session import Consistency
@@ -29,3 +30,21 @@ class DialogListOptions(ReadOptions, total=False):
     prefix: str
     with_previews: bool
     with_hidden: bool
+
+
+class MessageListOptions(ReadOptions, total=False):
+    """The keyword arguments that select the messages of a timeline."""
+
+    # Only the messages that have one of up to 16 tags. The next two do not go with it.
+    tags: Iterable[str] | None
+    without_reactions: bool
+    without_replies: bool
+    # Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's.
+    reader: str
+
+
+class ReactionOptions(CallOptions, total=False):
+    """The keyword arguments of a reaction."""
+
+    # By default a new one. After OutcomeUnknownError, pass that of the error.
+    message_id: str | None

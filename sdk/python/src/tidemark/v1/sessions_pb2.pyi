@@ -120,6 +120,12 @@ from tidemark.v1.timeline_pb2 import GetUnreadResponse as GetUnreadResponse
 from tidemark.v1.timeline_pb2 import UserUnread as UserUnread
 from tidemark.v1.timeline_pb2 import Progress as Progress
 from tidemark.v1.timeline_pb2 import DialogChange as DialogChange
+from tidemark.v1.timeline_pb2 import CountTagsRequest as CountTagsRequest
+from tidemark.v1.timeline_pb2 import CountTagsResponse as CountTagsResponse
+from tidemark.v1.timeline_pb2 import TagCount as TagCount
+from tidemark.v1.timeline_pb2 import MessageSummary as MessageSummary
+from tidemark.v1.timeline_pb2 import ReactionCount as ReactionCount
+from tidemark.v1.timeline_pb2 import TagMark as TagMark
 from tidemark.v1.timeline_pb2 import Direction as Direction
 from tidemark.v1.timeline_pb2 import SyncPriority as SyncPriority
 from tidemark.v1.timeline_pb2 import TailPriority as TailPriority

@@ -389,7 +389,7 @@ class Consistency(_message.Message):
     def __init__(self, linearizable: _Optional[_Union[Consistency.Linearizable, _Mapping]] = ..., session: _Optional[_Union[Consistency.Session, _Mapping]] = ..., local: _Optional[_Union[Consistency.Local, _Mapping]] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "limit", "max_bytes", "direction", "consistency", "reader", "ack", "without_content")
+    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "limit", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -402,6 +402,11 @@ class ReadRequest(_message.Message):
     READER_FIELD_NUMBER: _ClassVar[int]
     ACK_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    TAGS_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_REPLIES_FIELD_NUMBER: _ClassVar[int]
+    WITH_SUMMARIES_FIELD_NUMBER: _ClassVar[int]
+    WITH_PREVIOUS_DIGESTS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     from_seq_id: int
     before_seq_id: int
@@ -414,7 +419,12 @@ class ReadRequest(_message.Message):
     reader: str
     ack: ReadAck
     without_content: bool
-    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ...) -> None: ...
+    tags: _containers.RepeatedScalarFieldContainer[str]
+    without_reactions: bool
+    without_replies: bool
+    with_summaries: bool
+    with_previous_digests: bool
+    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ...) -> None: ...
 
 class ReadAck(_message.Message):
     __slots__ = ("delivered_seq_id", "read_seq_id")
@@ -425,7 +435,7 @@ class ReadAck(_message.Message):
     def __init__(self, delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
 
 class ReadResponse(_message.Message):
-    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id")
+    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id", "summaries", "next_seq_id", "previous_digests")
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -436,6 +446,9 @@ class ReadResponse(_message.Message):
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
     FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    SUMMARIES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGESTS_FIELD_NUMBER: _ClassVar[int]
     messages: _containers.RepeatedCompositeFieldContainer[Message]
     first_seq_id: int
     last_seq_id: int
@@ -446,7 +459,10 @@ class ReadResponse(_message.Message):
     applied_index: int
     staleness_millis: int
     floor_seq_id: int
-    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ...) -> None: ...
+    summaries: _containers.RepeatedCompositeFieldContainer[MessageSummary]
+    next_seq_id: int
+    previous_digests: _containers.RepeatedScalarFieldContainer[bytes]
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., summaries: _Optional[_Iterable[_Union[MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ..., previous_digests: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class GetRequest(_message.Message):
     __slots__ = ("timeline", "seq_id", "message_id", "consistency", "without_content")
@@ -797,7 +813,7 @@ class AckResponse(_message.Message):
     def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., position: _Optional[bytes] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
 
 class Cursor(_message.Message):
-    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview")
+    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview", "unread_mentions", "next_mention_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     READER_FIELD_NUMBER: _ClassVar[int]
     DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -809,6 +825,8 @@ class Cursor(_message.Message):
     LAST_SERVER_TIME_FIELD_NUMBER: _ClassVar[int]
     FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     PREVIEW_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     reader: str
     delivered_seq_id: int
@@ -820,7 +838,9 @@ class Cursor(_message.Message):
     last_server_time: _timestamp_pb2.Timestamp
     first_seq_id: int
     preview: Preview
-    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ...) -> None: ...
+    unread_mentions: int
+    next_mention_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
 
 class Preview(_message.Message):
     __slots__ = ("newest", "attributes", "role")
@@ -966,18 +986,22 @@ class Participant(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., joined_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class Conversation(_message.Message):
-    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out")
+    __slots__ = ("version", "count", "fan_out", "private_read_marks", "always_fan_out", "readers_react", "moderators_mention_all")
     VERSION_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
     FAN_OUT_FIELD_NUMBER: _ClassVar[int]
     PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
     ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
+    READERS_REACT_FIELD_NUMBER: _ClassVar[int]
+    MODERATORS_MENTION_ALL_FIELD_NUMBER: _ClassVar[int]
     version: int
     count: int
     fan_out: bool
     private_read_marks: bool
     always_fan_out: bool
-    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ...) -> None: ...
+    readers_react: bool
+    moderators_mention_all: bool
+    def __init__(self, version: _Optional[int] = ..., count: _Optional[int] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ...) -> None: ...
 
 class Join(_message.Message):
     __slots__ = ("user", "role", "first_seq_id", "mark_read")
@@ -992,7 +1016,7 @@ class Join(_message.Message):
     def __init__(self, user: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., mark_read: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsRequest(_message.Message):
-    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out")
+    __slots__ = ("timeline", "add", "remove", "fan_out", "private_read_marks", "expected_version", "message", "always_fan_out", "readers_react", "moderators_mention_all")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     ADD_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
@@ -1001,6 +1025,8 @@ class SetParticipantsRequest(_message.Message):
     EXPECTED_VERSION_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     ALWAYS_FAN_OUT_FIELD_NUMBER: _ClassVar[int]
+    READERS_REACT_FIELD_NUMBER: _ClassVar[int]
+    MODERATORS_MENTION_ALL_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     add: _containers.RepeatedCompositeFieldContainer[Join]
     remove: _containers.RepeatedScalarFieldContainer[str]
@@ -1009,7 +1035,9 @@ class SetParticipantsRequest(_message.Message):
     expected_version: int
     message: AppendRequest
     always_fan_out: bool
-    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ...) -> None: ...
+    readers_react: bool
+    moderators_mention_all: bool
+    def __init__(self, timeline: _Optional[str] = ..., add: _Optional[_Iterable[_Union[Join, _Mapping]]] = ..., remove: _Optional[_Iterable[str]] = ..., fan_out: _Optional[bool] = ..., private_read_marks: _Optional[bool] = ..., expected_version: _Optional[int] = ..., message: _Optional[_Union[AppendRequest, _Mapping]] = ..., always_fan_out: _Optional[bool] = ..., readers_react: _Optional[bool] = ..., moderators_mention_all: _Optional[bool] = ...) -> None: ...
 
 class SetParticipantsResponse(_message.Message):
     __slots__ = ("conversation", "message", "position")
@@ -1531,7 +1559,7 @@ class ListTimelinesResponse(_message.Message):
     def __init__(self, count: _Optional[int] = ..., timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
 
 class Dialog(_message.Message):
-    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview")
+    __slots__ = ("timeline", "role", "first_seq_id", "last_seq_id", "read_seq_id", "floor_seq_id", "unread", "muted", "muted_until", "pinned", "marked_unread", "hidden", "hidden_before_seq_id", "attributes", "version", "active_at", "preview", "unread_mentions", "next_mention_seq_id")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1556,6 +1584,8 @@ class Dialog(_message.Message):
     VERSION_FIELD_NUMBER: _ClassVar[int]
     ACTIVE_AT_FIELD_NUMBER: _ClassVar[int]
     PREVIEW_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     role: ParticipantRole
     first_seq_id: int
@@ -1573,22 +1603,28 @@ class Dialog(_message.Message):
     version: int
     active_at: _timestamp_pb2.Timestamp
     preview: Preview
-    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ...) -> None: ...
+    unread_mentions: int
+    next_mention_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., role: _Optional[_Union[ParticipantRole, str]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., hidden: _Optional[bool] = ..., hidden_before_seq_id: _Optional[int] = ..., attributes: _Optional[_Mapping[str, str]] = ..., version: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
 
 class UnreadTotals(_message.Message):
-    __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs")
+    __slots__ = ("unread", "badge", "unread_dialogs", "badge_dialogs", "mentions", "muted_mentions")
     UNREAD_FIELD_NUMBER: _ClassVar[int]
     BADGE_FIELD_NUMBER: _ClassVar[int]
     UNREAD_DIALOGS_FIELD_NUMBER: _ClassVar[int]
     BADGE_DIALOGS_FIELD_NUMBER: _ClassVar[int]
+    MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    MUTED_MENTIONS_FIELD_NUMBER: _ClassVar[int]
     unread: int
     badge: int
     unread_dialogs: int
     badge_dialogs: int
-    def __init__(self, unread: _Optional[int] = ..., badge: _Optional[int] = ..., unread_dialogs: _Optional[int] = ..., badge_dialogs: _Optional[int] = ...) -> None: ...
+    mentions: int
+    muted_mentions: int
+    def __init__(self, unread: _Optional[int] = ..., badge: _Optional[int] = ..., unread_dialogs: _Optional[int] = ..., badge_dialogs: _Optional[int] = ..., mentions: _Optional[int] = ..., muted_mentions: _Optional[int] = ...) -> None: ...
 
 class DialogUpdate(_message.Message):
-    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes")
+    __slots__ = ("timeline", "muted", "muted_until", "pinned", "marked_unread", "read_seq_id", "floor_seq_id", "hide_before_seq_id", "set_attributes", "remove_attributes", "read_tags")
     class SetAttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1606,6 +1642,7 @@ class DialogUpdate(_message.Message):
     HIDE_BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     SET_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     REMOVE_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    READ_TAGS_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     muted: bool
     muted_until: _timestamp_pb2.Timestamp
@@ -1616,7 +1653,8 @@ class DialogUpdate(_message.Message):
     hide_before_seq_id: int
     set_attributes: _containers.ScalarMap[str, str]
     remove_attributes: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ...) -> None: ...
+    read_tags: _containers.RepeatedCompositeFieldContainer[TagMark]
+    def __init__(self, timeline: _Optional[str] = ..., muted: _Optional[bool] = ..., muted_until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., pinned: _Optional[bool] = ..., marked_unread: _Optional[bool] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., hide_before_seq_id: _Optional[int] = ..., set_attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., read_tags: _Optional[_Iterable[_Union[TagMark, _Mapping]]] = ...) -> None: ...
 
 class UpdateDialogsRequest(_message.Message):
     __slots__ = ("user", "updates", "partial_success")
@@ -1757,7 +1795,7 @@ class UserUnread(_message.Message):
     def __init__(self, user: _Optional[str] = ..., totals: _Optional[_Union[UnreadTotals, _Mapping]] = ..., timelines: _Optional[_Iterable[_Union[Progress, _Mapping]]] = ...) -> None: ...
 
 class Progress(_message.Message):
-    __slots__ = ("timeline", "missing", "listed", "outsider", "visible_seq_id", "last_seq_id", "read_seq_id", "unread", "muted", "stored_seq_id")
+    __slots__ = ("timeline", "missing", "listed", "outsider", "visible_seq_id", "last_seq_id", "read_seq_id", "unread", "muted", "stored_seq_id", "unread_mentions", "next_mention_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     MISSING_FIELD_NUMBER: _ClassVar[int]
     LISTED_FIELD_NUMBER: _ClassVar[int]
@@ -1768,6 +1806,8 @@ class Progress(_message.Message):
     UNREAD_FIELD_NUMBER: _ClassVar[int]
     MUTED_FIELD_NUMBER: _ClassVar[int]
     STORED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     missing: bool
     listed: bool
@@ -1778,10 +1818,84 @@ class Progress(_message.Message):
     unread: int
     muted: bool
     stored_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., missing: _Optional[bool] = ..., listed: _Optional[bool] = ..., outsider: _Optional[bool] = ..., visible_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., stored_seq_id: _Optional[int] = ...) -> None: ...
+    unread_mentions: int
+    next_mention_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., missing: _Optional[bool] = ..., listed: _Optional[bool] = ..., outsider: _Optional[bool] = ..., visible_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., muted: _Optional[bool] = ..., stored_seq_id: _Optional[int] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
 
 class DialogChange(_message.Message):
     __slots__ = ("user",)
     USER_FIELD_NUMBER: _ClassVar[int]
     user: str
     def __init__(self, user: _Optional[str] = ...) -> None: ...
+
+class CountTagsRequest(_message.Message):
+    __slots__ = ("timeline", "reader", "tags", "seq_ids", "consistency")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
+    TAGS_FIELD_NUMBER: _ClassVar[int]
+    SEQ_IDS_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    reader: str
+    tags: _containers.RepeatedScalarFieldContainer[str]
+    seq_ids: _containers.RepeatedScalarFieldContainer[int]
+    consistency: Consistency
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., tags: _Optional[_Iterable[str]] = ..., seq_ids: _Optional[_Iterable[int]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ...) -> None: ...
+
+class CountTagsResponse(_message.Message):
+    __slots__ = ("counts", "summaries", "last_seq_id", "position", "applied_index")
+    COUNTS_FIELD_NUMBER: _ClassVar[int]
+    SUMMARIES_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    counts: _containers.RepeatedCompositeFieldContainer[TagCount]
+    summaries: _containers.RepeatedCompositeFieldContainer[MessageSummary]
+    last_seq_id: int
+    position: bytes
+    applied_index: int
+    def __init__(self, counts: _Optional[_Iterable[_Union[TagCount, _Mapping]]] = ..., summaries: _Optional[_Iterable[_Union[MessageSummary, _Mapping]]] = ..., last_seq_id: _Optional[int] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ...) -> None: ...
+
+class TagCount(_message.Message):
+    __slots__ = ("tag", "count", "last_seq_id", "read_seq_id", "unread", "first_unread_seq_id")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_FIELD_NUMBER: _ClassVar[int]
+    FIRST_UNREAD_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    tag: str
+    count: int
+    last_seq_id: int
+    read_seq_id: int
+    unread: int
+    first_unread_seq_id: int
+    def __init__(self, tag: _Optional[str] = ..., count: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., first_unread_seq_id: _Optional[int] = ...) -> None: ...
+
+class MessageSummary(_message.Message):
+    __slots__ = ("seq_id", "reactions", "replies")
+    SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    REACTIONS_FIELD_NUMBER: _ClassVar[int]
+    REPLIES_FIELD_NUMBER: _ClassVar[int]
+    seq_id: int
+    reactions: _containers.RepeatedCompositeFieldContainer[ReactionCount]
+    replies: TagCount
+    def __init__(self, seq_id: _Optional[int] = ..., reactions: _Optional[_Iterable[_Union[ReactionCount, _Mapping]]] = ..., replies: _Optional[_Union[TagCount, _Mapping]] = ...) -> None: ...
+
+class ReactionCount(_message.Message):
+    __slots__ = ("key", "count", "own")
+    KEY_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    OWN_FIELD_NUMBER: _ClassVar[int]
+    key: str
+    count: int
+    own: bool
+    def __init__(self, key: _Optional[str] = ..., count: _Optional[int] = ..., own: _Optional[bool] = ...) -> None: ...
+
+class TagMark(_message.Message):
+    __slots__ = ("tag", "read_seq_id")
+    TAG_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    tag: str
+    read_seq_id: int
+    def __init__(self, tag: _Optional[str] = ..., read_seq_id: _Optional[int] = ...) -> None: ...

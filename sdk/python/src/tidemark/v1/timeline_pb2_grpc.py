@@ -133,6 +133,11 @@ class TimelineServiceStub(object):
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.FromString,
                 )
+        self.CountTags = channel.unary_unary(
+                '/tidemark.v1.TimelineService/CountTags',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.FromString,
+                )
         self.FindUser = channel.unary_unary(
                 '/tidemark.v1.TimelineService/FindUser',
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.FindUserRequest.SerializeToString,
@@ -228,7 +233,7 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Read(self, request, context):
-        """Read returns one contiguous page of a timeline.
+        """Read returns one page of a timeline. It is contiguous unless the request selects by tags.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -372,6 +377,14 @@ class TimelineServiceServicer(object):
 
     def GetUnread(self, request, context):
         """GetUnread returns the unread totals of up to 1,000 users.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CountTags(self, request, context):
+        """CountTags counts the messages with some tags, and the reactions and replies to some messages; see
+        docs/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -570,6 +583,11 @@ def add_TimelineServiceServicer_to_server(servicer, server):
                     servicer.GetUnread,
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.SerializeToString,
+            ),
+            'CountTags': grpc.unary_unary_rpc_method_handler(
+                    servicer.CountTags,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.SerializeToString,
             ),
             'FindUser': grpc.unary_unary_rpc_method_handler(
                     servicer.FindUser,
@@ -1016,6 +1034,23 @@ class TimelineService(object):
         return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/GetUnread',
             tidemark_dot_v1_dot_timeline__pb2.GetUnreadRequest.SerializeToString,
             tidemark_dot_v1_dot_timeline__pb2.GetUnreadResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def CountTags(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/tidemark.v1.TimelineService/CountTags',
+            tidemark_dot_v1_dot_timeline__pb2.CountTagsRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.CountTagsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import tidemark.api.Direction;
-import tidemark.api.Message;
 import tidemark.api.ReadRequest;
 import tidemark.api.ReadResponse;
 import tidemark.api.TimelineServiceGrpc;
@@ -17,18 +16,24 @@ final class Listings {
   private Listings() {
   }
 
-  static Pages.Page<Message> read(TidemarkClient client, ReadRequest request) {
+  static <T> Pages.Page<T> read(TidemarkClient client, ReadRequest request, Function<ReadResponse, List<T>> items) {
     ReadResponse page = client.call(TimelineServiceGrpc.getReadMethod(), request);
-    List<Message> messages = new ArrayList<>(page.getMessagesList());
+    List<T> messages = new ArrayList<>(items.apply(page));
     var next = request.toBuilder().clearAck().setConsistency(Positions.at(page.getPosition()));
-    if (request.getNewest() || request.hasBeforeSeqId() || request.getDirection() == Direction.DIRECTION_BACKWARD) {
+    boolean backward =
+        request.getNewest() || request.hasBeforeSeqId() || request.getDirection() == Direction.DIRECTION_BACKWARD;
+    if (backward) {
       Collections.reverse(messages);
       next.setBeforeSeqId(page.getFirstSeqId());
     } else {
       next.setFromSeqId(page.getLastSeqId() + 1);
     }
-    boolean more = page.getHasMore() && !messages.isEmpty();
-    return new Pages.Page<>(messages, more ? () -> read(client, next.build()) : null);
+    if (page.getNextSeqId() != 0) {
+      next.setFromSeqId(page.getNextSeqId())
+          .setDirection(backward ? Direction.DIRECTION_BACKWARD : Direction.DIRECTION_FORWARD);
+    }
+    boolean more = page.getHasMore() && (!messages.isEmpty() || page.getNextSeqId() != 0);
+    return new Pages.Page<>(messages, more ? () -> read(client, next.build(), items) : null);
   }
 
   /** All listings have the same fields for pages. */

@@ -23,6 +23,8 @@ import tidemark.api.AppendRequest;
 import tidemark.api.ChangeAccessResponse;
 import tidemark.api.ChangesRequest;
 import tidemark.api.Consistency;
+import tidemark.api.CountTagsRequest;
+import tidemark.api.CountTagsResponse;
 import tidemark.api.Cursor;
 import tidemark.api.Dialog;
 import tidemark.api.DialogUpdate;
@@ -39,6 +41,7 @@ import tidemark.api.ListTimelinesResponse;
 import tidemark.api.Message;
 import tidemark.api.Participant;
 import tidemark.api.ReadRequest;
+import tidemark.api.ReadResponse;
 import tidemark.api.ReviseRequest;
 import tidemark.api.ReviseResponse;
 import tidemark.api.SearchRequest;
@@ -55,6 +58,7 @@ import tidemark.api.TrimResponse;
 import tidemark.api.UnreadQuery;
 import tidemark.api.UpdateDialogsRequest;
 import tidemark.api.UpdateDialogsResponse;
+import tidemark.api.UpdateTimelineRequest;
 import tidemark.api.UserErasure;
 import tidemark.api.UserUnread;
 import tidemark.api.WhoAmIRequest;
@@ -210,7 +214,22 @@ public final class TidemarkClient implements AutoCloseable {
    * backward. The request's {@code limit} is the size of a page.
    */
   public Pages<Message> messages(ReadRequest request) {
-    return new Pages<>(() -> Listings.read(this, request));
+    return new Pages<>(() -> Listings.read(this, request, ReadResponse::getMessagesList));
+  }
+
+  /** Returns what {@link #messages(ReadRequest)} does, each with its reactions and the count of its replies. */
+  public Pages<Summarized> summarized(ReadRequest request) {
+    return new Pages<>(() -> Listings.read(this, request.toBuilder().setWithSummaries(true).build(), Summarized::all));
+  }
+
+  /** Counts messages by their {@link Tags}, and reactions and replies by message. It never waits for the archive. */
+  public CountTagsResponse countTags(CountTagsRequest request) {
+    return call(TimelineServiceGrpc.getCountTagsMethod(), request);
+  }
+
+  /** Sets and removes attributes of a timeline, such as those of {@link Lifetimes}. */
+  public Timeline updateTimeline(UpdateTimelineRequest request) {
+    return call(TimelineServiceGrpc.getUpdateTimelineMethod(), request).getTimeline();
   }
 
   /**

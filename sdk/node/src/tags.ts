@@ -1,0 +1,54 @@
+// The tags of messages, and the lifetime of a timeline. Both are attributes; see docs/tags.md.
+
+import { invalid } from "./failure.js";
+import type * as pb from "./generated/timeline.js";
+
+type Attributes = Readonly<Record<string, string>>;
+
+const tagsKey = "tidemark.tags";
+const lifetimeKey = "tidemark.lifetime";
+const maxLifetime = 100 * 365 * 86_400;
+
+/** What may have tags. */
+export interface Tagged {
+  /** Up to 16, such as "@bob" or "thread/17". They replace any in `attributes`. */
+  tags?: readonly string[];
+}
+
+/** A message with its reactions and the count of its replies. If it has neither, the summary has only the SeqId. */
+export interface Summarized {
+  message: pb.Message;
+  summary: pb.MessageSummary;
+}
+
+/** Returns the attributes with the tags, each once. Nodes check all that survives the joining. */
+export function attributesOf({ attributes, tags }: Tagged & { attributes?: Attributes }): Attributes {
+  if (!tags) return attributes ?? {};
+  if (tags.some((tag) => tag === "" || tag.includes("\n"))) {
+    throw invalid("tags", "must not have an empty tag, or one with a line feed");
+  }
+  const result = Object.fromEntries(Object.entries(attributes ?? {}).filter(([key]) => key !== tagsKey));
+  if (tags.length > 0) result[tagsKey] = [...new Set(tags)].join("\n");
+  if (tags.some((tag) => /^(un)?react\//.test(tag))) result["tidemark.silent"] ??= "";
+  return result;
+}
+
+/** Returns the tags of a message, in the sender's order. */
+export function tagsOf(message: { attributes?: Attributes }): string[] {
+  const text = message.attributes?.[tagsKey];
+  return text ? text.split("\n") : [];
+}
+
+export function lifetimeChange(seconds: number | null): Partial<pb.UpdateTimelineRequest> {
+  if (seconds === null) return { remove: [lifetimeKey] };
+  if (!Number.isInteger(seconds) || seconds < 1 || seconds > maxLifetime) {
+    throw invalid("seconds", `must be a whole number from 1 to ${maxLifetime}, or null`);
+  }
+  return { set: { [lifetimeKey]: String(seconds) } };
+}
+
+/** Returns the seconds after which the timeline's messages disappear, or null if they stay. */
+export function lifetimeOf(timeline: pb.Timeline): number | null {
+  const text = timeline.attributes[lifetimeKey] ?? "";
+  return /^[1-9]\d*$/.test(text) && Number(text) <= maxLifetime ? Number(text) : null;
+}

@@ -1,0 +1,76 @@
+"""Reads the messages of a timeline page by page."""
+
+from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
+from typing import NamedTuple, TypeVar
+
+from ._checks import positive
+from ._failure import invalid
+from ._options import MessageListOptions
+from ._session import at_least
+from ._stream import AsyncStream
+from .v1 import timeline_pb2 as pb
+
+T = TypeVar("T")
+
+
+class Summarized(NamedTuple):
+    """A message with its reactions and the count of its replies. If it has neither, the summary has only the SeqId."""
+
+    message: pb.Message
+    summary: pb.MessageSummary
+
+
+def summarized(page: pb.ReadResponse) -> list[Summarized]:
+    found = {summary.seq_id: summary for summary in page.summaries}
+    return [Summarized(m, found.get(m.seq_id) or pb.MessageSummary(seq_id=m.seq_id)) for m in page.messages]
+
+
+def first_request(timeline: str, start: int | None, reverse: bool, options: MessageListOptions) -> pb.ReadRequest:
+    request = pb.ReadRequest(
+        timeline=timeline,
+        from_seq_id=start,
+        direction=pb.DIRECTION_BACKWARD if reverse else pb.DIRECTION_FORWARD,
+        reader=options.get("reader"),
+        tags=options.get("tags"),
+        without_reactions=options.get("without_reactions", False),
+        without_replies=options.get("without_replies", False),
+    )
+    # A node would take an empty list for no condition, and return all messages.
+    if options.get("tags") is not None and not request.tags:
+        raise invalid("tags", "must have at least one tag, or be None")
+    if reverse and start is None:
+        request.newest = True
+    return request
+
+
+def walk(
+    request: pb.ReadRequest,
+    limit: int | None,
+    page_size: int,
+    fetch: Callable[[], Awaitable[pb.ReadResponse]],
+    items: Callable[[pb.ReadResponse], Sequence[T]],
+) -> AsyncStream[T]:
+    """Yields the items of each page. `fetch` sends the request, which this function moves from page to page."""
+    positive("page_size", page_size)
+    if limit is not None and limit < 0:
+        raise invalid("limit", "must not be negative")
+    reverse = request.direction == pb.DIRECTION_BACKWARD
+
+    async def pages(left: int | None) -> AsyncGenerator[Sequence[T], None]:
+        while left != 0:
+            request.limit = min(page_size, left or page_size)
+            page = await fetch()
+            yield items(page)[::-1] if reverse else items(page)
+            if not page.has_more or not (page.messages or page.next_seq_id):
+                return
+            if left is not None:
+                left -= len(page.messages)
+            if page.next_seq_id:
+                request.from_seq_id = page.next_seq_id
+            elif reverse:
+                request.before_seq_id = page.first_seq_id
+            else:
+                request.from_seq_id = page.last_seq_id + 1
+            request.consistency.CopyFrom(at_least(page.position))
+
+    return AsyncStream(pages(limit))
