@@ -32,7 +32,8 @@ func TestAgainstAScan(t *testing.T) {
 		}
 		must(w.AppendBatch(w.ctx, drafts))
 		w.update(s)
-		first := tidemark.SeqID(round/4*(len(drafts)+2) + 1)
+		first := tidemark.SeqID(round/4*(len(drafts)+3) + 1)
+		must(w.React(w.ctx, id, "admin", tidemark.Reaction{Target: first, Key: "a"}))
 		must(w.Revise(w.ctx, id, first, client.Content{Payload: []byte(randomWords(dice, 8))}))
 		must(w.Redact(w.ctx, id, first+1))
 		w.update(s)

@@ -107,3 +107,18 @@ func TestServerPurges(t *testing.T) {
 	must(w.Redact(w.ctx, "c", 1))
 	eventually(t, "the secret has left the files", func() bool { return !holds(s, secret) })
 }
+
+func TestExpiredTextLeavesAnswersAndFiles(t *testing.T) {
+	t.Parallel()
+	w, secret := newWorld(t, 1, rpctest.Options{}), rand.Text()
+	w.say("c", secret)
+	w.say("d", "kept")
+	o := w.options()
+	o.PurgeInterval = 50 * time.Millisecond
+	s := w.open(o)
+	w.run(s)
+	eventually(t, "the index holds the secret", func() bool { return holds(s, secret) })
+	must(w.SetLifetime(w.ctx, "c", time.Second))
+	eventually(t, "the secret has left the files", func() bool { return !holds(s, secret) })
+	w.expect(s, words(""), "d:1")
+}

@@ -52,7 +52,8 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 			})
 			w.chat("conv/1", "secret")
 			time.Sleep(90 * time.Second)
-			must(w.Trim(w.ctx, "conv/1", 2))
+			must(w.SetLifetime(w.ctx, "conv/1", time.Minute))
+			w.eventually("it has expired", func() bool { return must(w.Timeline(w.ctx, "conv/1")).Count == 0 })
 			w.backend.answerBy(nil)
 			must(Resend(w.ctx, w.Client, "test"))
 			w.eventually("the events have come", func() bool {
@@ -65,4 +66,17 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestExpiryWithdrawsEachNotification(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := newMutedChat(t)
+		must(w.SetLifetime(w.ctx, "conv/1", time.Minute))
+		w.serve()
+		w.tag("one", "@bob")
+		w.expect("undelivered bob conv/1 from 1 1 one [@bob] 1/0 mention @1/1/1")
+		w.tag("two", "@all")
+		w.expect("undelivered bob conv/1 from 2 2 two [@all] 2/0 mention @2/2/2")
+		w.expect("withdrawn bob conv/1 trimmed 1 1/0 @1/1/1", "withdrawn bob conv/1 trimmed 2 0/0")
+	})
 }
