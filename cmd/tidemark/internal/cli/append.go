@@ -18,7 +18,7 @@ import (
 func appendCommand(a *app) *cobra.Command {
 	var draft client.Draft
 	var id, clientTime string
-	var attributes []string
+	var attributes attributeFlags
 	var inboxes []string
 	var fanOut, advance, silent bool
 	var expected int64
@@ -27,22 +27,18 @@ func appendCommand(a *app) *cobra.Command {
 		SuggestFor: []string{"send", "write", "put", "publish"},
 		Short:      "Append a message",
 		Long: `Append a message to a timeline. Without PAYLOAD, or with "-", the payload is standard input.
+A reaction, with --tag react/SEQ/KEY or unreact/SEQ/KEY, is silent and has no payload by default.
 
 With --message-id it is safe to repeat the command: the message is appended only once.`,
 		Example: `  tidemark append conv/42 "hello" --sender alice
   tidemark append conv/42 --type image/png < picture.png
+  tidemark append conv/42 "yes, @bob" --tag thread/17 --tag @bob
+  tidemark append conv/42 --sender bob --tag react/17/like
   tidemark append conv/42 "hello" --sender alice --fan-out --advance-sender-cursor`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			draft.Timeline, draft.ID = tidemark.TimelineID(args[0]), tidemark.MessageID(id)
-			var err error
-			if draft.Attributes, err = parseAttributes("--attribute", attributes); err != nil {
-				return err
-			}
-			if draft.ClientTime, err = parseTime("--client-time", clientTime); err != nil {
-				return err
-			}
-			if draft.Payload, err = a.payload(args[1:]); err != nil {
+			if err := a.fillDraft(&draft, &attributes, clientTime, args[1:]); err != nil {
 				return err
 			}
 			if advance && draft.Sender == "" {
@@ -79,11 +75,28 @@ With --message-id it is safe to repeat the command: the message is appended only
 	flags.StringArrayVar(&inboxes, "to", nil, "also deliver to this `inbox`; may be repeated")
 	flags.BoolVar(&advance, "advance-sender-cursor", false,
 		"mark the timeline as read by the sender up to this message")
-	flags.StringArrayVar(&attributes, "attribute", nil, "attribute of the message, `KEY=VALUE`; may be repeated")
+	attributes.register(cmd, "`tag` of the message, such as @USER, thread/SEQ or react/SEQ/KEY")
 	flags.StringVar(&clientTime, "client-time", "", "when the sender sent the message by its own clock, in `RFC3339`")
 	flags.Int64Var(&expected, "expected-last-seq-id", 0,
 		"append only if the timeline's last SeqId is this; 0 for a timeline that does not exist")
 	return cmd
+}
+
+// fillDraft sets the attributes, the client time and the payload, which is in args or on standard input.
+func (a *app) fillDraft(draft *client.Draft, attributes *attributeFlags, clientTime string, args []string) (err error) {
+	if draft.Attributes, err = attributes.value(); err != nil {
+		return err
+	}
+	if draft.ClientTime, err = parseTime("--client-time", clientTime); err != nil {
+		return err
+	}
+	if attributes.reacts() && draft.Sender == "" {
+		return exit.Usagef("a reaction needs --sender")
+	}
+	if !attributes.reacts() || len(args) > 0 {
+		draft.Payload, err = a.payload(args)
+	}
+	return err
 }
 
 func (a *app) append(ctx context.Context, draft client.Draft, options []client.AppendOption) error {

@@ -45,6 +45,7 @@ var commandRanges = []commandRange{
 	{"cursors NAME" + local, "max-staleness", durations, "", ""},
 	{"cursors NAME", "read-at-least", unsigned, "", ""},
 	{"dialog NAME --user nobody", "mute-for", ends{"0s", "1ns", "100y", "100y1s"}, "no dialog", "no dialog"},
+	{"dialog NAME --user nobody --read-tag a", "up-to", seqIDs, "no dialog", "no dialog"},
 	{"dialogs bob", "limit", counts, "", ""},
 	{"dialogs bob" + local, "max-staleness", durations, "", ""},
 	{"explain NAME", "seq", seqIDs, "", "does not exist"},
@@ -82,11 +83,13 @@ var commandRanges = []commandRange{
 	{"sync NAME" + local, "max-staleness", durations, "", ""},
 	{"tail NAME --limit 1", "from", unsigned, "", "it ends at 1"},
 	{"tail NAME --from 1", "limit", counts, "", ""},
+	{"tags NAME --tag a" + local, "max-staleness", durations, "", ""},
 	{"timelines" + local, "max-staleness", durations, "", ""},
 	{"timelines --sort bytes", "top", ends{"0", "1", "1000", "1001"}, "", ""},
 	{"trim NAME", "first", seqIDs, "", "limit is 1 to 2"},
 	{"trim NAME", "keep", unsigned, "", ""},
 	{"unread bob" + local, "max-staleness", durations, "", ""},
+	{"update NAME", "lifetime", ends{"-1s", "0s", "100y", "100y1s"}, "", ""},
 	{"verify NAME" + local, "max-staleness", durations, "", ""},
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,8 @@ type dialogFlags struct {
 	muteUntil            string
 	markUnread, markRead bool
 	set, remove          []string
+	readTags             []string
+	upTo                 uint64
 }
 
 // oppositeFlags are two flags such as --pin and --unpin.
@@ -60,6 +63,7 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 "tidemark ack --floor 0 --rewind" does.`,
 		Example: `  tidemark dialog conv/42 --user alice --pin --mute-for 8h
   tidemark dialog conv/42 --user alice --unmute --set folder=work
+  tidemark dialog conv/42 --user alice --read-tag thread/17
   tidemark dialog conv/42 --user alice`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -85,6 +89,8 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 	f.hide.register(cmd, "hide", "clear it, and leave it out of the list until its next message", "list it again")
 	flags.BoolVar(&f.markUnread, "mark-unread", false, "mark it as unread, which changes no count of messages")
 	flags.BoolVar(&f.markRead, "mark-read", false, "mark all its messages as read, and undo --mark-unread")
+	flags.StringArrayVar(&f.readTags, "read-tag", nil, "raise the read mark of this `tag`; may be repeated")
+	flags.Uint64Var(&f.upTo, "up-to", 0, "`SeqId` to which --read-tag raises the marks; the last one by default")
 	flags.StringArrayVar(&f.set, "set", nil, "attribute of the dialog to set, `KEY=VALUE`; may be repeated")
 	flags.StringArrayVar(&f.remove, "remove", nil, "`key` of an attribute to remove; may be repeated")
 	cmd.MarkFlagsMutuallyExclusive("mute-for", "mute-until", "unmute")
@@ -95,7 +101,8 @@ devices of the user see the change. A muted dialog keeps its unread count, but i
 	return cmd
 }
 
-// dialogChange is what the flags ask for. hidden and markRead depend on the state of the dialog.
+// dialogChange is what the flags ask for. hidden, markRead and the marks of tags that are 0 depend on the state of
+// the dialog.
 type dialogChange struct {
 	user     tidemark.Principal
 	update   tidemark.DialogUpdate
@@ -124,6 +131,12 @@ func (f *dialogFlags) change(id tidemark.TimelineID, given func(string) bool) (*
 	}
 	if given("mark-unread") || f.markRead {
 		update.MarkedUnread = &f.markUnread
+	}
+	if given("up-to") && (f.upTo == 0 || len(f.readTags) == 0) {
+		return nil, errors.New("--up-to must be at least 1, and goes with --read-tag")
+	}
+	for _, tag := range f.readTags {
+		update.ReadTags = append(update.ReadTags, tidemark.TagMark{Tag: tag, Read: tidemark.SeqID(f.upTo)})
 	}
 	return &dialogChange{user: user, update: update, hidden: f.hide.value(given), markRead: f.markRead}, nil
 }
@@ -162,8 +175,11 @@ func (d *dialogChange) apply(ctx context.Context, c *client.Client) (client.Dial
 	if d.hidden != nil && *d.hidden {
 		u.HideBefore = dialog.Last + 1
 	}
+	for i := range u.ReadTags {
+		u.ReadTags[i].Read = cmp.Or(u.ReadTags[i].Read, dialog.Last)
+	}
 	updates := u.Muted != nil || u.Pinned != nil || u.MarkedUnread != nil || u.HideBefore != 0 ||
-		len(u.SetAttributes)+len(u.RemoveAttributes) > 0
+		len(u.SetAttributes)+len(u.RemoveAttributes)+len(u.ReadTags) > 0
 	if !updates && d.hidden == nil {
 		return dialog, nil
 	}

@@ -28,6 +28,7 @@ type dialogDocument struct {
 	Version           uint64              `json:"version,string"`
 	ActiveAt          time.Time           `json:"active_at,omitzero"`
 	Preview           *previewDocument    `json:"preview,omitempty"`
+	mentionsDocument
 }
 
 type previewDocument struct {
@@ -63,6 +64,7 @@ func dialogDocumentOf(d *client.Dialog) (dialogDocument, error) {
 		ReadSeqID: uint64(d.Read), FloorSeqID: uint64(d.Floor), Unread: d.Unread, Muted: d.Muted, Pinned: d.Pinned,
 		MarkedUnread: d.MarkedUnread, Hidden: d.Hidden, HiddenBeforeSeqID: uint64(d.HiddenBefore),
 		Attributes: d.Attributes.Map(), Version: d.Version, ActiveAt: d.ActiveTime.Go(),
+		mentionsDocument: mentionsDocument{d.Mentions.Unread, d.Mentions.Next},
 	}
 	if d.MutedUntil != 0 {
 		document.MutedUntil = d.MutedUntil.Go()
@@ -113,6 +115,9 @@ func dialogState(d *client.Dialog) string {
 	}
 	if d.Hidden {
 		words = append(words, "hidden")
+	}
+	if d.Mentions.Unread > 0 {
+		words = append(words, mentionsText(d.Mentions.Unread, d.Mentions.Next))
 	}
 	return cmp.Or(strings.Join(words, ", "), "-")
 }

@@ -167,8 +167,12 @@ func (l *dialogLister) rows(t *table, previews bool) {
 	for _, id := range l.Removed {
 		t.row(id, "-", "-", "-", "-", "-", "removed")
 	}
-	t.row(fmt.Sprintf("%d unread in %s; badge %d in %s", l.Totals.Unread, counted(l.Totals.UnreadDialogs, "dialog"),
-		l.Totals.Badge, counted(l.Totals.BadgeDialogs, "dialog")))
+	totals := fmt.Sprintf("%d unread in %s; badge %d in %s", l.Totals.Unread, counted(l.Totals.UnreadDialogs, "dialog"),
+		l.Totals.Badge, counted(l.Totals.BadgeDialogs, "dialog"))
+	if l.Totals.Mentions > 0 {
+		totals += "; " + counted(l.Totals.Mentions, "mention")
+	}
+	t.row(totals)
 	if l.FromStart {
 		t.row("this is the whole list")
 	}

@@ -32,8 +32,9 @@ func appendDocumentOf(r *client.AppendResult) appendDocument {
 }
 
 type pageDocument struct {
-	Messages        []exchange.Record `json:"messages"`
+	Messages        []messageDocument `json:"messages"`
 	HasMore         bool              `json:"has_more"`
+	NextSeqID       uint64            `json:"next_seq_id,omitempty,string"`
 	PreviousDigest  string            `json:"previous_digest"`
 	Timeline        timelineDocument  `json:"timeline"`
 	Position        []byte            `json:"position"`

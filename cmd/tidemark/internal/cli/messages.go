@@ -18,9 +18,9 @@ func messageRow(t *table, m *client.Message) {
 	t.row(m.SeqID, m.ServerTime, m.Sender, m.Type, m.ID, contentText(m))
 }
 
-// contentText returns the payload or why there is none. For a revision entry it also says what the
+// bodyText returns the payload or why there is none. For a revision entry it also says what the
 // entry revises.
-func contentText(m *client.Message) string {
+func bodyText(m *client.Message) string {
 	switch r := m.Revises; {
 	case m.Source != nil && m.Source.Gone:
 		return "(gone)"
@@ -76,7 +76,7 @@ func (p *messagePrinter) print(m *client.Message) error {
 		}
 		return nil
 	}
-	record, err := recordOf(m)
+	record, err := messageDocumentOf(m)
 	if err != nil {
 		return err
 	}

@@ -112,6 +112,14 @@ func (t *table) row(cells ...any) {
 	fmt.Fprintln(t.writer, strings.TrimRight(strings.Join(texts, "\t"), "\t"))
 }
 
+// rowsWith returns row for a table whose last columns are left out unless show is true.
+func (t *table) rowsWith(columns int, show bool) func(cells ...any) {
+	if show {
+		return t.row
+	}
+	return func(cells ...any) { t.row(cells[:len(cells)-columns]...) }
+}
+
 func cellText(cell any) string {
 	switch cell := cell.(type) {
 	case tidemark.TimelineID:

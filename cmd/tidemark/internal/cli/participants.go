@@ -20,6 +20,8 @@ type participantFlags struct {
 	message, sender, messageID string
 	fanOut, privateReadMarks   bool
 	alwaysFanOut, markRead     bool
+	readersReact               bool
+	moderatorsMentionAll       bool
 	expected                   uint64
 }
 
@@ -57,6 +59,9 @@ participant again changes only what --role and --history all say.`,
 		"deliver to the inboxes of up to 10,000 participants; --fan-out=false allows 1,000,000")
 	flags.BoolVar(&f.privateReadMarks, "private-read-marks", false,
 		"hide each participant's read marks from the others; =false shows them again")
+	flags.BoolVar(&f.readersReact, "readers-react", false, "let readers give reactions; =false ends this")
+	flags.BoolVar(&f.moderatorsMentionAll, "moderators-mention-all", false,
+		"let only moderators mention @all; =false lets all writers")
 	flags.Uint64Var(&f.expected, "expected-version", 0, "change them only if this is their version; 0 for none yet")
 	flags.StringVar(&f.message, "message", "", "append a silent notice with this `text` in the same step")
 	flags.StringVar(&f.sender, "sender", "", "who sends the notice")
@@ -67,7 +72,7 @@ participant again changes only what --role and --history all say.`,
 func (a *app) participants(cmd *cobra.Command, f *participantFlags, args []string) error {
 	given := cmd.Flags().Changed
 	changes := len(f.add)+len(f.remove) > 0 || given("fan-out") || given("private-read-marks") ||
-		given("always-fan-out")
+		given("always-fan-out") || given("readers-react") || given("moderators-mention-all")
 	switch {
 	case len(f.add) == 0 && (given("role") || given("history") || given("mark-read")):
 		return exit.Usagef("--role, --history and --mark-read go with --add")
@@ -129,6 +134,12 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	if given("always-fan-out") {
 		change.AlwaysFanOut = &f.alwaysFanOut
 	}
+	if given("readers-react") {
+		change.ReadersReact = &f.readersReact
+	}
+	if given("moderators-mention-all") {
+		change.ModeratorsMentionAll = &f.moderatorsMentionAll
+	}
 	if given("expected-version") {
 		change.ExpectedVersion = &f.expected
 	}
@@ -148,16 +159,24 @@ func setParticipants(
 			return a.printOne(map[string]any{"timeline": id}, func(t *table) { t.row("not in " + string(id)) })
 		}
 		document := struct {
-			Timeline         string `json:"timeline"`
-			Version          uint64 `json:"version,string"`
-			Count            uint64 `json:"count,string"`
-			FanOut           bool   `json:"fan_out"`
-			PrivateReadMarks bool   `json:"private_read_marks"`
-			AlwaysFanOut     bool   `json:"always_fan_out"`
-		}{string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut}
+			Timeline             string `json:"timeline"`
+			Version              uint64 `json:"version,string"`
+			Count                uint64 `json:"count,string"`
+			FanOut               bool   `json:"fan_out"`
+			PrivateReadMarks     bool   `json:"private_read_marks"`
+			AlwaysFanOut         bool   `json:"always_fan_out"`
+			ReadersReact         bool   `json:"readers_react"`
+			ModeratorsMentionAll bool   `json:"moderators_mention_all"`
+		}{
+			string(id), set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
+			set.ReadersReact, set.ModeratorsMentionAll,
+		}
 		return a.printOne(document, func(t *table) {
-			t.row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS", "ALWAYS FAN-OUT")
-			t.row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut)
+			row := t.rowsWith(2, set.ReadersReact || set.ModeratorsMentionAll)
+			row("TIMELINE", "VERSION", "PARTICIPANTS", "FAN-OUT", "PRIVATE READ MARKS", "ALWAYS FAN-OUT",
+				"READERS REACT", "MODERATORS MENTION ALL")
+			row(id, set.Version, set.Count, !set.WithoutFanOut, set.PrivateReadMarks, set.AlwaysFanOut,
+				set.ReadersReact, set.ModeratorsMentionAll)
 		})
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/exchange"
 )
 
 // readFlags select the messages to read.
@@ -25,6 +24,7 @@ type readFlags struct {
 	limit, maxBytes int
 	reader          string
 	delivered, read uint64
+	tagged          tagReadFlags
 }
 
 func readCommand(a *app) *cobra.Command {
@@ -33,10 +33,12 @@ func readCommand(a *app) *cobra.Command {
 		Use:   "read TIMELINE",
 		Short: "Read messages from a timeline",
 		Long: `Read one page of a timeline, or with --all everything from there on. A page is printed in order of
-SeqId, even if it was read backward.`,
+SeqId, even if it was read backward. A table shows tags in brackets, and summaries in parentheses.`,
 		Example: `  tidemark read conv/42 --newest --limit 20
   tidemark read conv/42 --from 100 --all -o jsonl
   tidemark read conv/42 --before 100
+  tidemark read conv/42 --tag thread/17
+  tidemark read conv/42 --without-replies --without-reactions --summaries --reader bob
   tidemark read conv/42 --from-time 2026-01-01T00:00:00Z --consistency local`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -51,6 +53,7 @@ SeqId, even if it was read backward.`,
 		},
 	}
 	f.consistencyFlags.register(cmd)
+	f.tagged.register(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&f.from, "from", 1, "start with this `SeqId`")
 	flags.Uint64Var(&f.after, "after", 0, "start after this `SeqId`")
@@ -61,7 +64,7 @@ SeqId, even if it was read backward.`,
 	flags.BoolVar(&f.all, "all", false, "read to the end instead of one page")
 	flags.IntVar(&f.limit, "limit", tidemark.DefaultPageMessages, "maximum number of messages in a page, 1 to 1000")
 	flags.IntVar(&f.maxBytes, "max-bytes", tidemark.MaxPageBytes, "maximum size of a page in bytes")
-	flags.StringVar(&f.reader, "reader", "", "`name` of the reader for --ack-delivered and --ack-read")
+	flags.StringVar(&f.reader, "reader", "", "`name` of the reader for --ack-delivered, --ack-read, tags and summaries")
 	flags.Uint64Var(&f.delivered, "ack-delivered", 0,
 		"also acknowledge that the reader has received everything up to this `SeqId`")
 	flags.Uint64Var(&f.read, "ack-read", 0, "also acknowledge that the reader has read everything up to this `SeqId`")
@@ -76,7 +79,8 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := []client.ReadOption{consistency, client.MaxBytes(f.maxBytes)}
+	tagged := f.tagged.options()
+	options := append([]client.ReadOption{consistency, client.MaxBytes(f.maxBytes)}, tagged...)
 	switch changed := cmd.Flags().Changed; {
 	case changed("before"):
 		options = append(options, client.Before(tidemark.SeqID(f.before)))
@@ -109,12 +113,13 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	switch acks := f.delivered > 0 || f.read > 0; {
 	case acks && f.reader == "":
 		return nil, exit.Usagef("--ack-delivered and --ack-read need --reader")
-	case !acks && f.reader != "":
-		return nil, exit.Usagef("--reader needs --ack-delivered or --ack-read")
+	case !acks && f.reader != "" && len(tagged) == 0:
+		return nil, exit.Usagef("--reader needs --ack-delivered or --ack-read, or a flag such as --tag or --summaries")
 	case acks && f.all:
 		return nil, exit.Usagef("--ack-delivered and --ack-read exclude --all")
-	}
-	if f.reader != "" {
+	case !acks:
+		options = append(options, client.As(tidemark.ReaderID(f.reader)))
+	default:
 		options = append(options,
 			client.AckPrevious(tidemark.ReaderID(f.reader), tidemark.SeqID(f.delivered), tidemark.SeqID(f.read)))
 	}
@@ -125,12 +130,17 @@ func (f *readFlags) readsBackward(cmd *cobra.Command) bool {
 	return f.backward || f.newest || cmd.Flags().Changed("before")
 }
 
-// nextPage returns the flag that reads the page after these messages.
-func nextPage(messages []client.Message, backward bool) string {
-	if backward {
-		return fmt.Sprintf("--before %d", messages[0].SeqID)
+// nextPage returns the flag that reads the page after this one.
+func nextPage(page *client.Page, backward bool) string {
+	switch {
+	case page.Next != 0 && backward:
+		return fmt.Sprintf("--before %d", page.Next+1)
+	case page.Next != 0:
+		return fmt.Sprintf("--from %d", page.Next)
+	case backward:
+		return fmt.Sprintf("--before %d", page.Messages[0].SeqID)
 	}
-	return fmt.Sprintf("--from %d", messages[len(messages)-1].SeqID+1)
+	return fmt.Sprintf("--from %d", page.Messages[len(page.Messages)-1].SeqID+1)
 }
 
 func readPage(
@@ -142,13 +152,13 @@ func readPage(
 			return err
 		}
 		document := pageDocument{
-			Messages: make([]exchange.Record, len(page.Messages)), HasMore: page.More,
+			Messages: make([]messageDocument, len(page.Messages)), HasMore: page.More, NextSeqID: uint64(page.Next),
 			PreviousDigest: page.PreviousDigest.String(), Timeline: timelineDocumentOf(page.Timeline),
 			Position: page.Position.Token(), AppliedIndex: page.AppliedIndex,
 			StalenessMillis: page.Staleness.Milliseconds(), Endpoint: page.Endpoint,
 		}
 		for i := range page.Messages {
-			if document.Messages[i], err = recordOf(&page.Messages[i]); err != nil {
+			if document.Messages[i], err = messageDocumentOf(&page.Messages[i]); err != nil {
 				return err
 			}
 		}
@@ -158,9 +168,9 @@ func readPage(
 				t.row("")
 				t.row("No messages there. The timeline ends at " + page.Timeline.Last.String() + ".")
 			}
-			if page.More && len(page.Messages) > 0 {
+			if page.More && (len(page.Messages) > 0 || page.Next != 0) {
 				t.row("")
-				t.row("There is more: continue with " + nextPage(page.Messages, backward))
+				t.row("There is more: continue with " + nextPage(page, backward))
 			}
 		})
 	})

@@ -45,7 +45,7 @@ func (f *reviseFlags) options(cmd *cobra.Command) ([]client.ReviseOption, error)
 func reviseCommand(a *app) *cobra.Command {
 	var flags reviseFlags
 	var content client.Content
-	var attributes []string
+	var attributes attributeFlags
 	cmd := &cobra.Command{
 		Use:        "revise TIMELINE SEQ-ID [PAYLOAD]",
 		SuggestFor: []string{"edit"},
@@ -64,7 +64,7 @@ the timeline, and of each inbox that the message was delivered to.`,
 			if err != nil {
 				return err
 			}
-			if content.Attributes, err = parseAttributes("--attribute", attributes); err != nil {
+			if content.Attributes, err = attributes.value(); err != nil {
 				return err
 			}
 			if content.Payload, err = a.payload(args[2:]); err != nil {
@@ -78,7 +78,7 @@ the timeline, and of each inbox that the message was delivered to.`,
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&content.Type, "type", "text", "type of the payload, such as text or image/png")
-	cmd.Flags().StringArrayVar(&attributes, "attribute", nil, "attribute of the message, `KEY=VALUE`; may be repeated")
+	attributes.register(cmd, "`tag` that the message has afterwards; it loses all others")
 	return withSeqFlag(cmd)
 }
 

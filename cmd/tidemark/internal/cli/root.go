@@ -144,7 +144,7 @@ func (a *app) root() *cobra.Command {
 	add(groupRun, serveCommand(a), gatewayCommand(a), hooksCommand(a), devCommand(a))
 	add(groupUse, appendCommand(a), reviseCommand(a), redactCommand(a), readCommand(a), tailCommand(a),
 		changesCommand(a), syncCommand(a), getCommand(a), explainCommand(a), ackCommand(a), leaveCommand(a),
-		cursorsCommand(a), dialogsCommand(a), dialogCommand(a), unreadCommand(a),
+		cursorsCommand(a), dialogsCommand(a), dialogCommand(a), unreadCommand(a), tagsCommand(a),
 		participantsCommand(a), recipientsCommand(a), timelinesCommand(a), updateCommand(a),
 		trimCommand(a), deleteCommand(a), eraseUserCommand(a), policyCommand(a), verifyCommand(a),
 		importCommand(a), exportCommand(a), searchCommand(a))

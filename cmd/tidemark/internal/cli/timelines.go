@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -136,10 +138,11 @@ func printTimelines(a *app, timelines []client.Timeline) error {
 		documents[i] = timelineDocumentOf(timeline)
 	}
 	return printList(a, documents, documents, func(t *table) {
-		t.row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", "LAST TIME", "DIGEST")
+		row := t.rowsWith(1, slices.ContainsFunc(timelines, func(t client.Timeline) bool { return t.Lifetime() > 0 }))
+		row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", "LAST TIME", "DIGEST", "LIFETIME")
 		for _, timeline := range timelines {
-			t.row(timeline.ID, timeline.First, timeline.Last, timeline.Count, byteText(timeline.Bytes),
-				timeline.LastTime, timeline.Digest)
+			row(timeline.ID, timeline.First, timeline.Last, timeline.Count, byteText(timeline.Bytes),
+				timeline.LastTime, timeline.Digest, cmp.Or(ageText(timeline.Lifetime()), "-"))
 		}
 	})
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -19,7 +20,8 @@ func unreadCommand(a *app) *cobra.Command {
 		Short:      "Print the unread totals and badges of users",
 		Long: `Print the unread messages of up to 1,000 users, and the number of dialogs that have some or are marked
 as unread. The badge leaves out the dialogs that are muted. With --timeline, also print how far each
-user is there. STORED is the last SeqId that the user or one of its devices has received.`,
+user is there. STORED is the last SeqId that the user or one of its devices has received. Unread
+mentions are printed if there are any.`,
 		Example: `  tidemark unread alice bob
   tidemark unread alice --timeline conv/42 --timeline inbox/alice`,
 		Args: cobra.RangeArgs(1, tidemark.MaxUnreadUsers),
@@ -67,7 +69,15 @@ type progressDocument struct {
 	Unread   uint64              `json:"unread,string"`
 	Muted    bool                `json:"muted"`
 	Stored   tidemark.SeqID      `json:"stored_seq_id,string"`
-	Mentions tidemark.Mentions   `json:"-"`
+	mentionsDocument
+}
+
+func progressDocumentOf(p *tidemark.Progress) progressDocument {
+	return progressDocument{
+		Timeline: p.Timeline, Missing: p.Missing, Listed: p.Listed, Outsider: p.Outsider, Visible: p.Visible,
+		Last: p.Last, Read: p.Read, Unread: p.Unread, Muted: p.Muted, Stored: p.Stored,
+		mentionsDocument: mentionsDocument{p.Mentions.Unread, p.Mentions.Next},
+	}
 }
 
 func (p *progressDocument) state() string {
@@ -78,6 +88,8 @@ func (p *progressDocument) state() string {
 		return "no participant"
 	case !p.Listed:
 		return "no dialog"
+	case p.UnreadMentions > 0:
+		return "listed, " + mentionsText(p.UnreadMentions, p.NextMention)
 	}
 	return "listed"
 }
@@ -87,13 +99,16 @@ func printUnread(a *app, users []tidemark.UserUnread, withTimelines bool) error 
 	for i, u := range users {
 		documents[i] = unreadDocument{User: u.User, Totals: totalsDocument(u.Totals)}
 		for _, p := range u.Timelines {
-			documents[i].Timelines = append(documents[i].Timelines, progressDocument(p))
+			documents[i].Timelines = append(documents[i].Timelines, progressDocumentOf(&p))
 		}
 	}
 	return printList(a, documents, documents, func(t *table) {
-		t.row("USER", "UNREAD", "BADGE", "UNREAD DIALOGS", "BADGE DIALOGS")
+		mentioned := slices.ContainsFunc(documents, func(d unreadDocument) bool { return d.Totals.Mentions > 0 })
+		row := t.rowsWith(2, mentioned)
+		row("USER", "UNREAD", "BADGE", "UNREAD DIALOGS", "BADGE DIALOGS", "MENTIONS", "MUTED MENTIONS")
 		for _, d := range documents {
-			t.row(d.User, d.Totals.Unread, d.Totals.Badge, d.Totals.UnreadDialogs, d.Totals.BadgeDialogs)
+			row(d.User, d.Totals.Unread, d.Totals.Badge, d.Totals.UnreadDialogs, d.Totals.BadgeDialogs,
+				d.Totals.Mentions, d.Totals.MutedMentions)
 		}
 		if !withTimelines {
 			return
