@@ -46,7 +46,7 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 		c.cli("", "append", "conv/"+timeline, text)
 		return text[12:28]
 	}
-	for _, timeline := range []string{"redacted", "edited", "trimmed", "deleted"} {
+	for _, timeline := range []string{"redacted", "edited", "trimmed", "deleted", "expired"} {
 		removed = append(removed, send(timeline))
 	}
 	kept = send("trimmed")
@@ -70,6 +70,13 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 			return nil
 		})
 	}
+	c.cli("", "update", "conv/expired", "--lifetime", "1s")
+	eventually(c.t, patience, func() error {
+		if out := c.cli("", "read", "conv/expired"); !strings.Contains(out, "No messages") {
+			return fmt.Errorf("the message has not expired: %s", out)
+		}
+		return nil
+	})
 	c.cli("", "redact", "conv/redacted", "1")
 	c.cli("", "revise", "conv/edited", "1", "corrected")
 	c.cli("", "trim", "conv/trimmed", "--first", "2")
