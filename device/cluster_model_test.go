@@ -31,6 +31,8 @@ type model struct {
 	// upgrading has it refuse the calls about dialogs. grants counts the changes of the user's grants.
 	upgrading bool
 	grants    int
+	// untagged has it refuse tags.
+	untagged bool
 	// mutes has the end of each mute, or 0. tokens are those that it has given out.
 	mutes   map[string]int64
 	tokens  []modelToken
@@ -46,6 +48,8 @@ type modelLog struct {
 	deleted bool
 	cursors map[string]modelCursor
 	title   string
+	// lifetime is the attribute. The model trims nothing for it.
+	lifetime string
 	// role is the user's. removed says that it has lost one, and may do nothing.
 	role    string
 	removed bool
@@ -61,6 +65,7 @@ type modelCursor struct {
 	pinned, marked         bool
 	attributes             map[string]string
 	version                uint64
+	tags                   map[string]uint64
 }
 
 func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
@@ -137,6 +142,8 @@ func (m *model) append(r *pb.AppendRequest) (*pb.Message, string) {
 		Attributes: r.Attributes, ClientTime: r.ClientTime, Silent: tidemark.AttributesFromMap(r.Attributes).Silent(),
 	}
 	switch before := m.find(r.Timeline, r.MessageId); {
+	case refersTo(TagsOf(entry)) > cmp.Or(m.logs[r.Timeline], &modelLog{}).last():
+		return nil, "INVALID_ARGUMENT"
 	case before == nil:
 		if id, mutes := strings.CutPrefix(r.Type, "mute/"); mutes && r.Timeline == mySettings {
 			m.mute(id, string(r.Payload) == "true", 0)
@@ -157,6 +164,9 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		return nil, "MESSAGE_NOT_FOUND"
 	case l.entries[r.SeqId-1].GetRevision().GetRedacted():
 		return nil, "REDACTED"
+	case !r.GetRedact() && TagsOf(l.entries[r.SeqId-1]).IsReaction(),
+		refersTo(tidemark.TagsOf(r.GetContent().GetAttributes())) >= r.SeqId:
+		return nil, "INVALID_ARGUMENT"
 	case r.ExpectedRevision != nil && *r.ExpectedRevision != l.entries[r.SeqId-1].GetRevision().GetRevision():
 		return nil, conflict
 	}
@@ -220,6 +230,9 @@ func (m *model) cursor(id string) *pb.Cursor {
 	for _, e := range l.entries[max(l.first-1, marks.read, max(1, marks.floor)-1):] {
 		if e.Revises == nil && !e.Silent && !e.GetRevision().GetRedacted() && tidemark.UserOf(e.Sender) != me {
 			*c.Unread++
+			if TagsOf(e).Mention(me) {
+				c.UnreadMentions, c.NextMentionSeqId = c.UnreadMentions+1, cmp.Or(c.NextMentionSeqId, e.SeqId)
+			}
 		}
 	}
 	return c
@@ -348,7 +361,7 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 	case *pb.DeviceFrame_Append:
 		entry, reason = m.append(r.Append)
 		appended := &pb.AppendResponse{SeqId: entry.GetSeqId()}
-		if l := m.logs[r.Append.Timeline]; l.version > 0 {
+		if l := m.logs[r.Append.Timeline]; l != nil && l.version > 0 {
 			appended.Inboxes, appended.RecipientsVersion = uint32(len(l.others)+1), l.version
 		}
 		answer.Content = &pb.GatewayFrame_Append{Append: appended}
@@ -363,6 +376,10 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content = &pb.GatewayFrame_SyncDialogs{SyncDialogs: m.syncDialogs(r.SyncDialogs)}
 	case *pb.DeviceFrame_UpdateDialogs:
 		answer.Content = &pb.GatewayFrame_UpdateDialogs{UpdateDialogs: m.updateDialogs(r.UpdateDialogs.Updates...)}
+	case *pb.DeviceFrame_Read:
+		answer.Content, reason = m.read(r.Read, cmp.Or(limit, pullMessages))
+	case *pb.DeviceFrame_CountTags:
+		answer.Content, reason = m.countTags(r.CountTags)
 	case *pb.DeviceFrame_Ack:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: m.ack(r.Ack)}
 	case *pb.DeviceFrame_Sync:

@@ -52,7 +52,7 @@ func (m *model) dialogs() modelToken {
 			Timeline: id, Role: c.Preview.Role, FirstSeqId: l.first, LastSeqId: l.last(), ReadSeqId: own.read,
 			FloorSeqId: own.floor, Unread: c.GetUnread(), Muted: muted, Pinned: own.pinned, MarkedUnread: own.marked,
 			HiddenBeforeSeqId: l.cursors[me+"#"+hiddenDevice].floor, Attributes: own.attributes, Version: own.version,
-			Preview: c.Preview,
+			Preview: c.Preview, UnreadMentions: c.UnreadMentions, NextMentionSeqId: c.NextMentionSeqId,
 		}
 		for _, e := range l.entries {
 			if isAloud(e) {
@@ -154,6 +154,7 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 	}
 	c := m.logs[u.Timeline].cursors[me]
 	c.attributes = attributes
+	m.markTags(m.logs[u.Timeline], &c, u.ReadTags)
 	if u.Pinned != nil {
 		c.pinned = *u.Pinned
 	}
@@ -173,6 +174,7 @@ func (m *model) noticeable() modelToken {
 	for id, d := range all {
 		if strings.HasPrefix(id, "conv/") {
 			d.LastSeqId, d.Unread, d.ActiveAt, d.Preview.Newest = 0, 0, nil, nil
+			d.UnreadMentions, d.NextMentionSeqId = 0, 0
 		}
 	}
 	return all
@@ -201,6 +203,7 @@ func (w *world) served(f *pb.DeviceFrame) {
 	s, frame := &w.session, f.ProtoReflect()
 	s.calls = append(s.calls, string(frame.WhichOneof(frame.Descriptor().Oneofs().Get(0)).Name()))
 	w.require(s.dialogs || !isAboutDialogs(f), "an older gateway ends the connection after %v", f)
+	w.require(s.dialogs && w.tags || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
 	if f.GetSyncDialogs() != nil || s.noticed != nil && (f.GetAck() != nil || f.GetUpdateDialogs() != nil) {
 		s.noticed = w.cluster.noticeable()
 	}

@@ -191,6 +191,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	d.recording = recording
 	d.dialogs, d.mixed = seed%8 >= 2, seed%8 >= 6
 	d.cluster.upgrading = d.mixed && d.IntN(2) == 0
+	d.tags = d.dialogs && seed%16 >= 8
 	defer func() {
 		fault := recover()
 		if broken, _ = fault.(violation); fault != nil && broken == "" {
@@ -200,6 +201,9 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	}()
 	for range d.IntN(12) {
 		d.elsewhere()
+		if d.tags {
+			d.useTags()
+		}
 	}
 	for range 100 + d.IntN(150) {
 		switch n := d.IntN(100); {
@@ -211,12 +215,19 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.accident()
 		case n < 30 && (d.dialogs || d.mixed):
 			d.changeDialog()
+		case n < 42 && d.tags:
+			d.useTags()
+		case n < 50 && d.tags:
+			d.look()
 		default:
 			d.notice()
 			d.network()
 		}
 	}
 	d.storeFails, d.syncLimit = false, 0
+	if d.tags { // the clock was wrong, so all that has expired must come back
+		d.do(input{Do: "set_clock_offset"})
+	}
 	d.grantAll()
 	d.settle()
 	d.checkDialogs()
@@ -275,6 +286,7 @@ func TestModel(t *testing.T) {
 	t.Logf("events: %v", seen)
 	for _, kind := range []EventKind{
 		Arrived, Loaded, Revised, Trimmed, Deleted, Diverged, Damaged, HistoryChanged, Joined, Changed, Left, Skipped,
+		Expired,
 	} {
 		if seen[string(kind)] == 0 && *scriptCount >= 300 {
 			t.Errorf("no script had the event %s", kind)

@@ -24,7 +24,8 @@ func denied(id string) *pb.Problem {
 
 // refusal returns why a request fails as a whole, or nil.
 func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
-	if m.upgrading && isAboutDialogs(f) {
+	needsTags := isAboutTags(f) || !tidemark.TagsOf(f.GetAppend().GetAttributes()).None()
+	if m.upgrading && isAboutDialogs(f) || (m.upgrading || m.untagged) && needsTags {
 		return &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 503, RetryAfterMillis: new(uint32(1000))}
 	}
 	list := f.GetListCursors()
@@ -35,7 +36,7 @@ func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
 		return &pb.Problem{Title: "INVALID_ARGUMENT", Status: 400}
 	}
 	ids := []string{f.GetAppend().GetTimeline(), f.GetRevise().GetTimeline(), f.GetVerify().GetTimeline()}
-	ids = append(ids, f.GetListParticipants().GetTimeline())
+	ids = append(ids, f.GetListParticipants().GetTimeline(), f.GetRead().GetTimeline(), f.GetCountTags().GetTimeline())
 	for _, have := range f.GetSync().GetHave() {
 		ids = append(ids, have.Timeline)
 	}
@@ -72,9 +73,8 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 	if r.WithPreviews {
 		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}
-		if l.title != "" {
-			c.Preview.Attributes = map[string]string{"title": l.title}
-		}
+		attributes := map[string]string{"title": l.title, tidemark.LifetimeAttribute: l.lifetime}
+		c.Preview.Attributes = merged(attributes, nil, func(_, value string) bool { return value == "" })
 	}
 	return c
 }

@@ -88,7 +88,8 @@ type player struct {
 	config Config
 	store  failingStore
 	// seen describes the window of the last step, if that was one.
-	seen string
+	seen       string
+	lastWindow Window
 }
 
 func must[T any](value T, err error) T {
@@ -146,6 +147,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Forget(now, in.Timeline)
 	case "window":
 		w, fetch := p.window(in.Timeline, View{in.Tag, in.MainLine, in.Last, in.Count})
+		p.lastWindow = w
 		if p.seen = describeWindow(w); fetch != nil {
 			return fetch(p.Replica, now)
 		}

@@ -206,6 +206,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, recallStories)
 	maps.Copy(all, unverifiedStories)
 	maps.Copy(all, dialogStories)
+	maps.Copy(all, tagStories)
 	return all
 }
 

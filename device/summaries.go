@@ -146,6 +146,14 @@ func tagCountOf(c *pb.TagCount) tidemark.TagCount {
 	}
 }
 
+func summaryOf(given *pb.MessageSummary) tidemark.MessageSummary {
+	s := tidemark.MessageSummary{SeqID: tidemark.SeqID(given.GetSeqId()), Replies: tagCountOf(given.GetReplies())}
+	for _, c := range given.GetReactions() {
+		s.Reactions = append(s.Reactions, tidemark.ReactionCount{Key: c.GetKey(), Count: c.GetCount(), Own: c.GetOwn()})
+	}
+	return s
+}
+
 // takeSummaries takes what the cluster has counted up to the SeqId last, for the messages seqs.
 func (r *ledger) takeSummaries(t *timeline, seqs []uint64, summaries []*pb.MessageSummary, last uint64) {
 	if last < t.reacted {
@@ -163,13 +171,7 @@ func (r *ledger) takeSummaries(t *timeline, seqs []uint64, summaries []*pb.Messa
 		}
 	}
 	for _, given := range summaries {
-		r.changeSummary(t, given.GetSeqId(), func(s *summary) {
-			s.At, s.Replies = last, tagCountOf(given.GetReplies())
-			for _, c := range given.GetReactions() {
-				count := tidemark.ReactionCount{Key: c.GetKey(), Count: c.GetCount(), Own: c.GetOwn()}
-				s.Reactions = append(s.Reactions, count)
-			}
-		})
+		r.changeSummary(t, given.GetSeqId(), func(s *summary) { *s = summary{summaryOf(given), last} })
 	}
 }
 

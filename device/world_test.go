@@ -35,6 +35,9 @@ type world struct {
 	// dialogs says that the gateway of the next connection knows them, and session is what the present one knows.
 	dialogs bool
 	session modelSession
+	// tags says that a gateway with dialogs knows tags too.
+	tags     bool
+	observed []*observed
 
 	// shown is the last SeqId of each timeline that the app was told of, and events all that it was told.
 	shown  map[string]uint64
@@ -68,6 +71,7 @@ func (w *world) do(in input, frames ...*pb.GatewayFrame) {
 		w.script.Steps = append(w.script.Steps, step{in, w.outcomeOf(out, err)})
 	}
 	w.checkFrames(out.Frames)
+	w.wakeObservers(in, out)
 	if in.Do == "forget" && err == nil {
 		delete(w.shown, in.Timeline)
 		w.session.forgot = true
@@ -146,7 +150,7 @@ const reusedID = "reused"
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
 	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
-	w.do(input{Do: "connected", Dialogs: w.session.dialogs})
+	w.do(input{Do: "connected", Dialogs: w.session.dialogs, Tags: w.session.dialogs && w.tags})
 }
 
 func (w *world) disconnect() {
@@ -283,6 +287,7 @@ func (w *world) settle() {
 		switch {
 		case !w.connected:
 			w.connect()
+		case w.look():
 		case len(w.requests) > 0:
 			w.serve()
 		case len(w.answers) > 0:
@@ -376,7 +381,8 @@ func (w *world) checkComplete() {
 func (w *world) checkUnread(id string) {
 	if t := w.timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
 		want := w.cluster.cursor(id)
-		w.require(t.Unread == want.GetUnread() && !t.Stale, "unread differs: %s, and the cluster has %v",
+		w.require(t.Unread == want.GetUnread() && t.UnreadMentions == want.UnreadMentions &&
+			t.NextMention == want.NextMentionSeqId && !t.Stale, "unread differs: %s, and the cluster has %v",
 			describeTimeline(t.Timeline), want)
 	}
 }
@@ -387,6 +393,7 @@ func (w *world) checkEqual() {
 		w.require(op.Reason != "", "the outbox still has %+v", op)
 	}
 	w.checkDialogs()
+	w.checkViews()
 	reopened := must(OpenReplica(&w.store, w.config))
 	for id, t := range reopened.timelines {
 		l := w.cluster.log(id)

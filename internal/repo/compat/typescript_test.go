@@ -53,13 +53,16 @@ func TestTypeScriptDeclarations(t *testing.T) {
 	buildTests(t, release, current)
 }
 
-// The released package passes its own tests of a real gateway with the tree's gateway and node.
+// The released package passes its own tests of a real gateway with the tree's gateway and node. It also
+// verifies and shows messages with tags.
 func TestTypeScriptReleaseWithGateway(t *testing.T) {
 	t.Parallel()
 	release := sources(t, Baseline())
 	built := buildPackage(t, release)
 	buildTests(t, release, built)
-	r := try(t, built, []string{"TIDEMARK_BINARY=" + today(t)}, "node", "--test", "build/gateway.test.js")
+	output(t, built, "cp", inTree(t, "internal/repo/compat/testdata/tags.test.js"), "build/tagged.test.js")
+	r := try(t, built, []string{"TIDEMARK_BINARY=" + today(t)},
+		"node", "--test", "build/gateway.test.js", "build/tagged.test.js")
 	if r.status != 0 {
 		t.Errorf("exit status %d\n%s%s", r.status, r.stdout, r.stderr)
 	}

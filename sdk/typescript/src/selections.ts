@@ -33,7 +33,7 @@ export function forgetViews(t: Tracked): void {
 }
 
 export function selection(t: Tracked, f: Filter): Selection {
-  const { tag, withoutReplies } = f;
+  const { tag = "", withoutReplies = false } = f;
   return t.selections?.find((s) => sameFilter(s, f)) ?? { tag, withoutReplies, gaps: [], fetchedMillis: 0 };
 }
 

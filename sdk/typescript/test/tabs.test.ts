@@ -2,6 +2,7 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { openIndexedDB, openShared, textOf, type Device, type Event, type Store } from "@tidemark/device";
+import type { Window } from "@tidemark/device";
 import { Locks } from "./locks.js";
 import { Stage } from "./stage.js";
 import { Log, until } from "./support.js";
@@ -64,6 +65,18 @@ test("the holder watches what all living tabs watch, and passes calls and errors
   await assert.rejects(c!.send("", {}), { reason: "INVALID_ARGUMENT" });
   await a!.close();
   assert.deepEqual(await watched(), ["carol"]);
+});
+
+test("a tab that is not the holder has tags and views", async (t) => {
+  const tab = (await openTabs(t, 2)).tabs[1]!;
+  await tab.send("room", { payload: "post" });
+  await tab.send("room", { payload: "reply", tags: ["thread/1"] });
+  await tab.react("room", 1, "+1");
+  for (const [filter, text] of [[{ tag: "thread/1" }, "reply"], [{ withoutReplies: true }, "post"]] as const) {
+    const window = await until<Window>((observer) => tab.view("room", { ...filter, count: 9 }, observer), () => true);
+    assert.deepEqual(window.pending.map(textOf), [text]);
+  }
+  await assert.rejects(tab.markTagRead("room", "thread/x", 1), { reason: "INVALID_ARGUMENT" });
 });
 
 test("a logout in one tab ends all of them", async (t) => {
