@@ -46,7 +46,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart test-kubernetes jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	bench-dialogs test-archive bench-archive jepsen-archive jepsen-everything model
+	bench-dialogs bench-tags test-archive bench-archive jepsen-archive jepsen-everything model
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -76,7 +76,7 @@ NOT_RACED := (pebblestore|fsm)$$|jepsen|examples|docs|internal/(e2e|repo|planted
 # one, and are ten times slower with the detector.
 RACED_IN_STORE := Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore
 # These test sizes, and would take minutes with the detector.
-TOO_LARGE_TO_RACE := TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel|TestAConversationWithoutFanOutGrowsBeyondARecipientSet
+TOO_LARGE_TO_RACE := TestAReadGoesOnAfterAPageOfLeftOutEntries|TestSameAnswersAsWithoutAnArchive|TestMoveOfALargeChannel|TestAConversationWithoutFanOutGrowsBeyondARecipientSet
 # In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
 RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
 RACE = CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
@@ -316,6 +316,9 @@ bench-participants: ## measure participants among 10 million participations; BEN
 
 bench-dialogs: ## measure app starts, badges, lists, notifications and fan-outs, and write their tables; BENCHFLAGS="--baseline FILE"
 	$(SUITE) dialogs --page ../docs/benchmarks.md $(BENCHFLAGS)
+
+bench-tags: ## measure appends with tags, pages of threads and posts with reactions, and write their tables; BENCHFLAGS="--baseline FILE"
+	$(SUITE) tags --page ../docs/benchmarks.md $(BENCHFLAGS)
 
 bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; BENCHFLAGS=-prefix=conv/
 	$(SUITE) hooks $(BENCHFLAGS)

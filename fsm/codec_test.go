@@ -177,6 +177,8 @@ var golden = []struct {
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
 	{"tend-users", TendUsers{ForgetBefore: 1}.Encode(), command{kind: kindTendUsers, tendUsers: &TendUsers{1}}},
 	{"set-participants-dialogs", someJoin.Encode(), command{kind: kindParticipants, participants: &someJoin}},
+	{"update-dialogs-tags", someTagMarks.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someTagMarks}},
+	{"set-participants-tags", someTagSettings.Encode(), command{kind: kindParticipants, participants: &someTagSettings}},
 	{"tidy", someTidy.Encode(), command{kind: kindTidy, tidy: someTidy}},
 	{"change-access-grant", someGrant.Encode(), command{kind: kindChangeAccess, changeAccess: &someGrant}},
 	{"change-access-key", someKey.Encode(), command{kind: kindChangeAccess, changeAccess: &someKey}},

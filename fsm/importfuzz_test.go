@@ -88,6 +88,10 @@ func (s *script) draft() tidemark.Draft {
 		d.Sender = "ann#phone"
 	case 1:
 		d.Sender, d.Attributes = "bob", tidemark.Attributes{{Key: tidemark.SilentAttribute}}
+	case 2, 3:
+		tag := fmt.Sprintf(pick(s, "thread/%d", "react/%d/x", "unreact/%d/x", "@all\n%d"), s.below(4))
+		d.Sender = "bob"
+		d.Attributes = tidemark.Attributes{{Key: tidemark.SilentAttribute}, {Key: tidemark.TagsAttribute, Value: tag}}
 	}
 	return d
 }

@@ -245,3 +245,12 @@ var (
 		Add: []tidemark.Join{{User: "bob", MarkRead: true}}, AlwaysFanOut: new(true),
 	}}
 )
+
+var (
+	someTagMarks = UpdateDialogs{User: "bob", Items: []DialogItem{{
+		DialogUpdate: tidemark.DialogUpdate{Timeline: "c", ReadTags: []tidemark.TagMark{{Tag: "thread/1", Read: 2}}},
+	}}}
+	someTagSettings = SetParticipants{
+		Timeline: "c", Change: tidemark.ParticipantChange{ReadersReact: new(true), ModeratorsMentionAll: new(false)},
+	}
+)

@@ -14,7 +14,8 @@ import (
 
 // fakeStore holds one timeline, "t", of ten messages "m1" to "m10", and cursors of it.
 type fakeStore struct {
-	// The tests of participants and dialogs use a real store.
+	// The tests of tags, participants and dialogs use a real store.
+	query.TagSight
 	service.ParticipantStore
 	service.DialogStore
 	ranges atomic.Pointer[query.Range]

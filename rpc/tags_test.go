@@ -1,0 +1,106 @@
+package rpc_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/fsm"
+	"tidemark/internal/testbed/bubble"
+	"tidemark/rpc"
+	"tidemark/rpc/rpctest"
+)
+
+func TestTagsTellOnlyOfTheCallersParticipation(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, ctx := startMessenger(t), within(t)
+		say := func(tags ...string) {
+			must(c.admin.Append(ctx, must(client.Draft{Timeline: "conv/1", Sender: "ann"}.Tagged(tags...))(t), client.FanOut()))(t)
+		}
+		say("@bob")
+		say("thread/1")
+		c.join("conv/1", "bob")
+		say("thread/1", "@bob", "@all")
+		bob := c.client(c.signIn("bob"))
+		must(c.admin.React(ctx, "conv/1", "ann", tidemark.Reaction{Target: 1, Key: "x"}))(t)
+		must(bob.React(ctx, "conv/1", "bob#phone", tidemark.Reaction{Target: 3, Key: "y"}))(t)
+		must(bob.UpdateDialogs(ctx, "bob", tidemark.DialogUpdate{Timeline: "conv/1", Muted: new(true)}))(t)
+
+		q := client.TagQuery{Tags: []string{"thread/1"}, SeqIDs: []tidemark.SeqID{1, 3}}
+		counts := must(bob.CountTags(ctx, "conv/1", q))(t)
+		if got := fmt.Sprint(counts.Counts, counts.Summaries); got != "[{thread/1 1 3 0 3 1}] [{3 [{y 1 true}] { 0 0 0 0 0}}]" {
+			t.Errorf("the counts are %s", got)
+		}
+		page := must(bob.Read(ctx, "conv/1", client.Tagged("@bob"), client.Newest(1), client.WithSummaries()))(t)
+		if page.More || len(page.Messages) != 1 || !page.Messages[0].Summary.Reactions[0].Own {
+			t.Errorf("the page is %+v", page)
+		}
+		first := must(bob.SyncDialogs(ctx, "bob", ""))(t)
+		totals := must(bob.SyncDialogs(ctx, "bob", first.Token))(t).Totals
+		if m := first.Dialogs[0].Mentions; m.Unread != 1 || m.Next != 3 || totals.MutedMentions != 1 || totals.Badge != 0 {
+			t.Errorf("the mentions are %+v, and the totals %+v", m, totals)
+		}
+
+		_, foreign := bob.CountTags(ctx, "conv/1", client.TagQuery{Tags: q.Tags, Reader: "ann"})
+		_, setting := bob.SetParticipants(ctx, "conv/1",
+			tidemark.ParticipantChange{Remove: []tidemark.Principal{"bob"}, ReadersReact: new(true)})
+		c.dismiss("conv/1", "bob")
+		_, counting := bob.CountTags(ctx, "conv/1", q)
+		_, reading := bob.Read(ctx, "conv/1", client.Tagged("thread/1"))
+		for i, err := range []error{foreign, setting, counting, reading} {
+			if !errors.Is(err, tidemark.ErrPermissionDenied) {
+				t.Errorf("call %d: %v", i, err)
+			}
+		}
+	})
+}
+
+// A node of an older version would store the tags, and never index them.
+func TestTagsWaitForTheirLevel(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := rpctest.Start(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Store = behind{o.Store, fsm.LevelTags} }})
+		sdk, ctx := must(client.New(c.Addresses(), network(t)))(t), within(t)
+		defer sdk.Close()
+		must(sdk.Append(ctx, client.Draft{Timeline: "conv/1"}))(t)
+		draft := must(client.Draft{Timeline: "conv/1"}.Tagged("a"))(t)
+		only := func(_ any, err error) error { return err }
+		for i, err := range []error{
+			only(sdk.Append(ctx, draft)),
+			only(sdk.Revise(ctx, "conv/1", 1, client.Content{Attributes: draft.Attributes})),
+			only(sdk.Read(ctx, "conv/1", client.WithSummaries())),
+			only(sdk.CountTags(ctx, "conv/1", client.TagQuery{Tags: []string{"a"}})),
+			only(sdk.SetParticipants(ctx, "conv/1", tidemark.ParticipantChange{ReadersReact: new(true)})),
+			only(sdk.UpdateDialogs(ctx, "bob", tidemark.DialogUpdate{Timeline: "conv/1", ReadTags: []tidemark.TagMark{{Tag: "a", Read: 1}}})),
+		} {
+			if !errors.Is(err, tidemark.ErrUpgradeIncomplete) {
+				t.Errorf("call %d: %v", i, err)
+			}
+		}
+	})
+}
+
+func TestAReadGoesOnAfterAPageOfLeftOutEntries(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		sdk, ctx := must(client.New(rpctest.Start(t, 1, rpctest.Options{}).Addresses(), network(t)))(t), within(t)
+		defer sdk.Close()
+		root := client.Draft{Timeline: "conv/1"}
+		must(sdk.Append(ctx, root))(t)
+		for range 50 {
+			must(sdk.AppendBatch(ctx, slices.Repeat([]client.Draft{must(root.Tagged("thread/1"))(t)}, 1001)))(t)
+		}
+		options := []client.ReadOption{client.Newest(5), client.WithoutReplies(), client.WithSummaries()}
+		if page := must(sdk.Read(ctx, "conv/1", options...))(t); len(page.Messages) > 0 || !page.More || page.Next != 51 {
+			t.Errorf("the first page is %+v", page)
+		}
+		var replies []uint64
+		for m, err := range sdk.Messages(ctx, "conv/1", options...) {
+			replies = append(replies, must(m, err)(t).Summary.Replies.Count)
+		}
+		if !slices.Equal(replies, []uint64{50_050}) {
+			t.Errorf("the main line has messages with %v replies", replies)
+		}
+	})
+}
