@@ -199,7 +199,7 @@ func checkTagMarks(marks []tidemark.TagMark, head *tidemark.Head) error {
 	}
 	for _, mark := range marks {
 		if mark.Read > head.Last {
-			return tidemark.Invalid("read_tags", "has the mark %d, beyond the last sequence id %d", mark.Read, head.Last)
+			return tidemark.Invalid("read_tags", "has %d, beyond the last sequence id %d", mark.Read, head.Last)
 		}
 	}
 	return nil

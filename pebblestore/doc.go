@@ -70,7 +70,7 @@
 //	0x2a                                  progress of the index of users, while that lacks older timelines
 //	0x2b  SHA-256 of a user               job that erases the user
 //	0x2c  ended u8  time i64  SHA-256     nothing: the running jobs by their start, and the others by their end
-//	0x2d  number u64  0x00  seq u64       class  target uvarint  tags: a message in the index of tags; see tagrecord.go
+//	0x2d  number u64  0x00  seq u64       class  target uvarint  tags: a message with tags; see tagrecord.go
 //	0x2d  number u64  0x01  tag  seq u64  class: a message with the tag
 //	0x2d  number u64  0x02  tag  seq u64  list of classes with their counts, in the 1,024 entries from seq on
 //	0x2d  number u64  0x03  seq u64       list of the keys of the reactions to a message, with their counts
