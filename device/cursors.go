@@ -115,6 +115,9 @@ func (r *Replica) takeUnlisted(t *timeline, mayBeRemoved bool) {
 	t.Listed = false
 	// What was missed or lost may have told of a join too.
 	unsure := r.account.Missed || t.Doubt == Restored
+	// A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
+	awaitsEcho := func(op *Operation) bool { return op.Timeline == t.ID && op.State == Sent }
+	unsure = unsure || mayBeRemoved && t.refused && slices.ContainsFunc(r.outbox, awaitsEcho)
 	if t.Role != "" && (mayBeRemoved || unsure) || unsure && r.isConversation(t.ID) && t.Announced > 0 {
 		t.unaccounted = true
 		t.unseen = true

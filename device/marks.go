@@ -83,7 +83,8 @@ func (r *Replica) takeReceipt(f *pb.GatewayFrame) {
 			r.link.doubtCursors() // the user has joined
 			break
 		}
-		if receipt.GetReadSeqId() < t.ReadAcked { // it is late, or the mark was moved back: the cursor tells
+		// It may be late, or the mark was moved back: the cursor tells.
+		if read := receipt.GetReadSeqId(); read < t.ReadAcked || t.movedBack && read > t.Read {
 			t.Stale = true
 			t.overtaken = true
 		}
@@ -200,6 +201,7 @@ func (t *timeline) acked(kind string, item *pb.AckItem, rewind bool) {
 		t.ReadAcked = max(t.ReadAcked, min(item.GetReadSeqId(), t.Read))
 		if rewind && item.GetReadSeqId() <= t.Read {
 			t.Rewound = false
+			t.movedBack = true
 			t.ReadAcked = item.GetReadSeqId()
 		}
 		if item.GetFloorSeqId() >= t.Cleared {

@@ -294,6 +294,15 @@ func TestModel(t *testing.T) {
 	}
 }
 
+// These seeds have a removal before the inbox's first subscription, and a receipt that is older than a MarkUnread.
+func TestRareScripts(t *testing.T) {
+	for _, seed := range []int{1740, 3071} {
+		if _, broken := randomScript(seed, false); broken != "" {
+			t.Errorf("seed %d: %s", seed, broken)
+		}
+	}
+}
+
 // TestPlantedBuild runs only in a build with a bug: see the Makefile's device-bugs.
 func TestPlantedBuild(t *testing.T) {
 	at := slices.IndexFunc(planted.OfDevices(), planted.Is)

@@ -158,6 +158,8 @@ type access struct {
 	probed, hiddenAsked bool
 	// unaccounted says that a conversation has left the list, and the inbox has not said why.
 	unaccounted bool
+	// movedBack says that this connection has moved the read mark back. A receipt may be older than that.
+	movedBack bool
 }
 
 // refusals hold until the user's grants or role change, at the longest.

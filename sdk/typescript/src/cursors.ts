@@ -116,7 +116,9 @@ export function takeUnlisted(r: State, t: Tracked, mayBeRemoved: boolean): void 
   }
   t.listed = false;
   // What was missed or lost may have told of a join too.
-  const unsure = r.account.missed || t.doubt === Doubt.Restored;
+  let unsure = r.account.missed || t.doubt === Doubt.Restored;
+  // A removal before the inbox's first subscription leaves no role, and an echo would be awaited for ever.
+  unsure ||= mayBeRemoved && t.refused && r.outbox.some((op) => op.timeline === t.id && op.state === "sent");
   if ((t.role && (mayBeRemoved || unsure)) || (unsure && r.isConversation(t.id) && t.announced > 0)) {
     t.unaccounted = true;
     t.unseen = true;

@@ -56,12 +56,13 @@ export async function takeReceipt(r: State, frame: GatewayFrame): Promise<void> 
   if (receipt.reader === hiddenReader(r)) return takeHidden(r, receipt);
   if (receipt.reader === r.config.user) {
     const t = r.change(receipt.timeline);
-    if (t && num(receipt.read_seq_id) < t.readAcked) {
-      // It is late, or the mark was moved back: the cursor tells.
+    const read = num(receipt.read_seq_id);
+    if (t && (read < t.readAcked || (t.movedBack && read > t.read))) {
+      // It may be late, or the mark was moved back: the cursor tells.
       t.stale = true;
       t.overtaken = true;
     }
-    if (t) await takeMarks(r, t, num(receipt.read_seq_id), num(receipt.floor_seq_id));
+    if (t) await takeMarks(r, t, read, num(receipt.floor_seq_id));
     else doubtCursors(r); // the user has joined
   }
   r.emit({ kind: "news", frame });
@@ -141,6 +142,7 @@ function acked(t: Tracked, kind: AckKind, item: AckItem, rewind: boolean): void 
     t.readAcked = Math.max(t.readAcked, Math.min(read, t.read));
     if (rewind && read <= t.read) {
       t.rewound = undefined;
+      t.movedBack = true;
       t.readAcked = read;
     }
     if (floor >= (t.cleared ?? 0)) t.cleared = undefined;

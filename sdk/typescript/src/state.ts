@@ -117,6 +117,8 @@ interface Access {
   hiddenAsked: boolean;
   /** The conversation has left the list, and the inbox has not said why. */
   unaccounted: boolean;
+  /** This connection has moved the read mark back. A receipt may be older than that. */
+  movedBack: boolean;
 }
 
 /** Refusals hold until the user's grants or role change, at the longest. */
@@ -126,7 +128,7 @@ export const noRefusals = {
 
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
-  ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false,
+  ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
 };
 
 /** Returns what reports, for the timelines of a request, whether the answer about one still counts. */
