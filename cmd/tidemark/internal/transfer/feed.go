@@ -39,6 +39,8 @@ type feeder struct {
 	timelines map[tidemark.TimelineID]*repeats
 	last      *client.Pending
 	stretch   stretch
+	// lifetimes has those that were looked up in the cluster.
+	lifetimes map[tidemark.TimelineID]time.Duration
 	// exported and dated say that Renumbered and Redated were called.
 	exported, dated bool
 	// summary has the lines that were not sent.
@@ -193,8 +195,8 @@ func (f *feeder) skip(err *exchange.LineError) {
 // screen reports whether to append a message, and accounts for the others.
 func (f *feeder) screen(ctx context.Context, p *parsed) (appends bool, err error) {
 	id := p.draft.Timeline
-	if f.past.leavesOutExpired(p.written, f.stretch.lifetime) {
-		return false, nil
+	if expired, err := f.leavesOutExpired(ctx, p); expired || err != nil {
+		return false, err
 	}
 	if was := f.past.of(id); was.last == 0 && !was.deleted {
 		f.past.warnOfErased(p.draft.Sender)

@@ -1,8 +1,10 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -53,6 +55,19 @@ func (f *feeder) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 	return f.past.setLifetime(ctx, s.id, s.lifetime, s.least)
 }
 
+// leavesOutExpired takes one call for each timeline that existed before, because lookAt gets no attributes.
+func (f *feeder) leavesOutExpired(ctx context.Context, p *parsed) (bool, error) {
+	id, written := p.draft.Timeline, cmp.Or(p.written, p.draft.ClientTime.Go())
+	if _, asked := f.lifetimes[id]; !asked && !written.IsZero() && f.past.of(id).exists {
+		head, err := f.past.c.Timeline(ctx, id)
+		if err != nil && !isAbsent(err) {
+			return false, fmt.Errorf("look for the lifetime of %s: %w", id, err)
+		}
+		f.lifetimes[id] = tidemark.LifetimeOf(head.Attributes)
+	}
+	return f.stretch.leavesOutExpired(ctx, &p.draft, written, f.stretch.lifetime, f.lifetimes[id])
+}
+
 // renumber gives the tags of an exported message the SeqID that their root or target has here. It reports whether to
 // append the message.
 func (f *feeder) renumber(ctx context.Context, p *parsed) (appends bool, err error) {
@@ -66,7 +81,7 @@ func (f *feeder) renumber(ctx context.Context, p *parsed) (appends bool, err err
 	// An earlier import may have found a root that is gone now. The cluster would take the other tags for a conflict.
 	if f.past.of(s.id).last > 0 || f.Overrule {
 		held, err := f.past.c.GetByID(ctx, s.id, p.draft.ID)
-		if err == nil && (held.Revision != nil && held.Sender == p.draft.Sender || sameContent(&held, &p.draft)) {
+		if err == nil && isCopyOf(&held, &p.draft) {
 			f.countDuplicate(held.ID, spotOf(&held))
 			return false, nil
 		}

@@ -129,6 +129,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
+		lifetimes: map[tidemark.TimelineID]time.Duration{},
 	}
 	go func() {
 		defer close(flight)

@@ -26,13 +26,51 @@ func exportLifetime(lines *spool, head *client.Timeline) error {
 	return lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: settings})
 }
 
-// leavesOutExpired reports whether a message has outlived a lifetime. A new server time would bring it back.
-func (p *past) leavesOutExpired(written time.Time, lifetime time.Duration) bool {
-	expired := lifetime > 0 && !written.IsZero() && time.Since(written) >= lifetime && !p.overrule
-	if expired {
-		p.leaveOut("messages that have expired")
+// needLifetime returns an error unless setLifetime is possible. It precedes the messages, which would otherwise stay.
+func (p *past) needLifetime(ctx context.Context, id tidemark.TimelineID) error {
+	if err := p.needTags(ctx, id); err != nil {
+		return err
 	}
-	return expired
+	const needed = tidemark.VerbRead | tidemark.VerbRecipients | tidemark.VerbTrim
+	verbs, err := p.c.Access().Can(ctx, "", id)
+	if err != nil {
+		return fmt.Errorf("look for the grants on %s: %w", id, err)
+	}
+	if !verbs.Has(needed) {
+		return fmt.Errorf("%w: the lifetime of %s needs %v; grant that, and repeat the import",
+			tidemark.ErrPermissionDenied, id, needed&^verbs)
+	}
+	return nil
+}
+
+// leavesOutExpired reports whether a message has outlived the lifetime of the files or that of the timeline. A new
+// server time would bring it back.
+func (l *locator) leavesOutExpired(
+	ctx context.Context, d *tidemark.Draft, written time.Time, ofFiles, ofTimeline time.Duration,
+) (bool, error) {
+	outlived := func(lifetime time.Duration) bool { return lifetime > 0 && time.Since(written) >= lifetime }
+	if l.overrule || written.IsZero() || !outlived(ofFiles) && !outlived(ofTimeline) {
+		return false, nil
+	}
+	l.leaveOut("messages that have expired")
+	if ofFiles == 0 || l.of(l.id).last == 0 {
+		return true, nil
+	}
+	return true, l.ownIfOldest(ctx, d)
+}
+
+// ownIfOldest recognizes a message that has expired since an interrupted import began the timeline with it.
+// setLifetime would otherwise take it for somebody else's.
+func (l *locator) ownIfOldest(ctx context.Context, d *tidemark.Draft) (err error) {
+	if l.oldest == nil {
+		if l.oldest, err = readByID(ctx, l.c, l.id, client.Limit(1)); err != nil {
+			return fmt.Errorf("read the first message of %s: %w", l.id, err)
+		}
+	}
+	if held, found := l.oldest[d.ID]; found && isCopyOf(&held, d) {
+		l.own(d.ID, spotOf(&held))
+	}
+	return nil
 }
 
 // setLifetime must follow the messages and participants of a timeline, because the leader begins to trim at once.

@@ -41,6 +41,8 @@ type locator struct {
 	foreign map[tidemark.MessageID]bool
 	// least is the lowest SeqID of a message of the files, or 0.
 	least tidemark.SeqID
+	// oldest has the first message of the timeline, and is nil until that is needed.
+	oldest map[tidemark.MessageID]client.Message
 }
 
 func newLocator(p *past, id tidemark.TimelineID) *locator {
@@ -84,6 +86,11 @@ func (l *locator) find(ctx context.Context, id tidemark.MessageID) (spot, error)
 	}
 	l.remember(id, spotOf(&held))
 	return spotOf(&held), nil
+}
+
+// isCopyOf reports whether a message with the id of a draft was made from it. A revision leaves only the sender.
+func isCopyOf(held *client.Message, d *tidemark.Draft) bool {
+	return held.Revision != nil && held.Sender == d.Sender || sameContent(held, d)
 }
 
 func isAbsent(err error) bool {

@@ -30,13 +30,14 @@ type site struct {
 	c *client.Client
 	// old makes the node seem to know no tags. Imports then write what earlier releases have written.
 	old atomic.Bool
-	// writes counts down with each call that adds messages. The call that reaches 0 fails.
-	writes atomic.Int64
-	users  staging.Users
+	// writes counts down with each call that adds messages. The call that reaches 0 first runs interrupt.
+	writes    atomic.Int64
+	interrupt func() error
+	users     staging.Users
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{T: t}
+	s := &site{T: t, interrupt: func() error { return status.Error(codes.PermissionDenied, "interrupted") }}
 	intercept := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 		next grpc.UnaryInvoker, options ...grpc.CallOption) error {
 		switch request.(type) {
@@ -46,7 +47,9 @@ func newSite(t *testing.T) *site {
 			}
 		case *pb.ImportRequest, *pb.AppendBatchRequest:
 			if s.writes.Add(-1) == 0 {
-				return status.Error(codes.PermissionDenied, "interrupted")
+				if err := s.interrupt(); err != nil {
+					return err
+				}
 			}
 		}
 		return next(ctx, method, request, reply, conn, options...)

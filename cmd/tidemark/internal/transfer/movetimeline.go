@@ -148,7 +148,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 // taken reports that the timeline seems to be another conversation. The participants of the stage must not see it.
 func (t *movedTimeline) taken() bool {
 	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
-		!wasTrimmed(&t.found)
+		!wasTrimmed(&t.found) && t.spots.least == 0
 	return t.KeepTimes && t.ours == 0 && (t.rejected > 0 || t.hasExpired && unrelated)
 }
 
@@ -158,7 +158,7 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 			t.takeSettings(e)
 		}
 		if t.lifetime > 0 {
-			return t.past.needTags(ctx, t.id)
+			return t.past.needLifetime(ctx, t.id)
 		}
 		return nil
 	}
@@ -180,11 +180,10 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	}
 	t.hasMessages = true
 	defer t.Progress(len(batch))
-	lifetime := cmp.Or(tidemark.LifetimeOf(t.found.Attributes), t.lifetime)
-	expired := func(e *staging.Entry) bool { return t.past.leavesOutExpired(e.Time.Go(), lifetime) }
-	given := len(batch)
-	batch = slices.DeleteFunc(batch, expired)
-	t.hasExpired = t.hasExpired || len(batch) < given
+	batch, err := t.withoutExpired(ctx, batch)
+	if err != nil {
+		return err
+	}
 	if err := t.admitTags(ctx, batch); err != nil {
 		return err
 	}
@@ -202,6 +201,21 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 		return t.continueHistory(ctx, batch)
 	}
 	return t.appendAll(ctx, batch)
+}
+
+func (t *movedTimeline) withoutExpired(ctx context.Context, batch []*staging.Entry) (left []*staging.Entry, _ error) {
+	ofTimeline := tidemark.LifetimeOf(t.found.Attributes)
+	for _, e := range batch {
+		switch expired, err := t.spots.leavesOutExpired(ctx, &e.Draft, e.Time.Go(), t.lifetime, ofTimeline); {
+		case err != nil:
+			return nil, err
+		case expired:
+			t.hasExpired = true
+		default:
+			left = append(left, e)
+		}
+	}
+	return left, nil
 }
 
 // begin checks the source before the first batch after the settings. A timeline without messages gets its source

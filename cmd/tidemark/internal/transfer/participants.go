@@ -103,7 +103,7 @@ func (r *roster) add(ctx context.Context, record *exchange.Record, line int) err
 	}
 	if record.Lifetime() > 0 {
 		// The caller sets it.
-		err := r.needTags(ctx, tidemark.TimelineID(record.Timeline))
+		err := r.needLifetime(ctx, tidemark.TimelineID(record.Timeline))
 		if err != nil || len(change.Add) == 0 && !hasSettings(&change) {
 			return err
 		}

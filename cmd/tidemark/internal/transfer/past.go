@@ -69,6 +69,8 @@ type before struct {
 	// known is false if the caller may not read the timeline, or the node is too old to tell.
 	known, deleted bool
 	first, last    tidemark.SeqID
+	// exists is also true of a timeline that has only attributes.
+	exists bool
 }
 
 // past finds out what the cluster has removed. It is safe for concurrent use.
@@ -186,20 +188,24 @@ func (p *past) heads(ctx context.Context, ids []tidemark.TimelineID) (map[tidema
 	found := make(map[tidemark.TimelineID]before, len(ids))
 	var empty []tidemark.TimelineID
 	err := p.sync(ctx, ids, math.MaxInt64, func(t *client.SyncedTimeline) {
-		found[t.Timeline.ID] = before{known: true, first: t.Timeline.First, last: t.Timeline.Last}
+		found[t.Timeline.ID] = before{known: true, first: t.Timeline.First, last: t.Timeline.Last, exists: exists(t)}
 		if t.Timeline.Last == 0 {
 			empty = append(empty, t.Timeline.ID)
 		}
 	})
 	if err == nil {
 		err = p.sync(ctx, empty, 1, func(t *client.SyncedTimeline) {
-			found[t.Timeline.ID] = before{known: true, deleted: wasDeleted(t), first: 1}
+			found[t.Timeline.ID] = before{known: true, deleted: wasDeleted(t), first: 1, exists: exists(t)}
 		})
 	}
 	if err != nil {
 		return nil, err
 	}
 	return found, nil
+}
+
+func exists(t *client.SyncedTimeline) bool {
+	return t.Timeline.Last > 0 || !t.Timeline.CreatedTime.IsZero()
 }
 
 // wasDeleted reports whether the timeline had the SeqID t.After, and was deleted since.
