@@ -26,6 +26,9 @@ func TestPackageHasItsDocuments(t *testing.T) {
 		}
 	}
 	notices := must(os.ReadFile(documents[noticesName]))
+	if !bytes.Contains(notices, []byte("Cal Henderson")) || bytes.Contains(notices, []byte("thumbsup")) {
+		t.Error("the notices must have the licence of the emoji's names, without their table")
+	}
 	licences := map[string]string{}
 	for _, c := range must(r.linked(binary)) {
 		licences[c.name] = c.licence()

@@ -110,6 +110,13 @@ func (r *release) notices(binary string) ([]byte, error) {
 		return nil, err
 	}
 	components = append(components, component{"Preact", "(in the console's page)", bytes.TrimSpace(preact)})
+	emoji, err := os.ReadFile(filepath.Join(r.source, "internal", "exchange", "chats", "emoji.txt"))
+	if err != nil {
+		return nil, err
+	}
+	_, emoji, _ = bytes.Cut(emoji, []byte("\n\n")) // The licence stands between the first paragraph and the table.
+	emoji, _, _ = bytes.Cut(emoji, []byte("\n---\n"))
+	components = append(components, component{"emoji-data", "(in the importers)", bytes.TrimSpace(emoji)})
 	text := []byte("Tidemark contains the following software, under the licences below.\n")
 	for _, c := range components {
 		text = fmt.Appendf(text, "\n%s\n%s %s\n\n%s\n", strings.Repeat("=", 80), c.name, c.version, c.notices)
