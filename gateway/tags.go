@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,8 +31,12 @@ func isAboutTags(request any) bool {
 // unlessTooOld gives devices one error for an older node, which knows neither the call nor the fields. It names an
 // unknown field by its number.
 func unlessTooOld(err error) error {
-	invalid, ok := errors.AsType[*tidemark.InvalidError](err)
-	if ok && strings.Contains(invalid.Field, "field ") || status.Code(err) == codes.Unimplemented {
+	if err == nil {
+		return nil
+	}
+	path := itemError(err).GetMetadata()["field"] // a node's error is a status, and no *tidemark.InvalidError
+	field := path[strings.LastIndexByte(path, '.')+1:]
+	if strings.HasPrefix(field, "field ") || status.Code(err) == codes.Unimplemented {
 		return errNoTags
 	}
 	return err
