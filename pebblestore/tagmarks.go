@@ -21,8 +21,11 @@ func tagMarkKey(number uint64, user userKey, name tagName) []byte {
 
 const tagMarkKeyBytes = numberPrefixBytes + len(userKey{}) + len(tagName{})
 
-// tagMark returns how far a user has read a tag, or 0.
-func (v *rows) tagMark(number uint64, user userKey, name tagName) (read tidemark.SeqID, err error) {
+// tagMark returns how far a user has read a tag, or 0. It ignores a mark for all tags that lies before first: that one
+// passes nothing, and would tell that hidden history has tags.
+func (v *rows) tagMark(
+	number uint64, user userKey, name tagName, first tidemark.SeqID,
+) (read tidemark.SeqID, err error) {
 	for _, name := range [...]tagName{{}, name} {
 		key := tagMarkKey(number, user, name)
 		value, found, err := v.find(key)
@@ -33,7 +36,9 @@ func (v *rows) tagMark(number uint64, user userKey, name tagName) (read tidemark
 		if err != nil {
 			return 0, err
 		}
-		read = max(read, tidemark.SeqID(mark))
+		if name != (tagName{}) || tidemark.SeqID(mark) >= first {
+			read = max(read, tidemark.SeqID(mark))
+		}
 	}
 	return read, nil
 }
@@ -56,7 +61,7 @@ func (d DialogBatch) MarkTag(h *tidemark.Head, user tidemark.Principal, mark tid
 	if err != nil {
 		return err
 	}
-	before, err := v.tagMark(h.Number, reader, name)
+	before, err := v.tagMark(h.Number, reader, name, 0)
 	if err != nil {
 		return err
 	}

@@ -54,8 +54,14 @@ func (v *view) readTagged(page *query.Page, start tidemark.SeqID, direction quer
 		slices.Reverse(page.Summaries)
 		slices.Reverse(page.PreviousDigests)
 	}
-	if len(page.Messages) > 0 {
+	switch {
+	case len(page.Messages) > 0:
 		page.PreviousDigest, err = v.digestBefore(&page.Head, page.Messages[0].SeqID)
+	case len(p.Tags) > 0 || p.WithoutReactions || p.WithoutReplies: // an empty selection has no place in the chain
+	case direction == query.Forward:
+		page.PreviousDigest = page.Head.Digest
+	default:
+		page.PreviousDigest, err = v.digestBefore(&page.Head, p.first)
 	}
 	return err
 }

@@ -95,10 +95,36 @@ func (t TagBatch) dropped(number uint64, from, to tidemark.SeqID) error {
 		entry.names = slices.Clone(entry.names)
 		entries = append(entries, entry)
 	})
+	if err == nil {
+		err = t.dropBlockCounts(number, entries)
+	}
 	for i := 0; i < len(entries) && err == nil; i++ {
 		err = t.remove(number, &entries[i])
 	}
 	return err
+}
+
+// dropBlockCounts deletes the counts that have one of the entries, which are in order. A correction would write the
+// list of all senders again for each entry, and no count uses a block that is trimmed in part.
+func (t TagBatch) dropBlockCounts(number uint64, entries []tagged) error {
+	done := map[tagName]tidemark.SeqID{} // the end of the last block of each tag
+	for _, entry := range entries {
+		for _, name := range entry.names {
+			if entry.seq < done[name] {
+				continue
+			}
+			s, block := tagSeries{number, seriesBlocks, name}, tagBlockOf(entry.seq)
+			done[name] = block + tagBlockSeqs
+			counts, err := t.batch.view.numberList(s, block)
+			if err != nil {
+				return err
+			}
+			if len(counts) > 0 {
+				t.erase(s, block)
+			}
+		}
+	}
+	return nil
 }
 
 func (t TagBatch) remove(number uint64, entry *tagged) error {
