@@ -172,6 +172,10 @@ func TestTagsLeaveWithRunsAndTimelines(t *testing.T) {
 
 // filesHave reports whether a file of the store has the middle of a text, which no compression changes.
 func (b *bench) filesHave(text string) bool {
+	// A small flush is one table, which any purge would rewrite as a whole.
+	for i := range 24 {
+		b.next(appendOf("ballast", fmt.Sprint(b.machine.Applied().Index, i), strings.Repeat("x", 250_000)))
+	}
 	b.succeed(b.store.Erase(b.t.Context()))
 	b.close()
 	defer b.open()
