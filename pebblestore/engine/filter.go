@@ -17,6 +17,8 @@ type keyFilter struct {
 	// limit bounds the memory of all parts. They take it from free, which the filters of a generation share.
 	limit int64
 	free  *atomic.Int64
+	// first is the size of the first part.
+	first int64
 	// parts are the newest first, each of four times the size of the one before. A key is in one of them.
 	parts atomic.Pointer[[]filterPart]
 	// off says that the filter was given up.
@@ -54,8 +56,9 @@ const (
 	filterMix = 0x9e3779b97f4a7c15
 )
 
-func newKeyFilter(limit int64, free *atomic.Int64) *keyFilter {
-	f := &keyFilter{limit: limit, free: free}
+// newKeyFilter returns one of so many filters. Their first parts leave at least half of the limit to those that grow.
+func newKeyFilter(limit int64, free *atomic.Int64, filters int64) *keyFilter {
+	f := &keyFilter{limit: limit, free: free, first: min(firstPartBytes, limit/max(firstPartShare, 2*filters))}
 	f.parts.Store(&[]filterPart{})
 	f.grow()
 	return f
@@ -66,7 +69,7 @@ func newKeyFilter(limit int64, free *atomic.Int64) *keyFilter {
 // is alone with the filter.
 func (f *keyFilter) grow() {
 	parts := *f.parts.Load()
-	size := min(firstPartBytes, f.limit/firstPartShare)
+	size := f.first
 	least := int64(filterBlockBytes)
 	if len(parts) > 0 {
 		newest := int64(len(parts[0])) * filterBlockBytes

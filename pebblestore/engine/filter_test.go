@@ -16,7 +16,7 @@ var testSeed = maphash.MakeSeed()
 func filterOf(limit int64) *keyFilter {
 	free := new(atomic.Int64)
 	free.Store(limit)
-	return newKeyFilter(limit, free)
+	return newKeyFilter(limit, free, 1)
 }
 
 // The filter denies no key that was added, and nearly all others, also after it has grown.
@@ -59,7 +59,7 @@ func TestFilterFull(t *testing.T) {
 	const limit = firstPartBytes + filterBlockBytes // no room for a second part
 	free := new(atomic.Int64)
 	free.Store(limit)
-	f := newKeyFilter(1<<30, free)
+	f := newKeyFilter(1<<30, free, 1)
 	hash := func(table byte, i int) uint64 {
 		return maphash.Bytes(testSeed, fmt.Appendf(nil, "%c-message-%08d", table, i))
 	}

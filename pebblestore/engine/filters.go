@@ -40,10 +40,14 @@ const (
 func newFilters(tables []Table, limit int64) *filters {
 	f := &filters{seed: maphash.MakeSeed(), byTable: make([]*keyFilter, len(tables)), wanted: limit > 0}
 	f.free.Store(limit)
+	var filtered []int
 	for i := range tables {
 		if tables[i].Filter && tables[i].Shape != Ordered {
-			f.byTable[i] = newKeyFilter(limit-limit/4, &f.free)
+			filtered = append(filtered, i)
 		}
+	}
+	for _, i := range filtered {
+		f.byTable[i] = newKeyFilter(limit-limit/4, &f.free, int64(len(filtered)))
 	}
 	return f
 }
