@@ -221,10 +221,14 @@ func TestLevel19Fixture(t *testing.T) {
 		commands = append(commands, taggedBy("ann", id, []string{"thread/1"}[:id/980]...).Encode())
 	}
 	today.next(append(commands,
+		UpdateTimeline{Timeline: tagged, Set: tidemark.Attributes{{Key: tidemark.LifetimeAttribute, Value: "60"}}}.Encode(),
 		updateOf("bob", tidemark.DialogUpdate{Timeline: tagged, ReadTags: []tidemark.TagMark{{Tag: "thread/1", Read: 1000}}}))...)
 	b := storedIn(t, level19Fixture, *writeLevel19, today)
 	if !sameButApplied(b.dump(), today.dump()) {
 		t.Error("the stored records differ from today's")
 	}
 	b.wantTags("[{old 0 0 0 0 0}] [{1 [{x 1 false}] { 45 1024 1000 1001 24}}]", "bob", "old")
+	if due, err := b.store.Expiries(query.Expiry{}, 1<<62, 2); err != nil || len(due) != 1 {
+		t.Errorf("the queue of lifetimes is %v, %v", due, err)
+	}
 }

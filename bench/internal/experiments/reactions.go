@@ -32,7 +32,7 @@ func openedPosts() suite.Experiment {
 	none, many := with(0), with(reactionsOfAPost)
 	return suite.Experiment{
 		Name: "tags-reactions",
-		Method: fmt.Sprintf("A new device connects to a gateway, and shows %d posts of %d bytes with the counts of "+
+		Method: fmt.Sprintf("A new device gets its list, and then shows %d posts of %d bytes with the counts of "+
 			"their reactions, which have %d keys. The bytes are those of all frames in protobuf.",
 			posts, payloadBytes, reactionKeys),
 		Cluster:  suite.Cluster{Nodes: 1, Gateway: true},
@@ -89,6 +89,12 @@ func openPosts(ctx context.Context, t *suite.Turn, reactions int) error {
 		return err
 	}
 	defer d.Close()
+	// An app opens a conversation from its list. Following an unknown one asks for all of its history.
+	for list := range d.Timelines(ctx) {
+		if len(list) > 0 {
+			break
+		}
+	}
 	if err := d.Follow(string(group(0)), device.OnScreen); err != nil {
 		return err
 	}
