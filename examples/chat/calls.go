@@ -27,6 +27,10 @@ type request struct {
 	SeqID        tidemark.SeqID      `json:"seq_id"`
 	Subscription *subscription       `json:"subscription"`
 	group
+
+	Seconds              *uint64 `json:"seconds"`
+	ReadersReact         *bool   `json:"readers_react"`
+	ModeratorsMentionAll *bool   `json:"moderators_mention_all"`
 }
 
 // refusal is an answer that the page shows to its user.

@@ -21,7 +21,8 @@ func TestBackend(t *testing.T) {
 		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
 		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
 		"bad input": testBadInput, "subscriptions": testSubscriptions, "dialogs": testDialogs,
-		"sign out": testSignOut, "delete account": testDeleteAccount,
+		"sign out": testSignOut, "delete account": testDeleteAccount, "lifetime": testLifetime,
+		"permissions": testPermissions,
 	} {
 		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })
 	}
@@ -34,7 +35,7 @@ func testTokens(s site) {
 	forged := must(other.sign(ann, Audience, time.Hour))
 	expired := must(s.backend.sign(ann, Audience, -time.Second))
 	session := s.session("ann", "laptop")
-	for _, path := range strings.Fields("conversations open-groups join leave members remove rename upload download sign-out delete-account") {
+	for _, path := range strings.Fields("conversations open-groups join leave members remove rename lifetime permissions upload download sign-out delete-account") {
 		for _, token := range []string{"", forged, expired, session} {
 			s.want(http.StatusUnauthorized, token, path, `{"title": "Mine", "user": "ann"}`)
 		}

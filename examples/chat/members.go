@@ -14,9 +14,10 @@ import (
 // private group exists.
 type roster struct {
 	group
-	id      tidemark.TimelineID
-	version uint64
-	members map[tidemark.Principal]tidemark.Participant
+	id         tidemark.TimelineID
+	attributes map[string]string
+	settings   tidemark.Conversation
+	members    map[tidemark.Principal]tidemark.Participant
 }
 
 func (b *Backend) roster(ctx context.Context, id tidemark.TimelineID) (*roster, error) {
@@ -28,13 +29,12 @@ func (b *Backend) roster(ctx context.Context, id tidemark.TimelineID) (*roster, 
 	if err != nil || len(attributes) == 0 {
 		return r, err
 	}
-	r.group = groupOf(attributes)
+	r.group, r.attributes = groupOf(attributes), attributes
 	// The version is read first, so it is never newer than the members.
-	conversation, err := b.cluster.Conversation(ctx, id)
+	r.settings, err = b.cluster.Conversation(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	r.version = conversation.Version
 	for member, err := range b.cluster.Participants(ctx, id) {
 		if err != nil {
 			return nil, err
@@ -80,7 +80,7 @@ func (b *Backend) change(ctx context.Context, id tidemark.TimelineID, decide fun
 			return err
 		}
 		d.AlwaysFanOut = new(true) // a group of an earlier release lacks it
-		d.ExpectedVersion = &r.version
+		d.ExpectedVersion = &r.settings.Version
 		_, err = b.cluster.SetParticipants(ctx, id, d.ParticipantChange, d.notice)
 		if !errors.Is(err, tidemark.ErrRecipientsConflict) {
 			return err

@@ -16,6 +16,8 @@ const (
 	everyone   tidemark.Subject = "role:everyone"
 	followsOwn                  = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck
 	manages                     = tidemark.VerbRead | tidemark.VerbRecipients
+	// Notices need append, and a lifetime needs trim.
+	moderates = manages | tidemark.VerbAppend | tidemark.VerbTrim
 )
 
 // grants are all that the chat ever needs, however many users and groups it has.
@@ -24,7 +26,7 @@ var grants = []tidemark.Grant{
 	{Subject: everyone, Verbs: followsOwn, Scope: "inbox/{sub}"},
 	{Subject: everyone, Verbs: followsOwn | tidemark.VerbAppend, Scope: "settings/{sub}"},
 	{Subject: everyone, Verbs: tidemark.VerbRead, Scope: "presence/"},
-	{Subject: tidemark.Subject(Service), Verbs: manages | tidemark.VerbAppend, Scope: conversationPrefix},
+	{Subject: tidemark.Subject(Service), Verbs: moderates, Scope: conversationPrefix},
 	{Subject: tidemark.Subject(Service), Verbs: manages, Scope: recordPrefix},
 	{Subject: tidemark.Subject(Service), Verbs: tidemark.UserVerbs, Scope: UserPrefix},
 }

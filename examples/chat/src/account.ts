@@ -12,7 +12,7 @@ export class Account {
   readonly live: Live;
   status?: Status;
   outbox: Operation[] = [];
-  /** The unread messages in the conversations that are not muted. */
+  /** The unread messages in the conversations that are not muted, and the mentions in the others. */
   badge = 0;
   /** The id of the conversation on the screen, or empty. */
   openId = "";
@@ -42,8 +42,8 @@ export class Account {
       changed();
     });
     device.timelines((timelines) => this.#list(timelines.filter((t) => t.id.startsWith("conv/"))));
-    device.totals(({ badge }) => {
-      this.badge = badge;
+    device.totals(({ badge, mutedMentions = 0 }) => {
+      this.badge = badge + mutedMentions;
       changed();
     });
   }
@@ -100,9 +100,11 @@ export class Account {
   /** Takes an event of the device. */
   take(event: Event): void {
     if (event.kind === "news") this.live.take(event.frame);
+    // In another history, the SeqId of the root may be that of another message.
+    if (event.kind === "history_changed") this.current?.openThread(0);
     if (event.kind !== "arrived" || event.timeline !== this.openId) return;
     this.live.stopTyping(nameOf(event.new.sender));
-    // Each change of the members comes with a notice.
+    // Each change of the members or their permissions comes with a notice.
     if (event.new.sender === service) void this.current?.readMembers();
   }
 

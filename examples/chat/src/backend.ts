@@ -34,6 +34,12 @@ export interface NewConversation {
   hide_history: boolean;
 }
 
+/** Permissions are the settings of a conversation's participants that a moderator can change. */
+export interface Permissions {
+  readers_react?: boolean;
+  moderators_mention_all?: boolean;
+}
+
 /** Backend makes the calls of one device that is signed in. */
 export class Backend {
   constructor(readonly session: string) {}
@@ -68,6 +74,15 @@ export class Backend {
 
   rename(conversation: string, title: string): Promise<string> {
     return this.#call("rename", { conversation, title });
+  }
+
+  /** Makes messages disappear after some seconds, or with 0 lets them stay. */
+  setLifetime(conversation: string, seconds: number): Promise<string> {
+    return this.#call("lifetime", { conversation, seconds });
+  }
+
+  setPermissions(conversation: string, permissions: Permissions): Promise<string> {
+    return this.#call("permissions", { conversation, ...permissions });
   }
 
   /** Returns the key of the push server, or "" if there is none. */

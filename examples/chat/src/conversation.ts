@@ -1,6 +1,8 @@
-import type { Timeline, Unsubscribe, Window } from "@tidemark/device";
+import { lifetimeOf, type Timeline, type Unsubscribe, type Window } from "@tidemark/device";
 import type { Account } from "./account.js";
+import type { Permissions } from "./backend.js";
 import { nameOf } from "./names.js";
+import { Replies } from "./replies.js";
 
 /** How many messages a conversation shows at first, and adds for each step back. */
 export const pageSize = 50;
@@ -13,12 +15,19 @@ export interface Member {
 
 /** Conversation is an entry of the list. While it is on the screen, it also has messages and members. */
 export class Conversation {
+  /** The main line. */
   window?: Window;
+  /** The newest messages of the main line and of all threads. */
+  withReplies?: Window;
+  /** The thread that is on the screen in place of the main line. */
+  replies?: Replies;
+  /** They come with the members. */
+  permissions?: Permissions;
   /** Empty until the cluster has told them. */
   members: Member[] = [];
   /** How many messages the window has at most. */
   count = 0;
-  #stopWindow?: Unsubscribe;
+  #stopWindows: Unsubscribe[] = [];
   #reads = 0;
 
   constructor(readonly account: Account, public timeline: Timeline) {}
@@ -58,6 +67,30 @@ export class Conversation {
     return this.timeline.role === "moderator";
   }
 
+  get mayReact(): boolean {
+    return this.writable || (!this.timeline.left && !!this.permissions?.readers_react);
+  }
+
+  get mayMentionAll(): boolean {
+    return this.moderates || !this.permissions?.moderators_mention_all;
+  }
+
+  /** The seconds after which messages disappear, or 0. */
+  get lifetime(): number {
+    return lifetimeOf(this.timeline) / 1000;
+  }
+
+  /** There is more above what the screen has. That may be a thread whose root the user cannot see. */
+  get hasOlder(): boolean {
+    if (this.replies) return !!this.replies.window?.older;
+    return !!this.window?.older || (this.isGone(1) && !!this.withReplies?.older);
+  }
+
+  /** Reports whether a message has expired, or is before all that the user may see. */
+  isGone(seq: number): boolean {
+    return seq < this.timeline.floor || seq <= (this.timeline.expired ?? 0);
+  }
+
   /** The names of the members but the user. */
   get others(): string[] {
     if (this.partner) return [nameOf(this.partner)];
@@ -68,11 +101,25 @@ export class Conversation {
   show(count: number): void {
     if (count <= this.count) return;
     this.count = count;
-    this.#stopWindow?.();
-    this.#stopWindow = this.account.device.window(this.id, 0, count, (window) => {
-      this.window = window;
-      this.account.changed();
-    });
+    const { device, changed } = this.account;
+    const into = (field: "window" | "withReplies") => (window: Window) => {
+      this[field] = window;
+      changed();
+    };
+    this.#stopWindows.forEach((stop) => stop());
+    this.#stopWindows = [
+      device.view(this.id, { withoutReplies: true, count }, into("window")),
+      device.window(this.id, 0, count, into("withReplies")),
+    ];
+  }
+
+  /** Shows the thread of a message, or with 0 the main line. */
+  openThread(root: number): void {
+    if (root === (this.replies?.root ?? 0)) return;
+    this.replies?.close();
+    this.replies = root ? new Replies(this.account, this.id, root) : undefined;
+    this.replies?.show(this.count);
+    this.account.changed();
   }
 
   /** Fetches the members. A device does not store them. */
@@ -81,6 +128,7 @@ export class Conversation {
     const request = { list_participants: { timeline: this.id, page_size: 1000 } };
     const answer = await this.account.device.call(request).catch(() => undefined); // the next status asks again
     if (!answer?.list_participants || turn !== this.#reads) return;
+    this.permissions = answer.list_participants.conversation ?? {};
     this.members = (answer.list_participants.participants ?? []).map(({ user, role }) => ({
       principal: user!, name: nameOf(user), moderator: role === "PARTICIPANT_ROLE_MODERATOR",
     }));
@@ -89,8 +137,10 @@ export class Conversation {
 
   /** Takes the messages off the screen. */
   close(): void {
-    this.#stopWindow?.();
+    this.openThread(0);
+    this.#stopWindows.splice(0).forEach((stop) => stop());
     this.window = undefined;
+    this.withReplies = undefined;
     this.count = 0;
   }
 }

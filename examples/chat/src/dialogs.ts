@@ -1,6 +1,7 @@
 import type { Account } from "./account.js";
 import type { Conversation, Member } from "./conversation.js";
 import { classes, copyOf, find, h, onButton, onSubmit, submit, update } from "./dom.js";
+import { allEmojis } from "./reactions.js";
 
 /** Dialog is on the screen until one of its actions has succeeded, or the user closes it. */
 interface Dialog {
@@ -18,6 +19,14 @@ export function show(template: string, action: (field: (name: string) => string)
   dialog.onclose = () => dialog.remove();
   dialog.showModal();
   return { form, run: (other) => submit(form, () => other().then(() => dialog.close())) };
+}
+
+/** Lets the user choose a reaction. */
+export function showPicker(react: (emoji: string) => Promise<unknown>): void {
+  const { form, run } = show("picker", async () => {});
+  update(find(form, ".emojis"), allEmojis.map((emoji) => h("button", { type: "button", "data-emoji": emoji }, emoji)));
+  onButton(form, ({ emoji }) => emoji && run(() => react(emoji)));
+  find(form, "button").focus();
 }
 
 const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);

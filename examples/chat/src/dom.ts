@@ -37,6 +37,7 @@ export function update(parent: HTMLElement, children: Child[]): void {
     getNodeKey: (node) => (node instanceof HTMLElement ? node.dataset.key : undefined),
     onBeforeElUpdated(from, to) {
       to.toggleAttribute("open", from.hasAttribute("open"));
+      if (from.title && from.textContent === to.textContent) to.title ||= from.title; // one that was fetched
       return !from.isEqualNode(to);
     },
   });

@@ -1,6 +1,7 @@
-import { seqOf, textOf, type Message, type Operation, type Window } from "@tidemark/device";
+import { reactionOf, seqOf, tagsOf, textOf, threadOf } from "@tidemark/device";
+import type { Message, Operation, Summary, Window } from "@tidemark/device";
 import { nameOf, service } from "./names.js";
-import { react, type Reactions } from "./reactions.js";
+import { takeOldReaction, type OldReactions } from "./reactions.js";
 
 /** Line is a message as the user sees it, with what the outbox is about to do to it. */
 export interface Line {
@@ -12,7 +13,12 @@ export interface Line {
   text: string;
   time: Date;
   attributes: Record<string, string>;
-  reactions: Reactions;
+  tags: string[];
+  /** The SeqId of the message in whose thread it is, or 0. */
+  root: number;
+  /** Its reactions and the count of its replies, if it has any. */
+  summary?: Summary;
+  oldReactions: OldReactions;
   /** The backend has written it. That goes by the sender, because a user can choose any type. */
   notice?: boolean;
   edited?: boolean;
@@ -21,10 +27,15 @@ export interface Line {
   pending?: Operation;
 }
 
-const recalled = { recalled: true, text: "Message removed", attributes: {} };
+const recalled = { recalled: true, text: "Message removed", attributes: {}, tags: [] };
+
+/** A recalled reaction has lost its tag, as after the erasure of its user, but it is still silent. */
+const isReaction = (m: Message | Operation): boolean =>
+  !!reactionOf(m) || ("revision" in m && !!m.revision?.redacted && !!m.silent);
 
 /** Reports whether a message has a line. In conversations of earlier releases, "about" has the title. */
-export const hasLine = ({ type }: Message | Operation): boolean => type !== "reaction" && type !== "about";
+export const hasLine = (m: Message | Operation): boolean =>
+  m.type !== "reaction" && m.type !== "about" && !isReaction(m);
 
 /** Reports whether the device has kept an operation back after a restore. */
 export const awaitsUser = ({ reason }: Operation): boolean =>
@@ -33,9 +44,9 @@ export const awaitsUser = ({ reason }: Operation): boolean =>
 /** Returns the line of a stored message. */
 export function lineOf(m: Message): Line {
   return {
-    id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), reactions: new Map(),
+    id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), oldReactions: new Map(),
     time: new Date(m.client_time ?? m.server_time!), attributes: m.attributes ?? {},
-    edited: !!(m.revision ?? m.attributes?.edited),
+    edited: !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
     notice: m.sender === service, ...(m.revision?.redacted && recalled),
   };
 }
@@ -43,8 +54,9 @@ export function lineOf(m: Message): Line {
 /** Returns the line of a message that the user has yet to send. */
 export function pendingLine(pending: Operation, user: string): Line {
   return {
-    id: pending.id, seq: 0, sender: user, text: textOf(pending), reactions: new Map(),
+    id: pending.id, seq: 0, sender: user, text: textOf(pending), oldReactions: new Map(),
     time: new Date(pending.clientTime || pending.sinceMillis), attributes: pending.attributes, pending,
+    tags: tagsOf(pending), root: threadOf(pending),
   };
 }
 
@@ -53,11 +65,11 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   // A device that is online keeps a replaced history until it connects again.
   const start = Number(window?.timeline.attributes?.["tidemark.import.start"]) || 0;
   const messages = (window?.messages ?? []).filter((m) => seqOf(m) >= start);
-  const lines = messages.filter(hasLine).map(lineOf);
+  const lines = messages.filter(hasLine).map((m): Line => ({ ...lineOf(m), summary: window?.summaries?.[seqOf(m)] }));
   const bySeq = new Map(lines.map((line) => [line.seq, line]));
   const takeReaction = (sender: string, m: Message | Operation) => {
     const target = m.type === "reaction" && bySeq.get(Number(m.attributes?.target));
-    if (target) react(target.reactions, sender, m);
+    if (target) takeOldReaction(target.oldReactions, sender, m);
   };
   messages.forEach((m) => takeReaction(nameOf(m.sender), m));
   for (const pending of window?.pending ?? []) {
@@ -67,7 +79,7 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
       else Object.assign(bySeq.get(Number(pending.attributes.target)) ?? {}, { pending });
       continue;
     }
-    const change = pending.kind === "recall" ? recalled : { text: textOf(pending), edited: true };
+    const change = pending.kind === "recall" ? recalled : { text: textOf(pending), tags: tagsOf(pending), edited: true };
     const target = bySeq.get(pending.target);
     // The user decides on what a restore has left in the outbox, and must see its text for that.
     if (awaitsUser(pending)) lines.push({ ...pendingLine(pending, user), ...change });

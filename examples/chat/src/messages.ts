@@ -2,9 +2,10 @@ import type { Operation, State } from "@tidemark/device";
 import { authorOf, filesOf, originalOf, summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, h, type Child } from "./dom.js";
-import { clockOf, dayOf, type Line } from "./lines.js";
+import { clockOf, dayOf, linesOf, type Line } from "./lines.js";
 import { linked } from "./links.js";
-import { emojis } from "./reactions.js";
+import { highlighted, mentions } from "./mentions.js";
+import { emojis, reactionsOf } from "./reactions.js";
 
 const states: Record<State, string> = {
   queued: "Waiting to be sent",
@@ -17,36 +18,58 @@ const states: Record<State, string> = {
 /** Returns the items of the list of messages. Only the buttons of the line with the focus are stops of the Tab key. */
 export function messageItems(c: Conversation, lines: Line[], focused?: string): Child[] {
   const isOwn = (line: Line) => line.sender === c.account.user;
-  return lines.flatMap((line, i) => {
+  const root = c.replies?.root;
+  // The count needs the cluster, and the replies may come from the store.
+  const replies = Math.max(c.replies?.window?.tagged?.count ?? 0, lines.filter((line) => line.root).length);
+  const quotable = [...lines, ...linesOf(root ? c.window : c.withReplies, c.account.user)];
+  const items = lines.flatMap((line, i) => {
     const [before, after] = [lines[i - 1], lines[i + 1]];
     const day = dayOf(line.time);
     const newDay = !before || dayOf(before.time) !== day;
     const heading = newDay && h("li", { class: "day" }, day);
     if (line.notice) return [heading, h("li", { class: "notice", "data-key": line.id }, line.text)];
-    const first = newDay || authorOf(before) !== authorOf(line);
+    const first = newDay || before.seq === root || authorOf(before) !== authorOf(line);
     const { pending, recalled } = line;
     const own = isOwn(line);
     const endsRun = !after || !isOwn(after) || !after.seq;
     const waiting = pending?.state === "queued" || pending?.state === "unknown";
-    const style = classes({ message: true, own, first, recalled, waiting, failed: pending?.reason });
+    const mentioned = !own && mentions(line, c.account.principal);
+    const style = classes({ message: true, own, mentioned, first, recalled, waiting, failed: pending?.reason });
     const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) },
       authorOf(line));
     const { reply_to, topic, forwarded_from } = line.attributes;
+    const original = reply_to ? originalOf(line, quotable) : undefined;
+    const quotes = !!reply_to && !(root && original?.seq === root);
     return [
       heading,
       h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
         h("div", { class: "bubble" },
           coloured(line.sender, sender),
-          topic ? detail(`Topic: ${topic}`) : !!reply_to && quote(originalOf(line, lines)),
+          topic ? detail(`Topic: ${topic}`) : quotes && quote(original),
           !!forwarded_from && detail(`Forwarded from ${forwarded_from}`),
           ...filesOf(line).map(detail),
-          h("span", { class: "text" }, ...linked(line.text)),
+          h("span", { class: "text" }, ...linked(line.text).flatMap((part) => highlighted(part, line))),
           h("time", {}, line.edited && !recalled && "edited · ", clockOf(line.time)),
-          line.seq > 0 && !recalled && c.writable && actions(c, line, line.id === focused)),
-        !recalled && line.reactions.size > 0 && reactions(c, line, line.id === focused),
-        pending ? state(pending) : own && endsRun && !c.timeline.left && receipt(c, line.seq)),
+          line.seq > 0 && !recalled && c.mayReact && actions(c, line, line.id === focused)),
+        !recalled && reactions(c, line, line.id === focused),
+        !root && threadButton(line, line.id === focused),
+        pending ? state(pending) : own && endsRun && !line.root && !root && !c.timeline.left && receipt(c, line.seq)),
+      line.seq === root && h("li", { class: "divider" }, repliesInWords(replies)),
     ];
   });
+  const rootless = !!root && c.isGone(root);
+  return [rootless && h("li", { class: "divider" }, "The first message is not available"), ...items];
+}
+
+const repliesInWords = (count: number): string => (count === 1 ? "1 reply" : `${count || "No"} replies`);
+
+/** Leads from a root to its thread, or from a reply that stands in the main line. */
+function threadButton({ id, root, summary }: Line, focused: boolean): Child {
+  const { count = 0, unread = 0 } = summary?.replies ?? {};
+  const attributes = { class: "replies", "data-do": "Thread", "data-id": id, tabindex: !focused && -1 };
+  if (root) return h("button", attributes, "In a thread");
+  return count > 0 &&
+    h("button", attributes, repliesInWords(count), unread > 0 && h("span", { class: "badge" }, ` ${unread} new`));
 }
 
 const detail = (text: string): HTMLElement => h("span", { class: "detail" }, ...linked(text));
@@ -63,16 +86,22 @@ function actions(c: Conversation, line: Line, focused: boolean): HTMLElement {
   const button = (name: string) => h("button", { ...common, "data-do": name }, name);
   const offers = [...emojis].map(([emoji, name]) =>
     h("button", { ...common, class: "emoji", "data-do": "React", "data-emoji": emoji, "aria-label": name }, emoji));
-  return h("div", { class: "actions" },
-    button("Reply"), own && button("Edit"), own ? button("Recall") : c.moderates && button("Remove"), ...offers);
+  const more = h("button", { ...common, class: "emoji", "data-do": "Pick", "aria-label": "More reactions" }, "+");
+  const inMainLine = !c.replies && !line.root;
+  const writes = [
+    button("Reply"), inMainLine && button("Thread"), own && button("Edit"),
+    own ? button("Recall") : c.moderates && button("Remove"),
+  ];
+  return h("div", { class: "actions" }, ...(c.writable ? writes : []), ...offers, more);
 }
 
-function reactions(c: Conversation, line: Line, focused: boolean): HTMLElement {
-  return h("div", { class: "reactions" }, ...[...line.reactions].map(([emoji, users]) =>
+function reactions(c: Conversation, line: Line, focused: boolean): Child {
+  const all = reactionsOf(line, c.account.user);
+  return all.length > 0 && h("div", { class: "reactions" }, ...all.map(({ key, count, own }) =>
     h("button", {
-      "data-do": "React", "data-id": line.id, "data-emoji": emoji, title: [...users].join(", "),
-      "aria-pressed": String(users.has(c.account.user)), tabindex: !focused && -1, disabled: !c.writable && "",
-    }, `${emoji} ${users.size}`)));
+      "data-do": "React", "data-id": line.id, "data-emoji": key,
+      "aria-pressed": String(own), tabindex: !focused && -1, disabled: !c.mayReact && "",
+    }, h("bdi", {}, key), ` ${count}`)));
 }
 
 function state({ id, state, reason, detail }: Operation): HTMLElement {

@@ -1,10 +1,11 @@
 import type { Conversation } from "./conversation.js";
 import { show } from "./dialogs.js";
 import { find, h, onButton, update } from "./dom.js";
+import { showLifetime, showPermissions } from "./settings.js";
 
 const hourMillis = 3_600_000;
 
-/** Shows what a user can do with its own place in a conversation. All of it works offline, and reaches its devices. */
+/** Shows what a user can do with a conversation. What concerns only the user works offline, and reaches its devices. */
 export function showOptions(c: Conversation): void {
   const { account, id, timeline } = c;
   const { device } = account;
@@ -21,6 +22,9 @@ export function showOptions(c: Conversation): void {
       return device.hide(id);
     },
   };
+  if (timeline.unread > 0) actions["Mark all as read"] = () => device.markRead(id, timeline.complete);
+  if (c.isGroup ? c.moderates : c.writable) actions["Disappearing messages…"] = async () => showLifetime(c);
+  if (c.moderates) actions["Permissions…"] = () => showPermissions(c);
   const { form, run } = show("options", (field) => account.backend.rename(id, field("title")));
   find(form, "h2").textContent = c.title;
   find(form, ".rename").hidden = !c.moderates;

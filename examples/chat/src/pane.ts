@@ -128,7 +128,8 @@ export class Pane {
     if (event.kind !== "arrived" || event.timeline !== account?.openId || event.new.type !== "text") return;
     // The list of messages is no live region: a screen reader would also read older messages as they load.
     const [announcer, sender] = [this.#find(".announcer"), nameOf(event.new.sender)];
-    if (sender !== account.user) announcer.append(h("span", {}, `${sender}: ${textOf(event.new)} `));
+    const place = { "data-in": event.timeline, "data-at": event.new.seq_id };
+    if (sender !== account.user) announcer.append(h("span", place, `${sender}: ${textOf(event.new)} `));
     if (announcer.childElementCount > 10) announcer.firstElementChild!.remove();
   }
 
@@ -146,6 +147,9 @@ export class Pane {
     for (const needsBackend of [".new", ".members"]) this.#find<HTMLButtonElement>(needsBackend).disabled = this.#cut;
     this.element.classList.toggle("open", !!current);
     sessionStorage.setItem(this.seat.device, account.openId);
+    for (const told of this.#find(".announcer").querySelectorAll("span")) {
+      if (told.dataset.in !== current?.id || current?.isGone(Number(told.dataset.at))) told.remove();
+    }
     account.watch();
     void sidebar.render();
     if (current) thread.render(current);

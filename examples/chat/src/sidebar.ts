@@ -68,15 +68,19 @@ export class Sidebar {
     const last = this.#last(c);
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
     const asks = this.account.outbox.some((op) => op.timeline === c.id && awaitsUser(op));
-    const newest = asks ? "Not sent: open to decide" : last ? sender + summaryOf(last) : "No messages yet";
+    const none = c.lifetime ? "No messages" : "No messages yet";
+    const newest = asks ? "Not sent: open to decide" : last ? sender + summaryOf(last) : none;
     const preview = c.timeline.left ? "You are no longer a member" : newest;
     const current = c.id === this.account.openId && "true";
     return h("li", { "data-key": c.id },
       h("button", { class: "row", "data-conversation": c.id, "aria-current": current },
         ...this.#heading(c, last),
-        h("span", { class: "flags" }, c.timeline.muted && copyOf("muted"), c.timeline.pinned && copyOf("pinned")),
-        h("span", { class: "preview" }, preview),
-        badgeOf([c])));
+        h("span", { class: "flags" },
+          c.lifetime > 0 && copyOf("timed"), c.timeline.muted && copyOf("muted"), c.timeline.pinned && copyOf("pinned")),
+        h("span", { class: "last" },
+          h("span", { class: "preview" }, preview),
+          !!c.timeline.unreadMentions && h("span", { class: "at", role: "img", "aria-label": "mentions you" }, "@"),
+          badgeOf([c]))));
   }
 
   #heading(c: Conversation, line?: { time: Date }): Child[] {
@@ -104,7 +108,7 @@ export class Sidebar {
         ...this.#server.hits(c.id).filter((hit) => !settled.has(hit.seq)).map((hit) => ({ c, ...hit })),
       ];
     }));
-    return hits.flat().sort((a, b) => +b.time - +a.time).map((hit) =>
+    return hits.flat().filter((hit) => !hit.c.isGone(hit.seq)).sort((a, b) => +b.time - +a.time).map((hit) =>
       h("li", { "data-key": `${hit.c.id} ${hit.seq}` },
         h("button", { class: "row found", "data-conversation": hit.c.id, "data-seq": hit.seq },
           ...this.#heading(hit.c, hit),

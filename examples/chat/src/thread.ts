@@ -1,16 +1,23 @@
+import { seqOf, threadOf } from "@tidemark/device";
 import type { Account } from "./account.js";
 import { Composer } from "./composer.js";
 import { pageSize, type Conversation } from "./conversation.js";
+import { showPicker } from "./dialogs.js";
 import { find, onButton, setText, update } from "./dom.js";
-import { linesOf, type Line } from "./lines.js";
+import type { Line } from "./lines.js";
+import { markRead } from "./marks.js";
 import { messageItems } from "./messages.js";
 import { showOptions } from "./options.js";
-import { reaction } from "./reactions.js";
+import { reactorsOf, toggleReaction } from "./reactions.js";
+import { inWords } from "./settings.js";
+import { shownLines } from "./shown.js";
 
 /** The user sees the newest message while the list is within this many pixels of its end. */
 const nearEnd = 40;
+/** A message is in view while this many of its pixels are. */
+const legible = 24;
 
-/** Thread shows the open conversation. */
+/** Thread shows the open conversation: its main line, or the replies to one message. */
 export class Thread {
   readonly #composer: Composer;
   readonly #scroll: HTMLElement;
@@ -26,7 +33,13 @@ export class Thread {
     find(root, ".mute").onclick = () => account.device.mute(account.openId, !account.current?.timeline.muted);
     find(root, ".options").onclick = () => showOptions(account.current!);
     find(root, ".forget").onclick = () => account.forget(account.openId);
-    find(root, ".older").onclick = () => account.current?.show(account.current.count + pageSize);
+    find(root, ".older").onclick = () => {
+      const shown = account.current?.replies ?? account.current;
+      shown?.show(shown.count + pageSize);
+    };
+    find(root, ".in-thread button").onclick = () => this.#showThread(0);
+    find(root, ".jump").onclick = () => this.#jump();
+    this.#list.onpointerover = ({ target }) => this.#nameReactors((target as Element).closest(".reactions button"));
     find(root, ".composer").addEventListener("submit", () => (this.#scroll.scrollTop = 0));
     onButton(this.#list, (data) => this.#act(data.do, data.id!, data.emoji!));
     this.#scroll.onscroll = () => this.#markRead();
@@ -40,6 +53,7 @@ export class Thread {
     this.account.open(id);
     const c = this.account.current;
     if (c?.timeline.markedUnread) void this.account.device.setMarkedUnread(id, false);
+    c?.openThread(0);
     if (seq) c?.show(c.timeline.complete - seq + pageSize / 2);
     this.#sought = seq;
     this.#scroll.scrollTop = 0;
@@ -50,7 +64,7 @@ export class Thread {
     const { account, root } = this;
     setText(find(root, "h3"), c.title);
     const readOnly = !c.writable && !c.timeline.left && "read-only";
-    setText(find(root, ".presence"), [presenceOf(c), muteOf(c), readOnly].filter(Boolean).join(" · "));
+    setText(find(root, ".presence"), [readOnly, presenceOf(c), muteOf(c)].filter(Boolean).join(" · "));
     find(root, ".mute").ariaPressed = String(!!c.timeline.muted);
     const left = !!c.timeline.left;
     find(root, ".members").hidden = !c.isGroup || left;
@@ -59,14 +73,19 @@ export class Thread {
     find(root, ".composer").hidden = !c.writable;
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
-    find(root, ".older").hidden = !c.window?.older;
+    find(root, ".older").hidden = !c.hasOlder;
+    find(root, ".in-thread").hidden = !c.replies;
+    find(root, ".lifetime").hidden = !c.lifetime;
+    setText(find(root, ".lifetime span"), c.lifetime ? `Messages disappear after ${inWords(c.lifetime)}` : "");
+    find(root, ".jump").hidden = !c.timeline.unreadMentions || left;
+    setText(find(root, ".jump .badge"), String(c.timeline.unreadMentions ?? ""));
     const typing = [...account.live.typing.keys()];
     const typists = typing.length ? `${typing.join(", ")} ${typing.length > 1 ? "are" : "is"} typing…` : "";
     setText(find(root, ".typing"), typists);
-    this.#lines = linesOf(c.window, account.user);
+    this.#lines = shownLines(c);
     update(this.#list, messageItems(c, this.#lines, this.#focused()?.dataset.key));
     this.#composer.render();
-    this.#seek();
+    this.#seek(c);
     this.#markRead();
   }
 
@@ -74,21 +93,52 @@ export class Thread {
     return this.#list.querySelector(".message:focus-within");
   }
 
-  #seek(): void {
+  #itemOf(seq: number): HTMLElement | null {
+    return this.#list.querySelector(`[data-seq="${seq}"]`);
+  }
+
+  /** Goes to the end of a thread, or with 0 back to its root in the main line. */
+  #showThread(root: number): void {
+    const c = this.account.current!;
+    const left = c.window?.messages.find((m) => seqOf(m) === c.replies?.root);
+    c.openThread(root);
+    this.#sought = left ? seqOf(left) : 0;
+    this.#scroll.scrollTop = 0;
+    this.render(c);
+  }
+
+  /** The jump itself ends the mention, so one that has no line does not block those after it. */
+  #jump(): void {
+    const { id, nextMention } = this.account.current!.timeline;
+    if (!nextMention) return;
+    this.open(id, nextMention);
+    void this.account.device.markRead(id, nextMention);
+  }
+
+  async #nameReactors(button: HTMLElement | null): Promise<void> {
+    const line = this.#lines.find(({ id }) => id === button?.dataset.id);
+    if (!button || !line || button.title) return;
+    button.title = await reactorsOf(this.account, line, button.dataset.emoji!).catch(() => ""); // offline it has none
+  }
+
+  #seek(c: Conversation): void {
     if (this.#sought === undefined) return;
+    const sought = c.withReplies?.messages.find((m) => seqOf(m) === this.#sought);
+    if (sought && threadOf(sought) && !c.replies) return c.openThread(threadOf(sought));
     // On a touch screen, the composer's keyboard would cover the messages.
     const end = matchMedia("(pointer: coarse)").matches ? this.#scroll : this.#composer;
-    const target = this.#sought ? this.#list.querySelector<HTMLElement>(`[data-seq="${this.#sought}"]`) : end;
+    const target = this.#sought ? this.#itemOf(this.#sought) : end;
     target?.focus();
     if (target) this.#sought = undefined;
   }
 
   #markRead(): void {
-    const timeline = this.account.current?.window?.timeline;
-    if (!timeline || timeline.left) return;
-    if (timeline.read < timeline.complete && !document.hidden && this.#scroll.scrollTop > -nearEnd) {
-      void this.account.device.markRead(timeline.id, timeline.complete);
-    }
+    if (!this.account.current) return;
+    markRead(this.account.current, this.#scroll.scrollTop > -nearEnd, (seq) => {
+      const item = this.#itemOf(seq)?.getBoundingClientRect();
+      const { top, bottom } = this.#scroll.getBoundingClientRect();
+      return !!item && item.bottom > top + legible && item.top < bottom - legible;
+    });
   }
 
   /** The arrow keys go from message to message. */
@@ -102,15 +152,19 @@ export class Thread {
   }
 
   #act(action: string | undefined, id: string, emoji: string): unknown {
-    const { device, openId, user } = this.account;
+    const { device, openId } = this.account;
     const line = this.#lines.find((line) => line.id === id)!;
     this.#composer.focus(); // the button may be gone afterwards
     switch (action) {
-      case "Reply": return this.#composer.reply(line);
+      case "Reply":
+        if (line.root && !this.account.current?.replies) this.#showThread(line.root);
+        return this.#composer.reply(line);
+      case "Thread": return this.#showThread(line.root || line.seq);
       case "Edit": return this.#composer.edit(line);
       case "Recall":
       case "Remove": return device.recall(openId, line.seq);
-      case "React": return device.send(openId, reaction(line.seq, emoji, !line.reactions.get(emoji)?.has(user)));
+      case "React": return toggleReaction(this.account, line, emoji);
+      case "Pick": return showPicker((key) => toggleReaction(this.account, line, key));
       case "Retry": return device.retry(openId, id);
       case "Discard": return device.discard(openId, id);
     }

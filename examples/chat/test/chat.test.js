@@ -62,6 +62,14 @@ test("looks right, and is accessible, at two widths in both schemes", async (t) 
   await histo.shows("summary", "Read by 2 of 12");
   for (const pane of [ronin, sydney]) await pane.act(advice, "Like");
   await histo.shows(".reactions button", "👍 2");
+  await ronin.act(advice, "Thread");
+  await ronin.send("@histo does that work while it is mounted?");
+  assert.match((await ronin.texts(".quote"))[0], /^In reply to arog/);
+  await histo.button("Next mention").click();
+  await histo.root.locator(".mentioned").waitFor();
+  await histo.send("Yes, @ronin, no need to unmount");
+  await histo.button("Close the thread").click();
+  await sydney.shows(".replies", "2 replies 2 new");
   await histo.root.locator("summary").click();
   await sydney.setNetwork(false);
   await sydney.send("Good to know! Trying that as soon as my train leaves this tunnel");
@@ -120,7 +128,7 @@ test("a conversation", async (t) => {
   await t.test("reply by keyboard, edit, recall", async () => {
     await bob.input.fill("");
     for (const key of ["Shift+Tab", "ArrowUp"]) await page.keyboard.press(key);
-    await bob.shows(".actions button:not([tabindex])", "Reply", "👍", "❤️", "😂");
+    await bob.shows(".actions button:not([tabindex])", "Reply", "Thread", "👍", "❤️", "😂", "+");
     for (const key of ["Tab", "Enter", "n", "o", "Enter"]) await page.keyboard.press(key);
     await cy.shows(".quote", `In reply to ann: ${markup}`);
     await bob.act("no", "Edit");

@@ -25,6 +25,7 @@ const second = (n) => 1709633700 + n;
 const [ship, cancel, yes] = ["Shall we ship?", "Shall we cancel?", "Yes, @ann"];
 
 async function slack() {
+  const reactions = [{ name: "+1", users: ["U1", "U2"], count: 2 }, { name: "shipit", users: ["U1"], count: 1 }];
   await file("slack/users.json", [{ id: "U1", name: "Ann Lee" }, { id: "U2", name: "Bob Ray" }]);
   await file("slack/channels.json", [
     { id: "C1", name: "from Slack", members: ["U1", "U2"] },
@@ -32,7 +33,7 @@ async function slack() {
   ]);
   await file("slack/from Slack/2024-03-05.json", [
     { ts: second(2), user: "U1", text: ship, files: [{ name: "plan.pdf", url_private: "https://files.example/1" }] },
-    { ts: second(3), user: "U1", text: "", attachments: [{ fallback: "a card", text: cancel }] },
+    { ts: second(3), user: "U1", text: "", attachments: [{ fallback: "a card", text: cancel }], reactions },
     { ts: second(4), thread_ts: second(2), user: "U2", text: "Yes, <@U1>", edited: { user: "U2" } },
   ]);
   await file("slack/D1/2024-03-05.json", [{ ts: second(1), user: "U2", text: "secret" }]);
@@ -105,15 +106,25 @@ test("users see their imported conversations, names and replies, and nobody else
 
   for (const title of ["bob", ...groups]) {
     await ann.open(title);
-    await ann.has(ship, cancel, yes);
-    await ann.shows(".message .sender", "ann (Ann Lee)", "ann (Ann Lee)", "bob (Bob Ray)");
-    await ann.shows(".quote", `In reply to ann: ${ship}`);
+    if (/Slack|Mattermost/.test(title)) {
+      await ann.has(ship, cancel);
+      await ann.message(ship).getByRole("button", { name: "1 reply" }).click();
+      await ann.has(ship, yes);
+      await ann.shows(".message .sender", "ann (Ann Lee)", "bob (Bob Ray)");
+      await ann.shows(".mentioned .mention", "@ann");
+    } else {
+      await ann.has(ship, cancel, yes);
+      await ann.shows(".message .sender", "ann (Ann Lee)", "ann (Ann Lee)", "bob (Bob Ray)");
+      await ann.shows(".quote", `In reply to ann: ${ship}`);
+    }
     await shoot(page, "imported-" + title.replace("bob", "Telegram").replace("from ", ""));
   }
   await ann.act(ship, "Edit");
   await ann.send("Ship?");
   await bob.open("from Slack");
-  await bob.has("Ship?", cancel, yes);
+  await bob.has("Ship?", cancel);
+  await bob.shows(".reactions button", "👍 2", ":shipit: 1");
+  await bob.shows('.reactions [aria-pressed="true"]', "👍 2");
   await bob.shows(".detail", "File: plan.pdf https://files.example/1");
 
   await bob.open("from CSV");

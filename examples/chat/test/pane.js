@@ -106,13 +106,23 @@ export class Pane {
 
   /** What arrives meanwhile can move the message from under the pointer. The focus then keeps its buttons shown. */
   async act(text, action) {
-    const button = this.message(text).getByRole("button", { name: action });
+    const button = this.message(text).locator(".actions").getByRole("button", { name: action });
     await eventually(async () => {
       await this.message(text).locator(".bubble").hover();
       return button.evaluate((element) => getComputedStyle(element).pointerEvents);
     }, "auto");
     await button.focus();
     await button.click();
+  }
+
+  /** Changes a setting of the conversation: `boxes` says for each label whether it is checked. */
+  async configure(setting, boxes, beforeSaving) {
+    await this.button("Options").click();
+    await this.page.getByRole("button", { name: setting }).click();
+    for (const [label, on] of Object.entries(boxes)) await this.page.getByLabel(label).setChecked(on);
+    await beforeSaving?.();
+    await this.page.getByRole("button", { name: "Save" }).click();
+    await this.page.locator("dialog[open]").waitFor({ state: "hidden" });
   }
 
   async setNetwork(on) {

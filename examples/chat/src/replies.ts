@@ -1,0 +1,46 @@
+import { seqOf, threadTag, userOf, type Unsubscribe, type Window } from "@tidemark/device";
+import type { Account } from "./account.js";
+
+/** Replies is the thread of one message while it is on the screen. */
+export class Replies {
+  window?: Window;
+  /** It ends at the root, and lacks it if the user cannot see that. */
+  rootWindow?: Window;
+  /** How many replies the window has at most. */
+  count = 0;
+  readonly #stopRoot: Unsubscribe;
+  #stopWindow?: Unsubscribe;
+  #marked = 0;
+
+  constructor(readonly account: Account, readonly id: string, readonly root: number) {
+    this.#stopRoot = account.device.window(id, root, 1, (window) => {
+      this.rootWindow = window;
+      account.changed();
+    });
+  }
+
+  /** Widens the window to a number of replies. */
+  show(count: number): void {
+    if (count <= this.count) return;
+    this.count = count;
+    this.#stopWindow?.();
+    this.#stopWindow = this.account.device.view(this.id, { tag: threadTag(this.root), count }, (window) => {
+      this.window = window;
+      this.account.changed();
+    });
+  }
+
+  /** Marks the replies of the window as read. It does not wait for their count, which needs the cluster. */
+  markRead(): void {
+    const { device, principal } = this.account;
+    const last = seqOf(this.window?.messages.findLast((m) => userOf(m.sender) !== principal));
+    if (last <= Math.max(this.#marked, this.window?.tagged?.read ?? 0)) return;
+    this.#marked = last;
+    void device.markTagRead(this.id, threadTag(this.root), last);
+  }
+
+  close(): void {
+    this.#stopRoot();
+    this.#stopWindow?.();
+  }
+}
