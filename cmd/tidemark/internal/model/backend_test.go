@@ -38,11 +38,14 @@ type backend struct {
 	judged int
 	// badges has the last event with a badge for each user, also from before a restore.
 	badges map[user]hooks.Event
+	// shown has the notifications since the last restore that were not withdrawn, and whether each is a mention.
+	shown map[notification]bool
 }
 
 func newBackend(w *world) *backend {
 	b := &backend{
 		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
+		shown: map[notification]bool{},
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
 	b.startHook(w)
@@ -90,6 +93,7 @@ func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if !b.seen[e.ID] {
 			b.seen[e.ID] = true
 			b.heard = append(b.heard, e)
+			b.display(&e)
 			if e.Badge != nil {
 				b.badges[user(e.User)] = e
 			}
@@ -137,6 +141,7 @@ func (b *backend) noteRestore(lost, restored *reference) {
 	b.heard = nil
 	b.judged = 0
 	b.owedGap = true
+	clear(b.shown)
 	clear(b.seen)
 }
 
@@ -196,8 +201,11 @@ func (b *backend) compareContents(ref *reference) error {
 		if m.revises != 0 {
 			m = r.at(m.revises)
 		}
+		if err := compareTags(e, m); err != nil {
+			return err
+		}
 		// Only a revision or a trim takes the text away.
-		body, mayLack := e.Message.Body, e.Message.Redacted || e.Superseded || e.Gone
+		body, mayLack := e.Message.Body, e.Message.Redacted || e.Superseded || e.Gone || m.reaction.Target != 0
 		if body == "" && !mayLack || body != "" && body != m.text && !slices.Contains(m.former, body) {
 			return fmt.Errorf("the backend hears %q as entry %d of %s, which is %+v", body, e.SeqID, r.id, m)
 		}

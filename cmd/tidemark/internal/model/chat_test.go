@@ -19,6 +19,7 @@ func newDraft(w *world, r *room, sender user) client.Draft {
 		Timeline: r.id, ID: idOfText(w.texts), Sender: string(sender), Payload: []byte(text),
 		ClientTime: time.Now(),
 	}
+	draft = must(draft.Tagged(someTags(w, r, r.last())...))
 	if w.chance(6) {
 		return draft.Silently()
 	}
@@ -27,7 +28,10 @@ func newDraft(w *world, r *room, sender user) client.Draft {
 
 func entryOf(d *client.Draft) entry {
 	_, silent := d.Attributes[tidemark.SilentAttribute]
-	return entry{id: d.ID, sender: d.Sender, text: string(d.Payload), silent: silent}
+	return entry{
+		id: d.ID, sender: d.Sender, text: string(d.Payload), silent: silent,
+		tags: d.Tags(), reaction: tidemark.TagsOf(d.Attributes).Reaction,
+	}
 }
 
 func appendMessage(w *world) bool {
@@ -38,7 +42,7 @@ func appendMessage(w *world) bool {
 	e := entryOf(&draft)
 	var err error
 	if p := w.somePhone(s, u); p != nil {
-		w.log(s, "%s sends %s to %s", p, e.text, r.id)
+		w.log(s, "%s sends %s %s to %s", p, e.text, e.tags, r.id)
 		op := device.Operation{
 			Kind: device.Append, ID: string(e.id), Timeline: string(r.id), Payload: draft.Payload,
 			Attributes: draft.Attributes,
@@ -50,12 +54,12 @@ func appendMessage(w *world) bool {
 		e.sender = p.reader()
 		err = p.submit(op)
 	} else {
-		w.log(s, "%s appends %s to %s", u, e.text, r.id)
+		w.log(s, "%s appends %s %s to %s", u, e.text, e.tags, r.id)
 		if _, err = s.clients[u].Append(w.ctx, draft); err == nil {
 			s.lastAppend = draft
 		}
 	}
-	if succeeds(err, r.refusalOfWrite(u)) {
+	if succeeds(err, r.refusalOfEntry(u, &e)) {
 		s.add(r, e)
 	}
 	return true
@@ -77,14 +81,15 @@ func appendBatch(w *world) bool {
 }
 
 // retryAppend sends a message again, which may have been revised or archived since.
-func retryAppend(w *world) bool {
-	s := w.live
+func retryAppend(w *world) bool { return w.live.retryAppend(w) }
+
+func (s *site) retryAppend(w *world) bool {
 	draft := s.lastAppend
-	r, u := s.rooms[draft.Timeline], user(draft.Sender)
+	r, u := s.rooms[draft.Timeline], user(tidemark.UserOf(draft.Sender))
 	if r == nil || r.refusalOfWrite(u) != nil || r.find(draft.ID) < r.start(r.members[u]) {
 		return false
 	}
-	w.log(s, "%s appends %s to %s again", u, draft.Payload, r.id)
+	w.log(s, "%s appends %s to %s again", u, draft.ID, r.id)
 	if got := must(s.clients[u].Append(w.ctx, draft)); !got.Duplicate || got.SeqID != r.find(draft.ID) {
 		failf("the retry of message %d gets %+v", r.find(draft.ID), got)
 	}
@@ -99,7 +104,8 @@ func someMessage(w *world, r *room) seqID {
 	messages := r.messages(r.first)
 	if !w.chance(6) {
 		messages = slices.DeleteFunc(messages, func(seq seqID) bool {
-			return r.refusalOfRevision(user(tidemark.UserOf(r.at(seq).sender)), seq, false) != nil
+			return r.at(seq).isReaction() && seq%3 != 0 ||
+				r.refusalOfRevision(user(tidemark.UserOf(r.at(seq).sender)), seq, false) != nil
 		})
 	}
 	if len(messages) == 0 {
@@ -121,22 +127,32 @@ func reviseMessage(w *world, text string) bool {
 		u = w.someUser(r)
 	}
 	op := device.Operation{Kind: device.Recall, Timeline: string(r.id), Target: uint64(seq)}
+	var tags []string
+	refusal := r.refusalOfRevision(u, seq, text == "")
 	if text != "" {
 		op.Kind = device.Edit
 		op.Payload = []byte(text)
 		if target.silent {
 			op.Attributes = client.Draft{}.Silently().Attributes
 		}
+		if tags = target.tags; !w.chance(4) {
+			tags = someTags(w, r, seq-1)
+		}
+		op.Attributes = must(tidemark.WithTags(op.Attributes, tags...))
+		refusal = cmp.Or(refusal, r.refusalOfEdit(u, seq, tags))
 	}
 	var err error
-	if p := w.somePhone(s, u); p != nil && p.online {
-		w.log(s, "%s revises %d of %s to %q", p, seq, r.id, text)
+	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 {
+		w.log(s, "%s revises %d of %s to %q %s", p, seq, r.id, text, tags)
 		p.open(w, r) // a user revises what is on the screen
+		if text != "" && len(tags) == 0 {
+			op.Attributes[tidemark.TagsAttribute] = "" // otherwise the phone keeps them
+		}
 		if err = p.submit(op); err == nil && text == "" {
 			p.recalls[target.id] = true
 		}
 	} else {
-		w.log(s, "%s revises %d of %s to %q", u, seq, r.id, text)
+		w.log(s, "%s revises %d of %s to %q %s", u, seq, r.id, text, tags)
 		if by := client.RevisedBy(string(u)); text == "" {
 			_, err = s.clients[u].Redact(w.ctx, r.id, seq, by)
 		} else {
@@ -144,8 +160,8 @@ func reviseMessage(w *world, text string) bool {
 			_, err = s.clients[u].Revise(w.ctx, r.id, seq, content, by)
 		}
 	}
-	if succeeds(err, r.refusalOfRevision(u, seq, text == "")) {
-		s.revise(r, seq, text)
+	if succeeds(err, refusal) {
+		s.revise(r, seq, text, tags...)
 	}
 	return true
 }

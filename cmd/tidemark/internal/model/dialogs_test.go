@@ -90,6 +90,7 @@ type row struct {
 	role          string
 	visible, read seqID
 	unread        uint64
+	mentions      tidemark.Mentions
 	newest, title string
 	hidden, muted bool
 	extras
@@ -109,6 +110,7 @@ func (r *room) row(u user) row {
 		extras: extras{pinned: m.pinned, reminder: m.reminder, folder: m.folder},
 	}
 	line.unread, line.newest = r.summary(u)
+	line.mentions = r.unreadMentions(u)
 	line.hidden = m.hiddenBefore >= line.visible && line.newest == ""
 	if until, muted := r.mutes[u]; muted && !hasPassed(until) {
 		line.muted = true
@@ -153,7 +155,10 @@ func (list rows) totals() (t tidemark.UnreadTotals) {
 		}
 		t.Unread += line.unread
 		t.UnreadDialogs++
-		if !line.muted {
+		t.Mentions += line.mentions.Unread
+		if line.muted {
+			t.MutedMentions += line.mentions.Unread
+		} else {
 			t.Badge += line.unread
 			t.BadgeDialogs++
 		}

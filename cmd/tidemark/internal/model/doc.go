@@ -6,6 +6,7 @@
 //
 // After each step, a user's list, counts and badge must agree in the cluster, on each connected device and in the last
 // notification. Every fourth seed waits for devices and badges only now and then, so that its steps overtake them.
+// The counts and summaries of tags must equal a recount, and a notification must leave with its message.
 //
 //	go test ./cmd/tidemark/internal/model -model.seeds 200
 //	go test ./cmd/tidemark/internal/model -model.first 17 -model.seeds 1 -v

@@ -7,13 +7,21 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 )
 
 // export is a conversation in another system. Its members stay the same, and later exports may have more messages.
 type export struct {
 	members  []user
-	messages []entry
+	messages []exported
+}
+
+// exported is a message whose thread and reactions name no SeqID yet.
+type exported struct {
+	entry
+	root      tidemark.MessageID
+	reactions []staging.Reaction
 }
 
 // longAgo is when each export begins.
@@ -27,9 +35,22 @@ func exportOf(w *world, id roomID) *export {
 	} else if !w.chance(3) {
 		return x
 	}
+	// The reactions of a user who may be erased are all in the first import. A later one would add those that it lacks.
+	reactors := []user{"guest"}
+	if len(x.messages) == 0 {
+		reactors = x.members
+	}
 	for range 3 + w.IntN(20) {
-		e := entry{sender: string(pick(w, x.members)), text: w.newText()}
+		e := exported{entry: entry{sender: string(pick(w, x.members)), text: w.newText(), tags: someTags(w, nil, 0)}}
 		e.id = idOfText(w.texts)
+		if len(x.messages) > 0 && w.chance(3) {
+			e.root = x.messages[w.IntN(len(x.messages))&^3].id
+		}
+		for _, u := range reactors {
+			if w.chance(8) {
+				e.reactions = append(e.reactions, staging.Reaction{User: string(u), Key: "👍", Origin: string(u)})
+			}
+		}
 		x.messages = append(x.messages, e)
 	}
 	return x
@@ -43,7 +64,10 @@ func (x *export) stage(w *world, id roomID) *staging.Stage {
 		at := tidemark.Time(longAgo.Add(time.Duration(i) * time.Minute).UnixNano())
 		draft := tidemark.Draft{Timeline: id, ID: e.id, Sender: e.sender, Payload: []byte(e.text), ClientTime: at}
 		place := staging.Place{File: "export", Line: i + 1}
-		check(stage.Add(staging.Entry{Place: place, Kind: staging.Message, Time: at, Draft: draft}))
+		check(stage.Add(staging.Entry{
+			Place: place, Kind: staging.Message, Time: at, Draft: draft, Reactions: e.reactions,
+			Tagging: exchange.Tagging{Plain: e.tags, Reply: e.root != "", To: e.root},
+		}))
 	}
 	for _, u := range x.members {
 		check(stage.AddMember(staging.Place{File: "export"}, id, string(u), 0))
@@ -59,6 +83,7 @@ func importHistory(w *world) bool {
 	if w.chance(6) {
 		r = s.rooms[roomIDs[0]]
 	}
+	w.chosen = r.id
 	x := exportOf(w, r.id)
 	w.log(s, "%d messages of %v are imported into %s", len(x.messages), x.members, r.id)
 	admit(w, s, r, func() { runImporter(w, s, r, x) })
@@ -72,10 +97,11 @@ func runImporter(w *world, s *site, r *room, x *export) {
 	var summary transfer.Summary
 	changes := s.changesDuring(w, func() { summary = must(move.Run(w.ctx, s.admin, stage)) })
 	isNew := r.last() == 0 && !r.exists && len(r.removed) == 0
-	if got, want := summary.Messages-summary.Duplicates, s.takeImport(r, x); got != want {
+	first, before := r.first, r.last()
+	if got, want := summary.Messages-summary.Duplicates+summary.Reactions, s.takeImport(r, x); got != want {
 		failf("the import reports %d new messages; want %d: %+v", got, want, summary)
 	}
-	joins := s.takeImportedMembers(r, x, changes)
+	joins := s.takeImportedMembers(w, r, x, changes)
 	for _, u := range x.members {
 		if _, joined := r.members[u]; isNew && !joined && !s.erased[u] {
 			failf("the first import has left out %s: %+v", u, summary)
@@ -84,31 +110,59 @@ func runImporter(w *world, s *site, r *room, x *export) {
 	if summary.Participants != joins {
 		failf("the import reports %d new participants; there are %d", summary.Participants, joins)
 	}
+	w.learn()
+	s.awaitRetention(w)
+	newest := r.imported
+	for newest > 0 && r.at(newest).reaction.Target != 0 {
+		newest--
+	}
 	for u, m := range r.members {
-		if r.start(m) <= r.imported {
+		if max(first, m.first) <= newest {
+			r.markRead(u, newest)
+		}
+		if s.readMark(w, r.id, u) == r.imported { // the reactions at the end are unread to nobody
 			r.markRead(u, r.imported)
 		}
 		// The importer cannot tell those who have joined since the last message from the members of an earlier run.
 		if m.joined == r.last() && s.readMark(w, r.id, u) == r.last() {
 			r.markRead(u, r.last())
 		}
+		s.takeThreadMarks(w, r, u, before)
 	}
 }
 
-// takeImport returns the number of new messages. History never goes behind a live entry, or into a deleted room. What
-// an erased user has written only goes into a new one.
+// takeThreadMarks requires that the replies after an entry are read, and that no mark has passed that of the dialog.
+func (s *site) takeThreadMarks(w *world, r *room, u user, before seqID) {
+	for tag, replies := range r.recount(r.start(r.members[u])).tagged {
+		if must(tidemark.ParseTags(tag)).Thread == 0 {
+			continue
+		}
+		read := must(s.clients[u].CountTags(w.ctx, r.id, client.TagQuery{Tags: []string{tag}})).Counts[0].Read
+		if read > r.tagMark(u, tag) && read <= r.members[u].read {
+			r.tagMarks[userTag{u, tag}] = read
+		}
+		if slices.ContainsFunc(replies, func(seq seqID) bool { return seq > max(before, read) && r.at(seq).isUnreadTo(u) }) {
+			failf("the import leaves %s of %s unread to %s after %d", tag, r.id, u, read)
+		}
+	}
+}
+
+// takeImport returns the number of new entries. History never goes behind a live entry, or into a room that was deleted
+// or has a lifetime. What an erased user has written only goes into a new one.
 func (ref *reference) takeImport(r *room, x *export) int {
 	before := r.last()
-	if r.wasDeleted && (before > 0 || !r.exists) || before > r.imported {
+	if r.wasDeleted && (before > 0 || !r.exists) || before > r.imported || r.lifetime > 0 {
 		return 0
 	}
 	next := 0
-	if before > 0 {
-		next = 1 + slices.IndexFunc(x.messages, func(e entry) bool { return e.id == r.at(before).id })
+	for i, e := range x.messages {
+		if r.find(e.id) != 0 {
+			next = i + 1
+		}
 	}
 	for _, e := range x.messages[next:] {
 		if before == 0 || !ref.erased[user(e.sender)] {
-			r.entries = append(r.entries, e)
+			r.addImported(&e)
 		}
 	}
 	r.imported = r.last()
@@ -116,9 +170,25 @@ func (ref *reference) takeImport(r *room, x *export) int {
 	return int(r.last() - before)
 }
 
+// addImported adds a message and its reactions. A reply whose root is gone joins the main line.
+func (r *room) addImported(x *exported) {
+	e := x.entry
+	if root := r.find(x.root); x.root != "" && root >= r.first {
+		e.tags = append([]string{tidemark.ThreadTag(root)}, e.tags...)
+	}
+	r.entries = append(r.entries, e)
+	target, staged := r.last(), staging.Entry{Draft: tidemark.Draft{ID: e.id}}
+	for _, given := range x.reactions {
+		reaction := tidemark.Reaction{Target: target, Key: given.Key}
+		r.entries = append(r.entries, entry{
+			id: staged.ReactionID(given), sender: given.User, silent: true, tags: []string{reaction.Tag()}, reaction: reaction,
+		})
+	}
+}
+
 // takeImportedMembers returns the number of joins. An import may leave out a member if it cannot tell why that one is
 // missing. It never undoes what the cluster has decided.
-func (ref *reference) takeImportedMembers(r *room, x *export, changes []client.Change) (joins int) {
+func (s *site) takeImportedMembers(w *world, r *room, x *export, changes []client.Change) (joins int) {
 	for _, c := range changes {
 		if c.Kind != tidemark.ChangeParticipant {
 			continue
@@ -126,12 +196,12 @@ func (ref *reference) takeImportedMembers(r *room, x *export, changes []client.C
 		u := c.Participant.User
 		_, isMember := r.members[u]
 		switch {
-		case r.removed[u] || ref.erased[u]:
+		case r.removed[u] || s.erased[u]:
 			failf("the import brings %s back into %s, who was removed or erased", u, r.id)
 		case isMember || r.imported == 0 || !slices.Contains(x.members, u):
 			failf("the import has made the change %+v in %s", c.Participant, r.id)
 		}
-		ref.join(r, tidemark.Join{User: u, First: 1})
+		s.join(r, tidemark.Join{User: u, First: 1, MarkRead: s.readMark(w, r.id, u) == r.last()})
 		joins++
 	}
 	return joins

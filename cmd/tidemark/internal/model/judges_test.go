@@ -33,11 +33,13 @@ func judgeSite(w *world, s *site) {
 		if r := s.rooms[id]; r.exists {
 			check(s.compareParticipants(w, r))
 			check(s.comparePage(w, s.admin, r, r.first, "the admin"))
+			s.judgeCounts(w, r)
 		}
 	}
 	for _, u := range users {
 		for _, id := range roomIDs {
 			check(s.compareRoom(w, u, s.rooms[id]))
+			s.judgeTagPages(w, u, s.rooms[id])
 		}
 		lines, _ := s.readInbox(w, u)
 		check(difference(fmt.Sprintf("the inbox of %s in %s", u, s.name), lines, s.inbox(u)))

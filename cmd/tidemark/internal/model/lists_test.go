@@ -41,6 +41,7 @@ func judgeScreens(w *world) {
 	}
 	if !w.backend.down.Load() {
 		await(func() error { return w.backend.compareBadges(w.live.reference) })
+		await(func() error { return w.backend.compareNotifications(w.live.reference) })
 	}
 }
 
@@ -67,6 +68,7 @@ func rowOfDialog(d client.Dialog) row {
 	line.visible = max(d.First, d.Floor)
 	line.read = d.Read
 	line.unread = d.Unread
+	line.mentions = d.Mentions
 	line.hidden = d.Hidden
 	line.muted = d.Muted
 	line.extras = extras{d.MutedUntil.Go().UnixMilli(), d.Pinned, d.MarkedUnread, d.Attributes.Map()["folder"]}
@@ -127,6 +129,7 @@ func (s *site) compareCursors(w *world, u user) error {
 		line.visible = max(s.rooms[c.Timeline].first, c.Floor)
 		line.read = c.Read
 		line.unread = c.Unread
+		line.mentions = c.Mentions
 		line.hidden = hiddenBefore[c.Timeline] >= line.visible && line.newest == ""
 		got[c.Timeline] = line
 	}
@@ -150,11 +153,13 @@ func (s *site) compareUnread(w *world) error {
 		got := rows{}
 		for _, p := range answers[i].Timelines {
 			if p.Listed || p.Unread > 0 {
-				got[p.Timeline] = row{room: p.Timeline, visible: p.Visible, read: p.Read, unread: p.Unread, muted: p.Muted}
+				got[p.Timeline] = row{
+					room: p.Timeline, visible: p.Visible, read: p.Read, unread: p.Unread, muted: p.Muted, mentions: p.Mentions,
+				}
 			}
 		}
 		want := s.rows(u).reduced(func(l *row) {
-			*l = row{room: l.room, visible: l.visible, read: l.read, unread: l.unread, muted: l.muted}
+			*l = row{room: l.room, visible: l.visible, read: l.read, unread: l.unread, muted: l.muted, mentions: l.mentions}
 		})
 		source := fmt.Sprintf("GetUnread of %s in %s", u, s.name)
 		if err := cmp.Or(want.compare(source, got), s.rows(u).compareTotals(source, answers[i].Totals)); err != nil {
@@ -224,7 +229,8 @@ func rowOfTimeline(t device.Timeline) row {
 	line := row{
 		room: roomID(t.ID), role: t.Role, visible: seqID(t.Floor), read: seqID(t.Read), unread: t.Unread,
 		title: t.Attributes["title"], hidden: t.Hidden, muted: t.Muted,
-		extras: extras{t.MutedUntilMillis, t.Pinned, t.MarkedUnread, t.DialogAttributes["folder"]},
+		mentions: tidemark.Mentions{Unread: t.UnreadMentions, Next: seqID(t.NextMention)},
+		extras:   extras{t.MutedUntilMillis, t.Pinned, t.MarkedUnread, t.DialogAttributes["folder"]},
 	}
 	if t.Newest != nil {
 		line.newest = entryLine(seqID(t.Newest.GetSeqId()), string(t.Newest.GetPayload()))
@@ -261,8 +267,9 @@ func (b *backend) compareBadges(ref *reference) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for u, e := range b.badges {
-		if want := ref.rows(u).totals().Badge; *e.Badge != want {
-			return fmt.Errorf("the last badge of %s is %d; want %d. It came with %+v", u, *e.Badge, want, e)
+		want := ref.rows(u).totals()
+		if *e.Badge != want.Badge || e.Mentions != want.Mentions || e.MutedMentions != want.MutedMentions {
+			return fmt.Errorf("the last badge of %s is %d; want %+v. It came with %+v", u, *e.Badge, want, e)
 		}
 	}
 	return nil

@@ -55,6 +55,14 @@ var steps = []step{
 	{2, setTitle},
 	{1, splitParticipant},
 
+	{8, react},
+	{4, markTags},
+	{3, switchTagSettings},
+	{2, mentionThroughMute},
+	{2, switchLifetime},
+	{1, expireOlder},
+	{1, expireOffline},
+
 	{5, pause},
 	{1, outlastGrace},
 	{2, restartNode},

@@ -110,6 +110,8 @@ func errorOf(reason string) error {
 		return tidemark.ErrPermissionDenied
 	case "MESSAGE_NOT_FOUND":
 		return tidemark.ErrMessageNotFound
+	case "INVALID_ARGUMENT":
+		return tidemark.ErrInvalid
 	case "REDACTED":
 		return tidemark.ErrRedacted
 	}
@@ -170,11 +172,15 @@ func (p *phone) open(w *world, r *room) {
 	if !isMember {
 		return
 	}
+	p.follow(r)
+	await(func() error { return p.compareWindow(r, r.visible(m)) })
+}
+
+func (p *phone) follow(r *room) {
 	if r.id == channel { // no inbox has its messages
 		await(func() error { return p.compareRole(r) })
 		check(p.Follow(string(r.id), device.Followed))
 	}
-	await(func() error { return p.compareWindow(r, r.visible(m)) })
 }
 
 func (p *phone) openAll(w *world) {
@@ -203,7 +209,7 @@ func (p *phone) compareWindow(r *room, from seqID) error {
 	var lines []string
 	window := now(p.Window(p.ctx, string(r.id), 0, math.MaxInt))
 	for _, m := range window.Messages {
-		if seq := seqID(m.GetSeqId()); seq >= from {
+		if seq := seqID(m.GetSeqId()); seq >= from && !r.isRecalledReaction(seq) {
 			lines = append(lines, entryLine(seq, string(m.GetPayload())))
 		}
 	}
@@ -232,15 +238,19 @@ func (p *phone) compareRoom(r *room) error {
 	return nil
 }
 
-// compareStore searches all that the phone has stored, also of rooms that its user has left.
-func (p *phone) compareStore(w *world) error {
+func (p *phone) stored() findings {
 	found := findings{}
 	check(p.store.Scan("", "\xff", func(key string, value []byte) error {
 		found.search(key, value)
 		return nil
 	}))
+	return found
+}
+
+// compareStore searches all that the phone has stored, also of rooms that its user has left.
+func (p *phone) compareStore(w *world) error {
 	withdrawn := w.live.withdrawn()
-	for text, key := range found {
+	for text, key := range p.stored() {
 		if !w.entitled[p.user][text] {
 			failf("%s has %s at %q, which its user was never allowed to see", p, text, key)
 		}
@@ -255,6 +265,9 @@ func judgePhones(w *world) {
 	for _, p := range w.phones {
 		if !p.online {
 			continue
+		}
+		for _, id := range roomIDs {
+			p.judgeViews(w, w.live.rooms[id])
 		}
 		p.openAll(w)
 		p.reconnect()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"tidemark"
 )
@@ -57,6 +58,12 @@ type room struct {
 	mutes        map[user]tidemark.Time
 	title        string
 	alwaysFanOut bool
+
+	readersReact, moderatorsMentionAll bool
+	tagMarks                           map[userTag]seqID
+	lifetime                           time.Duration
+	// expired is the last entry that a short lifetime has ended.
+	expired seqID
 }
 
 type member struct {
@@ -64,6 +71,8 @@ type member struct {
 	first, read seqID
 	// joined is the last SeqID at the time of the join.
 	joined seqID
+	// tagsRead is the read mark that the join has given to all tags.
+	tagsRead seqID
 	// floor is where the user has joined or cleared the room, or 0.
 	floor, hiddenBefore seqID
 	pinned, reminder    bool
@@ -77,6 +86,10 @@ type entry struct {
 	// text is the newest one, and empty after a recall. former are those before it.
 	text   string
 	former []string
+	// tags and formerTags go with these texts. A reaction has no text, and keeps this field after a recall.
+	tags       []string
+	formerTags [][]string
+	reaction   tidemark.Reaction
 	// deleted says that it has gone with its room, and not by a trim.
 	silent, recalled, deleted bool
 	// revises is the message of a revision entry, and revision the newest such entry of a message.
@@ -102,7 +115,7 @@ func newReference() *reference {
 	for _, id := range roomIDs {
 		ref.rooms[id] = &room{
 			id: id, first: 1, members: map[user]member{}, left: map[user]seqID{}, removed: map[user]bool{},
-			mutes: map[user]tidemark.Time{},
+			mutes: map[user]tidemark.Time{}, tagMarks: map[userTag]seqID{},
 		}
 	}
 	return ref
@@ -119,6 +132,7 @@ func (ref *reference) clone() *reference {
 		copied.left = maps.Clone(r.left)
 		copied.removed = maps.Clone(r.removed)
 		copied.mutes = maps.Clone(r.mutes)
+		copied.tagMarks = maps.Clone(r.tagMarks)
 		copied.events = slices.Clone(r.events)
 		c.rooms[id] = &copied
 	}
@@ -177,6 +191,9 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	}
 	if !isMember && j.MarkRead {
 		m.read = r.last()
+		if slices.ContainsFunc(r.entries[r.first-1:], func(e entry) bool { return len(e.tags) > 0 }) {
+			m.tagsRead = r.last()
+		}
 	}
 	if m.first != before.first && m.floor <= before.first { // more history does not undo a clear or a hide
 		if m.floor = min(m.floor, m.hiddenBefore); m.first > 1 {
@@ -194,6 +211,7 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 func (ref *reference) remove(r *room, u user) {
 	if m, isMember := r.members[u]; isMember {
 		delete(r.members, u)
+		maps.DeleteFunc(r.tagMarks, func(mark userTag, _ seqID) bool { return mark.user == u })
 		r.removed[u] = true
 		if r.start(m) <= r.last() {
 			r.left[u] = r.last()
@@ -218,6 +236,10 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	}
 	clear(r.members)
 	clear(r.left)
+	clear(r.tagMarks)
+	r.readersReact = false
+	r.moderatorsMentionAll = false
+	r.lifetime = 0
 	r.title = ""
 	r.alwaysFanOut = false
 	r.exists = false
@@ -244,13 +266,23 @@ func (ref *reference) add(r *room, e entry) {
 }
 
 // revise edits a message, or recalls it if the text is empty.
-func (ref *reference) revise(r *room, seq seqID, text string) {
+func (ref *reference) revise(r *room, seq seqID, text string, tags ...string) {
 	ref.add(r, entry{revises: seq, recalled: text == ""})
 	target := r.at(seq)
 	target.former = append(slices.Clip(target.former), target.text)
+	target.formerTags = append(slices.Clip(target.formerTags), target.tags)
 	target.text = text
+	target.tags = tags
 	target.recalled = text == ""
 	target.revision = r.last()
+}
+
+// expiryPoint returns the first entry that has not expired.
+func (r *room) expiryPoint() seqID {
+	if r.lifetime > 0 {
+		return max(r.expired, r.imported) + 1
+	}
+	return r.expired + 1
 }
 
 // trimPoint returns where a room begins once its policy was applied. Only imported messages are older than MaxAge.

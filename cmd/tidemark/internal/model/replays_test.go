@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -29,11 +30,21 @@ func (p *phone) noteLoss(w *world, lost *site, restored *reference) {
 			switch e := r.at(seq); {
 			case p.recalls[e.id] && e.recalled:
 				p.lostRecalls[e.id] = id
+			case r.isReplaced(seq):
 			case e.sender == p.reader() && !e.recalled && restored.rooms[id].find(e.id) == 0:
 				p.lost[e.id] = id
 			}
 		}
 	}
+}
+
+// isReplaced reports whether its user has repeated a reaction or changed its mind. A phone sends only the last again.
+func (r *room) isReplaced(seq seqID) bool {
+	e := r.at(seq)
+	return e.isReaction() && slices.ContainsFunc(r.entries[seq:], func(later entry) bool {
+		return later.reaction.Target == e.reaction.Target && later.reaction.Key == e.reaction.Key &&
+			later.isBy(user(tidemark.UserOf(e.sender)))
+	})
 }
 
 // admit does something that may add participants to a room. A phone cannot verify a room while its user is no
@@ -104,16 +115,16 @@ func takeReplay(w *world, phones []*phone, c *client.Change) {
 		} else if !w.undone[r.at(seq).id] {
 			failf("%s recalls %s, which nobody had recalled", p, r.at(seq).text)
 		}
-		s.revise(r, seq, text)
+		s.revise(r, seq, text, m.Tags()...)
 	default:
 		e := entryOf(&m.Draft)
-		w.log(s, "%s sends %s to %s by itself", p, e.text, r.id)
-		check(r.refusalOfWrite(p.user))
+		w.log(s, "%s sends %s %s to %s by itself", p, e.text, e.tags, r.id)
+		check(r.refusalOfEntry(p.user, &e))
 		if p.recalls[e.id] || r.find(e.id) != 0 {
 			failf("%s sends %s again, which the cluster has had, or its user has recalled", p, e.id)
 		}
 		if _, queued := p.queued[e.id]; !queued {
-			p.judgeAudience(w, r, r.last()+1, e.text)
+			p.judgeAudience(w, r, r.last()+1, cmp.Or(e.text, e.reaction.Key))
 		}
 		s.add(r, e)
 	}

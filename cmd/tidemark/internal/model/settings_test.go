@@ -194,7 +194,8 @@ func (p *phone) change(w *world, r *room, c dialogChange) {
 }
 
 func (p *phone) hasSent(r *room) error {
-	if t := p.timeline(r); !t.Unsent.IsZero() || t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0 || t.Hiding {
+	t := p.timeline(r)
+	if !t.Unsent.IsZero() || len(t.UnsentTags) > 0 || t.Read > t.ReadAcked || t.Rewound || t.Cleared > 0 || t.Hiding {
 		return fmt.Errorf("%s has not sent its change: %+v", p, t)
 	}
 	return nil
@@ -249,7 +250,7 @@ func (s *site) appendAsBackend(w *world, r *room, fanOut bool) {
 	draft := newDraft(w, r, pick(w, []user{"bot", w.someUser(r)}))
 	e := entryOf(&draft)
 	e.plain = !fanOut && !r.alwaysFanOut
-	w.log(s, "the backend appends %s of %s to %s, with fan-out: %v", e.text, e.sender, r.id, fanOut)
+	w.log(s, "the backend appends %s %s of %s to %s, with fan-out: %v", e.text, e.tags, e.sender, r.id, fanOut)
 	var options []client.AppendOption
 	if fanOut {
 		options = append(options, client.FanOut())

@@ -156,15 +156,15 @@ func (s *site) grantAccess(w *world) {
 	}
 }
 
-// awaitRetention applies the policies to the reference, and waits until the cluster has done so too.
+// awaitRetention applies policies and lifetimes to the reference, and waits until the cluster has done so too.
 func (s *site) awaitRetention(w *world) {
 	for _, id := range roomIDs {
 		r := s.rooms[id]
-		if first := s.trimPoint(r); first != r.first {
+		if first := max(s.trimPoint(r), r.expiryPoint()); first != r.first {
 			r.first = first
 			await(func() error {
 				if got := must(s.admin.Timeline(w.ctx, id)).First; got != first {
-					return fmt.Errorf("%s of %s begins at %d; by its policy it begins at %d", id, s.name, got, first)
+					return fmt.Errorf("%s of %s begins at %d; want %d", id, s.name, got, first)
 				}
 				return nil
 			})

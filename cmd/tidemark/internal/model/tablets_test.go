@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 
+	"tidemark"
 	"tidemark/device"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
@@ -65,7 +66,10 @@ func (t *tablet) compareList(w *world) error {
 	for _, m := range now(t.Window(w.ctx, t.Settings(), 0, math.MaxInt)).Messages {
 		settings[m.GetType()] = string(m.GetPayload())
 	}
-	want := w.live.rows(t.user).reduced(func(line *row) { line.extras = extras{} })
+	want := w.live.rows(t.user).reduced(func(line *row) {
+		line.extras = extras{}
+		line.mentions = tidemark.Mentions{}
+	})
 	for _, id := range roomIDs {
 		shown := t.timeline(w, id)
 		got := row{

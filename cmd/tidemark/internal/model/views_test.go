@@ -30,10 +30,12 @@ func (r *room) page(from seqID) (lines []string) {
 	return lines
 }
 
-// window is page without the revision entries.
+// window is page without revision entries and reactions.
 func (r *room) window(from seqID) (lines []string) {
 	for _, seq := range r.messages(from) {
-		lines = append(lines, entryLine(seq, r.at(seq).text))
+		if r.at(seq).reaction.Target == 0 {
+			lines = append(lines, entryLine(seq, r.at(seq).text))
+		}
 	}
 	return lines
 }
@@ -116,6 +118,8 @@ func (ref *reference) held() map[string]bool {
 		for _, e := range r.entries[r.first-1:] {
 			if e.text != "" {
 				texts[e.text] = true
+			} else if e.isReaction() && textPattern.MatchString(e.reaction.Key) {
+				texts[e.reaction.Key] = true
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,6 +49,8 @@ type world struct {
 	exports map[roomID]*export
 	// eager syncs after each step, and lazy only when all is judged.
 	eager, lazy mirror
+	// chosen is the room of the last step.
+	chosen roomID
 	// hurried says that a step does not wait for the devices and the badges.
 	hurried bool
 
@@ -74,7 +77,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	case 0:
 		w.nodes = 3
 	case 1:
-		w.bulk = 1010
+		w.bulk = 1024 // it also fills a block of the index of tags
 	}
 	for _, u := range users {
 		w.entitled[u] = map[string]bool{}
@@ -99,11 +102,12 @@ func newWorld(t *testing.T, seed uint64) *world {
 }
 
 // afterStep waits for the trims that the step has made due, so the next step knows where each room begins. It then
-// judges the lists.
+// judges the lists, and the counts of the step's room.
 func (w *world) afterStep() {
 	w.learn()
 	for _, s := range w.judged() {
 		s.awaitRetention(w)
+		s.judgeCounts(w, s.rooms[w.chosen])
 	}
 	time.Sleep(time.Duration(1+w.IntN(40)) * time.Millisecond)
 	if judgeLists(w); !w.hurried {
@@ -116,7 +120,7 @@ func (w *world) learn() {
 	for _, r := range w.live.rooms {
 		for u, m := range r.members {
 			for _, e := range r.entries[r.start(m)-1:] {
-				w.entitled[u][e.text] = true
+				w.entitled[u][cmp.Or(e.text, e.reaction.Key)] = true
 			}
 		}
 		for _, p := range w.phones {
@@ -145,6 +149,7 @@ func (w *world) someSite() *site {
 func (w *world) someRoom(s *site) *room {
 	for {
 		if r := s.rooms[pick(w, roomIDs)]; r.exists || r.id != movedRoom || w.chance(20) {
+			w.chosen = r.id
 			return r
 		}
 	}

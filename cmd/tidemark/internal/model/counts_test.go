@@ -1,0 +1,164 @@
+package model
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/device"
+)
+
+// These judges compare counts, summaries and pages by tag with a recount.
+
+// countLine leaves out a mark that a trim has passed. The cluster may forget it at any time.
+func (r *room) countLine(n tidemark.TagCount) string {
+	if n.Tag = ""; n.Read < r.first {
+		n.Read = 0
+	}
+	return fmt.Sprintf("%+v", n)
+}
+
+func (r *room) summaryLine(s *tidemark.MessageSummary) string {
+	if s == nil || s.Empty() {
+		return ""
+	}
+	return fmt.Sprint(s.SeqID, " has ", s.Reactions, r.countLine(s.Replies))
+}
+
+// judgeCounts asks each user for all tags that a room has ever had.
+func (s *site) judgeCounts(w *world, r *room) {
+	tags, targets := r.everTagged()
+	for _, u := range users {
+		m, isMember := r.members[u]
+		if !isMember {
+			continue
+		}
+		check(s.compareCounts(w, u, r.recount(r.start(m)), client.TagQuery{Tags: tags, SeqIDs: targets}))
+		if r.visible(m) > r.start(m) {
+			q := client.TagQuery{Tags: tags, SeqIDs: targets, Reader: tidemark.ReaderID(u)}
+			check(s.compareCounts(w, u, r.recount(r.visible(m)), q))
+		}
+	}
+}
+
+func (s *site) compareCounts(w *world, u user, c recount, all client.TagQuery) error {
+	var got, want []string
+	for q := all; len(all.Tags) > 0; { // there are fewer targets than tags
+		q.Tags = all.Tags[:min(len(all.Tags), tidemark.MaxCountedTags)]
+		q.SeqIDs = all.SeqIDs[:min(len(all.SeqIDs), tidemark.MaxCountedTags)]
+		all.Tags = all.Tags[len(q.Tags):]
+		all.SeqIDs = all.SeqIDs[len(q.SeqIDs):]
+		answer := must(s.clients[u].CountTags(w.ctx, c.id, q))
+		for _, n := range answer.Counts {
+			got = append(got, n.Tag+c.countLine(n))
+		}
+		for _, summary := range answer.Summaries {
+			got = append(got, c.summaryLine(&summary))
+		}
+		for _, tag := range q.Tags {
+			want = append(want, tag+c.countLine(c.count(u, tag)))
+		}
+		for _, seq := range q.SeqIDs {
+			if summary := c.beside(u, seq); !summary.Empty() {
+				want = append(want, c.summaryLine(&summary))
+			}
+		}
+	}
+	return difference(fmt.Sprintf("the counts of %s in %s for %s from %d", c.id, s.name, u, c.from), got, want)
+}
+
+// judgeTagPages has a user read some tags, and the room without replies or reactions.
+func (s *site) judgeTagPages(w *world, u user, r *room) {
+	all, _ := r.everTagged()
+	tags := slices.Compact(slices.Sorted(slices.Values([]string{pick(w, all), pick(w, all), pick(w, all)})))
+	if !r.has(u) {
+		_, err := s.clients[u].CountTags(w.ctx, r.id, client.TagQuery{Tags: tags})
+		if !errors.Is(err, tidemark.ErrPermissionDenied) {
+			failf("%s is no participant of %s in %s, and its count gets %v", u, r.id, s.name, err)
+		}
+		return
+	}
+	c := r.recount(r.start(r.members[u]))
+	check(s.compareSelection(w, u, c, fmt.Sprint(tags), client.Tagged(tags...), func(seq seqID) bool {
+		return slices.ContainsFunc(tags, func(tag string) bool { return slices.Contains(c.tagged[tag], seq) })
+	}))
+	what, option, isLeftOut := "all but replies", client.WithoutReplies(), (*entry).isReply
+	if w.chance(2) {
+		what, option, isLeftOut = "all but reactions", client.WithoutReactions(), (*entry).isReaction
+	}
+	check(s.compareSelection(w, u, c, what, option, func(seq seqID) bool { return !isLeftOut(r.at(seq)) }))
+}
+
+// maxSelected keeps the pages of a bulk cheap.
+const maxSelected = 80
+
+// compareSelection reads two pages from either end.
+func (s *site) compareSelection(
+	w *world, u user, c recount, what string, selection client.ReadOption, selects func(seqID) bool,
+) error {
+	var seqs []seqID
+	for seq := c.from; seq <= c.last(); seq++ {
+		if selects(seq) {
+			seqs = append(seqs, seq)
+		}
+	}
+	n, start := min(len(seqs), maxSelected), client.Limit(maxSelected)
+	if w.chance(2) {
+		start = client.Newest(maxSelected)
+		slices.Reverse(seqs)
+	}
+	var got, want []string
+	for _, seq := range seqs[:n] {
+		want = append(want, entryLine(seq, c.shown(seq, c.from))+c.summaryLine(new(c.beside(u, seq))))
+	}
+	for m, err := range s.clients[u].Messages(w.ctx, c.id, selection, start, client.WithSummaries(), client.PageSize(n/2+1)) {
+		check(err)
+		got = append(got, entryLine(m.SeqID, string(m.Payload))+c.summaryLine(m.Summary))
+	}
+	return difference(fmt.Sprintf("%s of %s in %s for %s", what, c.id, s.name, u), got, want)
+}
+
+// isRecalledReaction reports whether an entry is empty and silent, and a phone may not know that it was a reaction.
+func (r *room) isRecalledReaction(seq seqID) bool {
+	return seq <= r.last() && r.at(seq).reaction.Target != 0 && r.at(seq).recalled
+}
+
+// judgeViews has a phone show one tag and the main line. It does not reconnect, so it must notice outdated counts.
+func (p *phone) judgeViews(w *world, r *room) {
+	if !r.has(p.user) {
+		return
+	}
+	tags, _ := r.everTagged()
+	tags = slices.DeleteFunc(tags, func(tag string) bool { return must(tidemark.ParseTags(tag)).IsReaction() })
+	tag, c := pick(w, tags), r.recount(r.visible(r.members[p.user]))
+	p.follow(r)
+	await(func() error {
+		return errors.Join(
+			p.compareView(c, device.View{Tag: tag, Count: maxSelected}),
+			p.compareView(c, device.View{WithoutReplies: true, Count: maxSelected}))
+	})
+}
+
+func (p *phone) compareView(c recount, v device.View) error {
+	window, from := now(must(p.View(p.ctx, string(c.id), v))), c.from
+	if len(window.Messages) >= v.Count {
+		from = max(from, seqID(window.Messages[0].GetSeqId()))
+	}
+	got, want := []string{c.countLine(window.Tagged)}, []string{c.countLine(c.count(p.user, v.Tag))}
+	for _, m := range window.Messages {
+		if seq := seqID(m.GetSeqId()); !c.isRecalledReaction(seq) {
+			got = append(got, entryLine(seq, string(m.GetPayload()))+c.summaryLine(new(window.Summaries[m.GetSeqId()])))
+		}
+	}
+	for _, seq := range c.messages(from) {
+		if e := c.at(seq); e.reaction.Target == 0 && (slices.Contains(e.tags, v.Tag) || v.WithoutReplies && !e.isReply()) {
+			want = append(want, entryLine(seq, e.text)+c.summaryLine(new(c.beside(p.user, seq))))
+		}
+	}
+	if err := difference(fmt.Sprintf("%+v of %s on %s", v, c.id, p), got, want); err != nil {
+		return fmt.Errorf("%w; loading: %v, counting: %v, %+v", err, window.Loading, window.Counting, window.Timeline)
+	}
+	return nil
+}
