@@ -63,6 +63,9 @@ func (r *Replica) takePreview(t *timeline, c *pb.Cursor) {
 		return
 	}
 	t.previewed = c.GetLastSeqId()
+	if t.Dialog.Exists && p.GetNewest() != nil {
+		t.ActivityMillis = 0 // it may be that of a message which a restore has lost
+	}
 	t.ActivityMillis = max(t.ActivityMillis, millisOf(p.GetNewest().GetServerTime()))
 	if !proto.Equal(t.Newest, p.GetNewest()) {
 		t.Newest = p.GetNewest()

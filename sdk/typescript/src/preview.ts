@@ -35,6 +35,7 @@ export async function takePreview(r: State, t: Tracked, c: Cursor): Promise<void
   t.unseen = t.overtaken || num(c.last_seq_id) < t.complete;
   if (t.unseen) return;
   t.previewed = num(c.last_seq_id);
+  if (t.dialog?.exists && newest) t.activityMillis = 0; // it may be that of a message which a restore has lost
   t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
   if (!sameJSON(t.newest, newest)) t.newest = newest;
   await takeRole(r, t, c);
