@@ -94,7 +94,9 @@ func (m *messenger) openPosts(user string, reactions int, between bool) float64 
 		conn, err := m.dial(ctx)
 		return scale{conn, received}, err
 	}
-	must(0, a.start().Follow(string(id), device.OnScreen))
+	// A timeline that is followed before the device knows it would arrive from its first entry on.
+	a.start().knows(string(id), "the list", func(t device.Timeline) bool { return t.Listed })
+	must(0, a.Follow(string(id), device.OnScreen))
 	until(m.t, "all posts and counts", a.Window(within(m.t), string(id), 0, 50), func(w device.Window) bool {
 		counted := 0
 		for _, s := range w.Summaries {

@@ -84,16 +84,23 @@ func (r *postbox) reviewLifetimes() {
 	}
 	for _, op := range slices.Clone(r.outbox) {
 		switch {
-		case op.ExpiresMillis == 0 || op.State == Sending:
-		case r.hasPassed(op.ExpiresMillis):
+		case op.State == Sending:
+		case r.hasPassed(op.ExpiresMillis) || r.editsExpired(op):
 			r.remove(op)
-		default:
+		case op.ExpiresMillis != 0:
 			r.expiryDue = min(r.expiryDue, op.ExpiresMillis)
 		}
 	}
 	if r.expiryDue != never {
 		r.wakeAt(r.now.Add(time.Duration(min(r.expiryDue-now, maxExpiryWait.Milliseconds())) * time.Millisecond))
 	}
+}
+
+// editsExpired reports whether an operation is the edit of an expired message, whose text it mostly repeats. The
+// cluster's trim may come before the device's clock. A floor may also be that of a Clear, which stops no edit.
+func (r *ledger) editsExpired(op *Operation) bool {
+	t := r.timelines[op.Timeline]
+	return op.Kind == Edit && t.endOf(0) != 0 && (op.Target <= t.Expired || op.Target < t.Floor && !op.waits())
 }
 
 func (r *ledger) reviewLifetime(t *timeline) {

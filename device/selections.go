@@ -178,7 +178,7 @@ func (r *Replica) askPage(t *timeline, p pageWish) {
 	t.asking = counts{summaries: t.unrevised, replies: t.unrevised}
 	r.stats.Pulls++
 	r.askSelected(t, &pb.DeviceFrame{Request: &pb.DeviceFrame_Read{Read: request}}, func(f *pb.GatewayFrame) {
-		t.pages = slices.DeleteFunc(t.pages, func(other pageWish) bool { return other == p })
+		t.pages = nil // the page may serve other views too, and those that it does not serve wish again
 		r.takePage(t, p.filter, f.GetRead())
 	})
 }

@@ -250,6 +250,59 @@ var tagStories = map[string]func(*world){
 		room.first = 2
 		w.settle()
 	},
+	"an-edit-expires-with-its-message": func(w *world) {
+		w.withLifetime()
+		w.revise(group, 1, "")
+		w.submit(Edit, group, "refused", 1)
+		w.settle()
+		w.endedWith("refused", "REDACTED")
+		w.disconnect()
+		w.submit(Edit, group, "unsent", 1)
+		w.submit(Edit, group, "too late", 2)
+		edits := w.Outbox()
+		w.pass(51_000)
+		for _, op := range edits {
+			w.storesText(string(op.Payload), op.Target == 2)
+		}
+		w.cluster.logs[group].first = 3 // the cluster's clock is ahead
+		w.settle()
+		w.storesText(string(edits[2].Payload), false)
+	},
+	"two-views-share-a-page": func(w *world) {
+		w.withTags()
+		w.post(group, "bob", "react/1/a")
+		w.post(group, "bob", "thread/1")
+		w.settle()
+		w.observe(group, View{Count: 9})
+		w.settlesAt(w.observe(group, View{WithoutReplies: true, Count: 9}), "[1 a=1 replies=1:1:3]")
+		w.pulled(1)
+	},
+	"a-restore-takes-back-a-place-in-the-list": func(w *world) {
+		w.withTags()
+		w.settlesAt(w.observe(group, View{Count: 9}), "[1]")
+		backup, before := w.cluster.clone(), w.timelines[group].ActivityMillis
+		w.cluster.clock += 50e9
+		w.write(group, "bob", 1)
+		w.settle()
+		w.restore(backup)
+		// The list comes while the conversation has yet to be compared.
+		for w.connect(); !w.link.synced; w.pass(100) {
+			for len(w.news) > 0 {
+				w.deliver(0)
+			}
+			for ; len(w.requests) > 0; w.answer() {
+				if w.requests[0].GetVerify().GetTimeline() == group {
+					w.fail(false)
+				} else {
+					w.serve()
+				}
+			}
+			w.require(w.now < 60_000, "no list has come")
+		}
+		w.settle()
+		after := w.timelines[group].ActivityMillis
+		w.require(after == before, "the activity is %d, want %d", after, before)
+	},
 	"what-waits-after-a-restore-expires": func(w *world) {
 		w.withLifetime()
 		backup := w.cluster.clone()

@@ -3,11 +3,11 @@
 
 import { compareText, millisOf, seqOf } from "./encoding.js";
 import { span, without } from "./intervals.js";
-import { remove } from "./outbox.js";
+import { remove, waits } from "./outbox.js";
 import { copiesPage } from "./recalls.js";
 import { firstOf, withContent, type State, type Tracked } from "./state.js";
 import { outdateAll } from "./summaries.js";
-import { lifetimeOf } from "./timeline.js";
+import { lifetimeOf, type Operation } from "./timeline.js";
 import { noTally } from "./unread.js";
 import type { Message } from "./wire.js";
 
@@ -58,11 +58,21 @@ export async function reviewLifetimes(r: State): Promise<void> {
     note(t.expiryDue);
   }
   for (const op of r.outbox) {
-    if (!op.expiresMillis || op.state === "sending") continue;
-    if (hasPassed(r, op.expiresMillis)) remove(r, op);
-    else note(op.expiresMillis);
+    if (op.state === "sending") continue;
+    if (hasPassed(r, op.expiresMillis) || editsExpired(r, op)) remove(r, op);
+    else if (op.expiresMillis) note(op.expiresMillis);
   }
   if (r.expiryDue < Infinity) r.wakeAt(r.now + Math.min(r.expiryDue - now, maxExpiryWait));
+}
+
+/**
+ * Reports whether an operation is the edit of an expired message, whose text it mostly repeats. The cluster's trim may
+ * come before the device's clock. A floor may also be that of a clear, which stops no edit.
+ */
+function editsExpired(r: State, op: Operation): boolean {
+  const t = r.timelines.get(op.timeline)!;
+  if (op.kind !== "edit" || !lifetimeOf(t)) return false;
+  return op.target <= (t.expired ?? 0) || (op.target < t.floor && !waits(op));
 }
 
 async function reviewLifetime(r: State, t: Tracked): Promise<void> {

@@ -124,7 +124,7 @@ function askPage(r: State, t: Tracked, p: PageWish): void {
   t.views.asking = countsOf(t.views.unrevised);
   r.stats.pulls++;
   askSelected(r, t, { read }, (f) => {
-    t.views.pages = t.views.pages.filter((other) => other !== p);
+    t.views.pages = []; // the page may serve other views too, and those that it does not serve wish again
     return takePage(r, t, p, f.read ?? {});
   });
 }
