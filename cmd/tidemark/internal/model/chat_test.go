@@ -236,6 +236,9 @@ func changeParticipants(w *world, s *site, r *room, change tidemark.ParticipantC
 	var options []client.ParticipantsOption
 	if w.chance(4) {
 		notice := newDraft(w, r, "bot")
+		if tidemark.TagsOf(notice.Attributes).Thread != 0 && r.at(r.last()).deleted {
+			notice = must(notice.Tagged()) // a reply cannot bring a deleted room back
+		}
 		w.log(s, "and announces it by %s", notice.Payload)
 		options = append(options, client.Announce(notice))
 		s.add(r, entryOf(&notice))

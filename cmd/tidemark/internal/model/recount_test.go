@@ -82,7 +82,11 @@ func (c recount) count(u user, tag string) (n tidemark.TagCount) {
 	for _, seq := range c.tagged[tag] {
 		n.Count++
 		n.Last = seq
-		if n.Read = c.tagMark(u, tag); seq > n.Read && c.at(seq).isUnreadTo(u) {
+		n.Read = c.tagMarks[userTag{u, tag}]
+		if c.members[u].tagsRead >= c.tagged[tag][0] { // otherwise it would tell that hidden history has tags
+			n.Read = c.tagMark(u, tag)
+		}
+		if seq > n.Read && c.at(seq).isUnreadTo(u) {
 			n.Unread++
 			n.FirstUnread = cmp.Or(n.FirstUnread, seq)
 		}
