@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -83,12 +84,12 @@ func (r *postbox) reviewLifetimes() {
 		}
 	}
 	for _, op := range slices.Clone(r.outbox) {
-		switch {
-		case op.State == Sending:
-		case r.hasPassed(op.ExpiresMillis) || r.editsExpired(op):
+		switch end := r.endOfOperation(op); {
+		case end == 0 || op.State == Sending:
+		case r.hasPassed(end):
 			r.remove(op)
-		case op.ExpiresMillis != 0:
-			r.expiryDue = min(r.expiryDue, op.ExpiresMillis)
+		default:
+			r.expiryDue = min(r.expiryDue, end)
 		}
 	}
 	if r.expiryDue != never {
@@ -96,11 +97,17 @@ func (r *postbox) reviewLifetimes() {
 	}
 }
 
-// editsExpired reports whether an operation is the edit of an expired message, whose text it mostly repeats. The
-// cluster's trim may come before the device's clock. A floor may also be that of a Clear, which stops no edit.
-func (r *ledger) editsExpired(op *Operation) bool {
+// endOfOperation returns when an operation leaves the outbox, or 0. An edit mostly repeats the text of its message, and
+// goes with it. If the device does not see that message expire, it still knows that the message is older than the edit.
+func (r *ledger) endOfOperation(op *Operation) int64 {
 	t := r.timelines[op.Timeline]
-	return op.Kind == Edit && t.endOf(0) != 0 && (op.Target <= t.Expired || op.Target < t.Floor && !op.waits())
+	switch {
+	case op.Kind != Edit || t.endOf(0) == 0:
+		return op.ExpiresMillis
+	case op.Target <= t.Expired:
+		return t.endOf(t.ExpiredMillis)
+	}
+	return cmp.Or(op.ExpiresMillis, t.endOf(op.SinceMillis+r.account.OffsetMillis))
 }
 
 func (r *ledger) reviewLifetime(t *timeline) {

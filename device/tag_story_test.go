@@ -266,6 +266,8 @@ var tagStories = map[string]func(*world){
 		}
 		w.cluster.logs[group].first = 3 // the cluster's clock is ahead
 		w.settle()
+		w.endedWith("too late", "MESSAGE_NOT_FOUND")
+		w.pass(51_000)
 		w.storesText(string(edits[2].Payload), false)
 	},
 	"two-views-share-a-page": func(w *world) {

@@ -4,41 +4,41 @@ the user is signed out"){super("SIGNED_OUT",e)}};function Z(t,e){return t instan
 "";throw new T("UNSUPPORTED",`${n}There is no ${e} here: ${i}`)}function Fo(t,e,i){if(t?.byteLength===e)return new Uint8Array(
 t);throw new T("INVALID_ARGUMENT",`${i} of setCryptography must return ${e} bytes`)}function Ki(t){return Vi.randomBytes?
 Fo(Vi.randomBytes(t),t,"randomBytes"):(ee(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(t)))}function Mt(){let t=Ki(16);return t[6]=t[6]&15|64,t[8]=t[8]&
-63|128,Array.from(t,i=>i.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Ot(t){
+to setCryptography"),crypto.getRandomValues(new Uint8Array(t)))}function Ot(){let t=Ki(16);return t[6]=t[6]&15|64,t[8]=t[8]&
+63|128,Array.from(t,i=>i.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Pt(t){
 if(Vi.sha256)return Fo(await Vi.sha256(t),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",t,"buffer");let i=ee(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await i.digest("SHA-256",t))}async function Bo(){for(let t of["TextEncoder","atob","btoa"])ee(
-globalThis[t],t,"add a polyfill");Ki(1),await Ot(new Uint8Array(1))}var Xd,$o,X=t=>(Xd??=new(ee(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(t);function Me(t){let e="";for(let i of typeof t==
+globalThis[t],t,"add a polyfill");Ki(1),await Pt(new Uint8Array(1))}var Xd,$o,X=t=>(Xd??=new(ee(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(t);function Me(t){let e="";for(let i of typeof t==
 "string"?X(t):t)e+=String.fromCharCode(i);return btoa(e)}function ls(t=""){let e=atob(t),i=new Uint8Array(e.length);for(let n=0;n<
 i.length;n++)i[n]=e.charCodeAt(n);return i}function si(t){return t.length/4*3-(t.endsWith("==")?2:t.endsWith("=")?1:0)}var Ho=t=>ls(
 t.payload),Oe=t=>($o??=new(ee(globalThis.TextDecoder,"TextDecoder","add a polyfill")),$o.decode(Ho(t))),u=t=>Number(t??0),
-l=t=>u(t?.seq_id),$=(t="")=>t.split("#",1)[0]||t;function Pt(t){let[e="",i=""]=/\.(\d+)/.exec(t)??[];return BigInt(Date.
+l=t=>u(t?.seq_id),$=(t="")=>t.split("#",1)[0]||t;function At(t){let[e="",i=""]=/\.(\d+)/.exec(t)??[];return BigInt(Date.
 parse(t.replace(e,"")))*1000000n+BigInt(i.padEnd(9,"0").slice(0,9))}var _=t=>t?Date.parse(t):0;function te(t,e){for(let i=0,
 n=Math.min(t.length,e.length);i<n;i++)if(t.charCodeAt(i)!==e.charCodeAt(i))return t.codePointAt(i)-e.codePointAt(i);return t.
-length-e.length}var At=class{#e;constructor(e){this.#e=Array.from(e,i=>i.charCodeAt(0))}raw(e){for(let i of e)this.#e.push(i);return this}fixed(e,i){
+length-e.length}var _t=class{#e;constructor(e){this.#e=Array.from(e,i=>i.charCodeAt(0))}raw(e){for(let i of e)this.#e.push(i);return this}fixed(e,i){
 let n=atob(e??"");for(let s=0;s<i;s++)this.#e.push(n.charCodeAt(s)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let i=BigInt(e);return this.u32(Number(BigInt.asUintN(32,i>>32n))).u32(Number(BigInt.asUintN(
-32,i)))}text(e=""){let i=X(e);return this.u32(i.length).raw(i)}async hash(e){return Me((await Ot(new Uint8Array(this.#e))).
-subarray(0,e))}},oi=t=>new At(`tidemark timeline 1
-`).raw(X(t)).hash(16),ri=t=>new At("").raw(X(t)).hash(18);async function je(t){if(t.revision)return t.revision.original_content_hash??
-"";let e=Object.entries(t.attributes??{}).sort(([n],[s])=>te(n,s)),i=new At(`tidemark content 1
-`).text(t.sender).text(t.type).u32(e.length);for(let[n,s]of e)i.text(n).text(s);return t.client_time?i.raw([1]).u64(Pt(t.
-client_time)):i.raw([0]),i.raw(await Ot(ls(t.payload))).hash(32)}async function Zd(t,e){let{source:i,revises:n}=e;if(!i&&
-n?.compacted)return e.digest??"";let s=new At(`tidemark ${i?"reference":n?"revision":"message"} 1
-`);return s.fixed(t,16).u64(e.seq_id).u64(e.server_time?Pt(e.server_time):1n<<63n).text(e.message_id),i?s.text(i.timeline).
+32,i)))}text(e=""){let i=X(e);return this.u32(i.length).raw(i)}async hash(e){return Me((await Pt(new Uint8Array(this.#e))).
+subarray(0,e))}},oi=t=>new _t(`tidemark timeline 1
+`).raw(X(t)).hash(16),ri=t=>new _t("").raw(X(t)).hash(18);async function je(t){if(t.revision)return t.revision.original_content_hash??
+"";let e=Object.entries(t.attributes??{}).sort(([n],[s])=>te(n,s)),i=new _t(`tidemark content 1
+`).text(t.sender).text(t.type).u32(e.length);for(let[n,s]of e)i.text(n).text(s);return t.client_time?i.raw([1]).u64(At(t.
+client_time)):i.raw([0]),i.raw(await Pt(ls(t.payload))).hash(32)}async function Zd(t,e){let{source:i,revises:n}=e;if(!i&&
+n?.compacted)return e.digest??"";let s=new _t(`tidemark ${i?"reference":n?"revision":"message"} 1
+`);return s.fixed(t,16).u64(e.seq_id).u64(e.server_time?At(e.server_time):1n<<63n).text(e.message_id),i?s.text(i.timeline).
 u64(i.seq_id).fixed(i.digest,16):n?s.text(e.sender).u64(n.seq_id).u64(n.revision).fixed(n.content_hash,32):s.fixed(await je(
 e),32).raw([0]),s.hash(16)}async function zi(t,e){let i=await Zd(t,e).catch(()=>"");return!!i&&i===e.digest}var g=(t,e=Number.MAX_SAFE_INTEGER)=>({first:t,last:e}),ie=t=>g(t,t);function x(t,e){for(let i=0,n=t.length;i<n;){let s=i+
 n>>>1,o=t[s];if(o.last<e)i=s+1;else if(o.first>e)n=s;else return o}}function us(t,e){return e.last<e.first||(x(t,e.first)?.
 last??-1)>=e.last}function D(t,e){if(e.last<e.first)return t;let i=[],n=[];for(let s of t)s.last+1<e.first?i.push(s):s.first>
 e.last+1?n.push(s):e=g(Math.min(s.first,e.first),Math.max(s.last,e.last));return[...i,e,...n]}function E(t,e){if(e.last<
 e.first)return t;let i=[];for(let n of t)n.first<e.first&&i.push(g(n.first,Math.min(n.last,e.first-1))),n.last>e.last&&i.
-push(g(Math.max(n.first,e.last+1),n.last));return i}function _t(t,e){return t.map(i=>g(Math.max(i.first,e.first),Math.min(
-i.last,e.last))).filter(i=>i.first<=i.last)}function Wo(t,e,i){for(let n of[..._t(t,g(1,e))].reverse()){if(n.last+1-n.first>=
+push(g(Math.max(n.first,e.last+1),n.last));return i}function Dt(t,e){return t.map(i=>g(Math.max(i.first,e.first),Math.min(
+i.last,e.last))).filter(i=>i.first<=i.last)}function Wo(t,e,i){for(let n of[...Dt(t,g(1,e))].reverse()){if(n.last+1-n.first>=
 i)return n.last+1-i;i-=n.last+1-n.first}return 1}var ai="a",Ji=t=>"t"+t,it=(t,e)=>`m${t}${ms(e)}`,Ue=(t,e)=>`s${t}${ms(e)}`,di=t=>"p"+t,ci=t=>"o"+ms(t),ms=t=>t.toString(
 16).padStart(16,"0");async function Pe(t,e,i){return(await t.scan(e,i)).map(([n,s])=>{try{let o=JSON.parse(s);if(o?.constructor!==
-Object)throw new TypeError("no object");return o}catch(o){throw Dt(`the record ${JSON.stringify(n)} cannot be read`,o)}})}
-function Dt(t,e){return new T("CORRUPT","the local store is damaged: "+t,{cause:e})}var Qi=()=>new T("NEWER","the local \
+Object)throw new TypeError("no object");return o}catch(o){throw Ct(`the record ${JSON.stringify(n)} cannot be read`,o)}})}
+function Ct(t,e){return new T("CORRUPT","the local store is damaged: "+t,{cause:e})}var Qi=()=>new T("NEWER","the local \
 store was written by a newer version");async function Go(t,e,i){let[n]=await Pe(t,ai,ai),s=n??{layout:i.length,reader:e,
 history:""},o=()=>({deletes:[],puts:new Map([[ai,JSON.stringify(s)]])});if(n||await t.commit(o()),s.reader!==e)throw new T(
 "OTHER_ACCOUNT","the local store belongs to another account: "+s.reader);if(!(s.layout>=0&&s.layout<=i.length))throw Qi();
@@ -48,11 +48,11 @@ function ve(t){let e=t.attributes?.[Vo]??"";return/^[1-9]\d*$/.test(e)&&Number(e
 test(t),Ko=["newest","attributes","role","left","joinedMillis","hidden","hiddenAt","rewound","cleared","hiding","audienc\
 e","clearedTo","recalled","unreached","dropped","leftAt","lostAfterMillis","muted","mutedUntilMillis","pinned","markedUn\
 read","dialogAttributes","dialog","unsent","unreadMentions","nextMention","unsentTags","selections","expired","expiredMi\
-llis"],Ct="tidemark.silent";function ue(t,e=0){return{id:t,priority:I.Background,intervals:[],floor:1,complete:e,digest:"",
+llis"],Rt="tidemark.silent";function ue(t,e=0){return{id:t,priority:I.Background,intervals:[],floor:1,complete:e,digest:"",
 announced:e,read:0,readAcked:0,delivered:e,unread:0,counted:e,stale:!1,consumed:e,activityMillis:0,doubt:y.NoDoubt,listed:!1,
 fromNow:!1}}var ne=(t=[],e)=>({summaries:t,replies:t,tags:new Set(e)}),en=t=>t.summaries.length+t.tags.size>0,li=()=>({pages:[],unrevised:[],
-fresh:ne(),asking:ne(),wished:ne(),countAt:0,reacted:0,sentMarks:new Map}),N=t=>Math.max(t.floor,(t.expired??0)+1),Rt={refused:!1,
-unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ui={...Rt,subscribed:!1,probed:!1,hiddenAsked:!1,unaccounted:!1,
+fresh:ne(),asking:ne(),wished:ne(),countAt:0,reacted:0,sentMarks:new Map}),N=t=>Math.max(t.floor,(t.expired??0)+1),Et={refused:!1,
+unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ui={...Et,subscribed:!1,probed:!1,hiddenAsked:!1,unaccounted:!1,
 movedBack:!1};function Ne(t){let e=new Map(t.map(i=>[i.id,{t:i,turn:i.turn}]));return(i="")=>e.has(i)&&e.get(i).turn===e.
 get(i).t.turn}var nt="broadcast",me=-1/0;function mi(t,e){return Object.assign(ue(t.id),t,{saved:e,parked:new Map,holeSince:me,
 lastPush:me,wanted:[],revised:void 0,uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,writing:0,returned:!1,...ui,
@@ -69,8 +69,8 @@ e.refused)}get reader(){return this.account.reader}change(e=""){let i=this.timel
 i}async create(e,i){let n=mi(ue(e,i));return n.stale=e!==this.inbox,n.unseen=!0,i===0&&(n.digest=await oi(e)),this.timelines.
 set(e,n),this.touched.add(n),n}storeAccount(){this.batch.puts.set(ai,JSON.stringify(this.account))}deleteKey(e){this.batch.
 puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.out.
-wake??e)}async read(e,i){let n=this.written.get(e.id),s=[],o;for(let r of _t(e.intervals,i))for(let a=r.first;a<=r.last;a++){
-let c=n?.get(a)??(o??=await this.#e(e.id,a,i.last)).get(a);if(!c)throw Dt(`message ${a} of ${e.id} is missing`);s.push(c)}
+wake??e)}async read(e,i){let n=this.written.get(e.id),s=[],o;for(let r of Dt(e.intervals,i))for(let a=r.first;a<=r.last;a++){
+let c=n?.get(a)??(o??=await this.#e(e.id,a,i.last)).get(a);if(!c)throw Ct(`message ${a} of ${e.id} is missing`);s.push(c)}
 return s}async#e(e,i,n){let s=await Pe(this.store,it(e,i),it(e,n));return new Map(s.map(o=>[l(o),o]))}async get(e,i){return x(
 e.intervals,i)&&(await this.read(e,g(i,i)))[0]}async shown(e,i){return await this.get(e,i)??(l(e.newest)===i?e.newest:void 0)}put(e,i){
 let n=l(i);this.written.has(e.id)||this.written.set(e.id,new Map);let s=fi(i)||this.refersToConversation(i)?we(i,{}):i;this.
@@ -79,19 +79,19 @@ e.source?.timeline??"");!i||e.source?.gone||(i.copiesFrom=Math.min(i.copiesFrom,
 let[n,s]=[l(i),l(e.newest)];!st(i)||this.isFeed(e.id)||n<s||n===s&&u(i.revision?.revision)<u(e.newest?.revision?.revision)||
 (s>0||n===e.complete)&&(e.newest=i)}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,i){
 let[n,s]=[Ue(e.id,i.first),Ue(e.id,i.last)];for(let o of this.batch.puts.keys())n<=o&&o<=s&&this.batch.puts.delete(o);this.
-batch.deletes.push([n,s]),e.views.fresh.summaries=E(e.views.fresh.summaries,i)}drop(e,i){if(_t(e.intervals,i).length===0)
+batch.deletes.push([n,s]),e.views.fresh.summaries=E(e.views.fresh.summaries,i)}drop(e,i){if(Dt(e.intervals,i).length===0)
 return;e.intervals=E(e.intervals,i),this.dropSummaries(e,i),this.batch.deletes.push([it(e.id,i.first),it(e.id,i.last)]);
-let n=this.written.get(e.id);n?.forEach((s,o)=>x(e.intervals,o)||n.delete(o))}};var Et=1e3,tn=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=me;outboxPausedUntil;ackAt;grants=0;knowsTags=!1;tagsAt=me};
+let n=this.written.get(e.id);n?.forEach((s,o)=>x(e.intervals,o)||n.delete(o))}};var It=1e3,tn=class{lastId=0;waiting=new Map;busy=new Set;greeted=!1;live=!1;listed=!1;pageToken="";unlisted=new Map;pausedUntil=me;outboxPausedUntil;ackAt;grants=0;knowsTags=!1;tagsAt=me};
 function M(t,e,i,n){let s=t.link,{grants:o}=s;s.busy.add(e),s.waiting.set(++s.lastId,async r=>{s.busy.delete(e),await n(
 r),s.grants!==o&&nn(t)}),t.out.frames.push({id:String(s.lastId),...i})}function H(t,e){t.link.pausedUntil=Math.max(t.link.
-pausedUntil,t.now+(e?.retry_after_millis||Et))}function It(t,e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILA\
-BLE")return H(t,e);let i=t.now+(e.retry_after_millis||Et);t.link.outboxPausedUntil=Math.max(t.link.outboxPausedUntil??me,
+pausedUntil,t.now+(e?.retry_after_millis||It))}function qt(t,e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILA\
+BLE")return H(t,e);let i=t.now+(e.retry_after_millis||It);t.link.outboxPausedUntil=Math.max(t.link.outboxPausedUntil??me,
 i)}function j(t){return!t||t.retry_after_millis!==void 0||(t.status??0)>=500||t.status===401}function Fe(t,e,i){if(i?.title===
 "DIVERGED")K(e);else if(i?.title==="HISTORY_CHANGED")t.link.greeted=!1,H(t,i);else if(j(i))H(t,i);else return t.emit({kind:"\
-refused",timeline:e.id,reason:i?.title??""}),!0;return!1}function nn(t){let e=Object.keys(Rt);for(let i of t.timelines.values())
-e.some(n=>i[n])&&Object.assign(t.change(i.id),Rt),i.audience?.tooMany&&(t.change(i.id).audience={...i.audience,tooMany:void 0})}function Yo(t,e){let i=[t].flat(),n=r=>/^(https|wss):/.test(r),s=Math.floor(Math.random()*i.length),o;return r=>{let a=i[s++%
+refused",timeline:e.id,reason:i?.title??""}),!0;return!1}function nn(t){let e=Object.keys(Et);for(let i of t.timelines.values())
+e.some(n=>i[n])&&Object.assign(t.change(i.id),Et),i.audience?.tooMany&&(t.change(i.id).audience={...i.audience,tooMany:void 0})}function Yo(t,e){let i=[t].flat(),n=r=>/^(https|wss):/.test(r),s=Math.floor(Math.random()*i.length),o;return r=>{let a=i[s++%
 i.length].replace(/\/$/,""),c=o&&(n(o)||!n(a))?o:a;return o=void 0,e(c,{frame(d){o=d.goodbye?.metadata?.elsewhere??o,r.frame(
-d)},closed:d=>r.closed(d)})}}var qt=class extends T{constructor(i){super(i.title??"",`${i.title}: ${i.detail}`);this.problem=
+d)},closed:d=>r.closed(d)})}}var Lt=class extends T{constructor(i){super(i.title??"",`${i.title}: ${i.detail}`);this.problem=
 i}problem},tc=3e4,zo=1e4,ic=25e3,Jo=8,Qo=2**40,sn=class{constructor(e,i){this.options=e;this.owner=i;this.#v(tc),this.#d().
 catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#i=[];#s;#n=!1;#o=Qo;#r=0;#a;#c;welcome={};async#d(){let{user:e,
 device:i,appVersion:n,dial:s}=this.options,o=await this.options.token?.();this.#n||(this.#s=s({frame:r=>this.#f(r),closed:r=>this.
@@ -102,9 +102,9 @@ close();for(let i of this.#i.splice(0))i.answered();this.owner.ended(Z(e,"OFFLIN
 return new Promise((i,n)=>{if(this.#n)throw Y();let s={request:e,answered:o=>o?i(o):n(Y())};this.#i.push(s)<=Jo&&this.#u(
 this.#i.length-1)})}#u(e){let i=this.#i[e];i&&this.#g(i.request,n=>{this.#i.splice(this.#i.indexOf(i),1),this.#u(Jo-1),i.
 answered(n)})}watch(e){let i=this.#c;this.#c=e,i||this.#l()}#l(){let e=this.#c;this.#g({watch:{...e,merge_receipts:this.
-welcome.merges_receipts||void 0}},({problem:i})=>{i&&j(i)?this.#p(Et,()=>this.#l()):this.#c!==e?this.#l():this.#c=void 0})}probe(){
+welcome.merges_receipts||void 0}},({problem:i})=>{i&&j(i)?this.#p(It,()=>this.#l()):this.#c!==e?this.#l():this.#c=void 0})}probe(){
 let e=Date.now(),i=this.#s.pongTime??zo;this.#v(i);let n=this.#g({ping:{}},({pong:s={}})=>this.#w(e,s));this.#p(i,()=>this.#t.
-delete(n))}#f(e){if(this.#n)return;if(this.#r++,e.goodbye)return this.end(new qt(e.goodbye));let i=u(e.id);if(i<Qo)return this.
+delete(n))}#f(e){if(this.#n)return;if(this.#r++,e.goodbye)return this.end(new Lt(e.goodbye));let i=u(e.id);if(i<Qo)return this.
 owner.frame(e);let n=this.#t.get(i);this.#t.delete(i),n?.(e)}#g(e,i){let n=++this.#o;return this.#t.set(n,i),this.send({
 ...e,id:String(n)}),n}#p(e,i){if(this.#n)return;let n=setTimeout(()=>this.#e.delete(n)&&i(),Math.min(e,2**31-1));this.#e.
 add(n)}#v(e){let i=this.#r;this.#p(e,()=>this.#r===i&&this.end(Y("the gateway is silent")))}#b(e){let i=Date.now()+e;this.
@@ -125,21 +125,21 @@ message}})}#l(e){this.status={...this.status,...e},this.subscriber.statusChanged
 return await this.options.token()}catch(s){throw s instanceof Le&&queueMicrotask(()=>n.end(s)),s}},n=new sn({...this.options,
 token:this.options.token&&i},{welcomed:()=>{this.#l({phase:"online",error:void 0,clusterAvailable:!0}),this.subscriber.connected(
 n),this.#s&&n.watch(this.#s)},frame:s=>this.subscriber.frame(s),pong:(s,o)=>this.#l({clusterAvailable:s,...o}),ended:s=>{
-this.#e=void 0,this.status.phase==="online"?this.subscriber.disconnected():this.#o||=n.dialled&&!(s instanceof qt),Date.
-now()-e>Xo&&(this.#i=0),this.#g(s)}});this.#e=n}#g(e){if(e instanceof Le)return this.#u("stopped",e);let i=e instanceof qt?
+this.#e=void 0,this.status.phase==="online"?this.subscriber.disconnected():this.#o||=n.dialled&&!(s instanceof Lt),Date.
+now()-e>Xo&&(this.#i=0),this.#g(s)}});this.#e=n}#g(e){if(e instanceof Le)return this.#u("stopped",e);let i=e instanceof Lt?
 e.problem:void 0;if(i?.title==="REPLACED"&&this.#o)this.#o=!1;else if(!j(i)||i?.status===401&&!this.options.token)return this.#u(
 "stopped",e);let n=Math.random()*Math.min(nc*2**this.#i++,Xo);this.#u("connecting",e),this.#t=setTimeout(()=>this.#f(),i?.
 retry_after_millis??n)}};var $e="tidemark.tags",fs=16,He="@all",pi=t=>"@"+t,We=t=>"thread/"+t,Zo=t=>t&&BigInt(t)<1n<<63n?Number(t):0,Be=(t="")=>Zo(
-/^thread\/([1-9]\d*)$/.exec(t)?.[1]);function Lt(t=""){let[,e,i,n=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(t)??[],s=Zo(
+/^thread\/([1-9]\d*)$/.exec(t)?.[1]);function jt(t=""){let[,e,i,n=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(t)??[],s=Zo(
 i);return s&&X(n).length<=64?{target:s,key:n,removed:!!e}:void 0}function ps(t){if(t.length>fs||new Set(t).size<t.length)
 return"must be at most 16, each once";for(let e of t){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||X(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Be(e))return"mus\
-t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!Lt(e)||t.length>1))return"must have a reaction alone, with \
+t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!jt(e)||t.length>1))return"must have a reaction alone, with \
 a SeqId and a key of 1 to 64 bytes"}return t.filter(Be).length>1?"must name at most one thread":void 0}function hs(t){let e=t?.[$e];
 return e?e.split(`
 `):[]}function G(t){let e=hs(t?.attributes);return e.length===0||t?.source||t?.revises||ps(e)?[]:e}var re=t=>Be(G(t).find(
-Be)),F=t=>Lt(G(t)[0]),jt=t=>F(t)?.target??re(t),gs=(t,e)=>G(t).some(i=>i===He||i===pi(e));var rn="REVISION_CONFLICT";async function er(t,e){let i={...e},n=await t.shown(t.timelines.get(i.timeline),i.target);n?.
-silent&&(i.attributes={[Ct]:"",...i.attributes});let s=t.outbox.filter(o=>o.kind==="edit"&&o.timeline===i.timeline&&o.target===
+Be)),F=t=>jt(G(t)[0]),Ut=t=>F(t)?.target??re(t),gs=(t,e)=>G(t).some(i=>i===He||i===pi(e));var rn="REVISION_CONFLICT";async function er(t,e){let i={...e},n=await t.shown(t.timelines.get(i.timeline),i.target);n?.
+silent&&(i.attributes={[Rt]:"",...i.attributes});let s=t.outbox.filter(o=>o.kind==="edit"&&o.timeline===i.timeline&&o.target===
 i.target&&!o.reason);return i.attributes={[$e]:(s.at(-1)??n)?.attributes?.[$e]??"",...i.attributes},G(i).length===0&&delete i.
 attributes[$e],t.config.overwritingEdits||(i.expectedRevision??=await bs(t,i)),i}var tr=(t,e)=>t.expectedRevision!==void 0&&
 t.timeline===e.timeline&&t.target===e.target;async function bs(t,e){let i=await t.shown(t.timelines.get(e.timeline),e.target),
@@ -161,7 +161,7 @@ begin with "_" or "role:"'),hi("device",e,64),hi("user#device",`${t}#${e}`,255),
 id:i,timeline:n,target:s=0,type:o,payload:r,attributes:a,clientTime:c,expectedRevision:d}=t;ws(n),hi("message_id",i,255),
 ot("type",o??"",255),O(si(r??"")<=262144,"payload","must have at most 256 KiB");let m=Object.entries(a??{}).flat();for(let ce of[
 ...m,m.join("")])ot("attributes",ce,4096);O(a?.[""]===void 0,"attributes","must not have an empty key"),rt("tags",hs(a));
-let f=e==="append"&&a?.[Ct]!==void 0;O(f||!F(t),"tags","has a reaction, which must be a silent append"),O(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
+let f=e==="append"&&a?.[Rt]!==void 0;O(f||!F(t),"tags","has a reaction, which must be a silent append"),O(!c||/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.
 test(c)&&!isNaN(Date.parse(c)),"client_time","must be in RFC 3339"),V("target",s);let P=e==="edit"||e==="recall",R=P?s>0:
 (e==="append"||e==="leave")&&s===0;O(R,"kind","must be append or leave without a target, or edit or recall with one"),d!==
 void 0&&(O(P,"expectedRevision","goes with an edit or a recall only"),V("expectedRevision",d))}function rt(t,e){let i=ps(
@@ -194,7 +194,7 @@ timeline:t,muted:e.muted,pinned:e.pinned,marked_unread:e.markedUnread,muted_unti
 toISOString():void 0,set_attributes:Ge({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).
 sort(te)}}function gr(t,e){return t.listing.dialogs&&!e.unsettable&&!vi(e)&&!ur(t,e)}function br(t,e){let i=e.slice(0,rc).
 map(o=>[o,o.unsent]),n=Ne(e),s={user:t.config.user,partial_success:!0,updates:i.map(([o,r])=>hr(o.id,r))};M(t,"ack read",
-{update_dialogs:s},({update_dialogs:o,problem:r})=>{if(ke(r))return cn(t);if(!o&&j(r))return It(t,r);for(let[a,c]of i){let d=r?.
+{update_dialogs:s},({update_dialogs:o,problem:r})=>{if(ke(r))return cn(t);if(!o&&j(r))return qt(t,r);for(let[a,c]of i){let d=r?.
 title??o?.failed?.find(m=>m.timeline===a.id)?.error?.reason;t.change(a.id)===a&&(!d||n(a.id))&&dc(t,a,c,d)}})}function dc(t,e,i,n){
 if(n?t.emit({kind:"refused",timeline:e.id,reason:n}):e.dialog=Ge(e.dialog,i),!n&&i.mutedUntilMillis&&Ae(t),n==="PERMISSI\
 ON_DENIED"){e.unsettable=!0;return}e.unsent=ac(e.unsent,n&&i.attributes?{attributes:i.attributes}:i)}var cc=256,ln=t=>t.config.user+"#tidemark.hidden";function vr(t,e){e>t.read||(t.read=e-1,t.readAcked=Math.min(t.readAcked,
@@ -217,7 +217,7 @@ let i={timeline:t.id};return(t.rewound||t.read>t.readAcked)&&(i.read_seq_id=Stri
 String(t.cleared)),i}function mc(t,e,i,n){let s=u(i.read_seq_id),o=u(i.floor_seq_id);e==="ack stored"?t.delivered=Math.max(
 t.delivered,Math.min(u(i.delivered_seq_id),t.complete)):e==="hide"?o>=(t.hiddenAt??0)&&(t.hiding=void 0):(t.readAcked=Math.
 max(t.readAcked,Math.min(s,t.read)),n&&s<=t.read&&(t.rewound=void 0,t.movedBack=!0,t.readAcked=s),o>=(t.cleared??0)&&(t.
-cleared=void 0))}var yr=64,Ut={with_previews:!0,max_bytes:262144};function kr(t,e){l(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.
+cleared=void 0))}var yr=64,Nt={with_previews:!0,max_bytes:262144};function kr(t,e){l(e.newest)<e.floor&&(e.newest=void 0),e.newest!==e.saved?.
 newest&&(e.newest?t.batch.puts.set(di(e.id),JSON.stringify(e.newest)):t.deleteKey(di(e.id)))}var wr=(t,e)=>JSON.stringify(
 t)===JSON.stringify(e);async function xr(t,e,i){if(!i.preview)return;let n=i.preview.newest??void 0,s=Object.keys(i.preview.
 attributes??{}).length>0?i.preview.attributes:void 0;wr(e.attributes,s)||(e.attributes=s),e.unseen=e.overtaken||u(i.last_seq_id)<
@@ -239,13 +239,13 @@ let c=r?.messages??[];await Mr(t,o,c,r?.previous_digest);for(let d of c)await pn
 a&&!(r??n).has_more&&K(o)}}var kc=256,As=(t,e)=>!e.revises&&!hn(t,e),_s=(t,e)=>e.kind!=="append"||ct(t,e);async function Or(t,e,i){let[n,s]=await Ds(
 t,e,i),o=await Sc(t,e,i,n);return!s&&!en(o)?[n]:[n,()=>{let{wished:a}=e.views;s&&t.change(e.id).views.pages.push(s),a.summaries=
 o.summaries.reduce(D,a.summaries);for(let c of o.tags)a.tags.add(c);t.pending.add(e)}]}async function Ds(t,e,i){let n=i.
-tag&&Nt(t)&&!e.left&&!e.refused&&!t.isFeed(e.id)?kc:1/0,s=Math.max(N(e),Be(i.tag)+1),o=g(s,Math.min(i.last||e.complete,e.
+tag&&Ft(t)&&!e.left&&!e.refused&&!t.isFeed(e.id)?kc:1/0,s=Math.max(N(e),Be(i.tag)+1),o=g(s,Math.min(i.last||e.complete,e.
 complete)),{messages:r,next:a,lacks:c,passed:d,uncounted:m}=await Cs(t,e,i,o,Math.max(0,i.count),n),f=c>0&&a>=s&&!e.left,
-b=Math.max(c,Nt(t)?m:d),P=f?Math.max(s,a+1-b):a+1,R={timeline:e.saved,messages:r,pending:t.outbox.filter(oe=>oe.timeline===
+b=Math.max(c,Ft(t)?m:d),P=f?Math.max(s,a+1-b):a+1,R={timeline:e.saved,messages:r,pending:t.outbox.filter(oe=>oe.timeline===
 e.id&&_s(i,oe)).map(oe=>({...oe})),loading:f,older:P>s&&(!e.left||!!x(e.intervals,P-1))},ce={...i,first:P,last:a};return f&&
 !xc(e,ce)?[R,ce]:[R]}function xc(t,e){return t.views.pages.some(i=>yi(i,e)&&i.first===e.first&&i.last===e.last)?!0:!x(t.
 intervals,e.last)&&us(t.wanted.reduce(D,t.intervals),e)}async function Sc(t,e,{tag:i,last:n},s){if(t.isFeed(e.id)||e.complete===
-0)return ne();let{fresh:o,wished:r}=e.views,a=await Pr(t,e,s,!!i);if(i&&(s.tagged=await Ft(t,e,i,de(e,{tag:i}).count),!n&&
+0)return ne();let{fresh:o,wished:r}=e.views,a=await Pr(t,e,s,!!i);if(i&&(s.tagged=await Bt(t,e,i,de(e,{tag:i}).count),!n&&
 !s.loading&&!s.older&&(s.tagged.count=s.messages.length)),e.left)return ne();let c=i&&!o.tags.has(i)?[i]:[];return s.counting=
 a.length+c.length>0,ne(a.filter(d=>!us(r.summaries,d)),c.filter(d=>!r.tags.has(d)))}async function Cs(t,e,i,n,s,o){let r={
 messages:[],next:n.last,lacks:s,passed:0,uncounted:0},{gaps:a}=de(e,i),c=de(e,{}).gaps,d=new Map;for(let m=1;r.next>=n.first;m++){
@@ -255,22 +255,22 @@ get(f),R=ct(i,P);if(!R&&r.passed>=o)break;R&&As(t,P)&&r.messages.push(P),r.next-
 R&&r.uncounted++)}return r.messages.reverse(),r}var Ar=(t,e)=>t.unsentTags?.find(i=>i.tag===e)?.read??0;function gn(t,e){t.unsentTags=t.unsentTags?.some(e)?t.unsentTags.
 filter(e):void 0}function _r(t,e,i,n){let s=t.timelines.get(e);if(!s||s.left||!t.mayHaveDialog(e))return;let o=Math.min(
 n,s.complete),r=Math.max(s.views.sentMarks.get(i)??0,de(s,{tag:i}).count?.read??0);o<=Math.max(Ar(s,i),r)||(gn(s,a=>a.tag!==
-i),t.change(e).unsentTags=[...s.unsentTags??[],{tag:i,read:o}])}async function Ft(t,e,i,n){if(!n||n.last<N(e))return xi();
+i),t.change(e).unsentTags=[...s.unsentTags??[],{tag:i,read:o}])}async function Bt(t,e,i,n){if(!n||n.last<N(e))return xi();
 let s={...n,read:Math.max(n.read,Ar(e,i))},o=Math.max(s.read+1,N(e));if(n.unread===0||n.firstUnread>=o)return s;let r=await Cs(
 t,e,{tag:i},g(o,n.last),1/0,1/0),a=r.messages.filter(c=>st(c)&&$(c.sender)!==t.config.user);return r.next>=o?s:{...s,unread:a.
 length,firstUnread:l(a[0])}}function Dr(t,e){let{turn:i}=e,n=e.unsentTags.slice(0,fs),s=n.map(({tag:r,read:a})=>({tag:r,
 read_seq_id:String(a)})),o={user:t.config.user,partial_success:!0,updates:[{timeline:e.id,read_tags:s}]};M(t,"ack read",
-{update_dialogs:o},async({update_dialogs:r,problem:a})=>{ke(a)?t.link.tagsAt=t.now+$t:!r&&j(a)?It(t,a):e.turn===i&&await Tc(
+{update_dialogs:o},async({update_dialogs:r,problem:a})=>{ke(a)?t.link.tagsAt=t.now+Ht:!r&&j(a)?qt(t,a):e.turn===i&&await Tc(
 t,t.change(e.id),n,a?.title??r?.failed?.[0]?.error?.reason)})}async function Tc(t,e,i,n){if(n&&t.emit({kind:"refused",timeline:e.
 id,reason:n}),n==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{tag:s,read:o}of i){e.views.sentMarks.set(s,o),await bn(
-t,e,Be(s),async a=>a.replies=await Ft(t,e,s,a.replies));let r=de(e,{tag:s});r.count?.count&&ki(t,e,{...r,count:await Ft(
-t,e,s,r.count)})}gn(e,s=>!i.includes(s)),Bt(e)}var _e="DIVERGED",Is=256,qs=(t=[],e)=>t.filter(i=>i!==e),Cr=(t,e)=>[...qs(t,e),e].slice(-Is),vn=(t,e)=>$(e?.sender)===t.
+t,e,Be(s),async a=>a.replies=await Bt(t,e,s,a.replies));let r=de(e,{tag:s});r.count?.count&&ki(t,e,{...r,count:await Bt(
+t,e,s,r.count)})}gn(e,s=>!i.includes(s)),$t(e)}var _e="DIVERGED",Is=256,qs=(t=[],e)=>t.filter(i=>i!==e),Cr=(t,e)=>[...qs(t,e),e].slice(-Is),vn=(t,e)=>$(e?.sender)===t.
 config.user,Rs=class{constructor(e,i,n,s){this.r=e;this.t=i;this.equal=n;this.first=s}r;t;equal;first;recalls=[];writes=[];#e=new Map;#t=new Map;async takeEntry(e){
 let{r:i,t:n}=this,s=l(e.revises);this.#e.set(l(e),e),this.#t.has(s)||this.#t.set(s,u(e.revises.revision)-1),!(!e.revises.
 redacted||!vn(i,e)||s<this.first||x(n.intervals,s))&&this.recalls.push({...await Es(i,n,s),reason:s>this.equal?_e:""})}async takeMessage(e){
-let{r:i,t:n,equal:s}=this,o=l(e),r=this.#e.get(l(e.revision)),a=vn(i,e)&&F(e);if(a&&(this.writes=this.writes.filter(P=>jt(
+let{r:i,t:n,equal:s}=this,o=l(e),r=this.#e.get(l(e.revision)),a=vn(i,e)&&F(e);if(a&&(this.writes=this.writes.filter(P=>Ut(
 P)!==a.target||F(P)?.key!==a.key)),o<=s&&l(e.revision)<=s)return;if(e.revision?.redacted){if(!vn(i,e)&&!vn(i,r))return;o<=
-s?this.recalls.push(await Es(i,n,o)):this.#i(e);return}let{type:c,payload:d,attributes:m}=e,f=Wt(n,_(e.server_time)),b={
+s?this.recalls.push(await Es(i,n,o)):this.#i(e);return}let{type:c,payload:d,attributes:m}=e,f=ze(n,_(e.server_time)),b={
 timeline:n.id,type:c,payload:d,attributes:m,maybe:!0,restored:yn(n),expiresMillis:f};if(o>s&&e.sender===i.reader)this.writes.
 push({...b,kind:"append",id:e.message_id,clientTime:e.client_time});else if(o<=s&&r?.sender===i.reader){let P=i.config.overwritingEdits?
 void 0:this.#t.get(o)??0;this.writes.push({...b,kind:"edit",id:r.message_id,target:o,expectedRevision:P})}}#i(e){this.writes=
@@ -279,16 +279,16 @@ let{r:i,equal:n}=this,s=await i.get(this.t,e.target);if(!s||e.reason===_e)return
 s),z(i,e);if(e.reason)return;let o=this.writes.find(a=>a.target===e.target||a.kind==="append"&&a.id===s.message_id),r=this.#t.
 get(e.target);if(e.target>n&&o)Object.assign(o,{type:e.type,payload:e.payload,attributes:e.attributes}),z(i,e);else if(e.
 target<=n&&r!==void 0){if(this.writes=this.writes.filter(a=>a!==o),e.expectedRevision===void 0)return;e.expectedRevision=
-r+Math.max(0,e.expectedRevision-u(s.revision?.revision)),Vt(i,e)}}};async function Ht(t,e,i,n){let s=new Rs(t,e,i,n),o=(await t.
+r+Math.max(0,e.expectedRevision-u(s.revision?.revision)),Vt(i,e)}}};async function Wt(t,e,i,n){let s=new Rs(t,e,i,n),o=(await t.
 read(e,g(Math.max(1,n)))).filter(r=>!r.source);for(let r of o)l(r)>i&&l(r.revises)>0&&await s.takeEntry(r);for(let r of o)
 r.revises||await s.takeMessage(r);for(let r of t.outbox)r.timeline===e.id&&r.target>0&&r.state!=="sending"&&r.state!=="s\
-ent"&&await s.adapt(r);for(let r of s.writes)jt(r)>i&&(r.reason=_e);return[...s.recalls,...s.writes.filter(r=>!Gt(t,r.expiresMillis))]}
+ent"&&await s.adapt(r);for(let r of s.writes)Ut(r)>i&&(r.reason=_e);return[...s.recalls,...s.writes.filter(r=>!Gt(t,r.expiresMillis))]}
 async function Es(t,e,i){return{kind:"recall",id:await ri(`${t.reader} ${t.account.history} ${i}
 `),timeline:e.id,target:i,restored:!0}}function Ls(t,e,i){for(let n of t.outbox)n.timeline!==e.id||n.state==="sending"||
 n.reason===_e||(n.state==="sent"?z(t,n):n.target>i&&fe(t,n,_e));js(t,e,i)}function js(t,e,i){for(let n of t.outbox)n.timeline!==
-e.id||n.state==="sending"||n.reason===_e||jt(n)>i&&fe(t,n,_e);gn(e,n=>n.read<=i),e.expired=e.expiredMillis=void 0,wn(e),
-t.dropSummaries(e,g(1))}function lt(t,e,i,n=""){let s=t.outbox.filter(o=>o.timeline===e.id&&Je(o)&&i.length>0);for(let o of i){
-if(ze(t,e.id,o.id))continue;let r=Ti(t,o);r.maybe=!!o.maybe,o.expiresMillis&&(r.expiresMillis=o.expiresMillis),o.restored&&
+e.id||n.state==="sending"||n.reason===_e||Ut(n)>i&&fe(t,n,_e);gn(e,n=>n.read<=i),e.expired=e.expiredMillis=void 0,wn(e),
+t.dropSummaries(e,g(1))}function lt(t,e,i,n=""){let s=t.outbox.filter(o=>o.timeline===e.id&&Kt(o)&&i.length>0);for(let o of i){
+if(Je(t,e.id,o.id))continue;let r=Ti(t,o);r.maybe=!!o.maybe,o.expiresMillis&&(r.expiresMillis=o.expiresMillis),o.restored&&
 (r.restored=!0),o.reason||n?fe(t,r,o.reason||n):Ke(t,r)}for(let o of s){let r=Us(t);z(t,o),o.order=r,t.outbox.push(o),Ke(
 t,o)}}async function Rr(t,e,i){e.recalled?.includes(i.message_id)&&(e.recalled=qs(e.recalled,i.message_id),i.revision?.redacted||
 lt(t,e,[await Es(t,e,l(i))]))}function Er(t,e){return!!t.restored&&t.kind==="recall"&&(e?.title==="REDACTED"||e?.title===
@@ -297,24 +297,24 @@ t.clearedTo,t.floor=Math.max(t.floor,t.clearedTo),t.hiddenAt===t.clearedTo&&(t.h
 !1,t.hiding||(t.hiddenAt=void 0)}function Si(t,e,i){!i&&!t.account.quit?.includes(e)||(t.account.quit=(i?Cr:qs)(t.account.
 quit,e),t.storeAccount())}async function qr(t){for(let e of t.account.quit??[])if(t.timelines.get(e)?.listed){if(t.account.
 missed)Si(t,e,!1);else if(t.account.restored){let i=await ri(`${t.reader} ${t.account.history}
-`);ze(t,e,i)||Ti(t,{kind:"leave",id:i,timeline:e})}}t.account.restored&&(t.account.restored=void 0,t.storeAccount())}function Lr(t){
+`);Je(t,e,i)||Ti(t,{kind:"leave",id:i,timeline:e})}}t.account.restored&&(t.account.restored=void 0,t.storeAccount())}function Lr(t){
 let e=t.timelines.get(t.inbox);return!t.account.restored||t.hasWholeInbox()&&(e.doubt===y.NoDoubt||e.refused)}var kn=(t,e)=>!!t.config.maxBehind&&(t.isConversation(e.id)||e.id===t.inbox);function Mi(t,e,i){return kn(t,e)&&!q(e)&&i-
 e.complete>t.config.maxBehind}function jr(t,e){return e.priority===I.Background||e.subscribed||e.probed||t.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||kn(t,e)}async function Ur(t,e){t.emit({kind:"skipped",timeline:e.id,from:e.complete+
-1,to:e.announced}),e.id===t.inbox?zt(t,!0):(t.drop(e,g(1)),wn(e),e.stale||=e.counted<e.announced,e.previewed<e.announced&&
-wi(e)),e.turn++,e.wanted=[],Kt(t,e),await Ns(t,e,e.announced)}async function Ns(t,e,i){i>e.complete&&(e.complete=i,e.delivered=
-i,e.consumed=i,e.announced=Math.max(e.announced,i),e.counted=Math.max(e.counted,i),e.digest="",Jt(t,e)),await De(t,e)}async function Nr(t,e,i,n,s){let o=_((await t.get(e,n))?.server_time)||+s;for(let r of t.timelines.values()){let a=r.left&&
+1,to:e.announced}),e.id===t.inbox?Jt(t,!0):(t.drop(e,g(1)),wn(e),e.stale||=e.counted<e.announced,e.previewed<e.announced&&
+wi(e)),e.turn++,e.wanted=[],zt(t,e),await Ns(t,e,e.announced)}async function Ns(t,e,i){i>e.complete&&(e.complete=i,e.delivered=
+i,e.consumed=i,e.announced=Math.max(e.announced,i),e.counted=Math.max(e.counted,i),e.digest="",Qt(t,e)),await De(t,e)}async function Nr(t,e,i,n,s){let o=_((await t.get(e,n))?.server_time)||+s;for(let r of t.timelines.values()){let a=r.left&&
 r.leftAt||1/0;r.doubt!==y.Restored||t.isFeed(r.id)||a<=i||(t.change(r.id).leftAt=void 0,o&&a>n&&(r.lostAfterMillis=Math.
 min(o,r.lostAfterMillis??o)))}B(t)}var Fr=t=>t.left&&t.doubt===y.Restored&&!t.leftAt;async function Oi(t,e,i){if(!e.lostAfterMillis)
 return;let n=(await t.read(e,g(1,i-1))).find(o=>_(o.server_time)>e.lostAfterMillis);if(!n)return;e.lostAfterMillis=void 0;
-let s=await Ht(t,e,l(n)-1,1);lt(t,e,s.filter(o=>o.kind!=="recall"),Pi)}var Mc=900;async function Oc(t,e){let i=new Map([[e.complete+1,await oi(e.id)]]);e.complete>0&&e.digest&&i.set(e.complete,
+let s=await Wt(t,e,l(n)-1,1);lt(t,e,s.filter(o=>o.kind!=="recall"),Pi)}var Mc=900;async function Oc(t,e){let i=new Map([[e.complete+1,await oi(e.id)]]);e.complete>0&&e.digest&&i.set(e.complete,
 e.digest);let n=e.intervals.at(-1)?.last;n&&i.set(n,(await t.get(e,n)).digest);let s=e.intervals[0]?.first??1/0;for(let a=0,
 c=e.complete+1;c>s;a=Math.max(1,2*a)){c=Math.max(e.complete-a,s);let d=await t.get(e,c);d&&i.set(c,d.digest)}let o=e.between?
 await t.read(e,e.between):[],r=Math.floor(o.length/Mc)+1;for(let[a,c]of o.entries())(a%r===0||a===o.length-1)&&i.set(l(c),
 c.digest);return[...i].sort(([a],[c])=>a-c).map(([a,c])=>({seq_id:String(a),digest:c}))}function Fs(t,e){let i=u(e.differs_at_seq_id);
 return i>0&&i<=t.complete||u(e.timeline?.last_seq_id)<t.complete}function Pc(t,e){let i=u(e.equal_to_seq_id),n=Math.max(
 1,u(e.timeline?.first_seq_id)),s={first:Math.max(i,n),last:u(e.differs_at_seq_id)},o=s.first!==t.between?.first||s.last!==
-t.between.last,r=_t(t.intervals,{first:Math.max(i+1,n),last:s.last-1});return t.between=Fs(t,e)&&o&&r.length>0?s:void 0,
+t.between.last,r=Dt(t.intervals,{first:Math.max(i+1,n),last:s.last-1});return t.between=Fs(t,e)&&o&&r.length>0?s:void 0,
 !!t.between}async function Br(t,e){let i=await Oc(t,e),{announced:n,complete:s,turn:o}=e;M(t,"verify",{verify:{timeline:e.
 id,points:i}},async({verify:r,problem:a})=>{if(e.turn!==o||t.change(e.id).complete!==s||a?.title==="PERMISSION_DENIED"&&
 await dt(t,e))return;let c=a?.title==="TIMELINE_NOT_FOUND";!r&&!c&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=Fe(t,e,a):(!r||
@@ -324,15 +324,15 @@ await Dc(t,e,s):i?await _c(t,e,i,s):await W(t,e,e.complete+2),e.doubt===y.Restor
 y.NoDoubt,e.lostAfterMillis=void 0,await De(t,e)}async function _c(t,e,i,n){if(e.fromNow)return;let s=u(i.timeline?.first_seq_id),
 o=u(i.timeline?.last_seq_id),r=u(i.equal_to_seq_id);if(r===0&&await Oi(t,e,s),e.lostAfterMillis=void 0,Fs(e,i)){let a=x(
 e.intervals,e.complete),c=a?a.first-1:e.complete;e.selections&&r>0&&(c=r);let d=Math.min(Math.max(r,c),o);t.stats.differences++,
-t.emit({kind:"diverged",timeline:e.id,from:e.complete,to:d});let m=await Ht(t,e,r,s);await Wr(t,e,r,d),Ls(t,e,r),lt(t,e,
-m)}else e.doubt===y.Restored&&lt(t,e,await Ht(t,e,e.complete,s));e.complete>0&&!x(e.intervals,e.complete)&&(e.digest=""),
+t.emit({kind:"diverged",timeline:e.id,from:e.complete,to:d});let m=await Wt(t,e,r,s);await Wr(t,e,r,d),Ls(t,e,r),lt(t,e,
+m)}else e.doubt===y.Restored&&lt(t,e,await Wt(t,e,e.complete,s));e.complete>0&&!x(e.intervals,e.complete)&&(e.digest=""),
 e.doubt===y.Restored&&(Ce(t,e),await Hr(t,e,e.complete),wi(e),Ir(e,r,s),e.read=Math.min(e.read,e.complete),e.readAcked=e.
 delivered=0,$r(t,e)),e.announced===n&&(Ce(t,e),e.announced=e.complete),e.announced=Math.max(e.announced,o),await W(t,e,s)}
 function $r(t,e){e.counted=e.complete,e.uncounted=!0,e.stale=e.id!==t.inbox,e.subscribed=e.unackable=!1}async function Dc(t,e,i){
 e.complete===0&&e.role&&t.emit({kind:"deleted",timeline:e.id,from:0}),await Bs(t,e,i),e.role&&await Ai(t,e)}async function Bs(t,e,i){
 e.complete>0&&t.emit({kind:"deleted",timeline:e.id,from:e.complete}),e.left&&await Oi(t,e,e.complete+1);let n=e.announced;
 for(let o of["rewound","hiding","hiddenAt","joinedMillis","attributes"])e[o]=void 0;e.clearedTo=void 0;let s=e.doubt===y.
-Restored&&!e.left?await Ht(t,e,0,1):[];await Wr(t,e,0,0),Ls(t,e,0),lt(t,e,s.filter(o=>o.kind==="append"),"TIMELINE_NOT_F\
+Restored&&!e.left?await Wt(t,e,0,1):[];await Wr(t,e,0,0),Ls(t,e,0),lt(t,e,s.filter(o=>o.kind==="append"),"TIMELINE_NOT_F\
 OUND"),e.floor=1,e.stale=e.listed=!1,n!==i&&(e.announced=n)}async function Hr(t,e,i){if(e.id!==t.inbox)for(let n of await t.
 read(e,g(1))){if(n.source||l(n.revision)<=i)continue;let s=g(l(n),l(n));t.drop(e,s),e.wanted=D(e.wanted,s)}}async function Wr(t,e,i,n){
 t.drop(e,g(i+1)),await Hr(t,e,i),wi(e),(e.cleared??0)>n+1&&(e.cleared=void 0),(e.hiddenAt??0)>n+1&&(e.hiddenAt=void 0,e.
@@ -351,13 +351,13 @@ if(t.now<e.pausedUntil)return t.wakeAt(e.pausedUntil);if(!e.greeted||Zr(t)){e.bu
 n=(o,r,a=o)=>i.has(a)&&!e.busy.has(o)&&r(t,i.get(a));n("subscribe",Ic),e.busy.has("unsubscribe")||qc(t,i.get("unsubscrib\
 e")?.[0]),n("count",xn),await n("verify",(o,r)=>Br(o,r.find(a=>a.id===o.inbox)??r[0])),n("pull",Tr),zr(t),n("audience",(o,[
 r])=>Qr(o,r)),n("ack read",(o,r)=>un(o,"ack read",r)),n("ack read",(o,r)=>un(o,"hide",r),"hide");let s=t.now>=(e.outboxPausedUntil??
-t.now);s&&n("ack read",br,"update"),Nt(t)?(s&&n("ack read",(o,[r])=>Dr(o,r),"mark tags"),n("select",Kr)):(i.has("select")||
+t.now);s&&n("ack read",br,"update"),Ft(t)?(s&&n("ack read",(o,[r])=>Dr(o,r),"mark tags"),n("select",Kr)):(i.has("select")||
 i.has("mark tags"))&&t.wakeAt(e.tagsAt),n("count",(o,r)=>Xr(o,r.slice(0,_i)),"ask hidden"),n("ack stored",(o,r)=>Lc(o)&&
 un(o,"ack stored",r)),e.live&&!e.busy.has("count")&&Lr(t)&&ea(t)}function Ic(t,e){let i=e.slice(0,Rc),n=i.map(s=>{s.subscribed=
 !0;let o=s.fromNow?0:s.complete;return{timeline:s.id,after_seq_id:String(o),newest:s.fromNow,digest:o?s.digest:""}});M(t,
-"subscribe",{subscribe:{timelines:n}},s=>{if(!s.done){H(t,s.problem);for(let o of i)o.subscribed=!1,t.change(o.id)}})}function Kt(t,e){
+"subscribe",{subscribe:{timelines:n}},s=>{if(!s.done){H(t,s.problem);for(let o of i)o.subscribed=!1,t.change(o.id)}})}function zt(t,e){
 e.subscribed&&t.link&&t.gateway.unfollowed.push(e.id),e.subscribed=!1}function qc(t,e){let i=t.gateway;i.unfollowed=i.unfollowed.
-filter(n=>!t.timelines.get(n)?.subscribed),i.unfollowed.length===0&&e&&Kt(t,e),i.unfollowed.length>0&&M(t,"unsubscribe",
+filter(n=>!t.timelines.get(n)?.subscribed),i.unfollowed.length===0&&e&&zt(t,e),i.unfollowed.length>0&&M(t,"unsubscribe",
 {unsubscribe:i.unfollowed.shift()},()=>{})}function Lc(t){let e=t.link;return e.ackAt??=t.now+Cc,t.now<e.ackAt?(t.wakeAt(
 e.ackAt),!1):(e.ackAt=void 0,!0)}function jc(t,e,i){return st(i)&&!i.revision?.redacted&&!i.source?.gone&&l(i)>e.read&&$(i.sender)!==t.config.user}var Di={
 unread:0,unreadMentions:void 0,nextMention:void 0};function ta(t,e,i,n){jc(t,e,n)&&(i.unread++,gs(n,t.config.user)&&(i.unreadMentions=
@@ -375,7 +375,7 @@ changed")n==="joined"&&Si(t,i,!1),await Fc(t,n,e,s);else if(n==="removed"){if(s?
 role:o,first_seq_id:r=""}=i.attributes??{},a=Math.max(1,/^\d{1,15}$/.test(r)?u(r):0);n||(n=await t.create(s,a-1),n.floor=
 a,n.joinedMillis=_(i.server_time)),ut(t,n),n.role=o,n.listed=!0,n.returned=!1,t.emit({kind:e,timeline:s,role:n.role,to:a}),
 await W(t,n,a)}async function Ci(t,e,i){e.joinedMillis&&(e.joinedMillis=void 0,await Ns(t,e,i))}function oa(t,e){let i=u(
-e.last_seq_id);return _(e.last_server_time)<t.joinedMillis?i:Math.max(0,i-Nc)}function ra(t,e){Kt(t,e),e.turn++,Object.assign(
+e.last_seq_id);return _(e.last_server_time)<t.joinedMillis?i:Math.max(0,i-Nc)}function ra(t,e){zt(t,e),e.turn++,Object.assign(
 e,ui),e.overtaken=!0}function ut(t,e){ra(t,e),e.left&&e.doubt===y.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),
 e.dropped&&(e.floor=1),e.dropped=void 0,e.left=void 0,e.views=li(),e.stale=!0,e.unseen=!0}async function Ai(t,e){e.doubt===
 y.Suspected&&(e.doubt=y.NoDoubt),e.joinedMillis=void 0,await De(t,e),ra(t,e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=
@@ -383,14 +383,14 @@ void 0,e.rewound=void 0,e.cleared=void 0,e.hiding=void 0,e.clearedTo=void 0,e.un
 missed||e.doubt===y.Restored)&&ye(e,e.complete+1)}function aa(t,e){Ce(t,e),e.announced=e.complete,e.wanted=[],Object.assign(
 e,Di),e.stale=!1;for(let i of t.outbox)i.timeline===e.id&&i.state==="sent"&&z(t,i)}function Ws(t){let e=String(t??"").replace(
 "PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}async function Sr(t,e,i){let n=Ws(i.preview?.
-role);if(n===e.role)return;if(!n)return void await dt(t,e);Object.assign(e,Rt);let s=e.role?"changed":"joined";e.role=n,
+role);if(n===e.role)return;if(!n)return void await dt(t,e);Object.assign(e,Et);let s=e.role?"changed":"joined";e.role=n,
 (t.account.missed||e.returned)&&t.emit({kind:s,timeline:e.id,role:n,to:u(i.first_seq_id)}),e.returned=!1}async function dt(t,e){
 if(!e.unaccounted)return!1;t.emit({kind:"left",timeline:e.id});let{rewound:i,cleared:n,hiding:s,unsent:o}=e;return await Ai(
-t,e),Object.assign(e,{rewound:i,cleared:n,hiding:s,unsent:o}),!0}function zt(t,e){e&&B(t),!!t.account.missed!==e&&(t.account.
+t,e),Object.assign(e,{rewound:i,cleared:n,hiding:s,unsent:o}),!0}function Jt(t,e){e&&B(t),!!t.account.missed!==e&&(t.account.
 missed=e,t.storeAccount())}function da(t,e,i){if(e.subscribed=!1,!e.left){if(e.role&&!e.resubscribed&&i.title==="PERMISS\
 ION_DENIED"){e.resubscribed=!0;return}e.unfollowable=Fe(t,e,i),t.link.live||=e.unfollowable&&e.id===t.inbox}}function ca(t,e){
-for(let i of t.outbox)i.timeline===e.id&&(i.state==="sending"&&(i.state="unknown"),z(t,i));t.drop(e,g(1)),Ce(t,e),Kt(t,e),
-e.turn++,Qt(t,e.id,!!e.dialog?.exists),t.deleteKey(Ji(e.id)),t.deleteKey(di(e.id)),t.timelines.delete(e.id),t.pending.delete(
+for(let i of t.outbox)i.timeline===e.id&&(i.state==="sending"&&(i.state="unknown"),z(t,i));t.drop(e,g(1)),Ce(t,e),zt(t,e),
+e.turn++,Yt(t,e.id,!!e.dialog?.exists),t.deleteKey(Ji(e.id)),t.deleteKey(di(e.id)),t.timelines.delete(e.id),t.pending.delete(
 e)}var Bc=16,$c=6e4,yi=(t,e)=>(t.tag??"")===(e.tag??"")&&!t.withoutReplies==!e.withoutReplies,ct=(t,e)=>!F(e)&&(!t.tag||G(e).
 includes(t.tag))&&!(t.withoutReplies&&re(e));function wn(t){t.selections=void 0,t.views=li()}function de(t,e){let{tag:i="",
 withoutReplies:n=!1}=e;return t.selections?.find(s=>yi(s,e))??{tag:i,withoutReplies:n,gaps:[],fetchedMillis:0}}function ki(t,e,i){
@@ -400,12 +400,12 @@ t.selections&&=t.selections.map(i=>({...i,gaps:e(i)}))}async function la(t,e,i){
 e.views.fresh.summaries=D(e.views.fresh.summaries,n),Sn(e,i),Tn(e,o=>!o.tag||ct(o,i)?o.gaps:D(o.gaps,n));let s=F(i);s&&$(
 i.sender)===t.config.user&&await ma(t,e,l(i),s),fi(i)&&await Hc(t,e,i)}async function Hc(t,e,{revises:i,attributes:n}){let s=ie(
 l(i));e.views.unrevised=E(e.views.unrevised,s),Tn(e,r=>yi(r,{})||!ct(r,{attributes:n})?r.gaps:E(r.gaps,s));let o=await t.
-get(e,s.first);(!o||u(o.revision?.revision)+1!==u(i.revision))&&Mn(e),Sn(e,o),Sn(e,{attributes:n})}var Nt=t=>!!t.link?.knowsTags&&
+get(e,s.first);(!o||u(o.revision?.revision)+1!==u(i.revision))&&Mn(e),Sn(e,o),Sn(e,{attributes:n})}var Ft=t=>!!t.link?.knowsTags&&
 t.now>=t.link.tagsAt;function ua(t,e){t.link.knowsTags=e,!!t.account.mentions!==e&&(t.account.mentions=e,t.storeAccount(),
-e&&B(t))}function Vr(t,e){if(!Nt(t)||t.isFeed(e.id))for(let i of e.views.pages.splice(0))fn(e,i)}function Kr(t,e){for(let i of e){
+e&&B(t))}function Vr(t,e){if(!Ft(t)||t.isFeed(e.id))for(let i of e.views.pages.splice(0))fn(e,i)}function Kr(t,e){for(let i of e){
 let{pages:[n],countAt:s}=i.views;if(n)return Wc(t,i,n);if(t.now>=s)return fa(t,i);t.wakeAt(s)}}function Gs(t,e,i,n){let{
 turn:s,complete:o}=e;M(t,"select",i,async r=>{let a=r.problem,c=u((r.read?.timeline??r.count_tags)?.last_seq_id);e.turn!==
-s||q(t.change(e.id))||(ke(a)?t.link.tagsAt=t.now+$t:(a?a.title==="TIMELINE_NOT_FOUND":c<o)?K(e):a?(a.title!=="PERMISSION\
+s||q(t.change(e.id))||(ke(a)?t.link.tagsAt=t.now+Ht:(a?a.title==="TIMELINE_NOT_FOUND":c<o)?K(e):a?(a.title!=="PERMISSION\
 _DENIED"||!await dt(t,e))&&(e.refused=Fe(t,e,a)):await n(r))})}function Wc(t,e,i){let n={timeline:e.id,reader:t.config.user,
 before_seq_id:String(i.last+1),limit:Math.min(i.last+1-i.first,Os),with_summaries:!0,with_previous_digests:!0,without_reactions:!i.
 tag,without_replies:i.withoutReplies,tags:i.tag?[i.tag]:[]};e.views.unrevised=[g(1,i.last)],e.views.asking=ne(e.views.unrevised),
@@ -416,7 +416,7 @@ m,b)){On(t,e,f);break}t.put(e,m),a=D(a,ie(f)),f===e.complete&&(e.digest=m.digest
 {kind:"loaded",timeline:e.id,from:d.first,to:d.last});if(q(e))return;u(s?.last_seq_id)===e.complete&&(e.digest||=s?.digest??
 "");let c=de(e,i);r.length>0&&ki(t,e,{...c,gaps:r.reduce(D,c.gaps)}),await Vs(t,e,o.map(l),n.summaries??[],u(s?.last_seq_id))}var Vc=200,zs=100,xi=t=>({count:u(t?.count),last:u(t?.last_seq_id),read:u(t?.read_seq_id),unread:u(t?.unread),firstUnread:u(
 t?.first_unread_seq_id)}),Js=t=>({seq:t,at:0,reactions:[],replies:xi()});function Sn({views:t},e){for(let i of G(e))for(let n of[
-t.fresh,t.asking])n.summaries=E(n.summaries,ie(jt(e))),n.tags.delete(i)}function Bt({views:t}){for(let e of[t.fresh,t.asking])
+t.fresh,t.asking])n.summaries=E(n.summaries,ie(Ut(e))),n.tags.delete(i)}function $t({views:t}){for(let e of[t.fresh,t.asking])
 e.replies=[],e.tags.clear()}function Mn({views:t}){t.fresh=ne(),t.asking=ne()}var pa=(t,e,{first:i,last:n})=>Pe(t.store,
 Ue(e.id,i),Ue(e.id,n));async function bn(t,e,i,n){if(!x(e.intervals,i))return;let s=Ue(e.id,i),o=t.batch.puts.get(s),r=t.
 batch.deletes.some(([c,d])=>c<=s&&s<=d),a=Js(i);o?a=JSON.parse(o):r||(a=(await pa(t,e,ie(i)))[0]??a),await n(a),t.batch.
@@ -435,55 +435,55 @@ let s=i.messages.map(l),o=n||s.length===0?s.map(ie):[g(s[0],s.at(-1))],r=new Map
 e,d))r.set(m.seq,m);for(let d of t.outbox){let m=d.timeline===e.id&&!d.reason&&F(d);if(!m)continue;let f=r.get(m.target)??
 Js(m.target);r.set(f.seq,f),(d.state!=="sent"||d.seqId>f.at)&&ha(f,m)}let{fresh:a}=e.views,c=[];i.summaries={};for(let d of i.
 messages){let{seq:m,replies:f,reactions:b}=r.get(l(d))??Js(l(d));x(a.summaries,m)&&(f.count===0||x(a.replies,m))||(c=D(c,
-ie(m)));let R=d.revision?.redacted?[]:b;R.length+f.count!==0&&(i.summaries[m]={reactions:R,replies:await Ft(t,e,We(m),f)})}
+ie(m)));let R=d.revision?.redacted?[]:b;R.length+f.count!==0&&(i.summaries[m]={reactions:R,replies:await Bt(t,e,We(m),f)})}
 return c}var Kc=500,zc=6e4;function ga(t,e){if(!(Math.abs(e-(t.account.offsetMillis??0))<=Kc)){t.account.offsetMillis=e,t.storeAccount(),
-t.expiryDue=0;for(let i of t.timelines.values())i.expiryDue=0}}var Yt=(t,e=t.now)=>e-t.setBack+(t.account.offsetMillis??
-0),Wt=(t,e=0)=>ve(t)?e+ve(t):void 0,Gt=(t,e=1/0)=>e<=Yt(t);function Qs(t,e,i){let n=Wt(e,_(i.server_time));return Gt(t,n)||
-(e.expiryDue=Math.min(e.expiryDue,n)),Gt(t,n)}async function ba(t){let e=Yt(t),i=new Set(t.touched),n=s=>t.expiryDue=Math.
+t.expiryDue=0;for(let i of t.timelines.values())i.expiryDue=0}}var mt=(t,e=t.now)=>e-t.setBack+(t.account.offsetMillis??
+0),ze=(t,e=0)=>ve(t)?e+ve(t):void 0,Gt=(t,e=1/0)=>e<=mt(t);function Qs(t,e,i){let n=ze(e,_(i.server_time));return Gt(t,n)||
+(e.expiryDue=Math.min(e.expiryDue,n)),Gt(t,n)}async function ba(t){let e=mt(t),i=new Set(t.touched),n=s=>t.expiryDue=Math.
 min(t.expiryDue,s);if(e>=t.expiryDue){t.expiryDue=1/0;for(let s of t.timelines.values())e>=s.expiryDue?i.add(s):n(s.expiryDue)}
-for(let s of[...i].sort((o,r)=>te(o.id,r.id)))t.timelines.has(s.id)&&(await Qc(t,s),n(s.expiryDue));for(let s of t.outbox)
-s.state!=="sending"&&(Gt(t,s.expiresMillis)||Jc(t,s)?z(t,s):s.expiresMillis&&n(s.expiresMillis));t.expiryDue<1/0&&t.wakeAt(
-t.now+Math.min(t.expiryDue-e,zc))}function Jc(t,e){let i=t.timelines.get(e.timeline);return e.kind!=="edit"||!ve(i)?!1:e.
-target<=(i.expired??0)||e.target<i.floor&&!Je(e)}async function Qc(t,e){if(e.expiryDue=1/0,e.expired&&!Gt(t,Wt(e,e.expiredMillis))&&
-(t.change(e.id),e.expired=e.expiredMillis=void 0,e.stale=e.unseen=!0,Mn(e)),!ve(e))return;await Yc(t,e);let i;for await(let s of va(
-t,e,1)){if(!Qs(t,e,s))break;i=s}if(e.newest&&Qs(t,e,e.newest)&&(l(e.newest)>l(i)&&(i=e.newest),e.newest=void 0,Object.assign(
-e,Di)),!i)return;let n=g(1,l(i));t.drop(t.change(e.id),n),e.wanted=E(e.wanted,n),!(n.last<N(e))&&(t.emit({kind:"expired",
-timeline:e.id,from:N(e),to:n.last}),e.expired=n.last,e.expiredMillis=_(i.server_time),e.uncounted=!0)}async function*va(t,e,i){
-let n=1;for(let s of e.intervals)for(let o=Math.max(i,s.first);o<=s.last;o+=n,n=Math.min(2*n,an))yield*await t.read(e,g(
-o,Math.min(s.last,o+n-1)))}async function Yc(t,e){let i=t.timelines.get(t.inbox);if(!(!i||t.isConversation(e.id))){for await(let n of va(
-t,i,e.copiesFrom))if(e.copiesFrom=l(n),!(n.source?.timeline!==e.id||n.source.gone)){if(!Qs(t,e,n))return;t.put(t.change(
-i.id),{...we(n,{}),source:{...n.source,gone:!0}})}}}var Xc=8,Zc=131072;function ze(t,e,i){return t.outbox.find(n=>n.timeline===e&&n.id===i)}var Us=t=>(t.outbox.at(-1)?.order??
+for(let s of[...i].sort((o,r)=>te(o.id,r.id)))t.timelines.has(s.id)&&(await Qc(t,s),n(s.expiryDue));for(let s of t.outbox){
+let o=Jc(t,s);!o||s.state==="sending"||(Gt(t,o)?z(t,s):n(o))}t.expiryDue<1/0&&t.wakeAt(t.now+Math.min(t.expiryDue-e,zc))}
+function Jc(t,e){let i=t.timelines.get(e.timeline);return e.kind!=="edit"||!ve(i)?e.expiresMillis:e.target<=(i.expired??
+0)?ze(i,i.expiredMillis):e.expiresMillis??ze(i,mt(t,e.sinceMillis))}async function Qc(t,e){if(e.expiryDue=1/0,e.expired&&
+!Gt(t,ze(e,e.expiredMillis))&&(t.change(e.id),e.expired=e.expiredMillis=void 0,e.stale=e.unseen=!0,Mn(e)),!ve(e))return;
+await Yc(t,e);let i;for await(let s of va(t,e,1)){if(!Qs(t,e,s))break;i=s}if(e.newest&&Qs(t,e,e.newest)&&(l(e.newest)>l(
+i)&&(i=e.newest),e.newest=void 0,Object.assign(e,Di)),!i)return;let n=g(1,l(i));t.drop(t.change(e.id),n),e.wanted=E(e.wanted,
+n),!(n.last<N(e))&&(t.emit({kind:"expired",timeline:e.id,from:N(e),to:n.last}),e.expired=n.last,e.expiredMillis=_(i.server_time),
+e.uncounted=!0)}async function*va(t,e,i){let n=1;for(let s of e.intervals)for(let o=Math.max(i,s.first);o<=s.last;o+=n,n=
+Math.min(2*n,an))yield*await t.read(e,g(o,Math.min(s.last,o+n-1)))}async function Yc(t,e){let i=t.timelines.get(t.inbox);
+if(!(!i||t.isConversation(e.id))){for await(let n of va(t,i,e.copiesFrom))if(e.copiesFrom=l(n),!(n.source?.timeline!==e.
+id||n.source.gone)){if(!Qs(t,e,n))return;t.put(t.change(i.id),{...we(n,{}),source:{...n.source,gone:!0}})}}}var Xc=8,Zc=131072;function Je(t,e,i){return t.outbox.find(n=>n.timeline===e&&n.id===i)}var Us=t=>(t.outbox.at(-1)?.order??
 0)+1;function Ti(t,e){let{kind:i,id:n,timeline:s,target:o=0,type:r="",payload:a="",attributes:c,clientTime:d=""}=e,m={kind:i,
 id:n,timeline:s,target:o,type:r,payload:a,attributes:{...c},clientTime:d,order:Us(t),state:"queued",seqId:0,reason:"",attempts:0,
 sinceMillis:t.now,maybe:!1};return e.expectedRevision!==void 0&&(m.expectedRevision=e.expectedRevision),t.outbox.push(m),
-mt(t,m,"queued"),m}function Vt(t,e){t.batch.puts.set(ci(e.order),JSON.stringify(e))}function mt(t,e,i){e.state=i,i==="se\
-nt"&&ir(t,e),i==="sent"&&ft(e)&&(e.expiresMillis=Wt(t.timelines.get(e.timeline),Yt(t)),e.expiresMillis||delete e.expiresMillis),
-ks(t,e),Vt(t,e),t.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}var Ke=(t,e)=>mt(t,e,e.maybe?"unknown":"que\
-ued");function fe(t,e,i){e.reason=i,mt(t,e,e.maybe?"unknown":"rejected")}function z(t,e){t.outbox=t.outbox.filter(i=>i!==
+ft(t,m,"queued"),m}function Vt(t,e){t.batch.puts.set(ci(e.order),JSON.stringify(e))}function ft(t,e,i){e.state=i,i==="se\
+nt"&&ir(t,e),i==="sent"&&pt(e)&&(e.expiresMillis=ze(t.timelines.get(e.timeline),mt(t)),e.expiresMillis||delete e.expiresMillis),
+ks(t,e),Vt(t,e),t.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}var Ke=(t,e)=>ft(t,e,e.maybe?"unknown":"que\
+ued");function fe(t,e,i){e.reason=i,ft(t,e,e.maybe?"unknown":"rejected")}function z(t,e){t.outbox=t.outbox.filter(i=>i!==
 e),e.state!=="sent"&&ks(t,e),t.deleteKey(ci(e.order)),t.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}async function wa(t,e,i){
-let n=ze(t,e.id,i.message_id);n&&n.state!=="sent"&&(n.maybe||n.state==="sending")&&i.sender===t.reader&&await el(n,i)&&(n.
-seqId=l(i),n.reason="",delete n.detail,ft(n)&&Xs(e),mt(t,n,"sent")),Jt(t,e)}async function el(t,e){if(t.target!==l(e.revises))
-return!1;let i=we({sender:e.sender,client_time:t.clientTime},t);return t.kind!=="append"||await je(e)===await je(i)}function Jt(t,e){
+let n=Je(t,e.id,i.message_id);n&&n.state!=="sent"&&(n.maybe||n.state==="sending")&&i.sender===t.reader&&await el(n,i)&&(n.
+seqId=l(i),n.reason="",delete n.detail,pt(n)&&Xs(e),ft(t,n,"sent")),Qt(t,e)}async function el(t,e){if(t.target!==l(e.revises))
+return!1;let i=we({sender:e.sender,client_time:t.clientTime},t);return t.kind!=="append"||await je(e)===await je(i)}function Qt(t,e){
 for(let i of t.outbox)i.timeline===e.id&&i.state==="sent"&&i.seqId<=e.complete&&z(t,i)}function ya(t){for(let e of t.outbox)
 e.state==="sent"&&(e.seqId=0,e.maybe=!0,Ke(t,e))}function Ys(t){t.link=void 0;for(let e of t.timelines.values())e.writing=
-0;for(let e of t.outbox)e.state==="sending"&&(e.maybe=!0,Ke(t,e))}var Je=t=>!t.reason&&(t.state==="queued"||t.state==="u\
-nknown");function ka(t){let{maxAttempts:e=0,maxAgeMillis:i=0}=t.config;for(let n of t.outbox.filter(Je)){let s=n.sinceMillis+
+0;for(let e of t.outbox)e.state==="sending"&&(e.maybe=!0,Ke(t,e))}var Kt=t=>!t.reason&&(t.state==="queued"||t.state==="u\
+nknown");function ka(t){let{maxAttempts:e=0,maxAgeMillis:i=0}=t.config;for(let n of t.outbox.filter(Kt)){let s=n.sinceMillis+
 i;e>0&&n.attempts>=e||i>0&&t.now>=s?fe(t,n,"GAVE_UP"):i>0&&t.wakeAt(s)}}function zr(t){let e=t.link.outboxPausedUntil;if(e!==
 void 0&&t.now<e)return t.wakeAt(e);let i=t.outbox.filter(s=>s.state==="sending"),n=new Set(i.map(s=>s.timeline));for(let s of t.
-outbox){let o=t.timelines.get(s.timeline),r=o.doubt!==y.NoDoubt&&!o.refused&&!o.left;if(!Je(s)||r||n.has(o.id))continue;
+outbox){let o=t.timelines.get(s.timeline),r=o.doubt!==y.NoDoubt&&!o.refused&&!o.left;if(!Kt(s)||r||n.has(o.id))continue;
 if(s.kind==="leave"&&!t.gateway.modern){fe(t,s,"UNSUPPORTED");continue}if(!t.link.knowsTags&&F(s)){fe(t,s,"UNSUPPORTED");
 continue}if(Pn(s)){o.left||o.refused||!t.gateway.modern?fe(t,s,Pi):n.add(o.id);continue}let a=i.reduce((c,d)=>c+si(d.payload),
-si(s.payload));if(i.length>=Xc||i.length>0&&a>Zc)return;i.push(s),n.add(o.id),s.attempts++,mt(t,s,"sending"),tl(t,o,s)}}
-function tl(t,e,i){ft(i)&&e.writing++,M(t,"outbox",il(t,i),n=>{let s=t.timelines.get(e.id)!==e;ft(i)&&!s&&(e.writing--,t.
+si(s.payload));if(i.length>=Xc||i.length>0&&a>Zc)return;i.push(s),n.add(o.id),s.attempts++,ft(t,s,"sending"),tl(t,o,s)}}
+function tl(t,e,i){pt(i)&&e.writing++,M(t,"outbox",il(t,i),n=>{let s=t.timelines.get(e.id)!==e;pt(i)&&!s&&(e.writing--,t.
 pending.add(e),n.problem||xa(t,e,n.append)),nl(t,i,n)})}function il(t,e){if(e.kind==="leave")return{set_participants:{timeline:e.
 timeline,remove:[t.config.user]}};let i={timeline:e.timeline,message_id:e.id,sender:t.reader},n={type:e.type,payload:e.payload,
 attributes:e.attributes};if(e.kind==="append")return{append:{...i,...n,client_time:e.clientTime||void 0,fan_out:{recipients:!0}}};
 let s=e.kind==="edit"?{content:n}:{redact:!0},o=e.expectedRevision!==void 0&&{expected_revision:String(e.expectedRevision)};
 return{revise:{...i,seq_id:String(e.target),...s,...o}}}function nl(t,e,{append:i,revise:n,set_participants:s,problem:o}){
-if(e.state!=="sending")return;let r=l(i??n),a=ke(o)&&G(e).length>0;if(s)Si(t,e.timeline,!0),mt(t,e,"sent"),z(t,e);else if(Er(
-e,o))z(t,e);else if(r>0){let c=t.change(e.timeline);e.seqId=r,c.announced=Math.max(c.announced,r),mt(t,e,"sent"),Jt(t,c)}else
-j(o)&&!a?(e.maybe||=o?.retry_after_millis===void 0||o.title==="OUTCOME_UNKNOWN",It(t,o),Ke(t,e)):(e.maybe&&=o?.title!=="\
-MESSAGE_ID_CONFLICT"&&o?.title!==rn,o?.detail&&(e.detail=o.detail),fe(t,e,o?.title??""))}var Pi="PARTICIPANTS_CHANGED",sl=400,ft=t=>t.kind==="append"||t.kind==="edit",Pn=t=>!!t.restored&&ft(t)&&Je(t),yn=t=>!!(t.
+if(e.state!=="sending")return;let r=l(i??n),a=ke(o)&&G(e).length>0;if(s)Si(t,e.timeline,!0),ft(t,e,"sent"),z(t,e);else if(Er(
+e,o))z(t,e);else if(r>0){let c=t.change(e.timeline);e.seqId=r,c.announced=Math.max(c.announced,r),ft(t,e,"sent"),Qt(t,c)}else
+j(o)&&!a?(e.maybe||=o?.retry_after_millis===void 0||o.title==="OUTCOME_UNKNOWN",qt(t,o),Ke(t,e)):(e.maybe&&=o?.title!=="\
+MESSAGE_ID_CONFLICT"&&o?.title!==rn,o?.detail&&(e.detail=o.detail),fe(t,e,o?.title??""))}var Pi="PARTICIPANTS_CHANGED",sl=400,pt=t=>t.kind==="append"||t.kind==="edit",Pn=t=>!!t.restored&&pt(t)&&Kt(t),yn=t=>!!(t.
 role||t.left||t.audience?.exists);function Xs(t){t.audience?.outdated||(t.audience={...t.audience,outdated:!0})}function xa(t,e,i){
 let n=e.audience??{},s=i?.inboxes?u(i.recipients_version):0;if(s>0&&s!==n.version){t.change(e.id).audience={exists:!0,version:s,
 outdated:!0};return}let o=s===0||!n.hash;o!==!!n.outdated&&(t.change(e.id).audience={...n,outdated:o})}function Jr(t,e){
@@ -495,7 +495,7 @@ e.audience.hash===n:!s.some(r=>r.maybe);for(let r of s)delete r.restored,o?Vt(t,
 hash:n,tooMany:!n,outdated:e.writing>0},u(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}async function rl(t){
 if(!t||t.next_page_token)return"";let e=(t.participants??[]).map(i=>`${i.user} ${u(i.first_seq_id)} ${_(i.joined_at)}
 `);return ri(e.join("")||String(u(t.recipients_version)))}function Sa(t){for(let e of t.outbox){let i=t.timelines.get(e.
-timeline);!ft(e)||e.reason||!yn(i)||((e.maybe||e.state==="sending")&&Xs(i),e.restored=!0,Vt(t,e))}for(let e of t.timelines.
+timeline);!pt(e)||e.reason||!yn(i)||((e.maybe||e.state==="sending")&&Xs(i),e.restored=!0,Vt(t,e))}for(let e of t.timelines.
 values())e.audience&&={exists:!!e.audience.exists,hash:!e.audience.outdated&&e.audience.hash||""}}var al=1024;async function Ta(t,e){let i=e.head??e.caught_up??e.trimmed;if(e.messages)for(let n of e.messages.messages??
 []){let s=Zs(t,n.timeline);s&&await pn(t,s,{message:n})}else if(i){let n=Zs(t,i.timeline);n&&await(e.head?dl:e.caught_up?
 cl:W)(t,n,l(i))}else if(e.ended){let n=Zs(t,e.ended.metadata?.timeline);n&&da(t,n,e.ended)}else if(e.receipt)await Ts(t,
@@ -517,26 +517,26 @@ function On(t,e,i){t.stats.differences++,t.emit({kind:"damaged",timeline:e.id,to
 n,l(e)),n.left||K(n);return}if(!n&&s)return;n??=await t.create(e.timeline,o),n.left&&!s&&ut(t,n),n.refused=!1,await Ci(t,
 n,o);let r={...i,timeline:n.id,seq_id:e.seq_id,digest:e.digest};if(await pn(t,n,{message:r,derived:!0}),!s)return;let a=n.
 doubt===y.Restored;if(a&&!n.left)return ye(n,n.complete+1);n.complete>=l(r)&&!a||(await t.shown(n,l(i.revises)))?.revision?.
-redacted||await Oa(t,n,r)}var ul=(t,e)=>t&&e?Pt(t)===Pt(e):!t&&!e;async function Oa(t,e,i){let n=i.revises,s=await t.shown(
+redacted||await Oa(t,n,r)}var ul=(t,e)=>t&&e?At(t)===At(e):!t&&!e;async function Oa(t,e,i){let n=i.revises,s=await t.shown(
 e,l(n)),o=x(e.intervals,l(n));!o&&t.link.busy.has("pull")&&(e.revised??=new Set).add(l(n));let r=n.redacted||!(n.superseded||
 n.gone||n.compacted);if(!s||!r||u(s.revision?.revision)>u(n.revision))return;let a=u(s.revision?.revision)===u(n.revision);
 if(a&&ul(s.revision?.time,i.server_time))return;let c=we(s,i);if(c.revision={revision:n.revision,time:i.server_time,seq_id:i.
 seq_id,redacted:!!n.redacted,original_content_hash:await je(s)},!o)return void(e.newest=c);t.put(e,c),a||t.emit({kind:"r\
 evised",timeline:e.id,old:s,new:c})}async function W(t,e,i){if(i<=e.floor)return;await Oi(t,e,i),t.emit({kind:"trimmed",
 timeline:e.id,from:e.floor,to:i});let n=g(1,i-1);t.drop(e,n),Tn(e,s=>E(s.gaps,n)),e.floor=i,e.wanted=E(e.wanted,n),e.uncounted=
-e.overtaken=!0,e.complete<n.last&&(e.id===t.inbox&&!e.fromNow&&zt(t,!0),e.complete=n.last,e.announced=Math.max(e.announced,
-n.last),e.digest="",Jt(t,e),await De(t,e))}async function Mr(t,e,i,n){let s=[];for(let[o,r]of i.entries()){let a=l(r);if(o>
+e.overtaken=!0,e.complete<n.last&&(e.id===t.inbox&&!e.fromNow&&Jt(t,!0),e.complete=n.last,e.announced=Math.max(e.announced,
+n.last),e.digest="",Qt(t,e),await De(t,e))}async function Mr(t,e,i,n){let s=[];for(let[o,r]of i.entries()){let a=l(r);if(o>
 0&&(n=l(i[o-1])===a-1?i[o-1].digest:""),!(q(e)||!x(e.wanted,a)||x(e.intervals,a)||e.revised?.has(a))){if(!await Ks(t,e,r,
 n)){On(t,e,a);break}t.put(e,r),a===e.complete&&(e.digest=r.digest??""),s=D(s,g(a,a))}}for(let o of s)t.emit({kind:"loade\
 d",timeline:e.id,from:o.first,to:o.last})}async function Ks(t,e,i,n){let s=await t.get(e,l(i)-1),o=await t.get(e,l(i)+1);
 return s&&(n=s.digest),(!n||await zi(n,i))&&(!o||zi(i.digest??"",o))}function Ve(t,{cluster_id:e="",epoch:i=0}={}){let n=`${e}\
 /${i}`;if(n!==t.account.history){if(t.account.history){t.emit({kind:"history_changed"});for(let s of t.timelines.keys()){
 let o=t.change(s);o.doubt=y.Restored,o.dialog&&={...o.dialog,hiddenBefore:0},Ce(t,o)}Sa(t),ya(t),t.account.restored=!!t.
-account.quit?.length||void 0,(t.account.restored||t.listing.dialogs)&&B(t)}t.account.history=n,t.storeAccount()}}var $t=6e4,ke=t=>t?.title==="UPGRADE_INCOMPLETE"||t?.status===501;function cn(t){B(t),t.link.pageToken="",t.listing={dialogs:!1,
-retryAt:t.now+$t}}function Aa(t){let{retryAt:e}=t.listing;if(!t.link.listed||t.link.pageToken)return ml(t);if(e){if(t.now<
-e)return t.wakeAt(e);t.listing.retryAt=t.now+$t,M(t,"count",{sync_dialogs:{user:t.config.user,max_bytes:1}},i=>{i.sync_dialogs&&
+account.quit?.length||void 0,(t.account.restored||t.listing.dialogs)&&B(t)}t.account.history=n,t.storeAccount()}}var Ht=6e4,ke=t=>t?.title==="UPGRADE_INCOMPLETE"||t?.status===501;function cn(t){B(t),t.link.pageToken="",t.listing={dialogs:!1,
+retryAt:t.now+Ht}}function Aa(t){let{retryAt:e}=t.listing;if(!t.link.listed||t.link.pageToken)return ml(t);if(e){if(t.now<
+e)return t.wakeAt(e);t.listing.retryAt=t.now+Ht,M(t,"count",{sync_dialogs:{user:t.config.user,max_bytes:1}},i=>{i.sync_dialogs&&
 (B(t),t.listing={dialogs:!0})})}}function mn(t){t.link.listed&&=t.listing.dialogs}function ml(t){let e=t.link;e.pageToken||
-An(t);let i=at(t)&&Ut,n={reader:t.config.user,page_size:_i,page_token:e.pageToken,...i};e.pageToken="",M(t,"count",{list_cursors:n},
+An(t);let i=at(t)&&Nt,n={reader:t.config.user,page_size:_i,page_token:e.pageToken,...i};e.pageToken="",M(t,"count",{list_cursors:n},
 async({list_cursors:s,problem:o})=>{if(!s)return e.listed=!1,io(t,n,o);Ve(t,s.history),to(t,s);for(let r of s.cursors??[])
 await _n(t,r);e.pageToken=s.next_page_token??"",e.pageToken||await fl(t)})}async function fl(t){for(let i of t.link.unlisted.
 keys()){let n=t.change(i);n&&Ri(t,n,!0)}let e=t.timelines.get(t.settings);e?.priority&&eo(t,await t.read(e,g(1))),await Dn(
@@ -558,26 +558,26 @@ e.unread&&!e.unackable&&K(e),e.counted=n,e.uncounted=!1}function Da(t){for(let e
 e=>[e.id,e.announced]))}function An(t){let e=t.link;e.listed=!0,e.pageToken="",e.unlisted=Da([...t.timelines.values()])}
 async function _n(t,e){let i=e.timeline??"",n=t.link.unlisted.get(i);t.link.unlisted.delete(i);let s=t.change(i);if(!(!s&&
 n!==void 0)){if(s??=await t.create(i,u(e.last_seq_id)),s.left){if(s.overtaken)return;s.returned||=!s.leftAt,ut(t,s),s.overtaken=
-!1}s.listed=!0,Bt(s),await _a(t,s,e,n)}}function Ri(t,e,i){if((Fr(e)||t.account.missed&&(e.left||e.role||t.isConversation(
+!1}s.listed=!0,$t(s),await _a(t,s,e,n)}}function Ri(t,e,i){if((Fr(e)||t.account.missed&&(e.left||e.role||t.isConversation(
 e.id)))&&ye(e,e.complete+1),e.left||t.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken){t.listing.dialogs&&
 B(t);return}e.listed=!1;let n=t.account.missed||e.doubt===y.Restored;n||=i&&e.refused&&t.outbox.some(s=>s.timeline===e.id&&
 s.state==="sent"),(e.role&&(i||n)||n&&t.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}
-async function Dn(t){t.link.listed&&(await qr(t),zt(t,!1))}function io(t,e,i){if(!e.with_previews||i?.title!=="INVALID_A\
+async function Dn(t){t.link.listed&&(await qr(t),Jt(t,!1))}function io(t,e,i){if(!e.with_previews||i?.title!=="INVALID_A\
 RGUMENT")return H(t,i);t.gateway.previews=Math.floor(((e.timelines?.length??0)+2)/4)}function xn(t,e){let i=t.link,n=e.slice(
 0,_i),s=i.greeted&&at(t),o=s&&n[0].unseen;s&&(n=n.filter(d=>d.unseen===o)),o&&(n=n.slice(0,t.gateway.previews));let r=Da(
-n),a=Ne(n),c={reader:t.config.user,timelines:[...r.keys()],...o&&Ut};M(t,"count",{list_cursors:c},async({list_cursors:d,
+n),a=Ne(n),c={reader:t.config.user,timelines:[...r.keys()],...o&&Nt};M(t,"count",{list_cursors:c},async({list_cursors:d,
 problem:m})=>{if(!d)return io(t,c,m);Ve(t,d.history),to(t,d),i.greeted=!0;for(let f of d.cursors??[])a(f.timeline)&&await _a(
 t,t.change(f.timeline),f,r.get(f.timeline));for(let{timeline:f}of d.failed??[])a(f)&&await hl(t,t.change(f),r.get(f))})}
 async function hl(t,e,i){e.probed=!0,await Ci(t,e,0),i>0||e.unaccounted?K(e):e.stale=!1}var gl=200,bl=32768,Ca=64,vl=24*36e5;function Ra(t,e){let i=!!t.account.forgotten?.length;for(let s of t.timelines.values())
 i||=s.listed&&!s.dialog?.exists,s.unseen||=s.stale&&e;(i||!e)&&B(t);let n=!!t.account.token&&Math.abs(t.now-(t.account.inboxMillis??
 0))<vl;t.listing={dialogs:e,resumes:n,inboxFrom:t.timelines.get(t.inbox).complete}}function B(t){no(t),t.link&&(t.link.listed=
-!1)}function Ae(t){t.listing.changed=!0}function no(t,e){t.account.token!==e&&(t.account.token=e,t.storeAccount())}function Qt(t,e,i){
+!1)}function Ae(t){t.listing.changed=!0}function no(t,e){t.account.token!==e&&(t.account.token=e,t.storeAccount())}function Yt(t,e,i){
 let n=t.account.forgotten??[];i!==n.includes(e)&&(i?n.length<Is?t.account.forgotten=[...n,e]:B(t):t.account.forgotten=n.
 filter(s=>s!==e),t.storeAccount())}function $s(t){if(t.listing.resumes&&t.account.token)return Ia(t,bl);t.link.greeted=t.
 listing.resumes=!1,t.listing.inboxAsked=!0,xn(t,[t.timelines.get(t.inbox)])}var Ea=(t,e)=>e>Math.min(Ca,t.config.maxBehind||
 Ca);function Zr(t){let{dialogs:e,inboxFrom:i=0}=t.listing,n=t.timelines.get(t.inbox);return e&&!t.link.live&&!n.probed&&
 kn(t,n)&&Ea(t,n.complete-i)}function ea(t){let{dialogs:e,changed:i,inboxAsked:n,syncAt:s=0}=t.listing,o=t.link.listed&&!t.
-link.pageToken;if(!e)return Aa(t);o&&!i||!t.hasWholeInbox()||(!t.account.token&&!n?$s(t):o&&t.now<s?t.wakeAt(s):Ia(t,Ut.
+link.pageToken;if(!e)return Aa(t);o&&!i||!t.hasWholeInbox()||(!t.account.token&&!n?$s(t):o&&t.now<s?t.wakeAt(s):Ia(t,Nt.
 max_bytes))}function Ia(t,e){let i=t.link,n=!i.listed||!i.pageToken;n&&(An(t),t.listing.changed=!1,t.listing.syncAt=t.now+
 gl);let s={user:t.config.user,sync_token:i.pageToken||t.account.token,with_previews:!0,max_bytes:e};M(t,"count",{sync_dialogs:s},
 ({sync_dialogs:o,problem:r})=>{if(t.listing.dialogs)return o?wl(t,o,n):ke(r)||!j(r)?cn(t):(i.listed&&=!n,H(t,r))})}async function wl(t,e,i){
@@ -586,9 +586,9 @@ listed){if(e.from_start&&!i)return B(t);if(!t.listing.inboxAsked&&yl(t,e)){n.gre
 t,e)}}function yl(t,e){let i=0;for(let s of e.dialogs??[]){let o=t.timelines.get(s.timeline??"");if(!o||o.left||o.role!==
 Ws(s.role))return!0;i+=Math.max(0,u(s.last_seq_id)-o.complete)}let n=s=>t.timelines.has(s)&&!t.timelines.get(s).left;return e.
 from_start||e.has_more||e.removed?.some(n)||!t.link.live&&Ea(t,i)}async function kl(t,e){e.from_start&&(t.account.forgotten=
-void 0,t.storeAccount());for(let i of e.removed??[]){Qt(t,i,!1);let n=t.change(i);n&&(n.dialog=void 0,Ri(t,n,!0))}for(let i of e.
+void 0,t.storeAccount());for(let i of e.removed??[]){Yt(t,i,!1);let n=t.change(i);n&&(n.dialog=void 0,Ri(t,n,!0))}for(let i of e.
 dialogs??[])await xl(t,i);e.has_more?t.link.pageToken=e.sync_token??"":t.link.listed&&await Sl(t,e.sync_token)}async function xl(t,e){
-await _n(t,{...e,last_server_time:e.active_at,preview:{...e.preview,role:e.role}});let i=t.change(e.timeline);Qt(t,e.timeline??
+await _n(t,{...e,last_server_time:e.active_at,preview:{...e.preview,role:e.role}});let i=t.change(e.timeline);Yt(t,e.timeline??
 "",!i),i&&(i.dialog=ae({exists:!0,muted:e.muted,mutedUntilMillis:_(e.muted_until),pinned:e.pinned,markedUnread:e.marked_unread,
 attributes:e.attributes,hiddenBefore:u(e.hidden_before_seq_id),timed:!!e.muted_until||void 0}),!i.hiding&&i.doubt!==y.Restored&&
 (i.hiddenAt=i.dialog.hiddenBefore||void 0),u(e.last_seq_id)>=i.complete&&(i.activityMillis=_(e.active_at)),q(i)&&(i.stale=
@@ -598,32 +598,32 @@ r.priority>I.Background&&!r.stale&&!s?r.probed=!0:(!t.account.token||!n)&&(t.cha
 return}s&&(t.account.inboxMillis=t.now,t.storeAccount()),i.pageToken="",t.listing.synced=!0,t.listing.inboxAsked=!1,await Dn(
 t),no(t,e)}function Pa(t,{access:e}){Ae(t),t.listing.retryAt&&=t.now,e&&(t.link.grants++,nn(t))}var Cn="tidemark.salt",qa=16,Tl=/^[A-Za-z0-9_-]{22}$/,Ml=4096,La=t=>Me(t).replace(/\+/g,"-").replace(/\//g,"_").replace(
 /=/g,"");async function ja(t,e){if(e.kind==="recall"||e.attributes?.[Cn]!==void 0)return e;t.account.saltKey||(t.account.
-saltKey=La(Ki(qa)),t.storeAccount());let i=await Ot(X(`${t.account.saltKey}
+saltKey=La(Ki(qa)),t.storeAccount());let i=await Pt(X(`${t.account.saltKey}
 ${e.timeline}
 ${e.id}`)),n={...e.attributes,[Cn]:La(i.subarray(0,qa))};return X(Object.entries(n).flat().join("")).length>Ml?e:{...e,attributes:n}}
 function pe(t){if(!Tl.test(t.attributes?.[Cn]??""))return t;let e={...t.attributes};return delete e[Cn],{...t,attributes:e}}
 function Ua(t){return t.kind==="arrived"?{...t,new:pe(t.new)}:t.kind==="revised"?{...t,old:pe(t.old),new:pe(t.new)}:"ope\
 ration"in t?{...t,operation:pe(t.operation)}:t}var so=(t,e)=>Object.prototype.toString.call(e)===`[object ${t}]`,Ei=t=>typeof t=="string",oo=t=>typeof t=="function",he=[
-"a string",Ei],pt=["true or false",t=>typeof t=="boolean"],xe=["a number, and not negative",t=>typeof t=="number"&&t>=0],
+"a string",Ei],ht=["true or false",t=>typeof t=="boolean"],xe=["a number, and not negative",t=>typeof t=="number"&&t>=0],
 Rn=["a function",oo],Na={type:he,payload:["a string or a Uint8Array",t=>Ei(t)||so("Uint8Array",t)],attributes:["a plain \
-object of strings",t=>so("Object",t)&&Object.values(t).every(Ei)],silent:pt,tags:["an array of strings",t=>Array.isArray(
-t)&&t.every(Ei)]},Fa={...Na,kind:he,timeline:he,id:he,target:xe,clientTime:he,expectedRevision:xe},Ol={muted:pt,mutedUntilMillis:xe,
-pinned:pt,markedUnread:pt,attributes:Na.attributes},Pl={tag:he,withoutReplies:pt,last:xe,count:xe},Al={first:xe,last:xe},
+object of strings",t=>so("Object",t)&&Object.values(t).every(Ei)],silent:ht,tags:["an array of strings",t=>Array.isArray(
+t)&&t.every(Ei)]},Fa={...Na,kind:he,timeline:he,id:he,target:xe,clientTime:he,expectedRevision:xe},Ol={muted:ht,mutedUntilMillis:xe,
+pinned:ht,markedUnread:ht,attributes:Na.attributes},Pl={tag:he,withoutReplies:ht,last:xe,count:xe},Al={first:xe,last:xe},
 Ba={user:he,device:he,conversations:he,maxAttempts:xe,maxAgeMillis:xe,maxBehind:xe,migrations:["an array of functions",t=>Array.
-isArray(t)&&t.every(oo)],overwritingEdits:pt,withoutPushes:pt,dial:Rn,token:Rn,appVersion:he,onEvent:Rn};function ht(t,e,i,n=[]){
+isArray(t)&&t.every(oo)],overwritingEdits:ht,withoutPushes:ht,dial:Rn,token:Rn,appVersion:he,onEvent:Rn};function gt(t,e,i,n=[]){
 O(so("Object",e),t,"must be an object");let s=e,o=Object.keys(i);for(let r of Object.keys(s))O(o.includes(r),r,`is no fi\
 eld of ${t}, which has ${o.join(", ")}`);for(let[r,[a,c]]of Object.entries(i)){let d=s[r]===void 0||s[r]===null;O(d?!n.includes(
-r):c(s[r]),r,"must be "+a)}}var ro=t=>ht("the content",t,Fa);function $a(t){ht("the submission",t,Fa,["kind","timeline"])}
-function Ii(t,e){ht("the update",t,Ol,e)}function Ha(t){if(ht("the view",t,Pl,["count"]),V("last",t.last??0),V("count",t.
-count),!t.tag)return;rt("tag",[t.tag]);let e=!Lt(t.tag)&&!t.withoutReplies;O(e,"tag","must not be that of a reaction, or\
- go with withoutReplies")}var ao=t=>ht("the interval",t,Al,["first","last"]);function Wa(t){ht("the options",t,{...Ba,store:[
-"a Store",i=>["scan","commit"].every(n=>oo(Object(i)[n]))]},["user","device","dial","store"])}function Ga(t){ht("the opt\
+r):c(s[r]),r,"must be "+a)}}var ro=t=>gt("the content",t,Fa);function $a(t){gt("the submission",t,Fa,["kind","timeline"])}
+function Ii(t,e){gt("the update",t,Ol,e)}function Ha(t){if(gt("the view",t,Pl,["count"]),V("last",t.last??0),V("count",t.
+count),!t.tag)return;rt("tag",[t.tag]);let e=!jt(t.tag)&&!t.withoutReplies;O(e,"tag","must not be that of a reaction, or\
+ go with withoutReplies")}var ao=t=>gt("the interval",t,Al,["first","last"]);function Wa(t){gt("the options",t,{...Ba,store:[
+"a Store",i=>["scan","commit"].every(n=>oo(Object(i)[n]))]},["user","device","dial","store"])}function Ga(t){gt("the opt\
 ions",t,{...Ba,name:he,store:Rn},["user","device","dial"])}function co(t,e){O(Array.isArray(e)&&e.every(Ei),t,"must be a\
 n array of strings")}var Ka=ue(""),za=Object.keys(Ka),Va=[...za,...Ko],En=class t{failed;#e;constructor(e){this.#e=e}static async open(e,i){ar(
 i);let n=await Go(e,`${i.user}#${i.device}`,i.migrations??[]),s=new Zi(i,e,n),o=new Map((await Pe(e,"p","q")).map(r=>[r.
-timeline,r]));for(let r of await Pe(e,"t","u")){if(za.some(a=>typeof r[a]!=typeof Ka[a]))throw Dt("a timeline lacks a fi\
+timeline,r]));for(let r of await Pe(e,"t","u")){if(za.some(a=>typeof r[a]!=typeof Ka[a]))throw Ct("a timeline lacks a fi\
 eld");o.has(r.id)&&(r.newest=o.get(r.id)),s.timelines.set(r.id,mi(r,r))}s.outbox=await Pe(e,"o","p");for(let r of s.outbox){
-if(!s.timelines.has(r.timeline))throw Dt("an operation lacks its timeline");r.state==="sending"&&Object.assign(r,{state:"\
+if(!s.timelines.has(r.timeline))throw Ct("an operation lacks its timeline");r.state==="sending"&&Object.assign(r,{state:"\
 unknown",maybe:!0})}return new t(s)}get inbox(){return this.#e.inbox}isFeed(e){return this.#e.isFeed(e)}isMessage(e){return As(
 this.#e,e)}stats(){return{...this.#e.stats}}timeline(e){return this.#e.timelines.get(e)?.saved}timelines(){return Array.
 from(this.#e.timelines.values(),i=>i.saved).sort((i,n)=>+!i.pinned-+!n.pinned||n.activityMillis-i.activityMillis||te(i.id,
@@ -631,7 +631,7 @@ n.id))}outbox(){return this.#e.outbox.map(e=>({...e}))}messages(e,i=g(1)){let n=
 async()=>n?this.#e.read(n,i):[])}async window(e,i,n){let s=this.#e.timelines.get(e)??mi(ue(e),ue(e)),[o,r]=await this.#s(
 ()=>Ds(this.#e,s,{last:i,count:n}));return r?[o,g(r.first,r.last)]:[o]}async view(e,i,n){let s=this.#e.timelines.get(i)??
 mi(ue(i),ue(i)),[o,r]=await this.#s(()=>Or(this.#e,s,n));return[o,r&&await this.#n(e,r)]}setClockOffset(e,i){return this.#n(
-e,n=>ga(n,i))}clockWasSetBack(e){this.#e.setBack=e}mayHaveExpired(e){return Yt(this.#e,e)>=this.#e.expiryDue}tick(e){return this.#n(
+e,n=>ga(n,i))}clockWasSetBack(e){this.#e.setBack=e}mayHaveExpired(e){return mt(this.#e,e)>=this.#e.expiryDue}tick(e){return this.#n(
 e,()=>{})}connected(e){return this.welcomed(e,{})}welcomed(e,i){return this.#n(e,async n=>{Ys(n),n.link=new tn,n.gateway=
 {modern:!1,previews:yr,unfollowed:[]},await lo(n,n.inbox,!0),n.config.withoutPushes||(await lo(n,n.deviceInbox,!1),await lo(
 n,nt,!0));for(let s of n.timelines.values())Object.assign(s,ui),s.revised=void 0,n.pending.add(s);ua(n,!!i.knows_tags),Ra(
@@ -646,12 +646,12 @@ return rt("tag",[n]),V("seq",s),this.#n(e,o=>_r(o,i,n,s))}async markUnread(e,i,n
  the SeqId of the first message that is unread again"),this.#t(e,i,s=>vr(s,n))}async updateDialog(e,i,n){Ii(n);let s=cr(
 this.#e,i,n);return this.#t(e,i,o=>{o.unsent=s})}clear(e,i){return this.#i(e,i,n=>xs(this.#e,n,!1))}hide(e,i){return this.#i(
 e,i,n=>xs(this.#e,n,!0))}forget(e,i){return this.#i(e,i,n=>ca(this.#e,n))}markConsumed(e,i,n,s){return this.#t(e,i,o=>{o.
-consumed===n&&(o.consumed=Math.min(s,o.complete))})}async submit(e,i,{salted:n=!1}={}){if(dr(i),ze(this.#e,i.timeline,i.
+consumed===n&&(o.consumed=Math.min(s,o.complete))})}async submit(e,i,{salted:n=!1}={}){if(dr(i),Je(this.#e,i.timeline,i.
 id))throw new T("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(i.id)} already`);return this.#n(e,async s=>{s.timelines.
 has(i.timeline)||await s.create(i.timeline,0),lr(s,i);let o=i.kind==="edit"?await er(s,i):i;Ti(s,n&&i.kind!=="leave"?await ja(
-s,o):o)})}retry(e,i,n){return this.#n(e,async s=>{let o=ze(s,i,n);!o?.reason||o.reason===_e||(o.reason===rn&&(o.expectedRevision=
+s,o):o)})}retry(e,i,n){return this.#n(e,async s=>{let o=Je(s,i,n);!o?.reason||o.reason===_e||(o.reason===rn&&(o.expectedRevision=
 await bs(s,o)),delete o.detail,delete o.restored,Ke(s,Object.assign(o,{reason:"",attempts:0,sinceMillis:e})))})}discard(e,i,n){
-return this.#n(e,s=>{let o=ze(s,i,n);o&&o.state!=="sending"&&z(s,o)})}#t(e,i,n){return this.#n(e,s=>{let o=s.change(i);return o&&
+return this.#n(e,s=>{let o=Je(s,i,n);o&&o.state!=="sending"&&z(s,o)})}#t(e,i,n){return this.#n(e,s=>{let o=s.change(i);return o&&
 n(o)})}async#i(e,i,n){return O(!this.isFeed(i),"timeline","must not be one that the device always follows"),this.#t(e,i,
 n)}async#s(e){if(this.failed)throw this.failed;try{return await e()}catch(i){throw this.failed=Z(i,"STORE")}}#n(e,i){let n=this.#e;
 return this.#s(async()=>{n.now=e,n.out={frames:[],events:[],changed:[]},n.batch={deletes:[],puts:new Map},await i(n),await ba(
@@ -660,11 +660,11 @@ e)),n.link&&await Gr(n);for(let[s,o]of n.written)for(let[r,a]of o)n.batch.puts.s
 clear(),n.written.clear(),n.batch.puts.size+n.batch.deletes.length>0&&await n.store.commit(n.batch),n.out})}};async function lo(t,e,i){
 t.timelines.has(e)||((await t.create(e,0)).fromNow=i),t.timelines.get(e).priority===I.Background&&(t.change(e).priority=
 I.Followed)}async function _l(t,e){if(t.out.changed.push(e.id),!t.timelines.has(e.id))return;!e.left&&Mi(t,e,e.announced)&&
-await Ur(t,e),await sr(t,e),kr(t,e),e.floor!==e.saved?.floor&&Bt(e),await na(t,e),e.left&&aa(t,e),e.stale&&=!t.isFeed(e.
-id),!e.saved&&t.account.forgotten?.includes(e.id)&&(Qt(t,e.id,!1),B(t)),pr(t,e);let i=e.saved?.unread??0;if(e.unread!==i&&
+await Ur(t,e),await sr(t,e),kr(t,e),e.floor!==e.saved?.floor&&$t(e),await na(t,e),e.left&&aa(t,e),e.stale&&=!t.isFeed(e.
+id),!e.saved&&t.account.forgotten?.includes(e.id)&&(Yt(t,e.id,!1),B(t)),pr(t,e);let i=e.saved?.unread??0;if(e.unread!==i&&
 t.emit({kind:"unread",timeline:e.id,from:i,to:e.unread}),e.announced<=e.complete?e.holeSince=me:e.holeSince===me&&(e.holeSince=
 e.lastPush=t.now),Va.some(n=>e[n]!==e.saved?.[n])){let n=Va.filter(s=>e[s]!==void 0);e.saved=Object.fromEntries(n.map(s=>[
-s,e[s]])),t.batch.puts.set(Ji(e.id),JSON.stringify({...e.saved,newest:void 0}))}t.pending.add(e)}var Dl=t=>t.unread>0||t.markedUnread&&!t.hidden;function gt(t){let e=t.filter(o=>o.listed&&Dl(o)&&Xi(o.id)),i=e.filter(o=>!o.
+s,e[s]])),t.batch.puts.set(Ji(e.id),JSON.stringify({...e.saved,newest:void 0}))}t.pending.add(e)}var Dl=t=>t.unread>0||t.markedUnread&&!t.hidden;function bt(t){let e=t.filter(o=>o.listed&&Dl(o)&&Xi(o.id)),i=e.filter(o=>!o.
 muted),n=o=>o.reduce((r,a)=>r+a.unread,0),s={unread:n(e),badge:n(i),unreadDialogs:e.length,badgeDialogs:i.length};for(let{
 unreadMentions:o,muted:r}of e)o&&(s.mentions=(s.mentions??0)+o,r&&(s.mutedMentions=(s.mutedMentions??0)+o));return s}var Cl=256,Rl=256,Xt=class t{constructor(e,i){this.options=e;this.#e=i,this.#t=new on(e,{connected:n=>this.#h((s,o)=>(this.#a=
 n,s.welcomed(o,n.welcome))),frame:n=>this.#O(n),disconnected:()=>{this.#c=void 0,this.#h((n,s)=>n.disconnected(s))},statusChanged:()=>this.#g()}),
@@ -694,19 +694,19 @@ a?[a.timeline]:[]));this.#k(a=>a.of==="window"?n.includes(a.timeline)||o.has(a.t
 a)}#k(e){for(let i of this.#i)e(i.query)&&this.#x(i)}#x(e){if(e.due)return;e.due=!0;let i=n=>queueMicrotask(()=>this.#i.
 has(e)&&e.observer(n()));if(e.query.of==="status")return i(()=>(e.due=!1,this.#t.status));this.#p(async()=>{e.due=!1;let n=this.#i.
 has(e)&&await this.#T(e.query);i(()=>n)}).catch(qi)}async#T(e){let i=this.#e;if(e.of==="outbox")return i.outbox().map(pe);
-if("totals"in e)return gt(i.timelines());if(e.of!=="window")return i.timelines().filter(c=>!c.hidden&&!i.isFeed(c.id)).map(
+if("totals"in e)return bt(i.timelines());if(e.of!=="window")return i.timelines().filter(c=>!c.hidden&&!i.isFeed(c.id)).map(
 Ja);let[n,s]=await i.view(this.#b(),e.timeline,e);s&&this.#y(s);let{timeline:o,messages:r,pending:a}=n;return{...n,timeline:Ja(
 o),messages:r.map(pe),pending:a.map(pe)}}#M(e){for(let[i,n]of this.#s){let s=this.#e.timeline(e);!s||!e.startsWith(i)||s.
 consumed>=s.complete||this.#n.has(e)||(this.#n.add(e),this.#P(e,n).catch(qi))}}async#P(e,i){let[n,s,o]=await this.#p(async()=>{
 let r=this.#e.timeline(e)??ue(e),a=Math.min(Math.max(r.consumed,N(r)-1)+Rl,r.complete);return[r.consumed,a,await this.#e.
-messages(e,g(r.consumed+1,a))]});for(let r of o)for(;!this.#r&&!await El(i,r);)await new Promise(a=>setTimeout(a,Et));await this.#m(
+messages(e,g(r.consumed+1,a))]});for(let r of o)for(;!this.#r&&!await El(i,r);)await new Promise(a=>setTimeout(a,It));await this.#m(
 (r,a)=>(this.#n.delete(e),r.markConsumed(a,e,n,s)))}};function Ja(t){let e=t.newest&&pe(t.newest);return e===t.newest?t:
 {...t,newest:e}}function qi(){}async function El(t,e){try{return await t(pe(e)),!0}catch{return!1}}var In=class t{inbox;settings;#e;constructor(e,i){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=i}static async open(e){
 return Wa(e),new t(e.user,await Xt.open(e))}async send(e,i){return ro(i),this.submit({...i,kind:"append",timeline:e})}async edit(e,i,n){
 return ro(n),this.submit({...n,kind:"edit",timeline:e,target:i})}recall(e,i){return this.submit({kind:"recall",timeline:e,
 target:i})}react(e,i,n){return this.#t("react",e,i,n)}unreact(e,i,n){return this.#t("unreact",e,i,n)}async#t(e,i,n,s){return V(
 "seq",n),ot("key",s,64),this.send(i,{tags:[`${e}/${n}/${s}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,i){
-return this.send(this.settings,{type:e,payload:i})}async submit(e){$a(e);let i=e.id||Mt(),n=e.kind==="append"?new Date(Date.
+return this.send(this.settings,{type:e,payload:i})}async submit(e){$a(e);let i=e.id||Ot(),n=e.kind==="append"?new Date(Date.
 now()+this.#e.clockOffset).toISOString():"",s=Me(e.payload??""),o=Il(e);return await this.#e.run("submit",{...e,id:i,payload:s,
 attributes:o,clientTime:e.clientTime||n}),i}retry(e,i){return this.#e.run("retry",e,i)}discard(e,i){return this.#e.run("\
 discard",e,i)}follow(e,i){return this.#e.run("follow",e,i)}async load(e,i){return ao(i),this.#e.run("load",e,i)}markRead(e,i){
@@ -719,11 +719,11 @@ de",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return co("pres
 atch",e,i)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){return this.#e.run(
 "stats")}async messages(e,i){return i!==void 0&&ao(i),this.#e.run("messages",e,i)}status(e){return this.#e.observe({of:"\
 status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){return this.#e.observe({of:"timelines"},e)}totals(e){
-let i=n=>e(Array.isArray(n)?gt(n):n);return this.#e.observe({of:"timelines",totals:!0},i)}window(e,i,n,s){return V("last",
+let i=n=>e(Array.isArray(n)?bt(n):n);return this.#e.observe({of:"timelines",totals:!0},i)}window(e,i,n,s){return V("last",
 i),V("count",n),this.view(e,{last:i,count:n},s)}view(e,i,n){Ha(i);let s={...i,of:"window",timeline:e,last:i.last??0},o=r=>({
 ...r,messages:r.messages.filter(a=>ct(s,a)),pending:r.pending.filter(a=>_s(s,a))});return this.#e.observe(s,r=>n(r.summaries?
 r:o(r)))}consume(e,i){this.#e.consume(e,i)}close(){return this.#e.close()}logout(){return this.#e.run("logout")}};function Il({
-kind:t,attributes:e,silent:i,tags:n}){let s=[...new Set(n)];rt("tags",s);let o={...e};return(i||Lt(s[0]))&&(o[Ct]??=""),
+kind:t,attributes:e,silent:i,tags:n}){let s=[...new Set(n)];rt("tags",s);let o={...e};return(i||jt(s[0]))&&(o[Rt]??=""),
 n&&(o[$e]=s.join(`
 `)),n?.length===0&&t!=="edit"&&delete o[$e],o}function qn(t){return new Promise(e=>t.aborted?e(0):t.addEventListener("abort",e))}var Ln=class{constructor(e,i,n,s){this.
 name=e;this.fenced=i;this.ended=n;this.hold=s;this.#n=e+`
@@ -736,7 +736,7 @@ shared"},e):e()}async takeOver(e){let{held:i=[]}=await navigator.locks.query(),n
 !(this.fenced&&i.some(o=>o.name===this.#n&&o.clientId===n))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#r(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,i=this.#i?{steal:!0}:
 {signal:e.signal};this.#i=!1;try{this.#t?await qn(e.signal):await navigator.locks.request(this.name,i,()=>this.#c(e))}catch(n){
-if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#c(e){if(e.signal.aborted)return;let i=Mt(),n=navigator.locks.
+if(n.name!=="AbortError")throw n}finally{e.abort()}}}async#c(e){if(e.signal.aborted)return;let i=Ot(),n=navigator.locks.
 request(this.#o+i,async()=>{let{held:s=[]}=await navigator.locks.query(),r=s.filter(a=>a.name.startsWith(this.#o)).map(a=>a.
 name.slice(this.#o.length)).filter(a=>a!==i);e.signal.aborted||await this.hold({id:i,rivals:r,over:e.signal,end:()=>e.abort()})});
 this.#s=Promise.allSettled([this.#s,n]),await Promise.race([qn(e.signal),n]),this.fenced&&this.#t||await n}};var ql=5e3,jn=class{constructor(e,i){this.host=e;this.term=i}host;term;#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){
@@ -782,7 +782,7 @@ go=6,bo=class{constructor(e){this.options=e;this.#t=e.name??`tidemark/${e.user}#
 this.#t);let{signal:i}=this.#s;this.#a=new Ln(this.#t,!e.store,i,n=>this.#M(n)),this.#n=navigator.locks.request(`${this.#t}\
 /${this.#e}`,()=>{this.#i.onmessage=({data:s})=>this.#S(s),this.#h({is:"who",from:this.#e});let n=setInterval(()=>this.#P(),
 Xa);return this.#a.run().finally(()=>clearInterval(n))}).catch(n=>this.#x(Z(n,"STORE"))),this.observe({of:"status"},n=>this.#p=
-n)}options;#e=Mt();#t;#i;#s=new AbortController;#n;#o=new Map;#r=new Map;#a;#c=0;#d;#u;#l=0;#f=!1;#g=Date.now();#p={phase:"\
+n)}options;#e=Ot();#t;#i;#s=new AbortController;#n;#o=new Map;#r=new Map;#a;#c=0;#d;#u;#l=0;#f=!1;#g=Date.now();#p={phase:"\
 connecting",clusterAvailable:!1,clockOffset:0,clockError:0};#v;#b=!1;get clockOffset(){return this.#p.clockOffset}run(e,...i){
 return e==="logout"&&this.#s.signal.aborted?this.#w():(e==="watch"&&(this.#v=i),e==="setOnline"&&(this.#b=!i[0]),new Promise(
 (n,s)=>{this.#s.signal.throwIfAborted(),this.#m({request:{command:e,args:structuredClone(i)},resolve:n,reject:s})}))}observe(e,i){
@@ -848,22 +848,22 @@ ML"){var o=n;n=J.createElement("html"),n.innerHTML=o}else if(i.nodeName==="BODY"
 r;var a=n.querySelector("body");a&&(n=a)}else n=Gl(n);else n.nodeType===sd&&(n=n.firstElementChild);var c=s.getNodeKey||
 zl,d=s.onBeforeNodeAdded||Qe,m=s.onNodeAdded||Qe,f=s.onBeforeElUpdated||Qe,b=s.onElUpdated||Qe,P=s.onBeforeNodeDiscarded||
 Qe,R=s.onNodeDiscarded||Qe,ce=s.onBeforeElChildrenUpdated||Qe,oe=s.skipFromChildren||Qe,Re=s.addChild||function(v,w){return v.
-appendChild(w)},Ee=s.childrenOnly===!0,le=Object.create(null),vt=[];function wt(v){vt.push(v)}function Bi(v,w){if(v.nodeType===
-ji)for(var A=v.firstChild;A;){var k=void 0;w&&(k=c(A))?wt(k):(R(A),A.firstChild&&Bi(A,w)),A=A.nextSibling}}function yt(v,w,A){
+appendChild(w)},Ee=s.childrenOnly===!0,le=Object.create(null),wt=[];function yt(v){wt.push(v)}function Bi(v,w){if(v.nodeType===
+ji)for(var A=v.firstChild;A;){var k=void 0;w&&(k=c(A))?yt(k):(R(A),A.firstChild&&Bi(A,w)),A=A.nextSibling}}function kt(v,w,A){
 P(v)!==!1&&(w&&w.removeChild(v),R(v),Bi(v,A))}function ni(v){if(v.nodeType===ji||v.nodeType===sd)for(var w=v.firstChild;w;){
-var A=c(w);A&&(le[A]=w),ni(w),w=w.nextSibling}}ni(i);function kt(v){m(v);for(var w=v.firstChild;w;){var A=w.nextSibling,
-k=c(w);if(k){var S=le[k];S&&Bn(w,S)?(w.parentNode.replaceChild(S,w),et(S,w)):kt(w)}else kt(w);w=A}}function $i(v,w,A){for(;w;){
-var k=w.nextSibling;(A=c(w))?wt(A):yt(w,v,!0),w=k}}function et(v,w,A){var k=c(w);if(k&&delete le[k],!A){var S=f(v,w);if(S===
+var A=c(w);A&&(le[A]=w),ni(w),w=w.nextSibling}}ni(i);function xt(v){m(v);for(var w=v.firstChild;w;){var A=w.nextSibling,
+k=c(w);if(k){var S=le[k];S&&Bn(w,S)?(w.parentNode.replaceChild(S,w),et(S,w)):xt(w)}else xt(w);w=A}}function $i(v,w,A){for(;w;){
+var k=w.nextSibling;(A=c(w))?yt(A):kt(w,v,!0),w=k}}function et(v,w,A){var k=c(w);if(k&&delete le[k],!A){var S=f(v,w);if(S===
 !1||(S instanceof HTMLElement&&(v=S,ni(v)),t(v,w),b(v),ce(v,w)===!1))return}v.nodeName!=="TEXTAREA"?Hi(v,w):nd.TEXTAREA(
-v,w)}function Hi(v,w){var A=oe(v,w),k=w.firstChild,S=v.firstChild,St,Te,Tt,Wi,Ie;e:for(;k;){for(Wi=k.nextSibling,St=c(k);!A&&
-S;){if(Tt=S.nextSibling,k.isSameNode&&k.isSameNode(S)){k=Wi,S=Tt;continue e}Te=c(S);var Gi=S.nodeType,qe=void 0;if(Gi===
-k.nodeType&&(Gi===ji?(St?St!==Te&&((Ie=le[St])?Tt===Ie?qe=!1:(v.insertBefore(Ie,S),Te?wt(Te):yt(S,v,!0),S=Ie,Te=c(S)):qe=
+v,w)}function Hi(v,w){var A=oe(v,w),k=w.firstChild,S=v.firstChild,Tt,Te,Mt,Wi,Ie;e:for(;k;){for(Wi=k.nextSibling,Tt=c(k);!A&&
+S;){if(Mt=S.nextSibling,k.isSameNode&&k.isSameNode(S)){k=Wi,S=Mt;continue e}Te=c(S);var Gi=S.nodeType,qe=void 0;if(Gi===
+k.nodeType&&(Gi===ji?(Tt?Tt!==Te&&((Ie=le[Tt])?Mt===Ie?qe=!1:(v.insertBefore(Ie,S),Te?yt(Te):kt(S,v,!0),S=Ie,Te=c(S)):qe=
 !1):Te&&(qe=!1),qe=qe!==!1&&Bn(S,k),qe&&et(S,k)):(Gi===od||Gi==rd)&&(qe=!0,S.nodeValue!==k.nodeValue&&(S.nodeValue=k.nodeValue))),
-qe){k=Wi,S=Tt;continue e}Te?wt(Te):yt(S,v,!0),S=Tt}if(St&&(Ie=le[St])&&Bn(Ie,k))A||Re(v,Ie),et(Ie,k);else{var cs=d(k);cs!==
-!1&&(cs&&(k=cs),k.actualize&&(k=k.actualize(v.ownerDocument||J)),Re(v,k),kt(k))}k=Wi,S=Tt}$i(v,S,Te);var No=nd[v.nodeName];
-No&&No(v,w)}var U=i,xt=U.nodeType,Uo=n.nodeType;if(!Ee){if(xt===ji)Uo===ji?Bn(i,n)||(R(i),U=Kl(i,Vl(n.nodeName,n.namespaceURI))):
-U=n;else if(xt===od||xt===rd){if(Uo===xt)return U.nodeValue!==n.nodeValue&&(U.nodeValue=n.nodeValue),U;U=n}}if(U===n)R(i);else{
-if(n.isSameNode&&n.isSameNode(U))return;if(et(U,n,Ee),vt)for(var as=0,Yd=vt.length;as<Yd;as++){var ds=le[vt[as]];ds&&yt(
+qe){k=Wi,S=Mt;continue e}Te?yt(Te):kt(S,v,!0),S=Mt}if(Tt&&(Ie=le[Tt])&&Bn(Ie,k))A||Re(v,Ie),et(Ie,k);else{var cs=d(k);cs!==
+!1&&(cs&&(k=cs),k.actualize&&(k=k.actualize(v.ownerDocument||J)),Re(v,k),xt(k))}k=Wi,S=Mt}$i(v,S,Te);var No=nd[v.nodeName];
+No&&No(v,w)}var U=i,St=U.nodeType,Uo=n.nodeType;if(!Ee){if(St===ji)Uo===ji?Bn(i,n)||(R(i),U=Kl(i,Vl(n.nodeName,n.namespaceURI))):
+U=n;else if(St===od||St===rd){if(Uo===St)return U.nodeValue!==n.nodeValue&&(U.nodeValue=n.nodeValue),U;U=n}}if(U===n)R(i);else{
+if(n.isSameNode&&n.isSameNode(U))return;if(et(U,n,Ee),wt)for(var as=0,Yd=wt.length;as<Yd;as++){var ds=le[wt[as]];ds&&kt(
 ds,ds.parentNode,!1)}}return!Ee&&U!==i&&i.parentNode&&(U.actualize&&(U=U.actualize(i.ownerDocument||J)),i.parentNode.replaceChild(
 U,i)),U}}var Ql=Jl(Ul),ad=Ql;function p(t,e={},...i){let n=document.createElement(t);for(let[s,o]of Object.entries(e))o!==!1&&o!==void 0&&n.setAttribute(
 s,String(o));return n.append(...i.filter(s=>!!s)),n}var Ye=t=>Object.keys(t).filter(e=>t[e]).join(" "),h=(t,e)=>t.querySelector(
@@ -973,7 +973,7 @@ name:s,url:o,path:r})=>{let a=e(n)||e(s)||e(r).split("/").at(-1)||"unnamed",c=[o
 D";function Zn(t){return{id:t.message_id,seq:l(t),sender:C(t.sender),text:Oe(t),oldReactions:new Map,time:new Date(t.client_time??
 t.server_time),attributes:t.attributes??{},edited:!!(t.revision??t.attributes?.edited),tags:G(t),root:re(t),notice:t.sender===
 Wn,...t.revision?.redacted&&Ad}}function ti(t,e){return{id:t.id,seq:0,sender:e,text:Oe(t),oldReactions:new Map,time:new Date(
-t.clientTime||t.sinceMillis),attributes:t.attributes,pending:t,tags:G(t),root:re(t)}}function bt(t,e){let i=Number(t?.timeline.
+t.clientTime||t.sinceMillis),attributes:t.attributes,pending:t,tags:G(t),root:re(t)}}function vt(t,e){let i=Number(t?.timeline.
 attributes?.["tidemark.import.start"])||0,n=(t?.messages??[]).filter(a=>l(a)>=i),s=n.filter(Fi).map(a=>({...Zn(a),summary:t?.
 summaries?.[l(a)]})),o=new Map(s.map(a=>[a.seq,a])),r=(a,c)=>{let d=c.type==="reaction"&&o.get(Number(c.attributes?.target));
 d&&ld(d.oldReactions,a,c)};n.forEach(a=>r(C(a.sender),a));for(let a of t?.pending??[]){if(a.kind==="append"){Fi(a)?s.push(
@@ -1014,7 +1014,7 @@ isGroup,online:n}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[H
 ...a.map(d=>({c:o,...d,excerpt:ou(d.text,n)})),...this.#t.hits(o.id).filter(d=>!c.has(d.seq)).map(d=>({c:o,...d}))]}))).
 flat().filter(o=>!o.c.isGone(o.seq)).sort((o,r)=>+r.time-+o.time).map(o=>p("li",{"data-key":`${o.c.id} ${o.seq}`},p("but\
 ton",{class:"row found","data-conversation":o.c.id,"data-seq":o.seq},...this.#a(o.c,o),p("span",{class:"preview"},`${o.sender}\
-: `,...o.excerpt))))}};function Rd(t){let{badge:e,badgeDialogs:i,unreadDialogs:n}=gt(t.map(o=>o.timeline)),s=e?" unread":
+: `,...o.excerpt))))}};function Rd(t){let{badge:e,badgeDialogs:i,unreadDialogs:n}=bt(t.map(o=>o.timeline)),s=e?" unread":
 i?"marked as unread":"unread, muted";return n>0&&p("span",{class:Ye({badge:!0,dot:!e,quiet:!i})},e>0&&String(e),p("span",
 {class:"unseen"},s))}function ou(t,e){let{index:n,0:s}=e.exec(t),o=n+s.length;return[n>30&&"\u2026",t.slice(Math.max(0,n-
 30),n),p("mark",{},s),t.slice(o,o+30),t.length>o+30&&"\u2026"]}var Ro=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,Ed=t=>t.replace(/(?<![.-])[.-]+$/,"");function Id(t,e){let i=Ed(t);
@@ -1063,16 +1063,16 @@ e),s=URL.canParse(n)?new URL(n):void 0;return!s||s.username||s.password?[e]:[p("
 pener noreferrer"},n),e.slice(n.length)]})}function uu(t){let e=t.split(")").length-t.split("(").length,i=t.length;for(;"\
 .,;:!?'".includes(t[i-1])||t[i-1]===")"&&e-- >0;)i--;return t.slice(0,i)}var mu={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function Nd(t,e,i){let n=d=>d.sender===t.account.user,s=t.replies?.root,o=Math.max(t.replies?.
-window?.tagged?.count??0,e.filter(d=>d.root).length),r=[...e,...bt(s?t.window:t.withReplies,t.account.user)],a=e.flatMap(
+window?.tagged?.count??0,e.filter(d=>d.root).length),r=[...e,...vt(s?t.window:t.withReplies,t.account.user)],a=e.flatMap(
 (d,m)=>{let[f,b]=[e[m-1],e[m+1]],P=_o(d.time),R=!f||_o(f.time)!==P,ce=R&&p("li",{class:"day"},P);if(d.notice)return[ce,p(
-"li",{class:"notice","data-key":d.id},d.text)];let oe=R||f.seq===s||Yn(f)!==Yn(d),{pending:Re,recalled:Ee}=d,le=n(d),vt=!b||
-!n(b)||!b.seq,wt=Re?.state==="queued"||Re?.state==="unknown",Bi=!le&&Ld(d,t.account.principal),yt=Ye({message:!0,own:le,
-mentioned:Bi,first:oe,recalled:Ee,waiting:wt,failed:Re?.reason}),ni=p("strong",{class:Ye({sender:!0,unseen:le||!oe||!t.isGroup})},
-Yn(d)),{reply_to:kt,topic:$i,forwarded_from:et}=d.attributes,Hi=kt?Pd(d,r):void 0,U=!!kt&&!(s&&Hi?.seq===s);return[ce,p(
-"li",{class:yt,"data-key":d.id,"data-seq":d.seq,tabindex:-1},p("div",{class:"bubble"},Hn(d.sender,ni),$i?qo(`Topic: ${$i}`):
-U&&pu(Hi),!!et&&qo(`Forwarded from ${et}`),...Mo(d).map(qo),p("span",{class:"text"},...Io(d.text).flatMap(xt=>jd(xt,d))),
+"li",{class:"notice","data-key":d.id},d.text)];let oe=R||f.seq===s||Yn(f)!==Yn(d),{pending:Re,recalled:Ee}=d,le=n(d),wt=!b||
+!n(b)||!b.seq,yt=Re?.state==="queued"||Re?.state==="unknown",Bi=!le&&Ld(d,t.account.principal),kt=Ye({message:!0,own:le,
+mentioned:Bi,first:oe,recalled:Ee,waiting:yt,failed:Re?.reason}),ni=p("strong",{class:Ye({sender:!0,unseen:le||!oe||!t.isGroup})},
+Yn(d)),{reply_to:xt,topic:$i,forwarded_from:et}=d.attributes,Hi=xt?Pd(d,r):void 0,U=!!xt&&!(s&&Hi?.seq===s);return[ce,p(
+"li",{class:kt,"data-key":d.id,"data-seq":d.seq,tabindex:-1},p("div",{class:"bubble"},Hn(d.sender,ni),$i?qo(`Topic: ${$i}`):
+U&&pu(Hi),!!et&&qo(`Forwarded from ${et}`),...Mo(d).map(qo),p("span",{class:"text"},...Io(d.text).flatMap(St=>jd(St,d))),
 p("time",{},d.edited&&!Ee&&"edited \xB7 ",Ao(d.time)),d.seq>0&&!Ee&&t.mayReact&&hu(t,d,d.id===i)),!Ee&&gu(t,d,d.id===i),
-!s&&fu(d,d.id===i),Re?bu(Re):le&&vt&&!d.root&&!s&&!t.timeline.left&&vu(t,d.seq)),d.seq===s&&p("li",{class:"divider"},Fd(
+!s&&fu(d,d.id===i),Re?bu(Re):le&&wt&&!d.root&&!s&&!t.timeline.left&&vu(t,d.seq)),d.seq===s&&p("li",{class:"divider"},Fd(
 o))]});return[!!s&&t.isGone(s)&&p("li",{class:"divider"},"The first message is not available"),...a]}var Fd=t=>t===1?"1 \
 reply":`${t||"No"} replies`;function fu({id:t,root:e,summary:i},n){let{count:s=0,unread:o=0}=i?.replies??{},r={class:"re\
 plies","data-do":"Thread","data-id":t,tabindex:!n&&-1};return e?p("button",r,"In a thread"):s>0&&p("button",r,Fd(s),o>0&&
@@ -1104,9 +1104,9 @@ n.unread>0&&(o["Mark all as read"]=()=>s.markRead(i,n.complete)),(t.isGroup?t.mo
 ssages\u2026"]=async()=>Bd(t)),t.moderates&&(o["Permissions\u2026"]=()=>$d(t));let{form:r,run:a}=Ze("options",c=>e.backend.
 rename(i,c("title")));h(r,"h2").textContent=t.title,h(r,".rename").hidden=!t.moderates,h(r,"input").value=t.title,Q(h(r,
 ".choices"),Object.keys(o).map(c=>p("button",{type:"button",class:"plain","data-action":c},c))),Se(r,({action:c})=>c&&a(
-o[c]))}function Vd(t){let{user:e}=t.account,i=bt(t.window,e);if(t.replies){let{root:s,rootWindow:o,window:r}=t.replies,a=[...i,
-...bt(o,e)].find(c=>c.seq===s);return[...a?[a]:[],...bt(r,e),...Gd(t)]}let n=s=>s.seq||Number.MAX_SAFE_INTEGER;return[...i,
-...yu(t,i),...Gd(t)].sort((s,o)=>n(s)-n(o))}function yu({window:t,withReplies:e,account:i},n){let s=bt(t&&e,i.user).filter(
+o[c]))}function Vd(t){let{user:e}=t.account,i=vt(t.window,e);if(t.replies){let{root:s,rootWindow:o,window:r}=t.replies,a=[...i,
+...vt(o,e)].find(c=>c.seq===s);return[...a?[a]:[],...vt(r,e),...Gd(t)]}let n=s=>s.seq||Number.MAX_SAFE_INTEGER;return[...i,
+...yu(t,i),...Gd(t)].sort((s,o)=>n(s)-n(o))}function yu({window:t,withReplies:e,account:i},n){let s=vt(t&&e,i.user).filter(
 d=>d.root),o=new Set(n.map(d=>d.seq)),r=new Set(n.filter(d=>!d.notice).map(d=>d.seq)),a=new Map(s.filter(d=>d.seq).map(d=>[
 d.root,d])),c=d=>a.get(d.root)===d&&!r.has(d.root);return s.filter(d=>!d.seq||(d.pending?.reason||c(d))&&!o.has(d.seq))}
 function Gd({id:t,account:e}){return e.outbox.flatMap(i=>{let n=i.timeline===t&&i.reason&&F(i);return n?{...ti(i,e.user),

@@ -3,7 +3,7 @@
 
 import { compareText, millisOf, seqOf } from "./encoding.js";
 import { span, without } from "./intervals.js";
-import { remove, waits } from "./outbox.js";
+import { remove } from "./outbox.js";
 import { copiesPage } from "./recalls.js";
 import { firstOf, withContent, type State, type Tracked } from "./state.js";
 import { outdateAll } from "./summaries.js";
@@ -58,21 +58,23 @@ export async function reviewLifetimes(r: State): Promise<void> {
     note(t.expiryDue);
   }
   for (const op of r.outbox) {
-    if (op.state === "sending") continue;
-    if (hasPassed(r, op.expiresMillis) || editsExpired(r, op)) remove(r, op);
-    else if (op.expiresMillis) note(op.expiresMillis);
+    const end = endOfOperation(r, op);
+    if (!end || op.state === "sending") continue;
+    if (hasPassed(r, end)) remove(r, op);
+    else note(end);
   }
   if (r.expiryDue < Infinity) r.wakeAt(r.now + Math.min(r.expiryDue - now, maxExpiryWait));
 }
 
 /**
- * Reports whether an operation is the edit of an expired message, whose text it mostly repeats. The cluster's trim may
- * come before the device's clock. A floor may also be that of a clear, which stops no edit.
+ * Returns when an operation leaves the outbox, if ever. An edit mostly repeats the text of its message, and goes with
+ * it. If the device does not see that message expire, it still knows that the message is older than the edit.
  */
-function editsExpired(r: State, op: Operation): boolean {
+function endOfOperation(r: State, op: Operation): number | undefined {
   const t = r.timelines.get(op.timeline)!;
-  if (op.kind !== "edit" || !lifetimeOf(t)) return false;
-  return op.target <= (t.expired ?? 0) || (op.target < t.floor && !waits(op));
+  if (op.kind !== "edit" || !lifetimeOf(t)) return op.expiresMillis;
+  if (op.target <= (t.expired ?? 0)) return endOf(t, t.expiredMillis);
+  return op.expiresMillis ?? endOf(t, clusterMillis(r, op.sinceMillis));
 }
 
 async function reviewLifetime(r: State, t: Tracked): Promise<void> {
