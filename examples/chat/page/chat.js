@@ -889,8 +889,9 @@ return ve(this.timeline)/1e3}get hasOlder(){return this.replies?!!this.replies.w
 isGone(1)&&!!this.withReplies?.older}isGone(e){return e<this.timeline.floor||e<=(this.timeline.expired??0)}get others(){
 return this.partner?[C(this.partner)]:this.members.filter(e=>e.principal!==this.account.principal).map(e=>e.name)}show(e){
 if(e<=this.count)return;this.count=e;let{device:i,changed:n}=this.account,s=o=>r=>{this[o]=r,n()};this.#e.forEach(o=>o()),
-this.#e=[i.view(this.id,{withoutReplies:!0,count:e},s("window")),i.window(this.id,0,e,s("withReplies"))]}openThread(e){e!==
-(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new Gn(this.account,this.id,e):void 0,this.replies?.show(
+this.#e=[i.window(this.id,0,e,s("withReplies")),i.view(this.id,{withoutReplies:!0,count:e},s("window"))]}reach(e){let{messages:i=[],
+older:n}=this.withReplies??{},s=l(i[0])-e;!n||s<=0||i.length<this.count||this.show(this.count+Math.min(this.count,s+Ni/2))}openThread(e){
+e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new Gn(this.account,this.id,e):void 0,this.replies?.show(
 this.count),this.account.changed())}async readMembers(){let e=++this.#t,i={list_participants:{timeline:this.id,page_size:1e3}},
 n=await this.account.device.call(i).catch(()=>{});!n?.list_participants||e!==this.#t||(this.permissions=n.list_participants.
 conversation??{},this.members=(n.list_participants.participants??[]).map(({user:s,role:o})=>({principal:s,name:C(s),moderator:o===
@@ -1118,24 +1119,24 @@ n?.show(n.count+Ni)},h(e,".in-thread button").onclick=()=>this.#a(0),h(e,".jump"
 Se(this.#i,n=>this.#g(n.do,n.id,n.emoji)),this.#t.onscroll=()=>this.#l(),this.#t.onkeydown=n=>this.#f(n),this.#t.addEventListener(
 "focusin",i.changed),this.#t.addEventListener("focusout",i.changed)}root;account;#e;#t;#i;#s=[];#n;open(e,i){this.account.
 open(e);let n=this.account.current;n?.timeline.markedUnread&&this.account.device.setMarkedUnread(e,!1),n?.openThread(0),
-i&&n?.show(n.timeline.complete-i+Ni/2),this.#n=i,this.#t.scrollTop=0,this.#e.render()}render(e){let{account:i,root:n}=this;
-L(h(n,"h3"),e.title);let s=!e.writable&&!e.timeline.left&&"read-only";L(h(n,".presence"),[s,Su(e),xu(e)].filter(Boolean).
-join(" \xB7 ")),h(n,".mute").ariaPressed=String(!!e.timeline.muted);let o=!!e.timeline.left;h(n,".members").hidden=!e.isGroup||
-o,h(n,".mute").hidden=o,h(n,".options").hidden=o,h(n,".composer").hidden=!e.writable,h(n,".gone").hidden=!o,L(h(n,".gone\
- p"),o?"You were removed from this group, or left it on another device.":""),h(n,".older").hidden=!e.hasOlder,h(n,".in-t\
-hread").hidden=!e.replies,h(n,".lifetime").hidden=!e.lifetime,L(h(n,".lifetime span"),e.lifetime?`Messages disappear aft\
-er ${Lo(e.lifetime)}`:""),h(n,".jump").hidden=!e.timeline.unreadMentions||o,L(h(n,".jump .badge"),String(e.timeline.unreadMentions??
-""));let r=[...i.live.typing.keys()],a=r.length?`${r.join(", ")} ${r.length>1?"are":"is"} typing\u2026`:"";L(h(n,".typin\
-g"),a),this.#s=Vd(e),Q(this.#i,Nd(e,this.#s,this.#o()?.dataset.key)),this.#e.render(),this.#u(e),this.#l()}#o(){return this.#i.
-querySelector(".message:focus-within")}#r(e){return this.#i.querySelector(`[data-seq="${e}"]`)}#a(e){let i=this.account.
-current,n=i.window?.messages.find(s=>l(s)===i.replies?.root);i.openThread(e),this.#n=n?l(n):0,this.#t.scrollTop=0,this.render(
-i)}#c(){let{id:e,nextMention:i}=this.account.current.timeline;i&&(this.open(e,i),this.account.device.markRead(e,i))}async#d(e){
-let i=this.#s.find(({id:n})=>n===e?.dataset.id);!e||!i||e.title||(e.title=await md(this.account,i,e.dataset.emoji).catch(
-()=>""))}#u(e){if(this.#n===void 0)return;let i=e.withReplies?.messages.find(o=>l(o)===this.#n);if(i&&re(i)&&!e.replies)
-return e.openThread(re(i));let n=matchMedia("(pointer: coarse)").matches?this.#t:this.#e,s=this.#n?this.#r(this.#n):n;s?.
-focus(),s&&(this.#n=void 0)}#l(){this.account.current&&Ud(this.account.current,this.#t.scrollTop>-ku,e=>{let i=this.#r(e)?.
-getBoundingClientRect(),{top:n,bottom:s}=this.#t.getBoundingClientRect();return!!i&&i.bottom>n+Kd&&i.top<s-Kd})}#f(e){let i={
-ArrowUp:-1,ArrowDown:1}[e.key];if(!i)return;e.preventDefault();let n=[...this.#i.querySelectorAll(".message")],s=this.#o();
+this.#n=i,this.#t.scrollTop=0,this.#e.render()}render(e){let{account:i,root:n}=this;L(h(n,"h3"),e.title);let s=!e.writable&&
+!e.timeline.left&&"read-only";L(h(n,".presence"),[s,Su(e),xu(e)].filter(Boolean).join(" \xB7 ")),h(n,".mute").ariaPressed=
+String(!!e.timeline.muted);let o=!!e.timeline.left;h(n,".members").hidden=!e.isGroup||o,h(n,".mute").hidden=o,h(n,".opti\
+ons").hidden=o,h(n,".composer").hidden=!e.writable,h(n,".gone").hidden=!o,L(h(n,".gone p"),o?"You were removed from this\
+ group, or left it on another device.":""),h(n,".older").hidden=!e.hasOlder,h(n,".in-thread").hidden=!e.replies,h(n,".li\
+fetime").hidden=!e.lifetime,L(h(n,".lifetime span"),e.lifetime?`Messages disappear after ${Lo(e.lifetime)}`:""),h(n,".ju\
+mp").hidden=!e.timeline.unreadMentions||o,L(h(n,".jump .badge"),String(e.timeline.unreadMentions??""));let r=[...i.live.
+typing.keys()],a=r.length?`${r.join(", ")} ${r.length>1?"are":"is"} typing\u2026`:"";L(h(n,".typing"),a),this.#s=Vd(e),Q(
+this.#i,Nd(e,this.#s,this.#o()?.dataset.key)),this.#e.render(),this.#u(e),this.#l()}#o(){return this.#i.querySelector(".\
+message:focus-within")}#r(e){return this.#i.querySelector(`[data-seq="${e}"]`)}#a(e){let i=this.account.current,n=i.window?.
+messages.find(s=>l(s)===i.replies?.root);i.openThread(e),this.#n=n?l(n):0,this.#t.scrollTop=0,this.render(i)}#c(){let{id:e,
+nextMention:i}=this.account.current.timeline;i&&(this.open(e,i),this.account.device.markRead(e,i))}async#d(e){let i=this.#s.
+find(({id:n})=>n===e?.dataset.id);!e||!i||e.title||(e.title=await md(this.account,i,e.dataset.emoji).catch(()=>""))}#u(e){
+if(this.#n===void 0)return;this.#n&&e.reach(this.#n);let i=e.withReplies?.messages.find(o=>l(o)===this.#n);if(i&&re(i)&&
+!e.replies)return e.openThread(re(i));let n=matchMedia("(pointer: coarse)").matches?this.#t:this.#e,s=this.#n?this.#r(this.#n):
+n;s?.focus(),s&&(this.#n=void 0)}#l(){this.account.current&&Ud(this.account.current,this.#t.scrollTop>-ku,e=>{let i=this.#r(
+e)?.getBoundingClientRect(),{top:n,bottom:s}=this.#t.getBoundingClientRect();return!!i&&i.bottom>n+Kd&&i.top<s-Kd})}#f(e){
+let i={ArrowUp:-1,ArrowDown:1}[e.key];if(!i)return;e.preventDefault();let n=[...this.#i.querySelectorAll(".message")],s=this.#o();
 (s?n[n.indexOf(s)+i]:n.at(-1))?.focus()}#g(e,i,n){let{device:s,openId:o}=this.account,r=this.#s.find(a=>a.id===i);switch(this.#e.
 focus(),e){case"Reply":return r.root&&!this.account.current?.replies&&this.#a(r.root),this.#e.reply(r);case"Thread":return this.#a(
 r.root||r.seq);case"Edit":return this.#e.edit(r);case"Recall":case"Remove":return s.recall(o,r.seq);case"React":return ko(

@@ -1,4 +1,4 @@
-import { lifetimeOf, type Timeline, type Unsubscribe, type Window } from "@tidemark/device";
+import { lifetimeOf, seqOf, type Timeline, type Unsubscribe, type Window } from "@tidemark/device";
 import type { Account } from "./account.js";
 import type { Permissions } from "./backend.js";
 import { nameOf } from "./names.js";
@@ -107,10 +107,19 @@ export class Conversation {
       changed();
     };
     this.#stopWindows.forEach((stop) => stop());
+    // In this order, the main line finds most of its messages in the page of the first window.
     this.#stopWindows = [
-      device.view(this.id, { withoutReplies: true, count }, into("window")),
       device.window(this.id, 0, count, into("withReplies")),
+      device.view(this.id, { withoutReplies: true, count }, into("window")),
     ];
+  }
+
+  /** Widens the window by one step towards a message. SeqIds overstate the distance, as reactions have them too. */
+  reach(seq: number): void {
+    const { messages = [], older } = this.withReplies ?? {};
+    const above = seqOf(messages[0]) - seq;
+    if (!older || above <= 0 || messages.length < this.count) return;
+    this.show(this.count + Math.min(this.count, above + pageSize / 2));
   }
 
   /** Shows the thread of a message, or with 0 the main line. */

@@ -54,7 +54,6 @@ export class Thread {
     const c = this.account.current;
     if (c?.timeline.markedUnread) void this.account.device.setMarkedUnread(id, false);
     c?.openThread(0);
-    if (seq) c?.show(c.timeline.complete - seq + pageSize / 2);
     this.#sought = seq;
     this.#scroll.scrollTop = 0;
     this.#composer.render();
@@ -123,6 +122,7 @@ export class Thread {
 
   #seek(c: Conversation): void {
     if (this.#sought === undefined) return;
+    if (this.#sought) c.reach(this.#sought);
     const sought = c.withReplies?.messages.find((m) => seqOf(m) === this.#sought);
     if (sought && threadOf(sought) && !c.replies) return c.openThread(threadOf(sought));
     // On a touch screen, the composer's keyboard would cover the messages.

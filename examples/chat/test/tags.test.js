@@ -84,6 +84,26 @@ test("mentions", async (t) => {
   });
 });
 
+test("a jump does not take reactions for messages to load", async (t) => {
+  const [kim, lou] = await group(await visit(t), "Busy", "kim", "lou");
+  await back(lou);
+  const write = await writer("kim", await idOf(kim, "Busy"));
+  const many = (...content) => Promise.all(Array.from({ length: 24 }, () => write(...content)));
+  await many("oldest");
+  await many("older");
+  await write("look, @lou", { "tidemark.tags": "@user:lou" });
+  const target = await kim.message("look, @lou").getAttribute("data-seq");
+  await many("", { "tidemark.tags": `react/${target}/👍`, "tidemark.silent": "" });
+  await many("newer");
+  await write("the end");
+  await lou.row("Busy").getByText("the end").waitFor();
+  await lou.open("Busy");
+  await lou.button("Next mention").click();
+  await lou.shows(".message:focus .text", "look, @lou");
+  await lou.button("Next mention").waitFor({ state: "hidden" });
+  assert.equal(await lou.root.locator(".message").count(), 50);
+});
+
 test("threads", async (t) => {
   const page = await visit(t);
   const cy = await Pane.signIn(page, "cy");
