@@ -16,16 +16,19 @@ func TagsOf(m *pb.Message) tidemark.Tags {
 	return tidemark.TagsOf(m.GetAttributes())
 }
 
+// reactionType lets apps that know no tags, such as the chat of earlier releases, leave reactions out.
+const reactionType = "reaction"
+
 // React gives a reaction to a message, by way of the outbox. Windows show it at once. The user counts once for a key.
 func (d *Device) React(timeline string, seq uint64, key string) (id string, err error) {
 	reaction := tidemark.Reaction{Target: tidemark.SeqID(seq), Key: key}
-	return d.Send(timeline, Content{Tags: []string{reaction.Tag()}})
+	return d.Send(timeline, Content{Type: reactionType, Tags: []string{reaction.Tag()}})
 }
 
 // Unreact takes a reaction back, also one that another device of the user has given.
 func (d *Device) Unreact(timeline string, seq uint64, key string) (id string, err error) {
 	reaction := tidemark.Reaction{Target: tidemark.SeqID(seq), Key: key, Removed: true}
-	return d.Send(timeline, Content{Tags: []string{reaction.Tag()}})
+	return d.Send(timeline, Content{Type: reactionType, Tags: []string{reaction.Tag()}})
 }
 
 func (op *Operation) tags() tidemark.Tags { return tidemark.TagsOf(op.Attributes) }

@@ -705,26 +705,26 @@ messages(e,g(r.consumed+1,a))]});for(let r of o)for(;!this.#r&&!await El(i,r);)a
 return Wa(e),new t(e.user,await Xt.open(e))}async send(e,i){return ro(i),this.submit({...i,kind:"append",timeline:e})}async edit(e,i,n){
 return ro(n),this.submit({...n,kind:"edit",timeline:e,target:i})}recall(e,i){return this.submit({kind:"recall",timeline:e,
 target:i})}react(e,i,n){return this.#t("react",e,i,n)}unreact(e,i,n){return this.#t("unreact",e,i,n)}async#t(e,i,n,s){return V(
-"seq",n),ot("key",s,64),this.send(i,{tags:[`${e}/${n}/${s}`]})}leave(e){return this.submit({kind:"leave",timeline:e})}set(e,i){
-return this.send(this.settings,{type:e,payload:i})}async submit(e){$a(e);let i=e.id||Ot(),n=e.kind==="append"?new Date(Date.
-now()+this.#e.clockOffset).toISOString():"",s=Me(e.payload??""),o=Il(e);return await this.#e.run("submit",{...e,id:i,payload:s,
-attributes:o,clientTime:e.clientTime||n}),i}retry(e,i){return this.#e.run("retry",e,i)}discard(e,i){return this.#e.run("\
-discard",e,i)}follow(e,i){return this.#e.run("follow",e,i)}async load(e,i){return ao(i),this.#e.run("load",e,i)}markRead(e,i){
-return this.#e.run("markRead",e,i)}markTagRead(e,i,n){return this.#e.run("markTagRead",e,i,n)}markUnread(e,i){return this.#e.
-run("markUnread",e,i)}async updateDialog(e,i){return Ii(i),this.#e.run("updateDialog",e,{...i,attributes:{...i.attributes}})}mute(e,i){
-return this.#i(e,{muted:i})}muteUntil(e,i){return this.#i(e,{muted:i!==0,mutedUntilMillis:i})}pin(e,i){return this.#i(e,
-{pinned:i})}setMarkedUnread(e,i){return this.#i(e,{markedUnread:i})}setDialogAttributes(e,i){return this.#i(e,{attributes:i})}async#i(e,i){
-return Ii(i,Object.keys(i)),this.updateDialog(e,i)}clear(e){return this.#e.run("clear",e)}hide(e){return this.#e.run("hi\
-de",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return co("presence",e),co("receipts",i),this.#e.run("w\
-atch",e,i)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){return this.#e.run(
-"stats")}async messages(e,i){return i!==void 0&&ao(i),this.#e.run("messages",e,i)}status(e){return this.#e.observe({of:"\
-status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){return this.#e.observe({of:"timelines"},e)}totals(e){
-let i=n=>e(Array.isArray(n)?bt(n):n);return this.#e.observe({of:"timelines",totals:!0},i)}window(e,i,n,s){return V("last",
-i),V("count",n),this.view(e,{last:i,count:n},s)}view(e,i,n){Ha(i);let s={...i,of:"window",timeline:e,last:i.last??0},o=r=>({
-...r,messages:r.messages.filter(a=>ct(s,a)),pending:r.pending.filter(a=>_s(s,a))});return this.#e.observe(s,r=>n(r.summaries?
-r:o(r)))}consume(e,i){this.#e.consume(e,i)}close(){return this.#e.close()}logout(){return this.#e.run("logout")}};function Il({
-kind:t,attributes:e,silent:i,tags:n}){let s=[...new Set(n)];rt("tags",s);let o={...e};return(i||jt(s[0]))&&(o[Rt]??=""),
-n&&(o[$e]=s.join(`
+"seq",n),ot("key",s,64),this.send(i,{type:"reaction",tags:[`${e}/${n}/${s}`]})}leave(e){return this.submit({kind:"leave",
+timeline:e})}set(e,i){return this.send(this.settings,{type:e,payload:i})}async submit(e){$a(e);let i=e.id||Ot(),n=e.kind===
+"append"?new Date(Date.now()+this.#e.clockOffset).toISOString():"",s=Me(e.payload??""),o=Il(e);return await this.#e.run(
+"submit",{...e,id:i,payload:s,attributes:o,clientTime:e.clientTime||n}),i}retry(e,i){return this.#e.run("retry",e,i)}discard(e,i){
+return this.#e.run("discard",e,i)}follow(e,i){return this.#e.run("follow",e,i)}async load(e,i){return ao(i),this.#e.run(
+"load",e,i)}markRead(e,i){return this.#e.run("markRead",e,i)}markTagRead(e,i,n){return this.#e.run("markTagRead",e,i,n)}markUnread(e,i){
+return this.#e.run("markUnread",e,i)}async updateDialog(e,i){return Ii(i),this.#e.run("updateDialog",e,{...i,attributes:{
+...i.attributes}})}mute(e,i){return this.#i(e,{muted:i})}muteUntil(e,i){return this.#i(e,{muted:i!==0,mutedUntilMillis:i})}pin(e,i){
+return this.#i(e,{pinned:i})}setMarkedUnread(e,i){return this.#i(e,{markedUnread:i})}setDialogAttributes(e,i){return this.#i(
+e,{attributes:i})}async#i(e,i){return Ii(i,Object.keys(i)),this.updateDialog(e,i)}clear(e){return this.#e.run("clear",e)}hide(e){
+return this.#e.run("hide",e)}forget(e){return this.#e.run("forget",e)}async watch(e,i){return co("presence",e),co("recei\
+pts",i),this.#e.run("watch",e,i)}call(e){return this.#e.run("call",e)}setOnline(e){return this.#e.run("setOnline",e)}stats(){
+return this.#e.run("stats")}async messages(e,i){return i!==void 0&&ao(i),this.#e.run("messages",e,i)}status(e){return this.#e.
+observe({of:"status"},e)}outbox(e){return this.#e.observe({of:"outbox"},e)}timelines(e){return this.#e.observe({of:"time\
+lines"},e)}totals(e){let i=n=>e(Array.isArray(n)?bt(n):n);return this.#e.observe({of:"timelines",totals:!0},i)}window(e,i,n,s){
+return V("last",i),V("count",n),this.view(e,{last:i,count:n},s)}view(e,i,n){Ha(i);let s={...i,of:"window",timeline:e,last:i.
+last??0},o=r=>({...r,messages:r.messages.filter(a=>ct(s,a)),pending:r.pending.filter(a=>_s(s,a))});return this.#e.observe(
+s,r=>n(r.summaries?r:o(r)))}consume(e,i){this.#e.consume(e,i)}close(){return this.#e.close()}logout(){return this.#e.run(
+"logout")}};function Il({kind:t,attributes:e,silent:i,tags:n}){let s=[...new Set(n)];rt("tags",s);let o={...e};return(i||
+jt(s[0]))&&(o[Rt]??=""),n&&(o[$e]=s.join(`
 `)),n?.length===0&&t!=="edit"&&delete o[$e],o}function qn(t){return new Promise(e=>t.aborted?e(0):t.addEventListener("abort",e))}var Ln=class{constructor(e,i,n,s){this.
 name=e;this.fenced=i;this.ended=n;this.hold=s;this.#n=e+`
 fenced`,this.#o=e+`

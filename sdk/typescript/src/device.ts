@@ -114,7 +114,8 @@ export class Device {
   async #react(verb: string, timeline: string, seq: number, key: string): Promise<string> {
     checkSeq("seq", seq);
     checkText("key", key, 64);
-    return this.send(timeline, { tags: [`${verb}/${seq}/${key}`] });
+    // By the type, apps that know no tags leave reactions out, as the chat of earlier releases does.
+    return this.send(timeline, { type: "reaction", tags: [`${verb}/${seq}/${key}`] });
   }
 
   /** Removes the user from the participants, after the operations before it. The event "left" follows. */
