@@ -192,7 +192,10 @@ func (r *run) decodeGroup(e *raftlog.Entry, commands [][]byte, first int) {
 		}
 		if c.kind == kindAppend {
 			d := &c.append.Draft
-			entry := pebblestore.Upcoming{Timeline: d.Timeline, ID: d.ID, User: tidemark.UserOf(d.Sender)}
+			entry := pebblestore.Upcoming{
+				Timeline: d.Timeline, ID: d.ID, User: tidemark.UserOf(d.Sender),
+				Tags: d.Attributes.Value(tidemark.TagsAttribute),
+			}
 			upcoming = append(upcoming, entry)
 		}
 	}

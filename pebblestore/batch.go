@@ -78,6 +78,7 @@ type writer struct {
 	prefetching prefetching
 	warming     warming
 	lastUser    lastUser
+	tagNames    tagNames
 	// absent has the ids that the last Prefetch of the open batch has not found.
 	absent map[absentID]bool
 	// changedHeads counts the heads that batches wrote, and coldHeads those that they read from the store.

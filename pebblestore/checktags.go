@@ -100,7 +100,9 @@ func (c *tagCheck) content(key []byte, entry *tagged) error {
 	tags, _ := m.Tags()
 	var names []tagName
 	if entry.target == tags.Reaction.Target {
-		names = appendTagNames(nil, c.head.Number, tags)
+		for tag := range tags.All() {
+			names = append(names, nameOfTag(c.head.Number, tag))
+		}
 	}
 	if classOf(&m, tags, keyOfUser(tidemark.UserOf(m.Sender))) != entry.tagClass || !slices.Equal(names, entry.names) {
 		return damaged(key, "the message has other tags")

@@ -13,6 +13,8 @@ type Upcoming struct {
 	ID tidemark.MessageID
 	// User is the user who sent the message, or empty.
 	User string
+	// Tags is the value of tidemark.TagsAttribute, which need not be valid.
+	Tags string
 }
 
 // MaxPrefetch is the maximum number of entries for one Prefetch. Their data fits into the processor's cache.
@@ -68,6 +70,9 @@ func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 	b.engine.PlanPrefetch(&head.row.messages, appendNumberPrefix(b.key[:0], tableMessage, number))
 	if entry.ID != "" {
 		b.engine.PlanPrefetch(nil, appendDedupeKey(b.key[:0], number, spell(entry.ID, s.leanFrom != 0)))
+	}
+	if entry.Tags != "" {
+		b.planTags(number, entry.Tags)
 	}
 	if leaving := &s.senders[1]; leaving.last != 0 && s.sender(b.store.writer.lastUser.keyOf(entry.User)).ordinal == 0 {
 		b.engine.PlanPrefetch(nil, appendSpanPrefix(b.key[:0], number, leaving.user))

@@ -33,13 +33,6 @@ func nameOfTag(number uint64, tag string) tagName {
 	return tagName(hash[:])
 }
 
-func appendTagNames(names []tagName, number uint64, tags tidemark.Tags) []tagName {
-	for tag := range tags.All() {
-		names = append(names, nameOfTag(number, tag))
-	}
-	return names
-}
-
 // tagSeries names one series of tableTag.
 type tagSeries struct {
 	number uint64
@@ -50,12 +43,16 @@ type tagSeries struct {
 
 func (s tagSeries) isNamed() bool { return s.kind != seriesTagged && s.kind != seriesReactions }
 
-func (s tagSeries) appendKey(b []byte, at tidemark.SeqID) []byte {
+func (s tagSeries) appendPrefix(b []byte) []byte {
 	b = append(appendNumberPrefix(b, tableTag, s.number), s.kind)
 	if s.isNamed() {
 		b = append(b, s.name[:]...)
 	}
-	return binary.BigEndian.AppendUint64(b, uint64(at))
+	return b
+}
+
+func (s tagSeries) appendKey(b []byte, at tidemark.SeqID) []byte {
+	return binary.BigEndian.AppendUint64(s.appendPrefix(b), uint64(at))
 }
 
 func splitTagKey(key []byte) (s tagSeries, at tidemark.SeqID, ok bool) {

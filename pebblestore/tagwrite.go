@@ -48,8 +48,12 @@ func (t TagBatch) appended(number uint64, m *tidemark.Message) error {
 }
 
 func (t TagBatch) entryOf(number uint64, m *tidemark.Message, tags tidemark.Tags, names []tagName) tagged {
-	sender := t.batch.store.writer.lastUser.keyOf(tidemark.UserOf(m.Sender))
-	return tagged{tagClass: classOf(m, tags, sender), seq: m.SeqID, names: appendTagNames(names, number, tags)}
+	w := &t.batch.store.writer
+	for tag := range tags.All() {
+		names = append(names, w.tagNames.of(number, tag))
+	}
+	sender := w.lastUser.keyOf(tidemark.UserOf(m.Sender))
+	return tagged{tagClass: classOf(m, tags, sender), seq: m.SeqID, names: names}
 }
 
 func (t TagBatch) put(number uint64, entry *tagged) {

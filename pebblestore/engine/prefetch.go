@@ -12,6 +12,8 @@ type prefetchKey struct {
 	series *series
 	index  *hashIndex
 	hash   uint64
+	// section is set for a series that the hint did not know.
+	section *seriesSection
 	// filter is that of the key's table, or nil. inFilter is the key's hash there.
 	filter   *keyFilter
 	inFilter uint64
@@ -28,6 +30,7 @@ func (b *Batch) PlanPrefetch(hint *Hint, key []byte) {
 	if hint == nil || hint.at == 0 || hint.memtable != uint32(b.memtable.number) {
 		g := b.view.generation
 		next := prefetchKey{index: s.index(), hash: maphash.Bytes(g.filters.seed, key), filter: g.filters.of(key[0])}
+		next.section, _ = s.(*seriesSection)
 		if next.filter != nil {
 			next.inFilter = filterHash(key)
 		}
@@ -50,7 +53,12 @@ func (b *Batch) Prefetch() {
 		cells[uint32(k.hash>>32)&uint32(len(cells)-1)].Load()
 	}
 	for i := range keys {
-		if k := &keys[i]; k.filter != nil {
+		if k := &keys[i]; k.section != nil {
+			k.guessSeries()
+		}
+	}
+	for i := range keys {
+		if k := &keys[i]; k.filter != nil && k.series == nil {
 			for _, part := range *k.filter.parts.Load() {
 				block, _ := part.place(k.inFilter)
 				block[0].Load()
@@ -62,7 +70,18 @@ func (b *Batch) Prefetch() {
 			vector, n := k.series.vector()
 			// A vector can be longer than a chunk, so its end has no place of its own.
 			b.db.prefetched.sum += uint32(b.memtable.arena.at(vector)[4*max(n, 1)-4])
+			if k.section != nil {
+				b.db.prefetched.sum += uint32(b.memtable.arena.at(k.series.prefix)[0])
+			}
 		}
 	}
 	b.db.prefetching = keys[:0]
+}
+
+// guessSeries loads the first series with about the key's hash. To compare its prefix would wait for that load.
+func (k *prefetchKey) guessSeries() {
+	if number, _ := k.index.find(k.hash, func(uint32) bool { return true }); number != 0 {
+		k.series = k.section.all.at(number - 1)
+		k.series.entries.Load()
+	}
 }

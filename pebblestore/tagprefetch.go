@@ -1,0 +1,38 @@
+package pebblestore
+
+import (
+	"hash/maphash"
+	"strings"
+
+	"tidemark"
+)
+
+// tagNames remembers the names of recent tags, so a prefetch and its write hash a tag once. The zero value is ready.
+type tagNames [512]struct {
+	number uint64
+	tag    []byte
+	name   tagName
+}
+
+var tagNameSeed = maphash.MakeSeed()
+
+func (n *tagNames) of(number uint64, tag string) tagName {
+	known := &n[(maphash.String(tagNameSeed, tag)+number)%uint64(len(n))]
+	if known.number != number || string(known.tag) != tag {
+		known.number = number
+		known.tag = append(known.tag[:0], tag...)
+		known.name = nameOfTag(number, tag)
+	}
+	return known.name
+}
+
+// planTags collects the series that a message with tags is going to continue.
+func (b *stage) planTags(number uint64, tags string) {
+	b.engine.PlanPrefetch(nil, tagSeries{number: number}.appendPrefix(b.key[:0]))
+	for i := 0; i < tidemark.MaxTags && tags != ""; i++ {
+		var tag string
+		tag, tags, _ = strings.Cut(tags, "\n")
+		s := tagSeries{number, seriesTag, b.store.writer.tagNames.of(number, tag)}
+		b.engine.PlanPrefetch(nil, s.appendPrefix(b.key[:0]))
+	}
+}
