@@ -101,7 +101,7 @@ func (c *tagCheck) content(key []byte, entry *tagged) error {
 	var names []tagName
 	if entry.target == tags.Reaction.Target {
 		for tag := range tags.All() {
-			names = append(names, nameOfTag(c.head.Number, tag))
+			names = append(names, nameOfTag(tag))
 		}
 	}
 	if classOf(&m, tags, keyOfUser(tidemark.UserOf(m.Sender))) != entry.tagClass || !slices.Equal(names, entry.names) {

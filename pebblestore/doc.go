@@ -79,7 +79,7 @@
 //	0x2f  number u64                      lifetime of a timeline's entries; see lifetimes.go
 //	0x30  due i64  number u64             nothing: the timelines with a lifetime, by their next expiry
 //
-// In 0x2d and 0x2e, a tag is the first 16 bytes of the SHA-256 of the number and its text, and a user is as a
+// In 0x2d and 0x2e, a tag is the first 16 bytes of the SHA-256 of its text, and a user is as a
 // sender's name in a head, filled to 16 bytes. A list has a text and a uvarint for each item. A class is a byte (bit 0:
 // silent; 1: it has @all; 2: a reply; 3: a reaction; 4: the sender's name follows).
 //

@@ -137,7 +137,7 @@ func (v *view) mentions(h *tidemark.Head, c *tidemark.Cursor, unread uint64) (m 
 	}
 	user := keyOfUser(c.Reader.User())
 	for i, tag := range [...]string{tidemark.MentionAll, tidemark.MentionTag(tidemark.Principal(c.Reader.User()))} {
-		t, err := v.countTag(tagSeries{h.Number, seriesTag, nameOfTag(h.Number, tag)}, from, func(c tagClass) bool {
+		t, err := v.countTag(tagSeries{h.Number, seriesTag, nameOfTag(tag)}, from, func(c tagClass) bool {
 			return c.isUnreadTo(user) && (i == 0 || c.flags&classMentionsAll == 0)
 		})
 		if err != nil {
@@ -165,7 +165,7 @@ func (v *view) tagReader(h *tidemark.Head, floor tidemark.SeqID, user tidemark.P
 
 // count leaves the Tag of its result empty.
 func (r tagReader) count(tag string) (c tidemark.TagCount, err error) {
-	s := tagSeries{r.number, seriesTag, nameOfTag(r.number, tag)}
+	s := tagSeries{r.number, seriesTag, nameOfTag(tag)}
 	all, err := r.view.countTag(s, r.first, func(tagClass) bool { return true })
 	if c.Count = all.count; err != nil || c.Count == 0 {
 		return c, err

@@ -56,7 +56,7 @@ func (d DialogBatch) MarkAllTags(h *tidemark.Head, user tidemark.Principal) erro
 // MarkTag raises a read mark of a user who has a dialog. It stores only a mark that passes a message which the user can
 // see, so made-up tags take no space and tell nothing of hidden history.
 func (d DialogBatch) MarkTag(h *tidemark.Head, user tidemark.Principal, mark tidemark.TagMark) error {
-	v, reader, name := &d.batch.view, keyOfUser(string(user)), nameOfTag(h.Number, mark.Tag)
+	v, reader, name := &d.batch.view, keyOfUser(string(user)), nameOfTag(mark.Tag)
 	p, err := v.participant(h, user)
 	if err != nil {
 		return err

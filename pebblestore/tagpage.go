@@ -71,7 +71,7 @@ func (p *tagPager) sees(seq tidemark.SeqID) bool { return seq >= p.first && seq 
 // chooseTagged returns messages with one of the tags, in the direction of the read: one more than a page, if it can.
 func (p *tagPager) chooseTagged(start tidemark.SeqID) (seqs []tidemark.SeqID, err error) {
 	for _, tag := range p.Tags {
-		s, enough := tagSeries{p.number, seriesTag, nameOfTag(p.number, tag)}, len(seqs)+p.limit+1
+		s, enough := tagSeries{p.number, seriesTag, nameOfTag(tag)}, len(seqs)+p.limit+1
 		err := p.view.walkClasses(s, start, p.direction, func(seq tidemark.SeqID, _ tagClass) bool {
 			if !p.sees(seq) {
 				return false

@@ -7,21 +7,19 @@ import (
 	"tidemark"
 )
 
-// tagNames remembers the names of recent tags, so a prefetch and its write hash a tag once. The zero value is ready.
+// tagNames remembers the names of recent tags: a write follows its prefetch, and tags repeat. The zero value is ready.
 type tagNames [512]struct {
-	number uint64
-	tag    []byte
-	name   tagName
+	tag  []byte
+	name tagName
 }
 
 var tagNameSeed = maphash.MakeSeed()
 
-func (n *tagNames) of(number uint64, tag string) tagName {
-	known := &n[(maphash.String(tagNameSeed, tag)+number)%uint64(len(n))]
-	if known.number != number || string(known.tag) != tag {
-		known.number = number
+func (n *tagNames) of(tag string) tagName {
+	known := &n[maphash.String(tagNameSeed, tag)%uint64(len(n))]
+	if string(known.tag) != tag {
 		known.tag = append(known.tag[:0], tag...)
-		known.name = nameOfTag(number, tag)
+		known.name = nameOfTag(tag)
 	}
 	return known.name
 }
@@ -32,7 +30,7 @@ func (b *stage) planTags(number uint64, tags string) {
 	for i := 0; i < tidemark.MaxTags && tags != ""; i++ {
 		var tag string
 		tag, tags, _ = strings.Cut(tags, "\n")
-		s := tagSeries{number, seriesTag, b.store.writer.tagNames.of(number, tag)}
+		s := tagSeries{number, seriesTag, b.store.writer.tagNames.of(tag)}
 		b.engine.PlanPrefetch(nil, s.appendPrefix(b.key[:0]))
 	}
 }

@@ -27,9 +27,9 @@ const (
 // tagName stands for a tag in keys. Tombstones and the bounds of tables keep a deleted key, so none has the text.
 type tagName [16]byte
 
-func nameOfTag(number uint64, tag string) tagName {
-	var room [8 + tidemark.MaxTagBytes]byte
-	hash := sha256.Sum256(append(binary.BigEndian.AppendUint64(room[:0], number), tag...))
+func nameOfTag(tag string) tagName {
+	var room [tidemark.MaxTagBytes]byte
+	hash := sha256.Sum256(append(room[:0], tag...))
 	return tagName(hash[:])
 }
 

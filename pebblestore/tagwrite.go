@@ -31,7 +31,7 @@ func (t TagBatch) appended(number uint64, m *tidemark.Message) error {
 		return nil
 	}
 	var room [tidemark.MaxTags]tagName
-	entry := t.entryOf(number, m, tags, room[:0])
+	entry := t.entryOf(m, tags, room[:0])
 	if tags.IsReaction() {
 		counts, err := t.react(number, m.SeqID, entry.sender, tags.Reaction)
 		if err != nil {
@@ -47,10 +47,10 @@ func (t TagBatch) appended(number uint64, m *tidemark.Message) error {
 	return nil
 }
 
-func (t TagBatch) entryOf(number uint64, m *tidemark.Message, tags tidemark.Tags, names []tagName) tagged {
+func (t TagBatch) entryOf(m *tidemark.Message, tags tidemark.Tags, names []tagName) tagged {
 	w := &t.batch.store.writer
 	for tag := range tags.All() {
-		names = append(names, w.tagNames.of(number, tag))
+		names = append(names, w.tagNames.of(tag))
 	}
 	sender := w.lastUser.keyOf(tidemark.UserOf(m.Sender))
 	return tagged{tagClass: classOf(m, tags, sender), seq: m.SeqID, names: names}
@@ -78,7 +78,7 @@ func (t TagBatch) revised(number uint64, m *tidemark.Message) error {
 		return err
 	}
 	tags, _ := m.Tags()
-	after := t.entryOf(number, m, tags, nil)
+	after := t.entryOf(m, tags, nil)
 	if before.tagClass == after.tagClass && slices.Equal(before.names, after.names) {
 		return nil
 	}
