@@ -187,7 +187,7 @@ func parseTag(field, tag string) (t Tags, err error) {
 	switch {
 	case tag == "" || len(tag) > MaxTagBytes:
 		return t, Invalid(field, "has a tag of %d bytes; limit is 1 to %d bytes", len(tag), MaxTagBytes)
-	case !utf8.ValidString(tag) || strings.ContainsFunc(tag, unicode.IsControl):
+	case !isTagText(tag):
 		return t, Invalid(field, "has %q; a tag must be valid UTF-8 without control characters", tag)
 	}
 	end := strings.IndexByte(tag, '/') + 1
@@ -205,6 +205,16 @@ func parseTag(field, tag string) (t Tags, err error) {
 		}
 	}
 	return t, nil
+}
+
+// isTagText decodes only what is not printable ASCII, because each node checks each tag.
+func isTagText(tag string) bool {
+	for i := range len(tag) {
+		if tag[i] < ' ' || tag[i] > '~' {
+			return utf8.ValidString(tag[i:]) && !strings.ContainsFunc(tag[i:], unicode.IsControl)
+		}
+	}
+	return true
 }
 
 // parseSeqID returns 0 for all but the one spelling that a SeqID has in a tag.

@@ -15,8 +15,8 @@ type headRow struct {
 	// changedIn is the last batch that changed the head.
 	changedIn uint32
 	// record and messages say where the head and the messages of the timeline were written last.
-	record, messages engine.Hint
-	summary          summary
+	record, messages, tagged engine.Hint
+	summary                  summary
 }
 
 func (r *headRow) head(id tidemark.TimelineID) tidemark.Head {

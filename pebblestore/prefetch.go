@@ -72,7 +72,7 @@ func (b *stage) planPrefetch(entry *Upcoming, head *residentRow[headRow]) {
 		b.engine.PlanPrefetch(nil, appendDedupeKey(b.key[:0], number, spell(entry.ID, s.leanFrom != 0)))
 	}
 	if entry.Tags != "" {
-		b.planTags(number, entry.Tags)
+		b.planTags(&head.row, entry.Tags)
 	}
 	if leaving := &s.senders[1]; leaving.last != 0 && s.sender(b.store.writer.lastUser.keyOf(entry.User)).ordinal == 0 {
 		b.engine.PlanPrefetch(nil, appendSpanPrefix(b.key[:0], number, leaving.user))

@@ -25,12 +25,12 @@ func (n *tagNames) of(tag string) tagName {
 }
 
 // planTags collects the series that a message with tags is going to continue.
-func (b *stage) planTags(number uint64, tags string) {
-	b.engine.PlanPrefetch(nil, tagSeries{number: number}.appendPrefix(b.key[:0]))
+func (b *stage) planTags(row *headRow, tags string) {
+	b.engine.PlanPrefetch(&row.tagged, tagSeries{number: row.number}.appendPrefix(b.key[:0]))
 	for i := 0; i < tidemark.MaxTags && tags != ""; i++ {
 		var tag string
 		tag, tags, _ = strings.Cut(tags, "\n")
-		s := tagSeries{number, seriesTag, b.store.writer.tagNames.of(tag)}
+		s := tagSeries{row.number, seriesTag, b.store.writer.tagNames.of(tag)}
 		b.engine.PlanPrefetch(nil, s.appendPrefix(b.key[:0]))
 	}
 }

@@ -60,7 +60,11 @@ func (t TagBatch) put(number uint64, entry *tagged) {
 	b := t.batch
 	b.key = tagSeries{number: number}.appendKey(b.key[:0], entry.seq)
 	b.value = entry.append(b.value[:0])
-	b.engine.Set(b.key, b.value)
+	if row := b.found.row; row != nil && row.number == number {
+		copy(b.engine.PutAt(&row.tagged, b.key, len(b.value)), b.value)
+	} else {
+		b.engine.Set(b.key, b.value)
+	}
 	b.value = entry.tagClass.append(b.value[:0])
 	for _, name := range entry.names {
 		b.key = tagSeries{number, seriesTag, name}.appendKey(b.key[:0], entry.seq)
