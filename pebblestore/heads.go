@@ -14,7 +14,7 @@ type headRow struct {
 	deleted               bool
 	// changedIn is the last batch that changed the head.
 	changedIn uint32
-	// record and messages say where the head and the messages of the timeline were written last.
+	// These say where the head, the messages and the records of their tags were written last.
 	record, messages, tagged engine.Hint
 	summary                  summary
 }
