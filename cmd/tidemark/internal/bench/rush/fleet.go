@@ -169,7 +169,7 @@ func (t *traffic) sent(f *pb.DeviceFrame) {
 }
 
 func (t *traffic) received(f *pb.GatewayFrame) {
-	if lacksDialogs(f.GetProblem()) { // it is no sign of overload
+	if isTooOld(f.GetProblem()) { // it is no sign of overload
 		return
 	}
 	if field := f.ProtoReflect().WhichOneof(frameFields); field != nil { // a newer gateway may have more

@@ -33,6 +33,8 @@ type link struct {
 	lastID uint64
 	// mergesReceipts is that of the welcome.
 	mergesReceipts bool
+	// tags says that the gateway knows them, and that the cluster has not said otherwise.
+	tags bool
 	// waiting has the requests without an answer, the oldest first, and busy their kinds.
 	waiting []question
 	busy    [kinds]bool
@@ -95,6 +97,7 @@ func (p *phone) connect() error {
 	p.step(func(now time.Time) {
 		p.link = l
 		p.beginListing(welcome.GetKnowsDialogs())
+		p.beginScreens(welcome.GetKnowsTags())
 		l.pingAt = now
 		l.welcomed(welcome, now)
 		l.watchDue = p.onScreen != nil
@@ -213,8 +216,10 @@ func (p *phone) answer(f *pb.GatewayFrame, now time.Time) {
 		if p.failingSince = (time.Time{}); q.answered != nil {
 			q.answered(f)
 		}
-	case q.kind == counting && lacksDialogs(f.GetProblem()) && (l.dialogs || !l.retryAt.IsZero()):
+	case q.kind == counting && isTooOld(f.GetProblem()) && (l.dialogs || !l.retryAt.IsZero()):
 		p.fallBack(now)
+	case q.kind == showing && isTooOld(f.GetProblem()):
+		l.tags = false
 	case q.kind == signalling: // a signal may be lost
 		p.refused(f.GetProblem())
 	default:

@@ -127,8 +127,8 @@ func (p *phone) isAheadOfInbox(page *pb.SyncDialogsResponse) bool {
 	return page.GetFromStart() || page.GetHasMore() || !p.link.live && behind > fewEntries
 }
 
-// lacksDialogs reports whether a problem, which may be nil, says that the cluster is older than its gateway.
-func lacksDialogs(problem *pb.Problem) bool {
+// isTooOld reports whether a problem, which may be nil, says that the cluster is older than its gateway.
+func isTooOld(problem *pb.Problem) bool {
 	return problem.GetTitle() == "UPGRADE_INCOMPLETE" || problem.GetStatus() == http.StatusNotImplemented
 }
 

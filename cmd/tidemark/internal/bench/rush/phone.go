@@ -51,6 +51,8 @@ type thread struct {
 	wanted, oldest, complete, announced uint64
 	digest                              []byte
 	delivered, read, readAcked          uint64
+	// It has the counts beside the messages from summarized on, and wants those from unsummarized on unless that is 0.
+	summarized, unsummarized uint64
 	// holeSince is when announced has passed complete, or zero.
 	holeSince  time.Time
 	subscribed bool
@@ -126,8 +128,12 @@ func (p *phone) open(conversation int) {
 			t.stale = true
 			t.unseen = true
 		}
-		if first := t.complete - min(t.complete, screenLines) + 1; first < t.oldest {
+		first := t.complete - min(t.complete, screenLines) + 1
+		if first < t.oldest {
 			t.wanted = first
+		}
+		if stored := max(first, t.oldest); stored < t.summarized {
+			t.unsummarized = stored
 		}
 		if p.link != nil {
 			p.link.watchDue = true

@@ -101,7 +101,8 @@ func (t *tap) age(f *pb.GatewayFrame) []*pb.GatewayFrame {
 	switch {
 	case t.servers == oldGateway && f.GetWelcome() != nil:
 		f.GetWelcome().KnowsDialogs = false
-	case t.servers == oldCluster && f.GetSyncDialogs() != nil:
+		f.GetWelcome().KnowsTags = false
+	case t.servers == oldCluster && (f.GetSyncDialogs() != nil || f.GetRead() != nil || f.GetCountTags() != nil):
 		f.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 400}}
 	case t.servers == oldCluster && f.GetDialogsChanged() != nil:
 		return nil

@@ -19,6 +19,7 @@ const (
 	unsubscribing
 	counting
 	pulling
+	showing
 	ackingRead
 	ackingStored
 	renewing
@@ -50,6 +51,7 @@ func (p *phone) request(now time.Time) {
 		p.follow()
 		p.count()
 		p.pull(now)
+		p.fillScreens()
 		p.sendOutbox()
 		p.ackRead()
 		p.ackStored(now)
@@ -152,13 +154,13 @@ func (p *phone) count() {
 
 // pull asks for what all threads lack, as soon as one of them has waited long enough.
 func (p *phone) pull(now time.Time) {
-	threads := p.needing(pulling, func(t *thread) bool { return t.wanted > 0 || t.announced > t.complete })
+	threads := p.needing(pulling, func(t *thread) bool { return p.pullsHistory(t) || t.announced > t.complete })
 	if !slices.ContainsFunc(threads, func(t *thread) bool {
 		quiet := quietBackground
 		if t == p.onScreen {
 			quiet = quietOnScreen
 		}
-		return t.wanted > 0 || p.link.isDue(t.holeSince.Add(quiet), now)
+		return p.pullsHistory(t) || p.link.isDue(t.holeSince.Add(quiet), now)
 	}) {
 		return
 	}
@@ -171,7 +173,7 @@ func (p *phone) pull(now time.Time) {
 		case p.inbox:
 			have.Priority = pb.SyncPriority_SYNC_PRIORITY_NORMAL
 		}
-		if t.wanted > 0 {
+		if p.pullsHistory(t) {
 			have.Only = append(have.Only, &pb.SeqInterval{First: t.wanted, Last: t.oldest - 1})
 		}
 		if t.announced > t.complete {
