@@ -1,8 +1,8 @@
-var T=class extends Error{constructor(i,n,s){super(n,s);this.reason=i}reason;name="DeviceError"},Le=class extends T{constructor(e="\
-the user is signed out"){super("SIGNED_OUT",e)}};function Z(t,e){return t instanceof T?t:new T(e,String(t),{cause:t})}var tt=()=>new T(
-"CLOSED","the device is closed"),Y=(t="the device is not connected")=>new T("OFFLINE",t);var Vi={};function ee(t,e,i){if(t)return t;let n=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
-"";throw new T("UNSUPPORTED",`${n}There is no ${e} here: ${i}`)}function Fo(t,e,i){if(t?.byteLength===e)return new Uint8Array(
-t);throw new T("INVALID_ARGUMENT",`${i} of setCryptography must return ${e} bytes`)}function Ki(t){return Vi.randomBytes?
+var S=class extends Error{constructor(i,n,s){super(n,s);this.reason=i}reason;name="DeviceError"},Le=class extends S{constructor(e="\
+the user is signed out"){super("SIGNED_OUT",e)}};function Z(t,e){return t instanceof S?t:new S(e,String(t),{cause:t})}var tt=()=>new S(
+"CLOSED","the device is closed"),Y=(t="the device is not connected")=>new S("OFFLINE",t);var Vi={};function ee(t,e,i){if(t)return t;let n=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+"";throw new S("UNSUPPORTED",`${n}There is no ${e} here: ${i}`)}function Fo(t,e,i){if(t?.byteLength===e)return new Uint8Array(
+t);throw new S("INVALID_ARGUMENT",`${i} of setCryptography must return ${e} bytes`)}function Ki(t){return Vi.randomBytes?
 Fo(Vi.randomBytes(t),t,"randomBytes"):(ee(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
 to setCryptography"),crypto.getRandomValues(new Uint8Array(t)))}function Ot(){let t=Ki(16);return t[6]=t[6]&15|64,t[8]=t[8]&
 63|128,Array.from(t,i=>i.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Pt(t){
@@ -38,9 +38,9 @@ i.last,e.last))).filter(i=>i.first<=i.last)}function Wo(t,e,i){for(let n of[...D
 i)return n.last+1-i;i-=n.last+1-n.first}return 1}var ai="a",Ji=t=>"t"+t,it=(t,e)=>`m${t}${ms(e)}`,Ue=(t,e)=>`s${t}${ms(e)}`,di=t=>"p"+t,ci=t=>"o"+ms(t),ms=t=>t.toString(
 16).padStart(16,"0");async function Pe(t,e,i){return(await t.scan(e,i)).map(([n,s])=>{try{let o=JSON.parse(s);if(o?.constructor!==
 Object)throw new TypeError("no object");return o}catch(o){throw Ct(`the record ${JSON.stringify(n)} cannot be read`,o)}})}
-function Ct(t,e){return new T("CORRUPT","the local store is damaged: "+t,{cause:e})}var Qi=()=>new T("NEWER","the local \
+function Ct(t,e){return new S("CORRUPT","the local store is damaged: "+t,{cause:e})}var Qi=()=>new S("NEWER","the local \
 store was written by a newer version");async function Go(t,e,i){let[n]=await Pe(t,ai,ai),s=n??{layout:i.length,reader:e,
-history:""},o=()=>({deletes:[],puts:new Map([[ai,JSON.stringify(s)]])});if(n||await t.commit(o()),s.reader!==e)throw new T(
+history:""},o=()=>({deletes:[],puts:new Map([[ai,JSON.stringify(s)]])});if(n||await t.commit(o()),s.reader!==e)throw new S(
 "OTHER_ACCOUNT","the local store belongs to another account: "+s.reader);if(!(s.layout>=0&&s.layout<=i.length))throw Qi();
 for(let r of i.slice(s.layout)){s.layout++;let a=o();await r(t,a),await t.commit(a)}return s}var Yi=t=>t.commit({deletes:[
 ["","\uFFFF"]],puts:new Map});var I={Background:0,Followed:1,OnScreen:2},y={NoDoubt:0,Suspected:1,Restored:2},Vo="tidemark.lifetime",ec=100*365*86400;
@@ -91,7 +91,7 @@ i)}function j(t){return!t||t.retry_after_millis!==void 0||(t.status??0)>=500||t.
 refused",timeline:e.id,reason:i?.title??""}),!0;return!1}function nn(t){let e=Object.keys(Et);for(let i of t.timelines.values())
 e.some(n=>i[n])&&Object.assign(t.change(i.id),Et),i.audience?.tooMany&&(t.change(i.id).audience={...i.audience,tooMany:void 0})}function Yo(t,e){let i=[t].flat(),n=r=>/^(https|wss):/.test(r),s=Math.floor(Math.random()*i.length),o;return r=>{let a=i[s++%
 i.length].replace(/\/$/,""),c=o&&(n(o)||!n(a))?o:a;return o=void 0,e(c,{frame(d){o=d.goodbye?.metadata?.elsewhere??o,r.frame(
-d)},closed:d=>r.closed(d)})}}var Lt=class extends T{constructor(i){super(i.title??"",`${i.title}: ${i.detail}`);this.problem=
+d)},closed:d=>r.closed(d)})}}var Lt=class extends S{constructor(i){super(i.title??"",`${i.title}: ${i.detail}`);this.problem=
 i}problem},tc=3e4,zo=1e4,ic=25e3,Jo=8,Qo=2**40,sn=class{constructor(e,i){this.options=e;this.owner=i;this.#v(tc),this.#d().
 catch(n=>this.end(n))}options;owner;#e=new Set;#t=new Map;#i=[];#s;#n=!1;#o=Qo;#r=0;#a;#c;welcome={};async#d(){let{user:e,
 device:i,appVersion:n,dial:s}=this.options,o=await this.options.token?.();this.#n||(this.#s=s({frame:r=>this.#f(r),closed:r=>this.
@@ -152,7 +152,7 @@ let i=(e.unreached??0)>e.complete;e.left&&i&&vs(e)&&(e.dropped=!0,await W(t,e,Ma
 first??1/0);r-=an)for(let a of await t.read(e,g(Math.max(1,r-an+1),r)))if(a.source?.timeline===n?.timeline){if(o||=l(a.source)<=
 l(s),l(a.revises)===l(s))t.put(e,we(a,{}));else if(l(a.source)===l(s)&&!a.revision?.redacted){let c=we(a,{});c.revision=
 {revision:s?.revision,time:i.server_time,seq_id:n?.seq_id,redacted:!0,original_content_hash:await je(a)},t.put(e,c),t.emit(
-{kind:"revised",timeline:e.id,old:a,new:c})}}}function O(t,e,i){if(!t)throw new T("INVALID_ARGUMENT",`${e} ${i}`)}function ot(t,e,i){O(typeof e=="string"&&!/\p{Cs}/u.
+{kind:"revised",timeline:e.id,old:a,new:c})}}}function O(t,e,i){if(!t)throw new S("INVALID_ARGUMENT",`${e} ${i}`)}function ot(t,e,i){O(typeof e=="string"&&!/\p{Cs}/u.
 test(e),t,"must be valid Unicode"),O(X(e).length<=i,t,`must have at most ${i} bytes`)}function hi(t,e,i){O(/^\P{Cc}+$/u.
 test(e),t,"must not be empty, or contain control characters"),ot(t,e,i)}var ws=t=>hi("timeline",t,320),rr=t=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(t)&&X(t).length<=320;function V(t,e){O(Number.isSafeInteger(e)&&e>=0,t,"must be a whole number, and not negative")}
@@ -647,7 +647,7 @@ return rt("tag",[n]),V("seq",s),this.#n(e,o=>_r(o,i,n,s))}async markUnread(e,i,n
 this.#e,i,n);return this.#t(e,i,o=>{o.unsent=s})}clear(e,i){return this.#i(e,i,n=>xs(this.#e,n,!1))}hide(e,i){return this.#i(
 e,i,n=>xs(this.#e,n,!0))}forget(e,i){return this.#i(e,i,n=>ca(this.#e,n))}markConsumed(e,i,n,s){return this.#t(e,i,o=>{o.
 consumed===n&&(o.consumed=Math.min(s,o.complete))})}async submit(e,i,{salted:n=!1}={}){if(dr(i),Je(this.#e,i.timeline,i.
-id))throw new T("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(i.id)} already`);return this.#n(e,async s=>{s.timelines.
+id))throw new S("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(i.id)} already`);return this.#n(e,async s=>{s.timelines.
 has(i.timeline)||await s.create(i.timeline,0),lr(s,i);let o=i.kind==="edit"?await er(s,i):i;Ti(s,n&&i.kind!=="leave"?await ja(
 s,o):o)})}retry(e,i,n){return this.#n(e,async s=>{let o=Je(s,i,n);!o?.reason||o.reason===_e||(o.reason===rn&&(o.expectedRevision=
 await bs(s,o)),delete o.detail,delete o.restored,Ke(s,Object.assign(o,{reason:"",attempts:0,sinceMillis:e})))})}discard(e,i,n){
@@ -761,10 +761,10 @@ host.name}/${e}`,{signal:i},n)}#l(){let e=i=>[...new Set([...this.#e.values()].f
 "watch",e(0),e(1))}};function Zt(t){let{reason:e,message:i}=Z(t,"STORE");return{reason:e,message:i}}var fo="records",Qa=0,Ya=t=>[t];async function ho(t,e){let i=new po(t,e);return await i.open(),{async scan(n,s){if(s<n)return[];let o=IDBKeyRange.bound(
 n,s),[r,a]=await i.transact("readonly",d=>[d.getAllKeys(o),d.getAll(o)]),c=a.result;return r.result.map((d,m)=>[d,c[m]])},
 commit:n=>i.transact("readwrite",s=>{for(let[o,r]of n.deletes)o<=r&&s.delete(IDBKeyRange.bound(o,r));for(let[o,r]of n.puts)
-s.put(r,o)}),close:()=>i.end()}}var uo=()=>new T("STORE","the browser has cleared the local store"),Ll=["InvalidStateErr\
+s.put(r,o)}),close:()=>i.end()}}var uo=()=>new S("STORE","the browser has cleared the local store"),Ll=["InvalidStateErr\
 or","AbortError","UnknownError"],po=class{constructor(e,i){this.name=e;this.term=i}name;term;#e;#t;#i;#s;async open(){try{
 if(this.#t=await this.#o(),!this.term)return;let{rivals:e}=this.term;await this.#r("readwrite",i=>{i.delete(IDBKeyRange.
-lowerBound([]));for(let n of e)i.put("",Ya(n))})}catch(e){throw this.end(Z(e,"STORE"))}}end(e=new T("STORE","the local s\
+lowerBound([]));for(let n of e)i.put("",Ya(n))})}catch(e){throw this.end(Z(e,"STORE"))}}end(e=new S("STORE","the local s\
 tore is closed")){return this.#e?.close(),this.#s??=e}transact(e,i){return this.#r(e,i).catch(async n=>{if(this.#s||!Ll.
 includes(n?.name))throw n;return await(this.#i??=this.#n().finally(()=>this.#i=void 0)),this.#r(e,i)}).catch(n=>Promise.
 reject(this.#s??Z(n,"STORE")))}async#n(){this.#e.close(),await this.#o()!==this.#t&&this.end(uo())}async#o(){let e=ee(globalThis.
@@ -796,11 +796,11 @@ set(i,e),this.#d&&this.#h({is:"request",from:this.#e,to:this.#d,id:i,request:e.r
 signal.aborted&&(this.#u?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&
 this.#A(e.from),e.is){case"holder":return this.#O(e.from);case"result":return e.from===this.#d?this.#k(e.id,e.result,e.error):
 void 0;case"online":return void(this.#b=!e.online);case"event":return this.options.onEvent?.(e.event);case"failed":return this.#x(
-new T(e.error.reason,e.error.message))}}#O(e){if(e===this.#d)return;let i=!!this.#d;this.#d=e,this.#f=!1,this.#y(e,i),this.#b&&
+new S(e.error.reason,e.error.message))}}#O(e){if(e===this.#d)return;let i=!!this.#d;this.#d=e,this.#f=!1,this.#y(e,i),this.#b&&
 this.#m({request:{command:"setOnline",args:[!1]},resolve(){}}),this.#v&&this.#m({request:{command:"watch",args:this.#v},
 resolve(){}})}#y(e,i=!0){let n=this.#e;for(let[s,o]of this.#o)o.repeated=i,i&&"query"in o.request&&this.#h({is:"unsubscr\
 ibe",from:n,to:e,id:s}),this.#h({is:"request",from:n,to:e,id:s,request:o.request})}#k(e,i,n){let s=this.#o.get(e);s&&"co\
-mmand"in s.request&&this.#o.delete(e),!n||s?.repeated&&n.reason==="MESSAGE_ID_CONFLICT"?s?.resolve(i):s?.reject?.(new T(
+mmand"in s.request&&this.#o.delete(e),!n||s?.repeated&&n.reason==="MESSAGE_ID_CONFLICT"?s?.resolve(i):s?.reject?.(new S(
 n.reason,n.message))}#x(e){if(!this.#s.signal.aborted){this.#s.abort(e),this.#i.close();for(let i of this.#o.keys())this.#T(
 i)}}#T(e){let{request:i,reject:n}=this.#o.get(e),s=this.#s.signal.reason,o={...this.#p,phase:"failed",error:Zt(s)};"quer\
 y"in i&&i.query.of==="status"&&queueMicrotask(()=>this.#k(e,o)),n?.(s)}async#M(e){let{options:i}=this,n=this.#t,s=()=>i.
@@ -852,15 +852,15 @@ appendChild(w)},Ee=s.childrenOnly===!0,le=Object.create(null),wt=[];function yt(
 ji)for(var A=v.firstChild;A;){var k=void 0;w&&(k=c(A))?yt(k):(R(A),A.firstChild&&Bi(A,w)),A=A.nextSibling}}function kt(v,w,A){
 P(v)!==!1&&(w&&w.removeChild(v),R(v),Bi(v,A))}function ni(v){if(v.nodeType===ji||v.nodeType===sd)for(var w=v.firstChild;w;){
 var A=c(w);A&&(le[A]=w),ni(w),w=w.nextSibling}}ni(i);function xt(v){m(v);for(var w=v.firstChild;w;){var A=w.nextSibling,
-k=c(w);if(k){var S=le[k];S&&Bn(w,S)?(w.parentNode.replaceChild(S,w),et(S,w)):xt(w)}else xt(w);w=A}}function $i(v,w,A){for(;w;){
-var k=w.nextSibling;(A=c(w))?yt(A):kt(w,v,!0),w=k}}function et(v,w,A){var k=c(w);if(k&&delete le[k],!A){var S=f(v,w);if(S===
-!1||(S instanceof HTMLElement&&(v=S,ni(v)),t(v,w),b(v),ce(v,w)===!1))return}v.nodeName!=="TEXTAREA"?Hi(v,w):nd.TEXTAREA(
-v,w)}function Hi(v,w){var A=oe(v,w),k=w.firstChild,S=v.firstChild,Tt,Te,Mt,Wi,Ie;e:for(;k;){for(Wi=k.nextSibling,Tt=c(k);!A&&
-S;){if(Mt=S.nextSibling,k.isSameNode&&k.isSameNode(S)){k=Wi,S=Mt;continue e}Te=c(S);var Gi=S.nodeType,qe=void 0;if(Gi===
-k.nodeType&&(Gi===ji?(Tt?Tt!==Te&&((Ie=le[Tt])?Mt===Ie?qe=!1:(v.insertBefore(Ie,S),Te?yt(Te):kt(S,v,!0),S=Ie,Te=c(S)):qe=
-!1):Te&&(qe=!1),qe=qe!==!1&&Bn(S,k),qe&&et(S,k)):(Gi===od||Gi==rd)&&(qe=!0,S.nodeValue!==k.nodeValue&&(S.nodeValue=k.nodeValue))),
-qe){k=Wi,S=Mt;continue e}Te?yt(Te):kt(S,v,!0),S=Mt}if(Tt&&(Ie=le[Tt])&&Bn(Ie,k))A||Re(v,Ie),et(Ie,k);else{var cs=d(k);cs!==
-!1&&(cs&&(k=cs),k.actualize&&(k=k.actualize(v.ownerDocument||J)),Re(v,k),xt(k))}k=Wi,S=Mt}$i(v,S,Te);var No=nd[v.nodeName];
+k=c(w);if(k){var T=le[k];T&&Bn(w,T)?(w.parentNode.replaceChild(T,w),et(T,w)):xt(w)}else xt(w);w=A}}function $i(v,w,A){for(;w;){
+var k=w.nextSibling;(A=c(w))?yt(A):kt(w,v,!0),w=k}}function et(v,w,A){var k=c(w);if(k&&delete le[k],!A){var T=f(v,w);if(T===
+!1||(T instanceof HTMLElement&&(v=T,ni(v)),t(v,w),b(v),ce(v,w)===!1))return}v.nodeName!=="TEXTAREA"?Hi(v,w):nd.TEXTAREA(
+v,w)}function Hi(v,w){var A=oe(v,w),k=w.firstChild,T=v.firstChild,Tt,Te,Mt,Wi,Ie;e:for(;k;){for(Wi=k.nextSibling,Tt=c(k);!A&&
+T;){if(Mt=T.nextSibling,k.isSameNode&&k.isSameNode(T)){k=Wi,T=Mt;continue e}Te=c(T);var Gi=T.nodeType,qe=void 0;if(Gi===
+k.nodeType&&(Gi===ji?(Tt?Tt!==Te&&((Ie=le[Tt])?Mt===Ie?qe=!1:(v.insertBefore(Ie,T),Te?yt(Te):kt(T,v,!0),T=Ie,Te=c(T)):qe=
+!1):Te&&(qe=!1),qe=qe!==!1&&Bn(T,k),qe&&et(T,k)):(Gi===od||Gi==rd)&&(qe=!0,T.nodeValue!==k.nodeValue&&(T.nodeValue=k.nodeValue))),
+qe){k=Wi,T=Mt;continue e}Te?yt(Te):kt(T,v,!0),T=Mt}if(Tt&&(Ie=le[Tt])&&Bn(Ie,k))A||Re(v,Ie),et(Ie,k);else{var cs=d(k);cs!==
+!1&&(cs&&(k=cs),k.actualize&&(k=k.actualize(v.ownerDocument||J)),Re(v,k),xt(k))}k=Wi,T=Mt}$i(v,T,Te);var No=nd[v.nodeName];
 No&&No(v,w)}var U=i,St=U.nodeType,Uo=n.nodeType;if(!Ee){if(St===ji)Uo===ji?Bn(i,n)||(R(i),U=Kl(i,Vl(n.nodeName,n.namespaceURI))):
 U=n;else if(St===od||St===rd){if(Uo===St)return U.nodeValue!==n.nodeValue&&(U.nodeValue=n.nodeValue),U;U=n}}if(U===n)R(i);else{
 if(n.isSameNode&&n.isSameNode(U))return;if(et(U,n,Ee),wt)for(var as=0,Yd=wt.length;as<Yd;as++){var ds=le[wt[as]];ds&&kt(
@@ -1181,5 +1181,6 @@ ei({user:e,device:i,credentials:await Nn(e,i)})}se.reset(),rs(!1)}jo.onclick=()=
 se.previousElementSibling,".network").focus()});yd(()=>{let t=ge();for(let[e,i]of be)t.some(n=>n.device===e)||(i.close(),
 be.delete(e));for(let e of t){if(!be.has(e.device)){let i=new os(e,Mu,Jd);be.set(e.device,i),se.before(i.element)}be.get(
 e.device).followSwitch()}Jd(),rs(!1)});Md((t,e)=>be.get(t)?.show(e));document.addEventListener("visibilitychange",()=>be.
-forEach(t=>t.changed()));
+forEach(t=>t.changed()));addEventListener("unhandledrejection",t=>{t.reason instanceof S&&t.reason.reason==="CLOSED"&&t.
+preventDefault()});
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */

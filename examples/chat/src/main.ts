@@ -1,3 +1,4 @@
+import { DeviceError } from "@tidemark/device";
 import * as backend from "./backend.js";
 import { find, onSubmit, submit } from "./dom.js";
 import { Pane } from "./pane.js";
@@ -70,3 +71,8 @@ onNotificationClick((device, conversation) => panes.get(device)?.show(conversati
 
 // What has arrived in a hidden tab is read when the user comes back.
 document.addEventListener("visibilitychange", () => panes.forEach((pane) => pane.changed()));
+
+// Any tab may sign a device out at any moment. What its pane has asked of it meanwhile is of no use to anybody.
+addEventListener("unhandledrejection", (event) => {
+  if (event.reason instanceof DeviceError && event.reason.reason === "CLOSED") event.preventDefault();
+});

@@ -208,6 +208,16 @@ test("a reload keeps messages and outbox; signing out wipes them", async (t) => 
   await eventually(stored, [[], { "chat.devices": "[]" }, {}]);
 });
 
+test("what the page still asks of a device that signs out is dropped without an error", async (t) => {
+  const page = await visit(t);
+  const [uwe] = await group(page, "Exit", "uwe", "vera");
+  await uwe.root.evaluate((pane) => {
+    pane.querySelector(".sign-out").click();
+    pane.querySelector(".back").click();
+  });
+  await eventually(() => page.locator(".device").count(), 1);
+});
+
 test("a message whose answer is lost is sent again, and arrives once", async (t) => {
   const page = await visit(t);
   const sockets = [];
