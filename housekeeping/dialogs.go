@@ -17,17 +17,13 @@ type dialogStore interface {
 	DialogChores() (query.DialogChores, error)
 }
 
-const (
-	// dialogInterval is how late a mute may end. Users wait for these chores, so they do not wait for a round.
-	dialogInterval = time.Second
-	// dialogBackoff is the pause after a failure.
-	dialogBackoff = 5 * time.Second
-)
+// dialogBackoff is the pause after a failure.
+const dialogBackoff = 5 * time.Second
 
 // tendDialogs reconciles the data from before dialogs, and ends mutes, until ctx ends.
 func (k *Keeper) tendDialogs(ctx context.Context) {
 	store, ok := k.Store.(dialogStore)
-	for ok && pause.For(ctx, dialogInterval) {
+	for ok && pause.For(ctx, k.PollInterval) {
 		if err := k.doDialogChores(ctx, store); err != nil {
 			k.report(ctx, "the work on dialogs was given up for now", err)
 			pause.For(ctx, dialogBackoff)

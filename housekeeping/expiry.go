@@ -22,8 +22,6 @@ type expiryStore interface {
 }
 
 const (
-	// expiryInterval is how late an entry may be trimmed. A busy timeline costs one command in each.
-	expiryInterval = time.Second
 	// expiryBackoff is how long a timeline is left out after a failure.
 	expiryBackoff = 5 * time.Second
 	// expiryThaws is how many timelines wait for the archive at a time.
@@ -60,7 +58,7 @@ func (e *expirer) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-e.thawed:
-		case <-time.After(expiryInterval):
+		case <-time.After(e.keeper.PollInterval):
 		}
 		e.keeper.report(ctx, "trimming expired messages was given up for now", e.expire(ctx))
 	}

@@ -184,7 +184,7 @@ func TestNoTimelineHoldsUpAnother(t *testing.T) {
 			t.Errorf("the long history does not take its second turn after the others: %v", store.read)
 		}
 		store.upTo = 0
-		<-time.After(expiryBackoff + expiryInterval)
+		<-time.After(expiryBackoff + e.keeper.PollInterval)
 		if err := e.expire(t.Context()); err != nil {
 			t.Fatal(err)
 		}

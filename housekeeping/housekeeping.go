@@ -61,6 +61,9 @@ type Options struct {
 	Store Store
 	// Interval is the time between two rounds; 0 is DefaultInterval.
 	Interval time.Duration
+	// PollInterval is the time between two looks for the work that users wait for; 0 is a second. A mute may end that
+	// late, an expired entry may be trimmed that late, and a new leader continues to erase users that soon.
+	PollInterval time.Duration
 	// Share is the part of the time, in percent from 1 to 100, that a round works while clients ask
 	// the node for anything; 0 is DefaultShare.
 	Share int
@@ -103,6 +106,9 @@ type Keeper struct {
 func New(o Options) *Keeper {
 	if o.Interval == 0 {
 		o.Interval = DefaultInterval
+	}
+	if o.PollInterval == 0 {
+		o.PollInterval = time.Second
 	}
 	if o.Share == 0 {
 		o.Share = DefaultShare

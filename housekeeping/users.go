@@ -16,12 +16,8 @@ type userStore interface {
 	UserChores() (erasure.Chores, error)
 }
 
-const (
-	// userInterval is how soon a new leader continues the jobs.
-	userInterval = time.Second
-	// userBackoff is how long a job waits after a failure.
-	userBackoff = 5 * time.Second
-)
+// userBackoff is how long a job waits after a failure.
+const userBackoff = 5 * time.Second
 
 // ErasureStarted has the leader look at the jobs that erase users at once, also at those that have failed.
 func (k *Keeper) ErasureStarted() {
@@ -50,7 +46,7 @@ func (k *Keeper) tendUsers(ctx context.Context) {
 		return
 	}
 	u := userKeeper{Keeper: k, store: store, pace: trims{keeper: k}, failed: map[tidemark.Principal]time.Time{}}
-	for look := time.Tick(userInterval); ; {
+	for look := time.Tick(k.PollInterval); ; {
 		select {
 		case <-ctx.Done():
 			return

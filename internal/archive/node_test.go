@@ -83,6 +83,7 @@ func (n *node) start(b bucket.Bucket) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := housekeeping.New(housekeeping.Options{
 		Node: n, Store: n.store, Archive: a, Interval: round, OnCorrupt: func(err error) { n.t.Error(err) },
+		PollInterval: round, // weeks pass in these tests
 	}).Start(ctx)
 	n.archive = a
 	n.stop = func() {
