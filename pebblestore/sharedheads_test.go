@@ -70,3 +70,21 @@ func TestSharedHeadOfARecreatedTimeline(t *testing.T) {
 	}
 	wantStoredHead(t, mustView(t, s), "b", true)
 }
+
+// A head from an earlier commit would make the writer give a SeqID twice.
+func TestALateReadWarmsNoHead(t *testing.T) {
+	t.Parallel()
+	s := newStore(t, vfs.NewMem(), 5)
+	if err := s.Sync(); err != nil {
+		t.Fatal(err)
+	}
+	late := mustView(t, s)
+	appendOne(t, s, "second", nil, 6)
+	s.writer.forget()
+	now := mustView(t, s)
+	for _, v := range []*view{late, now} {
+		v.coldHeads = lookupsBeforeWarming
+		s.warmFor(v) // the new head is not flushed, so neither view may bring one
+		wantStoredHead(t, now, "a", false)
+	}
+}
