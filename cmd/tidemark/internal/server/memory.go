@@ -62,6 +62,8 @@ const (
 	cachedBuffers = 4
 	// A merge of those tables needs room on the disk for mergedBuffers. That takes less than half of what is free.
 	mergedBuffers, freeDiskBuffers = 26, 64
+	// So many times DiskReserve do not count as free. They cover the ballast, and what a disk needs to take appends.
+	takenReserves = 4
 )
 
 // GrowStoreBuffer raises StoreBuffer as far as the memory, StoreCache and the free space at DataDir allow. Call it
@@ -69,6 +71,7 @@ const (
 func (c *Config) GrowStoreBuffer() { c.growStoreBuffer(memoryOfMachine(), freeSpaceAt(c.DataDir)) }
 
 func (c *Config) growStoreBuffer(memory, freeDisk uint64) {
+	freeDisk -= takenReserves * min(c.DiskReserve, freeDisk/takenReserves)
 	fits := min(largestDefaultBuffer, memory/BufferShare, c.StoreCache/cachedBuffers, freeDisk/freeDiskBuffers)
 	grown := max(c.StoreBuffer, fits&^(1<<20-1))
 	if c.DiskReserve > 0 {

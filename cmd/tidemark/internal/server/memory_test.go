@@ -39,7 +39,7 @@ func TestBufferFollowsMemoryCacheAndDisk(t *testing.T) {
 		{65536, 4096, 1e6, 160},
 		{65536, 200, 1e6, 50},
 		{65536, 0, 1e6, 20},
-		{65536, 4096, 2048, 32},
+		{65536, 4096, 2049, 32},
 		{65536, 4096, 0, 20},
 	} {
 		var c Config
@@ -53,6 +53,25 @@ func TestBufferFollowsMemoryCacheAndDisk(t *testing.T) {
 	}
 	if free := freeSpaceAt(t.TempDir() + "/not/yet"); free == 0 || free == math.MaxUint64 {
 		t.Errorf("a new directory has %d bytes free", free)
+	}
+}
+
+// A disk that takes appends with the least memtable does so with the chosen one, also once it has its ballast.
+func TestBufferMakesNoDiskNearlyFull(t *testing.T) {
+	t.Parallel()
+	const memory = 64 << 30
+	for _, reserve := range []uint64{256 << 20, 2 << 30, 20 << 30} {
+		needed := 3*reserve + reserve/2
+		for free := needed; free < needed+8<<30; free += 100 << 20 {
+			c := Config{DiskReserve: reserve}
+			c.fitMemory(memory)
+			c.growStoreBuffer(memory, free)
+			if free < needed+c.compactionRoom {
+				t.Errorf("with a reserve of %d MiB and %d MiB free, a memtable of %d MiB makes the disk nearly full",
+					reserve>>20, free>>20, c.StoreBuffer>>20)
+				break
+			}
+		}
 	}
 }
 
