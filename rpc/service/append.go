@@ -22,11 +22,11 @@ type appender struct {
 	proposer  *proposer
 	faults    *faults
 	meter     Meter
-	// added counts the appends that were no duplicates.
+	// added counts the appends and revisions that were no duplicates.
 	added atomic.Uint64
 }
 
-// Appended counts the messages that this node has appended as the leader.
+// Appended counts the messages and revision entries that this node has appended as the leader.
 func (s *Service) Appended() uint64 { return s.appender.added.Load() }
 
 func (ap *appender) count(duplicate bool, took time.Duration) {

@@ -45,6 +45,9 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		if w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = erasureError(command.Draft.Timeline, s.guard.counted(ctx, w.Result.Err))
 		}
+		if err == nil && !w.Result.Duplicate {
+			s.appender.added.Add(1)
+		}
 		return w, err
 	})
 }
