@@ -83,7 +83,7 @@ const (
 	diskSlowAfter = 2 * time.Second
 	// syncBytes makes the kernel write tables out while they grow. Their sync then has little left to
 	// do, and does not delay the syncs of the caller's log on the same disk.
-	syncBytes = 512 << 10
+	syncBytes = 128 << 10
 	// freshTables is the number of overlapping fresh tables at which they are merged with the first
 	// level. More of them cost lookups; fewer cost rewrites, because nearly all of that level is
 	// rewritten each time.
