@@ -87,6 +87,8 @@ type writer struct {
 	evicted                 atomic.Bool
 	// coldReads is coldHeads for reads.
 	coldReads atomic.Uint64
+	// replaying is set while Options.DeferCompactions is in force.
+	replaying atomic.Bool
 }
 
 func newWriter(o *Options) writer {

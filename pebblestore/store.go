@@ -56,6 +56,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{db: db, dir: dir, writer: newWriter(&o)}
+	s.writer.replaying.Store(o.DeferCompactions)
 	s.sight.store = s
 	s.dialogs.limit = o.ResidentBytes / 20
 	if err := s.load(); err != nil {
@@ -141,7 +142,10 @@ func (s *Store) Sync() error { return s.db.Sync() }
 func (s *Store) DurableIndex() uint64 { return s.db.DurableIndex() }
 
 // StartCompactions ends Options.DeferCompactions.
-func (s *Store) StartCompactions() { s.db.StartCompactions() }
+func (s *Store) StartCompactions() {
+	s.writer.replaying.Store(false)
+	s.db.StartCompactions()
+}
 
 // Reclaim returns the space of messages that were trimmed or deleted since the last call to the file system.
 // It needs room for what is left of the tables that it merges.

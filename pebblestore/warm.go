@@ -45,10 +45,15 @@ func (w *writer) warm(iter *engine.Iterator) {
 	}
 	w.warming = warming{paid: w.warming.paid + lookups, ended: true}
 	// Heads that nobody has asked for must not push out those in use.
-	if w.heads.old.n > 0 || w.heads.young.size() > w.heads.limit/2 {
+	full := func() bool { return w.heads.old.n > 0 || w.heads.young.size() > w.heads.limit/2 }
+	if full() {
 		return
 	}
-	left := min(lookups*headsPerLookup, maxWarmedHeads)
+	left := lookups * headsPerLookup
+	// The batches of a replay are few and large, and nobody waits for a single one.
+	if !w.replaying.Load() {
+		left = min(left, maxWarmedHeads)
+	}
 	_ = iter.EachFlushed(rest, func(key, record []byte) bool {
 		if left == 0 {
 			w.warming.next = bytes.Clone(key)
@@ -62,6 +67,6 @@ func (w *writer) warm(iter *engine.Iterator) {
 			*row = headRow{summary: summary}
 			row.set(&h)
 		}
-		return true
+		return !full()
 	})
 }

@@ -76,3 +76,36 @@ func TestReadsWarmTheHeadsBesideAppends(t *testing.T) {
 		}
 	}
 }
+
+// A replay has few batches. If each read as few heads as one that callers wait for, most would be looked up.
+func TestAReplayReadsTheHeadsInLargeSteps(t *testing.T) {
+	t.Parallel()
+	const timelines, batch = 20_000, 2000
+	options := storetest.Options(t, vfs.NewMem())
+	options.ResidentBytes = 64 << 20
+	options.MemtableBytes = 32 << 20
+	options.DeferCompactions = true
+	lookups := func(id string, replay bool) uint64 {
+		s := storetest.OpenAt(t, storetest.Dir, options)
+		defer mustClose(t, s)
+		if !replay {
+			s.StartCompactions()
+		}
+		for first := 0; first < timelines; first += batch {
+			var drafts []tidemark.Draft
+			for i := first; i < first+batch; i++ {
+				drafts = append(drafts, draft(tidemark.TimelineID(fmt.Sprint("conv/", i*7919%timelines)), id, "hello"))
+			}
+			commit(t, s, s.Applied().Index+1, drafts...)
+		}
+		_, read, _ := s.HeadLoads()
+		return read
+	}
+	lookups("created", false)
+	if got := lookups("replayed", true); got > batch {
+		t.Errorf("a replay has looked up %d heads, more than those of its first batch", got)
+	}
+	if got := lookups("served", false); got <= batch {
+		t.Errorf("with %d lookups, one batch after the replay has waited for all heads", got)
+	}
+}
