@@ -161,7 +161,7 @@ func TestBrowserOutlivesGateways(t *testing.T) {
 }
 
 func TestBenchDevices(t *testing.T) {
-	measured := tidemark(t, "", "bench", "devices", "--local", "1", "--devices", "40", "--duration", "300ms",
+	measured := tidemark(t, "", "bench", "devices", "--local", "1", "--devices", "40", "--duration", "1s",
 		"--rate", "100", "--device-tls", "-o", "json")
 	var report struct {
 		Runs []struct {
