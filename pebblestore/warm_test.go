@@ -80,7 +80,7 @@ func TestReadsWarmTheHeadsBesideAppends(t *testing.T) {
 // A replay has few batches. If each read as few heads as one that callers wait for, most would be looked up.
 func TestAReplayReadsTheHeadsInLargeSteps(t *testing.T) {
 	t.Parallel()
-	const timelines, batch = 6000, 2000
+	const timelines, batch = 10_000, 2000
 	options := storetest.Options(t, vfs.NewMem())
 	options.ResidentBytes = 64 << 20
 	options.MemtableBytes = 32 << 20
