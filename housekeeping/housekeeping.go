@@ -107,7 +107,7 @@ func New(o Options) *Keeper {
 	if o.Interval == 0 {
 		o.Interval = DefaultInterval
 	}
-	if o.PollInterval == 0 {
+	if o.PollInterval <= 0 {
 		o.PollInterval = time.Second
 	}
 	if o.Share == 0 {
