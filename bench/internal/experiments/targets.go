@@ -115,11 +115,26 @@ func (p printed) find(output []byte) (float64, error) {
 	return strconv.ParseFloat(string(found[1]), 64)
 }
 
+// logged matches what a Go test has logged, be it an error or not.
+var logged = regexp.MustCompile(`(?m)^ +\w+\.go:\d+: .*$`)
+
+// onlyMissesTargets says that the benchmark of the SDKs has failed for a low ratio, and nothing else. That is a result.
+func onlyMissesTargets(output []byte) (missed bool) {
+	for _, line := range logged.FindAllString(string(output), -1) {
+		if strings.Contains(line, "; the target is ") {
+			missed = true
+		} else if !strings.Contains(line, ": SDK [") {
+			return false
+		}
+	}
+	return missed
+}
+
 // target is the variant that runs make, which builds the working tree.
 func target(name, args string, figures ...printed) suite.Variant {
 	return suite.Variant{Name: name, Standalone: true, Load: func(ctx context.Context, t *suite.Turn) error {
 		output, err := t.Output(ctx, strings.Fields("make "+args)...)
-		if err != nil {
+		if err != nil && !onlyMissesTargets(output) {
 			return fmt.Errorf("%w\n%s", err, output)
 		}
 		for _, f := range figures {
