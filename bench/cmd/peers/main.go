@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"tidemark/bench/ceiling"
 	"tidemark/bench/cmd/internal/tool"
 	"tidemark/bench/etcd"
+	"tidemark/bench/internal/suite"
 	"tidemark/bench/nats"
 	"tidemark/bench/postgres"
 	"tidemark/bench/redis"
@@ -142,12 +142,12 @@ func measure(ctx context.Context, o options, commandLine string) error {
 		return err
 	}
 	defer os.RemoveAll(data)
-	commit, err := exec.CommandContext(ctx, "git", "describe", "--tags", "--always", "--dirty").Output()
+	commit, err := suite.TreeVersion(ctx, "..")
 	if err != nil {
-		return fmt.Errorf("git describe: %w", err)
+		return err
 	}
 	r := &result.Report{
-		Settings: result.Settings{Commit: strings.TrimSpace(string(commit)), Scale: o.scale},
+		Settings: result.Settings{Commit: commit, Scale: o.scale},
 		Command:  commandLine,
 		Date:     time.Now().UTC(),
 	}

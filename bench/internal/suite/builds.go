@@ -62,8 +62,9 @@ func git(ctx context.Context, repository string, args ...string) (string, error)
 	return strings.TrimSpace(string(out)), err
 }
 
-// buildTree does not count changes below docs. A run writes there, and the next one must find the same build.
-func buildTree(ctx context.Context, repository, dir string) (path string, err error) {
+// TreeVersion names the working tree. It does not count changes below docs: a run writes there, and the next one must
+// find the same build.
+func TreeVersion(ctx context.Context, repository string) (string, error) {
 	version, err := git(ctx, repository, "describe", "--tags", "--always")
 	if err != nil {
 		return "", err
@@ -74,6 +75,14 @@ func buildTree(ctx context.Context, repository, dir string) (path string, err er
 	}
 	if changes != "" {
 		version += "-dirty"
+	}
+	return version, nil
+}
+
+func buildTree(ctx context.Context, repository, dir string) (path string, err error) {
+	version, err := TreeVersion(ctx, repository)
+	if err != nil {
+		return "", err
 	}
 	path = filepath.Join(dir, "tidemark")
 	return path, recipe.Binary{Path: path, Source: repository, Version: version}.Build(ctx)
