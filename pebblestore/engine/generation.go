@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"weak"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -175,7 +176,13 @@ func (g *generation) load(found *finding, o *Options) error {
 	g.measureDebt()
 	last := &commit{index: index, record: record}
 	g.last.Store(last)
-	g.due = time.AfterFunc(math.MaxInt64, g.rotateTombstones)
+	// The runtime may keep a stopped timer until it is due, and with it all the memory of a replaced generation.
+	self := weak.Make(g)
+	g.due = time.AfterFunc(math.MaxInt64, func() {
+		if g := self.Value(); g != nil {
+			g.rotateTombstones()
+		}
+	})
 	g.memtables = 1
 	g.setState(&state{active: g.newMemtable(1, last), tables: g.newSharedTables()})
 	return nil

@@ -3,10 +3,13 @@ package engine
 import (
 	"errors"
 	"io/fs"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
+	"weak"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -45,6 +48,33 @@ func TestInstallDoesNotWaitForTheRemovalOfTheOldState(t *testing.T) {
 		}
 		if _, err := db.fs.Stat(old); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("the old state after Close: %v", err)
+		}
+	})
+}
+
+// A replaced state has caches, filters and memtables of hundreds of megabytes.
+// The test is not parallel: others would keep the objects in Pebble's pools alive.
+func TestAReplacedStateIsGarbage(t *testing.T) {
+	stream := streamOf(t, newStore(t, vfs.NewMem(), 7))
+	synctest.Test(t, func(t *testing.T) {
+		db := open(t, testOptions(t, vfs.NewMem()))
+		defer mustClose(t, db)
+		// Among the many timers of a node, the runtime does not bother to remove a few stopped ones.
+		for range 1000 {
+			defer time.AfterFunc(time.Hour, func() {}).Stop()
+		}
+		old := weak.Make(db.generation)
+		if err := receive(t, db, stream, len(stream)); err != nil {
+			t.Fatal(err)
+		}
+		db.commitPairs(t, 8, ordered("b"), "after the snapshot")
+		db.retiring.Wait()
+		synctest.Wait()
+		for range 5 { // pools and finalizers take some collections
+			runtime.GC()
+		}
+		if old.Value() != nil {
+			t.Error("something still refers to the replaced state")
 		}
 	})
 }
