@@ -21,7 +21,7 @@ type rowCache struct {
 	// flushed is the number of that memtable.
 	flushed atomic.Uint64
 	shards  [rowShards]rowShard
-	// setsPerShard is the size of a shard once it is used.
+	// setsPerShard is the size up to which a shard grows.
 	setsPerShard uint64
 }
 
@@ -31,7 +31,7 @@ const (
 	rowShards     = 64
 	// rowBytes has room for a participant or a cursor whose user has a name of some 70 bytes.
 	rowBytes = 112
-	// A key has rowWays places. A new row replaces the oldest of them.
+	// A key has rowWays places. In a shard that cannot grow, a new row replaces the oldest of them.
 	rowWays = 4
 	// absentRow is the length of the value of a key that does not exist.
 	absentRow = 0xff
@@ -96,27 +96,59 @@ func (c *rowCache) beginFlush(memtable uint64, deleted []Range) {
 	}
 }
 
-// lock returns the locked shard of a key, with its set, and the row of the key or nil.
-func (c *rowCache) lock(key []byte) (shard *rowShard, set *rowSet, tag uint8, found *row) {
-	hash := maphash.Bytes(c.seed, key)
-	shard, tag = &c.shards[hash%rowShards], uint8(hash>>8)
+// lock returns the locked shard of a key, with its hash, and the row of the key or nil.
+func (c *rowCache) lock(key []byte) (shard *rowShard, hash uint64, found *row) {
+	hash = maphash.Bytes(c.seed, key)
+	shard = &c.shards[hash%rowShards]
 	shard.mu.Lock()
 	if shard.sets == nil {
-		shard.sets = make([]rowSet, c.setsPerShard)
+		shard.sets = make([]rowSet, 1)
 	}
-	set = &shard.sets[hash>>16%c.setsPerShard]
+	set := shard.setOf(hash)
 	for i := range set.rows {
-		if r := &set.rows[i]; set.tags[i] == tag && bytes.Equal(r.data[:r.keyBytes], key) {
-			return shard, set, tag, r
+		if r := &set.rows[i]; set.tags[i] == rowTag(hash) && bytes.Equal(r.data[:r.keyBytes], key) {
+			return shard, hash, r
 		}
 	}
-	return shard, set, tag, nil
+	return shard, hash, nil
+}
+
+func rowTag(hash uint64) uint8 { return uint8(hash >> 8) }
+
+func (s *rowShard) setOf(hash uint64) *rowSet { return &s.sets[hash>>16%uint64(len(s.sets))] }
+
+// place returns the row for a new key, which may still have another one.
+func (s *rowShard) place(hash uint64) *row {
+	set := s.setOf(hash)
+	r := &set.rows[set.next]
+	set.tags[set.next] = rowTag(hash)
+	set.next = (set.next + 1) % rowWays
+	return r
+}
+
+// makeRoom doubles a locked shard until a new key replaces no row, as far as it may grow. With its whole size from the
+// start, a small store would take hundreds of megabytes, and as much again at each install.
+func (c *rowCache) makeRoom(shard *rowShard, hash uint64) {
+	for uint64(len(shard.sets)) < c.setsPerShard {
+		if set := shard.setOf(hash); set.rows[set.next].keyBytes == 0 {
+			return
+		}
+		old := shard.sets
+		shard.sets = make([]rowSet, min(2*uint64(len(old)), c.setsPerShard))
+		for i := range old {
+			for _, r := range old[i].rows {
+				if r.keyBytes > 0 {
+					*shard.place(maphash.Bytes(c.seed, r.data[:r.keyBytes])) = r
+				}
+			}
+		}
+	}
 }
 
 // find copies the value of a key into a buffer, for a view that has sealed a memtable. The value is nil if the key is
 // known not to exist.
 func (c *rowCache) find(key []byte, sealed uint64, buffer *[]byte) (value []byte, known bool) {
-	shard, _, _, r := c.lock(key)
+	shard, _, r := c.lock(key)
 	defer shard.mu.Unlock()
 	if r == nil || sealed < c.flushed.Load() {
 		return nil, false
@@ -132,7 +164,7 @@ func (c *rowCache) find(key []byte, sealed uint64, buffer *[]byte) (value []byte
 
 // add takes the value that a key has after a memtable, or nil if it does not exist then.
 func (c *rowCache) add(key, value []byte, memtable uint64) {
-	shard, set, tag, r := c.lock(key)
+	shard, hash, r := c.lock(key)
 	defer shard.mu.Unlock()
 	fits := len(key)+len(value) <= len(r.data)
 	switch {
@@ -142,9 +174,8 @@ func (c *rowCache) add(key, value []byte, memtable uint64) {
 		r.keyBytes = 0
 		return
 	case r == nil:
-		r = &set.rows[set.next]
-		set.tags[set.next] = tag
-		set.next = (set.next + 1) % rowWays
+		c.makeRoom(shard, hash)
+		r = shard.place(hash)
 	}
 	r.keyBytes = uint8(copy(r.data[:], key))
 	if r.valueBytes = uint8(copy(r.data[len(key):], value)); value == nil {

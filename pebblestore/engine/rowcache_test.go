@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"fmt"
 	"testing"
+	"unsafe"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -60,4 +62,31 @@ func TestCachedRows(t *testing.T) {
 	emptied := flush(func(b *Batch) { b.DeleteRange(Range{key, absent}) })
 	defer emptied.Close()
 	expect("a deleted range", emptied, key, "", 1)
+}
+
+func TestRowsTakeMemoryAsTheyCome(t *testing.T) {
+	t.Parallel()
+	const limit, few = 24 << 20, 1000
+	c := newRowCache([]byte{'k'}, limit)
+	key := func(i int) []byte { return fmt.Append(nil, "k", i) }
+	sizeWith := func(rows int) (size int) {
+		for i := range rows {
+			c.add(key(i), key(-i), 0)
+		}
+		for i := range c.shards {
+			size += len(c.shards[i].sets) * int(unsafe.Sizeof(rowSet{}))
+		}
+		return size
+	}
+	if size := sizeWith(few); size > limit/8 {
+		t.Errorf("%d rows take %d bytes", few, size)
+	}
+	for i := range few {
+		if value, _ := c.find(key(i), 0, new([]byte)); string(value) != string(key(-i)) {
+			t.Fatalf("row %d has %q", i, value)
+		}
+	}
+	if size := sizeWith(limit / rowBytes); size > limit || size < limit*9/10 {
+		t.Errorf("a full cache has %d bytes of %d", size, limit)
+	}
 }
