@@ -62,14 +62,21 @@ func git(ctx context.Context, repository string, args ...string) (string, error)
 	return strings.TrimSpace(string(out)), err
 }
 
-// TreeVersion names the working tree. It does not count changes below docs: a run writes there, and the next one must
-// find the same build.
+// unmeasured are the paths that are no part of a server. A run writes to docs, and a failed experiment is repaired in
+// bench/internal. If either changed the version, the next run would have another binary and could not resume.
+var unmeasured = []string{"--", ":!docs", ":!bench/internal", ":!*.md"}
+
+// TreeVersion names the working tree after the last commit that has changed more than documents and experiments.
 func TreeVersion(ctx context.Context, repository string) (string, error) {
-	version, err := git(ctx, repository, "describe", "--tags", "--always")
+	commit, err := git(ctx, repository, append([]string{"rev-list", "-1", "HEAD"}, unmeasured...)...)
 	if err != nil {
 		return "", err
 	}
-	changes, err := git(ctx, repository, "status", "--porcelain", "--", ":!docs")
+	version, err := git(ctx, repository, "describe", "--tags", "--always", commit)
+	if err != nil {
+		return "", err
+	}
+	changes, err := git(ctx, repository, append([]string{"status", "--porcelain"}, unmeasured...)...)
 	if err != nil {
 		return "", err
 	}
