@@ -292,8 +292,14 @@ bench: ## run the Go benchmarks of all packages
 
 SUITE := go run -C bench ./cmd/suite
 DRAW_DEVICE := go run -C bench ./cmd/device stress --svg ../docs/benchmarks/device.svg
-bench-all: ## write every table of docs/benchmarks.md, for hours; it continues where it stopped; BENCHFLAGS=flags
-	$(SUITE) all --resume --page ../docs/benchmarks.md $(BENCHFLAGS)
+# The sizes of the page. The defaults of the single experiments would take five hours on two cores, and nobody would
+# measure again. The comparison keeps NATS, PostgreSQL and Redis, each also in its fastest form.
+PAGE_SIZES := --aged=10000000 --duration=20s --warmup=15s --plain=2m --participations=1000000 --drill=1024 \
+	--search-messages=500000 --archive-backlog=400000 --archive-rounds=3 --failover-flags=--trials=5 \
+	--rush-flags='--users 5000 --online 1250 --duration 30s --first-rate 200' \
+	--peers-flags='--works append-1,append-256,fanout,read --systems tidemark,nats,nats-default,redis,postgres,postgres-sync'
+bench-all: ## write every table of docs/benchmarks.md, in about two hours; it continues where it stopped; BENCHFLAGS=flags
+	$(SUITE) all --resume --page ../docs/benchmarks.md $(PAGE_SIZES) $(BENCHFLAGS)
 	$(DRAW_DEVICE)
 
 bench-peers: ## compare with other systems, and write docs/benchmarks.md; PEERS=flags, such as PEERS=--resume
@@ -314,7 +320,7 @@ bench-fanout: build ## measure fan-outs of three nodes to 10 to 5,000 inboxes: e
 bench-participants: ## measure participants among 10 million participations; BENCHFLAGS=-participations=100000
 	$(SUITE) participants $(BENCHFLAGS)
 
-bench-dialogs: ## measure app starts, badges, lists, notifications and fan-outs, and write their tables; BENCHFLAGS="--baseline FILE"
+bench-dialogs: ## measure app starts, badges, lists and notifications, and write their tables; BENCHFLAGS="--baseline FILE"
 	$(SUITE) dialogs --page ../docs/benchmarks.md $(BENCHFLAGS)
 
 bench-tags: ## measure appends with tags, pages of threads and posts with reactions, and write their tables; BENCHFLAGS="--baseline FILE"

@@ -40,7 +40,7 @@ func (a *archive) space() suite.Experiment {
 			{Name: "not archived", Load: func(ctx context.Context, _ *suite.Turn) error { return a.measureSize(ctx) }},
 			{Name: "archived", Load: func(ctx context.Context, _ *suite.Turn) error { return a.measureMoved(ctx, h) }},
 		},
-		Reference: "not archived", Rounds: 3,
+		Reference: "not archived",
 		Goals: []suite.Goal{
 			{Figure: dataDirectory, Variant: "archived", Over: "not archived", AtMost: 0.25},
 			{Figure: joinTime, Variant: "archived", Over: "not archived", AtMost: 0.35},

@@ -50,7 +50,7 @@ func Device(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 				variant("back", week, (*app).startUsed),
 				variant("back, only listed", week, (*app).comeBack),
 			},
-			Rounds: 5,
+			Rounds: 3,
 		}
 		return []suite.Experiment{starts}, suite.Within("device-conversations", *conversations, weekShare, most)
 	}

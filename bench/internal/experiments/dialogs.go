@@ -24,7 +24,7 @@ import (
 )
 
 // A short list is also the size of a page, so the first pages of all lists are equally long.
-const shortList, usualList = 10, 40
+const shortList = 10
 
 // dialogs has the flags of the experiments, and the key that signs their users' tokens.
 type dialogs struct {
@@ -33,16 +33,16 @@ type dialogs struct {
 	key                ed25519.PrivateKey
 }
 
-// Dialogs measures app starts, badges and lists, notifications, and what dialogs cost a fan-out.
+// Dialogs measures app starts, badges and lists, and notifications.
 func Dialogs(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	d := &dialogs{}
 	set.DurationVar(&d.round, "dialogs-round", 2*time.Second, "each load lasts from half of this time to twice it")
-	set.IntVar(&d.long, "dialogs-long", 1000, "conversations in the long list of an app that reconnects")
+	set.IntVar(&d.long, "dialogs-long", 1000, "conversations in the long list of an app that starts")
 	set.IntVar(&d.quiet, "dialogs-quiet", 10_000, "quiet conversations behind a badge and a first page")
-	set.IntVar(&d.crowd, "dialogs-crowd", 1000, "offline users who get a notification; a fan-out goes to half as many")
+	set.IntVar(&d.crowd, "dialogs-crowd", 1000, "offline users who get a notification")
 	return func() (_ []suite.Experiment, err error) {
 		_, d.key, err = ed25519.GenerateKey(nil)
-		return []suite.Experiment{d.reconnects(), d.starts(), d.lists(), d.notifications(), d.fanOut()}, cmp.Or(err,
+		return []suite.Experiment{d.starts(), d.lists(), d.notifications()}, cmp.Or(err,
 			suite.Within("dialogs-round", d.round, time.Second, time.Hour),
 			suite.Within("dialogs-long", d.long, shortList+1, most),
 			suite.Within("dialogs-quiet", d.quiet, shortList+1, most),
@@ -203,35 +203,4 @@ func oneGroup(users int) suite.Fill {
 		_, err := t.SDK.SetParticipants(ctx, group(0), joins(users, func(i int) int { return i }))
 		return err
 	}}
-}
-
-func (d *dialogs) fanOut() suite.Experiment {
-	const variant, rate = "fan-out", "inbox entries/s"
-	inboxes, full := d.crowd/2, load.Load{Callers: 16, Warmup: d.round / 2, Duration: 2 * d.round}
-	appends := func(ctx context.Context, t *suite.Turn) error {
-		calls, used, err := t.Measure(ctx, full, func(ctx context.Context) error {
-			draft := measure.Draft(group(0), messageBytes)
-			draft.Sender = "u0"
-			sent, err := t.SDK.Append(ctx, draft, client.FanOut())
-			if err == nil && sent.Inboxes != inboxes {
-				return fmt.Errorf("a message has reached %d inboxes, of %d", sent.Inboxes, inboxes)
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		t.Record(rate, suite.Number, calls.PerSecond*float64(inboxes))
-		t.RecordTime("CPU of all nodes for a message", used.Per("message", float64(max(calls.Calls, 1))).Processor)
-		return nil
-	}
-	return suite.Experiment{
-		Name: "dialogs-fanout",
-		Method: fmt.Sprintf("%d callers append to a conversation with %s participants for %v, on three new nodes.",
-			full.Callers, count(inboxes), full.Duration),
-		Cluster: suite.Cluster{Nodes: 3}, Fill: oneGroup(inboxes),
-		Variants: []suite.Variant{{Name: variant, Load: appends}},
-		Rounds:   3,
-		Goals:    []suite.Goal{{Figure: rate, Variant: variant, Over: suite.Baseline, AtLeast: 0.9}},
-	}
 }

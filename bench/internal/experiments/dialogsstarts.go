@@ -20,7 +20,7 @@ import (
 
 const (
 	// So many apps connect at once. The more they are, the less idle nodes count, but the longer the fill takes.
-	fewApps, manyApps = 10, 50
+	startingApps = 10
 	// An app has started once it has its list, and no frame has passed for startQuiet. With news, it must also have
 	// sent the acknowledgements that it delays.
 	startQuiet, newsQuiet = 20 * time.Millisecond, 400 * time.Millisecond
@@ -28,32 +28,21 @@ const (
 	startBytes, startCPU = "bytes of all frames", "CPU of all nodes, less that of idle nodes"
 )
 
-func (d *dialogs) reconnects() suite.Experiment {
-	short, long := circle{fewApps, shortList}, circle{fewApps, d.long}
-	e := d.starting("dialogs-reconnects", short, long)
-	e.WithoutBaseline = true
-	for _, figure := range []string{startBytes, startCPU} {
-		e.Goals = append(e.Goals, suite.Goal{Figure: figure, Variant: long.name(), Over: short.name(), AtMost: 1.5})
-	}
-	return e
-}
-
 func (d *dialogs) starts() suite.Experiment {
-	usual := circle{manyApps, usualList}
-	e := d.starting("dialogs-starts", usual)
-	e.Goals = []suite.Goal{{Figure: startCPU, Variant: usual.name(), Over: suite.Baseline, AtMost: 0.2}}
-	return e
-}
-
-func (d *dialogs) starting(name string, circles ...circle) suite.Experiment {
+	short := circle{startingApps, shortList}
+	long := circle{startingApps, d.long}
 	return amongCircles(suite.Experiment{
-		Name: name,
-		Method: fmt.Sprintf("A column is one start of an app with so many conversations, and nothing new. For %v, "+
-			"%d apps on the Go device layer connect at once, again and again. Each has a new token. The gateway and "+
-			"its three nodes use TLS. Idle nodes are measured right afterwards.", d.startTime(), circles[0].users),
+		Name: "dialogs-starts",
+		Method: fmt.Sprintf("The figures are for one start of an app that finds nothing new. The head of a column is "+
+			"the number of its conversations. For %v, %d apps on the Go device layer connect again and again, each "+
+			"time with a new token. The gateway and its three nodes use TLS.", d.startTime(), startingApps),
 		Cluster: suite.Cluster{Nodes: 3, Secure: true, Gateway: true, Prepare: d.acceptTokens},
-		Rounds:  3,
-	}, d.startApps, circles...)
+		Rounds:  3, UnpublishedBaseline: true,
+		Goals: []suite.Goal{
+			{Figure: startBytes, Variant: long.name(), Over: short.name(), AtMost: 1.5},
+			{Figure: startCPU, Variant: long.name(), Over: short.name(), AtMost: 1.5},
+		},
+	}, d.startApps, short, long)
 }
 
 func (d *dialogs) startTime() time.Duration { return d.round * 3 / 2 }

@@ -17,10 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark"
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
-	"tidemark/client"
 	"tidemark/internal/hooks/signature"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/load"
@@ -28,13 +26,8 @@ import (
 	"tidemark/internal/testbed/measure"
 )
 
-const (
-	// Full load is so many callers, with messages to so many timelines.
-	hookCallers, hookTimelines = 1024, 1000
-	// To judge a message costs far more than to send an event, so that backlog is smaller by judgedShare.
-	judgedShare = 200
-	backlogRate = "messages/s of the backlog"
-)
+// Full load is so many callers, with messages to so many timelines.
+const hookCallers, hookTimelines = 1024, 1000
 
 type hookConfig struct {
 	round   time.Duration
@@ -50,9 +43,6 @@ func Hooks(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	set.IntVar(&c.backlog, "backlog", 1_000_000, "events that are appended while the endpoint is down")
 	return func() ([]suite.Experiment, error) {
 		cluster := suite.Cluster{Nodes: 3, Secure: true}
-		judged := func(stored bool) suite.Work {
-			return c.on(func(h *hook, ctx context.Context) error { return h.undelivered(ctx, stored) })
-		}
 		atFullLoad := suite.Experiment{
 			Name: "hooks",
 			Method: fmt.Sprintf("%s callers append to three new nodes with TLS for %v. The hook server and its "+
@@ -61,22 +51,18 @@ func Hooks(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 			Variants: []suite.Variant{
 				{Name: "no hook", Load: c.on((*hook).without)}, {Name: "a hook", Load: c.on((*hook).with)},
 			},
-			Reference: "no hook", Rounds: 5,
+			Reference: "no hook", Rounds: 3,
 		}
 		backlog := suite.Experiment{
 			Name: "hooks-backlog",
-			Method: fmt.Sprintf("A hook sends %s events after an outage of its endpoint. An `undelivered` hook "+
-				"judges %s direct messages, of which the devices have stored all or none.",
-				count(c.backlog), count(c.backlog/judgedShare)),
-			Cluster: cluster,
-			Variants: []suite.Variant{
-				{Name: "after an outage", Load: c.on((*hook).outage)},
-				{Name: "all stored", Load: judged(true)}, {Name: "none stored", Load: judged(false)},
-			},
+			Method: fmt.Sprintf("%s messages are appended while the endpoint of a hook is down. Then the hook server "+
+				"sends their events.", count(c.backlog)),
+			Cluster:  cluster,
+			Variants: []suite.Variant{{Name: "after an outage", Load: c.on((*hook).outage)}},
 		}
 		return []suite.Experiment{atFullLoad, backlog}, cmp.Or(
 			suite.Within("round", c.round, time.Second, time.Hour),
-			suite.Within("backlog", c.backlog, judgedShare, most))
+			suite.Within("backlog", c.backlog, 1, most))
 	}
 }
 
@@ -229,55 +215,7 @@ func (h *hook) outage(ctx context.Context) error {
 	}
 	recordPeak("until the last event")
 	if rest > 0 {
-		h.Record(backlogRate, suite.Number, float64(rest)/took.Seconds())
+		h.Record("events/s of the backlog", suite.Number, float64(rest)/took.Seconds())
 	}
-	return nil
-}
-
-// undelivered measures how fast a backlog of direct messages is judged, if all or none of them were stored.
-func (h *hook) undelivered(ctx context.Context, stored bool) error {
-	chats := h.backlog / judgedShare
-	err := suite.Each(ctx, chats, 64, func(ctx context.Context, n int) error {
-		_, err := h.SDK.SetParticipants(ctx, chat(n), joins(2, func(i int) int { return 2*n + i }))
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	args := []string{"--events", "undelivered", "--undelivered-after", "0s"}
-	// The first start stores the position.
-	if err := h.serve(ctx, args...); err != nil {
-		return err
-	}
-	if err := h.server.Stop(ctx); err != nil {
-		return err
-	}
-	err = suite.Each(ctx, chats, 64, func(ctx context.Context, n int) error {
-		draft := measure.Draft(chat(n), messageBytes)
-		draft.Sender = fmt.Sprint("u", 2*n)
-		sent, err := h.SDK.Append(ctx, draft, client.FanOut())
-		if err == nil && stored {
-			_, err = h.SDK.Ack(ctx, tidemark.ReaderID(fmt.Sprint("u", 2*n+1, "#phone")),
-				client.AckItem{Timeline: draft.Timeline, Delivered: sent.SeqID})
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if err := h.serve(ctx, args...); err != nil {
-		return err
-	}
-	took, err := suite.Until(ctx, "all messages are judged", func(ctx context.Context) (bool, error) {
-		due, err := h.metric(ctx, "tidemark_hooks_inbox_due_total")
-		return int(due) >= chats, err
-	})
-	if err != nil {
-		return err
-	}
-	if got := int(h.events.Load()); stored && got != 0 || !stored && got != chats {
-		return fmt.Errorf("%d events have come for %d messages", got, chats)
-	}
-	h.Record(backlogRate, suite.Number, float64(chats)/took.Seconds())
 	return nil
 }

@@ -57,7 +57,7 @@ func Participants(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 				}},
 				{Name: "participant", Load: p.asParticipant},
 			},
-			Shared: true, Reference: "prefix grant", Rounds: 6,
+			Shared: true, Reference: "prefix grant", Rounds: 4,
 		}}, suite.Within("participations", p.participations, 10*tidemark.MaxParticipantChanges, most)
 	}
 }

@@ -81,7 +81,7 @@ func taggedAppends(round time.Duration) suite.Experiment {
 			"threads and one of as many users.", full.Callers, count(taggedGroups), round, tagChoices),
 		Cluster: suite.Cluster{Nodes: 3}, Fill: suite.Fill{Work: roots},
 		Variants:  []suite.Variant{{Name: plain, Load: appends(nil)}, {Name: tagged, Load: appends(pairs...)}},
-		Reference: plain, Rounds: 5, UnpublishedBaseline: true,
+		Reference: plain, Rounds: 3, UnpublishedBaseline: true,
 		Goals: []suite.Goal{
 			{Figure: rate, Variant: plain, Over: suite.Baseline, AtLeast: 0.97},
 			{Figure: rate, Variant: tagged, Over: plain, AtLeast: 0.8},

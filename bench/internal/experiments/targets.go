@@ -55,8 +55,8 @@ func Targets(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 func sdks(drivers string) suite.Experiment {
 	e := suite.Experiment{
 		Name: "sdks", WorkingTree: true,
-		Method: "`make bench-sdks` appends messages of 256 bytes to three new nodes, with 256 in flight.",
-		Rounds: 3,
+		Method: "`make bench-sdks` appends messages of 256 bytes to three new nodes for a few seconds, with 256 in " +
+			"flight.",
 	}
 	for driver := range strings.SplitSeq(drivers, ",") {
 		language, _, _ := strings.Cut(driver, "-")

@@ -56,7 +56,7 @@ func (c *commands) security() suite.Experiment {
 			{Name: "TLS and a key", Load: appends("sdk"), Cluster: &suite.Cluster{Nodes: 3, Secure: true}},
 			{Name: "HTTP", Load: appends("http")},
 		},
-		Reference: "SDK", Rounds: 5,
+		Reference: "SDK", Rounds: 3,
 	}
 }
 
@@ -77,7 +77,7 @@ func (c *commands) gateway() suite.Experiment {
 			"load lasts %v. In a stampede, all devices are dropped at once.", count(c.devices), c.duration),
 		Cluster:   suite.Cluster{Nodes: 3},
 		Variants:  []suite.Variant{{Name: "plain", Load: devices(false)}, {Name: "TLS", Load: devices(true)}},
-		Reference: "plain", Rounds: 3,
+		Reference: "plain",
 	}
 }
 

@@ -105,7 +105,7 @@ func TestExperimentsOnRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Count(string(text), "<!-- measured: "); got != 20 {
+	if got := strings.Count(string(text), "<!-- measured: "); got != 18 {
 		t.Errorf("the page has %d sections:\n%s", got, text)
 	}
 	for pattern, want := range map[string]int{"stores/*.tmb": 3, "turns/*": 0} {
