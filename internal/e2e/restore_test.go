@@ -97,7 +97,9 @@ func TestRestoreDrill(t *testing.T) {
 	const timelines, size = 50, 4 << 10
 	messages := mebibytes << 20 / size
 	took := func(what string, begin time.Time) { t.Logf("%s: %v", what, time.Since(begin).Round(time.Millisecond)) }
-	c := start(t, 3)
+	// A large drill outlasts a round of retention, which would trim the inboxes in one cluster and not in the other.
+	const noRetention = "--retention-interval=24h"
+	c := start(t, 3, noRetention)
 	bulk(t, c, "bulk", timelines, messages, size)
 	mixture(c)
 	seen, position := c.feedAfter("mixed/", "--limit", "2")
@@ -140,6 +142,9 @@ func TestRestoreDrill(t *testing.T) {
 	begin = time.Now()
 	restored := elsewhere(t, files)
 	took("restored on three nodes", begin)
+	for _, node := range restored.Nodes {
+		node.Args = append(node.Args, noRetention)
+	}
 	ready := time.Now()
 	restored.startAll()
 	took("started until all are ready", ready)
