@@ -63,10 +63,11 @@ func git(ctx context.Context, repository string, args ...string) (string, error)
 }
 
 // unmeasured are the paths that are no part of a server. A run writes to docs, and a failed experiment is repaired in
-// bench/internal. If either changed the version, the next run would have another binary and could not resume.
-var unmeasured = []string{"--", ":!docs", ":!bench/internal", ":!*.md"}
+// bench/internal or in a test. If these changed the version, the next run would have another binary and begin anew.
+var unmeasured = []string{"--", ":!docs", ":!bench/internal", ":!*.md", ":!*_test.go"}
 
-// TreeVersion names the working tree after the last commit that has changed more than documents and experiments.
+// TreeVersion names the working tree after the last commit that has changed more than documents, tests and
+// experiments.
 func TreeVersion(ctx context.Context, repository string) (string, error) {
 	commit, err := git(ctx, repository, append([]string{"rev-list", "-1", "HEAD"}, unmeasured...)...)
 	if err != nil {

@@ -28,7 +28,8 @@ func TestOnlyTheSourceOfServersChangesTheVersion(t *testing.T) {
 	}
 	first := versionAfter("git init; mkdir -p docs fsm bench/internal; touch fsm/fsm.go; commit")
 	for _, script := range []string{
-		"touch docs/chart.svg README.md fsm/DESIGN.md", "commit", "touch bench/internal/load.go", "commit",
+		"touch docs/chart.svg README.md fsm/DESIGN.md", "commit",
+		"touch bench/internal/load.go fsm/fsm_test.go", "commit",
 	} {
 		if got := versionAfter(script); got != first {
 			t.Errorf("after %q the version is %s, want %s", script, got, first)
