@@ -360,14 +360,14 @@ func TestOldestVersion(t *testing.T) {
 func TestPagesKeepNoDiary(t *testing.T) {
 	t.Chdir(root)
 	all := pages(t)
-	commit := regexp.MustCompile("(?:^|[ `(])([0-9a-f]{7})(?:$|[ `).,;:\\n])")
+	commit := regexp.MustCompile("(?:^|[ `(])([0-9a-f]{7,8})(?:$|[ `).,;:\\n])")
 	for path, page := range all {
 		if path == "docs/benchmarks.md" {
 			continue
 		}
 		for _, name := range commit.FindAllStringSubmatch(page, -1) {
 			isHash := strings.ContainsAny(name[1], "abcdef") && strings.ContainsAny(name[1], "0123456789")
-			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1]+"`") {
+			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1][:7]) {
 				t.Errorf("%s names the commit %s: leave the past to the log of git", path, name[1])
 			}
 		}
