@@ -33,7 +33,7 @@ func (d *Dimension) charts() []plot.Chart {
 			d.line("live", func(s *Step) float64 { return float64(s.Space.Live) / (1 << 20) }),
 		),
 		d.chart("Bytes of a message, each node", byteCount,
-			d.line("store", func(s *Step) float64 { return s.Space.StorePerMessage }),
+			d.line("store", (*Step).storePerMessage),
 			d.line("Raft log", func(s *Step) float64 { return s.Fill.LogBytes }),
 			d.line("all written", func(s *Step) float64 { return s.Fill.Written }),
 		),

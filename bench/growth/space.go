@@ -24,6 +24,15 @@ type Space struct {
 	Peak     int64 `json:"peak_resident_bytes"`
 }
 
+// storePerMessage is 0 for a step without a fill. Only a fill ends with a flush, so the appends of the step before are
+// then still in the memtable.
+func (s *Step) storePerMessage() float64 {
+	if s.Fill.Messages <= 0 {
+		return 0
+	}
+	return s.Space.StorePerMessage
+}
+
 // stored returns the mean size of the nodes' databases.
 func (g *growing) stored() (mean float64, err error) {
 	for _, node := range g.cluster.Nodes {

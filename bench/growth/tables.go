@@ -111,12 +111,13 @@ func (d *Dimension) space() Table {
 		"STORE/MESSAGE", "LOG/MESSAGE", "WRITTEN/MESSAGE", "WRITTEN/PAYLOAD", "RESIDENT", "PEAK", "LIVE")}
 	for i := range d.Steps {
 		s := &d.Steps[i]
-		log, written, amplification := "", "", ""
+		store, log, written, amplification := "", "", "", ""
 		if s.Fill.Messages > 0 {
+			store = byteText(s.storePerMessage())
 			log, written = byteText(s.Fill.LogBytes), byteText(s.Fill.Written)
 			amplification = fmt.Sprintf("%.3g", s.Fill.Amplification)
 		}
-		t.add(d.place(s), byteText(s.Space.StorePerMessage), log, written, amplification,
+		t.add(d.place(s), store, log, written, amplification,
 			mebibytes(s.Space.Resident), mebibytes(s.Space.Peak), mebibytes(s.Space.Live))
 	}
 	return t
