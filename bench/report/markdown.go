@@ -21,7 +21,7 @@ func markdown(r *result.Report, dir string, pictures []picture) string {
 	var b strings.Builder
 	b.WriteByte('\n')
 	machine(&b, r)
-	b.WriteString(reading + "\n")
+	legend(&b, r)
 	var charts []string
 	for _, p := range pictures {
 		charts = append(charts, fmt.Sprintf("[%s](%s/%s)", strings.TrimSuffix(p.name, ".svg"), dir, p.name))
@@ -50,22 +50,35 @@ func machine(b *strings.Builder, r *result.Report) {
 	fmt.Fprintf(b, "| command | `%s` |\n\n", r.Command)
 }
 
-var reading = strings.Join([]string{
-	fmt.Sprintf("- **Messages** have %d random bytes and a new id, and go to one of 1,000 timelines unless the title "+
-		"says otherwise. Each caller waits for its reply (a closed loop).", system.Payload),
-	"- **A steady load** starts appends at a fixed rate, with at most 2,048 in flight. Latencies count from when " +
-		"an append was due. A system falls behind when an append starts 10 s late, and then has no latencies.",
-	"- **The systems take turns**, and each run starts without data. A run in which a call failed has no rate.",
-	"- **Figures** are medians of the rounds, with the smallest and largest in brackets. A **ratio** divides two " +
+// legend explains the tables. It leaves out the works and the ceiling that the report lacks.
+func legend(b *strings.Builder, r *result.Report) {
+	has := func(kind system.Kind) bool {
+		return slices.ContainsFunc(fields(r), func(f field) bool { return f.work.Kind == kind })
+	}
+	fmt.Fprintf(b, "- **Messages** have %d random bytes and a new id, and go to one of 1,000 timelines unless the "+
+		"title says otherwise. Each caller waits for its reply (a closed loop).\n", system.Payload)
+	if has(system.Steady) {
+		b.WriteString("- **A steady load** starts appends at a fixed rate, with at most 2,048 in flight. Latencies " +
+			"count from when an append was due. A system falls behind when an append starts 10 s late, and then has " +
+			"no latencies.\n")
+	}
+	b.WriteString("- **The systems take turns**, and each run starts without data. A run in which a call failed has " +
+		"no rate.\n" +
+		"- **Figures** are medians of the rounds, with the smallest and largest in brackets. A **ratio** divides two " +
 		"medians of its table; its brackets have the ratios within single rounds. In bold, the other system is " +
-		"better. If the brackets include 1, noise decides.",
-	"- **CPU** and **written** are sums of all servers, by the kernel's count. **Memory** is the resident memory " +
-		"of the largest node at the end.",
-	"- **The ceiling** is hashicorp/raft with Tidemark's log and SDK, and a state machine that does nothing.",
-	"- **A messenger's day** is `tidemark bench mixed`. Its latencies cover all operations, and the nodes " +
-		"count what they write themselves.",
-	"- **The guarantees differ**: see [the systems](#the-systems).",
-}, "\n") + "\n"
+		"better. If the brackets include 1, noise decides.\n" +
+		"- **CPU** and **written** are sums of all servers, by the kernel's count. **Memory** is the resident memory " +
+		"of the largest node at the end.\n")
+	if slices.ContainsFunc(r.Systems, func(s result.System) bool { return s.Ceiling }) {
+		b.WriteString("- **The ceiling** is hashicorp/raft with Tidemark's log and SDK, and a state machine that " +
+			"does nothing.\n")
+	}
+	if has(system.Day) {
+		b.WriteString("- **A messenger's day** is `tidemark bench mixed`. Its latencies cover all operations, and " +
+			"the nodes count what they write themselves.\n")
+	}
+	b.WriteString("- **The guarantees differ**: see [the systems](#the-systems).\n\n")
+}
 
 func table(b *strings.Builder, r *result.Report, f field) {
 	fmt.Fprintf(b, "### %s\n\n%s\n\n", f.work.Title, times(r, f))
