@@ -62,8 +62,9 @@ func git(ctx context.Context, repository string, args ...string) (string, error)
 	return strings.TrimSpace(string(out)), err
 }
 
-// unmeasured are the paths that are no part of a server. A run writes to docs, and a failed experiment is repaired in
-// bench/internal or in a test. If these changed the version, the next run would have another binary and begin anew.
+// unmeasured are the paths that do not affect a server's speed. A run writes to docs, and a failed experiment is
+// repaired in bench/internal or in a test. If these changed the version, the next run would have another binary and
+// begin anew.
 var unmeasured = []string{"--", ":!docs", ":!bench/internal", ":!*.md", ":!*_test.go"}
 
 // TreeVersion names the working tree after the last commit that has changed more than documents, tests and
