@@ -105,10 +105,10 @@ func TestExperimentsOnRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Count(string(text), "<!-- measured: "); got != 18 {
+	if got := strings.Count(string(text), "<!-- measured: "); got != 21 {
 		t.Errorf("the page has %d sections:\n%s", got, text)
 	}
-	for pattern, want := range map[string]int{"stores/*.tmb": 3, "turns/*": 0} {
+	for pattern, want := range map[string]int{"stores/*.tmb": 5, "turns/*": 0} {
 		if left, err := filepath.Glob(filepath.Join(dir, pattern)); err != nil || len(left) != want {
 			t.Errorf("%s: %v, %v; want %d", pattern, left, err, want)
 		}
