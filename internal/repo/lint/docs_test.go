@@ -367,7 +367,7 @@ func TestPagesKeepNoDiary(t *testing.T) {
 		}
 		for _, name := range commit.FindAllStringSubmatch(page, -1) {
 			isHash := strings.ContainsAny(name[1], "abcdef") && strings.ContainsAny(name[1], "0123456789")
-			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1][:7]) {
+			if isHash && !strings.Contains(all["docs/upgrading.md"], "`"+name[1][:7]+"`") {
 				t.Errorf("%s names the commit %s: leave the past to the log of git", path, name[1])
 			}
 		}
