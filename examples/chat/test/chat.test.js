@@ -75,8 +75,7 @@ test("looks right, and is accessible, at two widths in both schemes", async (t) 
   await sydney.send("Good to know! Trying that as soon as my train leaves this tunnel");
   await sydney.shows(".state", "Waiting to be sent");
   await histo.shows(".presence", "13 members, 2 online");
-  await ronin.input.fill("That gave me 36 GB back");
-  await histo.shows(".typing", "ronin is typing…");
+  await ronin.typeUntilSeen("That gave me 36 GB back", histo, "ronin is typing…");
   await page.mouse.move(0, 0);
   if (process.env.TIDEMARK_CHAT_PICTURE) {
     const picture = await page.screenshot({ path: inRepository("docs/chat.png") });
@@ -112,8 +111,7 @@ test("a conversation", async (t) => {
     await ann.shows(".presence", "3 members, 3 online");
     await cy.setNetwork(false);
     await ann.shows(".presence", "3 members, 2 online");
-    // A signal is lost if it comes before the subscription.
-    await eventually(() => bob.input.press("a").then(() => ann.texts(".typing")), ["bob is typing…"]);
+    await bob.typeUntilSeen("a", ann, "bob is typing…");
   });
 
   await t.test("text is never HTML; receipts have names", async () => {

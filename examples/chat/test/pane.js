@@ -104,6 +104,15 @@ export class Pane {
     await this.input.press("Enter");
   }
 
+  /** One input is not enough: a device signals at most every two seconds, and a signal may be lost. */
+  typeUntilSeen(text, watcher, notice) {
+    return eventually(async () => {
+      await this.input.fill("");
+      await this.input.fill(text);
+      return watcher.texts(".typing");
+    }, [notice]);
+  }
+
   /** What arrives meanwhile can move the message from under the pointer. The focus then keeps its buttons shown. */
   async act(text, action) {
     const button = this.message(text).locator(".actions").getByRole("button", { name: action });
