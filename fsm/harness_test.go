@@ -46,7 +46,8 @@ func (b *bench) open() {
 	b.t.Helper()
 	options := pebblestore.DefaultOptions()
 	options.FS = b.fs
-	options.BlockCacheBytes = 1 << 20
+	// Pebble takes its memtables from this budget. With much less, each read decompresses its blocks again.
+	options.BlockCacheBytes = 16 << 20
 	options.MemtableBytes = 256 << 10
 	if b.roomy {
 		options.BlockCacheBytes = 64 << 20
