@@ -44,12 +44,15 @@ func (b Binary) Build(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("find the module of tidemark: %w", err)
 	}
-	// Without debug information the linker needs half the time. Stack traces and profiles keep their names.
+	// Debug information costs the compiler a tenth of its time, and the linker half. Stack traces and profiles keep
+	// their names without it.
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-tags", b.Tags,
-		"-ldflags=-s -w -X main.version="+b.Version, "-o", path, "./cmd/tidemark")
+		"-gcflags=all=-dwarf=false", "-ldflags=-s -w -X main.version="+b.Version, "-o", path, "./cmd/tidemark")
 	build.Dir = filepath.Dir(strings.TrimSpace(string(module)))
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOAMD64=v1", "GOARM64=v8.0",
 		"GOOS="+cmp.Or(b.OS, runtime.GOOS), "GOARCH="+cmp.Or(b.Arch, runtime.GOARCH))
+	// The tools end soon, so collecting their garbage is mostly wasted.
+	build.Env = append(build.Env, "GOGC=off", "GOMEMLIMIT=2GiB")
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("build tidemark: %w\n%s", err, out)
 	}

@@ -34,7 +34,9 @@ func publish(t *testing.T) *gitHost {
 	owner := fmt.Sprintf("github.com/tidemark-test-%d", rand.Uint64())
 	h := &gitHost{t: t, module: owner + "/tidemark"}
 	h.environment = []string{
-		"GOPRIVATE=" + owner, "GOSUMDB=off", "GOFLAGS=-modcacherw -buildvcs=false -trimpath", "GOWORK=off",
+		"GOPRIVATE=" + owner, "GOSUMDB=off", "GOWORK=off",
+		// With the flags of make, the libraries are compiled already.
+		"GOFLAGS=" + os.Getenv("GOFLAGS") + " -modcacherw -buildvcs=false -trimpath",
 		"GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + dir + "/.insteadOf", "GIT_CONFIG_VALUE_0=https://" + owner + "/",
 	}

@@ -81,7 +81,7 @@ func (c Commit) Build(ctx context.Context, binary string) error {
 func (c Commit) buildIn(ctx context.Context, sources, binary string) error {
 	// Without -trimpath, Go compiles every package anew for each temporary directory.
 	return run(ctx, "go", "build", "-C", sources, "-trimpath", "-buildvcs=false",
-		"-ldflags", "-X main.version="+c.Short(), "-o", binary, "./cmd/tidemark")
+		"-ldflags", "-s -w -X main.version="+c.Short(), "-o", binary, "./cmd/tidemark")
 }
 
 // Cache returns the directory for what is built of the commit, and does not create it. It is below TIDEMARK_CACHE, or
