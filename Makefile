@@ -3,7 +3,9 @@
 # Everything is compiled as internal/recipe compiles the binary. So tests run the code that is shipped, and all
 # builds share one cache, in any directory.
 export CGO_ENABLED := 0
-export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+# -toolexec changes no result. It spares the compiler, the linker and vet most collections of garbage, and nothing else.
+AS_RECIPE := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=off GOMEMLIMIT=2GiB'
+export GOFLAGS := $(filter-out $(AS_RECIPE),$(shell go env GOFLAGS)) $(AS_RECIPE)
 # What takes long to fetch or build is kept outside the clone. It may be deleted at any time.
 CACHE ?= $(or $(TIDEMARK_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tidemark)
 
@@ -46,7 +48,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 	bench-age bench-fanout bench-console bench-device bench-devices bench-rush release dist verify-format verify-tidy fix-tidy \
 	verify-vet verify-staticcheck verify-eslint verify-vulnerabilities verify-generated verify-bench verify-deploy fix-references fix-console fix-chat \
 	fix-chart test-kubernetes jepsen-participants bench-participants jepsen-hooks bench-hooks test-postgres bench-import \
-	bench-dialogs bench-tags test-archive bench-archive jepsen-archive jepsen-everything model
+	bench-dialogs bench-tags test-archive bench-archive jepsen-archive jepsen-everything model \
+	test-e2e-gateway test-e2e-others
 
 help:
 	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9%-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -88,8 +91,20 @@ test-race: ## run the quick tests with the race detector; needs a C compiler
 E2E := TEST_TIDEMARK_BINARY=$(abspath $(BIN)) $(TEST) -count=1 -tags e2e
 LONG := $(E2E),long
 tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(1)\b' . --exclude-dir=build --exclude-dir=node_modules)))
+E2E_PACKAGES = $(call tagged,e2e)
+# The tests of the files that have the word gateway, as a pattern. CI runs them apart from the others, which a change to
+# the gateway then does not repeat. The wrong setting fails any of the others that starts a gateway all the same.
+GATEWAY_FILES = $(shell grep -il gateway $(addsuffix *_test.go,$(E2E_PACKAGES)))
+GATEWAY_TESTS = ^($(shell sed -n 's/^func \(Test[A-Za-z0-9_]*\).*/\1/p' $(GATEWAY_FILES) | paste -s -d '|' -))$$
 test-e2e: build ## run the tests on real processes; as root, also those with namespaces and failing disks
-	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) $(call tagged,e2e)
+	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) $(E2E_PACKAGES)
+
+test-e2e-gateway: build
+	$(E2E) -timeout 40m -p 1 -run '$(GATEWAY_TESTS)' $(sort $(dir $(GATEWAY_FILES)))
+
+test-e2e-others: build
+	TIDEMARK_SESSION_RATE=name-the-gateway-in-the-file-of-this-test \
+		$(E2E) -timeout 40m -p 1 -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
 
 lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck ## run the linters, and compare the generated files
 

@@ -110,7 +110,7 @@ func TestMessengerPage(t *testing.T) {
 			missing(t, tool)
 		}
 	}
-	// dev uses thirty consecutive ports, below those of the other tests' nodes.
+	// dev uses thirty consecutive ports for nodes and gateways, below those of the other tests' nodes.
 	m := &messengerReader{T: t, dir: t.TempDir(), port: 10_000 + 30*rand.IntN(300)}
 	bin := t.TempDir()
 	must(0, os.Symlink(program, filepath.Join(bin, "tidemark")))
