@@ -51,8 +51,6 @@ func (b Binary) Build(ctx context.Context) error {
 	build.Dir = filepath.Dir(strings.TrimSpace(string(module)))
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOAMD64=v1", "GOARM64=v8.0",
 		"GOOS="+cmp.Or(b.OS, runtime.GOOS), "GOARCH="+cmp.Or(b.Arch, runtime.GOARCH))
-	// The tools end soon, so collecting their garbage is mostly wasted.
-	build.Env = append(build.Env, "GOGC=off", "GOMEMLIMIT=2GiB")
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("build tidemark: %w\n%s", err, out)
 	}
