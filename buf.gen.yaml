@@ -1,8 +1,8 @@
 version: v2
 plugins:
-  - local: [go, tool, protoc-gen-go]
+  - local: [go, run, google.golang.org/protobuf/cmd/protoc-gen-go]
     out: .
     opt: paths=source_relative
-  - local: [go, tool, protoc-gen-go-grpc]
+  - local: [go, run, google.golang.org/grpc/cmd/protoc-gen-go-grpc]
     out: .
     opt: paths=source_relative

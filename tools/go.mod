@@ -1,5 +1,5 @@
 // Development tools, in a module of their own so that their dependencies
-// stay out of the product: run them with go tool -modfile=tools/go.mod NAME.
+// stay out of the product: run them with go run -modfile=tools/go.mod PACKAGE.
 module tidemark/tools
 
 go 1.26.7

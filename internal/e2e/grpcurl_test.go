@@ -2,7 +2,7 @@ package e2e
 
 import (
 	"os/exec"
-	"strings"
+	"path/filepath"
 	"testing"
 )
 
@@ -12,11 +12,12 @@ const serveCommand = "tidemark serve "
 // grpcurlPath downloads and builds grpcurl, and returns where it is.
 func grpcurlPath(t *testing.T) string {
 	t.Helper()
-	grpcurl := exec.Command("go", "tool", "-modfile=tools/go.mod", "-n", "grpcurl")
-	grpcurl.Dir = root
-	path, err := grpcurl.Output()
-	if err != nil {
-		t.Fatalf("build grpcurl: %v", err)
+	path := filepath.Join(t.TempDir(), "grpcurl")
+	build := exec.Command("go", "build", "-modfile=tools/go.mod", "-ldflags=-s", "-o", path,
+		"github.com/fullstorydev/grpcurl/cmd/grpcurl")
+	build.Dir = root
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build grpcurl: %v\n%s", err, out)
 	}
-	return strings.TrimSpace(string(path))
+	return path
 }

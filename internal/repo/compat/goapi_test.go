@@ -21,7 +21,7 @@ var modules = []string{".", "bench"}
 // an earlier release is either, except those of the first one that are lost for good.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
-	tool := apidiff{t: t, program: tool(t, "apidiff"), dir: t.TempDir()}
+	tool := apidiff{t: t, program: tool(t, "golang.org/x/exp/cmd/apidiff"), dir: t.TempDir()}
 	accepted := acceptedDifferences(t, "go-accepted.txt")
 	moves := readMoves(t, "go-moved.txt")
 

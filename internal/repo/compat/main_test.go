@@ -60,12 +60,12 @@ func output(t *testing.T, dir, program string, args ...string) string {
 	return r.stdout
 }
 
-// tool returns the path of a program of tools/go.mod, so that it can run in any directory.
-func tool(t *testing.T, name string) string {
+// tool builds a program of tools/go.mod and returns its path, so that it can run in any directory.
+func tool(t *testing.T, mainPackage string) string {
 	t.Helper()
-	// The first run leaves the program in the build cache. Before it, -n names a temporary file.
-	try(t, inTree(t), nil, "go", "tool", "-modfile=tools/go.mod", name, "--help")
-	return strings.TrimSpace(output(t, inTree(t), "go", "tool", "-modfile=tools/go.mod", "-n", name))
+	program := filepath.Join(t.TempDir(), filepath.Base(mainPackage))
+	output(t, inTree(t), "go", "build", "-modfile=tools/go.mod", "-ldflags=-s", "-o", program, mainPackage)
+	return program
 }
 
 // scratch is a directory for what the tests of one run share.

@@ -7,7 +7,7 @@ import "testing"
 // The .proto files break no rule of buf.yaml against any release.
 func TestProtobuf(t *testing.T) {
 	t.Parallel()
-	buf := tool(t, "buf")
+	buf := tool(t, "github.com/bufbuild/buf/cmd/buf")
 	for _, release := range Releases {
 		image := cached(t, release, "protobuf.binpb", func(path string) {
 			output(t, sources(t, release), buf, "build", "--output", path)
