@@ -9,11 +9,13 @@ export GOFLAGS := $(filter-out $(AS_RECIPE),$(shell go env GOFLAGS)) $(AS_RECIPE
 # What takes long to fetch or build is kept outside the clone. It may be deleted at any time.
 CACHE ?= $(or $(TIDEMARK_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tidemark)
 
-# Tools live in a module of their own, so that the product does not depend on them.
-TOOL := go tool -modfile=tools/go.mod
+# Tools live in a module of their own, so that the product does not depend on them. `go tool` would ignore the flags
+# above, and compile the libraries once more.
+TOOL := go run -modfile=tools/go.mod
+BUF := $(TOOL) github.com/bufbuild/buf/cmd/buf
 # These two bring the libraries of Kubernetes and of three clouds, in versions of their own.
-PROMTOOL ?= go tool -modfile=tools/promtool/go.mod promtool
-HELM ?= go tool -modfile=tools/helm/go.mod helm
+PROMTOOL ?= go run -modfile=tools/promtool/go.mod github.com/prometheus/prometheus/cmd/promtool
+HELM ?= go run -modfile=tools/helm/go.mod helm.sh/helm/v4/cmd/helm
 BIN := bin/tidemark
 DURATION ?= 5m
 SEEDS ?= 100
@@ -93,18 +95,18 @@ LONG := $(E2E),long
 tagged = $(sort $(dir $(shell grep -rlE --include='*_test.go' '^//go:build.*\b$(1)\b' . --exclude-dir=build --exclude-dir=node_modules)))
 E2E_PACKAGES = $(call tagged,e2e)
 # The tests of the files that have the word gateway, as a pattern. CI runs them apart from the others, which a change to
-# the gateway then does not repeat. The wrong setting fails any of the others that starts a gateway all the same.
+# the gateway then does not repeat. The others run with an invalid setting, so that no gateway can start.
 GATEWAY_FILES = $(shell grep -il gateway $(addsuffix *_test.go,$(E2E_PACKAGES)))
 GATEWAY_TESTS = ^($(shell sed -n 's/^func \(Test[A-Za-z0-9_]*\).*/\1/p' $(GATEWAY_FILES) | paste -s -d '|' -))$$
 test-e2e: build ## run the tests on real processes; as root, also those with namespaces and failing disks
 	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) $(E2E_PACKAGES)
 
-test-e2e-gateway: build
-	$(E2E) -timeout 40m -p 1 -run '$(GATEWAY_TESTS)' $(sort $(dir $(GATEWAY_FILES)))
+test-e2e-gateway: build ## only those of them that may start a gateway
+	$(E2E) -timeout 40m -p 1 $(TESTFLAGS) -run '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
 
-test-e2e-others: build
+test-e2e-others: build ## only the rest of them
 	TIDEMARK_SESSION_RATE=name-the-gateway-in-the-file-of-this-test \
-		$(E2E) -timeout 40m -p 1 -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
+		$(E2E) -timeout 40m -p 1 $(TESTFLAGS) -skip '$(GATEWAY_TESTS)' $(E2E_PACKAGES)
 
 lint: verify-format verify-tidy verify-generated verify-vet verify-staticcheck ## run the linters, and compare the generated files
 
@@ -114,10 +116,10 @@ fix-format: ## format all files
 	git ls-files '*.go' | xargs gofmt -w
 
 fix-generated: ## generate code, OpenAPI and TypeScript from the .proto files, and the references from the code
-	$(TOOL) buf generate
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/openapi docs/openapi.json
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript sdk/typescript/src/wire.ts
-	$(TOOL) buf build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript -calls console/src/api.ts
+	$(BUF) generate
+	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/openapi docs/openapi.json
+	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript sdk/typescript/src/wire.ts
+	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript -calls console/src/api.ts
 	@$(MAKE) --no-print-directory fix-references
 
 clean: ## remove build results, and the data of make run
@@ -126,7 +128,8 @@ clean: ## remove build results, and the data of make run
 ##@ More tests
 
 CHAT_NPM := npm --prefix examples/chat run --silent
-BUNDLE_CONSOLE := $(TOOL) esbuild console/src/main.tsx --bundle --minify --line-limit=120 --format=esm --target=es2022 \
+BUNDLE_CONSOLE := $(TOOL) github.com/evanw/esbuild/cmd/esbuild console/src/main.tsx \
+	--bundle --minify --line-limit=120 --format=esm --target=es2022 \
 	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
 test-web: build verify-eslint sdk/typescript/node_modules examples/chat/node_modules examples/push/node_modules console/node_modules ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
@@ -392,9 +395,11 @@ verify-vet: ## run go vet, also on the build with planted bugs
 	go vet -tags $(TAGS) ./...
 	go vet -tags plantedbugs ./internal/planted
 
+STATICCHECK := $(abspath $(CACHE))/staticcheck
 verify-staticcheck: ## run staticcheck
-	$(TOOL) staticcheck -tags $(TAGS) ./...
-	staticcheck=$$($(TOOL) -n staticcheck) && for module in bench deploy; do (cd $$module && $$staticcheck ./...) || exit 1; done
+	go build -modfile=tools/go.mod -o $(STATICCHECK) honnef.co/go/tools/cmd/staticcheck
+	$(STATICCHECK) -tags $(TAGS) ./...
+	for module in bench deploy; do (cd $$module && $(STATICCHECK) ./...) || exit 1; done
 
 verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console and the chat; needs Node
 	npm --prefix internal/repo/eslint run --silent lint
@@ -405,18 +410,19 @@ verify-vulnerabilities: ## run govulncheck, if its database can be reached
 	else echo "NOT CHECKED for vulnerabilities: $(VULNDB) cannot be reached"; fi
 
 verify-generated: ## fail if a generated file differs from its source
-	$(TOOL) buf lint
+	$(BUF) lint
 	@$(MAKE) --no-print-directory fix-generated
 	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/cli.md docs/metrics.md $(CHART)/flags.yaml); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
+# Go's cache of tests does not see the files outside a module, and these two modules use the product's.
 verify-bench: ## vet the module bench, and run its quick tests
 	go vet -C bench ./...
-	go test -C bench -short -p 1 ./...
+	go test -C bench -vet=off -count=1 -short -p 1 ./...
 
 verify-deploy: ## vet the module deploy, and run its quick tests
 	go vet -C deploy ./...
-	go test -C deploy -short ./...
+	go test -C deploy -vet=off -count=1 -short ./...
 
 fix-references: ## write docs/cli.md, docs/metrics.md and the flags that the chart knows
 	go run ./cmd/tidemark/manuals -markdown docs/cli.md
