@@ -85,6 +85,19 @@ func TestArchiveChangesNoAnswer(t *testing.T) {
 	}
 }
 
+// The model itself must not find a difference when a message comes of age while followers wait for a commit.
+func TestModelComparesAgesAtOneMoment(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		m := newModel(t, 1)
+		for i := range 10 {
+			unary(m, admin, message("conv/aging", i), api.Append)
+			time.Sleep(time.Second - time.Millisecond)
+			unary(m, admin, message("unrelated", i), api.Append)
+			m.dryRun(&pb.Policy{Prefix: "conv/", MaxAge: durationpb.New(time.Second)})
+		}
+	})
+}
+
 func newModel(t *testing.T, seed uint64) *model {
 	ctx, cancel := context.WithTimeout(t.Context(), 55*time.Minute)
 	t.Cleanup(cancel)

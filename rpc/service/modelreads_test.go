@@ -162,8 +162,21 @@ func (m *model) tryPolicy(string, string) {
 	policy := pick(m, &pb.Policy{MaxAge: age}, &pb.Policy{MaxBytes: 1 + m.Uint64N(5000)},
 		&pb.Policy{MaxMessages: 1 + m.Uint64N(50)}, &pb.Policy{AckedByAll: true})
 	policy.Prefix = "conv/"
-	m.archived.WaitApplied() // or a follower would answer later, with other ages
-	unary(m, admin, &pb.SetPolicyRequest{Policy: policy, DryRun: true}, api.SetPolicy)
+	m.dryRun(policy)
+}
+
+// dryRun compares what a policy would trim now. It asks the leaders, which answer in no time. A follower may first wait
+// for a commit of housekeeping, and messages age meanwhile.
+func (m *model) dryRun(policy *pb.Policy) {
+	r := &pb.SetPolicyRequest{Policy: policy, DryRun: true}
+	m.same(admin, r, func(s *side, _ api) ([]proto.Message, error) {
+		leader := s.conns[admin][slices.Index(s.Nodes(), s.Leader())]
+		reply, err := pb.NewTimelineServiceClient(leader).SetPolicy(m.ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		return []proto.Message{reply}, nil
+	})
 }
 
 // findUser joins the steps of the search, which may be shorter with an archive.
